@@ -24,7 +24,8 @@ export default defineParametricPlaybook({
     const lock = { name: 'rabbitmq', hosts: 'blue,brokers' };
     const replacement = replaceBrokers(inventory);
     if (replacement === undefined) {
-      if (params.back) throw new Error('the migration has ended: going back is another one');
+      if (params.back)
+        throw new Error('the migration has ended: returning to the old cluster requires a new migration');
       return { lock, plays: [lastPlay()] };
     }
     const site = {

@@ -17,10 +17,19 @@ export default defineParametricPlaybook({
         type: 'string',
         default: 'all',
         description:
-          'The scenarios, separated by commas, such as `kill-leader,cut-link:5`. The control always runs.',
+          'The scenarios, separated by commas, such as `kill-leader,cut-link:5`. The control scenario always runs.',
       },
-      repeats: { type: 'integer', minimum: 1, default: 3, description: 'How often each scenario is run.' },
-      ledger: { type: 'string', default: 'proof', description: 'The folder for the ledger.' },
+      repeats: {
+        type: 'integer',
+        minimum: 1,
+        default: 3,
+        description: 'How many times each scenario is run.',
+      },
+      ledger: {
+        type: 'string',
+        default: 'proof',
+        description: 'The directory for the results (the ledger).',
+      },
       really: {
         type: 'string',
         default: 'no',
@@ -33,7 +42,7 @@ export default defineParametricPlaybook({
     if (lab === undefined && really !== 'yes') {
       throw new PlayError({
         kind: 'input',
-        what: 'the proof injects real faults, and this cluster is not a lab',
+        what: 'prove.ts injects real faults, and this cluster is not a lab',
         next: 'to run it anyway: -e really=yes',
       });
     }

@@ -38,7 +38,7 @@ export default defineParametricPlaybook({
       allow_partial: {
         type: 'boolean',
         default: false,
-        description: 'Also change a cluster that is not complete. Nodes that are cut off miss the changes.',
+        description: 'Allow changes to a degraded cluster. Nodes that are cut off miss the changes.',
       },
     },
   },

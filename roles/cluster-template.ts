@@ -62,7 +62,7 @@ function mistakeIn(option: string, answers: Answers): string | undefined {
 
 function ownedVip(hosts: readonly GivenHost[], vip = ''): string | undefined {
   const owner = hosts.find(({ name, address = name }) => address === vip.split('/')[0]);
-  return owner && `${vip} is the address of the host ${owner.name}, but the virtual address must be unused`;
+  return owner && `${vip} is the address of the host ${owner.name}, but the virtual IP must be unused`;
 }
 
 function malformed({ name, address = name }: GivenHost): string | undefined {

@@ -16,7 +16,7 @@ const rabbitMend = asRole('restart_', {
   params: operation.rabbitRestart.params,
   definition: {
     name: 'rabbit-mend',
-    description: 'Puts back into service what an interrupted run left out of it.',
+    description: 'Returns hosts to service after an interrupted run.',
     steps: ({ proxy_group }: { readonly proxy_group: string }) => mendWith(proxy_group).steps,
   },
 });

@@ -31,7 +31,7 @@ export function endOfLife(
       severity: 'hint',
       rule: 'end-of-life',
       what: `${program} ${series} is past its end of life`,
-      why: `its makers publish no more fixes for it, not even for security${last === undefined ? '' : `; they ended in ${last}`}`,
+      why: `it no longer gets upstream fixes, including security fixes${last === undefined ? '' : `; support ended in ${last}`}`,
       next,
     },
   ];

@@ -53,7 +53,7 @@ export function rabbitValue(value: string | Secret, name: string): string {
   const quote = 'put it in single quotes (RabbitMQ 4.0 and later), or choose another one';
   const bare = text.replaceAll(/^[ \t]+|[ \t]+$/g, '');
   refuse(/^$/, bare, name, 'rabbitmq.conf');
-  if (text.includes('#')) throw refusal(`${name} contains #, with which a comment begins`, quote);
+  if (text.includes('#')) throw refusal(`${name} contains #, which starts a comment`, quote);
   if (value instanceof Secret && bare !== text)
     throw refusal(`${name} begins or ends with a space, which the broker would drop`, quote);
   return text;

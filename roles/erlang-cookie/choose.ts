@@ -77,7 +77,7 @@ function differentCookies(rivals: readonly Cluster[]): PlayError {
   return new PlayError({
     kind: 'failed',
     what: `several brokers have data and different Erlang cookies: ${each}`,
-    why: 'one of them would get the cookie of another',
+    why: 'the cookie of a broker with data would be overwritten',
     next: 'set rabbit_seed: HOST to the host that the others join, and remove the others from the group',
   });
 }

@@ -48,7 +48,7 @@ export const reachesAllMembers: Gate = {
         .filter(({ name }) => accepting.get(name) !== true)
         .map(
           ({ node }) =>
-            `${node.node} runs, but accepts neither the Erlang cookie in its file nor the new one, or is too busy to answer: then run this again. ${WAYS_OUT}`,
+            `${node.node} runs, but accepts neither the Erlang cookie in its file nor the new one, or is too busy to answer. If it is busy, run this again. ${WAYS_OUT}`,
         ),
       ...missed(
         changed.map(({ node }) => node),

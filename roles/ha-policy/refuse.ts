@@ -29,7 +29,7 @@ function mirrorKeys(vars: Vars, version: string): Refusal | undefined {
   return {
     what: `RabbitMQ ${version} has no mirrored queues: ha-* policies were removed in 4.0`,
     why: `the broker rejects every policy with an ha-* key, and ha_policy_definition has ${key}`,
-    next: 'set the number of losses that queues must survive instead, such as ha_policy_survive: 1, which uses quorum queues',
+    next: 'set the number of node failures that queues must survive instead, such as ha_policy_survive: 1, which uses quorum queues',
   };
 }
 

@@ -51,7 +51,7 @@ export async function foreseeInterruptions(
     context.warn(
       isPending(host, handlers(host.vars).restart.name)
         ? `a restart of HAProxy would end the ${open} open connections of ${host.name}`
-        : `if HAProxy of ${host.name} can't take over the change without a reload, its ${open} open connections end after ${limit} at the latest (haproxy_hard_stop_after)`,
+        : `if HAProxy of ${host.name} can't apply the change without a reload, its ${open} open connections end after ${limit} at the latest (haproxy_hard_stop_after)`,
     );
   }
 }
@@ -64,5 +64,5 @@ export function costOf(
 ): string {
   return how === 'restart'
     ? `HAProxy of ${name} was restarted, which ended all its connections: ${why}`
-    : `HAProxy of ${name} was reloaded: connections from before end after ${hardStopAfter(vars, position)} at the latest (haproxy_hard_stop_after), and until then only their heartbeats detect a lost broker: ${why}`;
+    : `HAProxy of ${name} was reloaded: existing connections end after ${hardStopAfter(vars, position)} at the latest (haproxy_hard_stop_after), and until then only their heartbeats detect a lost broker: ${why}`;
 }

@@ -121,7 +121,7 @@ function statsPage(use: Use, { name, vars }: Host): readonly Finding[] {
 /** Ports that clients don't need, but that listen on every address, also the virtual ones. */
 function openPorts(use: Use, { name, vars }: Host): readonly Finding[] {
   const pages = [
-    ['haproxy_stats_bind', vars.haproxy_stats_port, 'the stats page takes its password over HTTP'],
+    ['haproxy_stats_bind', vars.haproxy_stats_port, 'the stats page receives its password over HTTP'],
     ['haproxy_metrics_bind', vars.haproxy_metrics_port, 'the metrics need no password'],
   ] as const;
   return pages

@@ -28,7 +28,7 @@ export const LIFETIMES: Lifetimes = {
     '3.3': '2027-03',
     '3.4': '2031-06',
   },
-  next: `build a long-term series, as with haproxy_version: ${CURRENT.haproxy}, or take the distribution's: haproxy_install: package`,
+  next: `build a long-term series, as with haproxy_version: ${CURRENT.haproxy}, or use the distribution's package: haproxy_install: package`,
 };
 
 function url(version: string): string {

@@ -108,7 +108,7 @@ function refuseTaken(proxy: Proxy, fronts: readonly Front[], broker: HostView, c
     throw new PlayError({
       kind: 'input',
       what: `${variable} can't be ${port} on ${proxy.name}: ${clash.by} on that host uses the port`,
-      next: 'choose another port; or set haproxy_front_addresses to the virtual addresses, and let the broker listen only on its own',
+      next: 'choose another port; or set haproxy_front_addresses to the virtual IPs, and let the broker listen only on the address of its host',
     });
   }
 }

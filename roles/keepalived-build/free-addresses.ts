@@ -57,7 +57,7 @@ export const freeAddresses: Gate = {
     const taken = new Map(views.flatMap(({ answers }) => answers).filter(([, mac]) => !ours.includes(mac)));
     return [...taken].map(
       ([vip, mac]) =>
-        `${vip} belongs to another machine, which has the hardware address ${mac}: choose a free virtual address. If the network answers for unused addresses, as in some clouds, set keepalived_vips_in_use: take`,
+        `${vip} belongs to another machine, which has the hardware address ${mac}: choose a free virtual IP. If the network answers for unused addresses, as in some clouds, set keepalived_vips_in_use: take`,
     );
   },
 };

@@ -11,7 +11,7 @@ import { keepalivedOrigin } from './recipe.ts';
 import { build, checkAddresses, repairAddresses, rolling } from './steps.ts';
 import { validateKeepalived } from './validate.ts';
 
-/** Installs and configures Keepalived, which keeps the virtual addresses on a host whose HAProxy works. */
+/** Installs and configures Keepalived, which keeps the virtual IPs on a host whose HAProxy works. */
 export const keepalivedBuild = defineRole({
   ...keepalivedSettings,
   selfContained: true,

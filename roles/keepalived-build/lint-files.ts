@@ -42,7 +42,7 @@ function siteOf(host: string, file: string, statements: readonly Statement[]): S
     kind: 'input',
     what: 'the file has no vrrp_instance',
     where: { file },
-    next: 'give the keepalived.conf of a host',
+    next: 'specify the keepalived.conf of a host',
   });
 }
 

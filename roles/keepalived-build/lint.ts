@@ -113,7 +113,7 @@ function wrongCheckPort(use: Use, host: RoleHost<KeepalivedVars>): readonly Find
       severity: 'error',
       rule: 'check-port-wrong',
       what: `Keepalived checks HAProxy on port ${checked}, but HAProxy answers on ${healthPort}`,
-      why: 'every check fails, every host is in FAULT, and no host has the addresses',
+      why: 'every check fails, every host is in FAULT, and no host has the virtual IPs',
       next: `set keepalived_check_port: ${healthPort}`,
     },
   ];
@@ -129,7 +129,7 @@ function vipOutsideSubnet(use: Use, { name, address, vars }: RoleHost<Keepalived
       ...use.at(name, instance === MAIN ? 'keepalived_vips' : 'keepalived_instances'),
       severity: own === undefined ? 'warning' : 'hint',
       rule: 'vip-outside-subnet',
-      what: `the virtual address ${stray} is in no network of the proxies`,
+      what: `the virtual IP ${stray} is in no network of the proxies`,
       why: `${name} has the address ${address}: other machines and the router look for ${stray.replace(/\/.*/, '')} in another network${own === undefined ? '' : `, unless ${own} has an address in it`}`,
       next: 'use an address in the network of the proxies, or set keepalived_interface to an interface in that network',
     };

@@ -26,9 +26,7 @@ export const ownFiles = onlyOwnFiles({
     OUR_AUTH.test(origins.get(AUTH)?.text ?? '') &&
     origins.get(CONFIG)?.origin !== 'foreign',
   keep: (path) =>
-    path === CONFIG
-      ? 'to keep its virtual addresses, copy their sections to keepalived_extra_config'
-      : undefined,
+    path === CONFIG ? 'to keep its virtual IPs, copy their sections to keepalived_extra_config' : undefined,
   // Also in the content of ts-play: that of auth.conf has the password.
   hidden: (_, text) => withoutPasswords(text),
   async content(path, host, { query, playHosts }) {

@@ -42,7 +42,7 @@ function rejectOutages(hosts: Hosts, { placeOf }: Context): void {
 function validateState(name: string, vars: KeepalivedVars): void {
   if (vars.keepalived_state === 'MASTER' && !vars.keepalived_preempt) {
     throw inputError(
-      `keepalived_state of ${name} is MASTER without keepalived_preempt: a MASTER takes the addresses back whenever it starts`,
+      `keepalived_state of ${name} is MASTER without keepalived_preempt: a MASTER takes over the virtual IPs whenever it starts`,
     );
   }
 }
@@ -61,7 +61,7 @@ function validateInstances(vars: KeepalivedVars, { playHosts }: Context): void {
   const instances = instancesOf(vars);
   for (const [index, { name, virtual_router_id: id, prefer }] of instances.entries()) {
     for (const other of instances.slice(index + 1)) {
-      if (other.name === name) throw inputError(`two groups of addresses have the name ${name}`);
+      if (other.name === name) throw inputError(`two groups of virtual IPs have the name ${name}`);
       if (other.virtual_router_id === id) {
         throw inputError(
           `${name} and ${other.name} both have virtual_router_id ${id}: each group needs a different one`,
@@ -109,7 +109,9 @@ function validateAgreement(hosts: Hosts): void {
   for (const [name, value] of Object.entries(common)) {
     const other = hosts.find(({ vars }) => first && value(vars) !== value(first.vars));
     if (first && other) {
-      throw inputError(`${name} differs between ${first.name} and ${other.name}, which share the addresses`);
+      throw inputError(
+        `${name} differs between ${first.name} and ${other.name}, which share the virtual IPs`,
+      );
     }
   }
   const masters = hosts.filter(({ vars }) => vars.keepalived_state === 'MASTER').map(({ name }) => name);

@@ -75,7 +75,7 @@ export const proofParams = {
 const ledger = {
   type: 'string',
   pattern: '^/',
-  description: 'The directory on the controller for the ledger.',
+  description: 'The directory on the controller for the results (the ledger).',
 } as const;
 
 /** One run of one scenario. */

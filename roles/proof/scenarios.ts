@@ -64,7 +64,7 @@ systemctl start --no-block ${BROKER}`,
     title: 'HAProxy on the VIP holder is killed and kept down',
     faults: (state) => [
       {
-        on: target(holdersOf(state)[0], 'has the virtual address'),
+        on: target(holdersOf(state)[0], 'has the virtual IP'),
         what: 'its HAProxy is killed and kept down',
         start: sh`systemctl mask --runtime --quiet haproxy
 systemctl kill --signal=KILL haproxy`,
@@ -78,7 +78,7 @@ systemctl start --no-block haproxy`,
     title: 'Keepalived on the VIP holder is stopped',
     faults: (state) => [
       {
-        on: target(holdersOf(state)[0], 'has the virtual address'),
+        on: target(holdersOf(state)[0], 'has the virtual IP'),
         what: 'its Keepalived is stopped',
         start: sh`systemctl stop keepalived`,
         undo: sh`systemctl start --no-block keepalived`,
@@ -90,7 +90,7 @@ systemctl start --no-block haproxy`,
     title: 'Keepalived on the VIP holder is killed, and systemd restarts it',
     faults: (state) => [
       {
-        on: target(holdersOf(state)[0], 'has the virtual address'),
+        on: target(holdersOf(state)[0], 'has the virtual IP'),
         what: 'its Keepalived is killed',
         start: sh`systemctl kill --signal=KILL keepalived`,
         undo: sh`systemctl start --no-block keepalived`,
@@ -101,7 +101,7 @@ systemctl start --no-block haproxy`,
     name: 'cut-link',
     title: 'the network link of the VIP holder goes down',
     faults: (state) => {
-      const on = target(holdersOf(state)[0], 'has the virtual address');
+      const on = target(holdersOf(state)[0], 'has the virtual IP');
       const own = [...state.brokers, ...state.proxies].find(({ name }) => name === on)?.address ?? on;
       return [{ on, what: 'its network link goes down', start: linkDown(own), undo: linkUp }];
     },
@@ -203,7 +203,7 @@ function awayFromHolder(state: ClusterState, params: RunParams): string {
   if (!holders.includes(leader)) return leader;
   return target(
     state.brokers.find(({ name }) => !holders.includes(name))?.name,
-    'has a broker but not the virtual address',
+    'has a broker but not the virtual IP',
   );
 }
 

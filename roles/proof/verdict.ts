@@ -12,7 +12,7 @@ export const proofVerdict = defineOperation({
   name: 'rabbit-prove-verdict',
   selfContained: true,
   description:
-    'Writes the ledger of the proof as a report, as JSON and as a web page. Fails when a message was lost.',
+    'Writes the results of the fault-injection test as a report, as JSON and as a web page. Fails when a message was lost.',
   params: verdictParams,
   validate(_params, _hosts, { designOnly }) {
     if (designOnly || process.platform === 'linux') return;
@@ -30,7 +30,7 @@ export const proofVerdict = defineOperation({
       if (started.length === 0 && unstarted.length > 0)
         throw new PlayError({
           kind: 'failed',
-          what: 'no run of the proof has started, so there is no new ledger',
+          what: 'no fault-injection run has started, so there is no new ledger',
           next: 'correct the errors of the runs, and run this again',
         });
       const records: RunRecord[] = [];

@@ -25,7 +25,7 @@ export const rabbitClients = defineRole({
       if (!isDue || first === undefined) return;
       if (context.check) {
         if (marked.length > 0)
-          context.warn('clients failed after an earlier run: the next one tries them again');
+          context.warn('clients failed after an earlier run: the next run tries them again');
         return ({ name }) => record(marked.includes(name), false);
       }
       const { awaitClients } = await import('./await-clients.ts');
@@ -54,7 +54,7 @@ function verdict(broken: readonly string[]): Task {
       // All facts were read before.
       probe: sh`:`,
       holds: () => broken.length === 0 || broken.join('\n'),
-      next: "correct the inventory, or end a broker's alarm, and run this again; status.ts and the brokers' logs say more. To log in as another user, set rabbit_clients_user and rabbit_clients_password",
+      next: "correct the inventory, or clear a broker's alarm, and run this again; status.ts and the brokers' logs have details. To log in as another user, set rabbit_clients_user and rabbit_clients_password",
     },
     ALWAYS,
   );

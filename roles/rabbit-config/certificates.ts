@@ -77,7 +77,7 @@ function checkNode(
   const refuse = (why: string) =>
     inputError(`the certificate in ${origin} can't be used for TLS between nodes`, {
       why,
-      next: 'use one that an authority in rabbit_config_tls_ca has signed for serverAuth and clientAuth, followed by its intermediates',
+      next: 'use a certificate that an authority in rabbit_config_tls_ca has signed for serverAuth and clientAuth, followed by its intermediates',
     });
   if (isSelfSigned(own)) throw refuse('it is self-signed, which Erlang does not accept');
   for (const purpose of ['serverAuth', 'clientAuth'] as const)

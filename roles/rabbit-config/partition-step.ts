@@ -64,7 +64,7 @@ export function decide(
     const env = files.get(name)?.env;
     if (pauses && env !== undefined)
       warn(
-        `${name} reads ${env}, which ts-play does not edit: its rejoin loop ends with each restart, so run this again after one`,
+        `${name} reads ${env}, which ts-play does not edit: its partition watchdog ends with each restart, so run this again after a restart`,
       );
   }
   return outcomes;

@@ -58,7 +58,7 @@ function mismatch({ proxy, broker, link, wanted }: Route, now: Running | undefin
   if (!now?.ports.includes(link.port) || !ports.includes(wanted.port)) return undefined;
   if (now.tlsPorts.includes(link.port) === hasTls) return undefined;
   if (hasTls && proxy.setting(haproxySettings, 'haproxy_tls_port') !== undefined)
-    return `the brokers would expect TLS on port ${wanted.port}, but HAProxy ends TLS on haproxy_tls_port and connects without it: set haproxy_backend_port to a port in rabbit_config_listeners, or remove haproxy_tls_port`;
+    return `the brokers would expect TLS on port ${wanted.port}, but HAProxy terminates TLS on haproxy_tls_port and connects without it: set haproxy_backend_port to a port in rabbit_config_listeners, or remove haproxy_tls_port`;
   return link.port === wanted.port
     ? `port ${link.port} of the brokers would ${hasTls ? 'get' : 'lose'} TLS, which the proxies pass through, so that their clients could no longer connect. Open another port for that in ${hasTls ? 'rabbit_config_tls_listeners' : 'rabbit_config_listeners'}, and set haproxy_backend_port to it when the clients change`
     : undefined;

@@ -16,7 +16,7 @@ export function entitiesOfFile(path: string, isTaken: IsTaken): readonly Entity[
     const titles = [...taken]
       .filter((each) => each.refusal?.(state) || each.differences(state).length > 0)
       .map(({ title }) => title);
-    return titles.length === 0 ? [] : [`the inventory decides instead of ${path} about: ${few(titles)}`];
+    return titles.length === 0 ? [] : [`the inventory takes precedence over ${path} for: ${few(titles)}`];
   };
   return [
     ...all.filter((each) => !taken.has(each)),

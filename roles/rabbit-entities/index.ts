@@ -129,7 +129,7 @@ function refuse(
   if (reasons.length === 0) return;
   throw new PlayError({
     kind: 'failed',
-    what: `the wanted entities are not possible in this cluster${reasons.length > 1 ? `, for ${reasons.length} reasons` : ''}`,
+    what: `the configured entities are not possible in this cluster${reasons.length > 1 ? `, for ${reasons.length} reasons` : ''}`,
     why: reasons.join('\n'),
     next: 'correct the variables or follow the advice above, then run it again',
     where: { host: name },

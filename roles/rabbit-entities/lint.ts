@@ -14,7 +14,7 @@ export function lintUsers(uses: readonly LintUse<Vars>[]): readonly Finding[] {
             severity: 'warning',
             rule: 'password-weak',
             what: `the password of item ${index + 1} in rabbit_entities_users is easy to guess`,
-            why: 'the broker does not limit the attempts to log in',
+            why: 'the broker does not limit login attempts',
             next: 'set it to the output of: openssl rand -hex 16',
           },
         ];

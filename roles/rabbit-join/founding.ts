@@ -46,7 +46,7 @@ export function refuseSecondCluster(
       `the seed node ${first.name} does not answer, and only ${answers.size} of ${wanted.length} nodes do, none of them in a cluster: this could create a second cluster; start ${first.name}, or set another rabbit_seed`,
     );
   }
-  warn(`${first.name} does not answer: ${founder.node} founds the cluster instead`);
+  warn(`${first.name} does not answer: ${founder.node} is the seed node instead`);
 }
 
 /** @throws PlayError `failed` if several brokers have data and no variable says which of them the others join */

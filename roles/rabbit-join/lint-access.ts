@@ -13,7 +13,7 @@ export function lintAccess(use: LintUse<Vars>, host: RoleHost<Vars>): readonly F
       severity: 'warning',
       rule: 'password-weak',
       what: 'rabbit_admin_password is easy to guess',
-      why: 'this user can read and delete every queue, and the broker does not limit the attempts to log in',
+      why: 'this user can read and delete every queue, and the broker does not limit login attempts',
       next: 'set it to the output of: openssl rand -hex 16',
     });
   }
@@ -39,6 +39,6 @@ export function lintAccess(use: LintUse<Vars>, host: RoleHost<Vars>): readonly F
   // With a port for HTTPS, the plugin opens one for HTTP only if that is configured.
   const http = port('management.tcp.port') ?? (port('management.ssl.port') ? undefined : '15672');
   if (http !== undefined && vars.rabbit_plugins.includes('rabbitmq_management'))
-    open(http, 'management.tcp.ip', 'the management plugin takes passwords over HTTP');
+    open(http, 'management.tcp.ip', 'the management plugin receives passwords over HTTP');
   return findings;
 }

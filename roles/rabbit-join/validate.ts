@@ -30,7 +30,7 @@ function validateNames(hosts: Hosts, playHosts: readonly HostView[]): void {
     if (!playHosts.some((host) => host.name === name)) throw new Error(`${name} is not a host of this play`);
   }
   if (hosts.find(({ name }) => name === seed)?.vars.rabbit_node_type === 'ram') {
-    throw new Error(`rabbit_seed is ${seed}, a ram node: only a disc node can found a cluster`);
+    throw new Error(`rabbit_seed is ${seed}, a ram node: only a disc node can be the seed node`);
   }
 }
 

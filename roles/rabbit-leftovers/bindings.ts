@@ -31,5 +31,5 @@ export function bindingsToQueues<T extends HasThing>(leftovers: readonly T[]): R
 /** Names these bindings in the form that the inventory takes. */
 export function bindingsWarning(bindings: Iterable<HasThing>): string {
   const items = [...bindings].map(({ thing: { what: _, ...binding } }) => JSON.stringify(binding));
-  return `ts-play made bindings that the inventory no longer lists, and they stay because their queues stay: ${few(items)}. To delete them, add them to rabbit_entities_bindings_absent; to keep them, to rabbit_entities_bindings`;
+  return `ts-play created bindings that the inventory no longer lists, and they stay because their queues stay: ${few(items)}. To delete them, add them to rabbit_entities_bindings_absent; to keep them, to rabbit_entities_bindings`;
 }

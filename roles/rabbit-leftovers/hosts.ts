@@ -121,7 +121,7 @@ async function withoutAccount(
   });
   if ((await query([host], exists)).get(host.name) === false) return [];
   warn(
-    `${host.name}: ts-play made the ${what} ${name}, which the inventory no longer lists. It stays; to delete it, run there: ${sh`${`${what}del`} ${name}`}`,
+    `${host.name}: ts-play created the ${what} ${name}, which the inventory no longer lists. It stays; to delete it, run there: ${sh`${`${what}del`} ${name}`}`,
   );
   return undefined;
 }

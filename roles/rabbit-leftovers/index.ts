@@ -16,7 +16,7 @@ const readableRecords: Gate = {
       .filter(([, { hasOthers }]) => hasOthers)
       .map(
         ([host]) =>
-          `${HOST_RECORD} on ${host} has lines that this ts-play can't read: use the newer one that wrote them, or remove them`,
+          `${HOST_RECORD} on ${host} has lines that this ts-play can't read: use the newer version that wrote them, or remove them`,
       );
   },
 };

@@ -18,7 +18,9 @@ export function isIn(hosts: readonly HostView[], host: HostView): boolean {
 export function isWhole({ hosts, playHosts, warn }: Context): boolean {
   const missing = playHosts.filter((host) => !isIn(hosts, host)).map(({ name }) => name);
   if (missing.length > 0)
-    warn(`what the inventory no longer lists stays until a run succeeds on ${missing.join(', ')} too`);
+    warn(
+      `resources that the inventory no longer lists stay until a run succeeds on ${missing.join(', ')} too`,
+    );
   return missing.length === 0;
 }
 

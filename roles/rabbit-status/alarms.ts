@@ -4,7 +4,7 @@ import type { Health } from '../domain/rabbitmq/facts/health.ts';
 import type { Seen } from './seen.ts';
 
 export const ALARM_ADVICE =
-  'do what each problem says: site.ts does not clear alarms, and does not restart brokers during an alarm';
+  'follow the advice for each problem: site.ts does not clear alarms, and does not restart brokers during an alarm';
 
 /** The alarms of the cluster, each with its figures and what ends it. */
 export function alarmsOf(view: Health | undefined, { health, checklists }: Seen): readonly string[] {

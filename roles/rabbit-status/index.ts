@@ -34,11 +34,11 @@ import { type Status, statusOf } from './status.ts';
 import { wantedPlugins } from './unlike.ts';
 import { vars } from './vars.ts';
 
-/** Shows the cluster, its proxies and its virtual addresses on one screen. Changes nothing. */
+/** Shows the cluster, its proxies and its virtual IPs on one screen. Changes nothing. */
 export const rabbitStatus = defineRole({
   name: 'rabbit-status',
   selfContained: true,
-  description: 'Shows the cluster on one screen: nodes, alarms, queues, proxies, virtual addresses.',
+  description: 'Shows the cluster on one screen: nodes, alarms, queues, proxies, virtual IPs.',
   prefix: 'rabbit_status_',
   vars,
   steps: [

@@ -41,10 +41,10 @@ export function partitionRisks(
     .map(queueTitle);
   return [
     unguarded.length > 0 &&
-      `${unguarded.join(', ')}: a broker that was frozen stays partitioned despite pause_minority, gets clients, and confirms messages that its restart discards; site.ts installs the rejoin loop against this, without a restart, if the inventory does not have rabbit_config_partition_handling: keep`,
+      `${unguarded.join(', ')}: a broker that was frozen stays partitioned despite pause_minority, gets clients, and confirms messages that its restart discards; site.ts installs the partition watchdog to prevent this, without a restart, if the inventory does not have rabbit_config_partition_handling: keep`,
     healing.length > 0 &&
       `${healing.join(', ')}: after a network partition, one side restarts and discards the messages that it has confirmed meanwhile (cluster_partition_handling = autoheal); with three or more brokers, set rabbit_config_partition_handling: pause_minority`,
     mirrored.length > 0 &&
-      `mirrored queues can lose confirmed messages or hang when only two of the brokers lose each other, and can lose what a frozen broker confirms in the moment when it continues: ${few(mirrored)}; quorum queues don't: migrate-queues.ts or blue-green.ts`,
+      `mirrored queues can lose confirmed messages or hang when only two of the brokers lose contact, and can lose what a frozen broker confirms just as it resumes: ${few(mirrored)}; quorum queues don't: migrate-queues.ts or blue-green.ts`,
   ].filter((text) => text !== false);
 }

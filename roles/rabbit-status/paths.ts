@@ -39,7 +39,9 @@ export async function pathsOf(
   ];
   return {
     faults: [
-      ...(answers.size === 0 ? ['no host could try the way of clients: check rabbit_status_clients'] : []),
+      ...(answers.size === 0
+        ? ['no host could test the client connections: check rabbit_status_clients']
+        : []),
       ...virtual.flatMap((endpoint) => missingGreeting(endpoint, answers) ?? []),
       ...proxies.flatMap(faultsOf),
     ],

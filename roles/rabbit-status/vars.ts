@@ -15,7 +15,7 @@ export const vars = {
         type: 'boolean',
         default: false,
         description:
-          'Also list the queues that can grow until the disk is full: those without a maximum length or size.',
+          'Also list the queues that can grow until the disk is full: queues without a maximum length or size.',
       },
     }),
     rabbit_status_clients: {

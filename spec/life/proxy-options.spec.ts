@@ -217,7 +217,7 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
       site(['--role', 'haproxy-build', ...options, ...settings, ...more]);
     const reloaded = await change();
     assert.equal(reloaded.code, 0, troubles(reloaded));
-    assert.match(JSON.stringify(reloaded.events), /connections from before end after 5s at the latest/);
+    assert.match(JSON.stringify(reloaded.events), /existing connections end after 5s at the latest/);
     const worker = () => on(PROXY, `echo 'show info' | socat - UNIX:${SOCKET} | grep ^Pid:`);
     const before = await worker();
     const file = join(folder, 'working');

@@ -50,7 +50,7 @@ function trialOf({ stdout, stderr }: Reply, { source, sha256 }: Recipe): Trial {
   const lines = stderr.split('\n').filter(Boolean);
   const end = lines.pop() ?? '';
   const [, tool, code] = /^(\w+) (\d+)$/.exec(end) ?? [];
-  if (code === undefined) throw new Error(`unexpected output of the trial of a download: '${stderr}'`);
+  if (code === undefined) throw new Error(`unexpected output of the download test: '${stderr}'`);
   const hasTool = tool === 'curl' || tool === 'wget';
   const [sum] = stdout.split(' ');
   const found = (trouble?: string) => ({ hasTool, trouble });

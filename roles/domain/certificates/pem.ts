@@ -54,7 +54,7 @@ export function keyIn(pem: Pem, password?: Secret): KeyObject {
   const key = attempt(() => createPrivateKey({ key: block, passphrase: password?.reveal() ?? '' }));
   if (key !== undefined) return key;
   if (!isEncrypted(pem)) throw inputError(`${pem.origin} contains no unencrypted PEM private key`);
-  const what = password ? 'the password does not open the key in' : 'no password is set for the key in';
+  const what = password ? 'the password does not decrypt the key in' : 'no password is set for the key in';
   throw inputError(`${what} ${pem.origin}`, { next: 'decrypt it: openssl pkey -in KEY -out PLAIN_KEY' });
 }
 

@@ -42,7 +42,7 @@ function weaknessOf(certificate: X509Certificate): string | undefined {
 function unusableKeyOf(certificate: X509Certificate): string | undefined {
   const { asymmetricKeyType: type, asymmetricKeyDetails: details } = certificate.publicKey;
   const isUsable = type === 'ec' ? CURVES.includes(details?.namedCurve ?? '') : type !== 'dsa';
-  return isUsable ? undefined : `a kind of key that TLS 1.3 lacks (${keyOf(certificate)})`;
+  return isUsable ? undefined : `a key type that TLS 1.3 does not support (${keyOf(certificate)})`;
 }
 
 /** As in `RSA 1024`. */

@@ -84,7 +84,7 @@ function failures({ place, protocol, visits, isDead, isCurrent }: Tried): readon
     tls && { kind: 'broken', text: `the TLS handshake of ${clients} fails at ${place} (${tls.why})` },
     other && {
       kind: isCurrent ? 'broken' : 'doubt',
-      text: `the certificate at ${place} is not the one of the inventory, so no login was tried there`,
+      text: `the certificate at ${place} differs from the certificate in the inventory, so no login was tried there`,
     },
     answer && { kind: 'broken', text: `${clients} can't log in at ${place} (${answer.why})` },
   ];

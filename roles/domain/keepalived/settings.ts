@@ -73,7 +73,7 @@ export const keepalivedVars = {
     keepalived_preempt: {
       type: 'boolean',
       default: false,
-      description: 'Whether a host that comes back takes the addresses from the host that has them',
+      description: 'Whether a recovered host with a higher priority takes over the virtual IPs',
     },
     keepalived_interface: {
       type: 'string',
@@ -86,7 +86,7 @@ export const keepalivedVars = {
       minimum: 1,
       maximum: 254,
       description:
-        "The host with the highest priority gets the addresses. Default: 254, 253, … in the play's order of hosts",
+        "The host with the highest priority gets the virtual IPs. Default: 254, 253, … in the play's order of hosts",
     },
     keepalived_vips: {
       type: 'array',
@@ -118,7 +118,7 @@ export const keepalivedVars = {
       },
       default: [],
       description:
-        'More groups of addresses, each with its own preferred host: `name`, `virtual_router_id`, `vips`, and `prefer`, the host with the highest priority for the group. Default of `prefer`: the second host for the first of these groups, and so on',
+        'More groups of virtual IPs, each with its own preferred host: `name`, `virtual_router_id`, `vips`, and `prefer`, the host with the highest priority for the group. Default of `prefer`: the second host for the first of these groups, and so on',
     },
     keepalived_auth_pass: {
       type: 'string',
@@ -127,7 +127,7 @@ export const keepalivedVars = {
       maxLength: 8,
       pattern: '^[A-Za-z0-9_.,:+=/@%^*-]+$',
       description:
-        'Password of the group, at most 8 characters. It prevents mistakes, not attacks: VRRP sends it unencrypted',
+        'The VRRP password, at most 8 characters. It prevents mistakes, not attacks: VRRP sends it unencrypted',
     },
     keepalived_advert_int: {
       type: 'integer',
@@ -135,7 +135,7 @@ export const keepalivedVars = {
       maximum: 255,
       default: 1,
       description:
-        'Seconds between two advertisements. A dead holder is replaced after a little more than three of these intervals',
+        'Seconds between two advertisements. A standby replaces a failed host after a little more than three of these intervals',
     },
     keepalived_unicast: {
       type: 'boolean',
@@ -159,13 +159,13 @@ export const keepalivedVars = {
       type: 'integer',
       minimum: 1,
       default: 2,
-      description: 'Failed checks after which the host gives up the addresses',
+      description: 'Failed checks after which the host releases the virtual IPs',
     },
     keepalived_check_rise: {
       type: 'integer',
       minimum: 1,
       default: 2,
-      description: 'Successful checks after which the host can take the addresses again',
+      description: 'Successful checks after which the host can take the virtual IPs again',
     },
     keepalived_script_user: {
       type: 'string',

@@ -113,12 +113,12 @@ async function vipError(context: Context, wrong: readonly Misplaced[], seconds: 
     kind: 'failed',
     what:
       holders.length === 0
-        ? `no host took the virtual address ${vip} within ${seconds} s`
-        : `the virtual address ${vip} is on ${holders.join(' and ')} at the same time`,
+        ? `no host took the virtual IP ${vip} within ${seconds} s`
+        : `the virtual IP ${vip} is on ${holders.join(' and ')} at the same time`,
     why: [...states].map(([host, text]) => `${host}: ${text.replaceAll('\n', '; ')}`).join('\n'),
     next:
       holders.length === 0
-        ? 'check that HAProxy is healthy: a host in state FAULT gives up its addresses. See journalctl -u keepalived'
+        ? 'check that HAProxy is healthy: a host in state FAULT releases its virtual IPs. See journalctl -u keepalived'
         : 'allow VRRP (IP protocol 112, multicast) between these hosts, or set keepalived_unicast',
   });
 }

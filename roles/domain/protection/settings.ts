@@ -13,7 +13,7 @@ export const protectionVars = {
     enum: ['check', 'manage', 'ignore'],
     default: 'check',
     description:
-      'For brokers and proxies on which firewalld or ufw runs. `check`: refuse the run if it blocks the cluster. `manage`: open what the roles need.',
+      'For brokers and proxies on which firewalld or ufw runs. `check`: fail if the firewall blocks the cluster. `manage`: open the ports that the roles need.',
   },
   rabbit_firewall_clients: {
     ...networks,

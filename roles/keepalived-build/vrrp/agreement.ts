@@ -54,7 +54,7 @@ function longPassword(instance: Instance): readonly Finding[] {
       ...instance.at('auth_pass'),
       severity: 'warning',
       rule: 'auth-pass-long',
-      what: `auth_pass has ${length} characters, but only the first ${AUTH_LENGTH} count`,
+      what: `auth_pass has ${length} characters, but only the first ${AUTH_LENGTH} are used`,
       why: 'VRRP ignores the rest, so passwords with the same beginning are equal; it sends them in the clear',
       next: `use a password of at most ${AUTH_LENGTH} characters`,
     },
@@ -96,7 +96,7 @@ function reusedId(instance: Instance, other: Instance): Finding {
     severity: near || instance.host === other.host ? 'error' : 'hint',
     rule: 'vrrp-router-id-twice',
     what: `virtual_router_id ${instance.routerId} is used for ${other.vips.join(', ')} and for ${instance.vips.join(', ')}`,
-    why: `on the same network they treat each other's announcements as their own, and one of them gets no address${near ? '' : ' (on different networks this is no problem)'}`,
+    why: `on the same network they treat each other's advertisements as their own, and one of them gets no address${near ? '' : ' (on different networks this is no problem)'}`,
     next: 'use a different id for each group of addresses',
   };
 }
@@ -128,7 +128,7 @@ function differences(instance: Instance, other: Instance): readonly Finding[] {
             severity: 'error' as const,
             rule: 'vrrp-disagree',
             what: `${keyword} differs: ${theirs} on ${other.host}, ${ours} on ${instance.host}`,
-            why: 'each host drops the announcements of the other, assumes that it is dead, and takes the address too',
+            why: 'each host drops the advertisements of the other, assumes that it is dead, and takes the address too',
             next: `use the same ${keyword} on both`,
           },
         ],

@@ -80,7 +80,7 @@ function sleepsTooLong(rows: readonly string[], { timeout, name }: Watch): reado
       severity: 'error',
       rule: 'check-script-too-slow',
       what: `the check sleeps ${seconds} s and is killed after ${timeout} s`,
-      why: `the limit of ${name} is its \`timeout\`, or its \`interval\` if that is not set; a killed check counts as failed`,
+      why: `the timeout of ${name} is its \`timeout\`, or its \`interval\` if that is not set; a killed check counts as failed`,
       next: 'remove the sleep from the check',
     },
   ];

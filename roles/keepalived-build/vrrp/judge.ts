@@ -165,7 +165,7 @@ function reasons(
   if (waiting.length > 0) {
     const names = waiting.map(({ host }) => host).join(' and ');
     return {
-      why: `${figures}: that would be enough, but with nopreempt ${names} never takes over from a host that still sends announcements`,
+      why: `${figures}: that would be enough, but with nopreempt ${names} never takes over from a host that still sends advertisements`,
       next,
     };
   }

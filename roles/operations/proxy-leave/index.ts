@@ -20,11 +20,11 @@ import { forgetDrain } from '../support/drain-forgotten.ts';
 import { refuseInPlay } from '../support/leaving.ts';
 import { params } from './params.ts';
 
-/** Moves the virtual addresses of a proxy to another one, then stops it. For a play on the proxies that stay. */
+/** Moves the virtual IPs of a proxy to another one, then stops it. For a play on the proxies that stay. */
 export const proxyLeave = defineOperation({
   name: 'proxy-leave',
   selfContained: true,
-  description: 'Moves the virtual addresses of a proxy to the remaining ones, then stops it.',
+  description: 'Moves the virtual IPs of a proxy to the remaining proxies, then stops it.',
   params,
   validate: ({ host }, _hosts, { playHosts }) => refuseInPlay(playHosts, host),
   steps: ({ host }) => [
@@ -100,7 +100,7 @@ async function isReachable({ query, warn }: StepContext<NoVars>, host: string): 
   });
   if (answers.has(host)) return true;
   warn(
-    `${host} can't be reached: when it is back, stop keepalived and haproxy there before it takes over a virtual address`,
+    `${host} can't be reached: when it is back, stop keepalived and haproxy there before it takes over a virtual IP`,
   );
   return false;
 }

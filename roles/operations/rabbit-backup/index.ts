@@ -40,7 +40,7 @@ export const rabbitBackup = defineOperation({
       const last = inFolder(to, 'failed', backupsIn).at(-1);
       if (last !== undefined && last.tag !== tag)
         warn(
-          `${last.path} is of another cluster, and restore.ts takes it only by its name after this backup`,
+          `${last.path} belongs to another cluster: after this backup, restore.ts uses that file only if you specify its name`,
         );
       const path = check ? undefined : inFolder(to, 'failed', (folder) => saveBackup(folder, document, tag));
       verifyBackup(path, document);

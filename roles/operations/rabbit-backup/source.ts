@@ -39,7 +39,9 @@ export function sourceOf(
       // Without an answer it may run. That matters only if such members can be a majority.
       return (other === undefined || isActive(other)) && missingFor(view).length > members.length / 2;
     });
-    return rivals.length > 0 ? `${view.node} is cut off from ${rivals.join(', ')}, which may run` : undefined;
+    return rivals.length > 0
+      ? `${view.node} is cut off from ${rivals.join(', ')}, which may be running`
+      : undefined;
   };
 
   const candidates = among.flatMap((host) => {

@@ -78,7 +78,7 @@ async function decide(context: Context, progress: Switch | undefined, isAsked: b
   const switched = proxies.filter(mayHaveSwitched);
   if (switched.length === 0) return true;
   if (isAsked) {
-    const what = `the switch has begun on ${few(switched)}, so the new cluster may have newer messages: there is no way back`;
+    const what = `the switch has begun on ${few(switched)}, so the new cluster may have newer messages: the migration cannot be rolled back`;
     throw new PlayError({ kind: 'failed', what, next: `${CONTINUE}, without --back` });
   }
   const behind = proxies.filter((name) => sides.get(name) !== 'new');

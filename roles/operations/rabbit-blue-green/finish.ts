@@ -103,7 +103,7 @@ async function verify(context: Context, { shortest_pause }: Params): Promise<voi
     throw new PlayError({
       kind: 'failed',
       what,
-      next: `stop the clients that connect past the proxies, and ${CONTINUE}`,
+      next: `stop the clients that bypass the proxies, and ${CONTINUE}`,
     });
   }
   const reasons = [
@@ -112,7 +112,7 @@ async function verify(context: Context, { shortest_pause }: Params): Promise<voi
       : []),
     ...(strays.length > 0
       ? [
-          `these clients have used the old cluster past the proxies; if they return to it, nothing moves their messages: ${few(strays)}`,
+          `these clients have connected directly to the old cluster; if they return to it, nothing moves their messages: ${few(strays)}`,
         ]
       : []),
   ];

@@ -26,7 +26,7 @@ export const rabbitBlueGreen = defineOperation({
   params,
   validate(_params, hosts, { playHosts }) {
     const left = namesOf(playHosts).filter((name) => !namesOf(hosts).includes(name));
-    if (left.length > 0) throw new Error(`all proxies must switch together: don't leave out ${few(left)}`);
+    if (left.length > 0) throw new Error(`all proxies must switch together: don't exclude ${few(left)}`);
   },
   steps: () => [
     step('let the clients into the new cluster', async ({ hosts, group, query, handOff }) => {

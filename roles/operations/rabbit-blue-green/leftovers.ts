@@ -58,8 +58,8 @@ export function refuseStalePolicies(
   if (commands.length === 0) return;
   throw new PlayError({
     kind: 'failed',
-    what: 'the new cluster has policies that the old one does not have, and they could drop moved messages',
+    what: 'the new cluster has policies that the old cluster does not have, and they could drop moved messages',
     why: commands.join('\n'),
-    next: `type these commands on a new broker; then ${CONTINUE_OR_BACK}`,
+    next: `run these commands on a new broker; then ${CONTINUE_OR_BACK}`,
   });
 }

@@ -82,7 +82,7 @@ export function linksTried({ bases, secrets }: Destination, vhosts: readonly str
     start: 'switching:try_links',
     data: [bases, vhosts],
     secrets,
-    next: `let the old brokers reach the AMQP port of the new ones, without the PROXY protocol; then ${CONTINUE_OR_BACK}`,
+    next: `let the old brokers reach the AMQP port of the new brokers, without the PROXY protocol; then ${CONTINUE_OR_BACK}`,
   });
 }
 

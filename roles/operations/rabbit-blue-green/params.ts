@@ -15,7 +15,7 @@ export const params = {
       type: 'boolean',
       default: false,
       description:
-        'Give up an unfinished migration before its switch: clients and messages return to the old cluster.',
+        'Roll back an unfinished migration before its switch: clients and messages return to the old cluster.',
     },
   },
 } as const satisfies VarsSchema;

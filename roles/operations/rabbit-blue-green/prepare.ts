@@ -109,7 +109,7 @@ export function definitionsCopied(params: Params): RoleUse {
       const entities = (await context.query([actor], askEntities([]))).get(actor.name);
       const extra = now && entities && !context.check ? leftovers({ survey: now, entities }, old) : [];
       if (extra.length > 0)
-        context.warn(`the new cluster keeps what the old one does not have: ${few(extra)}`);
+        context.warn(`the new cluster keeps what the old cluster does not have: ${few(extra)}`);
       // Before the queues, which get their members from them. The role ha-policy completes them.
       const own = (target.policies ?? []).filter(
         (policy) =>
@@ -126,7 +126,8 @@ export function definitionsCopied(params: Params): RoleUse {
 }
 
 export function blocked(blockers: readonly string[]): PlayError {
-  const what = 'something blocks the migration now that the new cluster runs; clients stay on the old one';
+  const what =
+    'something blocks the migration now that the new cluster runs; clients stay on the old cluster';
   return new PlayError({ kind: 'failed', what, why: blockers.join('\n'), next: CONTINUE_OR_BACK });
 }
 

@@ -55,6 +55,6 @@ export function refuseClients(clients: readonly SurveyedClient[]): void {
   throw new PlayError({
     kind: 'failed',
     what: `clients still use the old cluster, and nothing moves their messages: ${few(namesOfClients(clients))}`,
-    next: `keep the old cluster running; stop these clients or point them at the new one, and ${CONTINUE}`,
+    next: `keep the old cluster running; stop these clients or point them at the new cluster, and ${CONTINUE}`,
   });
 }

@@ -49,7 +49,7 @@ export const rabbitForget = defineOperation({
         return (host) => (host.name === acting ? tasks : []);
       }
       if (running !== undefined) throw otherRuns(node, running[1].node);
-      if (others.length === 0) throw new Error(`the play has no other member than ${node}`);
+      if (others.length === 0) throw new Error(`the play has no member other than ${node}`);
       const [chosen, disk] = lastStopped(others);
       if (disk.members.includes(node)) warn(`queues that are only on ${node} are lost`);
       return (host) =>
@@ -81,7 +81,7 @@ export function findNode(
   const [found, ...others] = new Set(known.filter((node) => isOnHost(node, name)));
   if (others.length > 0)
     throw new Error(
-      `several nodes have the host name ${name}: write one of ${[found, ...others].join(', ')}`,
+      `several nodes have the host name ${name}: specify one of ${[found, ...others].join(', ')}`,
     );
   return found;
 }
@@ -111,7 +111,7 @@ function refuseQueues(node: string, view: Health): void {
 function noneRuns(node: string): PlayError {
   return new PlayError({
     kind: 'failed',
-    what: `no other member than ${node} runs, so no node can forget it`,
+    what: `no member other than ${node} runs, so no node can forget it`,
     next: "start the cluster with start-cluster.ts; if it reports that it can't start without that node: -e offline=true",
   });
 }
@@ -127,7 +127,7 @@ function otherRuns(node: string, other: string): PlayError {
 function withoutMajority(node: string): PlayError {
   return new PlayError({
     kind: 'failed',
-    what: `${node} can't be forgotten now, also not offline: this cluster keeps its metadata in Khepri, which needs a majority of running nodes`,
+    what: `${node} can't be forgotten now, not even offline: this cluster keeps its metadata in Khepri, which needs a majority of running nodes`,
     next: 'start a majority of the nodes, then run this again without --offline; if that is impossible, start-cluster.ts shows the options',
   });
 }

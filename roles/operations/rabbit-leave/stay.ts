@@ -34,6 +34,6 @@ function rejection(host: string, reasons: Reasons, state: string): Task {
     // All facts were read before.
     probe: sh`:`,
     holds: () => reasons.join('\n') || true,
-    next: `${host} ${state}: solve this, then run it again`,
+    next: `${host} ${state}: fix the problem, then run this again`,
   });
 }

@@ -33,7 +33,7 @@ export const canMigrate: Gate = {
     const left = playHosts.filter(({ name }) => nodes.has(name) && !next.some((host) => host.name === name));
     return [
       ...versionProblems([...nodes.values()].flatMap(({ live }) => (live?.running && live.version) || [])),
-      ...(left.length > 0 ? ['queues belong to the whole cluster: leave out --limit, and use --vhost'] : []),
+      ...(left.length > 0 ? ['queues belong to the whole cluster: omit --limit, and use --vhost'] : []),
     ];
   },
 };

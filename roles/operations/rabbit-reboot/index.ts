@@ -51,7 +51,7 @@ export function rebootRolling(
   if (proxyGroup !== usual && !groups.has(proxyGroup))
     throw new Error(`proxy_group is ${proxyGroup}, which is not a group of the inventory`);
   if (given.always && reboot === false)
-    throw new Error('always reboots every host: remove it, or reboot: false');
+    throw new Error('always reboots every host: remove either always or reboot: false');
   const proxies = groups.get(proxyGroup) ?? [];
   const common = { become: true, anyErrorsFatal: true };
   const all = { ...common, hosts: proxies.length > 0 ? `brokers:${proxyGroup}` : 'brokers' };

@@ -7,7 +7,7 @@ export const params = {
     always: {
       type: 'boolean',
       default: false,
-      description: 'Reboot every host, not only those that need it.',
+      description: 'Reboot every host, not only the hosts that need a reboot.',
     },
     upgrade: {
       type: 'boolean',

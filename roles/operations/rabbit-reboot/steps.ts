@@ -115,7 +115,7 @@ async function turnOf(context: Context, host: HostView, job: Job): Promise<Turn 
   const isForAll = job.always || job.tasks !== undefined;
   const isDone = !job.anew && (await ask(context, host, askIsDone(wordFor(job, host))));
   if (isDone && isForAll)
-    context.warn(`${host.name} was already done by the interrupted run that this one continues`);
+    context.warn(`${host.name} was already processed by the interrupted run that this one continues`);
   if (isDone) await noteRestarts(context, !isOnlyProxy(host, job.proxy_group));
   const updates = (job.upgrade && (await ask(context, host, askUpdates()))) || [];
   if (updates.length > 0 && context.check) {

@@ -26,7 +26,7 @@ export function readBackup(from: string, file: string | undefined): Chosen {
       next:
         others.length > 0
           ? `name one of its other files with --file: ${others.join(', ')}`
-          : `make one with ts-play backup.ts -i INVENTORY --to ${from}`,
+          : `create one with ts-play backup.ts -i INVENTORY --to ${from}`,
     });
   }
   const path = newest?.path ?? given;
@@ -46,7 +46,7 @@ function readable<T>(path: string, read: () => T, earlier?: Backup): T {
     throw inputError(`${path} can't be restored`, {
       why: messageOf(error),
       next: earlier
-        ? `take the backup before it: --from ${earlier.path}`
+        ? `use the previous backup: --from ${earlier.path}`
         : 'specify a directory created by backup.ts with --from',
     });
   }
@@ -62,7 +62,7 @@ export function ownHistory(
   queues: readonly QueueHealth[],
 ): string | undefined {
   const own = ofOthers.findLast(({ tag }) => tag === tagOf(clusterId));
-  if (own !== undefined) return `this cluster has a backup of its own, ${own.path}`;
+  if (own !== undefined) return `this cluster has its own backup, ${own.path}`;
   const { queues: saved = [] } = JSON.parse(document) as { readonly queues?: readonly QueueHealth[] };
   const known = new Set(saved.map(queueTitle));
   const unknown = queues.filter(

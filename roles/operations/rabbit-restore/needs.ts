@@ -75,7 +75,7 @@ export async function refuseLacking(
     kind: 'failed',
     what: 'nothing is restored, because the cluster lacks what the definitions need',
     why: reasons.join('\n'),
-    next: `add ${additions.join('; ')}. Then run site.ts, and this again. Or restore a copy of the file without these items`,
+    next: `add ${additions.join('; ')}. Then run site.ts, and run this again. Or restore a copy of the file without these items`,
   });
 }
 

@@ -40,7 +40,7 @@ export function chooseFile(
       path === undefined
         ? 'they are saved before a playbook removes, stops or upgrades a broker'
         : `there are ${all.join(', ') || 'no saved definitions'}`,
-    next: 'for a backup on the controller, add --from FOLDER',
+    next: 'for a backup on the controller, add --from DIRECTORY',
   });
 }
 

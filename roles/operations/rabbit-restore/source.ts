@@ -45,7 +45,9 @@ export function onController(
   const earlier = ofOthers.at(-1);
   // A scheduled backup of a new, empty cluster hides those of the lost one.
   if (earlier)
-    warn(`the directory also has backups of another cluster; for its newest, use --from ${earlier.path}`);
+    warn(
+      `the directory also has backups of another cluster; for its newest backup, use --from ${earlier.path}`,
+    );
   return {
     host: 'the controller',
     path,

@@ -43,7 +43,7 @@ function mnesia(host: string, lost: readonly string[]): readonly string[] {
 
 function khepri(host: string): readonly string[] {
   return [
-    `if that is impossible, and what only the lost nodes had may be lost: as root on ${host}, which becomes a cluster of one that the others join again:`,
+    `if that is impossible, and you accept losing the data that only the lost nodes had: as root on ${host}, which becomes a single-node cluster that the others join again:`,
     `    systemctl start --no-block ${BROKER_SERVICE}`,
     `    ${byHand('rabbitmqctl force_standalone_khepri_boot')}`,
     '  if the lost nodes come back together, they may form a second cluster: site.ts then changes nothing until you decide which one to keep',

@@ -23,7 +23,7 @@ export async function stopStaleSide(
     throw new PlayError({
       kind: 'input',
       what: `rejoin names "${unknown.join(',')}", which is not a broker of this run`,
-      next: `name hosts among ${hosts.map(({ name }) => name).join(', ')}; status.ts shows the stale side`,
+      next: `choose from ${hosts.map(({ name }) => name).join(', ')}; status.ts shows the stale side`,
     });
   const disks = await query(playHosts, askEvidence);
   refuseSilent(disks);

@@ -105,7 +105,7 @@ export function unready(
       : []),
     ...(into4 && mirrored.length > 0
       ? [
-          `${to} has no mirrored queues, and these would be on one node only: ${mirrored.join(', ')}; make them quorum queues with migrate-queues.ts first, or move to a new cluster with blue-green.ts`,
+          `${to} has no mirrored queues, and these queues would be on one node only: ${mirrored.join(', ')}; make them quorum queues with migrate-queues.ts first, or move to a new cluster with blue-green.ts`,
         ]
       : []),
     ...(into4 && mirroring.length > 0

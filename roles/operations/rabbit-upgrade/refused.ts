@@ -13,7 +13,7 @@ const REFUSED = {
   transient_nonexcl_queues: {
     since: '4.3',
     what: 'queues that are neither durable nor exclusive',
-    next: 'declare them as one of both',
+    next: 'declare them as durable or exclusive',
     permit: true,
   },
   queue_master_locator: {
@@ -25,7 +25,7 @@ const REFUSED = {
   queue_version: {
     since: '4.3',
     what: 'queues with x-queue-version 1',
-    next: 'declare them without it',
+    next: 'declare them without that argument',
     permit: false,
   },
 } as const;

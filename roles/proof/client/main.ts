@@ -78,7 +78,7 @@ async function stop(work: string): Promise<void> {
     await sleep(200);
   }
   if (existsSync(figures)) process.exit(0);
-  console.error(`the clients wrote no figures: see ${join(work, 'log')}`);
+  console.error(`the clients wrote no results: see ${join(work, 'log')}`);
   process.exit(1);
 }
 

@@ -143,9 +143,9 @@ function againstRun(record: RunRecord): readonly string[] {
     ...(faults.length === 0 ? [`${name}: no host recorded a fault`] : []),
     ...failures.map((failure) => `${name}: ${failure}`),
     ...(settled.at === null ? [`${name}: did not settle: ${settled.reasons.join('; ')}`] : []),
-    ...(vip.ticks === 0 ? [`${name}: no host recorded the virtual address`] : []),
+    ...(vip.ticks === 0 ? [`${name}: no host recorded the virtual IP`] : []),
     ...(double > 0
-      ? [`${name}: two hosts had the virtual address for ${double} ms after the cluster had settled`]
+      ? [`${name}: two hosts had the virtual IP for ${double} ms after the cluster had settled`]
       : []),
   ];
 }

@@ -90,7 +90,7 @@ export function describeContents(): void {
       const played = await run(JSON.stringify(FILE));
       assert.equal(played.code, 0, troubles(played));
       assert.deepEqual(tasksWith('changed', played), tasksWith('changed', predicted));
-      assert.match(played.stdout, /the inventory decides instead of \S+ about: user guest/);
+      assert.match(played.stdout, /the inventory takes precedence over \S+ for: user guest/);
       const queues = await rabbit<readonly Record<string, string>[]>(
         'hadoop003',
         'list_queues -p shop name policy',

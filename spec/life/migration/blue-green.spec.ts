@@ -192,7 +192,7 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
     const path = join(packageRoot, 'playbooks', 'blue-green.ts');
     const refused = await tsPlay([path, '-i', inventory, '-e', `lab_name=${LAB}`, '--back']);
     assert.notEqual(refused.code, 0);
-    assert.match(refused.stderr, /going back is another one/);
+    assert.match(refused.stderr, /returning to the old cluster requires a new migration/);
   });
 
   it('leaves quorum queues with their policies, and nothing to do for itself and for site.ts', async () => {

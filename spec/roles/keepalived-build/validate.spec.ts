@@ -86,7 +86,7 @@ describe('further groups of addresses', () => {
   it('must have different names, router ids and addresses', () => {
     const one = (changed: Partial<typeof further>) =>
       validate({ keepalived_instances: [{ ...further, ...changed }] });
-    assert.throws(() => one({ name: 'proxies' }), /two groups of addresses have the name proxies/);
+    assert.throws(() => one({ name: 'proxies' }), /two groups of virtual IPs have the name proxies/);
     assert.throws(() => one({ virtual_router_id: 51 }), /both have virtual_router_id 51/);
     assert.throws(() => one({ vips: ['192.0.2.200'] }), /192\.0\.2\.200 twice/);
     assert.throws(() => one({ vips: ['here'] }), /not an IPv4 address/);

@@ -77,7 +77,7 @@ describe('the ledger', () => {
           ticks: 9,
         },
       },
-      /two hosts had the virtual address for 1000 ms after the cluster had settled/,
+      /two hosts had the virtual IP for 1000 ms after the cluster had settled/,
     ],
   ];
   for (const [name, differs, words] of wrong) {

@@ -203,7 +203,7 @@ describe('the role rabbit-clients', () => {
     };
     const { tours, error } = await played(world);
     assert.deepEqual(tours.get('a')?.fronts[1]?.tls, { certificates: [raw], mayRefuse: false });
-    assert.match(error, /the certificate at 192.0.2.200:5671, p:5671 is not the one of the/);
+    assert.match(error, /the certificate at 192.0.2.200:5671, p:5671 differs from the certificate in the/);
     assert.equal((await played({ ...world, limit: ['a'] })).error, '');
   });
 

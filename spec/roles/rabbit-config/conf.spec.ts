@@ -146,7 +146,7 @@ describe('the role rabbit-config refuses', () => {
     hidden('c', "'x#y'");
     assert.throws(() => hidden('c', 'x\ny'), /secret_settings: the value of "c" contains a line break/);
     assert.throws(() => hidden('a', 'x'), /secret_settings sets a, which another variable sets, too/);
-    assert.throws(() => hidden('c', 'x#y'), /the value of "c" contains #, with which a comment begins/);
+    assert.throws(() => hidden('c', 'x#y'), /the value of "c" contains #, which starts a comment/);
   });
 
   it('a setting that the broker is too old for', () => {

@@ -88,7 +88,7 @@ describe('the validation of rabbit-join', () => {
     );
     assert.throws(
       () => validate([host('a'), host('b', { ...ram, rabbit_seed: 'b' })].reverse()),
-      /only a disc node can found a cluster/,
+      /only a disc node can be the seed node/,
     );
     for (const password of [' x', 'x ', 'x\ny', 'x\n']) {
       assert.throws(
@@ -184,7 +184,7 @@ describe('the second step of rabbit-join', () => {
     const { c: _, ...rest } = fresh;
     const found = await seed(three.slice(1), { b: fresh.b, c: fresh.c });
     assert.equal(found.seed, c);
-    assert.deepEqual(found.warnings, ['a does not answer: rabbit@c founds the cluster instead']);
+    assert.deepEqual(found.warnings, ['a does not answer: rabbit@c is the seed node instead']);
     assert.deepEqual((await seed(three.slice(0, 2), rest)).warnings, []);
   });
 

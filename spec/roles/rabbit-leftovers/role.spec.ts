@@ -68,7 +68,7 @@ describe('the role rabbit-leftovers', function () {
       ['policies "/" "one"', 'one: plugin rabbitmq_shovel'],
     );
     hasAll(await site.run({}, { limit: 'one,three' }));
-    assert.match(site.warnings.join(), /stays until a run succeeds on two too/);
+    assert.match(site.warnings.join(), /stay until a run succeeds on two too/);
   });
 
   it('neither records nor removes in a playbook that gives the roles variables', async () => {

@@ -51,7 +51,7 @@ export const backendVars = {
     type: 'string',
     pattern: '^[0-9]+(us|ms|s|m|h|d)$',
     default: '3h',
-    description: 'How long a broker may send nothing',
+    description: 'Idle timeout for connections to brokers',
   },
   haproxy_proxy_protocol: {
     type: 'boolean',

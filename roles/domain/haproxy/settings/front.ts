@@ -53,7 +53,7 @@ export const frontVars = {
     type: 'string',
     pattern: '^[0-9]+(us|ms|s|m|h|d)$',
     default: '3h',
-    description: 'How long a client may send nothing; TCP keepalive detects dead clients earlier',
+    description: 'Idle timeout for client connections; TCP keepalive detects dead clients earlier',
   },
   haproxy_keepalive_idle: {
     type: 'string',
@@ -74,6 +74,6 @@ export const frontVars = {
     pattern: '^[0-9]+(us|ms|s|m|h|d)$',
     default: '30m',
     description:
-      'How long connections from before a reload may stay open on the first proxy. The second one gives them twice this time, and so on, so that they do not all end together',
+      'How long connections from before a reload may stay open on the first proxy. The second proxy allows twice as long, and so on, so that they do not all end together',
   },
 } as const satisfies VarsSchema['properties'];

@@ -67,6 +67,6 @@ export const installVars = {
   haproxy_group: {
     type: 'string',
     default: 'haproxy',
-    description: 'The group of that user, which may use the runtime socket',
+    description: 'The group of haproxy_user, which may use the runtime socket',
   },
 } as const satisfies VarsSchema['properties'];

@@ -48,7 +48,7 @@ const jobEnded = defineTask<Pick<Job, 'title' | 'next'>, Answer<JobState>>({
     if (job?.state === 'running') return [{ what: 'the broker is still at work' }];
     const why =
       'why' in answer
-        ? `the broker does not answer, and may still be at work: ${answer.why}`
+        ? `the broker does not answer, and may still be running the migration job: ${answer.why}`
         : (job?.why ?? 'the broker has stopped or restarted meanwhile');
     throw new PlayError({ kind: 'failed', what: `could not ${title}`, why, next });
   },

@@ -37,7 +37,7 @@ export function parseProgress(text: string): Progress | undefined {
     throw new PlayError({
       kind: 'failed',
       what: `${PROGRESS_FILE} has format ${format}, and this ts-play reads only format ${FORMAT}`,
-      next: 'finish the migration with the ts-play that began it',
+      next: 'finish the migration with the version of ts-play that started it',
     });
   }
   const texts = [progress.way, progress.startedAt, progress.phase, progress.next];
@@ -50,7 +50,7 @@ export function parseProgress(text: string): Progress | undefined {
   throw new PlayError({
     kind: 'failed',
     what: `${PROGRESS_FILE} is damaged`,
-    next: 'replace it with the copy of another host of the migration',
+    next: 'replace it with the copy from another host of the migration',
   });
 }
 

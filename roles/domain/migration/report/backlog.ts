@@ -10,7 +10,7 @@ export function ofBacklog(queue: SurveyedQueue, survey: Survey, target: Target):
   if (queue.type === 'stream' || queue.name.startsWith('amq.')) {
     const why = queue.type === 'stream' ? 'the offsets of a stream' : 'a name that the broker has chosen';
     const remedy = 'let its consumers finish; if you accept this, its messages stay on the old cluster';
-    return [blocker('unmovable', `it has messages, and ${why} can not move to another cluster`, remedy)];
+    return [blocker('unmovable', `it has messages, and ${why} cannot move to another cluster`, remedy)];
   }
   // The part of its limit that the backlog takes; 0 without a limit.
   const share = Math.max(
@@ -51,7 +51,7 @@ export function ofBacklog(queue: SurveyedQueue, survey: Survey, target: Target):
           (share >= 0.5 ? blocker : difference)(
             'limit',
             'its backlog and new messages together may exceed its length limit, and the broker would drop some',
-            'leave out --shortest-pause, or raise the limit',
+            'omit --shortest-pause, or raise the limit',
           ),
         ]
       : []),
@@ -87,7 +87,7 @@ function tooLarge(
   );
   const stored = survey.vhosts.find(({ name }) => name === queue.vhost)?.largest ?? 0;
   const remedy = `let consumers take it, or add max_message_size: ${survey.maxMessageSize} to rabbit_config_settings of the new brokers`;
-  const over = `the new cluster takes at most ${formatSize(limit)}`;
+  const over = `the new cluster accepts at most ${formatSize(limit)}`;
   if (average > limit)
     return [blocker('message-size', `it has a message of ${formatSize(average)} or more; ${over}`, remedy)];
   if (queue.type === 'classic' && stored > limit && queue.bytes + ENVELOPE >= stored)

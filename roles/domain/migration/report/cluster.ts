@@ -47,7 +47,7 @@ export function judgeCluster(
             difference(
               'many-queues',
               `${quorum} quorum queues need much memory and many files`,
-              'keep the less important ones classic',
+              'keep the less important queues classic',
             ),
           ),
         ]
@@ -82,7 +82,7 @@ function ofMessages(survey: Survey, queues: readonly PlannedQueue[], target: Tar
     ...about(
       difference(
         'priority',
-        'from 4.0 on, quorum queues deliver messages with a high priority first, and a full one drops them first; these queues ignore that property now',
+        'from 4.0 on, quorum queues deliver messages with a high priority first, and a full queue drops them first; these queues ignore that property now',
         `if publishers set it and the order matters, ${KEEP}`,
       ),
       ({ queue, converts }) =>
@@ -91,7 +91,7 @@ function ofMessages(survey: Survey, queues: readonly PlannedQueue[], target: Tar
     ...about(
       difference(
         'x-death',
-        'RabbitMQ 4 does not count on in the header x-death of a message that a client has published again, so a limit of retries that reads it is never reached; these queues dead-letter',
+        'RabbitMQ 4 does not increment the count in the header x-death of a message that a client has published again, so a retry limit that reads it is never reached; these queues dead-letter',
         'make such clients keep the count in a custom header (Spring AMQP does from 3.2 on)',
       ),
       ({ queue }) => isNewOn4 && settingOf(queue, 'dead-letter-exchange', survey) !== undefined,
@@ -99,7 +99,7 @@ function ofMessages(survey: Survey, queues: readonly PlannedQueue[], target: Tar
     ...about(
       difference(
         'stream-properties',
-        'streams of RabbitMQ 4 give back other properties, such as a delivery_mode where the publisher set none',
+        'streams of RabbitMQ 4 return different properties, such as a delivery_mode where the publisher set none',
         'if their consumers read properties, try them on the new version',
       ),
       ({ queue }) => isNewOn4 && queue.type === 'stream',
@@ -107,7 +107,7 @@ function ofMessages(survey: Survey, queues: readonly PlannedQueue[], target: Tar
     ...about(
       difference(
         'cc',
-        'a dead letter that gets another routing key keeps its header CC, so a client that publishes it again with its headers makes copies; these queues set one',
+        'a dead letter that gets another routing key keeps its header CC, so a client that publishes it again with its headers makes copies; these queues set a dead-letter routing key',
         'let such clients remove that header',
       ),
       ({ queue }) => isNewOn4 && settingOf(queue, 'dead-letter-routing-key', survey) !== undefined,
@@ -179,7 +179,7 @@ function ofNewCluster(survey: Survey, target: Target): readonly Judged[] {
         name,
         blocker(
           'link',
-          `this ${component} runs inside the old cluster, and its addresses may mean that cluster`,
+          `this ${component} runs inside the old cluster, and its addresses may refer to that cluster`,
           'remove it now and set it again afterwards; if you accept this, it runs there until the switch, and then on the new cluster',
         ),
       ),

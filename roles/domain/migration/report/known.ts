@@ -130,6 +130,6 @@ export function remarksOf<Use>(
     const rules = Object.hasOwn(table, name) ? table[name] : undefined;
     if (rules !== undefined) return rules.flatMap((rule) => rule(use) ?? []);
     const reason = `it has ${noun} ${name}, and ts-play does not know whether that behaves as before`;
-    return blocker('unknown', reason, 'do without it, or try it on a copy and accept this');
+    return blocker('unknown', reason, 'remove it, or try it on a test cluster and accept this');
   });
 }

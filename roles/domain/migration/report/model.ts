@@ -113,7 +113,7 @@ export const blocker = (rule: string, reason: string, remedy: string): Remark =>
 });
 
 /** The end of many remedies. */
-export const KEEP = 'keep the queue classic, with one copy: --classic NAME';
+export const KEEP = 'keep the queue classic and unreplicated: --classic NAME';
 
 export const since = ({ version }: Pick<Target, 'version'>, first: string): boolean =>
   compareVersions(version, first) >= 0;

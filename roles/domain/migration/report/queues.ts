@@ -23,7 +23,7 @@ export function queueRemarks(
       ? [
           blocker(
             'down',
-            'it is down or does not answer, so its messages can not be counted or moved',
+            'it is down or does not answer, so its messages cannot be counted or moved',
             'start its node, or delete the queue',
           ),
         ]
@@ -50,7 +50,7 @@ function ofSettings(planned: PlannedQueue, survey: Survey, target: Target): read
 function ofDropped({ dropped }: PlannedQueue): readonly Remark[] {
   const others = dropped.filter((key) => key !== 'x-max-priority');
   if (others.length === 0) return [];
-  const reason = `it loses ${others.join(' and ')}: clients may still send that while the queue exists, but can not create it so`;
+  const reason = `it loses ${others.join(' and ')}: clients may still send that while the queue exists, but cannot create the queue with it`;
   return [difference('arguments', reason, 'remove it from the declaration')];
 }
 
@@ -72,10 +72,14 @@ function ofRemaining(queue: SurveyedQueue, target: Target): readonly Remark[] {
     why === undefined
       ? difference(
           'classic',
-          `it stays classic, with one copy${copies}; so do new queues of its virtual host that are declared without a type`,
+          `it stays classic and unreplicated${copies}; so do new queues of its virtual host that are declared without a type`,
           'migrate-queues.ts converts it later',
         )
-      : difference('classic', `${why}${copies}`, 'for copies, declare a durable queue with a fixed name'),
+      : difference(
+          'classic',
+          `${why}${copies}`,
+          'for replication, declare a durable queue with a fixed name',
+        ),
     ...(!queue.durable && !queue.exclusive
       ? refused('transient_nonexcl_queues', 'queues that are neither durable nor exclusive')
       : []),

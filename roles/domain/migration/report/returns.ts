@@ -39,25 +39,25 @@ export function judgeReturns(
   const remark = (some: typeof all, rule: string, reason: string, remedy: string) =>
     some.length > 0 ? [{ ...difference(rule, reason, remedy), queues: some.map(({ id }) => id) }] : [];
   const drops =
-    dropping.length > 0 ? `; these have no dead-letter exchange, and drop it: ${names(dropping)}` : '';
+    dropping.length > 0 ? `; these queues have no dead-letter exchange, and drop it: ${names(dropping)}` : '';
   const matters = {
     'delivery-limit': remark(
       gaining,
       'delivery-limit',
-      `quorum queues count returns in the header x-delivery-count, and give up a message that consumers return more often than their delivery-limit (default: ${DELIVERY_LIMIT})${drops}`,
+      `quorum queues count returns in the header x-delivery-count, and drop or dead-letter a message that consumers return more often than their delivery-limit (default: ${DELIVERY_LIMIT})${drops}`,
       'give them a dead-letter exchange, or from 4.0 on a policy with delivery-limit -1 (ha_policy_delivery_limit)',
     ),
     requeue: [
       ...remark(
         toFront,
         'requeue',
-        `a quorum queue with a delivery limit delivers a requeued message next; these get a limit, and now put such a message behind all others: ${names(toFront)}`,
+        `a quorum queue with a delivery limit delivers a requeued message next; these queues get a limit, and now put such a message behind all others: ${names(toFront)}`,
         'if consumers requeue a message to try it later, set a policy with delivery-limit -1 (ha_policy_delivery_limit)',
       ),
       ...remark(
         toEnd,
         'requeue',
-        `a quorum queue without a delivery limit puts a requeued message behind all others; these will have no limit, and now deliver such a message next: ${names(toEnd)}`,
+        `a quorum queue without a delivery limit puts a requeued message behind all others; these queues will have no limit, and now deliver such a message next: ${names(toEnd)}`,
         'if the order matters, set a policy with a high delivery-limit (ha_policy_delivery_limit)',
       ),
     ],

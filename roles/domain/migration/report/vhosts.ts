@@ -47,7 +47,7 @@ export function outlookOf(
   const has = (sign: RegExp) => survey.exchanges.some((each) => each.vhost === vhost && sign.test(each.name));
   const whole = sh`--classic ${idOf({ kind: 'vhost', name: vhost })}`;
   const remedy =
-    'set ha_policy_default_queue_type: keep for the brokers: new queues without a type are then classic, with one copy';
+    'set ha_policy_default_queue_type: keep for the brokers: new queues without a type are then classic and unreplicated';
   const delays = (what: string) =>
     turnsQuorum ? [blocker('default-type', `${what} would be quorum queues; ${NOT_RENEWED}`, remedy)] : [];
   const idle = queues
@@ -55,17 +55,17 @@ export function outlookOf(
     .map(({ queue }) => queue.name);
   const celery = blocker(
     'celery',
-    `it has the exchanges of Celery, whose workers can not consume from a quorum queue before Celery 5.5; that concerns ${idle.length > 0 ? few(idle) : 'its new queues'}`,
+    `it has the exchanges of Celery, whose workers cannot consume from a quorum queue before Celery 5.5; that concerns ${idle.length > 0 ? few(idle) : 'its new queues'}`,
     `keep the queues of Celery classic with --classic NAME and accept this for the others, or all with ${whole}; if none exists yet, ${remedy}`,
   );
   const general = difference(
     'default-type',
-    `new durable queues without a type are quorum queues. That breaks delay queues, as of Symfony and Laravel: ${NOT_RENEWED}. It also breaks new queues with x-max-priority, x-queue-mode or global QoS`,
+    `new durable queues without a type are quorum queues. That breaks delay queues, as used by Symfony and Laravel: ${NOT_RENEWED}. It also breaks new queues with x-max-priority, x-queue-mode or global QoS`,
     `if applications create such queues, ${remedy}`,
   );
   const blockers = [
     ...(has(SIGNS.symfony)
-      ? delays('it has the exchange delays, as of Symfony Messenger, whose delay queues')
+      ? delays('it has the exchange delays, as used by Symfony Messenger, whose delay queues')
       : []),
     ...(has(SIGNS.celery) && (idle.length > 0 || turnsQuorum) ? [celery] : []),
   ];

@@ -73,9 +73,9 @@ export function refuseSilent(disks: ReadonlyMap<string, Evidence>): void {
     if (silent === undefined) continue;
     throw new PlayError({
       kind: 'failed',
-      what: `${node} runs, but does not answer, so it can't be taken for stopped`,
+      what: `${node} runs, but does not answer, so it can't be treated as stopped`,
       why: silent,
-      next: `look at it with status.ts, or stop it: systemctl stop ${BROKER_SERVICE}`,
+      next: `inspect it with status.ts, or stop it: systemctl stop ${BROKER_SERVICE}`,
     });
   }
 }

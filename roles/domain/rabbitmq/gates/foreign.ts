@@ -17,7 +17,7 @@ export const foreignExpected: Gate = {
         ['root', BROKER_USER].includes(foreign.user) ||
         host.setting(joinSettings, 'rabbit_service') === 'keep';
       return [
-        ...(isTrusted ? [] : ['if this is the right one, set rabbit_service: keep; otherwise stop it']),
+        ...(isTrusted ? [] : ['if this is the intended broker, set rabbit_service: keep; otherwise stop it']),
         ...(unit === 'active' || host.setting(joinSettings, 'rabbit_nofile') === undefined
           ? []
           : ['remove rabbit_nofile, which is a setting of the service']),

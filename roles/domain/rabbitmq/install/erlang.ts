@@ -56,7 +56,7 @@ export async function unusable(
 
 /** What to do if the repositories lack the broker or its Erlang. */
 export const USE_UPSTREAM =
-  "take RabbitMQ and Erlang from RabbitMQ's own repositories with rabbit_source: { upstream: true }";
+  "install RabbitMQ and Erlang from RabbitMQ's own repositories with rabbit_source: { upstream: true }";
 
 function remedy(source: Source): string {
   if (source.kind !== 'repositories')

@@ -105,7 +105,7 @@ export function otherBroker(
     wanted.source.kind === 'repositories'
       ? `set rabbit_version: ${plainVersion(version)}`
       : `set rabbit_source to the file of ${plainVersion(version)}`;
-  const what = `RabbitMQ ${plainVersion(version)} is installed, but the variables of this host want ${wanted.version}`;
+  const what = `RabbitMQ ${plainVersion(version)} is installed, but the variables of this host specify ${wanted.version}`;
   return compareVersions(version, wanted.version) > 0
     ? `${what}; a downgrade is not possible: ${keep}`
     : `${what}; upgrade the cluster: ts-play upgrade-rolling.ts -i INVENTORY -e version=${wanted.version}; or ${keep}`;

@@ -72,7 +72,7 @@ function areRight({ fingerprints: found }: Keys, { keyUrls, fingerprints }: Layo
 function verified(keys: Keys | string | undefined, url: string, { fingerprints }: Layout): Keys {
   if (typeof keys !== 'object')
     throw new Error(
-      `the key ${url} can't be downloaded (${keys ?? 'no answer'}): the host needs the package ca-certificates and a way to that server; or set rabbit_source.keys and rabbit_source.mirror to a copy`,
+      `the key ${url} can't be downloaded (${keys ?? 'no answer'}): the host needs the package ca-certificates and access to that server; or set rabbit_source.keys and rabbit_source.mirror to a copy`,
     );
   if (keys.fingerprints.length === 0)
     throw new Error(`${url} is not an armoured public key: check the host's proxy and rabbit_source.keys`);

@@ -47,7 +47,7 @@ function reasonOf(found: Leaders | undefined): string | undefined {
   if (missing.length > 0) return `${missing.join(', ')} is not in service`;
   return (
     counts &&
-    `${counts}. A queue stays if it gets dead letters or has no copy in sync on another broker, and a mirrored one also if it is long or synchronises only by hand`
+    `${counts}. A queue stays if it gets dead letters or has no synchronised replica on another broker, and a mirrored queue also stays if it is long or synchronises only by hand`
   );
 }
 

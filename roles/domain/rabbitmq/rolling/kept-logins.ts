@@ -27,7 +27,7 @@ function logsIn(host: string, user: string, logins: Logins): Task {
     probe: logins.script,
     holds: (reply) => verdictOf(logins.parse(reply).value),
     within: 15,
-    next: 'check the settings for authentication, and enable their plugins in a run before. If that user is meant to be kept out, set rabbit_clients_user and rabbit_clients_password, or rabbit_clients_login: false',
+    next: 'check the settings for authentication, and enable their plugins in an earlier run. If that user is meant to be kept out, set rabbit_clients_user and rabbit_clients_password, or rabbit_clients_login: false',
   });
 }
 

@@ -11,7 +11,7 @@ import { serversIn } from './server.ts';
 const SEPARATOR = 'servers of the broker';
 
 const NEXT =
-  'to see why the proxy does not use the other brokers, run: ts-play status.ts. If a changed setting has cut them off, take it back and run: ts-play site.ts. If the proxies have the old settings, run: ts-play site.ts --role haproxy-build';
+  'to see why the proxy does not use the other brokers, run: ts-play status.ts. If a changed setting has cut them off, revert it and run: ts-play site.ts. If the proxies have the old settings, run: ts-play site.ts --role haproxy-build';
 
 const isUsable = ({ up, state }: Server) => up && state === 'ready';
 

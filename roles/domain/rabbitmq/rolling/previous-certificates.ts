@@ -92,6 +92,6 @@ esac
 printf '%s\n' "$answer"`,
     holds: ({ stdout }) => stdout === 'ok' || `a handshake fails with the new certificate or key: ${stdout}`,
     within: 15,
-    next: `the log of ${host} says more: check the key's password and kind, and the settings ssl_options.*`,
+    next: `the log of ${host} has details: check the key's password and type, and the settings ssl_options.*`,
   });
 }

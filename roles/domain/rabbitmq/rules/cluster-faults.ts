@@ -37,7 +37,7 @@ export function clusterFaults(observed: ObservedCluster): readonly string[] {
   });
   const different = [...divergence(views)].map(
     ([node, what]) =>
-      `${node} has different metadata than the other members: ${what}. ${restart([node], hosts)}, so that it copies theirs`,
+      `${node} has different metadata than the other members: ${what}. ${restart([node], hosts)}, so that it copies their metadata`,
   );
   // A node that was cut off is also missing for the others and differs from them: report only the partition.
   return split ? [`${describeSplit(split)}. ${wayOut(split, hosts)}`] : [...missing, ...different];

@@ -75,7 +75,7 @@ export function wayOut({ kept, stale, rival }: Split, hosts: ReadonlyMap<string,
   const named = (nodes: readonly string[]) => nodes.map((node) => hosts.get(node) ?? node).join();
   const others = [...kept, ...stale].filter((node) => !rival?.includes(node));
   const instead = rival
-    ? ` (both sides have the same size: --rejoin ${named(others)} keeps the other one)`
+    ? ` (both sides have the same size: --rejoin ${named(others)} keeps the other side)`
     : '';
-  return `ts-play start-cluster.ts -i INVENTORY --rejoin ${named(stale)} moves the messages of the stale side to the other one, and restarts it; its other changes are lost${instead}. Only if its messages may be lost too, run as root on ${named(stale)}: systemctl restart ${BROKER_SERVICE}`;
+  return `ts-play start-cluster.ts -i INVENTORY --rejoin ${named(stale)} moves the messages of the stale side to the other side, and restarts it; its other changes are lost${instead}. Only if its messages may be lost too, run as root on ${named(stale)}: systemctl restart ${BROKER_SERVICE}`;
 }

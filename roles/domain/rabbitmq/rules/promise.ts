@@ -8,7 +8,7 @@ export const MIRRORED: Limit = {
   severity: 'hint',
   rule: 'mirrored-queues',
   what: 'before RabbitMQ 4.0 this results in mirrored queues',
-  why: 'they can lose confirmed messages when a frozen broker continues, and can lose them or hang in a partial partition',
+  why: 'they can lose confirmed messages when a frozen broker resumes, and can lose them or hang in a partial partition',
   next: 'use quorum queues: migrate-queues.ts or blue-green.ts converts a cluster, and a new one needs ha_policy_replication: quorum',
 };
 

@@ -10,7 +10,7 @@ export const vars = {
       formerly: ['rabbit_proxy_protocol'],
       default: false,
       description:
-        'All AMQP listeners expect the PROXY protocol. Clients that connect without it are refused, so the proxies must send it.',
+        'All AMQP listeners expect the PROXY protocol. Clients that connect without it are rejected, so the proxies must send it.',
     },
     rabbit_config_partition_handling: {
       type: 'string',
@@ -82,7 +82,7 @@ export const vars = {
       minimum: 1,
       default: 300,
       description:
-        'Seconds to wait until a broker can restart safely after a configuration change. After that the run fails, and the next one tries again.',
+        'Seconds to wait until a broker can restart safely after a configuration change. After that the run fails, and the next run tries again.',
     },
     rabbit_config_proxy_group: {
       type: 'string',
@@ -94,7 +94,7 @@ export const vars = {
       additionalProperties: { type: 'string', coerce: true },
       default: {},
       description:
-        'More lines for rabbitmq.conf, such as `heartbeat: 30`. Diffs show them, so names of secrets, such as `default_pass`, are refused: use `rabbit_config_secret_settings`.',
+        'More lines for rabbitmq.conf, such as `heartbeat: 30`. Diffs show them, so names of secrets, such as `default_pass`, are rejected: use `rabbit_config_secret_settings`.',
     },
     rabbit_config_secret_settings: {
       type: 'object',
@@ -114,7 +114,7 @@ export const vars = {
       type: 'string',
       minLength: 1,
       description:
-        'Path on the controller: a file with this content, instead of `rabbit_config_advanced`. Never shown either.',
+        'Path on the controller: a file with the content of advanced.config, instead of `rabbit_config_advanced`. Never shown either.',
     },
     rabbit_config_keep: {
       type: 'array',

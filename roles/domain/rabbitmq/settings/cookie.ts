@@ -22,7 +22,7 @@ export const vars = {
     },
     erlang_cookie_seed: {
       type: 'string',
-      description: "The host whose cookie the others get. Default: the play's first host.",
+      description: "The host whose cookie is copied to the other hosts. Default: the play's first host.",
     },
     erlang_install: {
       type: 'boolean',

@@ -78,7 +78,7 @@ export const vars = {
         ['name'],
       ),
       description:
-        'Users: `name`, `password`, `tags`, `limits` (`max-connections`, `max-channels`). Without `password`, it stays unchanged.',
+        'Users: `name`, `password`, `tags`, `limits` (`max-connections`, `max-channels`). Without `password`, the current password is kept.',
     },
     rabbit_entities_users_absent: { ...names, description: 'Users to delete.' },
     rabbit_entities_permissions: {

@@ -16,7 +16,7 @@ export const vars = {
       type: 'array',
       items: { type: 'string' },
       default: ['rabbitmq-server'],
-      description: 'The packages of the broker, its own first.',
+      description: 'The packages of the broker, with the server package first.',
     },
     ...installVars,
     rabbit_service: {
@@ -60,7 +60,7 @@ export const vars = {
       items: { type: 'string' },
       default: [],
       description:
-        'Hosts whose data may be destroyed so that they can join. A node with data is refused unless its host is listed here.',
+        'Hosts whose data may be destroyed so that they can join. A node with data is rejected unless its host is listed here.',
     },
     rabbit_allow_partial: {
       type: 'boolean',
@@ -78,7 +78,7 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Let upgrade-rolling.ts install a version that refuses some of the current clients or queues.',
+        'Let upgrade-rolling.ts install a version that rejects some of the current clients or queues.',
     },
     rabbit_plugins: {
       type: 'array',

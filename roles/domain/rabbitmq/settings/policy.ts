@@ -17,7 +17,7 @@ export const vars = {
       enum: ['empty', 'all', 'none'],
       default: 'empty',
       description:
-        'Which other virtual hosts of the inventory get a copy of the policy: those that have no queues yet, `all`, or `none`.',
+        'Which other virtual hosts of the inventory get a copy of the policy: the virtual hosts that have no queues yet, `all`, or `none`.',
     },
     ha_policy_pattern: {
       type: 'string',
@@ -41,7 +41,7 @@ export const vars = {
       type: 'integer',
       minimum: 1,
       description:
-        'Number of copies in mode `exactly`, including the leader. Default: a majority of the nodes (n/2+1).',
+        'Number of replicas in mode `exactly`, including the leader. Default: a majority of the nodes (n/2+1).',
     },
     ha_policy_replication: {
       type: 'string',
@@ -66,7 +66,7 @@ export const vars = {
       type: 'integer',
       minimum: -1,
       description:
-        'How often a quorum queue redelivers a message before the message is dead-lettered or dropped; -1 means no limit. Default: unlimited before RabbitMQ 4.0, and 20 from 4.0 on.',
+        'How many times a quorum queue redelivers a message before the message is dead-lettered or dropped; -1 means no limit. Default: unlimited before RabbitMQ 4.0, and 20 from 4.0 on.',
     },
     ha_policy_default_queue_type: {
       type: 'string',

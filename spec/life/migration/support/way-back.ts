@@ -54,7 +54,7 @@ export async function backAfterFaults(given: Switch, stride: number): Promise<nu
     await buildEstate(old, RETURNING);
     assert.ok(await killedRun({ ...kill, at: CHANGE, nth }));
     const back = await run('blue-green', '--back');
-    if (/there is no way back/.test(troubles(back))) {
+    if (/the migration cannot be rolled back/.test(troubles(back))) {
       await succeeds('blue-green', ...(kill.args ?? []));
       await assertWorksOn(fresh, given, `finished after change ${nth}`);
       return round;

@@ -107,7 +107,7 @@ describe('the check of certificates', () => {
     'a root with SHA-1': [signedBy(issue('old', { hash: 'sha1' })), /^$/],
     'a rare curve': [
       [issue('mq', { names, kind: 'secp256k1' })],
-      /^refused: .*TLS 1.3 lacks \(EC secp256k1\)/,
+      /^refused: .*TLS 1.3 does not support \(EC secp256k1\)/,
     ],
     'a key of P-384': [[issue('mq', { names, kind: 'P-384' })], /^$/],
     'one for clients': [[issue('mq', { names, purpose: 'clientAuth' })], /^warning: .* serverAuth/],
@@ -153,7 +153,7 @@ describe('the check of certificates', () => {
         rabbit_config_secret_settings: { 'ssl_options.password': secret(password) },
       });
     assert.deepEqual([opened('open'), opened('open', 'sec1')], ['', '']);
-    assert.match(opened('shut'), /^refused: the password does not open/);
+    assert.match(opened('shut'), /^refused: the password does not decrypt/);
     assert.match(opened('encrypted:abc'), /^warning: only the broker can decrypt/);
     const advanced = { rabbit_config_advanced: secret('[].') };
     assert.match(ofBrokers(leaf.certificate, encrypted('pkcs8'), advanced), /^warning: only the broker/);

@@ -52,7 +52,7 @@ describe('a move of messages', () => {
 
   it('does not take a silent broker for a stopped one', () => {
     assert.throws(() => move()[1]?.assess({ code: 0, stdout: SILENT, stderr: '' }, []), {
-      why: /may still be at work/,
+      why: /may still be running the migration job/,
     });
   });
 

@@ -120,7 +120,7 @@ describe('backups of the definitions', () => {
       [to, first].map((path) => statSync(path).mode & 0o777),
       [0o700, 0o600],
     );
-    assert.match((await backup({ id: 'two' })).warnings, /is of another cluster/);
+    assert.match((await backup({ id: 'two' })).warnings, /belongs to another cluster/);
   });
 
   it('are not written in check mode, or if the export fails', async () => {
@@ -189,7 +189,7 @@ describe('backups of the definitions', () => {
   it('of two clusters in one folder are not mixed up', async () => {
     const own = save('one');
     save('two');
-    await assert.rejects(restore(), { why: new RegExp(`this cluster has a backup of its own, ${own}$`) });
+    await assert.rejects(restore(), { why: new RegExp(`this cluster has its own backup, ${own}$`) });
     assert.ok((await restore({}, { id: 'two' })).warnings.endsWith(`--from ${own}`));
   });
 
@@ -203,7 +203,7 @@ describe('backups of the definitions', () => {
     writeFileSync(bad, '{"queues":[');
     await assert.rejects(restore(), {
       why: /not valid JSON/,
-      next: `take the backup before it: --from ${good}`,
+      next: `use the previous backup: --from ${good}`,
     });
     writeFileSync(bad, '{"queues":[{"name":"orders"}]}');
     await assert.rejects(restore(), { why: /export of a single virtual host/ });

@@ -37,7 +37,7 @@ describe('the way back of blue-green.ts', () => {
             [true, true, ''],
           );
         } else {
-          assert.match(asked.failure, /the switch has begun on .*p2.*no way back/);
+          assert.match(asked.failure, /the switch has begun on .*p2.*cannot be rolled back/);
           assert.deepEqual([asked.titles, failed.titles, failed.failure], [[], [], '']);
         }
       });

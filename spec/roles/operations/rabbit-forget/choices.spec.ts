@@ -117,5 +117,5 @@ describe('where and when rabbit-forget acts', () => {
       assert.rejects(decided(cluster), { name: PlayError.name, kind: 'failed', what }));
 
   it('refuses a play without another member', () =>
-    assert.rejects(decided({ disks: { c: {} }, ...offline }), /no other member than rabbit@c/));
+    assert.rejects(decided({ disks: { c: {} }, ...offline }), /no member other than rabbit@c/));
 });

@@ -16,7 +16,7 @@ describe('the node to forget', () => {
   it('is refused if several members have that host name in different domains', () => {
     const two = { members: ['rabbit@b.one', 'rabbit@b.two'] } as unknown as Evidence;
     assert.equal(found('b.two', two), 'rabbit@b.two');
-    assert.throws(() => found('b', two), /several nodes .* b: write one of rabbit@b\.one, rabbit@b\.two$/);
+    assert.throws(() => found('b', two), /several nodes .* b: specify one of rabbit@b\.one, rabbit@b\.two$/);
   });
 
   it('is undefined if no member has that name', () => {

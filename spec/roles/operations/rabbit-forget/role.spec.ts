@@ -91,7 +91,7 @@ describe('the operation rabbit-forget', () => {
         for (const views of [{}, alone])
           await assert.rejects(
             tasksOf(views, { offline, node }, 'khepri'),
-            /can't be forgotten now, also not offline: .*Khepri/,
+            /can't be forgotten now, not even offline: .*Khepri/,
           );
     const pair = { a: health(lost), b: health({ node: b, ...lost }) };
     assert.equal((await tasksOf(pair, {}, 'khepri')).a?.length, 4);

@@ -228,7 +228,7 @@ describe('the conditions for a migration in place', () => {
   it('refuse mixed versions, a stopped cluster, a limit, and the other way', async () => {
     assert.match(await refusal({ nodes: brokers('3.13.7', '3.12.0') }), /run 3\.12\.0 and 3\.13\.7/);
     assert.match(await refusal({ nodes: {} }), /start-cluster\.ts/);
-    assert.match(await refusal({}, hosts.slice(1)), /leave out --limit/);
+    assert.match(await refusal({}, hosts.slice(1)), /omit --limit/);
     assert.match(
       await refusal({ progress: { ...progress, way: 'blue-green' } }),
       /blue-green\.ts .* is unfinished/,

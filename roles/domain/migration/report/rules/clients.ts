@@ -41,7 +41,7 @@ export function untried({ protocol }: Connection): Remark {
   return blocker(
     'protocol',
     `it speaks ${protocol}, and ts-play does not know whether such a client works as before`,
-    'stop it during the migration, or try it on a copy and accept this',
+    'stop it during the migration, or try it on a test cluster and accept this',
   );
 }
 
@@ -54,7 +54,7 @@ export function insideBroker({ target }: Connection): Remark {
   return target.way === 'blue-green'
     ? blocker(
         'protocol',
-        'it runs inside an old broker, as a static shovel does, and would go on working there',
+        'it runs inside an old broker, as a static shovel does, and would keep running there',
         'remove it from the configuration of the old brokers, and add it to the configuration of the new brokers afterwards',
       )
     : difference(

@@ -15,7 +15,7 @@ export function ring({ hasPassingQueue }: Rebound): Remark | undefined {
   if (!hasPassingQueue) return undefined;
   return difference(
     'ring',
-    'a queue that ends with its client is bound to it, so it gets another ring: keys go to other queues than before, away from their waiting messages',
+    'a queue that ends with its client is bound to it, so it gets a different hash ring: keys go to other queues than before, away from their waiting messages',
     'if the order of each key matters, stop its publishers until its queues are empty, and migrate then',
   );
 }

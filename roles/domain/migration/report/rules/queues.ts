@@ -17,9 +17,9 @@ export function priorities({ queue, converts, target }: Move): Remark | undefine
   if (!since(target, '4.0'))
     return blocker('priorities', `${has}, and quorum queues of ${target.version} ignore priorities`, remedy);
   const now = since(target, '4.3')
-    ? 'has 32 strict priorities, and a message without one counts as 4'
+    ? 'has 32 strict priorities, and a message without one is treated as 4'
     : 'has two priorities: it delivers two messages above 4 for each other one';
-  const create = 'a full one drops other messages; clients can not create it with that argument';
+  const create = 'a full queue drops other messages; clients cannot create it with that argument';
   return difference('priorities', `${has}; a quorum queue ${now}; ${create}`, remedy);
 }
 
@@ -32,7 +32,7 @@ export function renewal({ queue, converts, setting }: Move): Remark | undefined 
     ? difference(
         'renewal',
         `${has}; ${why}, only consuming does`,
-        `if its consumers may be away so long, ${KEEP}`,
+        `if its consumers may be disconnected for that long, ${KEEP}`,
       )
     : blocker(
         'renewal',
@@ -80,7 +80,7 @@ export function singleActive({ queue, converts }: Move): Remark | undefined {
 export function deliveryLimit({ converts, setting }: Move): Remark | undefined {
   const limit = Number(setting('delivery-limit'));
   if (!converts || !(limit >= 0)) return undefined;
-  const reason = `its policy has delivery-limit ${limit}, which a classic queue ignores; a quorum queue gives up a message that is returned more often`;
+  const reason = `its policy has delivery-limit ${limit}, which a classic queue ignores; a quorum queue drops or dead-letters a message that is returned more often`;
   return difference(
     'own-delivery-limit',
     reason,
@@ -90,7 +90,7 @@ export function deliveryLimit({ converts, setting }: Move): Remark | undefined {
 
 export function consumerTimeout({ target, setting }: Move): Remark | undefined {
   if (target.way !== 'blue-green') return undefined;
-  const reason = `it has a consumer timeout of ${Number(setting('consumer-timeout')) / 1000} s, which brokers before 3.12 ignore; the new ones close the channel of a slower consumer`;
+  const reason = `it has a consumer timeout of ${Number(setting('consumer-timeout')) / 1000} s, which brokers before 3.12 ignore; the new brokers close the channel of a slower consumer`;
   return difference('consumer-timeout', reason, 'raise it above the time of the longest job');
 }
 
