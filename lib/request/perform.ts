@@ -9,6 +9,7 @@ import type { RunResult } from '../run/result.ts';
 import { resultOf } from '../run/result.ts';
 import { execute } from '../run/run.ts';
 import { unbegunEvents } from '../run/stop.ts';
+import { setUnfinishedLookup } from '../undo/record/unfinished.ts';
 import { allEnded } from '../util/all-ended.ts';
 import { asPlayError, inputError } from '../util/errors.ts';
 import { unlessAborted } from '../util/interrupt.ts';
@@ -65,6 +66,8 @@ export async function perform(
   if (executor && job.execute)
     throw inputError("plans are made and applied in this process, so they can't have an executor");
   if (executor === undefined) refuseLogin(job, context);
+  const started = Date.now();
+  setUnfinishedLookup(async () => (await import('./unfinished.ts')).findUnfinished(job.request, started));
   const records = recordsOf(job, args);
   let isOpen = false;
   const listeners: RunOptions['onEvent'][] = [

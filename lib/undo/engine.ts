@@ -3,6 +3,7 @@ import type { Author } from '../host/lease/apply-record.ts';
 import type { Shell } from '../host/session.ts';
 import type { Login } from '../model/flow/confirmation.ts';
 import type { Playbook } from '../model/play.ts';
+import type { RecordPlace } from '../model/resources/undo.ts';
 import type { Apply, Assessment, Task } from '../model/task.ts';
 import type { PlayError } from '../util/errors.ts';
 
@@ -37,6 +38,8 @@ export interface RecordedStep {
   readonly playbook: Playbook;
   /** Whether the run writes records, or their directory. */
   readonly setting: boolean | string;
+  /** The records of the runs that this run resumes or retries, newest first. Loaded only for a step that needs them. */
+  readonly unfinished: readonly RecordPlace[];
   readonly signal: AbortSignal | undefined;
   /** @param on the host of a delegated task */
   host(on?: string): HostLogin;

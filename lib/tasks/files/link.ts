@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { newLink } from '../../model/new-path.ts';
+import { renameOver } from '../../model/rename.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -116,5 +117,5 @@ function apply(want: LinkWant, _changes: readonly Change[], { kind }: LinkState)
 ${clear}
 rm -f -- ${beside}
 ln -s -- ${want.to} ${beside}
-${newLink(path, sh`mv -fT -- ${beside} ${path}`)}`;
+${newLink(path, renameOver(beside, path))}`;
 }

@@ -7,7 +7,7 @@ import { type About, FORMAT, type StoredHandler, type StoredRun } from '../store
 import { customStore } from '../store/location.ts';
 import type { Entry, EntryHandler } from './entry.ts';
 import { hasSecret } from './footprint.ts';
-import { recordAfter, recordBefore } from './scripts.ts';
+import { appendEntry, recordAfter, recordBefore } from './scripts.ts';
 
 /** The scripts that record the changes of a batch for `ts-play undo`. */
 export function recordingOf(entry: Entry, step: RecordedStep): Recording {
@@ -16,6 +16,17 @@ export function recordingOf(entry: Entry, step: RecordedStep): Recording {
     before: recordBefore(store, run, entry, aboutOf(entry)),
     after: entry.paths.length + entry.values.length > 0 ? recordAfter(store, run, entry) : undefined,
   };
+}
+
+/**
+ * Records a command that may load the files that an unfinished run changed on a host. The current run may change nothing, and have
+ * no records. The entry then joins the records of the unfinished run.
+ */
+export function continuationOf(entry: Entry, step: RecordedStep, host: string): Recording | undefined {
+  const ids = new Set(step.unfinished.flatMap((place) => (place.host === host ? place.id : [])));
+  if (ids.size === 0) return undefined;
+  const before = appendEntry(customStore(step.setting), [step.author.run, ...ids], entry, aboutOf(entry));
+  return { before, after: undefined };
 }
 
 function runOf({ author, playbook: { lock, plays } }: RecordedStep): StoredRun {

@@ -1,7 +1,7 @@
 // The scripts that write an entry. They run without `set -e`.
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { recordAcls } from '../store/acls.ts';
-import type { About, StoredRun } from '../store/format.ts';
+import { type About, FORMAT, type StoredRun } from '../store/format.ts';
 import {
   defineAddSecret,
   ignoreSecrets,
@@ -45,6 +45,8 @@ const defineCopy = sh`has_room() {
 # shellcheck disable=SC2046,SC2086
 copy() {
   [ $# != 0 ] || return 0
+  # BusyBox's cp fails if a path is named twice.
+  [ $# = 1 ] || { unique=$(printf '%s\n' "$@" | LC_ALL=C sort -u) || return; set -- $unique; }
   size=$(du -kc -- "$@" | tail -n 1)
   size=$((\${size%%[!0-9]*} + 16))
   has_room "$size" || return
@@ -140,6 +142,23 @@ used=$((used + (\${#list} + \${#items}) / 100))
     sh`echo "$used" >"$run/used"
 printf '%s\n' ${text} >"$e.about" && echo ${entry.name} >>"$run/index"`,
   );
+}
+
+/** Appends an entry without paths or values to the first of these runs that has recorded a state, if there is one. */
+export function appendEntry(
+  store: string | undefined,
+  ids: readonly string[],
+  entry: Entry,
+  about: About,
+): Script {
+  return sh`${findStore(store)}
+umask 077
+[ -z "$store" ] || for id in ${ids}; do
+  run=$store/$id
+  [ -e "$run/kept" ] && grep -qF ${`{"version":${FORMAT},`} "$run/run" || continue
+  printf '%s\n' ${JSON.stringify(about)} >"$run"/${entry.name}.about && echo ${entry.name} >>"$run/index" || true >"$run/incomplete"
+  break
+done`;
 }
 
 /** Records the state after the change, and deletes the copies of unchanged files below a directory. */

@@ -11,7 +11,7 @@ import { Transaction } from '../confirmed/transaction.ts';
 import type { HostLogin, RecordedStep, TaskChange } from '../engine.ts';
 import { type Entry, entryOf, randomId } from './entry.ts';
 import { type Footprint, footprintOf, UNKNOWN } from './footprint.ts';
-import { recordingOf } from './recording.ts';
+import { continuationOf, recordingOf } from './recording.ts';
 
 /** The users and hosts, as `USER@HOST`, for which the run has recorded a file. */
 const withChangedFiles = perRun(() => new Set<string>());
@@ -96,10 +96,12 @@ export class StepRecords {
   #recordingOf(entry: Entry, { user, name }: HostLogin): ApplyOptions['recording'] {
     const owner = `${user}@${name}`;
     if (entry.paths.length > 0) withChangedFiles().add(owner);
-    const isNeeded = entry.tasks.some(
-      ({ task }) => isRecorded(task) || (isUnreported(task) && withChangedFiles().has(owner)),
-    );
-    return this.#step.setting && isNeeded ? recordingOf(entry, this.#step) : undefined;
+    if (!this.#step.setting) return undefined;
+    if (entry.tasks.some(({ task }) => isRecorded(task))) return recordingOf(entry, this.#step);
+    if (!entry.tasks.some(({ task }) => isUnreported(task))) return undefined;
+    return withChangedFiles().has(owner)
+      ? recordingOf(entry, this.#step)
+      : continuationOf(entry, this.#step, name);
   }
 }
 

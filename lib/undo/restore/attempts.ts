@@ -5,7 +5,7 @@ import { EXIT } from '../../model/results/exit-code.ts';
 import type { RecordedRun } from '../../model/results/recorded-run.ts';
 
 /** A run that starts later than this after a failed run is not treated as its retry. */
-const RETRY_MS = 60 * 60 * 1000;
+export const RETRY_MS = 60 * 60 * 1000;
 
 /** A run that may have to be rolled back together with the later runs. */
 export interface Attempt {
@@ -52,7 +52,8 @@ export async function attemptsOf(
   return attempts.filter(({ places }) => places.length > 0);
 }
 
-function numberOf(journal: string): number {
+/** The number of a run, from that number or the path of its journal. */
+export function numberOf(journal: string): number {
   return Number.parseInt(basename(journal), 10);
 }
 
@@ -69,7 +70,7 @@ function isRetry(later: RecordedRun, run: RecordedRun): boolean {
 }
 
 /** A host that was never reached does not count: a fleet may always have one. */
-function hasFailed(run: RecordedRun): boolean {
+export function hasFailed(run: RecordedRun): boolean {
   const last = run.events.at(-1)?.event;
   if (last?.type !== 'recap') return true;
   if (last.exitCode !== EXIT.unreachable) return last.exitCode !== EXIT.ok;

@@ -2,6 +2,7 @@
 // and only if no link leads there: its owner may have swapped it.
 import { inMarkerFolders } from '../../model/host-state.ts';
 import { newPath, withSelinux } from '../../model/new-path.ts';
+import { renameOver } from '../../model/rename.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { defineRestoreAcl } from '../store/acls.ts';
 import type { StoredHandler } from '../store/format.ts';
@@ -52,7 +53,7 @@ replace() {
   fi
   save && { [ ! -e "$staging" ] || rm -rf "$staging"; } && mkdir -m 700 "$staging" || return
   stage_copy "$1" && { [ ! -f "$1" ] || [ -L "$1" ] || sync "$staging/old" 2>/dev/null || :; } &&
-    mv -fT "$staging/old" "$name" && restore_label "$1"
+    { ${renameOver(sh`"$staging/old"`, sh`"$name"`)}; } && restore_label "$1"
   set -- $?; rm -rf "$staging"; sync . 2>/dev/null || :; return "$1"
 }`;
 

@@ -1,7 +1,9 @@
 import type { Shell } from '../../../host/session.ts';
+import { isUnreported } from '../../../model/resources/reversible.ts';
 import type { Task } from '../../../model/task.ts';
 import type { HostLogin } from '../../../undo/engine.ts';
 import { StepRecords } from '../../../undo/record/step-records.ts';
+import { unfinishedRecords } from '../../../undo/record/unfinished.ts';
 import { undoSetting } from '../../../undo/store/location.ts';
 import { inputError } from '../../../util/errors.ts';
 import { UNDO } from '../../check-options.ts';
@@ -9,18 +11,29 @@ import type { LoginTarget, Running } from '../running.ts';
 import { logIn, userOf, withLogin } from './login.ts';
 
 /** Connects a step to lib/undo. @throws PlayError `input` for an invalid `TS_PLAY_UNDO` */
-export function stepRecords(
+export async function stepRecords(
   tasks: readonly Task[],
   shell: () => Shell,
   target: (on?: string) => LoginTarget,
   running: Running,
-): StepRecords {
+): Promise<StepRecords> {
   const { author, playbook, options } = running;
   const setting = undoSetting(options.undo);
   if (!UNDO[0](setting)) throw inputError(`TS_PLAY_UNDO must be ${UNDO[1]}, not '${setting}'`);
   const host = (on?: string) => hostLogin(target(on), running);
   const warn = (text: string) => running.emit({ type: 'warning', host: target().host.name, text });
-  return new StepRecords({ tasks, author, playbook, setting, signal: options.signal, host, shell, warn });
+  const unfinished = setting && tasks.some(isUnreported) ? await unfinishedRecords() : [];
+  return new StepRecords({
+    tasks,
+    author,
+    playbook,
+    setting,
+    unfinished,
+    signal: options.signal,
+    host,
+    shell,
+    warn,
+  });
 }
 
 function hostLogin(target: LoginTarget, running: Running): HostLogin {

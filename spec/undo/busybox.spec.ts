@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { link, type Task, tree } from '../../lib/index.ts';
+import { eachWorld, withBusyBox } from './world.ts';
+
+describe('undo with BusyBox', function () {
+  this.timeout('1m');
+  const world = eachWorld();
+  const options = { connect: async () => withBusyBox(world()) };
+
+  async function assertRestored(task: Task): Promise<void> {
+    const before = world().state();
+    await world().change([task], options);
+    assert.notEqual(world().state(), before);
+    const { exitCode, said } = await world().undo({}, options);
+    assert.deepEqual([exitCode, world().state()], [0, before], said);
+  }
+
+  for (const [target, to] of Object.entries({
+    'a directory': 'd',
+    'a loop': 'loop',
+    'a path below a file': 'g/x',
+  }))
+    it(`restores a file that was replaced by a link to ${target}`, async () => {
+      world().sh('mkdir d; ln -s loop loop; echo old | tee f g');
+      await assertRestored(link({ path: world().at('f'), to, force: true }));
+    });
+
+  it('restores a link that was changed from a directory to a file', async () => {
+    world().sh('mkdir d; touch f; ln -s d current');
+    await assertRestored(link({ path: world().at('current'), to: 'f' }));
+  });
+
+  it('restores a file that a task removed together with its directory', async () => {
+    world().sh('mkdir -p ../source app/d; touch ../source/new; echo old >app/d/f');
+    await assertRestored(tree({ source: `${world().top}/source`, path: world().at('app'), delete: true }));
+  });
+});
