@@ -1,14 +1,11 @@
 import type { HostView } from '../../lib/index.ts';
+import { entityThings } from '../domain/made/listed-entities.ts';
 import { entryOf } from '../domain/made/recording.ts';
 import { can } from '../domain/rabbitmq/capabilities.ts';
-import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
-import { presentKinds, topicKinds } from '../domain/rabbitmq/entities/kinds.ts';
 import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
 import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import { entitiesSettings, type Vars } from '../domain/rabbitmq/settings/entities.ts';
 import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
 import { copyName, policySettings } from '../domain/rabbitmq/settings/policy.ts';
-import { varsOf } from '../domain/vars-of.ts';
 
 /** All that the variables of a broker want in its cluster, as entries of the record. */
 export function listedBy(host: HostView, live: Live): ReadonlySet<string> {
@@ -17,18 +14,6 @@ export function listedBy(host: HostView, live: Live): ReadonlySet<string> {
   return new Set(
     [...ofEntities, ...joinThings(host, live), ...policyThings(host, vhosts, live)].map(entryOf),
   );
-}
-
-/** @throws PlayError `input` for a missing file, which must not count as an empty one */
-function entityThings(host: HostView): readonly Thing[] {
-  const own = varsOf<Vars>(host, entitiesSettings);
-  return [
-    ...[
-      ...Object.values({ ...presentKinds(own), ...topicKinds(own) }).flat(),
-      ...own.rabbit_entities_definitions.flatMap(readDefinitions),
-    ].flatMap(({ things }) => things?.() ?? []),
-    ...own.rabbit_entities_feature_flags.map((name) => ({ what: 'feature_flag', name }) as const),
-  ];
 }
 
 function joinThings({ setting }: HostView, { vhosts }: Live): readonly Thing[] {

@@ -81,7 +81,8 @@ function warningOf(
   [plural, reason, list]: readonly [string, string, string],
 ): string {
   const items = things.map(({ name, vhost }) => JSON.stringify(vhost === undefined ? name : { name, vhost }));
-  return `ts-play created ${plural} that the inventory no longer lists, and they stay because ${reason}: ${few(items)}. To delete them, add them to rabbit_entities_${list}_absent; to keep them, to rabbit_entities_${list}`;
+  const verb = list === 'queues' ? 'created or bound' : 'created';
+  return `ts-play ${verb} ${plural} that the inventory no longer lists, and they stay because ${reason}: ${few(items)}. To delete them, add them to rabbit_entities_${list}_absent; to keep them, to rabbit_entities_${list}`;
 }
 
 function obstacle({ thing, removal }: Leftover, state: Entities): string | undefined {

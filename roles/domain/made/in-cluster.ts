@@ -13,6 +13,7 @@ import type { Thing } from '../rabbitmq/entities/thing.ts';
 import { brokerWriter } from '../rabbitmq/erlang/writer.ts';
 import type { Entities } from '../rabbitmq/facts/entities.ts';
 import { askBroker, type Live, type Snapshot } from '../rabbitmq/facts/snapshot.ts';
+import { listedDestinations } from './listed-entities.ts';
 import { entryOf, FORMAT, recording } from './recording.ts';
 
 type Entries = readonly string[];
@@ -48,10 +49,12 @@ export function madeEntity(
   held: Fact<Entities>,
   options?: TaskOptions,
 ): Task {
-  return recording(host, entityTask({ entity, held: () => held }, options), ({ state }) => ({
+  return recording(host, entityTask({ entity, held: () => held }, options), ({ state }) => {
     // The state of this task type.
-    before: note(entity.things?.().filter((thing) => !exists(thing, state as Entities)) ?? []),
-  }));
+    const made = entity.things?.().filter((thing) => !exists(thing, state as Entities)) ?? [];
+    // A recorded queue is never deleted. Its entry preserves its bindings when it leaves the inventory, whoever declared it.
+    return { before: note([...made, ...listedDestinations(host, made)]) };
+  });
 }
 
 /** Takes entries out of the cluster's record. */

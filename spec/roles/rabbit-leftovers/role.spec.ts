@@ -139,6 +139,13 @@ describe('the role rabbit-leftovers', function () {
     assert.match(site.warnings.join(), /because their queues stay: .*"destination":"orders"/);
   });
 
+  it('keeps the route to a queue that existed before the inventory listed it', async () => {
+    const site = await siteAfter({ rabbit_entities_queues: ROUTED.rabbit_entities_queues });
+    site.metadata.made = undefined;
+    await site.run(ROUTED);
+    assert.equal((await site.run({})).metadata.all('bindings').length, 2);
+  });
+
   it('removes the route when that queue is deleted or listed again', async () => {
     for (const list of ['rabbit_entities_queues_absent', 'rabbit_entities_queues']) {
       const site = await siteAfter(ROUTED, {}, { [list]: [{ name: 'orders' }] });
