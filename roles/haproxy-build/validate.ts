@@ -8,6 +8,7 @@ import { refuseOld } from '../domain/haproxy/versions.ts';
 import { configSettings } from '../domain/rabbitmq/settings/config.ts';
 import { validateCertificate } from './certificate.ts';
 import { haproxyConfig } from './config.ts';
+import { secondsOf } from './lint.ts';
 import { validatePorts } from './ports.ts';
 import { haproxyRecipe } from './recipe.ts';
 import { validateServices } from './validate-services.ts';
@@ -23,6 +24,7 @@ export function validateHaproxy(hosts: readonly RoleHost<HaproxyVars>[], context
       () => validateProxyProtocol(host.vars, context),
       () => refuseMixedFailover([host, ...context.group(host.vars.haproxy_backend_group)]),
       () => validateCheck(host.vars),
+      () => validateTimeouts(host.vars),
       () => validateCertificate(host, context),
       () => validatePorts(host, context),
       () => validateServices(host, hosts, context),
@@ -110,5 +112,17 @@ function validateCheck(vars: HaproxyVars): void {
   if (vars.haproxy_check !== 'management' || user !== undefined) return;
   if (uri === undefined || uri.startsWith('/api/')) {
     throw inputError('haproxy_check: management needs haproxy_check_user and haproxy_check_password');
+  }
+}
+
+/** Such a proxy still passes the greeting that tests a standby. Zero means no timeout. */
+function validateTimeouts(vars: HaproxyVars): void {
+  for (const name of ['haproxy_timeout_client', 'haproxy_timeout_server'] as const) {
+    const seconds = secondsOf(vars[name]);
+    if (seconds > 0 && seconds < 1)
+      throw inputError(
+        `${name} is ${vars[name]}, so HAProxy would disconnect clients that are idle for less than a second`,
+        { next: `set ${name}: 3h` },
+      );
   }
 }

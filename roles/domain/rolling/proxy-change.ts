@@ -26,7 +26,7 @@ export interface ProxyBefore<V> extends ServiceState {
   readonly differing: readonly Task[];
 }
 
-/** Whether the change needs a test and a rollback. A service that does not run has nothing to lose. */
+/** Whether the change needs a backup and a rollback. A service that does not run has nothing to lose. */
 export function isDue<V>({ differing, isUnfinished }: ProxyBefore<V>): boolean {
   return isUnfinished || differing.length > 0;
 }

@@ -1,9 +1,11 @@
 import {
+  action,
   block,
   flushHandlers,
   type Layout,
   PlayError,
   type StepContext,
+  sh,
   type Task,
 } from '../../../lib/index.ts';
 import { virtualAddresses } from '../keepalived/instances.ts';
@@ -124,13 +126,26 @@ export class Rollout<V> {
 
   #turn(proxy: Planned<V>, check: boolean): readonly Task[] {
     const { paths, drain = [], change = [], verify = [] } = proxy.turn;
-    if (check || !isDue(proxy)) return [...drain, ...change];
+    if (check) return [...drain, ...change];
+    if (!isDue(proxy)) return [...drain, ...change, ...this.#testAfterStart(proxy)];
     const backup = backUp(this.#service, proxy.host.name, paths);
     return rollingSequence({
       drain: [backup, ...drain],
       change,
       verify,
       rollback: this.#rollback(proxy, check),
+    });
+  }
+
+  /** A service that was stopped has no files that are known to work. If it fails its test, it stops again, so that it gets no clients. */
+  #testAfterStart({ host, isRunning, isDrained, turn: { verify = [] } }: Planned<V>): readonly Task[] {
+    if (isRunning || isDrained || verify.length === 0) return [];
+    return returnToService({
+      verify,
+      rollback: [
+        action({ title: `stop ${this.#service} again`, run: sh`systemctl stop ${this.#service}` }, ALWAYS),
+        failAfterRollback(`${this.#service} stays stopped on ${host.name}, with the new configuration`),
+      ],
     });
   }
 

@@ -31,6 +31,13 @@ describe('the variables of haproxy-build', () => {
     );
   });
 
+  it('must not have an idle timeout below one second', () => {
+    for (const name of ['haproxy_timeout_client', 'haproxy_timeout_server']) {
+      assert.throws(() => validate({ [name]: '999ms' }), new RegExp(`${name} is 999ms`));
+      for (const time of ['1000ms', '0s']) validate({ [name]: time });
+    }
+  });
+
   it('must not use a port twice', () => {
     assert.throws(
       () => validate({ haproxy_stats_port: 5673 }),

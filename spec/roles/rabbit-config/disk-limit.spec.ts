@@ -8,9 +8,11 @@ const HOST = `Filesystem 1024-blocks Used Available Capacity Mounted on
 /dev/vda 30000000 20000000 10000000 67% /
 MemTotal:        8000000 kB`;
 
-async function rejection(kind: string, value: string, conf = ''): Promise<string> {
+async function rejection(kind: string, value: string, conf = '', others = {}): Promise<string> {
   const context: Partial<GateContext> = {
-    next: [known('a', '192.0.2.11', { rabbit_config_settings: { [`disk_free_limit.${kind}`]: value } })],
+    next: [
+      known('a', '192.0.2.11', { rabbit_config_settings: { ...others, [`disk_free_limit.${kind}`]: value } }),
+    ],
     query: async (_, { parse }) =>
       new Map([['a', parse({ code: 0, stdout: `${HOST}\n${conf}`, stderr: '' })]]),
   };
@@ -28,6 +30,13 @@ describe('a disk limit', () => {
       assert.match(await rejection(kind, above), /^a: .* only 10240 MB is free/);
       assert.equal(await rejection(kind, below), '');
     });
+
+  it('is the absolute one if both are set', async () => {
+    assert.match(
+      await rejection('absolute', '11GB', '', { 'disk_free_limit.relative': '0.1' }),
+      /absolute = 11GB/,
+    );
+  });
 
   it('is accepted if it is unchanged, although the disk has filled up', async () => {
     assert.equal(await rejection('absolute', '11GB', 'disk_free_limit.absolute = 11GB'), '');

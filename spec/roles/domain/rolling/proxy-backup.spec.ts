@@ -39,6 +39,10 @@ inEveryShell("the backup of a proxy's configuration", (box) => {
     );
   });
 
+  it('is readable only by its owner', () => {
+    assert.equal(statSync(at('var/lib/ts-play/previous-haproxy-v1')).mode & 0o777, 0o700);
+  });
+
   it('reports only the files that differed', async () => {
     await restore();
     assert.equal(read('restored'), ` ${at('config')}`);

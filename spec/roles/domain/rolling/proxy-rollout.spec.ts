@@ -19,6 +19,10 @@ interface World {
   /** As in `a test`. */
   readonly failing?: string;
   readonly state?: string;
+  /** Overrides `state` for single hosts. */
+  readonly states?: Readonly<Record<string, string>>;
+  /** Receives the hosts that are observed after their change. */
+  readonly observed?: string[];
   readonly isConverged?: boolean;
 }
 
@@ -42,6 +46,8 @@ async function rolled({
   holders,
   failing,
   state = 'running',
+  states,
+  observed,
   isConverged,
 }: World): Promise<readonly string[][]> {
   const steps = proxySteps<NoVars>({
@@ -51,6 +57,9 @@ async function rolled({
     changeOf: async () => ({
       isSimultaneous: false,
       vips: [],
+      async observe(_, changed) {
+        observed?.push(...changed.map(({ name }) => name));
+      },
       turnOf: ({ tasks }) => ({
         paths: [],
         activate: sh`:`,
@@ -61,7 +70,9 @@ async function rolled({
     }),
   });
   const base = contextOf(names, (host, fact) =>
-    fact === 'IPv4 addresses' ? addresses(VIPS.filter((_, index) => holders[index] === host)) : state,
+    fact === 'IPv4 addresses'
+      ? addresses(VIPS.filter((_, index) => holders[index] === host))
+      : (states?.[host] ?? state),
   );
   const alive = new Set(base.hosts);
   const log: string[][] = [];
@@ -119,6 +130,22 @@ describe('a rolling change of the proxies', () => {
           JSON.stringify(world),
         );
       }
+  });
+
+  const STOPPED: World = { names: ['a', 'b'], holders: ['b', 'b'], states: { a: '' }, failing: 'a test' };
+
+  it('never changes the active proxy after a standby that was stopped has failed', async () => {
+    assert.ok(!(await rolled(STOPPED)).flat().includes('b write'));
+  });
+
+  it('stops that standby again', async () => {
+    assert.deepEqual((await rolled(STOPPED))[0], ['a write', 'a start', 'a test', 'a stop', 'a report']);
+  });
+
+  it('does not expect a drained standby to take over', async () => {
+    const observed: string[] = [];
+    await rolled({ names: ['a', 'b', 'c'], holders: ['c', 'c'], states: { a: 'drained' }, observed });
+    assert.deepEqual(observed, ['b']);
   });
 
   it('tests one proxy first if each has a virtual IP', async () => {
