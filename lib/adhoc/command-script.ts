@@ -46,7 +46,7 @@ function interpreterOf(file: string, content: Buffer): readonly string[] {
   const [first = ''] = content.toString('utf8', 0, 4096).split('\n');
   if (!first.startsWith('#!')) return ['/bin/sh'];
   if (first.endsWith('\r')) {
-    throw inputError('the script has line ends of Windows, which its interpreter does not accept', {
+    throw inputError('the script has Windows line endings (CRLF), which its interpreter does not accept', {
       where: { file, line: 1 },
       next: `convert it: sed -i 's/\\r$//' ${file}`,
     });

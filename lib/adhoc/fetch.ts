@@ -54,7 +54,7 @@ function cantSave(to: string, thrown: unknown): PlayError {
 /** @throws PlayError for a host whose name would lead out of the folder */
 function localPath(folder: string, host: string, file: string): string {
   if (host === '.' || host === '..' || host.includes('/')) {
-    throw inputError(`the host's name can't be the name of a directory: ${JSON.stringify(host)}`);
+    throw inputError(`the host name is not a valid directory name: ${JSON.stringify(host)}`);
   }
   return join(folder, host, file);
 }

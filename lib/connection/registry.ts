@@ -78,7 +78,7 @@ function refuseMalformed(type: unknown): void {
     'prepare' in type &&
     typeof type.prepare === 'function';
   if (!isType)
-    throw inputError('connections of the playbook or of the run has an item that is not a connection', {
+    throw inputError('the connections option of the playbook or run has an item that is not a connection', {
       next: "write defineConnection({ names: ['docker'], prepare: (vars) => ({ user: 'root', open }) })",
     });
 }

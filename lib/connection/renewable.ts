@@ -148,7 +148,7 @@ export class RenewableConnection implements Connection {
 }
 
 function gaveUp(lost: PlayError, last: PlayError, seconds: number): PlayError {
-  const again = `connecting again failed for ${seconds} s: ${last.what}`;
+  const again = `reconnecting failed for ${seconds} s: ${last.what}`;
   return new PlayError({
     ...lost.toTrouble(),
     why: [lost.why, again, last.why].filter((part) => part !== undefined).join('\n'),

@@ -96,7 +96,7 @@ class SshConnection implements Connection {
     } catch (error) {
       if (!(error instanceof PlayError)) throw error;
       const reason =
-        'a further login was needed, because the host allows no more sessions in one (MaxSessions)';
+        'an additional login was needed, because the host limits the sessions per connection (MaxSessions)';
       throw new PlayError({ ...error.toTrouble(), why: [error.why, reason].filter(Boolean).join('\n') });
     } finally {
       this.#loggingIn = undefined;

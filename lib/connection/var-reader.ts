@@ -24,7 +24,7 @@ export class VarReader {
     if (name === undefined) return undefined;
     const value = this.#word(name) ?? this.#valueOf(name);
     if (typeof value === 'number') return String(value);
-    if (typeof value !== 'string') throw this.wrong(name, `${name} must be text, not ${kindOf(value)}`);
+    if (typeof value !== 'string') throw this.wrong(name, `${name} must be a string, not ${kindOf(value)}`);
     return value;
   }
 
@@ -51,7 +51,7 @@ export class VarReader {
       return value;
     }
     if (typeof value === 'string' || typeof value === 'number') return new Secret(String(value));
-    throw this.wrong(name, `${name} must be text`);
+    throw this.wrong(name, `${name} must be a string`);
   }
 
   /** A whole number within limits, also as a string. @throws PlayError `input` */

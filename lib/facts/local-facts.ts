@@ -15,7 +15,7 @@ export function localFacts(lines: readonly string[]): LazyMap {
       const value = content === '-' ? undefined : parsed(Buffer.from(content, 'base64').toString());
       if (value !== undefined) return value;
       throw inputError(`the local fact "${name}" is not a readable file with JSON or INI`, {
-        why: 'ts-play runs no program of /etc/ansible/facts.d',
+        why: 'ts-play does not run executable facts in /etc/ansible/facts.d',
         next: 'read it with defineFact in a step of a role',
       });
     },

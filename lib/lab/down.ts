@@ -36,5 +36,5 @@ async function endRelay(lab: LabPaths): Promise<void> {
   const record = await readRecord(lab.relayPid);
   if (record === undefined || !(await isRunning(record, lab.relaySocket))) return;
   killNow(record.pid);
-  await until(async () => !(await isRunning(record, lab.relaySocket)), 10, 'the end of the relay');
+  await until(async () => !(await isRunning(record, lab.relaySocket)), 10, 'the relay to stop');
 }

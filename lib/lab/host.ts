@@ -137,7 +137,7 @@ export async function killHost(lab: LabPaths, host: string): Promise<void> {
   const record = await runningRecord(lab, host);
   if (record !== undefined) {
     killNow(record.pid);
-    await until(() => isGone(record.pid), 10, `the end of ${host}`);
+    await until(() => isGone(record.pid), 10, `${host} to stop`);
   }
   await endCgroup(await hostCgroup(lab, host));
   await rm(lab.host(host).pid, { force: true });

@@ -51,7 +51,7 @@ function refuseForeign(file: string): void {
   if (!isForeign(file)) return;
   throw inputError('the configuration file belongs to another user', {
     where: { file },
-    why: 'everybody can write to its directory, and its code would run with your rights',
+    why: 'its directory is world-writable, and its code would run with your privileges',
     next: 'remove the file, or make it yours with chown',
   });
 }

@@ -51,7 +51,7 @@ export async function typeCheck(
   writePrivate(list, `${errors}\n`);
   const error = typeErrors(errors, list, misspelt);
   if (tsconfig === undefined || error.next !== undefined) throw error;
-  const settings = warning ?? `the check has used ${tsconfig.path}`;
+  const settings = warning ?? `the type check used ${tsconfig.path}`;
   throw new PlayError({
     ...error.toTrouble(),
     next: `correct the code, or run with --no-type-check; ${settings}`,

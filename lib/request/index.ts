@@ -66,7 +66,7 @@ export function resumeRun(
     refuseResume(recorded, String(run));
     const { start, file } = recorded;
     if (start.folder !== process.cwd())
-      throw inputError(`can't resume run ${run} here: its paths start in ${start.folder}`, {
+      throw inputError(`can't resume run ${run} here: its paths are relative to ${start.folder}`, {
         next: 'start the program in that directory',
       });
     return openJob(requestOf(start, { ...changes, resume: resolve(file) }), {

@@ -128,6 +128,6 @@ function refuseLogin({ request, asked }: Job, { password, becomePassword }: Requ
     asked.askPass && !password ? 'password' : asked.askBecomePass && !becomePassword && 'becomePassword';
   if (missing)
     throw inputError('the request needs a password', {
-      next: `pass it beside the request: { ${missing}: secret(…) }`,
+      next: `pass it in the argument after the request: { ${missing}: secret(…) }`,
     });
 }

@@ -71,7 +71,8 @@ function refuseFields(
   fields: readonly (keyof RunRequest)[],
   { playbook }: Opening,
 ): void {
-  if (playbook) throw inputError('a plan needs a playbook in a file, to notice its changes');
+  if (playbook)
+    throw inputError('a plan needs a playbook in a file, so that changes to the playbook can be detected');
   const found = fields.find((field) => given[field] !== undefined);
   if (found) throw inputError(`the option ${found} can't be used with a plan`, { next: 'remove it' });
 }

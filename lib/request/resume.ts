@@ -36,7 +36,7 @@ export function refuseResume({ start, events }: RecordedRun, run: string): void 
   const why = start.check
     ? 'it was in check mode and changed nothing'
     : start.appliesPlan || start.args[0] === 'apply'
-      ? 'it applied a plan, which no longer fits'
+      ? 'it applied a plan, which is now out of date'
       : last?.type === 'recap' && last.exitCode === EXIT.ok && 'it finished everything';
   if (why) throw inputError(`can't resume run ${run}: ${why}`, { next: 'run the playbook again instead' });
 }

@@ -66,7 +66,7 @@ export async function readSources(
 ): Promise<Sources> {
   if (request.ownInventory && own === undefined)
     throw inputError('the inventory of this request came from a program, and is not stored', {
-      next: `pass it again beside the request, as { inventory }; or name another one: ${usage} -i inventory.yml`,
+      next: `pass it again in the argument after the request, as { inventory }; or name another one: ${usage} -i inventory.yml`,
     });
   const source = own ?? request.inventory ?? emptyInventory(request.playbook, usage);
   duplicateKeys().areAllowed = isAnsiblePlaybook(request.playbook);

@@ -66,12 +66,12 @@ async function named(run: string, { journal }: Partial<RunRequest>): Promise<Jou
   const found = await readRun(run, /\D/.test(run) ? '' : journal || (await runsFolder()));
   const { folder, check } = found.start;
   if (placesOf(found).length === 0)
-    throw inputError(`run ${run} has no records`, {
-      why: check ? 'it ran in check mode' : 'it has changed nothing, or its records were switched off',
-      next: 'ts-play runs lists the others',
+    throw inputError(`run ${run} has no undo records`, {
+      why: check ? 'it ran in check mode' : 'it changed nothing, or undo records were disabled',
+      next: 'ts-play runs lists the other runs',
     });
   if (folder === process.cwd()) return found;
-  throw inputError(`can't undo run ${run} here: its paths start in ${folder}`, {
+  throw inputError(`can't undo run ${run} here: its paths are relative to ${folder}`, {
     next: `cd ${quote(folder)}`,
   });
 }
@@ -87,7 +87,7 @@ async function lastOf({ journal, inventory }: Partial<RunRequest>): Promise<Jour
     if (placesOf(found).length > 0) return found;
     // An older run is not the one that the user means.
     if (hasChangedTask(found))
-      throw inputError(`the last run that has changed something, ${id}, has no records`, {
+      throw inputError(`the last run that has changed something, ${id}, has no undo records`, {
         next: 'to roll back an earlier run, name it: ts-play undo RUN',
       });
   }

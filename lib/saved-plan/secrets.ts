@@ -33,7 +33,7 @@ export async function withComparableSecrets(
     again ??= predictAgain();
     const next = secretsIn(await again, task);
     if (next === undefined || next.script === is.script) return task;
-    warnings.add(`"${task.task}" has a new secret in each run, so its text is not compared with the plan`);
+    warnings.add(`"${task.task}" has a new secret in each run, so its content is not compared with the plan`);
     return { ...task, basis: { ...basis, secrets: { ...is, script: was.script } } };
   };
   const predicted = new Map<string, readonly TaskEvent[]>();

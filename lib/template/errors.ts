@@ -69,7 +69,7 @@ export function withoutValues(thrown: unknown): unknown {
   return amended(thrown, {
     kind: thrown.kind,
     where: thrown.where,
-    what: 'an expression that uses a secret is wrong',
+    what: 'an expression that uses a secret is invalid',
     why: `${thrown.why?.split('\n')[0] ?? ''}\nthe details are not shown, because they may contain the secret`.trim(),
   });
 }

@@ -168,7 +168,7 @@ function argumentsOf({ positional, named, spread = {} }: Args, scope: Scope): Ar
 
 function slice(value: unknown, bounds: readonly unknown[]): unknown {
   if (typeof value !== 'string' && !Array.isArray(value))
-    throw inputError('only a list or a string has slices');
+    throw inputError('only a list or a string can be sliced');
   const items: readonly unknown[] = typeof value === 'string' ? lettersOf(value) : value;
   const [from, to, by] = bounds.map((bound) =>
     bound === undefined || bound === null ? undefined : numberOf(bound),

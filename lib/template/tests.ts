@@ -98,5 +98,7 @@ function parts(version: string): readonly (string | number)[] {
 
 function comparePart(left: string | number | undefined, right: string | number | undefined): number {
   if (typeof left === typeof right) return compares('<', left, right) ? -1 : 1;
-  throw inputError(`can't compare the versions: "${left}" and "${right}" are at the same place`);
+  throw inputError(
+    `can't compare the versions: "${left}" and "${right}" are at the same position, but only one is a number`,
+  );
 }

@@ -8,37 +8,37 @@ interface Reason {
 }
 
 const ON_THE_HOST = 'read it in a step of a role, as a fact';
-const COMPUTE = 'write the value itself, or compute it in an inventory in TypeScript';
+const COMPUTE = 'write a literal value, or compute it in an inventory in TypeScript';
 
 /** Why well-known filters, tests, functions and lookups of Ansible are not supported, and what to do instead. */
 const REASONS: readonly Reason[] = [
   {
     names:
       /^(?:ip(?:addr|v4|v6|subnet|wrap|math|4_hex)|cidr_merge|nthhost|(?:next|previous)_nth_usable|network_in_\w+|reduce_on_network|slaac|hwaddr|macaddr|in_network)$/,
-    why: 'it needs a library of Python for addresses',
+    why: 'it needs a Python library for IP addresses',
     next: COMPUTE,
   },
   {
     names: /^password_hash$/,
-    why: 'each run would get another salt, and change the host again',
+    why: 'each run would get a different salt, and change the host again',
     next: 'write the hash itself, marked with !secret; "openssl passwd -6" prints one',
   },
   {
     names: /^(?:password|random_string)$/,
-    why: 'it would write a new password to a file of the controller',
+    why: 'it would write a new password to a file on the controller',
     next: 'create the password once, and read it with !secret-file or !secret-command',
   },
   {
     names: /^(?:pipe|hashi_vault|vault_\w+|passwordstore|onepassword|bitwarden|aws_secret|unvault|vault)$/,
-    why: 'a template runs no command',
+    why: 'templates cannot run commands',
     next: 'for a secret, write !secret-command and the command that prints it; for another value, use -e',
   },
   {
     names: /^(?:now|strftime|to_datetime)$/,
-    why: 'each run would get another value, and change the host again',
-    next: 'write the time itself, or set it with -e',
+    why: 'each run would get a different value, and change the host again',
+    next: 'write a fixed time, or set it with -e',
   },
-  { names: /^json_query$/, why: 'it needs a library of Python', next: 'use selectattr and map, or a loop' },
+  { names: /^json_query$/, why: 'it needs a Python library', next: 'use selectattr and map, or a loop' },
   { names: /^(?:first_found|fileglob|url|dig)$/, why: 'only text files can be read', next: COMPUTE },
   {
     names:
@@ -49,7 +49,7 @@ const REASONS: readonly Reason[] = [
   {
     names:
       /^(?:exists|file|directory|link|link_exists|mount|same_file|is_(?:dir|file|link|mount|same_file))$/,
-    why: 'it tests a file of the controller',
+    why: 'it tests a file on the controller',
     next: ON_THE_HOST,
   },
 ];

@@ -82,6 +82,6 @@ export function unusable({ address, namespace }: Server, thrown: unknown): PlayE
     });
   return inputError(`can't reach a Temporal server at ${address}`, {
     why,
-    next: 'check the address and TEMPORAL_TLS, or start a server for a trial: temporal server start-dev',
+    next: 'check the address and TEMPORAL_TLS, or start a development server: temporal server start-dev',
   });
 }

@@ -111,7 +111,7 @@ async function thrownBy(attempt: () => unknown): Promise<unknown> {
   } catch (thrown) {
     return thrown;
   }
-  throw new AssertionError({ message: 'it was not refused' });
+  throw new AssertionError({ message: 'it was not rejected' });
 }
 
 function fits(text: string, wanted: string | RegExp | undefined): boolean {

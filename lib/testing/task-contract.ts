@@ -98,7 +98,7 @@ async function verify(
   const lost = unnamedLosses(before, after, report);
   assert.deepEqual(lost, [], `the run removed or overwrote without naming it: ${lost.join(', ')}`);
   const granted = except(changes, unnamedRights(before, after, tasks));
-  assert.deepEqual(granted, [], `the run granted a right that no task names: ${granted.join(', ')}`);
+  assert.deepEqual(granted, [], `the run granted a permission that no task names: ${granted.join(', ')}`);
   assert.equal(
     told(made),
     told(predicted),

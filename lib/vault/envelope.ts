@@ -42,5 +42,5 @@ export function formatEnvelope({ id, salt, hmac, bytes }: Envelope): string {
 function unhex(text: string): Buffer {
   const digits = text.replaceAll(/\s/g, '');
   if (digits.length % 2 === 0 && /^[0-9a-f]*$/i.test(digits)) return Buffer.from(digits, 'hex');
-  throw new Error('it is incomplete or contains characters that are no hex digits');
+  throw new Error('it is incomplete or contains characters that are not hex digits');
 }

@@ -90,7 +90,7 @@ function read(text: string, subject: string, where: Place): Envelope {
   try {
     return parseEnvelope(text);
   } catch (error) {
-    throw inputError(`${subject} is not a valid text of Ansible Vault`, {
+    throw inputError(`${subject} is not valid Ansible Vault data`, {
       where,
       why: (error as Error).message,
       next: 'encrypt it again: ts-play vault encrypt-string, or ts-play vault encrypt FILE',

@@ -67,7 +67,7 @@ describe('the script of an ad hoc command', () => {
   it('refuses files that are no scripts', () => {
     const refused = (content: string) => () => fileScript('x', Buffer.from(content), []);
     assert.throws(refused('ELF\0\0'), /not a script/);
-    assert.throws(refused('#!/bin/sh\r\necho\r\n'), /line ends of Windows/);
+    assert.throws(refused('#!/bin/sh\r\necho\r\n'), /Windows line endings/);
     assert.throws(refused('#'.repeat(1024 * 1024 + 1)), /larger than 1 MiB/);
   });
 });

@@ -21,7 +21,7 @@ const REFUSED: readonly (readonly [name: string, error: RegExp])[] = [
   ['shop.tools.databse', /has no module.*did you mean "shop.tools.database"/s],
   ['lineinfil', /did you mean "lineinfile"/],
   ['shop.tools.zzzzz', /ansible-doc --list shop.tools/],
-  ['shop.tools.moved', /stands for shop.other.thing.*ansible-galaxy collection install shop.other/s],
+  ['shop.tools.moved', /redirects to shop.other.thing.*ansible-galaxy collection install shop.other/s],
   ['shop.tools.gone', /can't load the module.*Use database/s],
   ['../x', /is not the name of a module/],
 ];

@@ -132,7 +132,7 @@ describe('ansibleModule', function () {
       for (const text of [
         /"act a": mind this/,
         /deprecated: old way.*99\.0/,
-        /beside its result: \{ stray/,
+        /in addition to its result: \{ stray/,
         /Traceback.*no_such_library/s,
         /exit code 137/,
       ])

@@ -149,7 +149,7 @@ describe('the command line', () => {
     });
 
     it('refuses options that it would have to ignore', async () => {
-      await refused([...site, '-l', 'one', '-l', 'two'], /Combine them: --limit 'one,two'/);
+      await refused([...site, '-l', 'one', '-l', 'two'], /Combine the patterns: --limit 'one,two'/);
     });
 
     it('refuses options without effect and missing files before it contacts a host', async () => {

@@ -69,7 +69,7 @@ describe('the report of a run', function () {
     // A run that was killed leaves a part of a line.
     place.write({ 'killed.ndjson': journal.slice(0, -20) });
     const printed = await place.run('report', './killed.ndjson');
-    assert.match(printed.stdout, /no end: the run was killed/);
+    assert.match(printed.stdout, /unfinished: the run was killed/);
   });
 
   it('is refused before the run if the file can’t be written', async () => {

@@ -131,7 +131,7 @@ describe('connections to containers', () => {
       const vars = { ansible_connection: 'docker', ansible_docker_extra_args: args };
       assert.throws(() => checkConnectionVars(host(vars)), { kind: 'input', what });
     };
-    refused(['-H'], 'ansible_docker_extra_args must be text, not a list');
+    refused(['-H'], 'ansible_docker_extra_args must be a string, not a list');
     refused("-H 'x", 'a quote is not closed in ansible_docker_extra_args');
   });
 

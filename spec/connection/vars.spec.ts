@@ -81,11 +81,11 @@ describe('connection variables', () => {
     assert.equal(port.what, 'ansible_port must be a whole number from 1 to 65535, not "abc"');
     assert.deepEqual(port.where, { host: 'web1', file: 'hosts.yml', line: 2 });
     assert.match(mistake({ ansible_port: 0 }).what, /from 1 to 65535, not 0/);
-    assert.match(mistake({ ansible_host: ['a'] }).what, /ansible_host must be text, not a list/);
-    assert.match(mistake({ ansible_user: true }).what, /ansible_user must be text, not true/);
+    assert.match(mistake({ ansible_host: ['a'] }).what, /ansible_host must be a string, not a list/);
+    assert.match(mistake({ ansible_user: true }).what, /ansible_user must be a string, not true/);
     assert.match(mistake({ ansible_connection: 'winrm' }).what, /no connection "winrm"/);
     assert.match(mistake({ ansible_host_key_checking: 'perhaps' }).what, /must be true or false/);
-    assert.match(mistake({ ansible_password: ['hunter2'] }).what, /^ansible_password must be text$/);
+    assert.match(mistake({ ansible_password: ['hunter2'] }).what, /^ansible_password must be a string$/);
   });
 
   it('refuse an ssh_config file that does not exist, with the place of the variable', () => {

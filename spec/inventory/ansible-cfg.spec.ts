@@ -36,7 +36,7 @@ describe('ansible.cfg', () => {
     assert.equal(forks({ ANSIBLE_FORKS: '4' }), 4);
     chmodSync(tree.folder, 0o777);
     assert.equal(forks(), 1);
-    assert.match(read('').warnings.join(), /everybody can write/);
+    assert.match(read('').warnings.join(), /world-writable/);
   });
 
   it('has lists, quotes, comments and paths that start in its folder', () => {
@@ -100,7 +100,7 @@ describe('ansible.cfg', () => {
   });
 
   for (const [text, what] of [
-    ['forks=1', /in no section/],
+    ['forks=1', /outside any section/],
     ['[defaults]\nforks', /neither a section/],
     ['[defaults]\nforks=1\nforks=2', /twice/],
     ['[defaults]\nforks=many', /whole number/],

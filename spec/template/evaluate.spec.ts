@@ -31,7 +31,7 @@ describe('expressions of templates', () => {
   ]);
 
   refuses([
-    ['port[0:1]', /only a list or a string has slices/],
+    ['port[0:1]', /only a list or a string can be sliced/],
     ['name[::0]', /the step of a slice is 0/],
     ['db[name].x', /"db\[name\]" is not defined/],
     ['db["no-pe"]', /"db\["no-pe"\]" is not defined/],

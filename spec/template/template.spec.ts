@@ -140,7 +140,7 @@ describe('a template', () => {
     ['a {{ b', /has a "\{\{" that is never closed\nit is character 3/],
     ['{{ a ? b }}', /can't be read at the character "\?"/],
     ['{% if a %}', /has no \{% endif %\}/],
-    ['{% endif %}', /has a "endif" without its beginning/],
+    ['{% endif %}', /has a "endif" without an opening tag/],
     ['{% for a in b %}{% endif %}', /"endif" in the wrong place/],
     ['{{ name | lowr }}', /filter "lowr" is not supported\n.*\ndid you mean "lower"/],
     ['{{ name is definde }}', /test "definde" is not supported\n.*\ndid you mean "defined"/],
@@ -178,7 +178,7 @@ describe('a template', () => {
       "{{ 'a' | regex_replace(pw ~ '(', '') }}",
     ]) {
       const error = errorOf(template);
-      assert.match(error, /^an expression that uses a secret is wrong\nin \{\{ /);
+      assert.match(error, /^an expression that uses a secret is invalid\nin \{\{ /);
       assert.doesNotMatch(error, /hunter/);
     }
     assert.match(errorOf('{{ pw ~ nope }}'), /^"nope" is not defined/);

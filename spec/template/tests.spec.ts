@@ -23,7 +23,7 @@ describe('tests of templates, with arguments', () => {
 
   refuses([
     ['nope is iterable', /^"nope" is not defined/],
-    ['"1.a" is version("1.2", "<")', /can't compare the versions: "a" and "2" are at the same place/],
+    ['"1.a" is version("1.2", "<")', /can't compare the versions: "a" and "2" are at the same position/],
     ['"1" is version("2", "=>")', /"version" has no operator "=>"\n.*\nuse one of ==, !=, <, <=, >, >=/],
   ]);
 });

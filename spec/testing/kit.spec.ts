@@ -144,7 +144,7 @@ describe('ts-play/testing', () => {
     assert.equal(error.kind, 'input');
     await assert.rejects(
       assertRefused(() => {}),
-      { ...fails, message: 'it was not refused' },
+      { ...fails, message: 'it was not rejected' },
     );
     const other = { what: /x_prot/ };
     await assert.rejects(

@@ -92,11 +92,11 @@ describe('ts-play undo', () => {
     await write('three', { check: true });
     const undo = (run?: number) => undoRun(run, { journal: journal() });
     for (const _ of [1, 2]) assert.deepEqual([(await undo()).exitCode, world().sh('cat f')], [0, 'one']);
-    await assert.rejects(undo(3), /run 3 has no records/);
-    await assert.rejects(undo(4), /run 4 has no records/);
+    await assert.rejects(undo(3), /run 3 has no undo records/);
+    await assert.rejects(undo(4), /run 4 has no undo records/);
     assert.deepEqual([(await undo(1)).exitCode, world().sh('cat f')], [0, 'old']);
     await write('four', { undo: false });
-    await assert.rejects(undo(), /5, has no records/);
+    await assert.rejects(undo(), /5, has no undo records/);
   });
 
   it('with an inventory, skips later runs of other inventories', async () => {

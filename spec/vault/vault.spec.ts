@@ -84,9 +84,9 @@ describe('Vault', () => {
     assert.match(refusal(() => new Vault([dev]).open(changed, 'it', {})).what, /no vault password/);
     for (const [bad, why] of [
       [text.replace('1.2', '1.0'), /format 1\.0 is unsupported/],
-      [text.replaceAll('\n', ' '), /must end after AES256|no hex digits|incomplete/],
+      [text.replaceAll('\n', ' '), /must end after AES256|not hex digits|incomplete/],
       [text.slice(0, -20), /incomplete/],
-      [text.replace(/\n3/, '\nx'), /no hex digits/],
+      [text.replace(/\n3/, '\nx'), /not hex digits/],
       ['$ANSIBLE_VAULT', /without a version/],
     ] as const) {
       assert.match(refusal(() => new Vault([dev]).open(bad, 'it', {})).why ?? '', why);

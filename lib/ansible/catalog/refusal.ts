@@ -13,15 +13,15 @@ const OURS: Readonly<Record<string, string>> = {
   fail: "write condition && fail('…')",
   assemble: 'write file({ path, content }) with the joined parts',
   include_vars: 'put the file into group_vars, or pass it with -e @FILE',
-  wait_for_connection: 'remove it: a run connects again by itself',
+  wait_for_connection: 'remove it: ts-play reconnects automatically',
 };
 
 /** The error for a name that is no module for hosts. @param asked the name as it was written */
 export function refusal(asked: string, { problem, name, known = [], message }: Problem): PlayError {
   const short = name.slice(name.lastIndexOf('.') + 1);
-  const inRole = 'put the task into a role of Ansible, and run that with ansibleRole';
+  const inRole = 'put the task into an Ansible role, and run the role with ansibleRole';
   const collection = name.split('.').slice(0, 2).join('.');
-  const redirect = name === asked ? undefined : `it stands for ${name}`;
+  const redirect = name === asked ? undefined : `it redirects to ${name}`;
   switch (problem) {
     case 'collection':
       return inputError(`the collection ${collection} of the module ${asked} is not installed`, {

@@ -33,12 +33,14 @@ export function readAnswer(
     failed: judge(failedWhen, given.failed),
   };
   const noise =
-    answer.stdout && !result.failed ? [`the module printed text beside its result: ${answer.stdout}`] : [];
+    answer.stdout && !result.failed
+      ? [`the module printed extra output in addition to its result: ${answer.stdout}`]
+      : [];
   const failure = given.failed
     ? failureOf(answer)
     : { what: 'failedWhen is true', why: messageOf(given.msg) || 'the module has succeeded' };
   const reply = { code: Number(result.failed), stdout: JSON.stringify(result), stderr: answer.stderr ?? '' };
-  const reason = messageOf(given.msg) || 'the module has skipped its work';
+  const reason = messageOf(given.msg) || 'the module skipped the task';
   return {
     reply,
     changes: result.changed ? changesOf(given['diff'], subject, secrets.length > 0) : [],
@@ -88,5 +90,5 @@ function listOf(value: unknown): readonly unknown[] {
 
 function deprecationOf(value: unknown): string {
   const end = isMap(value) && (value['version'] || value['date']);
-  return `deprecated: ${messageOf(value)}${end ? ` (it is removed in ${end})` : ''}`;
+  return `deprecated: ${messageOf(value)}${end ? ` (it will be removed in ${end})` : ''}`;
 }

@@ -22,9 +22,9 @@ export function failureOf({ problem, result, code, stdout, stderr, python }: Ans
   }
   if (problem === 'cache') {
     return {
-      what: "the host can't keep the files of Ansible's modules",
+      what: "the host can't store the Ansible module files",
       why: stderr ?? '',
-      next: 'make room in /var/cache, ~/.cache or /var/tmp, or make one of them writable',
+      next: 'free disk space in /var/cache, ~/.cache or /var/tmp, or make one of them writable',
     };
   }
   const [first = '', ...rest] = messageOf(result?.['msg']).trim().split('\n');

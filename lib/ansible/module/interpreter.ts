@@ -26,7 +26,7 @@ const configured = perRun(() => {
     if (!isTemplate(setting.text)) return word(setting);
     throw inputError(`${setting.name} has a template, which ts-play does not evaluate there`, {
       where: setting.place,
-      next: 'write the path itself, or set ansible_python_interpreter in the inventory',
+      next: 'write a literal path, or set ansible_python_interpreter in the inventory',
     });
   });
 });

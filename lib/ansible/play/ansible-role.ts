@@ -118,7 +118,9 @@ function hasJinja(value: unknown): boolean {
 function appliesTo(host: TaskHost, when: AnsibleRoleOptions['when'], name: string): boolean {
   const result: unknown = typeof when === 'function' ? when(host) : when !== false;
   if (typeof result === 'boolean') return result;
-  throw inputError(`when of ${name} must return true or false, not a value of type ${typeof result}`);
+  throw inputError(
+    `the option when of ${name} must return true or false, not a value of type ${typeof result}`,
+  );
 }
 
 /** @returns warnings @throws PlayError `input` if Ansible can't load one of the roles of a play */
@@ -159,20 +161,22 @@ function refuseMalformed(name: unknown, options: unknown, where: Place): void {
   if (slip)
     throw inputError(`unknown key "${slip}" in the options of ${name}`, { where, next: "write as: 'USER'" });
   if (![varsFiles].flat().every(isText))
-    throw refuse(`varsFiles of ${name} must be a path or a list of paths`);
+    throw refuse(`the option varsFiles of ${name} must be a path or a list of paths`);
   if (!isText(when) && !['boolean', 'function'].includes(typeof when))
-    throw refuse(`when of ${name} must be a function, a Jinja expression, true or false`);
+    throw refuse(`the option when of ${name} must be a function, a Jinja expression, true or false`);
   if (typeof become !== 'boolean' && (!isText(become) || /^(?:yes|no|true|false)$/i.test(String(become))))
-    throw refuse(`become of ${name} must be true, false or the name of a user`);
-  if (as !== undefined && !isText(as)) throw refuse(`as of ${name} must be the name of a user`);
-  if (as !== undefined && become !== true) throw refuse(`as and become of ${name} contradict each other`);
-  if (!isObject(vars)) throw refuse(`vars of ${name} must be an object`);
+    throw refuse(`the option become of ${name} must be true, false or the name of a user`);
+  if (as !== undefined && !isText(as)) throw refuse(`the option as of ${name} must be the name of a user`);
+  if (as !== undefined && become !== true)
+    throw refuse(`the options as and become of ${name} contradict each other`);
+  if (!isObject(vars)) throw refuse(`the option vars of ${name} must be an object`);
   if (!Array.isArray(tags) || tags.some((tag) => typeof tag !== 'string'))
-    throw refuse(`tags of ${name} must be a list of strings`);
-  if (typeof gatherFacts !== 'boolean') throw refuse(`gatherFacts of ${name} must be true or false`);
+    throw refuse(`the option tags of ${name} must be a list of strings`);
+  if (typeof gatherFacts !== 'boolean')
+    throw refuse(`the option gatherFacts of ${name} must be true or false`);
   const odd = oddPart(vars, 'vars', []);
   if (odd !== undefined)
-    throw inputError(`${odd} of ${name} has a value that Ansible can't take`, {
+    throw inputError(`${odd} of ${name} has a value that can't be passed to Ansible`, {
       where,
       next: 'use strings, secrets, finite numbers, booleans, null, lists and plain objects',
     });

@@ -70,7 +70,11 @@ export class Progress {
   warnOfHandlers(hosts: readonly string[]): void {
     for (const host of hosts) {
       const names = [...(this.#positions.get(host)?.notified ?? [])].map((name) => `"${name}"`).join(', ');
-      if (names) this.#job.warn(`notified handlers did not run, and the next run won't know: ${names}`, host);
+      if (names)
+        this.#job.warn(
+          `notified handlers did not run, and will not be pending in the next run: ${names}`,
+          host,
+        );
     }
   }
 

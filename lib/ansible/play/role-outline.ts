@@ -78,7 +78,7 @@ function refusal(name: string, { error, paths }: Refusal, where: Place): PlayErr
   if (missing !== undefined) {
     const what = `Ansible has no role ${missing}${missing === name ? '' : `, which ${name} needs`}`;
     if (isAbsolute(missing)) return inputError(what, { where, next: 'correct the path' });
-    const why = `it is in none of ${paths.join(', ')}`;
+    const why = `these paths were searched: ${paths.join(', ')}`;
     return inputError(what, { where, why, next: `correct the name, or install it: ${install(missing)}` });
   }
   const module = /couldn't resolve module\/action '(.+?)'/i.exec(error)?.[1];

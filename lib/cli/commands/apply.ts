@@ -6,8 +6,8 @@ import { requestFields } from '../options/request.ts';
 import { runCommand } from '../run-command.ts';
 
 const HELP = `
-It has the options of the plan, unless you give others. Run it in the same directory as the plan. A host that has changed since the plan
-was made fails, and nothing is changed there.`;
+Uses the options saved in the plan, unless you override them. Run it in the directory where you ran ts-play plan.
+If a host has changed since the plan was made, that host fails and is not modified.`;
 
 /** `ts-play apply`. */
 export function applyCommand({ args, exit }: CommandContext): Command {

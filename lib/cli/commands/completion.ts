@@ -14,7 +14,7 @@ Add it to the configuration of your shell:
   fish, in ~/.config/fish/config.fish:  ts-play completion fish | source
 
 If ts-play is installed only in a project: npx ts-play completion bash > ~/.ts-play-completion,
-then read this file instead. The command to complete is ts-play: add node_modules/.bin to PATH.`,
+then source that file instead. Completion works only for the command ts-play, so add node_modules/.bin to PATH.`,
     )
     .action((shell: Shell) => {
       process.stdout.write(SCRIPTS[shell]);

@@ -36,7 +36,7 @@ export function initCommand({ shipped, exit }: CommandContext): Command {
       command.option(`--${name} <${value}>`, `${template.name}: ${description}`);
   command
     .option('--accept-new', "save the keys of a template's new hosts without prompting")
-    .option('--no-host-keys', "don't contact a template's hosts to offer their keys");
+    .option('--no-host-keys', "don't contact a template's hosts to read their host keys");
   return command.action(async (folder: string, flags: Answers & KeyFlags) => {
     const { acceptNew, hostKeys, ...answers } = flags;
     if (acceptNew && !hostKeys)

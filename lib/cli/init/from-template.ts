@@ -35,7 +35,7 @@ export function templateProject({ inventory, playbook, passwords }: TemplateCont
       '  npx ts-play site.ts --check   # what a run would change; without --check it makes the changes',
       '',
       `The passwords: npx ts-play vault view ${VAULT}`,
-      `Their key is ${KEY}, which git ignores: keep a copy.`,
+      `The vault password is in ${KEY}, which git ignores: keep a copy.`,
     ],
   };
 }

@@ -119,7 +119,9 @@ export function oneInventory(value: string, before: readonly string[] = []): str
 
 function oneLimit(value: string, before?: string): string {
   if (before === undefined) return value;
-  throw new InvalidArgumentError(`There is a limit already. Combine them: --limit '${before},${value}'`);
+  throw new InvalidArgumentError(
+    `The option was given twice. Combine the patterns: --limit '${before},${value}'`,
+  );
 }
 
 /** Refuses an empty name, such as an unset variable of the shell in `-u "$NAME"`. */

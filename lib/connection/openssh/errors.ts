@@ -15,7 +15,7 @@ const MEANINGS: readonly Meaning[] = [
     pattern: /REMOTE HOST IDENTIFICATION HAS CHANGED|Offending .* key/i,
     what: ({ host }) => `the host key of ${host} has changed`,
     next: () =>
-      'ask who changed it: it may be another machine. If the new key is right, remove the old one with ssh-keygen -R',
+      'find out why it changed: it may be another machine. If the new key is right, remove the old one with ssh-keygen -R',
   },
   {
     pattern: /Host key verification failed|host key is known for/i,
@@ -41,7 +41,7 @@ const MEANINGS: readonly Meaning[] = [
   {
     pattern: /password has expired|required to change your password/i,
     what: () => 'the password of the login user has expired',
-    next: () => 'log in to the host with a terminal and set a new one',
+    next: () => 'log in to the host with a terminal and set a new password',
   },
   {
     pattern: /Permission denied|Too many authentication failures|No more authentication methods/i,

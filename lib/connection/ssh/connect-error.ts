@@ -117,7 +117,7 @@ function handshakeFailed(target: SshTarget, { cause }: ConnectFailure): Message 
     what: `the SSH handshake with ${target.host} failed`,
     why: cause.message,
     next: noCommon
-      ? `the built-in client has none of the host's algorithms: use OpenSSH's client with ansible_connection: openssh, or allow more algorithms in the host's sshd_config`
+      ? `the built-in client supports none of the host's algorithms: use OpenSSH's client with ansible_connection: openssh, or allow more algorithms in the host's sshd_config`
       : `check what listens at ${endpoint(target)}, and read sshd’s log on the host: journalctl -u ssh`,
   };
 }

@@ -33,7 +33,7 @@ export function findFile(
   if (here) {
     if ((statSync(cwd).mode & 0o002) === 0) return here;
     warn(
-      `${here.file} is ignored, as in Ansible: everybody can write to its directory; name it in ANSIBLE_CONFIG to use it`,
+      `${here.file} is ignored, as in Ansible: its directory is world-writable; name it in ANSIBLE_CONFIG to use it`,
     );
   }
   return read(join(env['HOME'] ?? expandHome('~'), '.ansible.cfg')) ?? read('/etc/ansible/ansible.cfg');
@@ -83,7 +83,7 @@ export function parseFile(text: string, file: string): ReadonlyMap<string, Writt
     const [, name, value = ''] = /^([^=:]+?)\s*[=:]\s*(.*)$/.exec(line) ?? [];
     if (name === undefined || section === undefined) {
       throw inputError(
-        name ? `the setting ${name} is in no section` : 'the line is neither a section nor a setting',
+        name ? `the setting ${name} is outside any section` : 'the line is neither a section nor a setting',
         {
           where: place,
           next: 'write a section such as [defaults], and name = value below it',

@@ -3,7 +3,7 @@ import { isSlip } from '../../util/text/nearest.ts';
 import type { Written } from './file.ts';
 import { text, truthOf } from './reader.ts';
 
-const PLUGINS = 'ts-play runs no plugins of Ansible';
+const PLUGINS = 'ts-play does not run Ansible plugins';
 const IGNORED = 'name the files with -i';
 
 /**
@@ -18,14 +18,14 @@ const UNSUPPORTED: Readonly<Record<string, readonly [next: string, same?: string
   'defaults.executable': ['tasks always run in sh', '/bin/sh'],
   'defaults.filter_plugins': [PLUGINS],
   'defaults.force_handlers': ['the handlers of a failed host stay pending until the next run', false],
-  'defaults.force_valid_group_names': ['groups keep their names', 'never|ignore'],
+  'defaults.force_valid_group_names': ['group names are never rewritten', 'never|ignore'],
   'defaults.inventory_ignore_patterns': [IGNORED],
-  'defaults.jinja2_extensions': ['templates have no extensions of your choice'],
+  'defaults.jinja2_extensions': ['custom Jinja extensions are not supported'],
   'defaults.jinja2_native': ['a single expression always keeps its type', true],
   'defaults.lookup_plugins': [PLUGINS],
   'defaults.no_log': ['mark the values as secrets', false],
   'defaults.null_representation': ['use the filter default'],
-  'defaults.playbook_dir': ['run the command in that folder'],
+  'defaults.playbook_dir': ['run the command in that directory'],
   'defaults.precedence': ["variables have Ansible's default precedence"],
   'defaults.strategy': ['set strategy in the plays', 'linear|mitogen_linear'],
   'defaults.task_timeout': ['set timeLimit in the tasks', '0'],
@@ -38,7 +38,10 @@ const UNSUPPORTED: Readonly<Record<string, readonly [next: string, same?: string
   'defaults.yaml_valid_extensions': ['variables files end in .yml, .yaml or .json, or have no suffix'],
   'inventory.ignore_patterns': [IGNORED],
   'paramiko_connection.proxy_command': ['write -o ProxyCommand="…" in ssh_args'],
-  'privilege_escalation.become_allow_same_user': ['the login user is never become again', false],
+  'privilege_escalation.become_allow_same_user': [
+    'become is skipped if the become user is the login user',
+    false,
+  ],
   'tags.run': ['use --tags', 'all'],
   'tags.skip': ['use --skip-tags'],
 };

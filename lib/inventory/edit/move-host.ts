@@ -136,5 +136,5 @@ function groupsListing({ tree }: Inventory, host: string, { from, to, stays }: H
 function whyNot({ kind, file }: Part, { from, to }: HostMove): string {
   if (kind === 'script' || kind === 'module' || kind === 'data') return 'the inventory is generated';
   if (isVaultText(readFileSync(file, 'utf8'))) return 'the inventory is encrypted as a whole';
-  return `no file has a line of its own for it in the group ${from}${to === undefined ? '' : `, and the hosts of ${to}`}`;
+  return `no file lists it on a separate line in the group ${from}${to === undefined ? '' : `, and the hosts of ${to}`}`;
 }

@@ -93,7 +93,7 @@ class IniReader {
     const known = [...this.#draft.groups.keys()].filter((each) => !this.#undeclared.has(each));
     const next = this.#draft.hosts.has(name)
       ? 'it is a host: write hosts in the section of the group itself, without :children'
-      : (didYouMean(name, known) ?? `declare it, also if it has no hosts: [${name}]`);
+      : (didYouMean(name, known) ?? `declare it, even if it has no hosts: [${name}]`);
     this.#mistakes.push(inputError(`there is no group "${name}"`, { where, next }));
   }
 
@@ -155,7 +155,7 @@ class IniReader {
       why: 'only variables can follow a host on its line',
       next: /\s=/.test(this.#text)
         ? 'write name=value without spaces around ='
-        : 'write name=value, with quotes around a value that contains spaces, and each host on a line of its own',
+        : 'write name=value, with quotes around a value that contains spaces, and each host on a separate line',
     });
   }
 
@@ -176,7 +176,7 @@ class IniReader {
     }
     if (typeof definition.value === 'string' && /^[^'"].*\s#/.test(value)) {
       this.#draft.warnings.push(
-        `the value of ${name} (${this.#file}:${this.#number}) includes the text after #: in [group:vars], comments need a line of their own`,
+        `the value of ${name} (${this.#file}:${this.#number}) includes the text after #: in [group:vars], comments need a separate line`,
       );
     }
     define(this.#group.vars, name, definition);

@@ -26,7 +26,7 @@ function hostGlob(glob: string): RegExp {
   } catch {
     throw inputError(`the host pattern "${glob}" is malformed`, {
       why: 'a range in its brackets begins after its end',
-      next: 'write the lower end first, as in [a-f]',
+      next: 'write the lower bound first, as in [a-f]',
     });
   }
 }

@@ -188,7 +188,7 @@ function nearName(name: string, inventory: Inventory): string {
 function refuseTemplate(pattern: string): void {
   if (!isTemplate(pattern)) return;
   throw inputError(`the host pattern "${pattern}" contains a template`, {
-    next: 'write the hosts or groups themselves; if the hosts depend on a parameter, use defineParametricPlaybook({ … })',
+    next: 'write literal host or group names; if the hosts depend on a parameter, use defineParametricPlaybook({ … })',
   });
 }
 

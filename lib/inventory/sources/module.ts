@@ -32,7 +32,7 @@ export async function callInventory(make: () => unknown, file: string, seconds: 
   const late = new Promise<never>((_, failed) => {
     timer = setTimeout(() => {
       const next = `TS_PLAY_LOAD_SECONDS=${seconds * 5} allows more time`;
-      failed(inputError(`the inventory did not end within ${seconds} s`, { where: { file }, next }));
+      failed(inputError(`the inventory timed out after ${seconds} s`, { where: { file }, next }));
     }, seconds * 1000);
   });
   try {

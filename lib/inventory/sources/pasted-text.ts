@@ -7,7 +7,7 @@ export function refuseCarriageReturns(text: string, file: string): void {
   if (offset < 0) return;
   throw inputError('a line ends with a carriage return (CR) alone', {
     where: { file, line: lineOf(text, offset) },
-    next: 'save the file with LF or CRLF line ends',
+    next: 'save the file with LF or CRLF line endings',
   });
 }
 

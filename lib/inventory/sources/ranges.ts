@@ -21,7 +21,7 @@ export function expandHosts(written: string): NamedHosts {
   if (address.trim() === '') throw inputError('a host has no name');
   if (address.includes(',')) {
     throw inputError(`the host name "${written}" contains a comma`, {
-      next: 'write each host on a line of its own',
+      next: 'write each host on a separate line',
     });
   }
   return { names: expand(address, written), port };

@@ -95,9 +95,9 @@ function whyNotJson(text: string, error: unknown): string {
   if (begins === '') return 'it is empty';
   if (!/^[[{]/.test(begins)) return `it begins with: ${begins.slice(0, 80)}`;
   const offset = / at position (\d+)/.exec(String(error))?.[1];
-  if (offset === undefined) return /end of JSON/.test(String(error)) ? 'it ends too early' : '';
+  if (offset === undefined) return /end of JSON/.test(String(error)) ? 'it is truncated' : '';
   const before = text.slice(0, Number(offset)).split('\n');
-  return `the mistake is in line ${before.length}, column ${(before.at(-1) ?? '').length + 1} of the output`;
+  return `the error is in line ${before.length}, column ${(before.at(-1) ?? '').length + 1} of the output`;
 }
 
 /** Refuses a whole number that JavaScript would round. */
@@ -120,7 +120,7 @@ function output(
     const timer = setTimeout(() => {
       killTree(child);
       failed(
-        inputError(`${subject} did not end within ${seconds} s`, {
+        inputError(`${subject} timed out after ${seconds} s`, {
           where,
           why: lastLines(text('stderr')) || undefined,
           next: `try it: ${command}\nTS_PLAY_LOAD_SECONDS=${seconds * 5} allows more time`,
@@ -134,7 +134,7 @@ function output(
       failed(
         inputError(`${subject} can't be started`, {
           where,
-          why: error.code === 'ENOENT' ? 'the program in its first line does not exist' : error.message,
+          why: error.code === 'ENOENT' ? 'the interpreter in its shebang line does not exist' : error.message,
           cause: error,
         }),
       );

@@ -203,7 +203,7 @@ function secretTemplate(template: Secret, scope: Scope): unknown {
     return typeof value === 'string' || typeof value === 'number' ? new Secret(String(value)) : value;
   } catch (thrown) {
     if (!(thrown instanceof PlayError) || failures.has(thrown)) throw thrown;
-    throw inputError('its template is wrong', {
+    throw inputError('its template is invalid', {
       why: 'the details are not shown, because the value is secret',
     });
   }

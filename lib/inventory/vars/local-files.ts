@@ -17,7 +17,7 @@ export function readLookup(path: string, folders: readonly string[]): string {
   const file = candidates.find(existsSync);
   if (file === undefined) {
     throw inputError(`${subject} does not exist`, {
-      why: `it is in none of these places:\n${candidates.join('\n')}`,
+      why: `these paths were searched:\n${candidates.join('\n')}`,
       next: 'correct the path',
     });
   }

@@ -51,5 +51,5 @@ export function numberWarning(name: string, value: number | string, place: Place
     return `${name} (${filePlace(place)}) is ${value}, but in Ansible ${source} is a string: quote a string; write a number without the exponent`;
   const octal = Number.parseInt(source ?? '', 8);
   if (source === undefined || !LEADING_ZERO.test(source) || octal === value) return undefined;
-  return `${name} (${filePlace(place)}) is ${value}, but in Ansible ${source} is ${/[89]/.test(source) ? 'a string' : `the octal number ${octal}`}: quote a file mode or another text; write other numbers without the 0`;
+  return `${name} (${filePlace(place)}) is ${value}, but in Ansible ${source} is ${/[89]/.test(source) ? 'a string' : `the octal number ${octal}`}: quote a file mode or other string; write other numbers without the 0`;
 }

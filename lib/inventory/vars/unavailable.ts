@@ -33,7 +33,7 @@ const REASONS: readonly Reason[] = [
     names: /^ansible_(?:diff_mode|verbosity|forks|limit|run_tags|skip_tags)$/,
     is: 'is an option of the run',
     why: ONE_VALUE,
-    next: 'write the value itself, or set a variable with -e',
+    next: 'write a literal value, or set a variable with -e',
   },
   {
     names: /^omit$/,
@@ -52,13 +52,13 @@ const REASONS: readonly Reason[] = [
       /^(?:role_(?:path|name)|ansible_(?:(?:parent_|dependent_)?role_(?:names?|paths)|play_(?:name|role_names)|search_path|collection_name))$/,
     is: 'belongs to a play or a role',
     why: ONE_VALUE,
-    next: 'write the value itself',
+    next: 'write a literal value',
   },
   {
     names: /^ansible_(?:version|config_file|playbook_python|inventory_sources)$/,
     is: 'describes Ansible',
     why: 'ts-play runs without Ansible',
-    next: 'write the value itself',
+    next: 'write a literal value',
   },
   {
     names: OTHER_FACTS,

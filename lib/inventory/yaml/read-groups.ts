@@ -91,7 +91,7 @@ class GroupReader {
       this.mistakes.push(
         inputError(`${subject} contains a template, but only values can have one`, {
           where: place,
-          next: 'write the name itself',
+          next: 'write a literal name',
         }),
       );
     }

@@ -23,7 +23,7 @@ export function secretValue(node: Node, tag: string, where: Place, isRoot: boole
   if (tag === '!secret' && typeof text === 'string' && isTemplate(text)) {
     throw inputError('a value with the tag !secret contains a template', {
       where,
-      next: 'remove the tag: what a template makes of secrets is secret, too',
+      next: 'remove the tag: the result of a template that uses a secret is already secret',
     });
   }
   return taggedSecret(tag, text, where);

@@ -53,7 +53,7 @@ const fixers: readonly Fixer[] = [
   inValue(
     /^[^"'{[#]*?(?=:(?:\s|$))/,
     'a second colon in the line, and the value is not in quotes',
-    'write the whole value in quotes, or the second key on a line of its own',
+    'write the whole value in quotes, or the second key on a separate line',
   ),
   inValue(
     /^(?=(?:\{.*\}|\[.*\])\s*(?:#.*)?$)/,
@@ -81,7 +81,7 @@ const fixers: readonly Fixer[] = [
   ),
   inLine(
     /^(\s*)-\s+(\S.*)$/,
-    'an item of a list is among keys',
+    'a list item appears among the keys of a map',
     'remove the "- ", or begin every line of the list with it',
     '',
   ),

@@ -75,7 +75,7 @@ function wholeFile({ code, message, index, column }: SyntaxError, lines: readonl
   if (code !== 'MULTIPLE_DOCS') return undefined;
   return inputError('the file must contain one YAML document, but a second one begins', {
     where,
-    next: 'remove the line ---, or move what follows it to a file of its own',
+    next: 'remove the line ---, or move what follows it to a separate file',
   });
 }
 

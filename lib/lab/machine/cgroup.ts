@@ -34,7 +34,7 @@ export async function endCgroup(group: string): Promise<void> {
   await writeFile(join(group, 'cgroup.kill'), '1').catch(() => {});
   const events = () => readFile(join(group, 'cgroup.events'), 'utf8').catch(() => 'populated 0');
   const isEmpty = async () => (await events()).includes('populated 0');
-  await until(isEmpty, 20, `the end of all processes in ${group}`);
+  await until(isEmpty, 20, `all processes in ${group} to exit`);
 }
 
 /** Removes the group and all groups below it; nothing may run in them. */

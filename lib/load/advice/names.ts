@@ -57,7 +57,7 @@ const unknownKey: Rule = (complaint) => {
     };
   if (/\bTaskList\b/.test(type) && !/^(?:Omit<)?Play/.test(type) && !type.includes('{'))
     return {
-      what: 'a task is a call, not an object',
+      what: 'a task must be a function call, not an object',
       next: "write packages({ names: ['nginx'] }, { title: '…' })",
     };
   if (type === 'VarsSchema' && call !== 'defineRole')

@@ -23,30 +23,30 @@ const notTask: Rule = ({ said, given, wanted, code, placeOf }) => {
       ? { what: 'forEach returns no tasks', next: 'write map instead', where: at(/forEach\(/) }
       : { what: 'the function returns no tasks', next: 'write => [ … ] without braces, or return [ … ]' };
   if (given === 'Task')
-    return { what: 'one task stands where a list belongs', next: 'put it in brackets: [task]' };
+    return { what: 'expected a list of tasks, but found a single task', next: 'put it in brackets: [task]' };
   if (given === 'Handler')
     return {
-      what: 'a handler is no task',
+      what: 'a handler is not a task',
       next: "notify it in a task's second argument: { notify: restart('nginx') }",
     };
   if (given === 'Script' || (given === 'string' && !code.includes('&&')))
-    return { what: 'a script is no task', next: 'write action({ title, run: sh`…` })' };
+    return { what: 'a script is not a task', next: 'write action({ title, run: sh`…` })' };
   if (/^Promise</.test(given))
     return {
-      what: 'a promise is no task',
+      what: 'a promise is not a task',
       next: 'write await before it, or await Promise.all(…) for a list',
     };
   if (!/^(?:undefined|null|""|0|true|string|number)$/.test(given))
-    return /=>/.test(given) && !said.includes('\n') && { what: 'a function is no task', next: 'call it' };
+    return /=>/.test(given) && !said.includes('\n') && { what: 'a function is not a task', next: 'call it' };
   const otherwise = at(/(?<=:\s*)(?:undefined|null)\s*[,\]]|(?<=:\s*)(?:undefined|null)\s*$/);
   if (otherwise)
     return {
-      what: `${given} is no task`,
+      what: `${given} is not a task`,
       next: 'write false for no task, or condition && task',
       where: otherwise,
     };
   const where = at(/(?<=(?:^|[[,]|=>)\s*)[\w$.?]+\s*&&/);
-  return { what: `a list of tasks may get ${given} here`, next: CONDITION, where };
+  return { what: `a list of tasks may contain ${given} here`, next: CONDITION, where };
 };
 
 const notScript: Rule = ({ wanted, given, key, call, code }) => {
@@ -84,7 +84,7 @@ const wrongWord: Rule = ({ given, wanted, key, call }) => {
   if (word === undefined)
     return (
       given === 'string' && {
-        what: `${key} takes only certain words, not any text`,
+        what: `${key} takes one of a fixed set of values, not an arbitrary string`,
         next: `give a variable the schema { enum: [${words}] }; write "as const" after a constant`,
       }
     );
@@ -113,7 +113,11 @@ const byKey: Rule = ({ key, given, wanted, said, text }) => {
       `the role ${key} is not called`,
       `write ${key}(), with its variables in the parentheses`,
     ],
-    [wanted === 'RoleUse', 'a role is a call, not a name', 'import the role, and write roles: [web()]'],
+    [
+      wanted === 'RoleUse',
+      'a role must be a function call, not a name',
+      'import the role, and write roles: [web()]',
+    ],
     [
       /^(?:StepBody<|Promise<Returned<|Returned<)/.test(wanted),
       'a step must return a function of the host',

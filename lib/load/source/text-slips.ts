@@ -34,7 +34,7 @@ function lostBackslash({ at, raw, kind }: Literal): Slip {
   const [, pair] = found;
   return [
     at + found.index,
-    `in a string, ${pair} is only "${pair[1]}": write \\${pair}, or a pattern between slashes, as in /a${pair}/`,
+    `in a string, ${pair} is read as "${pair[1]}": write \\${pair}, or a pattern between slashes, as in /a${pair}/`,
   ];
 }
 
@@ -50,7 +50,7 @@ function holeInString({ at, raw, kind }: Literal, code: string): Slip {
   const [hole] = found;
   return [
     at + found.index,
-    `${hole} stays as it is in quotes: put the text in backticks; to keep it, write \`\\${hole}\``,
+    `${hole} is not interpolated in quotes: put the string in backticks; to keep it literal, write \`\\${hole}\``,
   ];
 }
 
@@ -65,6 +65,9 @@ function uncalled({ at, raw, kind }: Literal, code: string): Slip {
   const isOnly =
     !new RegExp(`(?<!\\$)[({,]\\s*${name}\\s*[,:)}=]`).test(code) && code.split(`const ${name} `).length <= 2;
   return isFunction && isOnly
-    ? [end, `${name} is a function, so the text gets its source code: call it, as in \${${name}()}`]
+    ? [
+        end,
+        `${name} is a function, so its source code is inserted into the string: call it, as in \${${name}()}`,
+      ]
     : undefined;
 }

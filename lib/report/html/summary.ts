@@ -13,7 +13,7 @@ export function resultOf({ recap, start: { check }, problems }: RunRecord): {
   readonly isGood: boolean;
 } {
   if (recap === undefined)
-    return { text: 'no end: the run was killed, or its events are incomplete', isGood: false };
+    return { text: 'unfinished: the run was killed, or its events are incomplete', isGood: false };
   const hosts = Object.values(recap.hosts);
   const { failed, unreachable } = countTroubled(hosts);
   const parts = [

@@ -53,7 +53,7 @@ export class OtherVersion {
     const titles = [...this.#uncompared].map((title) => `"${title}"`);
     if (titles.length === 0) return [];
     return [
-      `the plan is from ${this.name}, so what it does not show of these changes is not compared, such as the mode of a new file, or a secret: ${someOf(titles, MOST_NAMED)}. If variables or source files have changed since, make a new plan`,
+      `the plan is from ${this.name}, so details that it does not record for these changes are not compared, such as the mode of a new file, or a secret: ${someOf(titles, MOST_NAMED)}. If variables or source files have changed since, make a new plan`,
     ];
   }
 

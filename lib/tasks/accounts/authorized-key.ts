@@ -120,7 +120,7 @@ function wantedKeys({ user, key = [], options, comment, state }: AuthorizedKeyWa
     const given = parseKey(line);
     if (!given || (state !== 'absent' && !isComplete(given)))
       throw new Error(
-        `line ${index + 1} of the key of ${user} is no complete public key: give the text of a .pub file`,
+        `line ${index + 1} of the key of ${user} is not a complete public key: give the contents of a .pub file`,
       );
     const text = formatKey({
       ...given,

@@ -25,7 +25,7 @@ export function checkedSchedule(schedule: string): string {
       const found = /^(?:(\w+)|(?:\*|(\w+)-(\w+))(?:\/0*[1-9]\d*)?)$/.exec(item);
       if (!found?.slice(1).filter(Boolean).every(isValue) || Number(found[2]) > Number(found[3]))
         throw new Error(
-          `schedule '${schedule}': '${item}' is no ${name}; use ${min} to ${max}, a rising range, * or */STEP`,
+          `schedule '${schedule}': '${item}' is not a valid ${name}; use ${min} to ${max}, an ascending range, * or */STEP`,
         );
     }
   }

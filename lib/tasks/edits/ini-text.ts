@@ -49,7 +49,7 @@ export function withSetting(text: string, edit: IniEdit): string {
   const similar = all.find((line) => line.section.toLowerCase() === section.toLowerCase());
   if (similar)
     throw new Error(
-      `line ${similar.at + 1} of ${edit.path} has the section [${similar.section}], which many programs take for [${section}]: spell the section as the file does, or use textBlock()`,
+      `line ${similar.at + 1} of ${edit.path} has the section [${similar.section}], which many programs treat as [${section}]: spell the section as the file does, or use textBlock()`,
     );
   return spliced(text, all.length, 0, [`[${section}]`, ...wanted()]);
 }
@@ -80,14 +80,14 @@ function refuseUnclear(all: readonly IniLine[], own: readonly IniLine[], edit: I
   );
   if (unclear)
     throw new Error(
-      `line ${unclear.at + 1} of ${path} may continue the value of ${unclear.maybePartOf?.key}: if it does not, indent both alike; otherwise use replace() or template()`,
+      `line ${unclear.at + 1} of ${path} may continue the value of ${unclear.maybePartOf?.key}: if it does not, give both lines the same indentation; otherwise use replace() or template()`,
     );
   if (own.length > 0) return;
   const settings = all.filter((line) => line.section === section && line.kind === 'setting');
   const similar = settings.find((line) => line.key?.toLowerCase() === key.toLowerCase());
   if (similar)
     throw new Error(
-      `line ${similar.at + 1} of ${path} has the key ${similar.key}, which many programs take for ${key}: spell the key as the file does, or use line()`,
+      `line ${similar.at + 1} of ${path} has the key ${similar.key}, which many programs treat as ${key}: spell the key as the file does, or use line()`,
     );
 }
 
@@ -105,6 +105,6 @@ function refuseSubsections(
   const next = own.map(({ at }) => all[at + 1]).find((line) => line?.section.startsWith('['));
   if (next)
     throw new Error(
-      `line ${next.at + 1} of ${path} may begin a part of [${section}]: use replace() or template()`,
+      `line ${next.at + 1} of ${path} may begin a subsection of [${section}]: use replace() or template()`,
     );
 }

@@ -66,7 +66,7 @@ function fileEdit(want: LineWant): FileEdit {
       const next = edited(text, want);
       if (edited(next, want) !== next)
         throw new Error(
-          `a second run would change ${path} again: make match fit only one line, or also the new line without changing it`,
+          `a second run would change ${path} again: change match so that it matches only one line, or also matches the new line without changing it`,
         );
       return next;
     },

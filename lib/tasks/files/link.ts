@@ -76,7 +76,7 @@ function parse({ stdout }: Reply, path: string): LinkState {
   const [kind, ...to] = stdout.split('\n');
   if (kind === 'link') return { kind, to: to.join('\n') };
   if (kind === 'itself')
-    throw new Error(`the link ${path} would lead to itself: its target is the same path`);
+    throw new Error(`the link ${path} would point to itself: its target is the same path`);
   if (kind === 'full') return { kind: 'directory', isFull: true };
   if (kind === 'directory' || kind === 'other' || kind === 'absent' || kind === 'orphan') return { kind };
   throw new Error(`unexpected output for ${path}: '${stdout}'`);

@@ -60,7 +60,7 @@ const gitType: TaskType<GitWant, Checkout> = {
       throw new Error(`repo '${repo}' is neither a URL nor an absolute path`);
     if ((user ?? password) !== undefined && (password === undefined || !/^https?:/.test(repo)))
       throw new Error(
-        `git ${path}: user and password are a login for https; for the owner of the files, give the task as`,
+        `git ${path}: user and password are HTTPS credentials; to set the owner of the files, use the task option "as"`,
       );
     if ('version' in want) throw new Error(`git ${path} has no argument version: use ref`);
     validateName('branch, tag or commit', ref, /^(?![-+])[^\s~^:?*[\\]+$/);

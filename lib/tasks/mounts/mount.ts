@@ -224,7 +224,7 @@ function warnings({ mounted, text }: MountState, want: MountWant): readonly stri
   const isNew = isNeededByBoot(entry) && !entriesOf(text, keyOf(want)).some(isNeededByBoot);
   if (!mounted?.isConfined || state !== 'mounted' || fstab !== FSTAB || !isNew) return [];
   return [
-    `${entry.path} is mounted already, so it is not known whether SELinux lets a boot mount it; if not, that boot stops. Add the option nofail, or unmount it and run again`,
+    `${entry.path} is mounted already, so it is not known whether SELinux allows mounting it at boot; if not, the boot fails. Add the option nofail, or unmount it and run again`,
   ];
 }
 

@@ -91,7 +91,7 @@ export function requestName({ method = 'GET', url }: HttpRequest): string {
 export function validateRequest(request: HttpRequest): void {
   const { url, method = 'GET', body, json, form } = request;
   if (typeof url === 'string' && /^\w+:\/\/[^/?#]*@/.test(url))
-    throw new Error("the URL of a request can't contain a login: use user and password");
+    throw new Error("the URL of a request can't contain credentials: use user and password");
   const name = requestName(request);
   if (!/^https?:\/\/\S+$/.test(reveal(url))) throw new Error(`${name}: this is not an http(s) URL`);
   validateName('method in capitals', method, /^[A-Z]+$/);

@@ -45,7 +45,7 @@ const common = {
     validateRequest(want);
     if (!isCheck(want) && (want.within ?? want.every) !== undefined)
       throw new Error(
-        `${requestName(want)} is sent once: to repeat it, give the task retry in place of within`,
+        `${requestName(want)} is sent once: to repeat it, use the task option "retry" instead of "within"`,
       );
   },
   apply: requestScript,
@@ -108,5 +108,5 @@ function objection(reply: Reply, { status, contains, holds }: HttpWant): string 
   )
     return `the response does not contain ${contains}`;
   const verdict = holds ? holds(response) : true;
-  return verdict === true ? undefined : verdict || 'holds is false for the response';
+  return verdict === true ? undefined : verdict || 'the function "holds" returned false for the response';
 }

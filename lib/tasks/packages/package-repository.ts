@@ -97,7 +97,7 @@ function validate(want: PackageRepositoryWant): void {
   if (want.series !== undefined) {
     validateName('series', want.series, /^\d+(\.\d+)*$/);
     if (packages.length === 0 || packages.includes('*'))
-      throw new Error('series needs the names in packages');
+      throw new Error('series needs package names in the argument "packages"');
   }
   if (want.state !== 'absent') keyText(want.key);
 }

@@ -20,7 +20,7 @@ export function validateUrl(what: string, url: string, advice = ''): void {
   if (!parsed || !/^https?:$/.test(parsed.protocol)) throw new Error(`'${url}' is not an http(s) URL`);
   if (parsed.username || parsed.password)
     throw new Error(
-      `the URL of ${what} can't contain a login: every user of the host could read it${advice}`,
+      `the URL of ${what} can't contain credentials: every user of the host could read it${advice}`,
     );
 }
 

@@ -37,7 +37,9 @@ const hostnameType: TaskType<HostnameWant, HostText & { readonly running: string
   validate({ name = '' }) {
     // systemd would drop other characters at the next boot.
     if (name.length > 64 || !name.split('.').every((label) => /^(?!-)[a-z\d-]+(?<!-)$/i.test(label)))
-      throw new Error(`'${name}' is no hostname: use at most 64 letters, digits, dots and inner hyphens`);
+      throw new Error(
+        `'${name}' is not a valid hostname: use at most 64 letters, digits, dots and inner hyphens`,
+      );
   },
   fact: () =>
     defineFact({

@@ -15,7 +15,7 @@ const FOLDERS = [
 /** Throws unless a boot reads this file. */
 export function validateFile(path: string): void {
   if (path !== MAIN_FILE && !(FOLDERS.includes(posix.dirname(path)) && /^\/[^:\n]*\.conf$/.test(path)))
-    throw new Error(`a boot does not read ${path}: use /etc/sysctl.d/NAME.conf or ${MAIN_FILE}`);
+    throw new Error(`${path} is not read at boot: use /etc/sysctl.d/NAME.conf or ${MAIN_FILE}`);
 }
 
 /** Writes a file to `"$candidate"`, with this line in place of those that set `name`, or at the end. */

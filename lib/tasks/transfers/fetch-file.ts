@@ -30,7 +30,7 @@ const fetchFileType: TaskType<FetchFileWant, string | undefined> = {
   title: ({ path }) => `fetch ${path}`,
   localPaths(want, absolute) {
     if (!want.to || want.to.endsWith('/'))
-      throw new Error(`fetch ${want.path} needs the name of a file in to`);
+      throw new Error(`fetch ${want.path} needs a file name in the argument "to"`);
     return { ...want, to: absolute(want.to) };
   },
   validate: ({ path }) => void hostPath(path),
@@ -57,7 +57,8 @@ const make = defineTask(fetchFileType);
  * fetchFile({ path: '/etc/ssl/certs/ca.pem', to: 'fetched/ca.pem' }, { once: true })
  */
 export function fetchFile(want: FetchFileWant, options?: WrittenTaskOptions): Task {
-  if (options?.as !== undefined) throw new Error(`fetch ${want.path} can't have as: give its play become`);
+  if (options?.as !== undefined)
+    throw new Error(`fetch ${want.path} does not support the option "as": set become on its play`);
   return make(want, options);
 }
 
@@ -71,7 +72,7 @@ function diff(
   if (sha256 === undefined) throw new Error(`${path} doesn't exist: set optional: true to accept that`);
   const copy = statSync(to, { throwIfNoEntry: false });
   if (copy && !copy.isFile())
-    throw new Error(`${to} on the controller is no file: give the name of a file in to`);
+    throw new Error(`${to} on the controller is not a file: give a file name in the argument "to"`);
   return copy && localFile(to).sha256 === sha256
     ? []
     : [{ what: 'copy', from: copy ? 'different' : 'absent', to }];

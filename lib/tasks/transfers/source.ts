@@ -42,7 +42,7 @@ export function validateSource(what: string, want: Sourced): void {
     throw new Error(`ca, insecure and timeout are for a URL: remove them from ${what}`);
   if (!('url' in source) && (want.user ?? want.password ?? want.headers) !== undefined)
     throw new Error(
-      `user, password and headers are for a URL: remove them from ${what}; the files have an owner`,
+      `user, password and headers are for a URL: remove them from ${what}; use owner to set the owner of the files`,
     );
   if (want.user !== undefined && want.password === undefined)
     throw new Error(`${what} has a user, but no password: give one, or use owner for the owner of the files`);

@@ -81,7 +81,7 @@ export function format(pattern: string, values: readonly unknown[]): string {
     },
   );
   if (next < values.length && !/%\(/.test(pattern))
-    throw inputError('the format has fewer places than values');
+    throw inputError('the format has fewer placeholders than values');
   return formatted;
 }
 

@@ -70,6 +70,6 @@ export function fromJson(value: unknown): unknown {
   } catch (error) {
     // The message would quote the text, which may be secret.
     if (!(error instanceof SyntaxError)) throw error;
-    throw inputError('the text is not JSON');
+    throw inputError('the string is not valid JSON');
   }
 }

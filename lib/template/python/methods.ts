@@ -69,7 +69,7 @@ const texts: Readonly<Record<string, Operation>> = {
     'part start',
     (value, part, start) => {
       const index = find(value, part, start);
-      if (index < 0) throw inputError('the part is not in the text');
+      if (index < 0) throw inputError('the substring was not found');
       return index;
     },
   ],

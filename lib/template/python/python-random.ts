@@ -99,7 +99,7 @@ function keyOf(seed: unknown): readonly number[] {
 /** The error of a filter whose result would differ between runs. */
 export function withoutSeed(filter: string, example: string): PlayError {
   return inputError(`"${filter}" without a seed is not supported`, {
-    why: 'each run would get another value, and change the host again',
+    why: 'each run would get a different value, and change the host again',
     next: `give it a seed, as in ${example}`,
   });
 }

@@ -169,7 +169,7 @@ export function fromYaml(value: unknown): unknown {
     uniqueKeys: false,
   });
   // The messages would quote the text, which may be secret.
-  if (document.errors.length + document.warnings.length > 0) throw inputError('the text is not YAML');
+  if (document.errors.length + document.warnings.length > 0) throw inputError('the string is not valid YAML');
   return withMaps(document.toJS({ mapAsMap: true }) ?? null);
 }
 

@@ -29,7 +29,7 @@ function runChain({ body, blocks }: Template, frame: Frame): void {
 
 export function extend({ file }: CodeOf<'extends'>, frame: Frame): void {
   if (frame.page.parent)
-    throw inputError('the template extends two others', { next: 'remove one "extends"' });
+    throw inputError('the template extends two templates', { next: 'remove one "extends"' });
   frame.page.parent = called(() => load(file, frame));
 }
 
@@ -39,7 +39,8 @@ export function runBlock({ name, isScoped }: CodeOf<'block'>, frame: Frame): voi
 }
 
 function blockText([body, ...overridden]: readonly Body[], frame: Frame): string {
-  if (body === undefined) throw inputError('"super" is used in a block that overrides none');
+  if (body === undefined)
+    throw inputError('"super" is used in a block that does not override a parent block');
   return called(() =>
     captured(frame, (own) => {
       own.locals.set('super', () => blockText(overridden, frame));

@@ -42,7 +42,7 @@ function optionOf(pair: string, file: string): readonly [string, string | boolea
   // As in Python, every text is true, also "False".
   if (quoted !== undefined) return [name, isFlag || decodeEscapes(quoted)];
   if (isFlag && /^(?:True|False)$/.test(written)) return [name, written === 'True'];
-  throw inputError(`the option "${name}" of the header has a wrong value`, {
+  throw inputError(`the option "${name}" of the header has an invalid value`, {
     where,
     next: isFlag ? 'write True or False' : 'write a string in quotes',
   });

@@ -35,7 +35,7 @@ class Parser {
     const body = this.#parts();
     const left = this.#blocks[this.#at];
     if (left === undefined || left.kind === 'text') return { body, blocks: this.#named };
-    throw inputError(`the template has a "${keyword(left)}" without its beginning`, {
+    throw inputError(`the template has a "${keyword(left)}" without an opening tag`, {
       where: left.source.where,
       why: `in ${left.source.text}`,
     });

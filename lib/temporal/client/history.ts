@@ -73,7 +73,7 @@ export async function* historyOf(
       const status = statusOf(thrown);
       if (status === STATUS.notFound)
         throw inputError(`Temporal at ${server.address} has lost the run "${execution.workflowId}"`, {
-          why: 'a server for trials keeps its runs only with --db-filename',
+          why: 'a development server keeps its runs only with --db-filename',
           next: 'run the playbook again',
         });
       if (status === STATUS.denied || status === STATUS.unauthenticated) throw unusable(server, thrown);

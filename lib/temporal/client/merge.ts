@@ -49,7 +49,7 @@ export class Merge {
     const { events, hasTexts } = unseal(chunk, this.#key);
     if (hasTexts) return events;
     const text =
-      'the texts of this run are encrypted for another user; to read them, set TS_PLAY_HASH_KEY as that user has it';
+      'the output of this run is encrypted for another user; to read it, set TS_PLAY_HASH_KEY to the key of that user';
     const warnings = this.#isWithoutTexts ? [] : [{ type: 'warning', text } as const];
     this.#isWithoutTexts = true;
     return [...events.filter(({ type }) => type !== 'output' && type !== 'script'), ...warnings];

@@ -26,7 +26,7 @@ export async function askSecret(
     if (line !== '') return new Secret(line);
     if (usual !== undefined) return usual;
     throw inputError(`can't ask for a password: there is no terminal`, {
-      why: `the question was "${question.trim()}"`,
+      why: `the prompt was "${question.trim()}"`,
       next: advice,
     });
   }

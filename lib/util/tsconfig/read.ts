@@ -35,8 +35,7 @@ export async function tsconfigFor(given: string): Promise<TsconfigLookup> {
   if (path === undefined) return {};
   try {
     // Its aliases would decide which code runs.
-    if (isForeign(path))
-      throw new Error('it belongs to another user, and everybody can write to its directory');
+    if (isForeign(path)) throw new Error('it belongs to another user, and its directory is world-writable');
     return { tsconfig: await read(path, file) };
   } catch (thrown) {
     return { problem: `${path} is not used: ${messageOf(thrown)}` };

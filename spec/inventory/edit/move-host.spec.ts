@@ -188,7 +188,7 @@ all:
       'all:\n  children:\n    spares:\n      hosts:\n        s[1:3]:\n    brokers:\n      hosts:\n        a:\n';
     await assert.rejects(
       move(text, 's2', { from: 'spares', to: 'brokers' }),
-      /no file has a line of its own for it in the group spares/,
+      /no file lists it on a separate line in the group spares/,
     );
     await assert.rejects(move(text, 'a', { from: 'brokers', to: 'nowhere' }), /the hosts of nowhere/);
   });

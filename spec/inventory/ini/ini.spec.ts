@@ -118,7 +118,7 @@ ansible_group_priority = 10
       ['a host as a child', '[a]\nweb1\n[site:children]\nweb1', '4:1', /no group "web1"/, /it is a host/],
       ['variables of a missing group', 'web1\n[web:vars]\na=1', '2:1', /no group "web"/, /declare it/],
       ['a group in itself', '[a:children]\nb\n[b:children]\na', '4:1', /can't be a child/],
-      ['a word after a host', 'web1 a=1 web2', '1:10', /"web2" is not a variable/, /line of its own/],
+      ['a word after a host', 'web1 a=1 web2', '1:10', /"web2" is not a variable/, /separate line/],
       ['spaces around =', 'web1 a = 1', '1:6', /"a" is not a variable/, /without spaces around =/],
       ['an open quote', '[web]\nweb1 a="b', '2:1', /a quote \("\) is not closed/],
       [

@@ -93,6 +93,6 @@ describe('an inventory in TypeScript', () => {
   it('that does not end is refused', () =>
     assert.rejects(
       load(() => new Promise(() => {}), 0.05),
-      { what: /did not end within 0\.05 s/ },
+      { what: /timed out after 0\.05 s/ },
     ));
 });

@@ -81,11 +81,11 @@ describe('an inventory script', () => {
       shell('echo "loading config"; echo "{}"'),
       { what: /not JSON/, why: 'it begins with: loading config' },
     ],
-    ['that prints half of its output', shell(`printf '{\n "web": ['`), { why: 'it ends too early' }],
+    ['that prints half of its output', shell(`printf '{\n "web": ['`), { why: 'it is truncated' }],
     [
       'that prints a mistake',
       shell(`printf '{\\n "web": {} 5 }'`),
-      { what: /not JSON/, why: 'the mistake is in line 2, column 12 of the output' },
+      { what: /not JSON/, why: 'the error is in line 2, column 12 of the output' },
     ],
     ['that prints nothing', shell(':'), { what: /not JSON/, why: 'it is empty' }],
     ['that prints a list', shell('echo "[]"'), { what: /must be a JSON object of groups/ }],
@@ -119,7 +119,7 @@ describe('an inventory script', () => {
     [
       'with a missing interpreter',
       '#!/gone/python\n',
-      { why: 'the program in its first line does not exist' },
+      { why: 'the interpreter in its shebang line does not exist' },
     ],
   ];
   for (const [title, text, error] of bad) {
@@ -129,7 +129,7 @@ describe('an inventory script', () => {
 
   it('that does not end is stopped', async () => {
     await assert.rejects(load(shell('echo started >&2; sleep 300'), 2.5), {
-      what: 'the inventory script did not end within 2.5 s',
+      what: 'the inventory script timed out after 2.5 s',
       why: 'started',
     });
   });

@@ -268,9 +268,9 @@ describe('a template in a variable', () => {
     assert.deepEqual(
       numberWarnings(varsOf('all: { hosts: { a: { m: [{ x: 0644 }], n: 07, o: 010, p: 089 } } }')),
       [
-        'm (hosts.yml:1:31) is 644, but in Ansible 0644 is the octal number 420: quote a file mode or another text; write other numbers without the 0',
-        'o (hosts.yml:1:50) is 10, but in Ansible 010 is the octal number 8: quote a file mode or another text; write other numbers without the 0',
-        'p (hosts.yml:1:58) is 89, but in Ansible 089 is a string: quote a file mode or another text; write other numbers without the 0',
+        'm (hosts.yml:1:31) is 644, but in Ansible 0644 is the octal number 420: quote a file mode or other string; write other numbers without the 0',
+        'o (hosts.yml:1:50) is 10, but in Ansible 010 is the octal number 8: quote a file mode or other string; write other numbers without the 0',
+        'p (hosts.yml:1:58) is 89, but in Ansible 089 is a string: quote a file mode or other string; write other numbers without the 0',
       ],
     );
   });

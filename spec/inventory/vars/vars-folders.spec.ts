@@ -127,7 +127,7 @@ describe('group_vars and host_vars', () => {
     ['group_vars/web.yml', '- a: 1\n', /variables must be a map/, '1:1'],
     ['host_vars/web1.example', 'a: 1\n2: b\n', /the variable name 2 is not a string/, '2:1'],
     ['group_vars', 'a: 1\n', /group_vars must be a directory/],
-    ['group_vars/web.yml', '$ANSIBLE_VAULT;1.1;AES256\n6162\n', /not a valid text of Ansible Vault/],
+    ['group_vars/web.yml', '$ANSIBLE_VAULT;1.1;AES256\n6162\n', /not valid Ansible Vault data/],
   ];
   for (const [name, text, what, place] of bad) {
     it(`are refused with their place: ${name} with ${JSON.stringify(text)}`, async () => {

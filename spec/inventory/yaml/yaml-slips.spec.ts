@@ -36,7 +36,7 @@ describe('slips in YAML', () => {
     ['a: 1', 'a: {x: 1 y: 2}', '3:8', /in brackets is malformed/, /with commas/],
     ['a: 1', 'a: [x] y', '3:11', /text follows the closing bracket/, /in quotes/],
     ['a: 1', 'a: - 1', '3:8', /a list begins on the line of its key/, /on its own line/],
-    ['    b: two', '    - b: two', '4:5', /an item of a list is among keys/, /remove the "- "/],
+    ['    b: two', '    - b: two', '4:5', /a list item appears among the keys of a map/, /remove the "- "/],
     ['    b: two', '     b: two', '4:6', /indented below line 3, which has a value/, /with 4 spaces/],
     ['  hosts:', '   hosts:', '5:4', /matches no line above/, /with 2 spaces, like line 2/],
     ['  vars:', '\tvars:', '2:1', /found a tab/, /two spaces/],

@@ -79,7 +79,7 @@ describe('the page of a run', () => {
   });
 
   it('says that a run without a recap has no end', () => {
-    assert.match(textOf(pageOf(recorded(...firstRun.slice(0, -1)))), /no end: the run was killed/);
+    assert.match(textOf(pageOf(recorded(...firstRun.slice(0, -1)))), /unfinished: the run was killed/);
   });
 
   it('treats everything that a host has printed as text', () => {

@@ -90,7 +90,7 @@ describe('the user to become', () => {
     assert.equal(password({ ansible_become_method: 'su', ansible_su_pass: 'own' }, 'typed'), 'own');
     assert.throws(() => password({ ansible_become_password: ['x'] }), {
       kind: 'input',
-      what: 'ansible_become_password must be text',
+      what: 'ansible_become_password must be a string',
     });
   });
 

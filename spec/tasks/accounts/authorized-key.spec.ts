@@ -69,7 +69,7 @@ describe('authorizedKey', () => {
 
   it('refuses what is no public key', () => {
     for (const wrong of [key.slice(0, -4), '~/.ssh/id.pub', key.replace('ed25519', 'rsa')])
-      assert.throws(() => authorizedKey({ ...want, key: wrong }), /no complete public key/);
+      assert.throws(() => authorizedKey({ ...want, key: wrong }), /not a complete public key/);
     assert.throws(() => authorizedKey({ ...want, key: '', exclusive: true }), /is empty/);
     assert.throws(() => authorizedKey({ ...want, options: 'no-pty, restrict' }), /need quotes/);
   });

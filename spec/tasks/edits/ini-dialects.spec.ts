@@ -54,7 +54,7 @@ describe('iniSetting and the dialects of INI files', () => {
   it('removes no section with subsections, or with a key of another task', () => {
     const gone = iniSetting({ path: '/f', section: 's', state: 'absent' });
     const text = btoa('[s]\na = 1\n[[sub]]\nb = 1\n');
-    assert.throws(() => assessed(gone, `9:81a4:0:0:root:root\n${text}`), /line 3 .* a part of \[s\]/);
+    assert.throws(() => assessed(gone, `9:81a4:0:0:root:root\n${text}`), /line 3 .* a subsection of \[s\]/);
     assert.throws(() => new ClaimBook().add([gone, task({ section: 's' })]), /different states/);
     new ClaimBook().add([gone, task({ section: 't' }), task({ section: 's', state: 'absent' })]);
   });

@@ -87,7 +87,7 @@ describe('file', () => {
     assert.throws(() => file({ path: 'etc/motd', content: '' }), /not an absolute path/);
     assert.throws(() => file({ path: '/etc/../motd', content: '' }), /'\.\.'/);
     assert.throws(() => file({ path: '/etc/motd', content: '', mode: '644x' }), /octal/);
-    assert.throws(() => file({ path: '/etc/motd', content: '', owner: '-R' }), /not a name/);
+    assert.throws(() => file({ path: '/etc/motd', content: '', owner: '-R' }), /not a valid name/);
     assert.throws(
       () => file({ path: '/etc/motd', source: '/nowhere/at-all' }),
       /can't read \/nowhere\/at-all/,

@@ -231,6 +231,6 @@ cd ${remote}; mkdir d; echo 1 >d/a; git add d; commit 6`);
     assert.throws(() => git({ repo: 'https://u:pw@example.org/r', path }), /use user and password/);
     assert.throws(() => git({ repo: '--help', path }), /neither a URL/);
     assert.throws(() => git({ repo, path, ref: '-f' }), /not the name/);
-    assert.throws(() => git({ repo, path, user: 'app' }), /give the task as/);
+    assert.throws(() => git({ repo, path, user: 'app' }), /use the task option "as"/);
   });
 });

@@ -24,11 +24,11 @@ describe('package repository', () => {
       assert.throws(() => packageRepository({ ...want, ...given }), why);
     refuses({ name: '../x' }, /not the name of a repository/);
     refuses({ url: 'file:///srv' }, /not an http/);
-    refuses({ url: 'https://me:secret@example.com' }, /can't contain a login/);
+    refuses({ url: 'https://me:secret@example.com' }, /can't contain credentials/);
     refuses({ suite: 'a b' }, /suite or component/);
     refuses({ packages: ['x\nPin: y'] }, /not the name of a package/);
     refuses({ series: '27.*' }, /not the name of a series/);
-    refuses({ series: '27', packages: undefined }, /series needs the names/);
+    refuses({ series: '27', packages: undefined }, /series needs package names/);
     refuses({ key: '/nowhere.asc' }, /can't read the key on the controller/);
     refuses({ key: join(packageRoot, 'package.json') }, /not an armoured public key/);
   });

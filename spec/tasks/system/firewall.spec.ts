@@ -101,7 +101,7 @@ describe('firewall', () => {
       [{ sources: '10.0.0.1' }, /needs zone/],
       [{ richRule: 'rule drop', port: 1 }, /can't have port/],
       [{ richRule: 'rule drop', state: 'closed' }, /present, absent/],
-      [{ richRule: 'rule log prefix="a' }, /no rich rule/],
+      [{ richRule: 'rule log prefix="a' }, /not a rich rule/],
       [JSON.parse('{"port":1,"state":"enabled"}'), /'open' or 'closed'/],
     ];
     for (const [want, error] of wrong) assert.throws(() => firewall(want), error);

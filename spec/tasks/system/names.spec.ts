@@ -15,7 +15,7 @@ describe('hostname and timezone', () => {
 
   it('refuse invalid names', () => {
     for (const name of ['', 'a_b', 'a-', 'a..b', 'a'.repeat(65)])
-      assert.throws(() => hostname({ name }), /no hostname/);
+      assert.throws(() => hostname({ name }), /not a valid hostname/);
     assert.throws(() => timezone({ name: '../UTC' }), /name of a time zone/);
   });
 });

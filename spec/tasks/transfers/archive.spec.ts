@@ -80,7 +80,10 @@ describe('archive', () => {
     assert.throws(() => archive({ ...want, sha256: 'abc' }), /64 hexadecimal/);
     assert.throws(() => archive({ ...want, source: { path: '/nowhere/x' } }), /can't read \/nowhere\/x/);
     assert.throws(() => archive({ ...want, source: { url: 'ftp://x/y' } }), /http\(s\)/);
-    assert.throws(() => archive({ ...want, source: { url: 'https://u:p@x/y' } }), /can't contain a login/);
+    assert.throws(
+      () => archive({ ...want, source: { url: 'https://u:p@x/y' } }),
+      /can't contain credentials/,
+    );
     assert.throws(() => archive({ ...want, to: '/' }), /can't be unpacked as/);
     assert.throws(() => archive({ ...want, strip: -1 }), /strip/);
   });

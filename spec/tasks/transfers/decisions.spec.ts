@@ -98,7 +98,11 @@ describe('what tree decides', () => {
     ['keeps a directory that is in the way', ['a=1', 'a/', {}], /www\/a is not a file/],
     ['keeps a file that is in the way', ['a/', 'a=1', {}], /www\/a is not a directory/],
     ['first removes what is in the way', ['a=1', 'a/ a/b c', purge], '-c !a/b !a +a'],
-    ['keeps a mount that is in the way', ['a=1', 'a/ a/m/', purge, ['./a/m']], /excluded or mounted/],
+    [
+      'keeps a mount that is in the way',
+      ['a=1', 'a/ a/m/', purge, ['./a/m']],
+      /an excluded path or a mount point/,
+    ],
     ['trusts nothing behind a replaced link', ['d/ d/a=1', 'd@ d/a=1', purge], '!d +d +d/a'],
   ];
   for (const [title, given, expected] of CASES)

@@ -47,7 +47,7 @@ describe('formats in templates', () => {
 
   refuses([
     ['"%s %s" % "a"', /no value for "%s" in the format/],
-    ['"%s" % ("a", "b")', /the format has fewer places than values/],
+    ['"%s" % ("a", "b")', /the format has fewer placeholders than values/],
     ['"%(nope)s" % db', /no value for "%\(nope\)s" in the format/],
     ['"%(name)s" % "a"', /no value for "%\(name\)s" in the format/],
     ['"%q" % 1', /the format "%q" is not supported/],

@@ -14,7 +14,7 @@ interface ExecFlags extends AdHocFlags {
 }
 
 const EXAMPLES = `
-One word is code for the shell of the host. Several words are a program and its arguments.
+A single argument is run by the host's shell. Several arguments are run as a program and its arguments.
 
   ts-play exec web -i hosts.yml -- systemctl status nginx
   ts-play exec web -i hosts.yml 'df -h | grep /var'
@@ -81,9 +81,9 @@ function refuseTemplates(words: readonly string[]): void {
     /\{\{\s*(?:inventory_hostname|group_names|groups|hostvars|ansible_\w+)\b.*?\}\}/.exec(words.join(' ')) ??
     [];
   if (template === undefined) return;
-  throw inputError(`the command contains a template, but exec evaluates none: ${template}`, {
+  throw inputError(`the command contains a template, but exec does not evaluate templates: ${template}`, {
     why: 'the host would get the unevaluated text, with its braces',
-    next: 'use what the host knows, as in $(hostname), or write a playbook, whose tasks can read all variables',
+    next: 'use a shell expression such as $(hostname), or write a playbook, whose tasks can read all variables',
   });
 }
 

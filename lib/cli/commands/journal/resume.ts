@@ -19,8 +19,8 @@ export function resumeCommand({ run, exit }: CommandContext): Command {
     .addHelpText(
       'after',
       `
-It repeats the command line of the run in the same folder, without the tasks of roles that ended well on a host. After changes of
-variables or roles, run the playbook again instead: that takes only seconds more.`,
+Repeats the run's command line in the same directory, and skips the roles that already succeeded on each host.
+If you have changed variables or roles, run the playbook again instead: that takes only seconds longer.`,
     )
     .action(async (given: string | undefined) => {
       const recorded = await readRun(given, await runsFolder());

@@ -8,7 +8,7 @@ import { runsTable } from '../../runs/table.ts';
 export function runsCommand(): Command {
   return new Command('runs')
     .addOption(new Option('--output <kind>').choices(['plain', 'json']).default('plain'))
-    .addHelpText('after', '\nts-play show RUN shows one of them again.')
+    .addHelpText('after', '\nTo see the output of a run: ts-play show RUN')
     .action(async ({ output }: { readonly output: 'plain' | 'json' }) => {
       const folder = await runsFolder();
       const runs = await listRuns(folder);

@@ -29,7 +29,7 @@ export function undoCommand({ args, exit }: CommandContext): Command {
   const command = new Command('undo')
     .argument(
       '[run]',
-      'the number of a run, or the name of its records; default: the last one that changed something',
+      'the number of a run, or the name of its undo records; default: the last run that changed something',
     )
     .option('-y, --yes', 'do not ask')
     .option(
@@ -62,7 +62,9 @@ export function undoCommand({ args, exit }: CommandContext): Command {
           openUndoing(run, changes, { ...opening, force, within, login, approve: yes ? undefined : approve }),
       });
       const unasked = () =>
-        inputError("undo has changed nothing: it can't ask without a terminal", { next: 'add --yes' });
+        inputError("undo has changed nothing: it can't ask for confirmation without a terminal", {
+          next: 'add --yes',
+        });
       exit(isUnasked ? failedCommand(unasked(), flags.output ?? 'plain') : code);
     });
   return withRunOptions(command);

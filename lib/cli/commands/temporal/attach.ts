@@ -20,7 +20,7 @@ export function attachCommand({ args, exit }: CommandContext): Command {
     .argument('<id>', 'the id of a run on Temporal, as --detach prints it')
     .addHelpText(
       'after',
-      '\nIt shows the run from its beginning, and ends with its exit code. Ctrl-C cancels the run.',
+      '\nShows the output from the start of the run, and exits with the exit code of the run. Ctrl-C cancels the run.',
     )
     .action(async (id: string, flags: RunFlags) => {
       const { temporal: address, namespace, report, junit, diff } = flags;

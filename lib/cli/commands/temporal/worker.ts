@@ -16,8 +16,8 @@ interface WorkerFlags extends TemporalFlags, VaultFlags {
 }
 
 const HELP = `
-The current directory is the project: the worker runs only its playbooks and inventories, with the keys of its own user.
-Ctrl-C or SIGTERM lets running changes end, and leaves the rest to other workers.`;
+The current directory is the project: the worker runs only its playbooks and inventories, with the SSH keys of the user who started it.
+On Ctrl-C or SIGTERM, the worker finishes the changes in progress and leaves the remaining tasks to other workers.`;
 
 /** `ts-play worker`. */
 export function workerCommand(): Command {

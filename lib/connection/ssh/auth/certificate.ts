@@ -94,7 +94,7 @@ export function timeProblem({ validAfter, validBefore }: Certificate): string | 
 /** Why a certificate does not prove that a host has this name; undefined if it does. */
 export function certificateProblem(certificate: Certificate, host: string): string | undefined {
   const { isForHosts, isSigned, principals, hasCriticalOptions } = certificate;
-  if (!isSigned) return 'the signature of its authority is wrong';
+  if (!isSigned) return 'its CA signature is invalid';
   if (!isForHosts) return 'it is for users, not for hosts';
   const time = timeProblem(certificate);
   if (time !== undefined) return time;

@@ -29,7 +29,7 @@ export class Reader {
 
   string(): Buffer {
     const end = this.uint32() + this.at;
-    if (end > this.#bytes.length) throw new RangeError('the data is cut off');
+    if (end > this.#bytes.length) throw new RangeError('the data is truncated');
     const value = this.#bytes.subarray(this.at, end);
     this.at = end;
     return value;

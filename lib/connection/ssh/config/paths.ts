@@ -50,7 +50,7 @@ export function expandTokens(text: string, tokens: Tokens): string {
 export function expandPath(path: string, tokens: Tokens): string {
   const expanded = expandTokens(path, tokens).replace(/\$\{(\w+)\}/g, (_, name: string) => {
     const value = process.env[name];
-    if (value === undefined) throw new Error(`the environment has no variable ${name}: ${path}`);
+    if (value === undefined) throw new Error(`the environment variable ${name} is not set: ${path}`);
     return value;
   });
   return absolute(expanded);

@@ -21,7 +21,7 @@ export function validateAttributes({ owner, group, mode }: Attributes): void {
     ['group', group],
   ] as const) {
     if (name !== undefined && !/^[^\s:/-][^:/\n]*$/.test(name))
-      throw new Error(`${what} '${name}' is not a name`);
+      throw new Error(`${what} '${name}' is not a valid name`);
   }
   if (mode !== undefined && !isMode(String(mode))) {
     throw new Error(

@@ -154,7 +154,7 @@ function refuseLockout({ before, after, edits, turns }: Plan): void {
     what: `the change would close the SSH port of this run: ${trafficText(ssh)}`,
     why: 'the next login would fail, so nothing was changed',
     next: narrows
-      ? `connect through another port; or keep this sender: firewall({ port: ${port}, from: '${ssh.from}', exclusive: true })`
+      ? `connect through another port; or keep this source address allowed: firewall({ port: ${port}, from: '${ssh.from}', exclusive: true })`
       : `add firewall({ port: ${port} }) before it`,
   });
 }

@@ -10,7 +10,9 @@ const TOKEN = /\s*(?:([\w-]+)\s*=\s*(?:"([^"]*)"|'([^'"]*)'|([^\s"']+))|([\w-]+)
 export function parseRichRule(given: string): { readonly text: string; readonly key: string } {
   const tokens = [...given.matchAll(TOKEN)];
   if (tokens[0]?.[5] !== 'rule' || tokens.map(([all]) => all).join('') !== given.trimEnd())
-    throw new Error(`'${given}' is no rich rule, such as 'rule service name="ssh" limit value="3/m" accept'`);
+    throw new Error(
+      `'${given}' is not a rich rule, such as 'rule service name="ssh" limit value="3/m" accept'`,
+    );
   const words = tokens.map(([, name, double, single, bare, word = '']) =>
     name ? `${name}="${double ?? single ?? bare}"` : word.replace(/^not$/, 'NOT'),
   );

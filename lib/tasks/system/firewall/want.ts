@@ -122,11 +122,11 @@ function validateTraffic(want: FirewallWant): void {
       throw new Error(`'${each}' is neither a port from 1 to 65535 nor a range as in '6000-6500'`);
   }
   if (direction === 'out' ? from !== undefined : to !== undefined)
-    throw new Error("from is for incoming traffic, and to for direction: 'out'");
+    throw new Error('"from" is for incoming traffic, and "to" is for direction: \'out\'');
   if (exclusive && (from === undefined || (state ?? 'open') !== 'open'))
     throw new Error("exclusive needs from and state: 'open'");
   if (comment !== undefined && !/^[^'\p{Cc}]+$/u.test(comment))
     throw new Error("ufw's comments are one line without a single quote: change comment");
   if (/^(?:in|out|log|log-all)$/.test(comment ?? ''))
-    throw new Error(`ufw would take the comment '${comment}' for a keyword: add a word to it`);
+    throw new Error(`ufw would interpret the comment '${comment}' as a keyword: add a word to it`);
 }

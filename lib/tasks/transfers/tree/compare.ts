@@ -85,7 +85,7 @@ function removalsOf(
 function inTheWay(want: TreeWant, { wanted, replaces }: Update): Error {
   const follow = replaces === 'link' && !want.follow ? ', or follow: true to write through it' : '';
   const advice = want.delete
-    ? 'it has something excluded or mounted, so move it away'
+    ? 'it contains an excluded path or a mount point, so move it away'
     : `remove it, or set delete: true to replace it${follow}`;
   return new Error(
     `${posix.join(want.path, wanted.name)} is not a ${wanted.type}, as in the source: ${advice}`,

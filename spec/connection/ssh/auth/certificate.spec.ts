@@ -61,8 +61,8 @@ describe('host certificates', () => {
     assert.equal(await problem(await signed(newKey(), ['-n', 'web1'])), 'it is for users, not for hosts');
     const changed = await signed(newKey(), ['-h', '-n', 'web1']);
     changed.write('web2', changed.indexOf('web1'));
-    assert.equal(await problem(changed, 'web2'), 'the signature of its authority is wrong');
-    assert.throws(() => parseCertificate(changed.subarray(0, 200)), /cut off|range/);
+    assert.equal(await problem(changed, 'web2'), 'its CA signature is invalid');
+    assert.throws(() => parseCertificate(changed.subarray(0, 200)), /truncated|range/);
     assert.equal(parseCertificate(newKey().blob), undefined);
   });
 });

@@ -29,7 +29,7 @@ describe('paths in ssh_config', () => {
     process.env['TS_PLAY_SPEC'] = 'keys';
     assert.equal(expandPath(`${key}/%n`, tokens), join(homedir(), 'keys/web1'));
     delete process.env['TS_PLAY_SPEC'];
-    assert.throws(() => expandPath(key, tokens), /the environment has no variable TS_PLAY_SPEC/);
+    assert.throws(() => expandPath(key, tokens), /the environment variable TS_PLAY_SPEC\w* is not set/);
   });
 
   it('are refused with an unknown token', () => {
