@@ -35,8 +35,9 @@ set +f; erase "$run"/*.* "$run/revert"; true >"$run/done"`;
 function arm(timer: Timer): Script {
   const unit = unitOf(timer);
   return sh`${rejectOthers}
-mkdir "$run" && true >"$run/index" && true >"$run/handlers" || exit
-printf '%s\n' ${lines(revertScript(timer.id, timer.within), disarm(timer)).quoted()} >"$run/revert" || exit
+mkdir "$run" && true >"$run/index" && true >"$run/handlers" &&
+  printf '%s\n' ${lines(revertScript(timer.id, timer.within), disarm(timer)).quoted()} >"$run/revert" ||
+  { erase "$run"; echo "can't write the rollback timer to $store: free some disk space, and run again" >&2; exit 1; }
 if [ -d /run/systemd/system ] && [ -w ${UNITS} ]; then
   ( umask 022; mkdir -p ${UNITS}/multi-user.target.wants
   printf '%s\n' '[Unit]' 'Description=Revert changes of ts-play unless they are confirmed' \
@@ -121,7 +122,7 @@ if [ "$verdict" = confirmed ]; then ${disarm(timer)}; fi
 until [ -e "$run/done" ]; do
   pid=; read -r pid <"$run/pid"
   if grep -qsF "$run/revert" "/proc/$pid/cmdline" || systemctl -q is-active ${unitOf(timer)} 2>/dev/null; then sleep 0.2
-  else [ -e "$run/done" ] || sh "$run/revert" || exit; fi
+  else [ -e "$run/done" ] || { sh "$run/revert" && [ -e "$run/done" ]; } || exit; fi
 done
 echo "$verdict"
 for mark in failed unguarded; do [ ! -e "$run/$mark" ] || echo "$mark"; done
