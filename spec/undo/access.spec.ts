@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { file, line, permissions, secret } from '../../lib/index.ts';
+import { directory, file, line, permissions, secret } from '../../lib/index.ts';
 import { eachWorld } from './world.ts';
 
 describe('undo of permissions', function () {
@@ -46,5 +46,12 @@ describe('undo of permissions', function () {
     await world().change([chmod('d/f', '0600'), addSecret()]);
     await world().change([chmod('d/f', '0644')]);
     assert.deepEqual([(await world().undo()).exitCode, modeOf('d/f')], [0, '600']);
+  });
+
+  it("records no copy of a secret file's backup when its directory is removed", async () => {
+    await world().change([addSecret()]);
+    await world().change([file({ path: world().at('d/f'), content: '', backup: true })]);
+    await world().change([directory({ path: world().at('d'), state: 'absent', recurse: true })]);
+    assert.equal(world().sh('grep -rl hunter ../store || :'), '');
   });
 });

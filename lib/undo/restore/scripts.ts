@@ -49,7 +49,12 @@ replace() {
   ! is_directory || rmdir "$name" || return
   if [ -f "$1" ] && [ ! -L "$1" ] && [ -f "$name" ] && [ ! -L "$name" ]; then
     [ -n "\${apart-}" ] || ! cmp -s "$1" "$name" 2>/dev/null || return 0
-    if needs_same_inode "$@"; then save && cat "$1" >"$name"; return; fi
+    if needs_same_inode "$@"; then
+      save && cat "$1" >"$name" || return
+      # A file without a checksum is compared by size and time. Only its owner can set the time.
+      touch -r "$1" "$name" 2>/dev/null || :
+      return 0
+    fi
   fi
   save && { [ ! -e "$staging" ] || rm -rf "$staging"; } && mkdir -m 700 "$staging" || return
   stage_copy "$1" && { [ ! -f "$1" ] || [ -L "$1" ] || sync "$staging/old" 2>/dev/null || :; } &&
@@ -89,7 +94,11 @@ restore() {
   [ -e "$name" ] || [ -L "$name" ] || return 0
   found=$(stat -c %f:%u:%g "$name")
   [ "$found" != "$2:$3:$4" ] || return 0
-  [ "\${found#*:}" = "$3:$4" ] || chown -h "$3:$4" "$name" || return
+  [ "\${found#*:}" = "$3:$4" ] || chown -h "$3:$4" "$name" || {
+    # The group permissions of a copy were meant for the old group.
+    [ $# = 4 ] || [ -L "$name" ] || [ "\${found##*:}" = "$4" ] || chmod g=o "$name"
+    return 1
+  }
   [ -L "$name" ] || chmod "$(printf %05o $((0x$2 % 4096)))" "$name"
 }`,
   );
