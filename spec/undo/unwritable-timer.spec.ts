@@ -15,6 +15,25 @@ describe('a rollback timer that does not fit on the disk', function () {
     assert.deepEqual([exitCode, world().sh('ls')], [2, '']);
   });
 
+  async function undoWithFreeSpace(kiB: number) {
+    const withSmallDisk = async () => rewriting(world(), [['free %a:%f:%S', `free ${kiB}:${kiB}:1024`]]);
+    await world().plays(
+      ['authorized_keys', 'unrelated'].map((name) => file({ path: world().at(name), content: 'new' })),
+    );
+    return world().undo({}, { connect: withSmallDisk });
+  }
+
+  it('makes undo keep only the changes that may affect logins', async () => {
+    const { exitCode, said } = await undoWithFreeSpace(60);
+    assert.match(said, /authorized_keys: the disk has no space for the timer/);
+    assert.deepEqual([exitCode, world().sh('ls')], [2, 'authorized_keys']);
+  });
+
+  it('lets undo finish after space was freed', async () => {
+    await undoWithFreeSpace(60);
+    assert.deepEqual([(await world().undo()).exitCode, world().sh('ls')], [0, '']);
+  });
+
   it('leaves no pending timer', async () => {
     await play();
     assert.equal(world().sh('find ../store -name "confirm-*"'), '');

@@ -27,6 +27,13 @@ export interface Plan {
   readonly kept: ReadonlyMap<Difference, string>;
 }
 
+/** What a plan depends on, apart from the records and the host's state. */
+export interface PlanOptions extends Pick<Draft, 'removedElsewhere'> {
+  readonly force: boolean;
+  /** The names of further changes that must stay, each with the reason. */
+  readonly excluded?: ReadonlyMap<string, string>;
+}
+
 /** `force` skips these rules. */
 const CONSISTENCY = [
   replacementsStay,
@@ -53,10 +60,15 @@ const SAFETY = [
 export function planOf(
   history: History,
   current: Current,
-  { force, removedElsewhere }: Pick<Draft, 'removedElsewhere'> & { readonly force: boolean },
+  { force, removedElsewhere, excluded }: PlanOptions,
 ): Plan {
   const all = differencesOf(history, current);
-  const kept = new Map(all.flatMap((each) => (each.obstacle ? [[each, each.obstacle] as const] : [])));
+  const kept = new Map(
+    all.flatMap((each) => {
+      const reason = each.obstacle ?? excluded?.get(each.name);
+      return reason ? [[each, reason] as const] : [];
+    }),
+  );
   const open = () => all.filter((each) => !kept.has(each));
   // Keeping one difference can require keeping others. Each pass but the last one keeps at least one more.
   for (let size = -1; size !== kept.size; ) {

@@ -13,6 +13,7 @@ import { timerSeconds } from './protection.ts';
 import { describeResults, failureOf, resultOf, sumOf, type UndoResult } from './result.ts';
 import { type Account, type Context, historyIn, loadAccounts, runsToUndo } from './survey.ts';
 import { tasksOf } from './tasks.ts';
+import { withSpaceForTimer } from './timer-space.ts';
 
 const NO_RECORDS = 'has no records of this run: they have expired, or were never written';
 const MAX_SECONDS = 3600;
@@ -117,10 +118,10 @@ export class Rollback {
       .flatMap((other) => (other === account ? [] : historyIn(other, this.#runs).paths))
       .flatMap((each) => (isRemovedWithoutCopy(each) ? each.path : []));
     const answers = await query([{ name: account.host }], currentFact(history));
-    const force = this.#options.force ?? false;
+    const options = { force: this.#options.force ?? false, removedElsewhere };
     return [...answers.values()].map((current) => [
       account,
-      planOf(history, current, { force, removedElsewhere }),
+      withSpaceForTimer(planOf(history, current, options), options),
     ]);
   }
 

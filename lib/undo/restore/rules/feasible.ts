@@ -6,7 +6,7 @@ import type { PathDifference } from '../differences.ts';
 import { type Draft, pathRule } from './rule.ts';
 
 /** The bytes that a file is assumed to take beyond its content, for its last block and its directory. */
-const OVERHEAD = 8192;
+export const OVERHEAD = 8192;
 
 export const directoryIsEmpty = pathRule(({ current, restored }) => ({ path }) => {
   const child = current.children
@@ -45,12 +45,17 @@ function isPermitted(
   return (!unwritable.has(parent) || isParentRestoredFirst) && (!original || canOwn(original));
 }
 
+/** The file system of the nearest existing directory above a path. */
+export function diskOf<Disk>(path: string, disks: ReadonlyMap<string, Disk>): Disk | undefined {
+  return [...parentsOf(path), '/'].map((each) => disks.get(each)).find(Boolean);
+}
+
 /** The trash needs space for the current file, unless it can be renamed, and the directory needs space for the old file. */
 export const diskHasSpace = pathRule(({ current: { disks }, history }) => {
   const used = new Map<string, number>();
   const trash = disks.get(history.store);
   return ({ path, original, now, isReplaced }) => {
-    const own = [...parentsOf(path), '/'].map((each) => disks.get(each)).find(Boolean);
+    const own = diskOf(path, disks);
     if (!isReplaced || !own || !trash) return undefined;
     const isRenamed = !original && now?.links === 1 && own.device === trash.device;
     const saved = typeOf(now) === 'file' && !isRenamed ? sizeOf(now) + OVERHEAD : 0;
