@@ -187,12 +187,22 @@ async function memberTurns<V>(context: StepContext<V>, due: Due, survey: Survey)
   return [...refusals, ...addresses, ...turns];
 }
 
-/** The members that restart before and after the proxies change. Drained brokers come last: no client can test their settings. */
+/**
+ * The members that restart before and after the proxies change. Brokers that a proxy cannot use restart before the brokers that it
+ * depends on. Drained brokers come last: no client can test their settings.
+ */
 function orderOf(
   { members, untried }: Due,
   { routes, drained }: Survey,
 ): Record<'now' | 'later', readonly HostView[]> {
-  const rank = ({ name }: HostView) => (drained.get(name) ? 1 : 0);
+  const unusable = namesOn(
+    'broker',
+    routes.filter(({ fault }) => fault !== undefined),
+  );
+  const rank = ({ name }: HostView): number => {
+    if (drained.get(name)) return 2;
+    return untried.has(name) || unusable.includes(name) ? 0 : 1;
+  };
   const ordered = members.toSorted((a, b) => rank(a) - rank(b));
   const first = beforeProxies(routes, ordered);
   const now = ordered.filter((host) => untried.has(host.name) || first.includes(host));

@@ -95,6 +95,15 @@ describe('a setting that brokers and proxies share', () => {
       ]);
   });
 
+  it('restarts the only broker that serves the proxy last, if a further setting makes it restart again', async () => {
+    const sides = three();
+    await play(sides, PORT, 3);
+    assert.deepEqual(sides.serving, ['a']);
+    const further: Inventory = (host) => ({ ...PORT(host), rabbit_config_settings: { heartbeat: '9' } });
+    const restarts = (await play(sides, further)).filter((change) => change.startsWith('restart'));
+    assert.deepEqual(restarts, ['restart b', 'restart c', 'restart a']);
+  });
+
   it('reaches all brokers first if they keep the old port', async () => {
     assert.deepEqual(await play(three(), BOTH_PORTS), [...['a', 'b', 'c'].flatMap(turn), 'reload']);
   });
