@@ -15,8 +15,8 @@ import { CHECK } from '../domain/keepalived/check-script.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { keepalivedFaults } from '../domain/keepalived/standby.ts';
-import { awaitVips, failoverSeconds } from '../domain/keepalived/vip.ts';
-import { askVrrpLines, routerIds, vrrpLines } from '../domain/keepalived/vrrp-lines.ts';
+import { awaitVips, electionSeconds, failoverSeconds } from '../domain/keepalived/vip.ts';
+import { askVrrpLines, needsElection, routerIds, vrrpLines } from '../domain/keepalived/vrrp-lines.ts';
 import { keepalived } from '../domain/rabbitmq/rolling/components.ts';
 import { type Component, markOf, putBack, takeOut } from '../domain/rabbitmq/rolling/out-of-service.ts';
 import {
@@ -67,12 +67,18 @@ export async function keepalivedChange(
       const needsRestart = heldVips.some(
         (vip) => from.get(vip) !== to.get(vip) && [...from.values()].some((id) => id === to.get(vip)),
       );
+      const released = heldVips.filter((vip) => needsElection(vip, before(proxy), after(proxy)));
+      if (released.length > 0) context.warn(electionWarning(proxy.host, released));
       const mustWait =
         isSimultaneous && heldVips.length === 0 && !proxy.isDrained && (isDue(proxy) || !proxy.isRunning);
       return { ...turnOf(proxy, needsRestart), ...(mustWait && stoppedMeanwhile(proxy)) };
     },
     ...(!isSimultaneous && { observe }),
   };
+}
+
+function electionWarning(host: HostView, vips: readonly string[]): string {
+  return `this change makes ${vips.join(', ')} unreachable for about ${electionSeconds([host])} s: when keepalived_unicast or a virtual router id changes, Keepalived releases the virtual IP until it has elected a new master`;
 }
 
 function isWriting({ differing }: Before, path: string): boolean {

@@ -28,3 +28,20 @@ export function routerIds(lines: readonly string[]): ReadonlyMap<string, string>
   }
   return ids;
 }
+
+/**
+ * Whether a reload releases this virtual IP until the next election. Keepalived treats an instance with another router id, or
+ * one that switches between multicast and unicast, as a new instance.
+ */
+export function needsElection(vip: string, before: readonly string[], after: readonly string[]): boolean {
+  const [from, to] = [identityOf(vip, before), identityOf(vip, after)];
+  return from !== undefined && to !== undefined && from !== to;
+}
+
+function identityOf(vip: string, lines: readonly string[]): string | undefined {
+  for (const instance of lines.join('\n').split(/^vrrp_instance /m)) {
+    const id = routerIds(instance.split('\n')).get(vip);
+    if (id !== undefined) return `${id} ${/^unicast_src_ip /m.test(instance) ? 'unicast' : 'multicast'}`;
+  }
+  return undefined;
+}
