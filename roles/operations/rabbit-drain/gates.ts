@@ -58,7 +58,10 @@ function clusterSurvives(node: string): Gate {
     name: `the cluster can do without ${node}`,
     at: ['before'],
     within: WITHIN,
-    check: async ({ query }) => risksOfDrain((await query([{ name: node }], askHealth)).get(node)),
+    async check({ query, group }) {
+      const hosts = group('all').map(({ name }) => name);
+      return risksOfDrain((await query([{ name: node }], askHealth)).get(node), hosts);
+    },
   };
 }
 

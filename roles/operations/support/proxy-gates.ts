@@ -1,5 +1,6 @@
 import { defineFact, type Gate, sh } from '../../../lib/index.ts';
 import { keepalivedFaults } from '../../domain/keepalived/standby.ts';
+import { drainStates } from '../../domain/rabbitmq/rolling/drained.ts';
 import { proxyStates } from '../../domain/rabbitmq/rolling/proxies.ts';
 
 const askWithoutUnit = defineFact<readonly string[]>({
@@ -43,7 +44,15 @@ export function proxyGates(proxyGroup: string, within = 60): readonly Gate[] {
           if (!seen.has(name)) return `${name} can't be reached`;
           return seen.get(name)?.haproxy ? (faults.get(name) ?? []) : `HAProxy of ${name} does not run`;
         });
-        return reasons.length < others.length ? [] : [...reasons, 'repair it with ts-play site.ts'];
+        if (reasons.length < others.length) return [];
+        // site.ts does not return a drained proxy to service.
+        const drained = await drainStates(
+          context,
+          others.filter(({ name }) => seen.get(name)?.haproxy),
+        );
+        return others.every(({ name }) => drained.get(name))
+          ? reasons
+          : [...reasons, 'repair it with ts-play site.ts'];
       },
     },
   ];

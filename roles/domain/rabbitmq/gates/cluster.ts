@@ -28,7 +28,7 @@ export const survives: Gate = {
     const leaving = context.next.flatMap(({ name }) => health.get(name)?.node ?? []);
     const staying = [...health].find(([name]) => !context.next.some((host) => host.name === name));
     const view = staying?.[1] ?? [...health.values()][0];
-    return view === undefined ? ['no broker answers'] : lossOfRestart(view, leaving);
+    return view === undefined ? ['no broker answers'] : lossOfRestart(view, leaving, [...health.keys()]);
   },
 };
 

@@ -1,4 +1,5 @@
 import { type Health, type QueueHealth, queueTitle } from '../facts/health.ts';
+import { isOnHost } from '../facts/node-names.ts';
 import { isTooSmall, targetSize } from './queue-members.ts';
 
 /** Reasons why it isn't safe to continue, one sentence each. Empty if it is safe. */
@@ -49,16 +50,20 @@ function lossOfQueues({ members, queues }: Health, leaving: readonly string[]): 
  * What would be lost while these nodes restart. One of two nodes is never a majority, nor is none of one. So in a cluster of one or
  * two running nodes only mirrors count: what needs a majority pauses during the restart, and loses nothing.
  */
-export function lossOfRestart(view: Health, leaving: readonly string[]): Reasons {
+export function lossOfRestart(
+  view: Health,
+  leaving: readonly string[],
+  hosts: readonly string[] = [],
+): Reasons {
   const { members, up, queues } = view;
   if (members.length > 2 || up.length < members.length)
-    return withDrainedNodes(lossOf(view, leaving), view, leaving);
+    return withDrainedNodes(lossOf(view, leaving), view, leaving, hosts);
   const mirrored = queues?.filter(({ type }) => type === 'classic') ?? null;
   return lossOfQueues({ ...view, queues: mirrored }, leaving);
 }
 
 /** Why this node must not be drained. A drained host may be switched off for hours, so all drained nodes count as down. */
-export function risksOfDrain(view: Health | undefined): Reasons {
+export function risksOfDrain(view: Health | undefined, hosts: readonly string[] = []): Reasons {
   if (view === undefined) return ['the broker does not answer'];
   const { node, members, draining } = view;
   const leaving = [node, ...draining];
@@ -68,18 +73,27 @@ export function risksOfDrain(view: Health | undefined): Reasons {
       : []),
     ...(members.length > 2 ? lossOf(view, leaving) : lossOfQueues(view, leaving)),
   ];
-  return [...clusterProblems([view]), ...withDrainedNodes(losses, view, [node])];
+  return [...clusterProblems([view]), ...withDrainedNodes(losses, view, [node], hosts)];
 }
 
-/** Adds the likely cause: maintenance mode stops a node's members of quorum queues. */
-function withDrainedNodes(losses: Reasons, { draining }: Health, leaving: readonly string[]): Reasons {
+/**
+ * Adds the likely cause: maintenance mode stops a node's members of quorum queues.
+ * @param hosts the inventory names that the advised command may use
+ */
+function withDrainedNodes(
+  losses: Reasons,
+  { draining }: Health,
+  leaving: readonly string[],
+  hosts: readonly string[],
+): Reasons {
   const others = losses.length === 0 ? [] : draining.filter((node) => !leaving.includes(node));
   return [
     ...losses,
-    ...others.map(
-      (node) =>
-        `${node} is in maintenance mode: ts-play undrain.ts --node HOST returns a drained host to service`,
-    ),
+    ...others.map((node) => {
+      const matching = hosts.filter((host) => isOnHost(node, host));
+      const target = matching.length === 1 ? `--node ${matching[0]}` : 'for its host';
+      return `${node} is in maintenance mode: run ts-play undrain.ts ${target} first`;
+    }),
   ];
 }
 

@@ -58,6 +58,18 @@ describe('the drain of a proxy', () => {
     );
   });
 
+  it('does not advise site.ts for a drained standby', async () => {
+    const run = contextOf({
+      'readiness of Keepalived': 'drained=yes',
+      'whether the host is drained': 'drained',
+    });
+    assert.equal(await reasons(run), 'Keepalived of q is drained: run ts-play undrain.ts --node q');
+  });
+
+  it('advises site.ts for a stopped standby', async () => {
+    assert.match(await reasons(contextOf({ 'readiness of Keepalived': '' })), /does not run\n.*site\.ts/);
+  });
+
   it('is rejected for an unknown host', () => {
     const groups = new Map([['proxies', ['p', 'q']]]);
     assert.throws(() => onNode({ groups }, { node: 'all', proxy_group: 'proxies' }, []), {
@@ -90,6 +102,18 @@ describe('the drain of a broker', () => {
   };
   for (const [title, [view, reason]] of Object.entries(CASES))
     it(title, () => assert.match(risksOfDrain(health(view)).join(), reason));
+
+  for (const [hosts, advice] of [
+    [['a.example', 'b.example'], '--node b.example'],
+    [['first', 'second'], 'for its host'],
+    [['b.east', 'b.west'], 'for its host'],
+  ] as const)
+    it(`advises undrain.ts ${advice} with the hosts ${hosts.join(', ')}`, () => {
+      assert.equal(
+        risksOfDrain(health({ draining: [b] }), hosts).at(-1),
+        `${b} is in maintenance mode: run ts-play undrain.ts ${advice} first`,
+      );
+    });
 });
 
 describe('the gate for maintenance mode', () => {
