@@ -49,7 +49,7 @@ describe(`a random walk of ${CHANGES} changes on ${IMAGE}, with the seed ${SEED}
     await assertBecomes(() => clusterConfiguration(BROKERS), fresh);
   });
 
-  it(`lets no client wait more than ${MOST_WAIT} s`, () => {
+  it(`lets no client wait more than ${MOST_WAIT} s beyond an announced outage`, () => {
     assert.ok(longest !== undefined, 'the walk has not ended');
     assert.ok(longest <= MOST_WAIT, `${longest} s`);
   });

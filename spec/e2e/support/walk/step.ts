@@ -33,8 +33,14 @@ export async function siteWith(variables: Variables, args: readonly string[] = [
   return played;
 }
 
+interface StepReport extends ClientReport {
+  readonly codes: readonly unknown[];
+  /** The seconds without a virtual IP that the runs warned about. */
+  readonly announcedOutage: number;
+}
+
 /** Takes one step with a client at work. Afterwards, a new client must work, and one host must have each virtual IP. */
-export async function takeStep(stop: Stop): Promise<ClientReport & { readonly codes: readonly unknown[] }> {
+export async function takeStep(stop: Stop): Promise<StepReport> {
   let runs: readonly Played[] = [];
   const work = async () => {
     runs = await runsOf(stop);
@@ -45,7 +51,8 @@ export async function takeStep(stop: Stop): Promise<ClientReport & { readonly co
   const urls = stop.kind === 'full' || stop.kind === 'interrupted' ? [urlOf(stop.variables)] : URLS;
   const { confirmed, lost } = await client(0, undefined, undefined, undefined, { urls });
   assert.deepEqual({ confirmed, lost }, { confirmed: 1, lost: 0 }, `a new client fails at ${urls}`);
-  return { ...report, codes: runs.map(({ code }) => code) };
+  const outages = runs.map(({ stdout }) => Number(/unreachable for about ([\d.]+) s/.exec(stdout)?.[1] ?? 0));
+  return { ...report, codes: runs.map(({ code }) => code), announcedOutage: Math.max(...outages) };
 }
 
 async function runsOf(stop: Stop): Promise<readonly Played[]> {

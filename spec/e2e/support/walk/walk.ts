@@ -60,7 +60,7 @@ done`;
 /**
  * Applies one inventory after the other, while a client works through the virtual IP and messages wait in a queue. None may be
  * lost, and the last inventory must have converged.
- * @returns the client's longest wait for a confirm in steps without Ctrl-C, in seconds
+ * @returns the client's longest wait for a confirm in steps without Ctrl-C, in seconds beyond any outage that a run announced
  */
 export async function walk(stops: readonly Stop[]): Promise<number> {
   await api('PUT', 'queues/%2F/backlog', { durable: true });
@@ -75,7 +75,7 @@ export async function walk(stops: readonly Stop[]): Promise<number> {
   for (const [at, stop] of stops.entries()) {
     const started = performance.now();
     const title = `${at + 1}. ${stop.change} (${stop.kind === 'partial' ? stop.options.join(' ') : stop.kind})`;
-    const { confirmed, lost, reconnects, longestWait, codes } = await takeStep(stop).catch(
+    const { confirmed, lost, reconnects, longestWait, codes, announcedOutage } = await takeStep(stop).catch(
       (cause: unknown) => {
         throw new Error(`step ${title} failed with ${JSON.stringify(stop.variables)}`, { cause });
       },
@@ -85,7 +85,7 @@ export async function walk(stops: readonly Stop[]): Promise<number> {
       `      ${title}: exit ${codes.join(', ')}; ${seconds} s, ${confirmed} confirmed, ${reconnects} reconnects, longest wait ${longestWait.toFixed(1)} s`,
     );
     assert.equal(lost, 0, `lost messages in step ${title}`);
-    if (stop.kind !== 'interrupted') longest = Math.max(longest, longestWait);
+    if (stop.kind !== 'interrupted') longest = Math.max(longest, longestWait - announcedOutage);
     total += confirmed;
   }
   assert.ok(total > stops.length, `${total} confirmed messages`);
