@@ -22,7 +22,7 @@ import { untrackedPaths } from './untracked.ts';
 
 /**
  * The files belong to the task's user, which the `as` option sets. Each run queries the remote unless `ref` is a full
- * commit hash. Local changes of tracked files, and local commits that would be lost, are errors. Untracked and ignored
+ * commit hash. The task fails if tracked files have local changes, or if local commits would be lost. Untracked and ignored
  * files are kept, and the task fails if the checkout would overwrite one. Existing tags are kept, but the tag in `ref`
  * is updated from the remote.
  */

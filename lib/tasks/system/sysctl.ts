@@ -23,8 +23,9 @@ import {
 } from './sysctl-values.ts';
 
 /**
- * A kernel setting, persisted in `/etc/sysctl.d/60-ts-play-NAME.conf`. If a later file has another value, it is also written
- * to `zz-ts-play-NAME.conf`. Another value in `/etc/sysctl.conf` is commented out. Both are reported as `value at boot`.
+ * A kernel setting, persisted in `/etc/sysctl.d/60-ts-play-NAME.conf`. If a file that is loaded later at boot sets a
+ * different value, the task also writes your value to `zz-ts-play-NAME.conf`. A different value in `/etc/sysctl.conf` is
+ * commented out. Both changes are reported as `value at boot`.
  */
 export interface SysctlWant {
   /**
