@@ -8,6 +8,7 @@ import type { Attempt } from './attempts.ts';
 import { currentFact } from './current.ts';
 import { isRemovedWithoutCopy } from './history.ts';
 import type { UndoOptions, UndoProposal } from './options.ts';
+import { missedRestarts } from './other-users.ts';
 import { type Plan, planOf } from './plan.ts';
 import { timerSeconds } from './protection.ts';
 import { describeResults, failureOf, resultOf, sumOf, type UndoResult } from './result.ts';
@@ -160,7 +161,9 @@ export class Rollback {
     const accounts = this.#recordedOn(host);
     const finished = accounts.flatMap((each) => this.#results.get(each) ?? []);
     if (finished.length < accounts.length) return undefined;
-    const data = { host, ...sumOf(finished.map((each) => each.result)) };
+    const plans = [...this.#results].flatMap(([each, own]) => (each.host === host ? own.plan : []));
+    const sum = sumOf(finished.map((each) => each.result));
+    const data = { host, ...sum, remaining: [...sum.remaining, ...missedRestarts(plans)] };
     const saved = data.trash.map((directory) => `; the replaced files are in ${directory}`).join('');
     if (!isRepeated)
       context.report({
@@ -168,10 +171,7 @@ export class Rollback {
         text: `${host}: ${describeResults([data], context.check)}${saved}`,
         data,
       });
-    return failureOf(
-      data,
-      finished.map((each) => each.plan),
-    );
+    return failureOf(data, plans);
   }
 }
 
