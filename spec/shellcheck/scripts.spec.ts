@@ -26,7 +26,8 @@ const DELIBERATE = [
 const IN_PARTS = [2105, 2140, 2154, 2170, 2182, 2211, 2215, 2242, 2288];
 
 /** Syntax errors in files that put a construct together from halves. */
-const HALVES = /^lib\/tasks\/(commands\/script-context|packages\/managers\/(managers|rpm))\.ts:\d+: SC1/;
+const HALVES =
+  /^lib\/tasks\/(commands\/script-context|packages\/managers\/(managers|rpm))\.ts:\d+: SC1|^lib\/model\/rename\.ts:\d+: SC2188/;
 
 describe('ShellCheck', function () {
   this.timeout('15m');

@@ -42,7 +42,7 @@ describe('start-cluster.ts on a split cluster', () => {
     for (const hosts of ['b', 'b,c', 'a,b'])
       await assert.rejects(stepFor('a bc', hosts), refusedWith(/--rejoin a /));
     await assert.rejects(stepFor('abc de', 'd'), refusedWith(/--rejoin d,e /));
-    await assert.rejects(stepFor('a bc', 'x'), refusedWith(/among a, b, c/));
+    await assert.rejects(stepFor('a bc', 'x'), refusedWith(/choose from a, b, c/));
   });
 
   it('stops no stale broker before all have moved their messages', async () => {
