@@ -124,11 +124,13 @@ export interface RoleInput<S extends VarsSchema, Z, D, F, N extends string>
 }
 
 /** A role or an operation, as one play uses it. */
-export interface RoleUse extends RoleRules<CheckedVars>, Omit<RoleSettings<VarsSchema>, 'vars'> {
+export interface RoleUse extends RoleRules<CheckedVars>, Omit<RoleSettings<VarsSchema>, 'vars' | 'defaults'> {
   /** The word for it in errors. Default `role`. */
   readonly kind?: 'role' | 'operation' | 'play';
   readonly schema: VarsSchema;
   readonly given: Readonly<Record<string, unknown>>;
+  /** Defaults that depend on the host. They replace the schema's defaults. */
+  defaults?(host: HostView): CheckedVars;
   /** The schema of an operation's parameters. Their values are already set. */
   readonly params?: VarsSchema;
   readonly tags: readonly string[];
