@@ -22,7 +22,7 @@ export function median(values) {
   return sorted.length % 2 === 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
 }
 
-/** Median of the ratios of all rounds: other load in a round affects both sides of its ratio. */
+/** The ratio of the two medians, so that a reader can check it against the times in the table. */
 export function ratio(over, under) {
-  return median(over.map((value, round) => value / under[round]));
+  return median(over) / median(under);
 }

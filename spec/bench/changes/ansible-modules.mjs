@@ -58,7 +58,7 @@ export default definePlaybook({ plays: [{ name: 'modules', hosts: 'all', tasks: 
     };
     await route.tsPlay([playbook]);
     const took = await alternate({ ours, Ansible: peer, Mitogen: () => peer(MITOGEN) }, bench.rounds);
-    const what = `${TASKS.length} converged \`ansibleModule\` tasks, ${route.delay} ms away`;
+    const what = `${TASKS.length} converged \`ansibleModule\` tasks, ${route.delay} ms latency`;
     const speeds = Object.entries({ Ansible: 5, Mitogen: 1 }).map(([name, target]) =>
       row({
         what,
@@ -70,7 +70,7 @@ export default definePlaybook({ plays: [{ name: 'modules', hosts: 'all', tasks: 
         unit: '× faster',
       }),
     );
-    const sent = { what: 'The same, commands sent to the host', measured: String(trips), against: '' };
+    const sent = { what: `${what}: commands sent to the host`, measured: String(trips), against: '' };
     const count = row({ ...sent, figure: trips, bound: 'most', target: 3, unit: ' round trips' });
     return route.delay === 0 ? speeds : [...speeds, count];
   });

@@ -45,7 +45,7 @@ export default definePlaybook({ plays: [{ name: 'files', hosts: 'all', tasks: ${
     );
     return [
       row({
-        what: `${count} \`file\` tasks that all change, with records for undo, ${route.delay} ms away`,
+        what: `${count} \`file\` tasks that all change, with undo records, ${route.delay} ms latency`,
         measured: times(took.files),
         against: `one \`tree\` with the same files: ${times(took.tree)}`,
         figure: ratio(took.files, took.tree),
@@ -101,7 +101,7 @@ export default definePlaybook({ plays: [{ name: 'files', hosts: 'all', tasks: ${
     const took = await alternate({ ours, Ansible: peer, Mitogen: () => peer(MITOGEN) }, bench.rounds);
     return Object.entries({ Ansible: 20, Mitogen: 1 }).map(([name, target]) =>
       row({
-        what: `${count} \`file\` tasks that all change, ${route.delay} ms away`,
+        what: `${count} \`file\` tasks that all change, ${route.delay} ms latency`,
         measured: `${times(took.ours)}; round trips: ${trips}`,
         against: `${name}${some === count ? '' : `, extrapolated from ${some} tasks`}: ${times(took[name])}`,
         figure: ratio(took[name], took.ours),

@@ -34,7 +34,7 @@ export async function largeFile(bench, megabytes = 500) {
     );
     return [
       row({
-        what: `One file of ${megabytes} MB, ${route.delay} ms away`,
+        what: `One file of ${megabytes} MB, ${route.delay} ms latency`,
         measured: `${times(took.ours)}, ${Math.round(memory)} MiB of memory`,
         against: `\`scp\`, then \`sha256sum\`: ${times(took.scp)}`,
         figure: ratio(took.ours, took.scp),

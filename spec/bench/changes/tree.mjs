@@ -39,15 +39,13 @@ export async function smallFiles(bench) {
         bench.rounds,
       );
       const started = median(took.start);
+      const transfer = took.ours?.map((ms) => ms - started);
       rows.push(
         row({
-          what: `1,000 small files, ${isNew ? 'new' : 'converged'}, ${route.delay} ms away, after the start`,
-          measured: `${times(took.ours)} with a start of ${time(started)}; round trips: ${trips}`,
+          what: `1,000 small files, ${isNew ? 'new' : 'converged'}, ${route.delay} ms latency, excluding ts-play's startup`,
+          measured: `${times(transfer)}, plus a startup of ${time(started)}; round trips: ${trips}`,
           against: `\`rsync -ac --fsync\`: ${times(took.rsync)}`,
-          figure: ratio(
-            took.ours?.map((ms) => ms - started),
-            took.rsync,
-          ),
+          figure: ratio(transfer, took.rsync),
           bound: 'most',
           target: 2,
           unit: '×',

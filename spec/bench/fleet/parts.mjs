@@ -115,7 +115,7 @@ export function simulatedFleet({ rounds, say }) {
     const length = Math.max(...histories.map(({ historyLength }) => Number(historyLength)));
     return [
       row({
-        what: `20 converged tasks on 10,000 simulated hosts, four workers with ${forks} forks each`,
+        what: `20 converged tasks on 10,000 simulated hosts, four Temporal workers with ${forks} forks each`,
         measured: times(four),
         against: `one worker: ${times(one)}`,
         figure: ratio(one, four),
@@ -124,7 +124,7 @@ export function simulatedFleet({ rounds, say }) {
         unit: '× faster',
       }),
       row({
-        what: 'The same, the most memory of the one worker',
+        what: '10,000 simulated hosts: peak memory of a single worker',
         measured: `${Math.round(median(large))} MB`,
         against: `1,000 hosts: ${Math.round(median(small))} MB`,
         figure: ratio(large, small),
@@ -133,7 +133,7 @@ export function simulatedFleet({ rounds, say }) {
         unit: '×',
       }),
       row({
-        what: 'The same, the largest history',
+        what: '10,000 simulated hosts: largest workflow history',
         measured: `${size.toFixed(1)} MB, ${length} events`,
         against: "Temporal's limits: 50 MB, 51,200 events",
         figure: size,

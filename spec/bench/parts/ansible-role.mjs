@@ -9,14 +9,14 @@ import { row, times } from '../table.mjs';
 
 /** A role of Ansible on a converged host, through `ansibleRole`. @param {Bench} bench */
 export function ansibleRole(bench) {
-  return againstAnsible(bench, { what: 'A role of Ansible, converged', target: 1.2 }, { vars: {} });
+  return againstAnsible(bench, { what: 'Converged Ansible role through `ansibleRole`', target: 1.2 }, { vars: {} });
 }
 
 /** A playbook with that role and shorter loops, through `ts-play site.yml`. @param {Bench} bench */
 export function ansiblePlaybook(bench) {
   return againstAnsible(
     bench,
-    { what: 'An Ansible playbook, converged', target: 1.1 },
+    { what: 'Converged Ansible playbook through `ts-play site.yml`', target: 1.1 },
     { vars: { converged_sites: ['shop'] }, isYaml: true },
   );
 }

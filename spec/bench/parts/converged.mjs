@@ -37,13 +37,13 @@ export async function againstFloor(bench, delay = 0) {
     bench.rounds,
   );
   for (const lab of labs) await lab.delay(0);
-  const what = `Converged rerun against the floor, ${delay} ms away`;
+  const what = `Converged rerun against the floor, ${delay} ms latency`;
   const first = floorRow(what, own, floorMs, 1.7);
   if (baseline === undefined) return [first];
   const name = (
     await execute('git', ['rev-parse', '--short', 'HEAD'], { cwd: bench.baseline })
   ).stdout.trim();
-  const rows = [first, floorRow(`The same with ${name}`, earlier, floorMs, Number.POSITIVE_INFINITY)];
+  const rows = [first, floorRow(`${what}, with ${name}`, earlier, floorMs, Number.POSITIVE_INFINITY)];
   if (delay > 0) return rows;
   const tripsOf = (/** @type {Rerun[]} */ runs) => median(valuesOf(runs, 'roundTrips'));
   rows.push(
@@ -54,7 +54,7 @@ export async function againstFloor(bench, delay = 0) {
   const against = `${name}: ${baseline.firstRun.roundTrips}`;
   return [
     ...rows,
-    { ...tripsRow('First run, build in the cache', current.firstRun.roundTrips, against, 50), rounds: 1 },
+    { ...tripsRow('First run with cached builds', current.firstRun.roundTrips, against, 50), rounds: 1 },
   ];
 }
 

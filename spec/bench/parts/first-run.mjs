@@ -83,7 +83,7 @@ export async function firstRun({ lab, peerLab, temp, rounds: count, say }) {
       headline: 'build the cluster, with two programs compiled from source',
     },
     row({
-      what: 'First run against its longest chain',
+      what: 'First run, compared with its compilation alone',
       measured: times(took.built),
       against: `only installing the compilers and compiling both sources: ${times(took.chain)}`,
       figure: ratio(took.built, took.chain),
@@ -91,6 +91,6 @@ export async function firstRun({ lab, peerLab, temp, rounds: count, say }) {
       target: 1.25,
       unit: '×',
     }),
-    compare('First run, build in the cache', took.cached, 7),
+    compare('First run with cached builds', took.cached, 7),
   ];
 }

@@ -125,7 +125,7 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
       unit: '×',
     }),
     row({
-      what: 'The same, CPU time of the controller for each host',
+      what: `${what} ${HOSTS} hosts: controller CPU time per host`,
       measured: `${cpu.toFixed(1)} ms`,
       against: '',
       figure: cpu,
@@ -134,13 +134,13 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
       unit: ' ms',
     }),
     row({
-      what: 'The same, memory of the controller for each host',
+      what: `${what} ${HOSTS} hosts: controller memory`,
       measured: `${Math.round(memory)} MB`,
       against: `1 host: ${Math.round(small)} MB`,
       figure: (memory - small) / (HOSTS - 1),
       bound: 'most',
       target: 0.3,
-      unit: ' MB',
+      unit: ' MB per additional host',
     }),
   ];
 }

@@ -1,7 +1,7 @@
 // @ts-check
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { median, ratio } from '../measure.mjs';
+import { ratio } from '../measure.mjs';
 import { play } from '../site.mjs';
 import { row, times } from '../table.mjs';
 
@@ -71,8 +71,8 @@ export async function size({ lab, temp, rounds, say }) {
     row({
       what: 'Converged rerun with 2,000 queues',
       measured: times(full),
-      against: `without entities: ${times(empty)}`,
-      figure: median(full) / median(empty),
+      against: `without queues, users and virtual hosts: ${times(empty)}`,
+      figure: ratio(full, empty),
       bound: 'most',
       target: 3,
       unit: '×',

@@ -57,13 +57,13 @@ export async function loading({ temp, rounds: count }) {
       what,
       measured: times(listed),
       against: `\`--version\`: ${times(took.version)}`,
-      figure: median(listed.map((ms, round) => ms - took.version[round])) / 1000,
+      figure: (median(listed) - median(took.version)) / 1000,
       bound: 'most',
       target: 1,
       unit: ' s more',
     });
   return [
     added('Loading `playbooks/site.ts` (`--list-hosts`)', took.warm),
-    added('The same for the first time, types checked', took.cold),
+    added('Loading `playbooks/site.ts` for the first time, with the type check', took.cold),
   ];
 }
