@@ -60,13 +60,14 @@ export function chosenHostSpecs(parts, files) {
 }
 
 /**
- * The specs of the engine, the task types and the roles, without the specs that compile.
+ * The specs of the engine, the task types and the roles, without the slowest specs, which `npm test -- ci` runs.
  * @param {string} file
  */
 export function isCore(file) {
-  return /^spec\/(util|template|inventory|model|journal|lint|run|runner|tasks|roles(?!\/domain\/build))\//.test(
+  const isSlow = /^spec\/(roles\/domain\/(build|shared-settings)|tasks\/(git|transfers)|run\/support)\//.test(
     file,
   );
+  return !isSlow && /^spec\/(util|template|inventory|model|journal|lint|run|runner|tasks|roles)\//.test(file);
 }
 
 /**

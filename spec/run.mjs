@@ -37,9 +37,14 @@ const results = progress?.read() ?? [];
 
 if (named.length > 0) results.push(...(await runMocha(named)));
 for (const [part, run] of Object.entries(CHECKS)) if (parts.includes(part)) results.push(...run());
-if (parts.includes('coverage')) await Promise.all([runWithCoverage(), runLightOnHosts()]);
+if (parts.includes('coverage'))
+  await Promise.all([runWithCoverage(), runAlongside(hostSpecs.filter(isLight))]);
 else if (parts.includes('specs')) await runWithoutHosts('specs');
-if (parts.includes('core')) await runWithoutHosts('core specs', isCore);
+if (parts.includes('core'))
+  await Promise.all([
+    runWithoutHosts('core specs', isCore),
+    runAlongside(args.length === 0 ? hostSpecs : [], NOT_DEFAULT),
+  ]);
 if (parts.includes('quick')) await runWithoutHosts(`quick specs on Node.js ${process.version}`, isQuick);
 await runOnHosts(hostSpecs.filter(isOpen));
 if (parts.includes('node')) runOnOtherNodes();
@@ -94,9 +99,18 @@ async function runWithCoverage() {
   results.push(tool('coverage', 'c8/bin/c8.js', 'report', '--check-coverage'));
 }
 
-async function runLightOnHosts() {
-  const light = hostSpecs.filter((file) => HOST_SPECS[specName(file)]?.isLight);
-  if (light.length > 0 && whyNoHosts() === undefined) await runOnLabs(light, record, 1);
+/** @param {string} file */
+function isLight(file) {
+  return HOST_SPECS[specName(file)]?.isLight === true;
+}
+
+/**
+ * Runs host specs in one lab while the specs without hosts use the CPU time that the lab leaves idle.
+ * @param {readonly string[]} chosen
+ * @param {RegExp} [without] matches the titles of tests to leave out
+ */
+async function runAlongside(chosen, without) {
+  if (chosen.length > 0 && whyNoHosts() === undefined) await runOnLabs(chosen, record, 1, without);
 }
 
 /** @param {readonly string[]} chosen */
@@ -110,7 +124,7 @@ async function runOnHosts(chosen) {
     recordSkip(result, reason);
     results.push(result);
   } else if (chosen.length > 1 || progress) await runOnLabs(chosen, record);
-  else results.push(...(await runMocha(chosen, { without: args.length === 0 ? NOT_DEFAULT : undefined })));
+  else results.push(...(await runMocha(chosen)));
 }
 
 /** The quick specs show differences between versions of Node.js. Specs that take minutes run only on the current version. */

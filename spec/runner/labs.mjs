@@ -26,15 +26,16 @@ export function whyNoHosts() {
  * @param {readonly string[]} files in the order in which they start
  * @param {(result: Result) => void} onResult
  * @param {1 | 2} count how many labs run at the same time
+ * @param {RegExp} [without] matches the titles of tests to leave out
  */
-export async function runOnLabs(files, onResult, count = 2) {
+export async function runOnLabs(files, onResult, count = 2, without = undefined) {
   mkdirSync(LOGS, { recursive: true });
   console.log(`The output of running specs is in ${LOGS}`);
   const waiting = [...files];
   const shared = mkdtempSync(join(tmpdir(), 'ts-play-shared-'));
   const work = async (/** @type {string} */ lab) => {
     for (let file = waiting.shift(); file !== undefined; file = waiting.shift())
-      onResult(await runOnLab(file, lab, shared));
+      onResult(await runOnLab(file, lab, shared, without));
   };
   const lab = process.env['TS_PLAY_TEST_LAB'] ?? 'e2e';
   await Promise.all([lab, `${lab}1`].slice(0, count).map(work));
@@ -45,13 +46,14 @@ export async function runOnLabs(files, onResult, count = 2) {
  * @param {string} file
  * @param {string} lab
  * @param {string} shared the directory that all specs of this run share
+ * @param {RegExp | undefined} without
  * @returns {Promise<Result>}
  */
-async function runOnLab(file, lab, shared) {
+async function runOnLab(file, lab, shared, without) {
   const name = specName(file);
   const [log, playbookLog] = [join(LOGS, `${name}.log`), join(shared, `${name}.playbooks`)];
   const output = openSync(log, 'w');
-  const child = fork(new URL('./lab-worker.mjs', import.meta.url), [file], {
+  const child = fork(new URL('./lab-worker.mjs', import.meta.url), [file, without?.source ?? ''], {
     env: {
       TS_PLAY_TEST_CACHE: shared,
       ...process.env,

@@ -9,7 +9,11 @@ import { row, times } from '../table.mjs';
 
 /** A role of Ansible on a converged host, through `ansibleRole`. @param {Bench} bench */
 export function ansibleRole(bench) {
-  return againstAnsible(bench, { what: 'Converged Ansible role through `ansibleRole`', target: 1.2 }, { vars: {} });
+  return againstAnsible(
+    bench,
+    { what: 'Converged Ansible role through `ansibleRole`', target: 1.2 },
+    { vars: {} },
+  );
 }
 
 /** A playbook with that role and shorter loops, through `ts-play site.yml`. @param {Bench} bench */
