@@ -19,7 +19,8 @@ export type { UndoResult } from '../undo/restore/result.ts';
 export { type Copy, copyPlaybook } from './copy.ts';
 
 /**
- * Runs a command. Its lines are `output` events, and its exit code is the `code` of each host's task.
+ * Returns a playbook that runs a command. The command's output lines are `output` events, and its exit code is the
+ * `code` of each host's task.
  * @param command code for the host's shell, or a program and its arguments
  * @param options `timeLimit` is in seconds
  */
@@ -35,23 +36,26 @@ export function execPlaybook(
   return workPlaybook('exec', pattern, execWork({ title: [command].flat().join(' '), ...options, script }));
 }
 
-/** Puts back what a run has changed. Run it with the same `become`. */
+/** Returns a playbook that rolls back a run. Run it with the same `become`. */
 export function undoPlaybook(pattern: string, options: UndoOptions = {}): Playbook {
   return undoPlays([{ hosts: pattern }], options);
 }
 
-/** Checks the login, become and the shell. */
+/** Returns a playbook that tests the login, privilege escalation and the shell. */
 export function pingPlaybook(pattern: string): Playbook {
   return workPlaybook('ping', pattern, pingWork);
 }
 
-/** Saves a file of each host as `FOLDER/HOST/PATH`. @throws PlayError `input` for a relative path */
+/**
+ * Returns a playbook that fetches a file from each host to `FOLDER/HOST/PATH`. @throws PlayError `input` for a relative
+ * path
+ */
 export function fetchPlaybook(pattern: string, path: string, folder: string): Playbook {
   return workPlaybook('fetch', pattern, fetchWork(path, folder));
 }
 
 /**
- * Reads the facts of the hosts into `found`, by host.
+ * Returns a playbook that stores each host's facts in `found`.
  * @param maxAge use saved facts of at most this many seconds, and save new ones
  */
 export function factsPlaybook(pattern: string, found: Map<string, HostFacts>, maxAge?: number): Playbook {

@@ -10,8 +10,8 @@ import { PlayError } from '../util/errors.ts';
 import { writeBytes } from '../util/files/file-bytes.ts';
 
 /**
- * A play that writes an edited inventory file on the controller, without a shell. With `write: false` it only shows the patch.
- * If the edit changes nothing, neither does the play. It warns about the changes that the user must make.
+ * A play that writes an edited inventory file on the controller. It needs no shell. With `write: false` it only shows
+ * the patch. If the edit changes nothing, neither does the play. It warns about the changes that the user must make.
  */
 export function inventoryPlay(edit: InventoryEdit, { write }: { readonly write: boolean }): Play {
   const play: InProcessPlay = {

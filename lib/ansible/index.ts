@@ -21,7 +21,7 @@ type TypeOf<Name, Part extends string, Otherwise> = Name extends keyof AnsibleMo
 type ResultOf<Name> = ModuleResult & TypeOf<Name, 'result', unknown>;
 
 /**
- * A task that runs a module of Ansible, which needs Python on the host. The module says whether it has changed something.
+ * A task that runs an Ansible module, which needs Python on the host. The module says whether it has changed something.
  * `withResult` gets its result as `data`.
  * @example
  * ansibleModule('community.postgresql.postgresql_db', { name: 'shop' }, { as: 'postgres' })

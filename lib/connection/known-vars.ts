@@ -32,7 +32,7 @@ export const NAMES = {
 
 const SECRET: readonly (keyof typeof NAMES)[] = ['password', 'passphrase', 'becomePassword'];
 
-/** The names of the connection variables that are not secrets, for code that copies them to another inventory. */
+/** The names of the connection variables that are not secrets. Use them to copy settings to another inventory. */
 export const openConnectionVars: readonly string[] = Object.entries(NAMES).flatMap(([setting, names]) =>
   SECRET.some((each) => each === setting) || setting === 'group' ? [] : names,
 );

@@ -23,8 +23,8 @@ type WithoutFact = { readonly [name: `fact${string}`]: never };
 export type TaskType<Want, State> = FactTaskType<Want, State> | (ProbeTaskType<Want, State> & WithoutFact);
 
 /**
- * Defines the function that playbooks call: `const file = defineTask(fileType)`, then `file({ path: … })`.
- * That function throws the error of the type's `validate` for invalid arguments.
+ * Turns a task type into a function that playbooks can call: `const file = defineTask(fileType)`, then
+ * `file({ path: … })`. That function throws the error of the type's `validate` for invalid arguments.
  */
 export function defineTask<Want, State>(
   type: FactTaskType<Want, State> | ProbeTaskType<Want, State>,

@@ -39,7 +39,8 @@ elif [ -e /sys/class/dmi/id ]; then echo none; fi 2>/dev/null
 echo @end`;
 
 /**
- * The usual facts of a host, read in one round trip: `const facts = await query(hosts, hostFacts)`. The host needs no Python.
+ * The standard facts of a host, such as its OS and network addresses. They are read in one round trip:
+ * `const facts = await query(hosts, hostFacts)`. The host needs no Python.
  * @example facts.get(host.name)?.os.id === 'debian'
  */
 export const hostFacts = defineFact<HostFacts>({ name: 'facts of the host', script, parse });

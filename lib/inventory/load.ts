@@ -104,7 +104,10 @@ async function readInventory(given: readonly InventorySource[], options: LoadOpt
   return inventory;
 }
 
-/** Reads an inventory in YAML, JSON or INI from a string, or takes data as {@link loadInventory} does; `file` is its name in errors. */
+/**
+ * Parses an inventory from a YAML, JSON or INI string. It also accepts data, as {@link loadInventory} does. `file` is
+ * the name that errors show.
+ */
 export function parseInventory(text: string | InventoryData, file: string): Inventory {
   const parts = [typeof text === 'string' ? textPart(text, file) : valuePart('data', text, file)];
   return inventoryOf(draftOf(parts), { parts, sources: [file], folders: { inventory: [], playbook: [] } });

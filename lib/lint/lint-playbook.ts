@@ -17,8 +17,8 @@ export type LintOptions = Pick<
 >;
 
 /**
- * Checks a playbook's design with the linters of its roles. Contacts no host and writes nothing.
- * Always checks the whole playbook; a limit only filters the findings by their hosts.
+ * Runs the lint checks of a playbook's roles. Contacts no host and writes nothing. Always checks the whole playbook; a
+ * limit only filters the findings by their hosts.
  * @throws PlayError `input` with all mistakes that `prepare` finds
  */
 export function lintPlaybook(

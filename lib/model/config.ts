@@ -26,7 +26,7 @@ export interface ProjectConfig {
   readonly undo?: boolean | string;
 }
 
-/** The defaults of a project: the default export of `ts-play.config.ts`. `docs/reference/cli.md` describes them. */
+/** Defines a project's defaults in `ts-play.config.ts`. `docs/reference/cli.md` describes them. */
 export function defineConfig(config: ProjectConfig): ProjectConfig {
   return config;
 }

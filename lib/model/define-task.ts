@@ -27,8 +27,8 @@ import type {
 } from './task.ts';
 
 /**
- * Defines the function that playbooks call: `const file = defineTask(fileType)`, then `file({ path: … })`.
- * That function throws the error of the type's `validate` for invalid arguments.
+ * Turns a task type into a function that playbooks can call: `const file = defineTask(fileType)`, then
+ * `file({ path: … })`. That function throws the error of the type's `validate` for invalid arguments.
  */
 export function defineTask<Want, State>(
   type: TaskType<Want, State>,

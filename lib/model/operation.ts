@@ -113,7 +113,7 @@ export function defineOperation<const S extends VarsSchema>(
   return Object.assign(use, { params: schema, definition: definition as OperationDefinition<S> });
 }
 
-/** A part of a play that has only steps, no variables or parameters: `roles: [playSteps('greeting', [step])]`. */
+/** Adds steps to a play without defining a role: `roles: [playSteps('greeting', [step])]`. */
 export function playSteps(
   name: string,
   steps: readonly StepBody<NoVars>[],

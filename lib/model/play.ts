@@ -173,7 +173,7 @@ export function definePlay<const S extends VarsSchema | undefined = undefined>(
   return withOrigin(play) as unknown as Play;
 }
 
-/** Defines a playbook whose plays depend on parameters: the default export of a playbook file. */
+/** Defines a playbook whose plays depend on parameters. Make it the file's default export. */
 export function defineParametricPlaybook<const S extends VarsSchema>(playbook: {
   readonly name: string;
   readonly description?: string;

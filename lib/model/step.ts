@@ -92,7 +92,7 @@ export function step<V>(name: string, body: StepBody<V>): Step<V> {
   return Object.defineProperties(named, { length: { value: body.length }, stepName: { value: name } });
 }
 
-/** The name that {@link step} has given, in this copy of the library or in another. */
+/** Returns the name of a step. The {@link step} may come from another copy of the library. */
 export function nameOfStep(given: object): string | undefined {
   return 'stepName' in given && typeof given.stepName === 'string' ? given.stepName : undefined;
 }

@@ -83,8 +83,8 @@ export interface JointApply {
 }
 
 /**
- * The path of an {@link Upload}, for its apply script. Put it there whole: the engine replaces it with a path in a private
- * folder of the script's user, and removes the file afterwards.
+ * Returns the path at which a task's script finds an {@link Upload} on the host. Use the path unmodified: the engine
+ * replaces it with a path in a private folder of the script's user, and removes the file afterwards.
  */
 export function uploadedPath(upload: { readonly sha256: string }): string {
   return `/var/tmp/ts-play-${upload.sha256}`;
@@ -217,26 +217,27 @@ export interface Download {
 export interface Wait {
   readonly within: number;
   readonly every: number;
-  /** What the user can do after a timeout. */
+  /** Advice to show after a timeout. */
   readonly next?: string | undefined;
 }
 
 /** Options that every task takes in addition to its arguments. */
 export interface TaskOptions {
-  /** Replaces the default title. */
+  /** The task's name in the output. */
   readonly title?: string;
   /**
-   * Handlers that run if this task changes something: at the end of the step, or before the next task of the step that
-   * waits. `false` stands for no handler, also in a list: `notify: isLive && restart('app')`.
+   * Handlers to run if this task changes something. They run at the end of the step, or before a waiting task such as
+   * `until`. A `false` entry is ignored: `notify: isLive && restart('app')`.
    */
   readonly notify?: Handler | readonly Handler[];
   /** For `--tags` and `--skip-tags`. */
   readonly tags?: readonly string[];
-  /** The user that reads the state and applies the change. Default: the play's user. */
+  /** The user who runs the task, like `become_user`. Default: the play's user. */
   readonly as?: string;
   /**
-   * Tasks with the same key run on one host at a time. Each host reads the state again when its turn comes. If the task fails
-   * on one host, the others continue. Use a handler if they must not.
+   * A lock name. Tasks with the same lock name run on one host at a time. Each host reads the state again when its turn
+   * comes. If the task fails on one host, the others continue. To stop at the first failure, use a handler with
+   * `oneAtATime`.
    */
   readonly oneAtATime?: string;
   /** The timeout for the change, in seconds. Default 600. */
@@ -244,8 +245,8 @@ export interface TaskOptions {
   /** If the task fails, try again. Check mode tries once. */
   readonly retry?: Retry;
   /**
-   * If the task fails, report it as `ignored` and continue with the next one. Its handlers run if it began to change
-   * something. A lost connection is not ignored.
+   * If the task fails, report it as `ignored` and continue with the next one. Its handlers still run if it had started
+   * a change. A lost connection is not ignored.
    */
   readonly ignoreFailure?: boolean;
   /**
@@ -253,7 +254,7 @@ export interface TaskOptions {
    * the original host's task list, and its result is reported for that host.
    */
   readonly on?: string;
-  /** Run the task only on the first host of the play that has not failed when the step begins. */
+  /** Run the task on one host, like `run_once`: the play's first host that had not failed before this step. */
   readonly once?: boolean;
 }
 

@@ -26,14 +26,15 @@ export type { Executor } from './check-request.ts';
 export type { PlanChanges, Project, RecordedRun, RequestContext, RequestResult, RunRequest, RunSummary };
 
 /**
- * Runs a request like `ts-play PLAYBOOK`: with the project's configuration, checked types, a journal and reports.
+ * Runs a playbook as `ts-play PLAYBOOK` does. It uses the project's configuration, checks types, and writes a journal
+ * and reports.
  * @throws PlayError `input` for mistakes that are found before any host is contacted
  */
 export function runRequest(request: RunRequest, context: RequestContext = {}): Promise<RequestResult> {
   return performed(request?.playbook, context, () => openJob(request, context));
 }
 
-/** Like `ts-play plan`: changes nothing, and writes what the request would change to a file. @throws PlayError `input` */
+/** Like `ts-play plan`: saves the result of a dry run to a file. @throws PlayError `input` */
 export function savePlan(
   request: RunRequest,
   file: string,
@@ -52,7 +53,7 @@ export function applyPlan(
 }
 
 /**
- * Like `ts-play resume`: repeats the request of a run, without the roles that it finished.
+ * Like `ts-play resume`: repeats a run, but skips the roles that finished.
  * @param run its number, or the path of its journal
  * @throws PlayError `input`
  */
@@ -77,7 +78,7 @@ export function resumeRun(
 }
 
 /**
- * Like `ts-play undo --yes`: puts back what a run has changed, from the records on its hosts.
+ * Like `ts-play undo --yes`: rolls back a run. It uses the records on the hosts.
  * @param run its number, the path of its journal, or the name of its records; default: the last one that has changed something
  * @param changes for example `check`, `limit`, or the `inventory` of a run without a journal
  * @throws PlayError `input`
@@ -104,7 +105,7 @@ export function loadProject(
   });
 }
 
-/** Loads a playbook as it is now, and checks its types. @throws PlayError `input` */
+/** Loads the current version of a playbook file, and checks its types. @throws PlayError `input` */
 export function loadPlaybook(path: string): Promise<Playbook | ParametricPlaybook> {
   return asRun(async () => (await openPlaybook(path)).playbook);
 }

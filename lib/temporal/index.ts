@@ -56,7 +56,7 @@ export function startOnTemporal(
   });
 }
 
-/** Like `ts-play attach`: follows a run from its first event, also one that has ended. @throws PlayError `input` */
+/** Like `ts-play attach`: follows an active or finished run from its first event. @throws PlayError `input` */
 export function attachRun(
   id: string,
   options: TemporalOptions & Records = {},

@@ -37,7 +37,7 @@ export async function capture(
   return { ...exit, stdout: Buffer.concat(stdout), stderr: Buffer.concat(stderr) };
 }
 
-/** The requirements for every {@link Connection}. */
+/** Returns the tests that every {@link Connection} must pass. */
 export function connectionContract(open: OpenConnection): readonly ContractCase[] {
   return casesOf(EVERY, open);
 }

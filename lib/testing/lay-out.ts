@@ -47,8 +47,9 @@ export interface LaidOut {
 }
 
 /**
- * Checks a role's variables, runs its steps with recorded answers and collects the tasks. It connects to no host and
- * applies no task: every step gets the recorded answers, whatever earlier steps would have changed.
+ * Returns the tasks that a role would run, given mock facts. It checks the role's variables and calls its steps. It
+ * connects to no host and applies no task: every step gets the recorded answers, whatever earlier steps would have
+ * changed.
  * @throws PlayError `input` for errors that a run would find before it contacts a host; Error for a missing answer
  */
 export async function layOut(use: RoleUse, options: LayOutOptions): Promise<LaidOut> {

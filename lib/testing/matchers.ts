@@ -19,7 +19,8 @@ export interface ConvergedTwice {
 }
 
 /**
- * Runs a playbook twice. Both runs must succeed, and the second one must not change anything.
+ * Runs a playbook twice to test that it is idempotent. Both runs must succeed, and the second one must not change
+ * anything.
  * @throws AssertionError that names each task that failed or changed again
  */
 export async function convergeTwice(
@@ -35,7 +36,8 @@ export async function convergeTwice(
 }
 
 /**
- * The changes of a run, or the predicted ones in check mode, in order: one line `HOST TASK: WHAT, WHAT` for each task.
+ * Lists the changes that a run made or predicted. Each task has one line, `HOST TASK: WHAT, WHAT`, in the order of the
+ * run.
  */
 export function changesIn({ tasks }: RunResult): readonly string[] {
   return tasks.filter(hasChanged).map(({ host, task, changes }) => {
@@ -45,7 +47,8 @@ export function changesIn({ tasks }: RunResult): readonly string[] {
 }
 
 /**
- * Checks which tasks changed something, or would change it in check mode, as `HOST TASK` in any order.
+ * Checks that exactly the expected tasks reported a change. List them as `HOST TASK`, in any order. It also works in
+ * check mode.
  * @throws AssertionError
  */
 export function assertChanges(result: RunResult, expected: readonly string[]): void {
@@ -83,8 +86,8 @@ export interface Refusal {
 }
 
 /**
- * Checks that a run, or another function, fails with a {@link PlayError}; by default with kind `input`, before any
- * contact.
+ * Checks that a run, or another function, fails with a {@link PlayError}. By default, the error must have the kind
+ * `input` and occur before any host is contacted.
  * @returns the error
  * @throws AssertionError
  */

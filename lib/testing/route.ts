@@ -1,7 +1,7 @@
 import { type ConnectionDefaults, type ConnectionType, type Route, VarReader, type Vars } from '../index.ts';
 
 /**
- * Prepares a connection from a host's variables, as a run does before any contact.
+ * Prepares a connection from a host's variables, without connecting.
  * @param vars the host's variables in the inventory
  * @throws PlayError `input` for an invalid variable
  */

@@ -18,8 +18,8 @@ export type ScriptAnswer =
   | 'STALL';
 
 /**
- * Recorded answers for a {@link ScriptedHost}: the first rule that matches the script is used. Without
- * a rule, a fact's script fails with exit code 127 and the script on stderr, and an apply succeeds.
+ * Defines mock script results for a {@link ScriptedHost}. The first rule that matches the script is used. Without a
+ * rule, a fact's script fails with exit code 127 and the script on stderr, and an apply succeeds.
  *
  * @example new ScriptedHost(recorded([[/^hostname/, 'web1'], ['systemctl', { code: 3 }]]))
  */
@@ -39,8 +39,8 @@ export function recorded(
 const DESCRIPTION = / -s '.*'$/;
 
 /**
- * An in-memory host: a function from scripts to answers. It reads the engine's batches like a real shell, so `run`
- * accepts it as a connection. It executes nothing.
+ * A mock host, for which your function supplies each script's result. It reads the engine's batches like a real shell,
+ * so `run` accepts it as a connection. It executes nothing.
  */
 export class ScriptedHost implements Connection {
   /** Every received batch, in order. */

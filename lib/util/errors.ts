@@ -161,8 +161,8 @@ export function sourceLine({ kind, where }: PlayError): string | undefined {
 }
 
 /**
- * Formats an error for display: a line for what, then labelled lines for where, why and next. For a mistake in a file,
- * the line of the file is shown with a caret. Its `others` follow, and then their number.
+ * Formats an error for display, with its location, cause and advice. For a mistake in a file, the line of the file is
+ * shown with a caret. Its `others` follow, and then their number.
  */
 export function formatError(error: PlayError): string {
   const all = errorsIn(error);

@@ -16,7 +16,7 @@ const turns = new PQueue({ concurrency: COMMANDS });
 /** Secrets of commands, by folder and command: each command runs once in a run. */
 const known = perRun(() => new Map<string, DeferredSecret>());
 
-/** A secret in an environment variable of the controller: `environmentSecret('DB_PASSWORD')`. */
+/** Reads a secret from an environment variable on the controller: `environmentSecret('DB_PASSWORD')`. */
 export function environmentSecret(name: string): Secret {
   return fromEnvironment(name, callPlace());
 }
@@ -30,8 +30,8 @@ export function commandSecret(command: string): Secret {
 }
 
 /**
- * Reads a secret from a private file, without the trailing newline: `fileSecret('~/.db-password')`. A relative
- * path starts in the folder of the calling file.
+ * Reads a secret from a file that only its owner can access. The trailing newline is removed. Example:
+ * `fileSecret('~/.db-password')`. A relative path starts in the folder of the calling file.
  */
 export function fileSecret(path: string): Secret {
   return fromFile(path, callPlace(), callerFolder());

@@ -17,7 +17,7 @@ export { proofParams } from './params.ts';
 export { type PlannedRun, proofRuns, withController } from './plan.ts';
 export { proofVerdict } from './verdict.ts';
 
-/** One run of a scenario. It is played on `localhost`. */
+/** Runs one fault-injection scenario once. It is played on `localhost`. */
 export const proofRun = defineOperation({
   name: 'rabbit-prove',
   selfContained: true,

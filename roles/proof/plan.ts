@@ -11,7 +11,8 @@ export interface PlannedRun {
 }
 
 /**
- * Lists the runs of a fault-injection test: the control scenario once, then the other scenarios, each `repeats` times.
+ * Lists the runs of a fault-injection test. The control scenario runs once, and then each other scenario runs `repeats`
+ * times.
  * @param scenarios names separated by commas, or `all`. `cut-link:5` overrides `repeats`. Without a spare host, `all`
  * excludes `scale`
  * @throws PlayError `input` for a scenario that doesn't exist

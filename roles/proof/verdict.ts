@@ -7,7 +7,7 @@ import { renderLedger } from './ledger/render.ts';
 import { verdictParams } from './params.ts';
 import { unstartedRuns } from './run/unstarted.ts';
 
-/** Writes the ledger of all runs, and checks that no message was lost. */
+/** Writes the test report, and checks that no message was lost. */
 export const proofVerdict = defineOperation({
   name: 'rabbit-prove-verdict',
   selfContained: true,

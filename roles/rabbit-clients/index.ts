@@ -6,7 +6,9 @@ import { dueOf, FAILED, lookFirst } from './due.ts';
 /** A change that tags have selected is checked too. */
 const ALWAYS = { tags: ['always'] };
 
-/** After a change, logs in through each virtual address and at each port. Belongs in the last play, on brokers and proxies. */
+/**
+ * After a change, tests a client login on each virtual IP and port. Belongs in the last play, on brokers and proxies.
+ */
 export const rabbitClients = defineRole({
   ...clientsSettings,
   selfContained: true,

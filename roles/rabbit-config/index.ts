@@ -177,8 +177,8 @@ export const rabbitPartitions = defineRole({
 });
 
 /**
- * Restarts the members that could not restart in {@link rabbitConfig}, because another one was stopped or had lost its disk. Belongs
- * after the roles that bring that member and its copies of queues back.
+ * Performs the restarts that {@link rabbitConfig} postponed because another broker was stopped or had lost its disk.
+ * Belongs after the roles that bring that member and its copies of queues back.
  */
 export const rabbitRestarts = defineRole({
   ...configSettings,

@@ -27,8 +27,8 @@ function unlessKept(body: StepBody<Vars>): StepBody<Vars> {
 }
 
 /**
- * Removes what the other roles made for an earlier inventory. Belongs in the last play, on brokers and proxies: until then, a proxy may
- * need the old plugin or port of a broker.
+ * Removes resources that ts-play created and the inventory no longer lists. Belongs in the last play, on brokers and
+ * proxies: until then, a proxy may need the old plugin or port of a broker.
  */
 export const rabbitLeftovers = defineRole({
   ...leftoversSettings,

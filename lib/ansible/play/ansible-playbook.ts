@@ -6,8 +6,8 @@ import { callerPlace } from '../../util/caller.ts';
 import { inputError } from '../../util/errors.ts';
 
 /**
- * The plays of an Ansible playbook, for the `plays` of a typed one. The `ansible-playbook` of this machine runs them unchanged,
- * over the run's connections.
+ * Includes an Ansible playbook in the `plays` of a TypeScript playbook. The `ansible-playbook` of this machine runs
+ * them unchanged, over the run's connections.
  * @param path relative to the calling file
  * @example
  * plays: [...ansiblePlaybook('db.yml'), { name: 'web', hosts: 'web', roles: [nginx()] }]

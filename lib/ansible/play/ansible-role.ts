@@ -43,8 +43,8 @@ const KEYS = keysOf<AnsibleRoleOptions>({
 });
 
 /**
- * A role of Ansible for the `roles` of a play. The `ansible-playbook` of this machine runs it unchanged, over the run's
- * connections. The Ansible roles of a play share their variables, dependencies and handlers.
+ * Includes an Ansible role in the `roles` of a play. The `ansible-playbook` of this machine runs it unchanged, over the
+ * run's connections. The Ansible roles of a play share their variables, dependencies and handlers.
  * @param name as in Ansible, or a path that starts at the calling file
  * @example
  * roles: [ansibleRole('geerlingguy.postgresql', { vars: { postgresql_databases: [{ name: 'shop' }] } })]

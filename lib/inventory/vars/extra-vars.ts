@@ -35,8 +35,8 @@ export function extraVarPlace({ flags, definitions }: ExtraVars, name: string): 
 export const noExtraVars: ExtraVars = { vars: {}, loose: new Set() };
 
 /**
- * Reads `-e` options: `key=value` (several, separated by spaces, quoted when needed), `{json}` and `@file` in
- * YAML or JSON.
+ * Parses the values of `-e` options. It accepts `key=value` (several, separated by spaces, quoted when needed),
+ * `{json}` and `@file` in YAML or JSON.
  * @param cwd the directory that a relative `@file` starts from.
  * @throws PlayError of kind `input` whose place is the option, without the values, which may be secret.
  */

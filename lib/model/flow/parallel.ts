@@ -8,8 +8,9 @@ type Part = WrittenPlay | RoleUse;
 export type Branch<T extends WrittenPlay | RoleUse = Play> = T | readonly T[];
 
 /**
- * Runs plays side by side. Its result is a list of plays, which is inserted with `...`:
- * `plays: [...parallel(brokers, sequence(sources, tests)), proxies]`. The next play begins when all branches have ended.
+ * Runs plays concurrently. Its result is a list of plays, which is inserted with `...`:
+ * `plays: [...parallel(brokers, sequence(sources, tests)), proxies]`. The next play begins when all branches have
+ * ended.
  *
  * Branches must not depend on each other. A host that fails in one branch continues in the others, and later plays leave
  * it out.

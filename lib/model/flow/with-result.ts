@@ -7,10 +7,10 @@ import type { TaskList } from './task-list.ts';
 type ResultOf<T> = T extends TaskWithData<infer Data> ? ScriptResult & { readonly data: Data } : ScriptResult;
 
 /**
- * Runs a task, passes its result to a function, and runs the tasks that the function returns, as with Ansible's
- * `register`: `...withResult(action({ … }), ({ stdout }) => [file({ path, content: stdout })])`. They have the task's
- * tags and blocks, and share the handlers of its step. Check mode runs no script, so it reports them as `unknown`,
- * unless the task has nothing to do.
+ * Passes a task's result to a function that returns follow-up tasks, like Ansible's `register`. Example:
+ * `...withResult(action({ … }), ({ stdout }) => [file({ path, content: stdout })])`. The follow-up tasks have the
+ * task's tags and blocks, and share the handlers of its step. Check mode runs no script, so it reports them as
+ * `unknown`, unless the task has nothing to do.
  * @throws PlayError `input` if it does not get one task and a function
  */
 export function withResult<T extends Task>(

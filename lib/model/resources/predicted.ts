@@ -33,8 +33,8 @@ export function pendingWishes<Kind extends string>(
 }
 
 /**
- * The properties that earlier tasks would give a resource, whatever their type or play. Undefined if no task's `resources`
- * tell; always so outside of check mode.
+ * In check mode, returns the state in which earlier tasks would leave a resource, such as a file. Tasks of all types
+ * and plays are included. The result is undefined in a real run, or if no task's `resources` describe the resource.
  */
 export function predicted<Kind extends string>(
   pending: readonly Pending[],

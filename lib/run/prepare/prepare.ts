@@ -35,7 +35,7 @@ export interface Prepared {
 }
 
 /**
- * Makes every check of a run that needs no host, and lists its hosts and tasks. It contacts no host and writes nothing.
+ * Validates a playbook, and lists its hosts and tasks. It contacts no host and writes nothing.
  * @throws PlayError `input` with all mistakes; `aborted` if the signal aborts
  */
 export function prepare(playbook: Playbook | ParametricPlaybook, options: RunOptions): Promise<Prepared> {

@@ -15,14 +15,17 @@ import { keyFileAfter, keyFileLeaves, refuseWholeFile } from './key-resources.ts
 import { describeKey, formatKey, isComplete, type PublicKey, parseKey } from './public-key.ts';
 
 /**
- * Keys are matched by their key data, ignoring options and comments. The task restricts the permissions of `~/.ssh` and
- * the key file whenever it changes a key, or if sshd would reject them. Symbolic links are followed with the user's
- * permissions only.
+ * When the task looks for an existing key, it ignores the key's options and comment. Whenever it changes a key, it
+ * makes `~/.ssh` and `authorized_keys` private. It also corrects permissions that sshd would reject. The task follows
+ * symbolic links in the home directory with the user's permissions, so a link cannot make root overwrite another file.
  */
 export interface AuthorizedKeyWant {
   /** The account that the keys give access to. */
   readonly user: string;
-  /** Public keys, one on each line, as in a `.pub` file. A key that is listed with different options gets one line for each. */
+  /**
+   * Public keys, one on each line, as in a `.pub` file. A key that is listed twice with different options is written
+   * twice.
+   */
   readonly key: string | Secret | readonly (string | Secret)[];
   /** Key options, such as `'restrict,from="192.0.2.0/24"'`. Default: taken from `key`. */
   readonly options?: string | undefined;

@@ -10,7 +10,7 @@ import { ACCOUNT, validateName } from '../support/names.ts';
 import { forChanges } from '../support/programs.ts';
 import { accountProgram } from './account.ts';
 
-/** A group of users. */
+/** The task manages a Unix group. */
 export interface GroupWant {
   /** The group name. LDAP and Active Directory names work too. */
   readonly name: string;

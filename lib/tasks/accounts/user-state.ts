@@ -1,7 +1,7 @@
 import type { NonNegativeInteger } from '../../model/arguments/scalars.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 
-/** A user of the host. Properties that are not given stay as they are; for a new user, the host's defaults apply. */
+/** If you omit an argument, an existing user keeps the current value and a new user gets the host's default. */
 export interface UserWant {
   /** The user name. LDAP and Active Directory names work too. */
   readonly name: string;
@@ -9,11 +9,11 @@ export interface UserWant {
   readonly uid?: NonNegativeInteger | undefined;
   /** Name or number of the primary group, which must exist. Default: unchanged. */
   readonly group?: string | undefined;
-  /** Supplementary groups. The user stays a member of other groups unless `onlyGroups`. Default: unchanged. */
+  /** Supplementary groups. The user stays a member of other groups unless you set `onlyGroups`. Default: unchanged. */
   readonly groups?: readonly string[] | undefined;
   /** Remove the user from supplementary groups that are not in `groups`. */
   readonly onlyGroups?: boolean | undefined;
-  /** Absolute path. The files of an old home are not moved. Default: unchanged. */
+  /** The home directory, an absolute path. Existing files are not moved. Default: unchanged. */
   readonly home?: string | undefined;
   /** Create the home directory if it is missing. Default: only for a new user that is not a system user. */
   readonly createHome?: boolean | undefined;

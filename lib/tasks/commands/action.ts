@@ -6,7 +6,7 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { type Judged, judgeOf } from './judged.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
-/** An action has no desired state, so it is not idempotent. */
+/** An action is not idempotent. To run a script only when needed, use `command`. */
 export interface ActionWant extends ScriptContext, Judged {
   /** The name of the task in the output. */
   readonly title: string;
@@ -34,7 +34,7 @@ export const actionType: TaskType<ActionWant, null> = {
 };
 
 /**
- * Runs a script on every run and reports a change, unless `changedWhen` says otherwise. Prefer `command` with a guard.
+ * Runs a script on every run of the playbook.
  * @example
  * action({ title: 'empty the cache', run: sh`bin/console cache:clear`, cwd: '/srv/app' })
  */

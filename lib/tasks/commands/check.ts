@@ -5,9 +5,9 @@ import { PlayError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 
-/** A condition that must hold before the next task; never changes anything. */
+/** The task changes nothing, and fails if the condition is false. */
 export interface CheckWant {
-  /** The condition, as in `the clock is synchronised`. */
+  /** The condition in words, such as `the clock is synchronised`. */
   readonly that: string;
   /** A read-only script. */
   readonly probe: Script;
@@ -33,7 +33,7 @@ export const requirementType: TaskType<CheckWant, Reply> = {
 };
 
 /**
- * Asserts a condition on the host, and fails if it is false.
+ * Asserts a condition on the host.
  * @example
  * check({
  *   that: 'the data volume is mounted',

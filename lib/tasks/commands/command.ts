@@ -25,8 +25,9 @@ interface Guards {
 }
 
 /**
- * The command is skipped if all its guards are satisfied. If a guard is still unsatisfied after the command has run,
- * the task fails. With `changedWhen` or `failedWhen` it needs no guard, and then runs every time.
+ * `unless`, `creates` and `removes` are guards: conditions for skipping the command. If you set several guards, the
+ * command is skipped only when all are met. The guards must be met after the command has run, or the task fails. A
+ * command without a guard runs every time.
  */
 export type CommandWant = CommandBase &
   (
@@ -38,7 +39,7 @@ export type CommandWant = CommandBase &
         readonly changedWhen: boolean | ((reply: Reply) => boolean);
       }
     | {
-        /** Decides whether the script has failed. */
+        /** Decides whether the script has failed, like Ansible's `failed_when`. */
         readonly failedWhen: false | ((reply: Reply) => boolean);
       }
   ) &

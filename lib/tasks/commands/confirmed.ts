@@ -22,7 +22,7 @@ export interface Confirmed {
 }
 
 /**
- * Makes the host roll these tasks back automatically unless a new login with become succeeds in time. The
+ * Makes the host roll these tasks back if they lock ts-play out. A new login with become must succeed in time. The
  * result is a list of tasks, which is inserted with `...`: `[...confirmed({ within: 60, tasks: [ … ] }), file({ … })]`.
  * @throws PlayError `input` for a task that can't be reverted
  */

@@ -4,7 +4,7 @@ import { sh } from '../../util/sh.ts';
 
 // Skipped by its tags, it runs no handlers. Like Ansible's `meta: flush_handlers`.
 /**
- * Runs the host's pending handlers now instead of at the end of the step.
+ * Runs the notified handlers now, like Ansible's `meta: flush_handlers`.
  * @example
  * flushHandlers()
  */

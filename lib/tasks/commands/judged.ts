@@ -4,11 +4,11 @@ import type { Judge } from '../../model/task.ts';
 /** How the result of a user's script counts. */
 export interface Judged {
   /**
-   * Whether the script has changed something; if not, the task is `ok` and notifies nothing. Check mode does not run
-   * the script: the task is reported as `unknown`, or skipped if this is `false`. Default `true`.
+   * Decides whether the task reports a change and notifies handlers. Check mode does not run the script and reports
+   * `unknown`. With `changedWhen: false`, check mode skips the task. Default `true`.
    */
   readonly changedWhen?: boolean | ((reply: Reply) => boolean) | undefined;
-  /** Decides whether the script has failed. Default: its exit code is not 0. */
+  /** Decides whether the script has failed, like Ansible's `failed_when`. Default: a nonzero exit code. */
   readonly failedWhen?: false | ((reply: Reply) => boolean) | undefined;
 }
 

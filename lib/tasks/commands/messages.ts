@@ -5,7 +5,7 @@ import { isError, PlayError } from '../../util/errors.ts';
 import { sh } from '../../util/sh.ts';
 
 /**
- * Fails the host with a message, even in check mode. To make it conditional, write `isFull && fail('…')`.
+ * Fails the host with a message, even in check mode. To add a condition, write `condition && fail('…')`.
  * @example
  * fail('the release does not answer, so it was rolled back')
  */

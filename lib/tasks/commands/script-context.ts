@@ -7,9 +7,9 @@ import { hostPath } from '../support/paths.ts';
 export interface ScriptContext {
   /** The working directory, an absolute path. Default `/`. */
   readonly cwd?: string | undefined;
-  /** Additional environment variables. Values are literal, so `$PATH` is not expanded. */
+  /** Extra environment variables. `$PATH` in a value is not expanded. */
   readonly env?: Readonly<Record<string, string | number | Secret>> | undefined;
-  /** The input of `run`; no newline is added. Default: empty. */
+  /** The script's standard input. No newline is added. Default: empty. */
   readonly stdin?: string | Secret | undefined;
 }
 

@@ -5,9 +5,12 @@ import type { TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 
-/** The task polls the condition until it is true or the timeout expires. */
+/**
+ * Handlers that earlier tasks have notified run first. The task then polls the condition until it is true or the
+ * timeout expires.
+ */
 export interface UntilWant {
-  /** The condition, as in `the queue is synchronised`. */
+  /** The condition in words, such as `the queue is synchronised`. */
   readonly that: string;
   /** A read-only script. */
   readonly probe: Script;
@@ -15,9 +18,9 @@ export interface UntilWant {
   readonly holds: (reply: Reply) => true | string;
   /** The timeout in seconds. */
   readonly within: PositiveNumber;
-  /** Seconds between two checks. Default 1. */
+  /** Seconds between attempts. Default 1. */
   readonly every?: PositiveNumber | undefined;
-  /** What the user can do after a timeout. */
+  /** Advice to show after a timeout. */
   readonly next?: string | undefined;
 }
 
@@ -37,7 +40,7 @@ export const untilType: TaskType<UntilWant, Reply> = {
 };
 
 /**
- * Waits until a condition is true. Runs the pending handlers first; never changes anything.
+ * Waits until a condition is true.
  * @example
  * until({
  *   that: 'port 8080 is open',

@@ -24,9 +24,12 @@ interface CronEntry {
   readonly name: string;
   /** The user that runs the job. Default: the task's user, or root with `file`. */
   readonly user?: string | undefined;
-  /** A name in `/etc/cron.d`, or an absolute path; it is removed with its last line. Default: the user's crontab. */
+  /**
+   * A file name in `/etc/cron.d`, or an absolute path. The file is deleted when it becomes empty. Default: the user's
+   * crontab.
+   */
   readonly file?: string | undefined;
-  /** Keep the job as a comment. */
+  /** Comment the job out. */
   readonly disabled?: boolean | undefined;
   /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
@@ -37,14 +40,17 @@ interface CronLine {
   readonly schedule: string;
   /** One line of shell code. `%` is escaped automatically, because cron treats it as the end of the command. */
   readonly run: string | Script | Secret;
-  /** Makes the entry a variable of the whole table, such as `MAILTO`. To remove one, give any value. */
+  /**
+   * The value of a crontab variable, such as `MAILTO`. To remove the variable, pass any value with `state: 'absent'`.
+   */
   readonly value: string | Secret;
 }
 
 /**
- * The comment `#Ansible: NAME` identifies the job on the next line, as in Ansible. If the task detects that sorting has
- * separated the comment from its job, it moves the comment back or fails. The output lists replaced and removed jobs
- * without their arguments.
+ * The comment `#Ansible: NAME` identifies the job on the next line, as in Ansible. Sorting a crontab can separate this
+ * comment from its job. If the task finds a misplaced comment, it moves the comment back above the job. The task fails
+ * if it cannot tell which job the comment belongs to. When the task replaces or removes a job, the output shows the old
+ * command without its arguments.
  */
 export type CronWant = CronEntry &
   (Pick<CronLine, 'schedule' | 'run'> | Pick<CronLine, 'value'> | { readonly state: 'absent' }) &

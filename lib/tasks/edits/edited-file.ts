@@ -29,7 +29,7 @@ export interface EditedFile extends Attributes {
   readonly path: string;
   /** Never show the file's content. */
   readonly secret?: boolean | undefined;
-  /** Checks the new content before it replaces the old one, as for `file`. */
+  /** Checks the new file before it is installed; see the `file` task. */
   readonly validate?: Validate | undefined;
   /** Keep the old file as `PATH.YYYYmmdd-HHMMSS~`. */
   readonly backup?: boolean | undefined;

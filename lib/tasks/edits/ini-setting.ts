@@ -6,8 +6,9 @@ import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-fi
 import { withSetting } from './ini-text.ts';
 
 /**
- * A new key replaces a commented-out line with that key, or is appended to the section. A line that already has the
- * value keeps its spacing. `key: value` and multi-line values are supported, but ambiguous lines are rejected.
+ * A new key is appended to its section. If the key is there but commented out, the task replaces that line instead. A
+ * line that already has the right value is not reformatted. The task also understands `key: value` lines and multi-line
+ * values.
  */
 export interface IniSettingWant extends EditedFile {
   /** The section name, without brackets. Default: the lines above the first section. */
@@ -23,7 +24,7 @@ export interface IniSettingWant extends EditedFile {
     | null
     | readonly (string | number | Secret)[]
     | undefined;
-  /** False: the key's lines with other values stay, and `'absent'` removes only `value`. Default `true`. */
+  /** If false, keep the lines that set this key to other values, even with `state: 'absent'`. Default `true`. */
   readonly exclusive?: boolean | undefined;
   /** What is written between key and value. Default `' = '`. */
   readonly separator?: ' = ' | '=' | undefined;

@@ -5,7 +5,7 @@ import { fingerprint } from '../support/fingerprint.ts';
 import { type Edit, expanded, pattern, placeOf, withLine, withoutLine } from './edit.ts';
 import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
 
-/** One line of a text file. The rest of the file stays as it is. Patterns are JavaScript regular expressions. */
+/** The task works like Ansible's `lineinfile`. Patterns are JavaScript regular expressions. */
 export interface LineWant extends EditedFile {
   /**
    * The line, without a line ending. It is required unless `match` finds the lines to remove. With `state: 'absent'`
@@ -22,9 +22,9 @@ export interface LineWant extends EditedFile {
   readonly state?: 'present' | 'absent' | undefined;
   /** Where to insert a new line: after the last line that matches, or at the end if none does. */
   readonly insertAfter?: string | RegExp | undefined;
-  /** Where to insert a new line: before the last line that matches, or at the `top`. */
+  /** Where to insert a new line: before the last line that matches. `'top'` means the start of the file. */
   readonly insertBefore?: string | RegExp | undefined;
-  /** Of the lines that match `match`, `insertAfter` or `insertBefore`, take the first one instead of the last. */
+  /** Use the first matching line instead of the last. */
   readonly firstMatch?: boolean | undefined;
   /** Create the file if it does not exist. */
   readonly create?: boolean | undefined;

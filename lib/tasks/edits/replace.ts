@@ -7,11 +7,11 @@ import { withGroups } from './edit.ts';
 import { type EditedFile, editType, type FileEdit } from './edited-file.ts';
 
 /**
- * Patterns are JavaScript regular expressions that may span lines; `^` and `$` match at each line. A replacement that
- * is not idempotent is rejected.
+ * Patterns are JavaScript regular expressions that may span lines; `^` and `$` match the start and end of each line.
+ * The task fails if repeating the replacement would change the file again.
  */
 export interface ReplaceWant extends EditedFile {
-  /** Every match is replaced. */
+  /** The pattern to replace. */
   readonly match: string | RegExp;
   /** The new text. As in Ansible, `\1` and `\g<name>` stand for groups, `\n` and `\t` for white space, and `\\` for a backslash. */
   readonly with: string | Secret;
@@ -20,7 +20,9 @@ export interface ReplaceWant extends EditedFile {
    * replaced.
    */
   readonly after?: string | RegExp | undefined;
-  /** Replace only before the last match of this pattern, or before the first match that follows `after`. */
+  /**
+   * Replace only before the last match of this pattern. If `after` is set, the first match after that point is used.
+   */
   readonly before?: string | RegExp | undefined;
 }
 

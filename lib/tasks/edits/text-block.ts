@@ -6,21 +6,24 @@ import { insertionPoint, linesOf, placeOf, spliced } from './edit.ts';
 import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
 
 /**
- * The default markers match Ansible's `blockinfile`, so both tools find the same
- * block. An unpaired marker is an error. If the block occurs several times, only the last copy is kept.
+ * The default markers match Ansible's `blockinfile`, so both tools find the same block. The task fails if a `BEGIN` or
+ * `END` marker lacks its counterpart. If the block occurs several times, only the last copy is kept.
  */
 export interface TextBlockWant extends EditedFile {
-  /** The lines; required unless the block is absent. An empty text removes the block. */
+  /** The lines; required unless the block is absent. An empty string removes the block. */
   readonly content?: string | Secret | undefined;
-  /** One line in which `{mark}` stands for `BEGIN` and `END`; each block of a file needs its own. Default `'# {mark} ANSIBLE MANAGED BLOCK'`. */
+  /**
+   * The marker line, in which `{mark}` becomes `BEGIN` or `END`. Each block in a file needs a different marker. Default
+   * `'# {mark} ANSIBLE MANAGED BLOCK'`.
+   */
   readonly marker?: string | undefined;
   /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
   /** Where to insert a new block: after the last line that matches, or at the end if none does. */
   readonly insertAfter?: string | RegExp | undefined;
-  /** Where to insert a new block: before the last line that matches, or at the `top`. */
+  /** Where to insert a new block: before the last line that matches. `'top'` means the start of the file. */
   readonly insertBefore?: string | RegExp | undefined;
-  /** Of the lines that match `insertAfter` or `insertBefore`, take the first one instead of the last. */
+  /** Insert at the first matching line instead of the last. */
   readonly firstMatch?: boolean | undefined;
   /** Create the file if it does not exist. */
   readonly create?: boolean | undefined;

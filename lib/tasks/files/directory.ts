@@ -27,7 +27,7 @@ import { listMounts, refuseMounts, requireNoMounts } from './support/mounts.ts';
 import { withOwnerAliases } from './support/owner-aliases.ts';
 import { parseTree, setTreeAttributes, treeChanges, treeProbe } from './support/tree.ts';
 
-/** A directory; missing parents are created with mode 0755. A symbolic link to a directory counts as a directory. */
+/** Missing parent directories are created with mode 0755. A symbolic link to a directory is treated as a directory. */
 export interface DirectoryWant extends Attributes {
   /** Absolute path. */
   readonly path: string;

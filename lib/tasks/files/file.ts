@@ -32,7 +32,7 @@ export type { Backup, Validate } from './support/replace.ts';
 
 /** The arguments that `file` and `template` share. */
 export interface FileOptions extends Attributes {
-  /** Absolute path. If it is a symbolic link, the target is written; `absent` removes the link. */
+  /** Absolute path. A symbolic link is followed, but `absent` removes the link itself. */
   readonly path: string;
   /** If false, an existing file keeps its content, owner and mode. Default `true`. */
   readonly update?: boolean | undefined;
@@ -42,30 +42,31 @@ export interface FileOptions extends Attributes {
    * Filters the old and new content before a diff is shown, for example to mask passwords.
    */
   readonly shown?: ((text: string) => string) | undefined;
-  /** Checks the new content before it replaces the old one: ``(candidate) => sh`visudo -cf ${candidate}` ``. */
+  /** Checks the new file before it is installed: ``(candidate) => sh`visudo -cf ${candidate}` ``. */
   readonly validate?: Validate | undefined;
   /**
-   * `true` keeps the old file as `PATH.YYYYmmdd-HHMMSS~`; `'foreign'` only if ts-play did not write it, or if somebody has
-   * changed it since. Default `false`.
+   * `true` keeps the old file as `PATH.YYYYmmdd-HHMMSS~`. `'foreign'` backs up only files written or edited outside
+   * ts-play. Default `false`.
    */
   readonly backup?: Backup | undefined;
 }
 
 /**
- * A file with exactly this content. A new file gets mode 0644 (0600 if secret) and belongs to the task's user. An
- * existing file keeps its owner and mode unless given; if the content is secret, access for other users is removed.
+ * A new file gets mode 0644 and belongs to the user who runs the task. An existing file keeps its owner and mode unless
+ * you set them. A new file with secret content gets mode 0600. Writing secret content to an existing file removes
+ * access for other users, like `chmod o=`.
  */
 export type FileWant = FileOptions &
   (
     | {
-        /** The whole text. */
+        /** The file's content. */
         readonly content: string | Secret;
         readonly source?: undefined;
         /** The desired state. Default `'present'`. */
         readonly state?: 'present' | undefined;
       }
     | {
-        /** A path on the controller; a relative one is relative to the file that calls `file`. */
+        /** A file on the controller, relative to the calling file. */
         readonly source: string;
         readonly content?: undefined;
         readonly state?: 'present' | undefined;

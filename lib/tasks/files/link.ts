@@ -10,11 +10,11 @@ import { pathResource, pathWishes, typeAfter } from '../support/path-resource.ts
 import { besideName, hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
 
-/** A symbolic link. */
+/** The link's target does not have to exist. */
 export interface LinkWant {
   /** Absolute path of the link. */
   readonly path: string;
-  /** The link's target, absolute or relative to the link's directory; it need not exist. */
+  /** The link's target, absolute or relative to the link's directory. */
   readonly to: string;
   /**
    * Replace an existing file or an empty directory at the path. Remove a non-empty directory with a `directory` task

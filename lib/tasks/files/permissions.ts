@@ -17,7 +17,7 @@ import { type Entry, entryProbe, exists, parseEntry } from './support/entry.ts';
 import { jointEntry } from './support/joint-paths.ts';
 import { withOwnerAliases } from './support/owner-aliases.ts';
 
-/** The path must exist. For all contents of a directory, use `directory` with `recurse`. */
+/** The path must exist. To set permissions recursively, use the `directory` task with `recurse`. */
 export interface PermissionsWant extends Attributes {
   /** Absolute path; a symbolic link is followed. */
   readonly path: string;

@@ -11,19 +11,19 @@ import { type FileOptions, file, fileType } from './file.ts';
 import { CONTENT_LIMIT } from './support/content.ts';
 
 /**
- * The template is rendered for each host; see [template files](../../../docs/guide/templates.md#template-files).
- * It is secret if the template uses a secret.
+ * The template is rendered for each host; see [template files](../../../docs/guide/templates.md#template-files). If the
+ * template uses a secret, the file's content is hidden in the output.
  */
 export interface TemplateWant extends FileOptions {
-  /** The template on the controller; a relative path is relative to the file that calls `template`. */
+  /** The template on the controller, relative to the calling file. */
   readonly source: string;
-  /** Additional variables. They override host variables, but not `-e`. Their strings are literal. */
+  /** Additional variables. They override host variables, but not `-e`. Jinja in their values is not evaluated. */
   readonly vars?: object | undefined;
   /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
-  /** Remove the line break after a statement. Default `true`. */
+  /** Remove the line break after a `{% %}` tag. Default `true`. */
   readonly trimBlocks?: boolean | undefined;
-  /** Remove the indentation before a statement. */
+  /** Remove the indentation before a `{% %}` tag. */
   readonly lstripBlocks?: boolean | undefined;
 }
 

@@ -12,9 +12,9 @@ export interface GitSource {
   readonly path: string;
   /** A branch, a tag, a commit, or a full name as in `refs/pull/7/head`. Default: the remote's default branch. */
   readonly ref?: string | undefined;
-  /** False: leave an existing clone as it is. Default `true`. */
+  /** If false, an existing clone is not updated. Default `true`. */
   readonly update?: boolean | undefined;
-  /** The path on the host of a private SSH key. */
+  /** A private SSH key file on the host. */
   readonly keyFile?: string | undefined;
   /** Trust and remember the SSH key of a server that the host does not know yet. */
   readonly acceptHostKey?: boolean | undefined;

@@ -21,10 +21,10 @@ import { localFilesFact } from './local-files.ts';
 import { untrackedPaths } from './untracked.ts';
 
 /**
- * The files belong to the task's user, which the `as` option sets. Each run queries the remote unless `ref` is a full
- * commit hash. The task fails if tracked files have local changes, or if local commits would be lost. Untracked and ignored
- * files are kept, and the task fails if the checkout would overwrite one. Existing tags are kept, but the tag in `ref`
- * is updated from the remote.
+ * The files belong to the user who runs the task; choose that user with the `as` option. Each run queries the remote
+ * unless `ref` is a full commit hash. The task fails if tracked files have local changes, or if local commits would be
+ * lost. Untracked and ignored files are kept, and the task fails if the checkout would overwrite one. If `ref` names a
+ * tag, the task updates that tag from the remote. Other existing tags stay unchanged.
  */
 export interface GitWant extends GitSource {
   /** Discard local changes and commits, and untracked files that are in the way; each is reported. */
@@ -35,8 +35,7 @@ export interface GitWant extends GitSource {
   readonly submodules?: boolean | undefined;
   /**
    * Require a valid signature on the annotated tag or commit, from a key in the user's keyring. A list restricts the
-   * accepted GnuPG fingerprints. Check mode does not verify, and neither does a run that changes nothing. Default
-   * `false`.
+   * accepted GnuPG fingerprints. Signatures are verified only when a real run changes the checkout. Default `false`.
    */
   readonly verify?: boolean | readonly string[] | undefined;
 }

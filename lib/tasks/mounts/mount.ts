@@ -14,10 +14,10 @@ import { entriesOf, type FstabEntry, type FstabKey, formatEntry, masked, withEnt
 import { isAutomatic, isConfined, mountCommand } from './mount-command.ts';
 
 /**
- * The fstab entry is written only after the mount has succeeded, so a mistake can't stop the next boot. With SELinux
- * enforcing, systemd performs the mount under the same restrictions as at boot. Check mode cannot predict an SELinux
- * denial, and an existing mount only produces a warning. New options cause a remount. Another file system at the path
- * is an error.
+ * The fstab entry is written only after the mount has succeeded, so a mistake can't stop the next boot. If SELinux is
+ * enforcing, the task mounts through systemd to test that SELinux will allow the mount at boot. Check mode skips this
+ * test. If the file system is already mounted, the task warns that it could not run the test. Changing `options`
+ * remounts the file system. The task fails if a different file system is mounted at `path`.
  */
 export interface MountWant {
   /** The mount point, which is created. Use `'none'` for swap; then only the fstab entry is managed. */
@@ -30,11 +30,11 @@ export interface MountWant {
   readonly options?: string | readonly string[] | undefined;
   /** The dump field of the fstab entry. Default 0. */
   readonly dump?: NonNegativeInteger | undefined;
-  /** The order of checks at boot. Default 0. */
+  /** The fsck order at boot. Default 0. */
   readonly pass?: NonNegativeInteger | undefined;
   /**
-   * `present` only writes the line, and `unmounted` only unmounts. `absent` unmounts, and removes the line and the empty mount point.
-   * Default `'mounted'`.
+   * `present` only writes the fstab entry, and `unmounted` only unmounts. `absent` unmounts, and removes the entry and
+   * the empty mount point. Default `'mounted'`.
    */
   readonly state?: 'mounted' | 'present' | 'unmounted' | 'absent' | undefined;
   /** The path of the fstab file. Default `'/etc/fstab'`. */

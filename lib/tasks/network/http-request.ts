@@ -25,7 +25,7 @@ export interface HttpRequest {
   readonly method?: string | undefined;
   /**
    * The request headers. If a GET or HEAD is redirected, another server gets only `Accept…`, `Range` and `User-Agent`.
-   * With other methods it gets all except `Authorization` and `Cookie`.
+   * With other methods, that server gets all headers except `Authorization` and `Cookie`.
    */
   readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
   /** The raw request body. */
@@ -38,17 +38,20 @@ export interface HttpRequest {
   readonly user?: string | undefined;
   /** The password for `user`. */
   readonly password?: string | Secret | undefined;
-  /** The path on the host of the certificates to trust. Default: the system's CAs. */
+  /** A CA certificate file on the host. Default: the system's CAs. */
   readonly ca?: string | undefined;
-  /** The path on the host of the client's certificate. */
+  /** A client certificate file on the host. */
   readonly clientCert?: string | undefined;
-  /** The path on the host of the client's key. */
+  /** A client key file on the host. */
   readonly clientKey?: string | undefined;
   /** Accept any certificate. */
   readonly insecure?: boolean | undefined;
-  /** Follow up to 10 redirects. Default: for GET and HEAD. */
+  /** Follow up to 10 redirects. Default: true for GET and HEAD. */
   readonly followRedirects?: boolean | undefined;
-  /** Ask for a compressed response, and unpack it. Default: for GET and HEAD, which are repeated without it if that fails, and with the header `Accept-Encoding`. */
+  /**
+   * Ask for a compressed response, and unpack it. If this argument is unset and unpacking fails, a GET or HEAD is
+   * retried without compression. Default: true for GET, HEAD and requests with `Accept-Encoding`.
+   */
   readonly decompress?: boolean | undefined;
   /** The URL of a proxy, or `false` for none. Default: from the host's environment. */
   readonly proxy?: string | Secret | false | undefined;
@@ -67,7 +70,10 @@ export interface HttpResponse {
 const BODY_LIMIT = 1024 * 1024;
 const ATTEMPT = '== ts-play sends a request ==';
 
-/** The response to a GET or HEAD request, for steps and gates: `await query(hosts, httpFact({ url }))`. */
+/**
+ * A fact that holds the response to a GET or HEAD request. Use it in steps and gates:
+ * `await query(hosts, httpFact({ url }))`.
+ */
 export function httpFact(given: HttpRequest): Fact<HttpResponse> {
   const { value: request } = checkShape(given, SHAPES.HttpRequest, { subject: 'httpFact' });
   validateRequest(request);

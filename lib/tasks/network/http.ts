@@ -18,9 +18,11 @@ import {
 } from './http-request.ts';
 
 /**
- * The host needs curl. GET and HEAD are checks: pending handlers run first, and the request may be sent several times,
- * including before earlier tasks and in check mode. Other methods, and requests with `changedWhen`, are sent once per
- * run and never in check mode. To use the response in your code, query `httpFact` instead.
+ * The host needs curl. GET and HEAD requests are treated as read-only, so they are also sent in check mode. ts-play may
+ * send such a request several times. Because it reads the state for many tasks at once, it may even send the request
+ * before earlier tasks have run. Handlers that earlier tasks have notified run before the final GET or HEAD request. A
+ * request that uses another method or sets `changedWhen` is sent once per run, and never in check mode. To use the
+ * response in your code, call `query(hosts, httpFact({ url }))` instead.
  */
 export interface HttpWant extends HttpRequest {
   /** The accepted status codes. Default: 200 to 299. */
@@ -29,11 +31,11 @@ export interface HttpWant extends HttpRequest {
   readonly contains?: string | RegExp | undefined;
   /** Checks the response: returns true, or what is wrong. */
   readonly holds?: ((response: HttpResponse) => true | string) | undefined;
-  /** For a check: how many seconds to wait for success. Default: it fails at once. */
+  /** How many seconds to keep retrying a GET or HEAD request. Default: no retries. */
   readonly within?: PositiveNumber | undefined;
-  /** Seconds between two checks. Default 1. */
+  /** Seconds between attempts. Default 1. */
   readonly every?: PositiveNumber | undefined;
-  /** Whether the request has changed something, as for `command`. Default: true except for GET and HEAD. */
+  /** Like Ansible's `changed_when`. Default: true except for GET and HEAD. */
   readonly changedWhen?: boolean | ((response: HttpResponse) => boolean) | undefined;
 }
 

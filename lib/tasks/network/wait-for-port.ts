@@ -8,17 +8,20 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { validateName } from '../support/names.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
-/** The task's host connects to the port, with bash or nc. If the name does not resolve, the task keeps waiting, even for a closed port. */
+/**
+ * Handlers that earlier tasks have notified run first. The managed host then tests the port with bash or nc. If the
+ * name in `host` does not resolve, the task keeps waiting, even with `state: 'closed'`.
+ */
 export interface WaitForPortWant {
   /** A TCP port. */
   readonly port: Port;
   /** A name or an address. Default `'127.0.0.1'`. */
   readonly host?: string | undefined;
-  /** Whether it must accept connections. Default `'open'`. */
+  /** The state to wait for. Default `'open'`. */
   readonly state?: 'open' | 'closed' | undefined;
   /** The timeout in seconds. Default 300. */
   readonly within?: PositiveNumber | undefined;
-  /** Seconds between two checks. Default 1. */
+  /** Seconds between attempts. Default 1. */
   readonly every?: PositiveNumber | undefined;
   /** The connection timeout in seconds. Default 5. */
   readonly timeout?: PositiveNumber | undefined;
@@ -50,7 +53,7 @@ if timeout ${timeout} "$@" ${host} ${port} >&2; then echo open; else echo closed
 };
 
 /**
- * Waits until a TCP port is open, or closed. Runs the pending handlers first; never changes anything.
+ * Waits until a TCP port is open or closed.
  * @example
  * waitForPort({ host: 'db1', port: 5432, within: 60 })
  */

@@ -4,7 +4,8 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { plannedType } from './planned-change.ts';
 
 /**
- * The package manager decides which packages are unused. Held packages and packages installed by `packages` are kept.
+ * The package manager decides which packages are unused. It keeps packages that are on hold or that the `packages` task
+ * installed.
  */
 export interface PackageAutoremoveWant {
   /** apt: also delete their configuration files. */
@@ -24,7 +25,7 @@ const autoremove = defineTask(
 );
 
 /**
- * Removes the packages that were installed as dependencies and are no longer needed; each one is reported.
+ * Removes unused dependencies, like `apt autoremove`.
  * @example
  * packageAutoremove({ purge: true })
  */

@@ -10,18 +10,18 @@ import { type PackageState, packageEffects } from './managers/manager.ts';
 import { managerOf } from './managers/managers.ts';
 import { packageType } from './package.ts';
 
-/** Packages from files, installed together, so that they can depend on each other. */
+/** All files are installed together, so the packages can depend on each other. */
 export interface PackageFilesWant {
   /** Each needs `path` or `url`. With apt, the task fails if another package would be removed. */
   readonly files: readonly PackageFileWant[];
 }
 
 /**
- * A `.deb` or `.rpm` file. Its name has the package's name and version, as in `NAME_VERSION_ARCH.deb` or
+ * A `.deb` or `.rpm` file. The file name must contain the package's name and version, as in `NAME_VERSION_ARCH.deb` or
  * `NAME-VERSION-RELEASE.ARCH.rpm`.
  */
 export interface PackageFileWant {
-  /** Its path on the controller; a relative one is relative to the file that calls `packageFiles`. */
+  /** A file on the controller, relative to the calling file. */
   readonly path?: string | undefined;
   /** Instead of `path`: a URL that the host downloads with curl or wget. */
   readonly url?: string | undefined;

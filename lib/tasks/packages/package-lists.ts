@@ -10,9 +10,12 @@ import { definePatient } from './managers/apt-get.ts';
 import type { ManagerName } from './managers/manager.ts';
 import { managerIn, withManager } from './managers/managers.ts';
 
-/** The lists are also refreshed if a repository definition has changed, or if apt's lists were deleted. */
+/**
+ * Regardless of `maxAge`, the task refreshes the package lists after a repository definition has changed or apt's lists
+ * were deleted.
+ */
 export interface PackageListsWant {
-  /** The maximum age in seconds, at least 60; 0 refreshes them in every run. Default 3600. */
+  /** The maximum age in seconds, at least 60. Use 0 to refresh on every run. Default 3600. */
   readonly maxAge?: number | undefined;
 }
 

@@ -8,9 +8,9 @@ import { type Repository, repositoryOf } from './managers/repository.ts';
 import type { PackageRepositoryWant } from './package-repository.ts';
 
 /**
- * The versions of all packages that an installation would add or replace, by name, with their dependencies. Nothing changes
- * on the host. `repositories` are those that the host does not have yet. Throws if the packages can't be installed. Takes
- * seconds if the host has to download package lists.
+ * A fact with the version of each package that an installation would add or replace, including dependencies. Nothing
+ * changes on the host. `repositories` are those that the host does not have yet. Throws if the packages can't be
+ * installed. Takes seconds if the host has to download package lists.
  */
 export function packagePlan(want: {
   readonly names: readonly string[];

@@ -18,23 +18,23 @@ import type { ManagerName } from './managers/manager.ts';
 import { MANAGERS, PROGRAMS } from './managers/managers.ts';
 import { isKey, keyText, type RepositoryFiles, repositoryOf } from './managers/repository.ts';
 
-/** A repository of packages, with the key that signs it. */
+/** The task manages an apt or RPM repository. */
 export interface PackageRepositoryWant {
   /** The name for the repository's files on the host: letters, digits, `-` and `_`. */
   readonly name: string;
-  /** An http(s) URL without a login. */
+  /** An http(s) URL without credentials. */
   readonly url: string;
   /** The armoured public key: its text, or its path on the controller. */
   readonly key: string;
-  /** apt: the suite, such as `bookworm`. Default: a repository without suites. */
+  /** apt: the suite, such as `bookworm`. Default: a flat repository. */
   readonly suite?: string | undefined;
   /** apt: the components of the suite. Default `main`. */
   readonly components?: readonly string[] | undefined;
   /** apt: the architectures whose package lists are read, such as `amd64`. Default: the host's architectures. */
   readonly architectures?: readonly string[] | undefined;
   /**
-   * The packages to install from this repository; `erlang-*` is possible. It has priority for them, and provides other
-   * packages only if no other repository has them. Default: all packages, without priority.
+   * The packages for which this repository has priority, such as `erlang-*`. Other packages come from it only if no
+   * other repository has them. Default: all packages, without priority.
    */
   readonly packages?: readonly string[] | undefined;
   /** Prefer only this release series of `packages`, such as `27` or `26.2`. Default: all versions. */

@@ -19,10 +19,10 @@ import { withVersion } from './managers/rpm.ts';
 import type { PackageRepositoryWant } from './package-repository.ts';
 
 /**
- * The phases of a package upgrade with apt or dnf, for a script that must stop a service between download and installation.
- * Like `packages`, they wait for the package manager's lock, keep configuration files and suspend needrestart. Held packages are
- * upgraded and stay held. A package is `NAME` for its newest version, `NAME=VERSION`, or the absolute path of a file on the host;
- * don't mix files and names in one call.
+ * Shell code for each phase of an apt or dnf upgrade. Use the phases to stop a service between download and
+ * installation. Like `packages`, they wait for the package manager's lock, keep configuration files and suspend
+ * needrestart. Held packages are upgraded and stay held. A package is `NAME` for its newest version, `NAME=VERSION`, or
+ * the absolute path of a file on the host; don't mix files and names in one call.
  */
 export const packageTransaction = {
   /** Refreshes the package lists. */

@@ -5,11 +5,14 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import type { ManagerName } from './managers/manager.ts';
 import { plannedType } from './planned-change.ts';
 
-/** It uses the host's package lists, so put `packageLists` before it. Held packages stay. Its `timeLimit` is an hour. */
+/**
+ * The task does not refresh the package lists, so run `packageLists` first. Packages on hold are not upgraded. The
+ * default timeout (`timeLimit`) is one hour.
+ */
 export interface PackageUpgradeWant {
   /** apt: also remove packages if an upgrade needs that, like `apt full-upgrade`. */
   readonly full?: boolean | undefined;
-  /** Packages that stay as they are, without a hold on the host. `*` stands for any text, as in `linux-image-*`. */
+  /** Packages to skip without putting them on hold, such as `linux-image-*`. */
   readonly except?: readonly string[] | undefined;
 }
 

@@ -18,12 +18,13 @@ import {
 } from './managers/manager.ts';
 import { managerIn, managerOf, withManager } from './managers/managers.ts';
 
-/** Packages of the host's package manager: apt, dnf or yum. */
+/** The task detects the host's package manager. */
 export interface PackageWant {
   /**
-   * The package names. A name that another package provides counts as installed. dnf also takes what a package provides
-   * (`/usr/bin/dig`, `perl(File::Temp)`), groups (`@development`, `@Development Tools`), and module streams with an
-   * optional profile (`@nodejs:20`, `@postgresql:16/server`). To switch a stream, make the old one `absent` first.
+   * The package names. A virtual package is present if an installed package provides it. dnf also accepts files and
+   * capabilities (`/usr/bin/dig`, `perl(File::Temp)`), groups (`@development`, `@Development Tools`), and module
+   * streams with an optional profile (`@nodejs:20`, `@postgresql:16/server`). To switch a stream, make the old one
+   * `absent` first.
    */
   readonly names: string | readonly string[];
   /** `latest` is the newest version in the host's package lists. Default `present`. */
@@ -34,23 +35,29 @@ export interface PackageWant {
    */
   readonly version?: string | undefined;
   /**
-   * True: a later upgrade of the host leaves these packages as they are. Default: unchanged. apt marks them as held; dnf and
-   * yum have them in the list of excluded packages of dnf.conf or yum.conf.
+   * Exclude these packages from later upgrades, with an apt hold or the exclude list in dnf.conf or yum.conf. Default:
+   * unchanged.
    */
   readonly hold?: boolean | undefined;
-  /** apt, with `absent`: also delete the configuration files, even if the package was removed earlier. Each one is reported. The package's own script may delete more, such as its data. */
+  /**
+   * apt, with `absent`: also delete the configuration files, even if the package was removed earlier. Each file is
+   * reported. The package's own script may delete more, such as its data.
+   */
   readonly purge?: boolean | undefined;
   /** apt: prefer this release, as in `bookworm-backports`, also for dependencies. An installed version stays, unless `state` is `latest`. */
   readonly targetRelease?: string | undefined;
-  /** The package manager that the host must have. Default: the one that is found. */
+  /** The package manager that the host must have. Default: detected. */
   readonly manager?: ManagerName | undefined;
-  /** Refresh the package lists before installing; with `latest`, also if they are older than an hour. */
+  /**
+   * Refresh the package lists before installing. With `state: 'latest'`, this option also refreshes lists that are
+   * older than an hour.
+   */
   readonly updateCache?: boolean | undefined;
   /** Also install recommended packages. Default: the manager's configuration. */
   readonly recommends?: boolean | undefined;
   /** apt: mark a package that was installed as a dependency as manually installed, like `apt install`, so that `apt autoremove` keeps it. Default `true`. */
   readonly markManual?: boolean | undefined;
-  /** dnf and yum: also use these repositories for this task. Ids, or patterns as in `'epel*'`. */
+  /** dnf and yum: also use these repositories for this task. Give IDs or patterns such as `'epel*'`. */
   readonly enableRepositories?: readonly string[] | undefined;
   /** dnf and yum: don't use these repositories, unless they are in `enableRepositories`. `'*'` stands for all. */
   readonly disableRepositories?: readonly string[] | undefined;

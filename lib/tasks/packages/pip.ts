@@ -12,9 +12,10 @@ import { printedLines, requireProgram } from '../support/programs.ts';
 import { PIP_PROBE } from './pip-probe.ts';
 
 /**
- * The host needs Python 3.8 or later, and `latest` needs pip 22.2 or later. Once everything is installed, only `latest`
- * queries the package index. A URL or path is reinstalled when the URL or path changes, but not when its content
- * changes. Dependencies are checked, but not named in the report.
+ * The host needs Python 3.8 or later, and `state: 'latest'` needs pip 22.2 or later. With `state: 'latest'`, every run
+ * contacts the package index. Otherwise the task contacts the index only to install something. A package from a URL or
+ * path is reinstalled when you change that URL or path, but not when the content there changes. The task also checks
+ * that dependencies are installed, but does not list them in its output.
  */
 export interface PipWant extends Pick<ScriptContext, 'cwd' | 'env'> {
   /** Requirements, as in `gunicorn`, `django>=4.2,<5` and `celery[redis]`; also URLs and paths on the host. */
@@ -31,7 +32,10 @@ export interface PipWant extends Pick<ScriptContext, 'cwd' | 'env'> {
   readonly creator?: 'venv' | 'virtualenv' | undefined;
   /** The interpreter, also for a new virtual environment. Default `'python3'`. */
   readonly python?: string | undefined;
-  /** More arguments of `pip install`, as in `['--index-url', url]`. Give a URL with a password as `PIP_INDEX_URL` in `env`. */
+  /**
+   * Extra arguments for `pip install`, as in `['--index-url', url]`. Give a URL with a password as `PIP_INDEX_URL` in
+   * `env`.
+   */
   readonly args?: readonly string[] | undefined;
   /** The umask, in octal. Default `'022'`. */
   readonly umask?: string | undefined;

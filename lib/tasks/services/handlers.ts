@@ -4,7 +4,7 @@ import { UNIT, validateName } from '../support/names.ts';
 import { unlessStopped } from '../support/undo/service.ts';
 import { shortName, unitFunctions, unitName } from './unit.ts';
 
-/** Restarts a service after changes, or starts it if it is stopped. Reloads systemd first if the unit file changed. */
+/** A handler that restarts a service, or starts it if it is stopped. Reloads systemd first if the unit file changed. */
 export function restart(name: string): Handler {
   const restarted = handler('restart', name, sh`launch restart`);
   return { ...restarted, claims: { [`restart of ${shortName(name)}`]: 'run' } };

@@ -15,13 +15,14 @@ import { type UnitState, unitFact } from './unit-state.ts';
 export { type UnitState, unitFact } from './unit-state.ts';
 
 /**
- * A systemd unit or an init script; one of `state`, `enabled` and `masked` is required. `enabled` does nothing for a static
- * unit. A start fails if the service ends within 0.3 seconds, or is restarted again and again.
+ * Set at least one of `state`, `enabled` and `masked`. The task reloads systemd if the unit file has changed, and waits
+ * until the service reaches the requested state. The task fails if the service exits within 0.3 seconds of starting, or
+ * keeps restarting. `enabled` has no effect on a static unit (a unit without an `[Install]` section).
  */
 export interface ServiceWant {
-  /** The suffix `.service` may be omitted; other types of units need theirs. */
+  /** The unit name. The suffix `.service` is optional. */
   readonly name: string;
-  /** `restarted` and `reloaded` run, and count as changed, every time: prefer a handler. Default: unchanged. */
+  /** `restarted` and `reloaded` cause a change on every run, so prefer a handler. Default: unchanged. */
   readonly state?: 'started' | 'stopped' | 'restarted' | 'reloaded' | undefined;
   /** Whether the unit starts at boot. Default: unchanged. */
   readonly enabled?: boolean | undefined;
@@ -74,8 +75,7 @@ const lasting = defineTask(serviceType);
 const everyTime = defineTask<ServiceWant, UnitState>({ ...serviceType, always: true });
 
 /**
- * Starts, stops, enables or masks a systemd unit. Reloads systemd if the unit file changed, and waits for the new
- * state.
+ * Starts, stops, enables or masks a systemd unit. Init scripts work too.
  * @example
  * service({ name: 'nginx', state: 'started', enabled: true })
  */

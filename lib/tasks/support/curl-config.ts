@@ -5,7 +5,7 @@ import { validateName } from './names.ts';
 
 /** Who asks a server. */
 export interface Login {
-  /** Headers of the request, by name. After a redirect, another server gets only `Accept…`, `Range` and `User-Agent`. */
+  /** Request headers. A redirect to another server keeps only `Accept…`, `Range` and `User-Agent`. */
   readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
   /** The user name for basic authentication. */
   readonly user?: string | undefined;

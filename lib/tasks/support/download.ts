@@ -6,11 +6,11 @@ import { followRedirects } from './redirects.ts';
 
 /** How the host reaches a URL. A login and headers need curl. After a redirect, another server does not get the login. */
 export interface DownloadOptions extends Login {
-  /** The path on the host of the certificates to trust for a URL. Default: the system's CAs. */
+  /** A CA certificate file on the host. Default: the system's CAs. */
   readonly ca?: string | undefined;
   /** Accept any certificate. Then only `sha256` protects the content. */
   readonly insecure?: boolean | undefined;
-  /** Seconds to wait for a connection to the server. Default 20. */
+  /** The connection timeout in seconds. Default 20. */
   readonly timeout?: PositiveInteger | undefined;
 }
 
@@ -25,7 +25,7 @@ export function validateUrl(what: string, url: string, advice = ''): void {
 }
 
 /**
- * Returns shell code that downloads a URL to a file with curl or wget, and checks its sha256 there.
+ * Returns shell code that downloads a URL to a file with curl or wget, and verifies its checksum.
  * @param file the path, as a quoted shell word
  * @param otherwise what to do if the host can't download, as in `give the archive as a path`
  */

@@ -11,7 +11,10 @@ import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
-/** This task supports Debian and Ubuntu. It preserves secondary links, such as manual pages. */
+/**
+ * This task supports Debian and Ubuntu. It keeps the alternative's secondary (`--slave`) links, such as links to man
+ * pages.
+ */
 export interface AlternativeWant {
   /** The link group, such as `editor`. */
   readonly name: string;
@@ -19,7 +22,7 @@ export interface AlternativeWant {
   readonly path: string;
   /** The generic link, such as `/usr/bin/editor`; required for a new group. Default: unchanged. */
   readonly link?: string | undefined;
-  /** In automatic mode, the highest priority wins. Default: unchanged, or 50. */
+  /** In automatic mode, the highest priority wins. Default: unchanged; 50 if new. */
   readonly priority?: Integer | undefined;
   /** `selected` pins the program, regardless of priorities. `present` only registers it. Default `'selected'`. */
   readonly state?: 'selected' | 'present' | 'absent' | undefined;

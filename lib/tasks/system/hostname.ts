@@ -9,7 +9,10 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { contentId, fileResource, leftText, textAfter } from '../support/path-resource.ts';
 import { printedLines } from '../support/programs.ts';
 
-/** `/etc/hosts` is not changed. With cloud-init, also set its `preserve_hostname`, or a boot may undo the change. */
+/**
+ * `/etc/hosts` is not changed. If the host uses cloud-init, set `preserve_hostname: true` in cloud-init's
+ * configuration, or cloud-init may reset the name at boot.
+ */
 export interface HostnameWant {
   /** The short or fully qualified hostname. */
   readonly name: string;

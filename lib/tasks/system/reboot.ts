@@ -16,15 +16,14 @@ import { type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { newerKernel } from './kernels.ts';
 
-/** Pending handlers of earlier tasks run before the reboot. */
+/** Handlers that earlier tasks have notified run before the reboot. */
 export interface RebootWant {
   /**
-   * `needed`: only if the host runs an older kernel than the newest one of its flavour, or if `/run/reboot-required`
-   * exists. Packages of Debian and Ubuntu create it, and so does the handler {@link requireReboot}. `always`: in every
-   * run. Default `'needed'`.
+   * `needed` reboots only if a newer kernel of the same flavor is installed, or if `/run/reboot-required` exists.
+   * Debian and Ubuntu packages create that file, and so does the {@link requireReboot} handler. Default `'needed'`.
    */
   readonly when?: 'needed' | 'always';
-  /** How long the host may take until it accepts connections again, in seconds. Default 600. */
+  /** Seconds to wait until the host accepts connections again. Default 600. */
   readonly within?: PositiveNumber;
   /** The reboot command, such as ``sh`systemctl kexec` ``. Default: `systemctl reboot`, or `reboot`. */
   readonly run?: Script;
@@ -108,7 +107,7 @@ export function reboot(want: RebootWant = {}, options: WrittenTaskOptions = {}):
 }
 
 /**
- * A handler that marks the host for the next {@link reboot}. The mark is gone after the restart.
+ * A handler that makes the next {@link reboot} task reboot the host. The mark is gone after the restart.
  * @example sysctl({ name: 'vm.nr_hugepages', value: '1024' }, { notify: requireReboot })
  */
 export const requireReboot: Handler = {

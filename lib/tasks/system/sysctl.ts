@@ -23,9 +23,9 @@ import {
 } from './sysctl-values.ts';
 
 /**
- * A kernel setting, persisted in `/etc/sysctl.d/60-ts-play-NAME.conf`. If a file that is loaded later at boot sets a
- * different value, the task also writes your value to `zz-ts-play-NAME.conf`. A different value in `/etc/sysctl.conf` is
- * commented out. Both changes are reported as `value at boot`.
+ * The task saves the setting in `/etc/sysctl.d/60-ts-play-NAME.conf`. If a file that is loaded later at boot sets a
+ * different value, the task also writes your value to `zz-ts-play-NAME.conf`. If `/etc/sysctl.conf` sets a different
+ * value, the task comments that line out. In the output, both of these changes are labeled `value at boot`.
  */
 export interface SysctlWant {
   /**
@@ -35,14 +35,14 @@ export interface SysctlWant {
   readonly name: string;
   /** The value. Differences in whitespace are ignored. */
   readonly value: string | number;
-  /** False: set it only in the running kernel. Default `true`. */
+  /** If false, change only the running kernel. Default `true`. */
   readonly persist?: boolean | undefined;
   /**
-   * A file for several settings, in `/etc/sysctl.d`; its other lines stay. Not every host reads `/etc/sysctl.conf` at
-   * boot. Default: a dedicated file.
+   * The file in `/etc/sysctl.d` to write to. Its other lines are kept. Not every host reads `/etc/sysctl.conf` at boot.
+   * Default: a dedicated file.
    */
   readonly file?: string | undefined;
-  /** Only persist the setting if the kernel lacks it, for example because a module is not loaded yet. */
+  /** If the kernel lacks the parameter, save the setting instead of failing. Use this if a module is not loaded yet. */
   readonly optional?: boolean | undefined;
 }
 

@@ -41,23 +41,24 @@ import {
 import { tarArguments, type Unpacking, unpack, validateUnpacking } from './unpack.ts';
 
 /**
- * The host needs `tar`, and `gzip`, `bzip2`, `xz`, `zstd` or `unzip` for these formats. A URL without `sha256` is
- * downloaded again when the URL changes. A directory with a mount below it is not replaced. Setuid bits are kept only
- * if all setuid files in the archive belong to the task's user and no other `owner` is given. The same rule applies to
- * setgid bits and the group.
+ * The host needs `tar` and the program that decompresses the archive: `gzip`, `bzip2`, `xz`, `zstd` or `unzip`. Without
+ * `sha256`, the task does not notice a new archive at the same URL. The task will not replace a directory that has a
+ * file system mounted inside it. Setuid bits are kept only if every setuid file in the archive belongs to the user who
+ * runs the task. Setgid bits are kept only if every setgid file belongs to that user's primary group. Setting a
+ * different `owner` clears the setuid bits, and setting a different `group` clears the setgid bits.
  */
 export interface ArchiveWant extends Sourced, Unpacking {
   /** Absolute path; missing parents are created. A different archive replaces the whole directory. */
   readonly to: string;
-  /** The owner of everything that is unpacked. Default: the task's user. */
+  /** The owner of the extracted files. Default: the task's user. */
   readonly owner?: string | undefined;
   /** The group of the extracted files. Default: the group of the task's user. */
   readonly group?: string | undefined;
-  /** Mode of the directory itself. Default: unchanged, or 0755. */
+  /** Mode of the directory itself. Default: unchanged; 0755 if new. */
   readonly mode?: Mode | undefined;
   /**
    * Replace the directory even if files were added or modified since the last extraction. Each such file is reported.
-   * Files that other tasks of the step write need no `force`.
+   * Files managed by other tasks in the same step do not require `force`.
    */
   readonly force?: boolean | undefined;
 }

@@ -34,15 +34,16 @@ import {
 } from './source.ts';
 
 /**
- * A new file gets mode 0644, or the source's mode if the source is on the host. A URL without `sha256` is downloaded
- * only if `to` does not exist, so put the version in that name, or set `update`.
+ * A new file gets mode 0644, but a copy of an `onHost` file gets the original's mode. Without `sha256`, a URL is
+ * downloaded only if the destination file does not exist. To get new versions, put the version number in the file name
+ * or set `update: true`.
  */
 export interface DownloadWant extends Sourced, Attributes {
   /** Absolute path on the host; missing parents are created. */
   readonly to: string;
   /**
-   * True: a URL without `sha256` is downloaded in each run and in check mode, and replaces a file that differs. False:
-   * an existing file keeps its content, owner and mode. Default: the file is compared if that needs no download.
+   * If true, a URL without `sha256` is downloaded and compared on every run, even in check mode. If false, an existing
+   * file keeps its content, owner and mode. Default: update, except from a URL without `sha256`.
    */
   readonly update?: boolean | undefined;
 }

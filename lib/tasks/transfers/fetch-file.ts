@@ -10,7 +10,10 @@ import { requireUnchanged } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { printedLines } from '../support/programs.ts';
 
-/** The play's user reads the file. The copy has mode 0600, and appears only when it is complete. */
+/**
+ * The file must be readable by the user that the play runs as. The copy has mode 0600, and appears only when it is
+ * complete.
+ */
 export interface FetchFileWant {
   /** Absolute path on the host; a symbolic link is followed. */
   readonly path: string;

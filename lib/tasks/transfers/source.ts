@@ -10,7 +10,7 @@ import { willExist } from '../support/pending.ts';
 
 /** Where a file comes from. */
 export interface Sourced extends DownloadOptions {
-  /** A path on the controller, a URL that the host downloads with curl or wget, or an absolute path on the host. */
+  /** A path on the controller, a URL (needs curl or wget on the host), or an absolute path on the host. */
   readonly source: { readonly path: string } | { readonly url: string } | { readonly onHost: string };
   /** The checksum in hex. Without it, downloads are not verified and changes at the URL are not detected. */
   readonly sha256?: string;

@@ -4,14 +4,11 @@ import { requireProgram } from '../support/programs.ts';
 
 /** Which members of an archive are unpacked, and under which names. */
 export interface Unpacking {
-  /** Number of leading path components to remove from the members' names. Default 0. */
+  /** Number of leading path components to remove from file names. Default 0. */
   readonly strip?: NonNegativeInteger | undefined;
-  /** Members that are left out, with the patterns of `tar --exclude`, as in `'*.md'` or `'app-1.4/docs'`. */
+  /** Files to skip, as `tar --exclude` patterns such as `'*.md'` or `'app-1.4/docs'`. */
   readonly exclude?: string | readonly string[] | undefined;
-  /**
-   * More arguments of `tar -x`, as in `['--wildcards', '*.so']`. Member names from a zip archive are prefixed with
-   * `./`.
-   */
+  /** Extra arguments for `tar -x`, as in `['--wildcards', '*.so']`. For a zip archive, start file names with `./`. */
   readonly args?: readonly string[] | undefined;
 }
 

@@ -22,7 +22,7 @@ export interface WorkerOptions extends TemporalOptions, ActivityOptions {
 }
 
 /**
- * Serves runs, like `ts-play worker`, until the signal aborts.
+ * Runs a Temporal worker, like `ts-play worker`. It stops when the signal aborts.
  * @throws PlayError `input` if a package or the server is missing
  */
 export async function runWorker(options: WorkerOptions = {}): Promise<void> {

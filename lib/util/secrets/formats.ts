@@ -4,7 +4,7 @@ import { refuseDeep } from '../limits.ts';
 import { UnsetValue } from '../unset-value.ts';
 import { ComposedSecret, reveal, Secret } from './secret.ts';
 
-/** Joins strings and secrets to one secret, like `join` of an array. The default separator is the empty string. */
+/** Joins strings and secrets into one secret. The default separator is the empty string. */
 export function secretJoin(parts: readonly (string | number | Secret)[], separator = ''): Secret {
   if (!Array.isArray(parts)) throw new Error('secretJoin takes a list: write secretJoin([a, b], separator)');
   const texts = Array.from(parts, (part, index) => scalar(part, `item ${index} of secretJoin`));

@@ -15,8 +15,8 @@ export interface ChangedText {
 }
 
 /**
- * A unified diff with three lines of context, without a final newline; empty when the texts are equal.
- * A missing newline at the end of a text is marked. A diff is cut after 200 lines, with a note.
+ * Returns a unified diff of two strings. The diff has three lines of context and no final newline, and is empty if the
+ * strings are equal. A missing newline at the end of a text is marked. A diff is cut after 200 lines, with a note.
  */
 export function unifiedDiff({ before, after, path = 'text' }: ChangedText): string {
   if (before === after) return '';

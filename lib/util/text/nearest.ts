@@ -1,8 +1,8 @@
 import { distance } from 'fastest-levenshtein';
 
 /**
- * The known word that a misspelt word most likely means, or `undefined` when none is similar enough.
- * Case is ignored; of equally similar words the first wins.
+ * Returns the known word closest to a misspelled word, or `undefined` if none is similar. Case is ignored; of equally
+ * similar words the first wins.
  */
 export function nearest(word: string, known: Iterable<string>): string | undefined {
   const wanted = word.toLowerCase();
@@ -19,7 +19,7 @@ export function nearest(word: string, known: Iterable<string>): string | undefin
   return best;
 }
 
-/** The sentence `did you mean "x"?`, or `undefined` when no known word is similar. */
+/** Returns `did you mean "x"?`, or `undefined` when no known word is similar. */
 export function didYouMean(word: string, known: Iterable<string>): string | undefined {
   const found = nearest(word, known);
   return found === undefined ? undefined : `did you mean "${found}"?`;

@@ -20,7 +20,7 @@ import { forgetDrain } from '../support/drain-forgotten.ts';
 import { refuseInPlay } from '../support/leaving.ts';
 import { params } from './params.ts';
 
-/** Moves the virtual IPs of a proxy to another one, then stops it. For a play on the proxies that stay. */
+/** Stops a proxy after moving its virtual IPs to another proxy. For a play on the proxies that stay. */
 export const proxyLeave = defineOperation({
   name: 'proxy-leave',
   selfContained: true,

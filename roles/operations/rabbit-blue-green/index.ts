@@ -17,7 +17,8 @@ export { type Replacement, replaceBrokers } from './inventory.ts';
 export { definitionsCopied } from './prepare.ts';
 
 /**
- * Switches the proxies to the new cluster, which ends the clients' pause. {@link blueGreenPlays} puts it in its place.
+ * Switches the proxies to the new cluster in a blue-green migration. Paused clients then continue.
+ * {@link blueGreenPlays} puts it in its place.
  */
 export const rabbitBlueGreen = defineOperation({
   name: SWITCH_OPERATION,

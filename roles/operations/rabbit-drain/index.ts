@@ -35,7 +35,10 @@ export const rabbitUndrain = defineOperation({
   steps: ({ proxy_group }) => undrainSteps(proxy_group),
 });
 
-/** A playbook that runs roles on one broker or proxy, with the cluster's lock. @throws PlayError `input` for any other host */
+/**
+ * A playbook that runs roles on one broker or proxy while it holds the cluster lock. @throws PlayError `input` for any
+ * other host
+ */
 export function onNode(
   { groups }: Pick<Inventory, 'groups'>,
   { node, proxy_group }: Params,

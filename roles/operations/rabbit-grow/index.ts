@@ -20,7 +20,7 @@ import { params } from './params.ts';
 export { inventoryPlay } from '../../../lib/index.ts';
 export { readyToGrow } from './gates.ts';
 
-/** Gives a new member of the cluster its share of the queues. */
+/** Adds queue replicas to a new cluster member. */
 export const rabbitGrow = defineOperation({
   name: 'rabbit-grow',
   selfContained: true,

@@ -11,8 +11,8 @@ import { findLeavingNode, type LeavingNode } from './leaver.ts';
 import { reasonsAgainst } from './reasons.ts';
 
 /**
- * A gate that checks that a node can be removed safely: the cluster keeps its majority, and no queue loses its only
- * replica, its last synchronised mirror or its majority. For a play on the brokers that stay.
+ * A gate that checks that a node can be removed safely. The cluster must keep its majority, and no queue may lose its
+ * only replica, its last synchronised mirror or its majority. For a play on the brokers that stay.
  * @param lose titles of queues that may be lost
  */
 export function mayLeave(host: string, lose: readonly string[] = []): Gate {

@@ -7,7 +7,7 @@ import { canMigrate } from './gates.ts';
 import { params } from './params.ts';
 import { finish, finishEarlier, migrate, prepare, report } from './steps.ts';
 
-/** Replaces durable classic queues with quorum queues, after the report of {@link migrationPlays}. */
+/** Replaces durable classic queues with quorum queues. It runs after the report of {@link migrationPlays}. */
 export const rabbitMigrate = defineOperation({
   name: 'rabbit-migrate',
   selfContained: true,

@@ -38,8 +38,9 @@ export interface RebootRoll extends GivenParams<typeof params> {
 }
 
 /**
- * A playbook that drains one host at a time, updates it, runs your tasks, reboots it and puts it back into service: first the group
- * `brokers`, then the proxies that are no brokers. It has the lock, the gates and the cleanup of a rolling restart.
+ * A playbook that drains, updates and reboots one host at a time. Your tasks run before the reboot, and the host
+ * returns to service after it. The group `brokers` goes first, then the remaining proxies. It has the lock, the gates
+ * and the cleanup of a rolling restart.
  */
 export function rebootRolling(
   { groups }: Pick<Inventory, 'groups'>,

@@ -8,10 +8,7 @@ import { rolled, rolledHosts } from './progress.ts';
 
 export { type Roll, rollOver } from '../support/roll.ts';
 
-/**
- * Restarts brokers one at a time, each without clients during its restart. For a play with
- * `serial: 1`, see {@link rollOver}.
- */
+/** Drains and restarts one broker at a time. For a play with `serial: 1`, see {@link rollOver}. */
 export const rabbitRestart = defineOperation({
   name: 'rabbit-restart',
   selfContained: true,
@@ -36,7 +33,10 @@ export const rabbitRestart = defineOperation({
   ],
 });
 
-/** Ends a rolling restart: when all hosts are done, or at once with `anew`. */
+/**
+ * Deletes the progress records of a finished rolling restart. With `anew`, it deletes them even if the restart is
+ * unfinished.
+ */
 export const rabbitRolled = defineOperation({
   name: 'rabbit-rolled',
   selfContained: true,

@@ -22,7 +22,7 @@ import { refuseLacking } from './needs.ts';
 import { params } from './params.ts';
 import { onController, onHosts } from './source.ts';
 
-/** Puts back virtual hosts, users, permissions, policies, queues and so on from saved definitions. */
+/** Restores virtual hosts, users, permissions, policies, queues and so on from saved definitions. */
 export const rabbitRestore = defineOperation({
   name: 'rabbit-restore',
   selfContained: true,

@@ -14,7 +14,7 @@ const forgottenHosts = defineHandoff<readonly string[]>({
   scope: 'play',
 });
 
-/** Starts a stopped cluster: checks the disks of its nodes, then starts all at once. */
+/** Starts a stopped cluster: checks each node's data, then starts all nodes at once. */
 export const rabbitStart = defineOperation({
   name: 'rabbit-start',
   selfContained: true,

@@ -26,10 +26,7 @@ const areSaved = defineHandoff<boolean>({
   scope: 'run',
 });
 
-/**
- * Upgrades brokers one at a time, each without clients meanwhile. For a play with `serial: 1` and the gate {@link
- * canUpgrade}.
- */
+/** Drains and upgrades one broker at a time. For a play with `serial: 1` and the gate {@link canUpgrade}. */
 export const rabbitUpgrade = defineOperation({
   name: 'rabbit-upgrade',
   selfContained: true,

@@ -112,7 +112,7 @@ function fromTarball(file: PackageFileWant, version: string): Part {
   return { prepare: unpackTasks(file, version), install: sh`ln -sfn ${versionFolder(version)} ${CURRENT}` };
 }
 
-/** Adds the repositories from `rabbit_source` to the host, before the gate looks for versions. */
+/** Adds the repositories from `rabbit_source` to the host, before `canUpgrade` looks for versions. */
 export function repositoryTasks(host: Pick<HostView, 'name' | 'setting'>): readonly Task[] {
   const source = wantedBroker(host, 'rabbitmq-server')?.source;
   return source?.kind === 'repositories' ? source.repositories.map((each) => packageRepository(each)) : [];

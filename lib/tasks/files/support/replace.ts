@@ -32,8 +32,8 @@ export interface Replacement {
 }
 
 /**
- * Returns shell code that writes a file atomically, and the file survives a power failure. The directory must exist. A
- * symbolic link at the path is replaced, not followed.
+ * Returns shell code that writes a file atomically and flushes it to disk. The directory must exist. A symbolic link at
+ * the path is replaced, not followed.
  * @param path a text, or a quoted shell word such as ``sh`"$file"` ``
  * @param content a text, or shell code that prints it. That runs in a subshell, where `$path` and `$dir` have other values.
  */

@@ -2,15 +2,20 @@ import { parseRichRule } from './rich-rule.ts';
 import { isNetwork, rangeOf, type Traffic } from './rules.ts';
 
 /**
- * Rules take effect immediately and persist across reboots. If rules in one step overlap, the more specific rule wins,
- * regardless of task order. Contradictory tasks are rejected before any change.
+ * Rules take effect immediately and persist across reboots. If two rules in the same
+ * [step](../../../../docs/start/concepts.md#glossary) match the same traffic, the more specific rule wins, regardless
+ * of task order. Tasks that contradict each other, such as opening and closing the same port, are rejected before any
+ * change.
  */
 export interface FirewallWant {
   /** A port, a range as in `'6000-6500'`, or a list of these. */
   readonly port?: number | string | readonly (number | string)[] | undefined;
-  /** Services of firewalld. For ufw, applications as in `'Nginx Full'`, or names in `/etc/services`. */
+  /** firewalld service names. For ufw, application profiles such as `'Nginx Full'`, or names in `/etc/services`. */
   readonly service?: string | readonly string[] | undefined;
-  /** `vrrp` has no ports, and needs ufw 0.36.2 or later. `all` is for all traffic of the networks in `from` or `to`. Default `tcp`. */
+  /**
+   * `vrrp` has no ports, and needs ufw 0.36.2 or later. `all` matches any protocol for the networks in `from` or `to`.
+   * Default `tcp`.
+   */
   readonly protocol?: 'tcp' | 'udp' | 'vrrp' | 'all' | undefined;
   /** Addresses or networks, as in `10.0.0.0/8`. Default: all senders. */
   readonly from?: string | readonly string[] | undefined;
@@ -19,9 +24,10 @@ export interface FirewallWant {
   /** Destination addresses or networks, for outgoing traffic. Default: all receivers. */
   readonly to?: string | readonly string[] | undefined;
   /**
-   * `closed` removes the rules for this traffic, and denies it if a wider rule or the default still allows it. With `from` or `to`
-   * it always adds a rule, which a wider `open` does not undo. `absent` only removes the rule that allows exactly this traffic.
-   * `richRule` and `sources` are `present` or `absent`. Default `open`, or `present`.
+   * `closed` removes the rules that allow this traffic, and adds a deny rule if the traffic would still pass. With
+   * `from` or `to`, `closed` always adds a deny rule, which stays if you later open the port to everyone. `absent` only
+   * removes the rule that allows exactly this traffic. Use `present` or `absent` with `richRule` and `sources`. Default
+   * `open`, or `present`.
    */
   readonly state?: 'open' | 'closed' | 'present' | 'absent' | undefined;
   /**
@@ -29,7 +35,7 @@ export interface FirewallWant {
    * are kept.
    */
   readonly exclusive?: boolean | undefined;
-  /** Only for ufw: the comment of the rules for exactly this traffic. Default: unchanged. */
+  /** Only for ufw: the rule's comment. Default: unchanged. */
   readonly comment?: string | undefined;
   /** The default policy for this `direction`. It can be changed only with ufw. Default: unchanged. */
   readonly policy?: 'open' | 'closed' | undefined;
@@ -38,16 +44,19 @@ export interface FirewallWant {
    * rules.
    */
   readonly enabled?: boolean | undefined;
-  /** Only for firewalld. Default: the zone of the sender, or else of the interface that has the route to it, or the default route. */
+  /**
+   * The firewalld zone. Default: the zone that handles traffic from `from`; without `from`, the zone of the default
+   * route's interface.
+   */
   readonly zone?: string | undefined;
   /** Only for firewalld: addresses or networks to assign to `zone`. */
   readonly sources?: string | readonly string[] | undefined;
   /**
-   * Only for firewalld: a rich rule, for example for logging or rate limits. The SSH lockout check ignores IP sets,
-   * destinations and forwarded ports.
+   * Only for firewalld: a rich rule, for example for logging or rate limits. The check that SSH stays reachable ignores
+   * the rule's IP sets, destinations and forwarded ports.
    */
   readonly richRule?: string | undefined;
-  /** The firewall to configure. Default: the one that runs, or else the one that is installed. */
+  /** The firewall to configure. Default: the running firewall, or else the installed one. */
   readonly backend?: 'firewalld' | 'ufw' | undefined;
 }
 

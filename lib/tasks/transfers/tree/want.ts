@@ -4,12 +4,12 @@ import type { Existing } from '../../files/support/entry.ts';
 import type { SourceEntry } from './source.ts';
 
 /**
- * Files are compared by checksum, and each is replaced atomically. Links are copied as links. A new file gets mode
- * 0644, or 0755 if its source is executable. An existing file keeps its owner, mode and ACL, but becomes executable if
- * its source is. `--diff` covers the first 50 files.
+ * Files are compared by checksum, and each is replaced atomically. Symbolic links are copied as links. A new file gets
+ * mode 0644, or 0755 if its source is executable. An existing file keeps its owner, mode and ACL, but becomes
+ * executable if the source file is executable. `--diff` shows the changes to at most 50 files.
  */
 export interface TreeWant {
-  /** A directory on the controller, whose contents are copied; a relative path is relative to the file that calls `tree`. */
+  /** A directory on the controller, relative to the calling file. Its contents are copied. */
   readonly source: string;
   /** Absolute path of the directory on the host; missing parents are created. */
   readonly path: string;
@@ -20,9 +20,7 @@ export interface TreeWant {
    * top.
    */
   readonly exclude?: string | readonly string[] | undefined;
-  /**
-   * Write through links on the host where the source has a file or a directory. It cannot be combined with `delete`.
-   */
+  /** If a destination path is a symbolic link, write to the link's target. It cannot be combined with `delete`. */
   readonly follow?: boolean | undefined;
   /** The owner of all files and directories. Default: unchanged. */
   readonly owner?: string | undefined;
@@ -30,7 +28,7 @@ export interface TreeWant {
   readonly group?: string | undefined;
   /** The mode of all files; `'preserve'` copies the mode of each source file. Default: unchanged. */
   readonly mode?: Mode | 'preserve' | undefined;
-  /** The mode of all directories. Default: unchanged, or 0755. */
+  /** The mode of all directories. Default: unchanged; 0755 if new. */
   readonly directoryMode?: Mode | undefined;
   /** Keep each replaced file as `PATH.YYYYmmdd-HHMMSS~`. It cannot be combined with `delete`. */
   readonly backup?: boolean | undefined;

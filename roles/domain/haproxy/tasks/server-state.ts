@@ -33,10 +33,10 @@ export const serverStateType: TaskType<ServerStateWant, ServerStateNow> = {
   apply: ({ server, state, ...want }) => setServer(backendOf(want), server, state),
 };
 
-/** Takes a server out of the running HAProxy, or puts it back. A reload also puts it back. */
+/** Disables or enables a backend server in the running HAProxy. A reload enables the server again. */
 export const serverState = defineTask(serverStateType);
 
-/** The number of client connections to each server through this HAProxy, by the server's name in HAProxy. */
+/** A fact that counts the client connections to each backend server. The keys are the server names in HAProxy. */
 export function sessionsFact(backend: string = BACKEND): Fact<ReadonlyMap<string, number>> {
   return defineFact({
     name: `connections through HAProxy to ${backend}`,
