@@ -18,7 +18,7 @@ export const haPolicy = defineRole({
   ...policySettings,
   selfContained: true,
   description:
-    'Makes queues survive the loss of nodes: mirrored queues before RabbitMQ 4.0, quorum queues since 4.0.',
+    'Replicates queues across brokers, with mirrored queues on RabbitMQ 3 and quorum queues on RabbitMQ 4.',
   validate(hosts, { playHosts }) {
     for (const { vars: own } of hosts) validate(own, playHosts.length);
   },

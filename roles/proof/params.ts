@@ -12,7 +12,7 @@ export const proofParams = {
       maximum: 3600,
       default: 20,
       description:
-        'Duration of a fault in seconds. An outage that ends only with the fault is a lower bound.',
+        'Duration of a fault in seconds. If an outage lasts this long, a longer fault may prolong it.',
     },
     partition_seconds: {
       type: 'integer',

@@ -12,7 +12,7 @@ const ALWAYS = { tags: ['always'] };
 export const rabbitClients = defineRole({
   ...clientsSettings,
   selfContained: true,
-  description: 'After a change, logs in through each virtual IP and at each port, as a client does.',
+  description: 'Checks after a change that clients can log in on every virtual IP and port.',
   runsWith: 'all',
   validate(hosts) {
     for (const { vars } of hosts)

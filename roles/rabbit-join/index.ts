@@ -24,7 +24,7 @@ export const rabbitJoin = defineRole({
   ...joinSettings,
   selfContained: true,
   description:
-    'Installs and starts brokers and joins them to one cluster, with an administrator and without guest.',
+    'Installs the brokers, joins them into one cluster, creates an administrator and removes the guest user.',
   validate,
   lint: lintCluster,
   gates: [

@@ -24,7 +24,7 @@ const vars = {
       type: 'integer',
       minimum: 0,
       default: 30,
-      description: 'Seconds for which clients may fail after a change. After that the run fails.',
+      description: 'Seconds to retry a failing client check before the run fails.',
     },
     rabbit_clients_tls_names: {
       type: 'array',

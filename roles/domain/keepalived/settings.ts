@@ -12,13 +12,13 @@ export const keepalivedVars = {
       enum: ['source', 'package', 'keep'],
       default: 'source',
       description:
-        "`source` builds keepalived_version; `package` installs the distribution's package, with the same configuration and unit; `keep` leaves an unmanaged Keepalived untouched",
+        "`source` builds keepalived_version; `package` installs the distribution's package; `keep` leaves an unmanaged Keepalived untouched",
     },
     keepalived_version: {
       type: 'string',
       pattern: '^[0-9][0-9A-Za-z.-]*$',
       default: '2.2.7',
-      description: 'The version in the source archive',
+      description: 'The version to build from source',
     },
     keepalived_source: {
       type: 'string',
@@ -36,7 +36,7 @@ export const keepalivedVars = {
       type: 'array',
       items: { type: 'string', pattern: '^[A-Za-z-][^\\n]*$' },
       default: [],
-      description: 'More arguments for `configure`. A change makes a new build next to the existing ones',
+      description: 'More arguments for `configure`. Changing them triggers a new build',
     },
     keepalived_root: {
       type: 'string',
@@ -49,12 +49,12 @@ export const keepalivedVars = {
       type: 'string',
       pattern: '^[0-9][0-9A-Za-z.-]*$',
       description:
-        'For a rollback: links this build, which must already be on the hosts, and builds nothing. `VERSION`, or `VERSION-FINGERPRINT` if a version was built more than once',
+        'Roll back to a build that is already on the hosts. Give `VERSION`, or `VERSION-FINGERPRINT` if a version was built more than once',
     },
     keepalived_router_id: {
       type: 'string',
       pattern: '^[A-Za-z0-9._-]+$',
-      description: "The host's name in messages. Default: its name in the inventory",
+      description: "The value of `router_id` in keepalived.conf. Default: the host's inventory name",
     },
     keepalived_virtual_router_id: {
       type: 'integer',
@@ -118,7 +118,7 @@ export const keepalivedVars = {
       },
       default: [],
       description:
-        'More groups of virtual IPs, each with its own preferred host: `name`, `virtual_router_id`, `vips`, and `prefer`, the host with the highest priority for the group. Default of `prefer`: the second host for the first of these groups, and so on',
+        'Additional VRRP instances, each with `name`, `virtual_router_id`, `vips` and `prefer` (the host with the highest priority). By default, the first entry prefers the second proxy, and so on',
     },
     keepalived_auth_pass: {
       type: 'string',
@@ -175,7 +175,7 @@ export const keepalivedVars = {
     keepalived_extra_config: {
       type: 'string',
       description:
-        'More sections for the end of keepalived.conf, such as other `vrrp_instance`, as Keepalived reads them. Do not include secrets, because diffs show this value',
+        'More sections for the end of keepalived.conf, such as another `vrrp_instance`. Do not include secrets, because diffs show this value',
     },
     keepalived_adopt: {
       type: 'array',

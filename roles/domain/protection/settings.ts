@@ -22,7 +22,7 @@ export const protectionVars = {
   rabbit_firewall_admins: {
     ...networks,
     description:
-      'With `manage`: the addresses or networks that may reach management, metrics and the stats page. Default: none is added.',
+      'With `manage`: the addresses or networks that may reach management, metrics and the stats page. By default, these ports are not opened.',
   },
   rabbit_selinux: {
     type: 'string',

@@ -24,7 +24,8 @@ import { params } from './params.ts';
 export const proxyLeave = defineOperation({
   name: 'proxy-leave',
   selfContained: true,
-  description: 'Moves the virtual IPs of a proxy to the remaining proxies, then stops it.',
+  description:
+    'Moves the virtual IPs of a proxy to the remaining proxies, then stops HAProxy and Keepalived on that host.',
   params,
   validate: ({ host }, _hosts, { playHosts }) => refuseInPlay(playHosts, host),
   steps: ({ host }) => [

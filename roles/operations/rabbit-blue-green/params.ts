@@ -9,13 +9,14 @@ export const params = {
     shortest_pause: {
       type: 'boolean',
       default: false,
-      description: 'Switch first, and move the backlog while clients work. New messages overtake it.',
+      description:
+        'Switch clients to the new cluster before moving the queued messages. Message order is not preserved.',
     },
     back: {
       type: 'boolean',
       default: false,
       description:
-        'Roll back an unfinished migration before its switch: clients and messages return to the old cluster.',
+        'Roll back an unfinished migration. This is possible until a proxy sends clients to the new cluster.',
     },
   },
 } as const satisfies VarsSchema;

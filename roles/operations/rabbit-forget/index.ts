@@ -14,7 +14,7 @@ import { params } from './params.ts';
 export const rabbitForget = defineOperation({
   name: 'rabbit-forget',
   selfContained: true,
-  description: 'Removes a lost node from its cluster, also while the whole cluster is down.',
+  description: 'Removes a dead node from its cluster, even while the whole cluster is down.',
   params,
   steps: ({ node: name, offline, queues: withQueues }) => [
     step('forget the node', async (context) => {

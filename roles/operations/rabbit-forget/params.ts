@@ -14,7 +14,8 @@ export const params = {
     offline: {
       type: 'boolean',
       default: false,
-      description: 'Remove it through a stopped node, if no node can start without it. Only for Mnesia.',
+      description:
+        'Remove the node while the cluster is stopped and cannot start without it. Not supported with Khepri.',
     },
     queues: {
       type: 'boolean',

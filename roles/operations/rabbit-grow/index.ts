@@ -24,7 +24,7 @@ export { readyToGrow } from './gates.ts';
 export const rabbitGrow = defineOperation({
   name: 'rabbit-grow',
   selfContained: true,
-  description: 'Gives a new member of the cluster its share of the queues, and waits until they are in sync.',
+  description: 'Adds queue replicas to a new broker, and waits until they are synchronized.',
   params,
   validate({ node }, _hosts, { playHosts }) {
     if (!playHosts.some(({ name }) => name === node)) {

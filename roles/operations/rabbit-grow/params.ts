@@ -15,7 +15,7 @@ export const params = {
       type: 'integer',
       minimum: 1,
       default: 900,
-      description: 'Seconds to wait until its queue members are in sync.',
+      description: 'Seconds to wait until the new replicas are synchronized.',
     },
     rebalance: {
       type: 'boolean',

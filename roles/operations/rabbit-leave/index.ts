@@ -63,7 +63,7 @@ const actingHost = defineHandoff<string | undefined>({
 export const rabbitLeave = defineOperation({
   name: 'rabbit-leave',
   selfContained: true,
-  description: 'Removes a running or lost node from its cluster, through the remaining nodes.',
+  description: 'Removes a running or dead broker from its cluster.',
   params,
   gates: ({ node, proxy_group }) => [
     restartable(node),

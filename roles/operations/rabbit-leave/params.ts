@@ -20,8 +20,7 @@ export const params = {
     proxy_group: {
       type: 'string',
       default: 'proxies',
-      description:
-        'The inventory group of the proxies. They send clients to the host again if it has to stay.',
+      description: 'The inventory group of the proxies.',
     },
   },
 } as const satisfies VarsSchema;

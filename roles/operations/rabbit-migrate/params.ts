@@ -15,7 +15,8 @@ export const params = {
     open: {
       type: 'boolean',
       default: false,
-      description: 'Only end an unfinished migration: open its virtual host, and move its messages back.',
+      description:
+        'End an unfinished migration: let clients connect again, and return the messages to their queues.',
     },
   },
 } as const satisfies VarsSchema;

@@ -26,8 +26,7 @@ import { onController, onHosts } from './source.ts';
 export const rabbitRestore = defineOperation({
   name: 'rabbit-restore',
   selfContained: true,
-  description:
-    'Restores missing definitions, from a backup or from definitions that were saved before a change.',
+  description: 'Restores missing users, queues and other definitions from a manual or automatic backup.',
   params,
   gates: () => completeCluster,
   validate({ from, file }, _hosts, { designOnly }) {

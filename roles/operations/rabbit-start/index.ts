@@ -18,7 +18,7 @@ const forgottenHosts = defineHandoff<readonly string[]>({
 export const rabbitStart = defineOperation({
   name: 'rabbit-start',
   selfContained: true,
-  description: 'Starts all nodes of a stopped cluster at once, after a check of their disks.',
+  description: 'Starts all nodes of a stopped cluster at the same time.',
   params,
   steps: ({ within, rejoin }) => [
     step('stop the stale side of a partition', (context) => stopStaleSide(context, rejoin)),

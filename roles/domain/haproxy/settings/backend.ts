@@ -12,7 +12,7 @@ export const backendVars = {
     enum: ['members', 'all'],
     default: 'members',
     description:
-      '`members`: the hosts of the group that are members of its RabbitMQ cluster, as the brokers report it; `all`: all hosts of the group, without a query',
+      'Which hosts of haproxy_backend_group become backends: only the members of the RabbitMQ cluster, or all hosts',
   },
   haproxy_backend_port: {
     type: 'integer',
@@ -25,7 +25,7 @@ export const backendVars = {
     type: 'string',
     pattern: '^[0-9A-Za-z.:_-]+$',
     description:
-      "Set it for a broker: the address at which the proxies reach it, if that is not the address that ts-play connects to, for example behind NAT or with a management network. Default: the broker's ansible_host",
+      "The address at which the proxies reach a broker. Set it as a host variable of that broker. Default: the broker's ansible_host",
   },
   haproxy_balance: {
     type: 'string',
@@ -64,14 +64,14 @@ export const backendVars = {
     enum: ['connect', 'amqp', 'management'],
     default: 'amqp',
     description:
-      'When a broker is healthy. `connect`: its AMQP port accepts connections, also while the broker hangs; `amqp`: it also answers an AMQP greeting; `management`: its management API also reports it as healthy',
+      'How HAProxy checks a broker. `connect` opens a TCP connection, `amqp` also starts an AMQP handshake, and `management` also queries the management API',
   },
   haproxy_check_inter: {
     type: 'integer',
     minimum: 100,
     default: 5000,
     description:
-      'Milliseconds between two checks of a broker; at most one second while its state is about to change. With `rabbit_failover: fast` the default is 1000',
+      'Milliseconds between two checks of a broker. A check that confirms a failure or recovery follows within a second. With `rabbit_failover: fast` the default is 1000',
   },
   haproxy_check_rise: {
     type: 'integer',

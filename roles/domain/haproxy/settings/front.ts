@@ -13,7 +13,7 @@ export const frontVars = {
     default: [],
     uniqueItems: true,
     description:
-      'Listen only on these addresses, for example on `VIP:5672` next to a broker that listens only on its own address. The host need not have them yet: `ip_nonlocal_bind` is set',
+      'Listen only on these addresses, such as the virtual IP. The role sets `ip_nonlocal_bind`, so that a standby proxy can bind them too',
   },
   haproxy_front_port: {
     type: 'integer',
@@ -26,7 +26,7 @@ export const frontVars = {
     type: 'integer',
     minimum: 1,
     maximum: 65535,
-    description: 'A port for clients that use TLS, on the same addresses. Default: none',
+    description: 'A port for AMQP over TLS',
   },
   haproxy_tls_pem: {
     type: 'string',

@@ -7,13 +7,13 @@ export const installVars = {
     enum: ['source', 'package', 'keep'],
     default: 'source',
     description:
-      "`source` builds haproxy_version; `package` installs the distribution's package, with the same configuration and unit; `keep` leaves an unmanaged HAProxy untouched",
+      "`source` builds haproxy_version; `package` installs the distribution's package; `keep` leaves an unmanaged HAProxy untouched",
   },
   haproxy_version: {
     type: 'string',
     pattern: '^[0-9][0-9A-Za-z.-]*$',
     default: '2.6.12',
-    description: 'The version in the source archive',
+    description: 'The version to build from source',
   },
   haproxy_source: {
     type: 'string',
@@ -38,13 +38,14 @@ export const installVars = {
       'USE_SYSTEMD=1',
       'USE_PROMEX=1',
     ],
-    description: 'Arguments for `make`. A change makes a new build next to the existing ones',
+    description: 'Arguments for `make`. Changing them triggers a new build',
   },
   haproxy_extra_packages: {
     type: 'array',
     items: { type: 'string' },
     default: [],
-    description: 'Packages that additional flags need. They are installed on every proxy before the build',
+    description:
+      'Extra packages to install on every proxy before the build, such as libraries for haproxy_flags',
   },
   haproxy_root: {
     type: 'string',
@@ -57,7 +58,7 @@ export const installVars = {
     type: 'string',
     pattern: '^[0-9][0-9A-Za-z.-]*$',
     description:
-      'For a rollback: links this build, which must already be on the hosts, and builds nothing. `VERSION`, or `VERSION-FINGERPRINT` if a version was built more than once',
+      'Roll back to a build that is already on the hosts. Give `VERSION`, or `VERSION-FINGERPRINT` if a version was built more than once',
   },
   haproxy_user: {
     type: 'string',

@@ -51,7 +51,7 @@ export const monitorVars = {
     type: 'integer',
     minimum: 1,
     maximum: 65535,
-    description: 'A port that serves `/metrics` for Prometheus, without a password. Default: none',
+    description: 'A port that serves `/metrics` for Prometheus, without a password',
   },
   haproxy_metrics_bind: {
     type: 'string',

@@ -22,13 +22,13 @@ export const vars = {
       type: 'string',
       enum: ['classic', 'quorum', 'stream'],
       description:
-        'Type of queues that are declared without one, in new virtual hosts. Virtual hosts that have queues keep their default. RabbitMQ 3.13 and later.',
+        'The default queue type of new virtual hosts. Virtual hosts that have queues keep their default. RabbitMQ 3.13 and later.',
     },
     rabbit_config_listeners: {
       type: 'array',
       items: { type: 'string', minLength: 1 },
       description:
-        'Where the broker listens for AMQP without TLS: `5672`, `192.0.2.11:5672`. An empty list means nowhere.',
+        'Where the broker listens for AMQP without TLS: `5672`, `192.0.2.11:5672`. An empty list disables unencrypted AMQP.',
     },
     rabbit_config_tls_certificate: {
       type: 'string',
@@ -69,7 +69,7 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Use TLS between nodes, and between nodes and tools, with the same certificate. Requires `rabbit_config_tls_ca`.',
+        'Use TLS between nodes, and for tools such as rabbitmqctl. Requires `rabbit_config_tls_ca`.',
     },
     rabbit_config_peer_discovery: {
       type: 'string',
@@ -101,7 +101,7 @@ export const vars = {
       additionalProperties: { type: 'string', format: 'secret', minLength: 1 },
       default: {},
       description:
-        'More lines for rabbitmq.conf with secret values, such as `auth_ldap.dn_lookup_bind.password`. With them, no diff of the file is shown.',
+        'More lines for rabbitmq.conf with secret values, such as `auth_ldap.dn_lookup_bind.password`. No diff is shown for a file with such lines.',
     },
     rabbit_config_advanced: {
       type: 'string',
@@ -114,7 +114,7 @@ export const vars = {
       type: 'string',
       minLength: 1,
       description:
-        'Path on the controller: a file with the content of advanced.config, instead of `rabbit_config_advanced`. Never shown either.',
+        'Path on the controller: a file with the content of advanced.config, instead of `rabbit_config_advanced`. Never shown.',
     },
     rabbit_config_keep: {
       type: 'array',

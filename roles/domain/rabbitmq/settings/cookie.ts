@@ -10,8 +10,7 @@ export const vars = {
       minLength: 20,
       maxLength: 255,
       pattern: '^[A-Za-z0-9_+/=-]+$',
-      description:
-        'The Erlang cookie. Default: the cookie of the cluster that has data, or else the most common cookie.',
+      description: 'The Erlang cookie. Default: the existing cluster keeps its cookie.',
     },
     erlang_cookie_weak: {
       type: 'string',
@@ -27,7 +26,7 @@ export const vars = {
     erlang_install: {
       type: 'boolean',
       default: true,
-      description: 'Install the broker if it is missing: the cookie belongs to its system user.',
+      description: 'Install RabbitMQ if it is missing, because its system user must own the cookie file.',
     },
     erlang_packages: {
       type: 'array',
@@ -40,7 +39,7 @@ export const vars = {
       enum: ['private', 'keep'],
       default: 'private',
       description:
-        '`private`: only the broker can read its cookie. `keep`: mode and owner stay as they are; a broker does not start again if others can read it.',
+        '`private`: only the broker can read its cookie. `keep`: the file keeps its mode and owner. A broker cannot start if other users can read the file.',
     },
     erlang_cookie_root: {
       type: 'boolean',

@@ -24,7 +24,7 @@ export const vars = {
       enum: ['started', 'keep'],
       default: 'started',
       description:
-        '`started`: the broker runs as a service that starts at boot. `keep`: it stays as it was started, such as by hand.',
+        '`started`: the broker runs as a service that starts at boot. `keep`: a manually started broker is left as it is.',
     },
     ...protectionVars,
     rabbit_hosts_entries: {
@@ -91,7 +91,7 @@ export const vars = {
       enum: ['standard', 'fast'],
       default: 'standard',
       description:
-        '`fast`: brokers, HAProxy and Keepalived treat an unresponsive host as failed after seconds instead of a minute, even if it has only stalled. Set it for brokers and proxies alike.',
+        '`fast`: brokers, HAProxy and Keepalived treat an unresponsive host as failed after seconds instead of a minute, even if it has only stalled. Set it in the group `all`.',
     },
     rabbit_admin_user: {
       type: 'string',

@@ -17,25 +17,26 @@ export const vars = {
       enum: ['empty', 'all', 'none'],
       default: 'empty',
       description:
-        'Which other virtual hosts of the inventory get a copy of the policy: the virtual hosts that have no queues yet, `all`, or `none`.',
+        'Which other virtual hosts of the inventory get a copy of the policy. `empty` selects the virtual hosts without queues.',
     },
     ha_policy_pattern: {
       type: 'string',
       default: '^(?!amq\\.).*',
       description:
-        "The queues that the policy applies to, as a regular expression. Default: all except the broker's own.",
+        'The queues that the policy applies to, as a regular expression. The default excludes names that start with `amq.`.',
     },
     ha_policy_survive: {
       type: 'integer',
       minimum: 0,
-      description: 'How many nodes may fail at once without the loss of a queue. Replaces mode and count.',
+      description:
+        'How many nodes may fail at once without the loss of a queue. Use it instead of `ha_policy_mode` and `ha_policy_count`.',
     },
     ha_policy_mode: {
       type: 'string',
       enum: ['all', 'exactly', 'keep'],
       default: 'all',
       description:
-        'Mirror on all nodes, or on exactly `ha_policy_count`. `keep`: the role changes nothing, and all policies stay as they are.',
+        'Replicate each queue to all nodes, or to exactly `ha_policy_count` nodes. `keep` leaves all policies unchanged.',
     },
     ha_policy_count: {
       type: 'integer',
@@ -54,13 +55,13 @@ export const vars = {
       type: 'string',
       enum: ['automatic', 'manual'],
       default: 'automatic',
-      description: 'Whether a new mirror synchronises at once.',
+      description: 'Whether existing messages are copied to a new mirror automatically.',
     },
     ha_policy_leaders: {
       type: 'string',
       enum: ['balanced', 'client-local'],
       description:
-        "Where new queues have their leader. Default: `balanced`, but for queues that are mirrored by mode the broker's own default.",
+        "How the leader of a new queue is placed. Default: `balanced`. Mirrored queues use RabbitMQ's default unless `ha_policy_survive` is set.",
     },
     ha_policy_delivery_limit: {
       type: 'integer',
@@ -73,14 +74,13 @@ export const vars = {
       enum: ['quorum', 'keep'],
       default: 'quorum',
       description:
-        'With quorum queues: the type of queues that are declared without one in the virtual host; `keep` changes nothing.',
+        'The default queue type to set when the policy uses quorum queues. `keep` leaves the current default.',
     },
     ha_policy_members: {
       type: 'string',
       enum: ['complete', 'keep'],
       default: 'complete',
-      description:
-        'Add the missing members of quorum queues and streams that have fewer than they should have; `keep` adds none.',
+      description: '`complete` adds missing replicas to quorum queues and streams. `keep` adds none.',
     },
     ha_policy_priority: {
       type: 'integer',
@@ -92,7 +92,7 @@ export const vars = {
       enum: ['queues', 'exchanges', 'all', 'classic_queues', 'quorum_queues'],
       default: 'queues',
       description:
-        'What the policy applies to; `queues` means queues of the replicated type if the version supports that.',
+        'What the policy applies to. In a policy for quorum queues, `queues` becomes `quorum_queues` if RabbitMQ supports that value.',
     },
     ha_policy_definition: {
       type: 'object',
@@ -117,7 +117,7 @@ export const vars = {
       default: {},
       examples: [{ 'max-length': 100000 }, { 'message-ttl': 60000 }],
       description:
-        'An operator policy with the same name for the same queues, such as `max-length: 100000`. None if empty.',
+        'Limits such as `max-length: 100000`, set as an operator policy on the queues that match `ha_policy_pattern`.',
     },
     ha_policy_operator_absent: {
       type: 'array',
