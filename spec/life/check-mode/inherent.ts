@@ -24,7 +24,8 @@ export const inherent: readonly Inherent[] = [
     is: ({ status, reason }) => status === 'unknown' && /it may depend on "|^it runs if "/.test(reason ?? ''),
   },
   {
-    title: 'a converged task is `unknown` after a package or script that may affect it',
+    title:
+      'a task that needs no change now is `unknown` after a package installation or script that may affect it',
     reason: 'their effects are known only after they run',
     is: ({ status, reason }) => status === 'unknown' && /^nothing differs now/.test(reason ?? ''),
   },
@@ -63,7 +64,7 @@ export const inherent: readonly Inherent[] = [
       status === 'would change' && /[UG]ID '?\d+'? (?:already exists|is not unique)/i.test(error?.why ?? ''),
   },
   {
-    title: '`service` also predicts the change `unit file` if a handler reads the file before it',
+    title: '`service` predicts a reload of its unit file even if an earlier handler would reload the file',
     reason: 'check mode does not know what a handler does',
     is: ({ task, changes, status }, made) =>
       /^service /.test(task) &&
@@ -73,7 +74,7 @@ export const inherent: readonly Inherent[] = [
   },
   {
     title: '`directory` reports only its current contents',
-    reason: 'earlier tasks may add or remove some',
+    reason: 'earlier tasks may add or remove files in the directory',
     is: (predicted, made, { tasks }) =>
       tasks.length > 1 &&
       predicted.status === 'would change' &&
@@ -82,7 +83,7 @@ export const inherent: readonly Inherent[] = [
   },
   {
     title: 'two paths to the same file are treated as two files',
-    reason: "a symbolic link on the host can lead from one task's path to that of another",
+    reason: "one task's path can be a symbolic link to another task's path",
     is: ({ task }, _, { start, tasks }) => {
       const linked = new Set(
         tasks
@@ -103,7 +104,7 @@ export const inherent: readonly Inherent[] = [
     reason: 'put the task that creates the file first',
   },
   {
-    title: 'a second run reads a unit file that was written after the `service` task',
+    title: 'a second run reloads a unit file that was written after the `service` task',
     reason: 'put the file before the service, or let it notify a restart',
   },
 ];
