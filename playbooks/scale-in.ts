@@ -24,7 +24,10 @@ export default defineParametricPlaybook({
     additionalProperties: false,
     required: ['node'],
     properties: {
-      node: rabbitLeave.params.properties.node,
+      node: {
+        ...rabbitLeave.params.properties.node,
+        description: 'The broker or proxy to remove, by its name in the inventory.',
+      },
       lose: rabbitLeave.params.properties.lose,
     },
   },

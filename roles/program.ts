@@ -97,10 +97,10 @@ export const shipped: Shipped = {
     inventory: 'inventory/lab.yml',
     playbook: 'playbooks/site.ts',
     report: 'playbooks/status.ts',
-    next: (name, extra) => [
-      'The passwords are in inventory/lab.yml.',
-      `  npx ts-play playbooks/site.ts -i inventory/lab.yml${extra} --check --diff`,
-      `  npx ts-play playbooks/site.ts -i inventory/lab.yml${extra} --role haproxy-build`,
+    next: (name, extra, pathOf) => [
+      `The passwords are in ${pathOf('inventory/lab.yml')}.`,
+      `  npx ts-play ${pathOf('playbooks/site.ts')} -i ${pathOf('inventory/lab.yml')}${extra} --check --diff`,
+      `  npx ts-play ${pathOf('playbooks/site.ts')} -i ${pathOf('inventory/lab.yml')}${extra} --role haproxy-build`,
       `  npx ts-play lab status${name}`,
       `  npx ts-play lab exec${name} hadoop001 -- rabbitmqctl cluster_status`,
       `  npx ts-play lab kill${name} hadoop001     power it off, and see the virtual IP move`,

@@ -17,7 +17,7 @@ export interface CommandEntry {
 export const COMMANDS: readonly CommandEntry[] = [
   {
     name: 'exec',
-    description: () => 'runs a command on hosts: ts-play exec web -i hosts.yml -- uptime',
+    description: () => 'runs a command on hosts: ts-play exec web -i inventory.yml -- uptime',
     load: async () => (await import('./commands/ad-hoc/exec.ts')).execCommand,
   },
   {
@@ -47,7 +47,8 @@ export const COMMANDS: readonly CommandEntry[] = [
   },
   {
     name: 'plan',
-    description: () => 'saves what a playbook would change: ts-play plan site.ts -i hosts.yml -o plan.json',
+    description: () =>
+      'saves what a playbook would change: ts-play plan site.ts -i inventory.yml -o plan.json',
     load: async () => (await import('./commands/plan.ts')).planCommand,
   },
   {

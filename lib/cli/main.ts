@@ -15,7 +15,7 @@ import { guarded, whileLoading } from './process/guard.ts';
 import { redactConsole } from './process/redacted-console.ts';
 import { writeErr } from './process/terminal.ts';
 import type { Shipped } from './shipped.ts';
-import { rejectUnknownCommand } from './unknown-command.ts';
+import { rejectMisplacedCommand, rejectUnknownCommand } from './unknown-command.ts';
 
 let ran = false;
 
@@ -34,12 +34,13 @@ export function main(args: readonly string[], shipped: Shipped): Promise<number>
 }
 
 async function runMain(args: readonly string[], shipped: Shipped): Promise<number> {
-  if (args[0] === 'help') return runMain([...args.slice(1), '--help'], shipped);
+  if (isHelpCommand(args)) return runMain([...args.slice(1), '--help'], shipped);
   let exitCode = 0;
   // An unknown option may be a parameter of the playbook: hold all output back until that is known.
   const held: (readonly [NodeJS.WriteStream, string])[] = [];
   const program = runProgram(args)
     .addHelpText('after', () => `\n${helpFooter(shipped)}`)
+    .hook('preSubcommand', (_, command) => rejectMisplacedCommand(command.name(), args))
     .configureOutput({
       writeOut: (text) => held.push([process.stdout, text]),
       writeErr: (text) => held.push([process.stderr, text]),
@@ -69,7 +70,7 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
     run: (words) => runMain(words, shipped),
   });
   try {
-    rejectUnknownCommand(args[0] ?? '');
+    rejectUnknownCommand(args);
     await program.parseAsync([...args], { from: 'user' });
   } catch (thrown) {
     const playbook = playbookBefore(thrown, program);
@@ -83,6 +84,11 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
   function flush(): void {
     for (const [stream, text] of held) stream.write(stream === process.stderr ? printable(text) : text);
   }
+}
+
+/** Whether the arguments are `help`, `help TOPIC` or `--help TOPIC`. */
+function isHelpCommand([first = '', topic = '-']: readonly string[]): boolean {
+  return first === 'help' || (['--help', '-h'].includes(first) && !topic.startsWith('-'));
 }
 
 /** The playbook before an unknown option or `--help`: both may belong to the playbook. */

@@ -26,8 +26,9 @@ export interface Demo {
    * What to try next, one line each.
    * @param name ` --name LAB`, or an empty string for the default lab
    * @param extra ` -e lab_name=LAB`, or an empty string
+   * @param pathOf the path of a file in the package, as the user must type it
    */
-  next(name: string, extra: string): readonly string[];
+  next(name: string, extra: string, pathOf: (file: string) => string): readonly string[];
 }
 
 /** An option of `ts-play init` for one template. */

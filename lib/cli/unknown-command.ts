@@ -1,22 +1,52 @@
 import { existsSync } from 'node:fs';
 import { inputError } from '../util/errors.ts';
+import { isSlip } from '../util/text/nearest.ts';
+import { COMMANDS } from './commands.ts';
 
-/** Commands of other tools, and what to type instead. */
-const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
-  ['rollback', 'to roll back the last run: ts-play undo'],
-  ['revert', 'to roll back the last run: ts-play undo'],
-  ['dry-run', 'for a dry run: ts-play site.ts --check'],
-  ['check', 'for a dry run: ts-play site.ts --check'],
-  ['run', 'give the playbook without a command: ts-play site.ts'],
-  ['history', 'to list earlier runs: ts-play runs'],
-  ['version', 'to print the version: ts-play --version'],
-]);
+/** A shorter word, such as `lb`, is more likely a host pattern than a misspelled command. */
+const MIN_TYPO_LENGTH = 4;
 
 /**
- * Explains a command that users know from other tools, unless the user has a playbook of that name.
+ * Explains a misspelled command or a command of another tool, unless the user has a playbook of that name.
  * @throws PlayError `input`
  */
-export function rejectUnknownCommand(word: string): void {
-  const next = ALTERNATIVES.get(word);
+export function rejectUnknownCommand([word = '', argument = '']: readonly string[]): void {
+  const next = alternativeTo(word, argument) ?? correctionOf(word);
   if (next !== undefined && !existsSync(`${word}.ts`)) throw inputError(`unknown command: ${word}`, { next });
+}
+
+/** What to type instead of another tool's command. The advice keeps the run or playbook that the user named. */
+function alternativeTo(word: string, argument: string): string | undefined {
+  const playbook = /^[\w./-]+\.\w+$/.test(argument) ? argument : 'PLAYBOOK';
+  const undo = /^[\da-f]+$/.test(argument)
+    ? `to roll back that run: ts-play undo ${argument}`
+    : 'to roll back the last run: ts-play undo';
+  const check = `for a dry run: ts-play ${playbook} --check`;
+  return new Map([
+    ['rollback', undo],
+    ['revert', undo],
+    ['dry-run', check],
+    ['check', check],
+    ['run', `give the playbook without a command: ts-play ${playbook}`],
+    ['history', 'to list earlier runs: ts-play runs'],
+    ['version', 'to print the version: ts-play --version'],
+  ]).get(word);
+}
+
+function correctionOf(word: string): string | undefined {
+  if (word.length < MIN_TYPO_LENGTH || /[^a-z]/.test(word) || existsSync(word)) return undefined;
+  if (COMMANDS.some(({ name }) => name === word)) return undefined;
+  const meant = COMMANDS.find(({ name, hidden }) => !hidden && isSlip(word, name));
+  return meant && `did you mean ts-play ${meant.name}?`;
+}
+
+/**
+ * Only the command in the first argument is loaded. In any other position, a command would do nothing.
+ * @throws PlayError `input`
+ */
+export function rejectMisplacedCommand(name: string, [first]: readonly string[]): void {
+  if (name === first) return;
+  throw inputError(`the command ${name} must be the first argument`, {
+    next: `put the options after it: ts-play ${name} OPTIONS`,
+  });
 }

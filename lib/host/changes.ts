@@ -13,8 +13,8 @@ import {
   isDead,
   type Patience,
   stillUnderway,
+  summarizeUnderway,
   waitScript,
-  worthNaming,
 } from './lease/busy.ts';
 import { CAVEATS, IDENTITY, REFUSED } from './lease/guard.ts';
 import type { BatchResult } from './shell/shell.ts';
@@ -165,7 +165,7 @@ export class HostChanges {
     if (!waits && found.some(({ task }) => task !== undefined)) return false;
     const isLost = found.every(({ isAbandoned }) => isAbandoned);
     if (waits || (isLost && !found.every(isDead)))
-      onWait(`waiting for the end of ${worthNaming(found).map(describeUnderway).join(' and ')}`);
+      onWait(`waiting for the end of ${summarizeUnderway(found)}`);
     const seconds = waits ? WAIT_SECONDS : isLost ? LOST_SECONDS : CLOSING_SECONDS;
     for (;;) {
       const part = { id: 'wait', script: waitScript(found, seconds) };

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
+import { nameOption } from '../connection/lab/names.ts';
 import { relayDelay } from '../connection/lab/relay-client.ts';
 import { inputError } from '../util/errors.ts';
 import { existingLab, type Lab, systemOf } from './description.ts';
@@ -53,7 +54,7 @@ export async function delayLab(labName: string, milliseconds: number): Promise<n
   return relayDelay(paths.relaySocket, milliseconds).catch((cause: Error) => {
     throw inputError(`lab ${labName}'s relay does not answer`, {
       why: cause.message,
-      next: 'start it again: ts-play lab up',
+      next: `start it again: ts-play lab up${nameOption(labName)}`,
       cause,
     });
   });

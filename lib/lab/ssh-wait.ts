@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import ssh2 from 'ssh2';
 import { labEndpoint } from '../connection/lab/endpoint.ts';
+import { nameOption } from '../connection/lab/names.ts';
 import type { LabPaths } from '../connection/lab/paths.ts';
 import { attempts } from '../util/attempts.ts';
 import { PlayError } from '../util/errors.ts';
@@ -46,7 +47,7 @@ async function logIn(lab: LabPaths, host: string, privateKey: string, hostKey: s
         hostVerifier: (key: Buffer) => {
           const isRight = hostKey.startsWith(`ssh-ed25519 ${key.toString('base64')} `);
           // The key will not change: don't wait for the timeout.
-          if (!isRight) reject(wrongKey(host));
+          if (!isRight) reject(wrongKey(lab, host));
           return isRight;
         },
       });
@@ -59,11 +60,15 @@ async function logIn(lab: LabPaths, host: string, privateKey: string, hostKey: s
   }
 }
 
-function wrongKey(host: string): PlayError {
+function howToRecreate({ name }: LabPaths): string {
+  return `create new hosts: ts-play lab down${nameOption(name)}, then ts-play lab up${nameOption(name)}`;
+}
+
+function wrongKey(lab: LabPaths, host: string): PlayError {
   return new PlayError({
     kind: 'failed',
     what: `${host} presents a host key that differs from the one that the lab created`,
-    next: 'create new hosts: ts-play lab down, then ts-play lab up',
+    next: howToRecreate(lab),
   });
 }
 
@@ -76,7 +81,7 @@ async function bootFailure(lab: LabPaths, host: string, died: boolean, trouble: 
       ? `${host} stopped during its boot`
       : `waiting for SSH on ${host} timed out after ${bootSeconds} s`,
     why: `${trouble.message}\nThe end of its console (${lab.host(host).console}):\n${end}`,
-    next: 'ts-play lab down, then ts-play lab up',
+    next: howToRecreate(lab),
     cause: trouble,
   });
 }

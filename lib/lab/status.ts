@@ -60,7 +60,7 @@ export function formatStatus(status: LabStatus): string {
   const option = nameOption(status.name);
   const delay =
     status.delay === undefined
-      ? 'the relay does not answer: type ts-play lab up'
+      ? `the relay does not answer: type ts-play lab up${option}`
       : `${status.delay} ms added to each round trip from the controller`;
   return [
     `lab ${status.name}: ${status.hosts.length} hosts, Debian ${status.release}`,

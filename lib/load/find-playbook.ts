@@ -74,7 +74,7 @@ function missing(given: string, path: string): PlayError {
   return inputError(`no such playbook: ${given}`, {
     next: meant
       ? `did you mean ${meant}?`
-      : `give the path of a .ts file${/[./]/.test(given) ? '' : `\nto run a command on hosts: ts-play exec ${given} -i hosts.yml -- uptime`}`,
+      : `give the path of a .ts file${/[./]/.test(given) ? '' : `\nto run a command on hosts: ts-play exec ${given} -i inventory.yml -- uptime`}`,
   });
 }
 

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseSync, Visitor } from 'oxc-parser';
 import { COMMANDS } from '../../lib/cli/commands.ts';
 import { packageRoot } from '../../lib/util/package.ts';
+import { manualPages } from '../support/manual.ts';
 import { Workplace } from './command.ts';
 
-/** The demo runs in a clone of the repository, and its advice is for that directory. */
-const DEMO = 'roles/program.ts';
 const TARGET = `[\\w/-]+\\.ts|(?:lab|vault|ansible) [a-z][a-z-]+|${COMMANDS.map(({ name }) => name).join('|')}`;
 /** A playbook or command, followed by options with at most one value each, and by placeholders. */
 const COMMAND = new RegExp(
@@ -18,13 +17,23 @@ const COMMAND = new RegExp(
 /** The string and template literals of a source file. An interpolated value becomes `VALUE`. */
 function stringsIn(file: string): string[] {
   const source = readFileSync(join(packageRoot, file), 'utf8');
-  if (!source.includes('ts-play ')) return [];
+  if (!/ts-play |docs\//.test(source)) return [];
   const strings: string[] = [];
   new Visitor({
     Literal: ({ value }) => strings.push(String(value)),
     TemplateLiteral: ({ quasis }) => strings.push(quasis.map(({ value }) => value.cooked).join('VALUE')),
   }).visit(parseSync(file, source).program);
   return strings;
+}
+
+function allMessages(): string {
+  return ['lib', 'roles', 'playbooks']
+    .flatMap((top) =>
+      readdirSync(join(packageRoot, top), { recursive: true }).map((file) => `${top}/${file}`),
+    )
+    .filter((file) => file.endsWith('.ts'))
+    .flatMap(stringsIn)
+    .join('\n');
 }
 
 function commandsIn(text: string) {
@@ -38,8 +47,10 @@ function commandsIn(text: string) {
 describe('the commands that messages advise, in a project from init', function () {
   this.timeout(300_000);
   let place: Workplace;
+  let messages: string;
   const helps = new Map<string, string>();
   before(async () => {
+    messages = allMessages();
     place = new Workplace();
     const init = 'init --template rabbitmq --brokers a,b,c --proxies a,b --vip 192.0.2.200/24 --no-host-keys';
     const { code, stderr } = await place.run(...init.split(' '));
@@ -71,15 +82,37 @@ describe('the commands that messages advise, in a project from init', function (
   });
 
   it('are valid', async () => {
-    const text = ['lib', 'roles', 'playbooks']
-      .flatMap((top) =>
-        readdirSync(join(packageRoot, top), { recursive: true }).map((file) => `${top}/${file}`),
-      )
-      .filter((file) => file.endsWith('.ts') && file !== DEMO)
-      .flatMap(stringsIn)
-      .join('\n');
-    assert.ok(commandsIn(text).length > 100);
-    assert.deepEqual(await invalidIn(text), []);
+    assert.ok(commandsIn(messages).length > 100);
+    assert.deepEqual(await invalidIn(messages), []);
+  });
+
+  it('name only the inventory file that the project has', () => {
+    const files = messages.match(/(?<=ts-play .* -i )[\w/]+\.yml/g);
+    assert.deepEqual([...new Set(files)], ['inventory.yml']);
+  });
+
+  it('pass on the name of the lab that they start or remove', () => {
+    assert.equal(messages.match(/ts-play lab (up|down)(?!VALUE| --name).*/g), null);
+  });
+
+  it('refer only to manual pages that exist', () => {
+    const pages = messages.match(/\bdocs\/[\w/-]+\.md/g) ?? assert.fail('no message names a page');
+    assert.deepEqual(
+      pages.filter((page) => !existsSync(join(packageRoot, page))),
+      [],
+    );
+  });
+
+  it('are valid in the manual', async () => {
+    const shipped = readdirSync(join(packageRoot, 'playbooks'));
+    const lines = ['README.md', ...manualPages()]
+      .flatMap((page) => readFileSync(join(packageRoot, page), 'utf8').split('`'))
+      .flatMap(commandsIn)
+      .filter(({ target }) => !target.endsWith('.ts') || shipped.includes(target))
+      // A playbook's help lists the options for Temporal only after --temporal.
+      .map(({ line }) => line.replace(/(?<= --temporal) .*/, ''));
+    assert.ok(lines.length > 100);
+    assert.deepEqual(await invalidIn(lines.join('\n')), []);
   });
 
   for (const playbook of readdirSync(join(packageRoot, 'playbooks'))) {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { FORKS } from '../../lib/run/schedule/play-hosts.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { Workplace } from './command.ts';
 
@@ -41,9 +42,35 @@ describe('help', () => {
     });
   }
 
+  it('accepts the topic after --help', async () => {
+    assert.match((await place.run('--help', 'undo')).stdout, /^Usage: ts-play undo /);
+  });
+
+  it('states the real default of --forks', async () => {
+    const { stdout } = await place.run('--help');
+    assert.equal(/--forks [^(]*\(default:\s+(\d+)/.exec(stdout)?.[1], String(FORKS));
+  });
+
+  it('keeps a long example on one line', async () => {
+    const example = `-e note=${'x'.repeat(60)} --check`;
+    place.write({
+      'long.mjs': `import { definePlaybook } from 'ts-play';
+export default definePlaybook({ examples: ['${example}'], plays: [{ name: 'p', hosts: 'all', tasks: [] }] });`,
+    });
+    const { stdout } = await place.run('long.mjs', '--help');
+    assert.ok(stdout.includes(`\n  ts-play long.mjs ${example}\n`), stdout);
+  });
+
   for (const [typed, advice] of [
     ['rollback', 'ts-play undo'],
-    ['rollback 42 --yes', 'ts-play undo'],
+    ['rollback 42 --yes', 'ts-play undo 42'],
+    ['run shop.ts', 'ts-play shop.ts'],
+    ['check shop.ts', 'ts-play shop.ts --check'],
+    ['help undoo', 'did you mean ts-play undo?'],
+    ['-i inventory.yml undo', 'undo must be the first argument'],
+    ['-v ping all', 'ping must be the first argument'],
+    ['undo --resume 1', '--resume does not select the run'],
+    ['apply plan.json --dry-run', 'no option for a dry run'],
     ['site.ts --dry-run', '--check'],
     ['undo --dry-run', '--check'],
   ] as const) {

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { Command } from 'commander';
 import { loadInventory } from '../../inventory/load.ts';
 import { loadPlaybook } from '../../load/load-playbook.ts';
@@ -52,7 +52,10 @@ async function runDemo(lab: string, demo: Demo, shipped: Shipped): Promise<numbe
   if (status.exitCode !== 0) return status.exitCode;
   heading('What to try next');
   const isDefault = lab === 'lab';
-  print(demo.next(isDefault ? '' : ` --name ${lab}`, isDefault ? '' : ` -e lab_name=${lab}`).join('\n'));
+  const pathOf = (file: string): string => relative('.', join(packageRoot, file));
+  print(
+    demo.next(isDefault ? '' : ` --name ${lab}`, isDefault ? '' : ` -e lab_name=${lab}`, pathOf).join('\n'),
+  );
   return 0;
 
   async function runOnLab(lab: string, path: string): Promise<RunResult> {

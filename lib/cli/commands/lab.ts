@@ -1,4 +1,5 @@
 import { Command, Option } from 'commander';
+import { nameOption } from '../../connection/lab/names.ts';
 import {
   bare,
   type Profile,
@@ -85,7 +86,7 @@ export function labCommand(): Command {
   onHost(lab, 'cut', 'disconnect a host from the network', async (name, host) => {
     const { cutHost } = await import('../../lab/faults.ts');
     await cutHost(name, host);
-    return `${host} is disconnected; ts-play lab heal ${host} connects it again`;
+    return `${host} is disconnected; ts-play lab heal ${host}${nameOption(name)} connects it again`;
   });
   onHost(lab, 'heal', 'connect a host to the network again', async (name, host) => {
     const { healHost } = await import('../../lab/faults.ts');
@@ -95,7 +96,7 @@ export function labCommand(): Command {
   onHost(lab, 'kill', 'power a host off without a shutdown', async (name, host) => {
     const { killLabHost } = await import('../../lab/faults.ts');
     await killLabHost(name, host);
-    return `${host} is powered off; ts-play lab start ${host} boots it again`;
+    return `${host} is powered off; ts-play lab start ${host}${nameOption(name)} boots it again`;
   });
   onHost(lab, 'start', 'boot a host again with the same disk, and wait for SSH', async (name, host) => {
     const { startLabHost } = await import('../../lab/faults.ts');

@@ -1,6 +1,6 @@
 const SETTING = (name: string) => `write it as a variable: -e ${name}=…`;
 const MODULE =
-  'to run a command on hosts: ts-play exec PATTERN -i hosts.yml -- uptime\ninstead of modules: ts-play ping, facts, copy and fetch';
+  'to run a command on hosts: ts-play exec PATTERN -i inventory.yml -- uptime\ninstead of modules: ts-play ping, facts, copy and fetch';
 
 /** What replaces the options of Ansible and other tools that ts-play does not have. */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
@@ -15,14 +15,20 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   '--ssh-common-args': SETTING('ansible_ssh_common_args'),
   '--ssh-extra-args': SETTING('ansible_ssh_extra_args'),
   '--force-handlers': 'for Ansible playbooks and roles, set ANSIBLE_FORCE_HANDLERS=true',
-  '--flush-cache': "to clear Ansible's fact cache: ansible all -i hosts.yml -m meta -a clear_facts",
-  '--dry-run': 'for a dry run, use --check',
+  '--flush-cache': "to clear Ansible's fact cache: ansible all -i inventory.yml -m meta -a clear_facts",
   '--rollback': 'to roll back the last run: ts-play undo',
   '--detach': 'only runs on Temporal can be detached: add --temporal ADDRESS',
   '--playbook-dir': 'start ts-play in that directory',
 };
 
-/** The advice for an option that people know from another tool. */
-export function replacementOf(option: string): string | undefined {
+/**
+ * The advice for an option that people know from another tool.
+ * @param known the names of the command's own options
+ */
+export function replacementOf(option: string, known: readonly string[]): string | undefined {
+  if (option === '--dry-run')
+    return known.includes('check')
+      ? 'for a dry run, use --check'
+      : 'this command has no option for a dry run';
   return Object.hasOwn(REPLACEMENTS, option) ? REPLACEMENTS[option] : undefined;
 }

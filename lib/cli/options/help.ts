@@ -25,12 +25,12 @@ const COMMAND_GROUPS = {
 };
 
 const EXAMPLES = `Examples:
-  ts-play init                                create a project
-  ts-play site.ts -i hosts.yml -C -D          dry run, with diffs
-  ts-play site.ts -i hosts.yml                make the changes
-  ts-play site.ts -i hosts.yml -l web1 -b     only on web1, as root
-  ts-play site.ts -i hosts.yml -e port=8080   override a variable
-  ts-play help plan                           help for a command or playbook`;
+  ts-play init                                    create a project
+  ts-play site.ts -i inventory.yml -C -D          dry run, with diffs
+  ts-play site.ts -i inventory.yml                make the changes
+  ts-play site.ts -i inventory.yml -l web1 -b     only on web1, as root
+  ts-play site.ts -i inventory.yml -e port=8080   override a variable
+  ts-play help plan                               help for a command or playbook`;
 
 /** The last paragraph in the help of `ts-play` and of each playbook. */
 export const EXIT_CODES = `Exit codes: ${EXIT.ok} ok, ${EXIT.input} usage or input error, ${EXIT.failed} hosts failed, ${EXIT.unreachable} hosts unreachable,
@@ -82,7 +82,8 @@ export function withFoldedHelp(command: Command): Command {
       const paragraphs = text.replaceAll(/^\S.*(?:\n\S.*)*/gm, (lines) =>
         lines.search('\n|$') > COLUMNS ? fold(lines.replaceAll('\n', ' '), columns, 0) : lines,
       );
-      process.stdout.write(fold(paragraphs, columns));
+      // A wrapped example would be pasted as two commands, and the first might lack --check.
+      process.stdout.write(paragraphs.replaceAll(/^(?! {2}ts-play ).+/gm, (line) => fold(line, columns)));
     },
   });
 }

@@ -91,7 +91,7 @@ export function refuseOption(program: Command, word: string): never {
   const [flag = word] = word.split('=');
   const known = program.options.flatMap(({ long, hidden }) => (long && !hidden ? long.slice(2) : []));
   const close = flag.startsWith('--') ? nearest(flag.slice(2), [...known, 'help']) : undefined;
-  const advice = replacementOf(flag) ?? (close && `(Did you mean --${close}?)`);
+  const advice = replacementOf(flag, known) ?? (close && `(Did you mean --${close}?)`);
   return program.error(`error: unknown option '${flag}'${advice === undefined ? '' : `\n${advice}`}`, {
     code: 'commander.unknownOption',
   });

@@ -15,6 +15,16 @@ export function describeUnderway({ who, process, playbook, task, since, pid }: U
   return `${what}, run by ${who} (process ${process}), since ${since}; process ${pid} on the host`;
 }
 
+/** A run with many local hosts has a process for each host, which would fill the screen. */
+const MAX_NAMED = 3;
+
+/** Describes the first few processes that a run waits for, in one line. */
+export function summarizeUnderway(found: readonly Underway[]): string {
+  const all = worthNaming(found).map(describeUnderway);
+  const rest = all.length > MAX_NAMED ? [`${all.length - MAX_NAMED} more`] : [];
+  return [...all.slice(0, MAX_NAMED), ...rest].join(' and ');
+}
+
 /** What the user can do about runs that block this one. */
 export function howToEnd(found: readonly Underway[]): string {
   const groups = [...new Set(found.map(({ group }) => -group))];

@@ -16,9 +16,9 @@ interface ExecFlags extends AdHocFlags {
 const EXAMPLES = `
 A single argument is run by the host's shell. Several arguments are run as a program and its arguments.
 
-  ts-play exec web -i hosts.yml -- systemctl status nginx
-  ts-play exec web -i hosts.yml 'df -h | grep /var'
-  ts-play exec web -i hosts.yml -b --script fix.sh -- --force`;
+  ts-play exec web -i inventory.yml -- systemctl status nginx
+  ts-play exec web -i inventory.yml 'df -h | grep /var'
+  ts-play exec web -i inventory.yml -b --script fix.sh -- --force`;
 
 /** `ts-play exec`. */
 export function execCommand(context: CommandContext): Command {
@@ -56,7 +56,7 @@ async function scriptOf(
     return { script: fileScript(file, content, words), title: [file, ...words].join(' ') };
   }
   if (words.join('').trim() === '' && !listHosts) {
-    throw inputError('no command given', { next: 'ts-play exec PATTERN -i hosts.yml -- uptime' });
+    throw inputError('no command given', { next: 'ts-play exec PATTERN -i inventory.yml -- uptime' });
   }
   refuseTemplates(words);
   return { script: commandScript(words), title: words.join(' ') };
@@ -105,7 +105,7 @@ function refuseAmbiguous(words: readonly string[], args: readonly string[]): voi
 
 function misplaced(what: string, words: readonly string[]): PlayError {
   return inputError(what, {
-    next: `put -- before the command: ts-play exec PATTERN -i hosts.yml -- ${words.join(' ')} …`,
+    next: `put -- before the command: ts-play exec PATTERN -i inventory.yml -- ${words.join(' ')} …`,
   });
 }
 

@@ -14,7 +14,7 @@ export function reportCommand(): Command {
       'after',
       `
 The page has diffs if the run had -D or --report.
-To write the page at the end of a run: ts-play site.ts -i hosts.yml --report run.html`,
+To write the page at the end of a run: ts-play site.ts -i inventory.yml --report run.html`,
     )
     .action(async (given: string | undefined, { out }: { readonly out?: string }) => {
       if (out === undefined && process.stdout.isTTY)

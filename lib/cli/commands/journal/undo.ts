@@ -48,6 +48,10 @@ export function undoCommand({ args, exit }: CommandContext): Command {
     .action(async (run: string | undefined, given: AdHocFlags & UndoFlags) => {
       const { yes, force, within, loginUser: user, loginPort: port, loginAddress: address, ...flags } = given;
       const login = (user ?? port ?? address) === undefined ? undefined : { user, port, address };
+      if (flags.resume !== undefined)
+        writeErr(
+          'warning: --resume does not select the run to roll back; to select a run: ts-play undo RUN\n',
+        );
       let isUnasked = false;
       const approve = async (proposals: readonly UndoProposal[]) => {
         writeErr(`${proposals.flatMap(linesOf).map(printable).join('\n')}\n`);
