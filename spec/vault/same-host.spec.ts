@@ -87,6 +87,22 @@ describe('an encrypted file of variables', function () {
       assert.deepEqual(host, [{ name: 'out', text: 'k7-example', mode: '600' }]);
     });
 
+  for (const content of AS_SECRET)
+    it(`still works as a Secret on the command line in ${content}`, async () => {
+      place.write({
+        key: 'example',
+        'hosts.yml': HOSTS,
+        'group_vars/all.yml': await encryptVault('password: k7-example', vault),
+        'site.ts': `import { file, Secret, secret, sh } from 'ts-play';
+          export default { plays: [{ name: 'p', hosts: 'all', tasks: ({ vars: { password } }) =>
+            [file({ path: '${place.path('out')}', content: ${content} })] }] };`,
+      });
+      const options = ['-i', 'hosts.yml', '--vault-password-file', 'key', '--no-type-check'];
+      const { code, stdout, stderr } = await place.run('site.ts', ...options);
+      assert.equal(code, 0, stdout + stderr);
+      assert.equal(readFileSync(place.path('out'), 'utf8'), 'k7-example');
+    });
+
   it('makes no other string a Secret', async () => {
     const { host } = await deploy(
       projectWith('content: `${typeof "a".reveal === "function"} ${"a" instanceof Secret}`'),

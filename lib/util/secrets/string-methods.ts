@@ -1,5 +1,6 @@
 // Released programs call `vars.password.reveal()` on an untyped string of an encrypted file, while `vars.state === 'absent'` needs a
 // primitive string. Only the prototype of strings can serve both. For all other strings these properties are undefined.
+import { types } from 'node:util';
 import { isUntypedValue } from './plain-values.ts';
 import { Secret } from './secret.ts';
 
@@ -10,7 +11,9 @@ export function addSecretMethods(): void {
     Reflect.defineProperty(String.prototype, name, {
       configurable: true,
       get(this: unknown): unknown {
-        return isUntypedValue(this) ? Secret.prototype[name].bind(new Secret(this)) : undefined;
+        // A bundle may not be in strict mode, and then `this` is a String object.
+        const text = types.isStringObject(this) ? this.valueOf() : this;
+        return isUntypedValue(text) ? Secret.prototype[name].bind(new Secret(text)) : undefined;
       },
       set(this: object, value: unknown): void {
         Reflect.defineProperty(Object(this), name, { value, configurable: true, writable: true });
