@@ -1,3 +1,4 @@
+import { limitHosts } from '../inventory/patterns/patterns.ts';
 import { undoName } from '../model/play.ts';
 import type { RunEvent } from '../model/results/events.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
@@ -17,7 +18,8 @@ const NEXT = 'make a new plan';
  */
 export function runOfPlan(plan: RecordedRun, isLimited: boolean): typeof execute {
   const planned = plan.events.map(({ event }) => event);
-  return async (playbook, options) => {
+  return async (playbook, given) => {
+    const options = isLimited && plan.start.limit !== undefined ? withinPlan(given, hostsOf(planned)) : given;
     const other = OtherVersion.of(plan, options);
     const now: RunEvent[] = [];
     const check = { check: true, write: false, basis: true, diff: true, scripts: false };
@@ -55,6 +57,19 @@ export function runOfPlan(plan: RecordedRun, isLimited: boolean): typeof execute
     for (const event of now) onEvent(event);
     return checked;
   };
+}
+
+/** The limit of `apply` replaces the limit of the plan, but must not add hosts. @throws PlayError `input` if no host is left */
+function withinPlan(options: RunOptions, planned: ReadonlySet<string>): RunOptions {
+  const { inventory, limit = 'all' } = options;
+  const selected = limitHosts([...inventory.hosts.keys()], limit, inventory);
+  const kept = selected.filter((host) => planned.has(host));
+  if (kept.length === selected.length) return options;
+  if (kept.length === 0)
+    throw inputError(`the limit "${limit}" matches no host of the plan`, {
+      next: `${NEXT} for these hosts, or run without --limit`,
+    });
+  return { ...options, limit: kept.join(',') };
 }
 
 /** The hosts that are not as the plan expects them, with the reason. @param maker names another ts-play that made it */

@@ -98,6 +98,20 @@ describe('a plan', function () {
     );
   });
 
+  for (const limit of ['all', 'one'])
+    it(`stays within its own limit with --limit ${limit}`, async () => {
+      await plan('--limit', 'one');
+      const { code } = await apply('--limit', limit);
+      assert.deepEqual([code, read('one.motd'), read('two.motd')], [0, 'hello\n', undefined]);
+    });
+
+  it('rejects a limit that selects none of its hosts', async () => {
+    await plan('--limit', 'one');
+    const { code, stderr } = await apply('--limit', 'two');
+    assert.equal(code, 1);
+    assert.match(stderr, /the limit "two" matches no host of the plan/);
+  });
+
   it('needs the same playbook and hosts; --limit chooses some of them', async () => {
     await plan();
     place.write({ 'hosts.yml': hosts('one: ') });

@@ -127,3 +127,31 @@ describe('the state in the plan of another ts-play', () => {
     assert.ok(!isFound({ entry: { kind: 'file' }, rules: [] }));
   });
 });
+
+describe('the plan of a ts-play for which the strings of encrypted files were Secret objects', function () {
+  this.timeout(180_000);
+  const place = new Workplace();
+  after(() => place.dispose());
+
+  it('is applied', async () => {
+    const key = ['--vault-password-file', 'key'];
+    place.write({
+      key: 'example',
+      'hosts.yml': hosts('one'),
+      'vars.yml': 'token: !secret tok-123456',
+      'site.mjs': `import { file } from 'ts-play';
+        export default { plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }) =>
+          [file({ path: process.cwd() + '/out', content: vars.token })] }] };`,
+    });
+    await place.run('plan', 'site.mjs', '-i', 'hosts.yml', '-e', '@vars.yml', '-o', 'plan.json');
+    const plan = readFileSync(place.path('plan.json'), 'utf8');
+    place.write({
+      'plan.json': plan.replaceAll(/"(script|build)":"\w+"/g, '"$1":"other"'),
+      'vars.yml': 'token: tok-123456',
+    });
+    await place.run('vault', 'encrypt', 'vars.yml', ...key);
+    const { code, stdout, stderr } = await place.run('apply', 'plan.json', ...key);
+    assert.equal(code, 0, stdout + stderr);
+    assert.equal(readFileSync(place.path('out'), 'utf8'), 'tok-123456');
+  });
+});
