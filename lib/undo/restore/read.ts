@@ -11,6 +11,8 @@ import { fromFormat1 } from './format-1.ts';
 export interface Store {
   /** Empty if there is none. */
   readonly directory: string;
+  /** The boot id, device and inode of the directory. They differ on a clone of the machine. */
+  readonly identity: string;
   readonly runs: readonly StoredRun[];
   /** Whether root has records that this user can't read. */
   readonly hasRoots: boolean;
@@ -48,13 +50,13 @@ export function storeFact(custom: string | undefined): Fact<Store> {
     fresh: true,
     script: sh`${findStore(custom)}
 [ -n "$store" ] || [ -z "$unsafe" ] || { printf '%s: %s; its records may be forged\n' ${UNSAFE} "$unsafe" >&2; exit 1; }
-printf '%s\n' "$store"
+printf '%s\n' "$store" "$(cat /proc/sys/kernel/random/boot_id 2>/dev/null) $(stat -c %d:%i -- "$store" 2>/dev/null)"
 [ ! -d ${STORE} ] || [ -x ${STORE} ] || echo root
 [ -z "$store" ] || for run in "$store"/*/run; do [ ! -f "$run" ] || cat "$run"; done`,
     parse(reply) {
-      const [directory = '', ...rest] = linesOf(reply);
+      const [directory = '', identity = '', ...rest] = linesOf(reply);
       const runs = rest.filter((line) => /^\{.*\}$/.test(line)).map((line): StoredRun => JSON.parse(line));
-      return { directory, runs, hasRoots: rest[0] === 'root' };
+      return { directory, identity, runs, hasRoots: rest[0] === 'root' };
     },
   });
 }

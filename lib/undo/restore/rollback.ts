@@ -47,10 +47,16 @@ export class Rollback {
     const accounts = await this.load(target, context);
     if (accounts.length === 0) return new Map();
     if (this.#runs.length === 0) this.#selectRuns(context);
-    const plans = await this.#approvedPlans(accounts, context);
+    for (const { host, aliasOf } of accounts)
+      if (aliasOf)
+        context.warn(
+          `${host} is the same machine as ${aliasOf}, whose rollback includes the changes of both`,
+        );
+    const owners = accounts.filter(({ aliasOf }) => !aliasOf);
+    const plans = await this.#approvedPlans(owners, context);
     if (plans === undefined) return new Map();
     return new Map(
-      accounts.map((account) => {
+      owners.map((account) => {
         const plan = plans.get(account);
         return [
           account.host,
@@ -158,7 +164,7 @@ export class Rollback {
     // The engine assesses a task again if its first assessment throws.
     const isRepeated = this.#results.has(account);
     this.#results.set(account, { plan, result });
-    const accounts = this.#recordedOn(host);
+    const accounts = this.#recordedOn(host).filter(({ aliasOf }) => !aliasOf);
     const finished = accounts.flatMap((each) => this.#results.get(each) ?? []);
     if (finished.length < accounts.length) return undefined;
     const plans = [...this.#results].flatMap(([each, own]) => (each.host === host ? own.plan : []));

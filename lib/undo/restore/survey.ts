@@ -16,6 +16,8 @@ export interface Account {
   readonly store: Store;
   /** By the name of the run. */
   readonly records: ReadonlyMap<string, Records>;
+  /** Another inventory name of the same machine, which rolls back these records. */
+  readonly aliasOf?: string | undefined;
 }
 
 /** @param ids the runs to load; default: the newest run that the hosts have recorded */
@@ -34,7 +36,21 @@ export async function loadAccounts(
     const records = answers.flatMap((answer) => answer.get(host) ?? []);
     return { host, store, records: new Map(records.map((each) => [each.run.id, each])) };
   });
-  return Promise.all(accounts);
+  return withAliases(await Promise.all(accounts));
+}
+
+/** Inventory names of one machine share their records, and concurrent rollbacks of the same files would fail each other. */
+function withAliases(accounts: readonly Account[]): readonly Account[] {
+  const owners = new Map<string, string>();
+  return accounts.map((account) => {
+    const [entry] = [...account.records.values()].flatMap(({ entries }) => entries);
+    if (entry === undefined) return account;
+    // The name of an entry is random.
+    const key = `${account.store.identity} ${entry.prefix}`;
+    const aliasOf = owners.get(key);
+    owners.set(key, aliasOf ?? account.host);
+    return { ...account, aliasOf };
+  });
 }
 
 function newestFirst(stores: readonly Store[]): readonly StoredRun[] {
