@@ -10,6 +10,11 @@ if (args.length === 1 && (args[0] === '--version' || args[0] === '-V')) {
   const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
   console.log(version);
 } else {
+  // Node.js 12 cannot parse a top-level await, and would never reach the version check.
+  void launch();
+}
+
+async function launch() {
   const { prepareClone } = await import('./launch/setup.mjs');
   await prepareClone();
   const { start } = await import('./launch/start.mjs');

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { transformSync } from 'esbuild';
 import { packageRoot, version } from '../../lib/util/package.ts';
 
 /** Runs a script in a Node.js that reports this version. Like the real ones, 18 and 21 have no `getBuiltinModule`. */
@@ -18,7 +19,7 @@ function runOn(node: string, line: string): readonly [number | null, string] {
 
 describe('the version of Node.js', function () {
   this.timeout('1m');
-  const { engines } = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8'));
+  const { engines, scripts } = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8'));
   const oldest = String(/\d+\.\d+/.exec(engines.node));
   const REFUSED = [
     ['18.19.0', 'lib/bin.mjs demo --help', oldest],
@@ -26,6 +27,7 @@ describe('the version of Node.js', function () {
     ['18.19.0', 'spec/run.mjs no-such-part', oldest],
     ['20.18.3', 'lib/bin.mjs --version', oldest],
     ['21.7.3', 'lib/bin.mjs --version', '22.3'],
+    ['22.2.0', 'lib/bin.mjs --version', '22.3'],
   ] as const;
 
   for (const [node, line, needed] of REFUSED)
@@ -34,6 +36,17 @@ describe('the version of Node.js', function () {
         1,
         `ts-play needs Node.js ${needed} or later, but this is ${node}: get it from https://nodejs.org/en/download\n`,
       ]);
+    });
+
+  for (const file of ['lib/bin.mjs', 'lib/launch/node-version.mjs'])
+    it(`12 can parse ${file}`, () => {
+      const source = readFileSync(join(packageRoot, file), 'utf8');
+      assert.equal(transformSync(source, { target: 'node12.22' }).code, transformSync(source).code);
+    });
+
+  for (const name of ['test', 'build', 'prepare'])
+    it(`is checked before the script ${name} loads newer syntax`, () => {
+      assert.match(scripts[name], /^node lib\/launch\/node-version\.mjs && /);
     });
 
   for (const node of [`${oldest}.0`, '22.3.0', '24.0.0'])
