@@ -50,7 +50,8 @@ await runOnHosts(hostSpecs.filter(isOpen));
 if (parts.includes('node')) runOnOtherNodes();
 
 const hasPassed = results.every(({ failures }) => failures.length === 0);
-if (hasPassed) progress?.clear();
+// A run that skipped whole specs, for example without root, is not finished.
+if (hasPassed && results.every(({ passed, skipped }) => passed > 0 || skipped === 0)) progress?.clear();
 console.log(`\n${summary(results, process.uptime())}`);
 // Exit explicitly, so that a leftover handle can't keep the process alive. A pipe must get the whole summary first.
 process.stdout.write('', () => process.exit(hasPassed ? 0 : 1));
@@ -60,9 +61,14 @@ function chosenParts() {
   try {
     const missing = named.filter((file) => !files.includes(file));
     if (missing.length > 0) throw new Error(`there is no spec ${missing.join(', ')}`);
-    const chosen = partsOf(args.filter((word) => !word.endsWith('.spec.ts')));
+    const words = args.filter((word) => !word.endsWith('.spec.ts'));
+    const chosen = partsOf(words);
+    if (named.length === 0) return chosen;
     // `npm run spec -- FILE` passes the name of a part before the file.
-    return named.length > 0 ? [] : chosen;
+    const others = words.filter((word) => !['specs', 'e2e', 'life'].includes(word));
+    if (others.length > 0)
+      throw new Error(`${others.join(', ')} cannot be combined with spec files: run them separately`);
+    return [];
   } catch (error) {
     console.error(error instanceof Error ? error.message : error);
     process.exit(1);

@@ -82,6 +82,18 @@ describe('npm test -- rest', () => {
     assert.deepEqual([status, ran, totals], [0, ['two'], '2 passed, 0 failed']);
   });
 
+  it('continues with a spec that was skipped', () => {
+    writeSpec('two', 'this.skip()');
+    rest();
+    assert.deepEqual(rest().ran, ['two']);
+  });
+
+  it('fails if a spec is skipped in CI', () => {
+    writeSpec('two', "process.env.CI = 'true'; this.skip()");
+    const { status, totals } = rest();
+    assert.deepEqual([status, totals], [1, '1 passed, 1 failed']);
+  });
+
   it('repeats everything with afresh', () => {
     writeSpec('two', "throw new Error('planted')");
     rest();
