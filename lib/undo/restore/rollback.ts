@@ -1,5 +1,5 @@
 import type { Task } from '../../model/task.ts';
-import { fail } from '../../tasks/commands/messages.ts';
+import { debug, fail } from '../../tasks/commands/messages.ts';
 import { PlayError } from '../../util/errors.ts';
 import type { StoredRun } from '../store/format.ts';
 import { customStore } from '../store/location.ts';
@@ -47,16 +47,16 @@ export class Rollback {
     const accounts = await this.load(target, context);
     if (accounts.length === 0) return new Map();
     if (this.#runs.length === 0) this.#selectRuns(context);
-    for (const { host, aliasOf } of accounts)
-      if (aliasOf)
-        context.warn(
-          `${host} is the same machine as ${aliasOf}, whose rollback includes the changes of both`,
-        );
     const owners = accounts.filter(({ aliasOf }) => !aliasOf);
     const plans = await this.#approvedPlans(owners, context);
     if (plans === undefined) return new Map();
     return new Map(
-      owners.map((account) => {
+      accounts.map((account) => {
+        if (account.aliasOf)
+          return [
+            account.host,
+            [debug(`the rollback of ${account.aliasOf} includes this host, which is the same machine`)],
+          ];
         const plan = plans.get(account);
         return [
           account.host,
