@@ -1,8 +1,8 @@
-import { limitHosts } from '../inventory/patterns/patterns.ts';
 import { undoName } from '../model/play.ts';
 import type { RunEvent } from '../model/results/events.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { Proposal, RunOptions } from '../run/options.ts';
+import { withinLimit } from '../run/prepare/hosts-of.ts';
 import { execute } from '../run/run.ts';
 import { inputError, PlayError } from '../util/errors.ts';
 import { differenceOf, type Predicted, predictedBy, unplanned } from './compare.ts';
@@ -61,8 +61,8 @@ export function runOfPlan(plan: RecordedRun, isLimited: boolean): typeof execute
 
 /** The limit of `apply` replaces the limit of the plan, but must not add hosts. @throws PlayError `input` if no host is left */
 function withinPlan(options: RunOptions, planned: ReadonlySet<string>): RunOptions {
-  const { inventory, limit = 'all' } = options;
-  const selected = limitHosts([...inventory.hosts.keys()], limit, inventory);
+  const { inventory, limit } = options;
+  const selected = withinLimit([...inventory.hosts.values()], limit, inventory).map(({ name }) => name);
   const kept = selected.filter((host) => planned.has(host));
   if (kept.length === selected.length) return options;
   if (kept.length === 0)
