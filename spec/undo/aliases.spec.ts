@@ -32,6 +32,11 @@ describe('undo with two inventory names for one machine', () => {
     assert.deepEqual([exitCode, world().sh('cat a b log')], [0, 'old\nold\nreload'], said);
   });
 
+  it('reports one result for the machine', async () => {
+    const { events } = await world().undo({}, { inventory });
+    assert.equal(events.filter(({ type }) => type === 'report').length, 1);
+  });
+
   it('does not treat a copy of the records on another machine as shared', async () => {
     const connect = async ({ name }: { readonly name: string }) =>
       rewriting(world(), [['cat /proc/sys/kernel/random/boot_id', `echo ${name}`]]);

@@ -1,6 +1,8 @@
 import type { Task } from '../../model/task.ts';
-import { debug, fail } from '../../tasks/commands/messages.ts';
+import { check } from '../../tasks/commands/check.ts';
+import { fail } from '../../tasks/commands/messages.ts';
 import { PlayError } from '../../util/errors.ts';
+import { sh } from '../../util/sh.ts';
 import type { StoredRun } from '../store/format.ts';
 import { customStore } from '../store/location.ts';
 import { actionsOf, changesOf } from './actions.ts';
@@ -52,11 +54,7 @@ export class Rollback {
     if (plans === undefined) return new Map();
     return new Map(
       accounts.map((account) => {
-        if (account.aliasOf)
-          return [
-            account.host,
-            [debug(`the rollback of ${account.aliasOf} includes this host, which is the same machine`)],
-          ];
+        if (account.aliasOf) return [account.host, aliasTasks(account, context)];
         const plan = plans.get(account);
         return [
           account.host,
@@ -179,6 +177,12 @@ export class Rollback {
       });
     return failureOf(data, plans);
   }
+}
+
+/** An alias has nothing to roll back, but a host without any task would count as not finished. */
+function aliasTasks({ host, aliasOf }: Account, { warn }: Context): readonly Task[] {
+  warn(`${host} is the same machine as ${aliasOf}, whose rollback includes the changes of both`);
+  return [check({ that: `the records are shared with ${aliasOf}`, probe: sh`:`, holds: () => true })];
 }
 
 function guardError({ playbook, guard, isOwnGuard }: StoredRun): PlayError {
