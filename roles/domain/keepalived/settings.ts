@@ -182,7 +182,7 @@ export const keepalivedVars = {
       items: { type: 'string', pattern: '^/' },
       default: [],
       description:
-        'Unmanaged files that ts-play may replace, such as `/etc/keepalived/keepalived.conf`. Each file is backed up. Also list files that Keepalived will no longer read; they are not deleted. Only needed once',
+        'Unmanaged files that ts-play may replace, such as `/etc/keepalived/keepalived.conf`. Each file is backed up. If Keepalived currently loads another file with `-f`, list that file too, to confirm that Keepalived may stop reading it. That file is not deleted. Only needed once',
     },
   },
 } as const satisfies VarsSchema;
