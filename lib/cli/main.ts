@@ -34,7 +34,7 @@ export function main(args: readonly string[], shipped: Shipped): Promise<number>
 }
 
 async function runMain(args: readonly string[], shipped: Shipped): Promise<number> {
-  if (isHelpCommand(args)) return runMain([...args.slice(1), '--help'], shipped);
+  if (isHelpCommand(args)) return runMain([...helpTopic(args), '--help'], shipped);
   let exitCode = 0;
   // An unknown option may be a parameter of the playbook: hold all output back until that is known.
   const held: (readonly [NodeJS.WriteStream, string])[] = [];
@@ -89,6 +89,12 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
 /** Whether the arguments are `help`, `help TOPIC` or `--help TOPIC`. */
 function isHelpCommand([first = '', topic = '-']: readonly string[]): boolean {
   return first === 'help' || (['--help', '-h'].includes(first) && !topic.startsWith('-'));
+}
+
+/** The words between `help` and the first option. After an option or `--`, `--help` could be read as a value. */
+function helpTopic([, ...words]: readonly string[]): readonly string[] {
+  const end = words.findIndex((word) => word.startsWith('-'));
+  return end < 0 ? words : words.slice(0, end);
 }
 
 /** The playbook before an unknown option or `--help`: both may belong to the playbook. */

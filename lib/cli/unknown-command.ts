@@ -10,24 +10,27 @@ const MIN_TYPO_LENGTH = 4;
  * Explains a misspelled command or a command of another tool, unless the user has a playbook of that name.
  * @throws PlayError `input`
  */
-export function rejectUnknownCommand([word = '', argument = '']: readonly string[]): void {
-  const next = alternativeTo(word, argument) ?? correctionOf(word);
+export function rejectUnknownCommand([word = '', ...rest]: readonly string[]): void {
+  const next = alternativeTo(word, rest) ?? correctionOf(word);
   if (next !== undefined && !existsSync(`${word}.ts`)) throw inputError(`unknown command: ${word}`, { next });
 }
 
 /** What to type instead of another tool's command. The advice keeps the run or playbook that the user named. */
-function alternativeTo(word: string, argument: string): string | undefined {
+function alternativeTo(word: string, [argument = '', ...options]: readonly string[]): string | undefined {
   const playbook = /^[\w./-]+\.\w+$/.test(argument) ? argument : 'PLAYBOOK';
   const undo = /^[\da-f]+$/.test(argument)
     ? `to roll back that run: ts-play undo ${argument}`
-    : 'to roll back the last run: ts-play undo';
+    : 'to roll back the last run: ts-play undo\nto roll back an earlier run: ts-play undo RUN';
   const check = `for a dry run: ts-play ${playbook} --check`;
   return new Map([
     ['rollback', undo],
     ['revert', undo],
     ['dry-run', check],
     ['check', check],
-    ['run', `give the playbook without a command: ts-play ${playbook}`],
+    [
+      'run',
+      `give the playbook without a command: ts-play ${playbook}${options.length > 0 ? ' OPTIONS' : ''}`,
+    ],
     ['history', 'to list earlier runs: ts-play runs'],
     ['version', 'to print the version: ts-play --version'],
   ]).get(word);

@@ -46,6 +46,24 @@ describe('help', () => {
     assert.match((await place.run('--help', 'undo')).stdout, /^Usage: ts-play undo /);
   });
 
+  for (const typed of ['-h undo', 'help status.ts --report', 'help exec all -- true']) {
+    it(`runs nothing for ${typed}`, async () => {
+      const words = typed.split(' ');
+      const { stdout } = await place.run(...words);
+      assert.ok(stdout.startsWith(`Usage: ts-play ${words[1]} `), stdout);
+    });
+  }
+
+  it('passes on the options after --', async () => {
+    const typed = 'exec all -i a, -e ansible_connection=local -- echo -u --check';
+    assert.match((await place.run(...typed.split(' '))).stdout, /a \| -u --check/);
+  });
+
+  it("suggests the user's playbook before a command", async () => {
+    place.write({ 'revert.ts': '' });
+    assert.match((await place.run('revert')).stderr, /did you mean revert\.ts\?/);
+  });
+
   it('states the real default of --forks', async () => {
     const { stdout } = await place.run('--help');
     assert.equal(/--forks [^(]*\(default:\s+(\d+)/.exec(stdout)?.[1], String(FORKS));
@@ -65,6 +83,12 @@ export default definePlaybook({ examples: ['${example}'], plays: [{ name: 'p', h
     ['rollback', 'ts-play undo'],
     ['rollback 42 --yes', 'ts-play undo 42'],
     ['run shop.ts', 'ts-play shop.ts'],
+    ['run shop.ts --check', 'ts-play shop.ts OPTIONS'],
+    ['rollback --yes 42', 'ts-play undo RUN'],
+    ['site.ts -u --check', '-u needs a value'],
+    ['backup.ts --to -C', '--to needs a value'],
+    ['undo --yes --report --check', '--report needs a value'],
+    ['site.ts --become-password-file f', 'use -K'],
     ['check shop.ts', 'ts-play shop.ts --check'],
     ['help undoo', 'did you mean ts-play undo?'],
     ['-i inventory.yml undo', 'undo must be the first argument'],

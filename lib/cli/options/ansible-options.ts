@@ -14,6 +14,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   '--timeout': SETTING('ansible_timeout'),
   '--ssh-common-args': SETTING('ansible_ssh_common_args'),
   '--ssh-extra-args': SETTING('ansible_ssh_extra_args'),
+  '--become-password-file': 'use -K, and pipe the password to standard input',
   '--force-handlers': 'for Ansible playbooks and roles, set ANSIBLE_FORCE_HANDLERS=true',
   '--flush-cache': "to clear Ansible's fact cache: ansible all -i inventory.yml -m meta -a clear_facts",
   '--rollback': 'to roll back the last run: ts-play undo',

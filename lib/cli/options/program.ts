@@ -4,6 +4,7 @@ import { version } from '../../util/package.ts';
 import { nearest } from '../../util/text/nearest.ts';
 import { replacementOf } from './ansible-options.ts';
 import { withGroupedHelp } from './help.ts';
+import { rejectMissingValue } from './missing-value.ts';
 import { addTemporalOptions, positive } from './temporal-options.ts';
 import { addVaultOptions, several } from './vault-options.ts';
 
@@ -15,6 +16,7 @@ export function runProgram(args: readonly string[], params: readonly string[] = 
   const program = new Command('ts-play')
     .description('Runs a typed playbook on the hosts of an inventory.')
     .exitOverride()
+    .hook('preAction', (_, command) => rejectMissingValue(command, args))
     .enablePositionalOptions()
     .passThroughOptions(false)
     .argument(

@@ -27,7 +27,7 @@ interface Guards {
 /**
  * `unless`, `creates` and `removes` are guards: conditions for skipping the command. If you set several guards, the
  * command is skipped only when all are met. The guards must be met after the command has run, or the task fails. A
- * command without a guard runs every time.
+ * command without a guard must set `changedWhen` or `failedWhen`, and runs every time.
  */
 export type CommandWant = CommandBase &
   (
