@@ -11,7 +11,12 @@ if (args.length === 1 && (args[0] === '--version' || args[0] === '-V')) {
   console.log(version);
 } else {
   // Node.js 12 cannot parse a top-level await, and would never reach the version check.
-  void launch();
+  launch().catch((error) => {
+    // With --unhandled-rejections=warn, a rejected promise would end the process with exit code 0.
+    process.nextTick(() => {
+      throw error;
+    });
+  });
 }
 
 async function launch() {

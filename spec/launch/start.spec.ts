@@ -133,6 +133,16 @@ describe('start', () => {
     assert.match(stderr, /installed without being built[\s\S]*next: /);
   });
 
+  it('fails for a damaged program, even if Node.js ignores rejected promises', () => {
+    for (const file of ['lib/bin.mjs', 'lib/launch/node-version.mjs']) copyFileSync(file, join(root, file));
+    writeFileSync(join(root, 'lib/launch/setup.mjs'), 'export function prepareClone() {}');
+    writeFileSync(bundle('cli.cjs'), 'exports.main = (');
+    const args = ['--unhandled-rejections=none', join(root, 'lib/bin.mjs'), 'run'];
+    const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+    assert.equal(status, 1);
+    assert.match(stderr, /SyntaxError/);
+  });
+
   it('runs a changed program, even if its length is the same', () => {
     const path = compiled();
     writeFileSync(bundle('cli.cjs'), program('two'));
