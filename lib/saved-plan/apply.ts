@@ -37,6 +37,7 @@ export function runOfPlan(plan: RecordedRun, isLimited: boolean): typeof execute
       throw inputError(`hosts of the plan are missing: ${missing.join(', ')}`, {
         next: `${NEXT}, or choose hosts with --limit`,
       });
+    if (isLimited && hosts.size > 0 && missing.length === hostsOf(planned).size) throw noPlannedHost(options);
     const before = predictedBy(other?.events(now) ?? planned);
     const { predicted, warnings } = await withComparableSecrets(before, predictedBy(now), async () => {
       const again: RunEvent[] = [];
@@ -65,11 +66,14 @@ function withinPlan(options: RunOptions, planned: ReadonlySet<string>): RunOptio
   const selected = withinLimit([...inventory.hosts.values()], limit, inventory).map(({ name }) => name);
   const kept = selected.filter((host) => planned.has(host));
   if (kept.length === selected.length) return options;
-  if (kept.length === 0)
-    throw inputError(`the limit "${limit}" matches no host of the plan`, {
-      next: `${NEXT} for these hosts, or run without --limit`,
-    });
+  if (kept.length === 0) throw noPlannedHost(options);
   return { ...options, limit: kept.join(',') };
+}
+
+function noPlannedHost({ limit }: RunOptions): PlayError {
+  return inputError(`the limit "${limit}" matches no host of the plan`, {
+    next: `${NEXT} for these hosts, or run without --limit`,
+  });
 }
 
 /** The hosts that are not as the plan expects them, with the reason. @param maker names another ts-play that made it */

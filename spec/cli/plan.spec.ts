@@ -112,6 +112,21 @@ describe('a plan', function () {
     assert.match(stderr, /the limit "two" matches no host of the plan/);
   });
 
+  it('rejects a limit that selects only a host that was added later', async () => {
+    await plan();
+    place.write({ 'hosts.yml': hosts('one: , two: , three: ') });
+    const { code, stderr } = await apply('--limit', 'three');
+    assert.equal(code, 1);
+    assert.match(stderr, /the limit "three" matches no host of the plan/);
+  });
+
+  it('is applied to all its hosts with a wider limit', async () => {
+    place.write({ 'hosts.yml': hosts('one: , two: , three: ') });
+    await plan('--limit', 'one,two');
+    const { code } = await apply('--limit', 'all');
+    assert.deepEqual([code, read('one.motd'), read('two.motd')], [0, 'hello\n', 'hello\n']);
+  });
+
   it('needs the same playbook and hosts; --limit chooses some of them', async () => {
     await plan();
     place.write({ 'hosts.yml': hosts('one: ') });
