@@ -4,6 +4,20 @@ import { prepareClone } from '../../../lib/launch/setup.mjs';
 
 /** @typedef {import('../../temporal/support/fleet.ts').Fleet} Fleet */
 
+const support = new URL('../../../dist/spec/temporal/support', import.meta.url);
+
+/**
+ * Installs the Temporal server if it is missing.
+ * @returns {Promise<string>} the server's executable
+ */
+export async function installServer() {
+  await prepareClone({ specs: true });
+  const { NO_SERVER, temporalProgram } = await import(`${support}/server.js`);
+  const program = temporalProgram();
+  if (program === undefined) throw new Error(`runs on Temporal can't be measured: ${NO_SERVER}`);
+  return program;
+}
+
 /**
  * Calls `work` with a fleet whose server runs.
  * @template T
@@ -11,11 +25,7 @@ import { prepareClone } from '../../../lib/launch/setup.mjs';
  * @param {{ start?: string[], settings?: string[] }} options what starts ts-play, and further options of the server
  */
 export async function withFleet(work, { start, settings = [] } = {}) {
-  await prepareClone({ specs: true });
-  const support = new URL('../../../dist/spec/temporal/support', import.meta.url);
-  const { NO_SERVER, temporalProgram } = await import(`${support}/server.js`);
-  const program = temporalProgram();
-  if (program === undefined) throw new Error(`runs on Temporal can't be measured: ${NO_SERVER}`);
+  const program = await installServer();
   /** @type {Fleet} */
   const fleet = new (await import(`${support}/fleet.js`)).Fleet(program, start);
   try {

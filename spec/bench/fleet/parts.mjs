@@ -5,7 +5,7 @@ import { root } from '../lab.mjs';
 import { median, ratio } from '../measure.mjs';
 import { FORKS, HOSTS, manyHostsProject } from '../parts/many-hosts.mjs';
 import { row, times } from '../table.mjs';
-import { timed, withFleet } from './fleet.mjs';
+import { installServer, timed, withFleet } from './fleet.mjs';
 
 const SIMULATED = { hosts: 10_000, fewer: 1000, forks: 50, connectMs: 2000, lookMs: 500 };
 
@@ -34,6 +34,8 @@ export default definePlaybook({ connections: [simulated], plays: [{ name: 'many'
  */
 export async function fleetOverSsh({ lab, temp, rounds }) {
   const { playbook, many } = await manyHostsProject(lab, temp);
+  // The script runs in the lab's network, from which the server cannot be downloaded.
+  await installServer();
   const script = join(root, 'spec/bench/fleet/over-ssh.mjs');
   const { stdout } = await lab.enter([
     process.execPath,
