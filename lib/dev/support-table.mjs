@@ -7,17 +7,17 @@ import { pathToFileURL } from 'node:url';
 
 /** @type {Readonly<Record<keyof Table, string>>} */
 const ROWS = {
-  state: 'desired state: `file`, `packages`, `command` with a guard',
-  action: 'action: `action`, `command` without a guard',
+  state: 'idempotent tasks, such as `file` or `command` with `creates`',
+  action: 'actions (tasks that run every time)',
   call: '`ansibleModule`',
-  wait: 'wait: `until`, `waitForPort`',
+  wait: '`until`, `waitForPort`',
   download: '`fetchFile`',
   message: '`debug`, `fail`',
-  handler: 'handler',
+  handler: 'handlers',
   flush: '`flushHandlers`',
-  confirm: 'the login test of `confirmed`',
-  inProcess: 'inventory edit, as in `scale-out.ts`',
-  result: 'tasks from `withResult` of an action',
+  confirm: 'the test login at the end of `confirmed`',
+  inProcess: 'edits to the inventory file, as in `scale-out.ts`',
+  result: 'tasks that `withResult` builds from the output of an action',
   role: '`ansibleRole`',
 };
 
@@ -28,10 +28,16 @@ const COLUMNS = {
   plan: '`plan`',
   resume: '`resume`',
   undo: '`undo`',
-  confirmed: 'in `confirmed`',
-  on: '`on`',
+  confirmed: 'inside `confirmed`',
+  on: 'delegation (`on`)',
   temporal: 'Temporal',
 };
+
+/**
+ * The manual's wording for values whose internal names are unclear to users.
+ * @type {Readonly<Record<string, string>>}
+ */
+const VALUES = { 'no need': 'not needed', counted: 'not checked', listed: 'not restored' };
 
 /** @param {string} root the repository, with compiled code */
 export async function supportTable(root) {
@@ -39,7 +45,7 @@ export async function supportTable(root) {
   const head = ['kind', ...Object.values(COLUMNS)];
   const rows = Object.entries(ROWS).map(([kind, label]) => [
     label,
-    ...Object.keys(COLUMNS).map((column) => SUPPORT[kind][column]),
+    ...Object.keys(COLUMNS).map((column) => VALUES[SUPPORT[kind][column]] ?? SUPPORT[kind][column]),
   ]);
   return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }

@@ -250,8 +250,8 @@ export interface TaskOptions {
    */
   readonly ignoreFailure?: boolean;
   /**
-   * Run the task on this host of the inventory instead, like Ansible's `delegate_to`. The task keeps its position in
-   * the original host's task list, and its result is reported for that host.
+   * Run the task on this host of the inventory instead, like Ansible's `delegate_to`. The result is reported for the
+   * original host, and the task order does not change.
    */
   readonly on?: string;
   /** Run the task on one host, like `run_once`: the play's first host that had not failed before this step. */

@@ -12,7 +12,7 @@ export const proofParams = {
       maximum: 3600,
       default: 20,
       description:
-        'Duration of a fault in seconds. If an outage lasts this long, a longer fault may prolong it.',
+        'Duration of a fault in seconds. If the measured outage is equally long, the cluster may not have failed over.',
     },
     partition_seconds: {
       type: 'integer',
@@ -63,7 +63,7 @@ export const proofParams = {
       minimum: 1,
       maximum: 1000,
       default: 20,
-      description: 'Messages per second and publisher.',
+      description: 'Messages per second from each publisher.',
     },
     spare: {
       type: 'string',

@@ -10,7 +10,7 @@ import { askInstallation } from './installation.ts';
 import { askFronts } from './proxies/facts.ts';
 import { render } from './render.ts';
 
-/** Reads an existing cluster and reports an inventory with which `site.ts` changes nothing. Changes nothing itself. */
+/** Generates an inventory that matches an existing cluster. Changes nothing itself. */
 export const rabbitAdopt = defineRole({
   name: 'rabbit-adopt',
   selfContained: true,

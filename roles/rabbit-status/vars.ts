@@ -14,20 +14,19 @@ export const vars = {
       rabbit_status_queue_limits: {
         type: 'boolean',
         default: false,
-        description:
-          'Also list the queues that can grow until the disk is full: queues without a maximum length or size.',
+        description: 'Also list queues without a length or size limit, which can fill the disk.',
       },
     }),
     rabbit_status_clients: {
       type: 'string',
-      description: 'The group whose hosts try to connect as clients do. Default: all brokers and proxies.',
+      description:
+        'The inventory group from which client connections are tested. Default: all brokers and proxies.',
     },
     rabbit_status_accept: {
       type: 'array',
       items: { type: 'string', enum: ['cluster', 'queues', 'address'] },
       default: [],
-      description:
-        'Single points of failure that are accepted and not reported as problems: `cluster`, `queues`, `address`.',
+      description: 'Single points of failure that `status.ts` should not report as problems.',
     },
   },
 } as const satisfies VarsSchema;

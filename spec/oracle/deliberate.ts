@@ -13,17 +13,17 @@ interface Deliberate {
 
 export const deliberate: readonly Deliberate[] = [
   {
-    title: '`0777` is 777; `1_000`, `1:30` and `0b11` are strings',
-    reason: 'YAML 1.2. In Ansible they are 511, 1000, 90 and 3, which surprises people',
+    title: 'ts-play reads `0777` as decimal 777, and `1_000`, `1:30` and `0b11` as strings',
+    reason: 'ts-play uses YAML 1.2. Ansible uses YAML 1.1, and reads the numbers 511, 1000, 90 and 3',
     value: (ours, ansible) =>
       typeof ansible === 'number' &&
       ((typeof ours === 'string' && /^[-+]?\d[\d_:.b]*$/.test(ours)) ||
         (typeof ours === 'number' && ansible === Number.parseInt(String(ours), 8))),
   },
   {
-    title: '`0o17` is 15, `1e3` is 1000',
+    title: 'ts-play reads `0o17` as 15 and `1e3` as 1000',
     reason:
-      'YAML 1.2. In Ansible they are strings. A number with an exponent gives a warning: it may be the hash of a commit',
+      'both are numbers in YAML 1.2, but strings in Ansible. ts-play warns about `1e3`, which could be an unquoted commit hash',
     value: (ours, ansible) =>
       typeof ours === 'number' &&
       typeof ansible === 'string' &&
@@ -31,8 +31,8 @@ export const deliberate: readonly Deliberate[] = [
       Number(ansible) === ours,
   },
   {
-    title: 'a name in a pattern that matches nothing is an error',
-    reason: 'Ansible warns and ignores it: `all:!wbe` would run on the hosts that you wanted to exclude',
+    title: 'an unknown host or group in a pattern is an error',
+    reason: 'Ansible only warns, so a typo such as `all:!wbe` runs on the hosts that you wanted to exclude',
     other: ({ aspect, ours, warnings }) =>
       aspect === 'pattern' &&
       /no host or group is called|matches nothing/.test(errorOf(ours)) &&
@@ -51,20 +51,20 @@ export const deliberate: readonly Deliberate[] = [
     other: (difference, question) => /[&!][\da-f]*:[\da-f]*:/.test(patternOf(difference, question)),
   },
   {
-    title: 'a slice of a glob, such as `w*[0]`, counts each host once',
-    reason: 'Ansible counts a host again for each group and name that matches',
+    title: 'an index after a wildcard, as in `w*[1]`, selects from a list without duplicate hosts',
+    reason: 'Ansible lists a host twice if both its name and its group match',
     other: (difference, question) => /[*?][^,:]*\[-?\d/.test(patternOf(difference, question)),
   },
   {
-    title: '`-e` may have quotes around name and value, as in `"a=two words"`',
-    reason: 'Ansible sets a variable whose name begins with a quote',
+    title: '`-e` accepts literal quotes around a whole assignment, as in `"a=two words"`',
+    reason: 'Ansible treats the opening quote as part of the variable name',
     other: ({ aspect, subject, ours }, { extraVars = [] }) =>
       aspect === 'variable' &&
       extraVars.some((text) => text.startsWith("'")) &&
       (ours === 'two words' || subject.includes(": '")),
   },
   {
-    title: 'a host may have the name of a group',
+    title: 'a host and a group may have the same name',
     reason: 'Ansible warns, and then gives the variables of the host to the group',
     other: ({ warnings }) => warnings.some((text) => text.startsWith('Found both group and host')),
   },

@@ -15,9 +15,10 @@ import { keyFileAfter, keyFileLeaves, refuseWholeFile } from './key-resources.ts
 import { describeKey, formatKey, isComplete, type PublicKey, parseKey } from './public-key.ts';
 
 /**
- * When the task looks for an existing key, it ignores the key's options and comment. Whenever it changes a key, it
- * makes `~/.ssh` and `authorized_keys` private. It also corrects permissions that sshd would reject. The task follows
- * symbolic links in the home directory with the user's permissions, so a link cannot make root overwrite another file.
+ * When the task looks for an existing key, it ignores the key's options and comment. Whenever the task changes a
+ * key, it makes `~/.ssh` and `authorized_keys` private. It also corrects permissions that sshd would reject. The
+ * task follows symbolic links in the home directory with the user's permissions, so a link cannot make root
+ * overwrite another file.
  */
 export interface AuthorizedKeyWant {
   /** The account that the keys give access to. */

@@ -21,7 +21,7 @@ export interface ReplaceWant extends EditedFile {
    */
   readonly after?: string | RegExp | undefined;
   /**
-   * Replace only before the last match of this pattern. If `after` is set, the first match after that point is used.
+   * Replace only before the last match of this pattern. With `after`, replace only up to the next match instead.
    */
   readonly before?: string | RegExp | undefined;
 }

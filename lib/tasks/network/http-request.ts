@@ -24,8 +24,8 @@ export interface HttpRequest {
   /** The HTTP method, in upper case. Default `'GET'`. */
   readonly method?: string | undefined;
   /**
-   * The request headers. If a GET or HEAD is redirected, another server gets only `Accept…`, `Range` and `User-Agent`.
-   * With other methods, that server gets all headers except `Authorization` and `Cookie`.
+   * The request headers. A GET or HEAD that is redirected to another server keeps only `Accept…`, `Range` and `User-Agent`.
+   * Other methods keep all headers except `Authorization` and `Cookie`.
    */
   readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
   /** The raw request body. */

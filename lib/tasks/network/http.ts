@@ -19,8 +19,8 @@ import {
 
 /**
  * The host needs curl. GET and HEAD requests are treated as read-only, so they are also sent in check mode. ts-play may
- * send such a request several times. Because it reads the state for many tasks at once, it may even send the request
- * before earlier tasks have run. Handlers that earlier tasks have notified run before the final GET or HEAD request. A
+ * send such a request several times. Some of these requests can arrive before earlier tasks have run, because
+ * ts-play reads the state for many tasks at once. The last request is sent after all notified handlers have run. A
  * request that uses another method or sets `changedWhen` is sent once per run, and never in check mode. To use the
  * response in your code, call `query(hosts, httpFact({ url }))` instead.
  */

@@ -25,7 +25,7 @@ import {
 /**
  * The task saves the setting in `/etc/sysctl.d/60-ts-play-NAME.conf`. If a file that is loaded later at boot sets a
  * different value, the task also writes your value to `zz-ts-play-NAME.conf`. If `/etc/sysctl.conf` sets a different
- * value, the task comments that line out. In the output, both of these changes are labeled `value at boot`.
+ * value, the task comments that line out. The output labels both changes `value at boot`.
  */
 export interface SysctlWant {
   /**

@@ -41,11 +41,11 @@ import {
 import { tarArguments, type Unpacking, unpack, validateUnpacking } from './unpack.ts';
 
 /**
- * The host needs `tar` and the program that decompresses the archive: `gzip`, `bzip2`, `xz`, `zstd` or `unzip`. Without
- * `sha256`, the task does not notice a new archive at the same URL. The task will not replace a directory that has a
- * file system mounted inside it. Setuid bits are kept only if every setuid file in the archive belongs to the user who
- * runs the task. Setgid bits are kept only if every setgid file belongs to that user's primary group. Setting a
- * different `owner` clears the setuid bits, and setting a different `group` clears the setgid bits.
+ * The host needs `tar` and the program that decompresses the archive: `gzip`, `bzip2`, `xz`, `zstd` or `unzip`. The
+ * task will not replace a directory that has a file system mounted inside it. Setuid bits are kept only if every
+ * setuid file in the archive belongs to the user who runs the task. Setgid bits are kept only if every setgid file
+ * belongs to that user's primary group. Setting a different `owner` clears the setuid bits, and setting a different
+ * `group` clears the setgid bits.
  */
 export interface ArchiveWant extends Sourced, Unpacking {
   /** Absolute path; missing parents are created. A different archive replaces the whole directory. */

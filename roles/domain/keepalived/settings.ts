@@ -68,7 +68,7 @@ export const keepalivedVars = {
       enum: ['BACKUP', 'MASTER'],
       default: 'BACKUP',
       description:
-        'The state in which the host starts; `MASTER` only on one host, and only with keepalived_preempt',
+        'The initial VRRP state. `MASTER` requires keepalived_preempt, and is allowed on only one host',
     },
     keepalived_preempt: {
       type: 'boolean',
@@ -101,7 +101,7 @@ export const keepalivedVars = {
       enum: ['refuse', 'take'],
       default: 'refuse',
       description:
-        'What to do if another machine already uses a virtual IP. `take` is for networks that answer ARP for unused addresses',
+        'What to do if another machine already uses a virtual IP. `refuse` fails the run. Use `take` if your network answers ARP requests even for unused addresses',
     },
     keepalived_instances: {
       type: 'array',
@@ -118,7 +118,7 @@ export const keepalivedVars = {
       },
       default: [],
       description:
-        'Additional VRRP instances, each with `name`, `virtual_router_id`, `vips` and `prefer` (the host with the highest priority). By default, the first entry prefers the second proxy, and so on',
+        'Additional VRRP instances, each with `name`, `virtual_router_id`, `vips` and `prefer` (the host with the highest priority). By default, each additional instance prefers the next proxy, starting with the second',
     },
     keepalived_auth_pass: {
       type: 'string',
@@ -135,12 +135,12 @@ export const keepalivedVars = {
       maximum: 255,
       default: 1,
       description:
-        'Seconds between two advertisements. A standby replaces a failed host after a little more than three of these intervals',
+        'Seconds between VRRP advertisements. A standby replaces a failed host after a little more than three of these intervals',
     },
     keepalived_unicast: {
       type: 'boolean',
       default: false,
-      description: "Send advertisements to the play's other hosts by their addresses instead of by multicast",
+      description: 'Send VRRP advertisements directly to each proxy instead of by multicast',
     },
     keepalived_check_port: {
       type: 'integer',
@@ -182,7 +182,7 @@ export const keepalivedVars = {
       items: { type: 'string', pattern: '^/' },
       default: [],
       description:
-        'Unmanaged files that ts-play may replace, such as `/etc/keepalived/keepalived.conf`. Each file is backed up. If Keepalived currently loads another file with `-f`, list that file too, to confirm that Keepalived may stop reading it. That file is not deleted. Only needed once',
+        'Unmanaged files that ts-play may replace, such as `/etc/keepalived/keepalived.conf`. Each file is backed up. Also list any other file that Keepalived loads with `-f`: that file is kept, but no longer loaded. Set it for one run only',
     },
   },
 } as const satisfies VarsSchema;

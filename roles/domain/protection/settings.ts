@@ -13,16 +13,17 @@ export const protectionVars = {
     enum: ['check', 'manage', 'ignore'],
     default: 'check',
     description:
-      'For brokers and proxies on which firewalld or ufw runs. `check`: fail if the firewall blocks the cluster. `manage`: open the ports that the roles need.',
+      'How to handle an active firewalld or ufw. `check`: fail if the firewall blocks the cluster. `manage`: open the ports that the roles need.',
   },
   rabbit_firewall_clients: {
     ...networks,
-    description: "With `manage`: the addresses or networks that may reach the clients' ports. Default: all.",
+    description:
+      "With `rabbit_firewall: manage`, the addresses or networks that may reach the clients' ports. Default: all.",
   },
   rabbit_firewall_admins: {
     ...networks,
     description:
-      'With `manage`: the addresses or networks that may reach management, metrics and the stats page. By default, these ports are not opened.',
+      'With `rabbit_firewall: manage`, the addresses or networks that may reach management, metrics and the stats page. By default, these ports are not opened.',
   },
   rabbit_selinux: {
     type: 'string',

@@ -10,7 +10,7 @@ import { withoutMembers } from '../../domain/rabbitmq/tasks/without-members.ts';
 import { forgottenOffline } from './offline.ts';
 import { params } from './params.ts';
 
-/** Removes a lost node from its cluster, through the remaining nodes. */
+/** Makes the remaining nodes forget a lost node. */
 export const rabbitForget = defineOperation({
   name: 'rabbit-forget',
   selfContained: true,

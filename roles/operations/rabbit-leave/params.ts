@@ -15,7 +15,7 @@ export const params = {
       type: 'array',
       items: { type: 'string' },
       default: [],
-      description: 'Queues that may be lost with the host, as named in the error.',
+      description: 'Queues whose loss you accept, because only this host has a copy.',
     },
     proxy_group: {
       type: 'string',

@@ -13,7 +13,7 @@ export const params = {
       type: 'string',
       pattern: '^[^/]+$|^/.+',
       description:
-        'The definitions to restore: a name in `/var/lib/ts-play/rabbitmq/definitions`, or a path on a host. With `from`, it is a file name in that directory. Default: the newest.',
+        'The backup to restore: a file name in `/var/lib/ts-play/rabbitmq/definitions`, or a path on a host. If `from` is set, give a file name in the `from` directory. Default: the newest.',
     },
     changed: {
       type: 'boolean',

@@ -12,7 +12,7 @@ import { type PlanContext, planUpgrade } from './plan.ts';
 import { askUsage, refusedBy } from './refused.ts';
 
 /**
- * A gate that checks that every node can be upgraded to the target version, and the cluster is ready for it.
+ * A gate that checks that the cluster and every node are ready for the target version.
  * @param packageName the broker's package, or all packages to upgrade with the broker's first
  */
 export function canUpgrade(packageName: string | readonly string[], version: string | undefined): Gate {

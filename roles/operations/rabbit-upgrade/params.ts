@@ -17,7 +17,7 @@ export const params = {
       minItems: 1,
       default: ['rabbitmq-server'],
       description:
-        "The packages to upgrade, the broker's first. The other packages, such as Erlang, get their newest version.",
+        'The packages to upgrade. List RabbitMQ first. The other packages, such as Erlang, get their newest version.',
     },
     proxy_group: {
       type: 'string',

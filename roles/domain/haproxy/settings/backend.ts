@@ -5,7 +5,7 @@ export const backendVars = {
   haproxy_backend_group: {
     type: 'string',
     default: 'brokers',
-    description: 'The inventory group whose hosts are the servers of the backend',
+    description: 'The inventory group of the brokers',
   },
   haproxy_backend_hosts: {
     type: 'string',
@@ -71,7 +71,7 @@ export const backendVars = {
     minimum: 100,
     default: 5000,
     description:
-      'Milliseconds between two checks of a broker. A check that confirms a failure or recovery follows within a second. With `rabbit_failover: fast` the default is 1000',
+      'Milliseconds between two checks of a broker. When the result changes, HAProxy checks again within a second. With `rabbit_failover: fast` the default is 1000',
   },
   haproxy_check_rise: {
     type: 'integer',

@@ -60,20 +60,20 @@ export const frontVars = {
     pattern: '^[0-9]+(s|m|h|d)$',
     default: '60s',
     description:
-      'Idle time after which TCP keepalive checks clients and brokers, with six probes in a minute',
+      'How long a connection may be idle before HAProxy sends TCP keepalive probes (six within a minute)',
   },
   haproxy_maxconn: {
     type: 'integer',
     minimum: 1,
     default: 4096,
     description:
-      'Maximum number of client connections with AMQP; the stats page and the health check have a separate limit',
+      'Maximum number of AMQP client connections; the stats page and the health check have a separate limit',
   },
   haproxy_hard_stop_after: {
     type: 'string',
     pattern: '^[0-9]+(us|ms|s|m|h|d)$',
     default: '30m',
     description:
-      'How long connections from before a reload may stay open on the first proxy. The second proxy allows twice as long, and so on, so that they do not all end together',
+      'How long old connections stay open after a reload. The time is doubled on the second proxy, tripled on the third, and so on, so that clients do not all reconnect at once',
   },
 } as const satisfies VarsSchema['properties'];

@@ -39,7 +39,7 @@ export const monitorVars = {
     maximum: 65535,
     default: 8101,
     description:
-      'Port on 127.0.0.1 where `GET /healthz` returns 200 while HAProxy works, and 503 when no broker has been up for haproxy_health_grace',
+      'The port on 127.0.0.1 that Keepalived checks. `GET /healthz` returns 200, or 503 once all brokers have been down for haproxy_health_grace seconds',
   },
   haproxy_health_grace: {
     type: 'integer',

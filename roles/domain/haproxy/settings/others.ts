@@ -12,6 +12,6 @@ export const othersVars = {
     items: { type: 'string', pattern: '^/' },
     default: [],
     description:
-      'Unmanaged files that ts-play may replace, such as `/etc/haproxy/haproxy.cfg`. Each file is backed up. If HAProxy currently loads another file with `-f`, list that file too, to confirm that HAProxy may stop reading it. That file is not deleted. Only needed once',
+      'Unmanaged files that ts-play may replace, such as `/etc/haproxy/haproxy.cfg`. Each file is backed up. Also list any other file that HAProxy loads with `-f`: that file is kept, but no longer loaded. Set it for one run only',
   },
 } as const satisfies VarsSchema['properties'];

@@ -10,13 +10,13 @@ export const reportParams = {
     type: 'array',
     items: { type: 'string' },
     default: [],
-    description: 'Blockers that do not stop the run, by their names in the report.',
+    description: 'Blockers to ignore, as named in the `--check` report.',
   },
   classic: {
     type: 'array',
     items: { type: 'string' },
     default: [],
-    description: 'Queues that stay classic and unreplicated, by their names in the report.',
+    description: 'Queues that stay classic and unreplicated, as named in the `--check` report.',
   },
 } as const satisfies VarsSchema['properties'];
 

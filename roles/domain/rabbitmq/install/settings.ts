@@ -21,7 +21,7 @@ export const installVars = {
     type: 'string',
     pattern: '^[0-9][0-9A-Za-z.:+~-]*$',
     description:
-      'The version to install, as in `4.1.2`. An installed broker is never changed: `upgrade-rolling.ts` does that. Default: the newest available version.',
+      'The version to install, as in `4.1.2`. To change an installed version, use `upgrade-rolling.ts`. Default: the newest available version.',
   },
   rabbit_source: {
     type: 'object',

@@ -16,7 +16,7 @@ export const vars = {
       type: 'string',
       enum: ['pause_minority', 'autoheal', 'ignore', 'keep'],
       description:
-        'What a node does when it loses contact with others (`cluster_partition_handling`). Default: `pause_minority` with three or more brokers, unless it is already set elsewhere. `keep` changes nothing.',
+        'The value of `cluster_partition_handling`. Default: `pause_minority` with three or more brokers, unless the brokers already have a value. `keep` changes nothing.',
     },
     rabbit_config_default_queue_type: {
       type: 'string',
@@ -39,7 +39,8 @@ export const vars = {
     rabbit_config_tls_key: {
       type: 'string',
       minLength: 1,
-      description: "Path on the controller: the certificate's key (PEM), not encrypted. Never shown.",
+      description:
+        "Path on the controller: the certificate's key (PEM). If it is encrypted, put `ssl_options.password` in `rabbit_config_secret_settings`. Never shown.",
     },
     rabbit_config_tls_ca: {
       type: 'string',
@@ -56,7 +57,8 @@ export const vars = {
       type: 'string',
       enum: ['ignore', 'verify', 'require'],
       default: 'ignore',
-      description: 'Client certificates: not requested, verified if sent, or required.',
+      description:
+        '`ignore` requests no client certificate, `verify` checks one if it is sent, and `require` rejects clients without one.',
     },
     rabbit_config_tls_versions: {
       type: 'array',
@@ -87,14 +89,14 @@ export const vars = {
     rabbit_config_proxy_group: {
       type: 'string',
       default: 'proxies',
-      description: 'The inventory group of the proxies, which send a broker no clients while it restarts.',
+      description: 'The inventory group of the proxies.',
     },
     rabbit_config_settings: {
       type: 'object',
       additionalProperties: { type: 'string', coerce: true },
       default: {},
       description:
-        'More lines for rabbitmq.conf, such as `heartbeat: 30`. Diffs show them, so names of secrets, such as `default_pass`, are rejected: use `rabbit_config_secret_settings`.',
+        'More lines for rabbitmq.conf, such as `heartbeat: 30`. Diffs show these lines, so secrets such as `default_pass` must go in `rabbit_config_secret_settings`.',
     },
     rabbit_config_secret_settings: {
       type: 'object',
@@ -108,7 +110,7 @@ export const vars = {
       format: 'secret',
       minLength: 1,
       description:
-        'The content of advanced.config: Erlang terms, for settings that rabbitmq.conf does not have. Never shown. `[].` has no settings.',
+        'The content of advanced.config: Erlang terms, for settings that rabbitmq.conf does not have. Never shown. For an empty configuration, use `[].`.',
     },
     rabbit_config_advanced_file: {
       type: 'string',
@@ -121,14 +123,14 @@ export const vars = {
       items: { type: 'string', enum: ['/etc/rabbitmq/rabbitmq.conf', '/etc/rabbitmq/advanced.config'] },
       default: [],
       description:
-        'Managed files to leave unchanged even if no variable defines their settings. `adopt.ts` sets it.',
+        'Files that ts-play must not empty when the inventory has no settings for them. `adopt.ts` sets it.',
     },
     rabbit_config_adopt: {
       type: 'array',
       items: { type: 'string', pattern: '^/' },
       default: [],
       description:
-        'Unmanaged files that ts-play may replace, such as `/etc/rabbitmq/rabbitmq.conf`. Each file is backed up. Only needed once.',
+        'Unmanaged files that ts-play may replace, such as `/etc/rabbitmq/rabbitmq.conf`. Each file is backed up. Set it for one run only.',
     },
   }),
 } as const satisfies VarsSchema;

@@ -47,7 +47,7 @@ export const vars = {
     rabbit_entities_feature_flags: {
       ...names,
       description:
-        'Feature flags to enable; `all` means all that are not experimental, except `khepri_db`, which moves the metadata to another store.',
+        'Feature flags to enable. `all` enables every stable flag except `khepri_db`, which moves the metadata to another store.',
     },
     rabbit_entities_vhosts: {
       ...list(

@@ -30,8 +30,7 @@ export const vars = {
     rabbit_hosts_entries: {
       type: 'boolean',
       default: false,
-      description:
-        'Write all nodes into /etc/hosts. Otherwise the nodes must find each other by DNS, which is checked.',
+      description: 'Write all nodes into /etc/hosts. If false, ts-play only checks that their names resolve.',
     },
     rabbit_nofile: {
       type: 'integer',
@@ -41,14 +40,14 @@ export const vars = {
     rabbit_seed: {
       type: 'string',
       description:
-        "The seed node, which the other brokers join when no broker has data yet, or when several have. Default: the play's first host.",
+        "The broker that the others join. If only one broker has data, they join that broker instead. Default: the play's first host.",
     },
     rabbit_node_type: {
       type: 'string',
       enum: ['disc', 'ram'],
       default: 'disc',
       description:
-        'Per host. A ram node keeps its metadata only in memory. Deprecated: with Khepri, the only store since RabbitMQ 4.3, it is the same as a disc node.',
+        'Deprecated. A ram node keeps its metadata only in memory. This host variable has no effect with Khepri, which RabbitMQ 4.3 always uses.',
     },
     rabbit_cluster_name: {
       type: 'string',
@@ -59,8 +58,7 @@ export const vars = {
       type: 'array',
       items: { type: 'string' },
       default: [],
-      description:
-        'Hosts whose data may be destroyed so that they can join. A node with data is rejected unless its host is listed here.',
+      description: 'Brokers that may join the cluster even though joining erases their data.',
     },
     rabbit_allow_partial: {
       type: 'boolean',

@@ -61,7 +61,7 @@ export const vars = {
       type: 'string',
       enum: ['balanced', 'client-local'],
       description:
-        "How the leader of a new queue is placed. Default: `balanced`. Mirrored queues use RabbitMQ's default unless `ha_policy_survive` is set.",
+        'How RabbitMQ chooses the leader of a new queue. Default: `balanced`. For mirrored queues, this default applies only if you set `ha_policy_survive`.',
     },
     ha_policy_delivery_limit: {
       type: 'integer',
@@ -99,7 +99,7 @@ export const vars = {
       additionalProperties: ANYTHING,
       default: {},
       examples: [{ 'dead-letter-exchange': 'failed' }, { 'max-length': 100000 }],
-      description: 'More keys for the definition, such as `dead-letter-exchange` or `max-length`.',
+      description: 'Additional policy keys, such as `dead-letter-exchange` or `max-length`.',
     },
     ha_policy_absent: {
       type: 'array',

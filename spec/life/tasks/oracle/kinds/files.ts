@@ -46,7 +46,7 @@ const startingPath = (random: Random) =>
   chance(random, 0.5) ? startingFile(random, 'a') : startingDirectory(random);
 
 const dangling: Deliberate = {
-  'only a file is created through a dangling link': (each) =>
+  'a task can create the missing target of a symbolic link only as a file': (each) =>
     each.before['content d/f'] === 'link gone' &&
     (each.args['state'] === 'touch'
       ? each.ours.state['content d/gone'] === 'file '

@@ -56,7 +56,7 @@ export const downloadKind: Kind = {
     ...replacing,
     'a wrong checksum leaves the old file': (each) =>
       each.ansible.status === 'failed' && refusal(/has sha256/)(each),
-    'a new copy of a file on the host gets its mode, but not its ACL': ({ key, args, before }) =>
+    'a file copied within a host gets the mode of the original, but not its ACL': ({ key, args, before }) =>
       'src' in args &&
       !(key in before) &&
       (key === 'xattrs d/f' || (key === 'mode d/f' && !/^\d/.test(String(args['mode'])))),
@@ -117,7 +117,7 @@ export const archiveKind: Kind = {
         before['mode d/f'] === '2775' ||
         (before['owner top/bin/run'] !== '0:0' &&
           ours.state[key] === (ours.state['owner d/f/top'] ?? '0:0'))),
-    'the set-user-id and set-group-id bits in an archive stay only for the user who unpacks it': (each) =>
+    'unpacked files keep setuid and setgid bits only if they belong to the unpacking user': (each) =>
       each.key.startsWith('mode d/f/') &&
       (Boolean(each.args['owner'] ?? each.args['group']) || each.before['owner top/bin/run'] !== '0:0') &&
       (each.ours.state[each.key]?.[0] === '0' ||
