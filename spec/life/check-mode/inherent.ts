@@ -19,23 +19,22 @@ interface Inherent {
 
 export const inherent: readonly Inherent[] = [
   {
-    title: 'a task is `unknown` if it can be done only after an earlier change',
-    reason: 'its probe fails, and the earlier change might fix that',
+    title: 'a task that depends on an earlier change can be `unknown`',
+    reason: 'its probe fails until that change is made',
     is: ({ status, reason }) => status === 'unknown' && /it may depend on "|^it runs if "/.test(reason ?? ''),
   },
   {
-    title:
-      'a task that needs no change now is `unknown` after a package installation or script that may affect it',
-    reason: 'their effects are known only after they run',
+    title: 'a task can be `unknown` although it needs no change now',
+    reason: 'an earlier package installation or script may affect it',
     is: ({ status, reason }) => status === 'unknown' && /^nothing differs now/.test(reason ?? ''),
   },
   {
-    title: '`until` is `unknown` while its condition is false',
+    title: 'an `until` task is `unknown` while its condition is false',
     reason: 'the condition may become true later',
     is: ({ status, reason }) => status === 'unknown' && /^it would wait for/.test(reason ?? ''),
   },
   {
-    title: 'the script of a `command`, an `action` or a handler can fail',
+    title: 'a `command`, an `action` or a handler can fail in the real run',
     reason: 'check mode does not run scripts',
     is: ({ status, task }, made) =>
       status === 'would change' &&
@@ -43,29 +42,28 @@ export const inherent: readonly Inherent[] = [
       /^(?:command|write|restart|reload) /.test(task),
   },
   {
-    title: "guards and conditions don't see what earlier scripts would change",
-    reason:
-      '`unless`, `check` and `until` read the host as it is now; only the paths of other tasks are known',
+    title: '`unless`, `check` and `until` can give a different result in the real run',
+    reason: 'check mode tests them before earlier scripts have changed the host',
     is: ({ task }, _, { tasks }) =>
       tasks.some(({ type }) => /command|action/.test(type)) &&
       // Such a task decides whether its handlers run.
       (GUARDED.test(task) || tasks.some(({ type, notify }) => type === 'command' && notify?.includes(task))),
   },
   {
-    title: 'an account is assumed to exist if an earlier package or script may create it',
-    reason: 'what a package does when it is installed is unknown',
+    title: 'a missing user or group may go unnoticed',
+    reason: 'check mode assumes that an earlier package or script creates it',
     is: ({ status }, { error }) =>
       status === 'would change' && /invalid (?:user|group)/.test(error?.why ?? ''),
   },
   {
-    title: 'a uid or gid may belong to another account',
+    title: 'a uid or gid that is already taken goes unnoticed',
     reason: 'only `useradd` and `groupadd` detect the conflict',
     is: ({ status }, { error }) =>
       status === 'would change' && /[UG]ID '?\d+'? (?:already exists|is not unique)/i.test(error?.why ?? ''),
   },
   {
-    title: '`service` predicts a reload of its unit file even if an earlier handler would reload the file',
-    reason: 'check mode does not know what a handler does',
+    title: '`service` can predict a `daemon-reload` that the real run does not need',
+    reason: 'an earlier handler may already have reloaded systemd',
     is: ({ task, changes, status }, made) =>
       /^service /.test(task) &&
       status === 'would change' &&
@@ -73,7 +71,7 @@ export const inherent: readonly Inherent[] = [
       changes.filter(({ what }) => what !== 'unit file').length === made.changes.length,
   },
   {
-    title: '`directory` reports only its current contents',
+    title: '`directory` can report different contents in the real run',
     reason: 'earlier tasks may add or remove files in the directory',
     is: (predicted, made, { tasks }) =>
       tasks.length > 1 &&
@@ -82,8 +80,8 @@ export const inherent: readonly Inherent[] = [
       apartFromContents(predicted) === apartFromContents(made),
   },
   {
-    title: 'two paths to the same file are treated as two files',
-    reason: "one task's path can be a symbolic link to another task's path",
+    title: 'a change made through a symbolic link is not predicted for other paths to that file',
+    reason: 'check mode treats each path as a separate file',
     is: ({ task }, _, { start, tasks }) => {
       const linked = new Set(
         tasks
@@ -96,16 +94,16 @@ export const inherent: readonly Inherent[] = [
     },
   },
   {
-    title: 'a second run changes something if two plays require different states of one resource',
-    reason: 'conflicts are detected only within a play, and not between overlapping `line` patterns',
+    title: 'two conflicting tasks can undo each other on every run',
+    reason: 'ts-play does not detect conflicts between plays, or between overlapping `line` patterns',
   },
   {
-    title: 'a second run sets the mode of a file that a later task has created',
-    reason: 'put the task that creates the file first',
+    title: 'a file gets its mode only in the second run',
+    reason: 'the task that sets the mode comes before the task that creates the file; swap them',
   },
   {
-    title: 'a second run reloads a unit file that was written after the `service` task',
-    reason: 'put the file before the service, or let it notify a restart',
+    title: 'systemd reloads a unit file only in the second run',
+    reason: 'the file is written after the `service` task; write it first, or notify a restart',
   },
 ];
 
