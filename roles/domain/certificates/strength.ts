@@ -1,6 +1,8 @@
 import type { X509Certificate } from 'node:crypto';
 import { inputError } from '../../../lib/index.ts';
+import { isSelfSigned } from './chain.ts';
 import { type Chain, subjectOf } from './pem.ts';
+import { hasWeakSignature } from './signature.ts';
 
 /** The curves that TLS 1.3 can sign with, and that clients offer by default. */
 const CURVES = ['prime256v1', 'secp384r1', 'secp521r1'];
@@ -21,8 +23,10 @@ export function refuseWeak(sent: Chain, origin: string): void {
   }
 }
 
-/** Node.js does not tell the hash of a signature, so its OpenSSL judges. That ignores the signature of a root. */
 function weaknessOf(certificate: X509Certificate): string | undefined {
+  // Clients do not verify the signature of a root certificate.
+  if (hasWeakSignature(certificate) && !isSelfSigned(certificate))
+    return 'a signature with a weak hash, such as SHA-1';
   // Loaded here, because most runs have no certificate.
   const { createSecureContext } = process.getBuiltinModule('node:tls');
   const cert = certificate.toString();
@@ -32,7 +36,6 @@ function weaknessOf(certificate: X509Certificate): string | undefined {
     return undefined;
   } catch (thrown) {
     const { code } = thrown as NodeJS.ErrnoException;
-    if (code === 'ERR_SSL_CA_MD_TOO_WEAK') return 'a signature with a weak hash, such as SHA-1';
     return code === 'ERR_SSL_EE_KEY_TOO_SMALL'
       ? `a key that is too short (${keyOf(certificate)})`
       : undefined;
