@@ -93,7 +93,7 @@ export default { name: word, plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }
       { executor, reporters: views.map(({ reporter }) => reporter) },
     );
     assert.equal(exitCode, 2);
-    for (const { stdout } of views) assert.match(String(stdout.read()), /here/);
+    for (const { stdout } of views) assert.match(String(stdout.read(stdout.readableLength)), /here/);
     assert.match(junitReport(await readRun(journal?.file)), /\/out/);
     await assert.rejects(
       runRequest({ ...request, vars: { other: secret('tok-123456') } }, { executor }),

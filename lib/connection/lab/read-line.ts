@@ -16,7 +16,8 @@ export function readLine(stream: Duplex, then: (line: string | undefined) => unk
   };
   const onEnd = () => finish(undefined);
   const onReadable = () => {
-    const chunk: Buffer | null = stream.read();
+    // Without a size, Node.js 26 returns only the first buffered chunk.
+    const chunk: Buffer | null = stream.read(stream.readableLength);
     if (chunk === null) return;
     head = Buffer.concat([head, chunk]);
     const end = head.indexOf('\n');
