@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -26,7 +26,8 @@ describe('connectSsh', () => {
 
   const connectTo = async (port: number, rest: Parameters<typeof loopback>[1] = {}) => {
     const known = join(dir, `known_hosts_${port}`);
-    await writeFile(known, `[127.0.0.1]:${port} ${hostKey.line}\n`);
+    // Overwriting would truncate the file while a concurrent connection reads it.
+    await appendFile(known, `[127.0.0.1]:${port} ${hostKey.line}\n`);
     return connectSsh(loopback(port, { privateKeyFiles: [keyFile], knownHostsFiles: [known], ...rest }));
   };
 
