@@ -12,19 +12,21 @@ export const proofParams = {
       maximum: 3600,
       default: 20,
       description:
-        'Duration of a fault in seconds. If the measured outage is equally long, the cluster may not have failed over.',
+        'Duration of a fault in seconds. If the measured outage lasts as long as the fault, the cluster may not have failed over.',
     },
     partition_seconds: {
       type: 'integer',
       minimum: 5,
       default: 90,
-      description: 'Duration of a partition in seconds. By default, brokers detect it after about 60.',
+      description:
+        'Duration of a partition in seconds. By default, brokers detect a partition after about 60 seconds.',
     },
     settle_seconds: {
       type: 'integer',
       minimum: 10,
       default: 150,
-      description: 'Seconds that the cluster has to recover after a fault, and again after each repair.',
+      description:
+        'Seconds to wait for the cluster to recover after a fault. If the test has to repair the cluster, it waits this long again after each repair.',
     },
     brokers: { type: 'string', default: 'brokers', description: 'The group of the brokers.' },
     proxies: { type: 'string', default: 'proxies', description: 'The group of the proxies.' },

@@ -18,7 +18,7 @@ const vars = {
       type: 'string',
       format: 'secret',
       minLength: 1,
-      description: "That user's password.",
+      description: 'The password of `rabbit_clients_user`.',
     },
     rabbit_clients_within: {
       type: 'integer',

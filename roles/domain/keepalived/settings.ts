@@ -118,7 +118,7 @@ export const keepalivedVars = {
       },
       default: [],
       description:
-        'Additional VRRP instances, each with `name`, `virtual_router_id`, `vips` and `prefer` (the host with the highest priority). By default, each additional instance prefers the next proxy, starting with the second',
+        'Additional VRRP instances, each with `name`, `virtual_router_id`, `vips` and `prefer` (the host with the highest priority). By default, the first additional instance prefers the second proxy, the next instance prefers the third proxy, and so on',
     },
     keepalived_auth_pass: {
       type: 'string',
@@ -182,7 +182,7 @@ export const keepalivedVars = {
       items: { type: 'string', pattern: '^/' },
       default: [],
       description:
-        'Unmanaged files that ts-play may replace, such as `/etc/keepalived/keepalived.conf`. Each file is backed up. Also list any other file that Keepalived loads with `-f`: that file is kept, but no longer loaded. Set it for one run only',
+        'Unmanaged files that ts-play may replace, such as `/etc/keepalived/keepalived.conf`. Each file is backed up. If Keepalived loads another file with `-f`, list that file too. It stays on disk, but Keepalived no longer loads it. Set this variable for one run only',
     },
   },
 } as const satisfies VarsSchema;

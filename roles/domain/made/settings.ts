@@ -8,7 +8,7 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Do not remove or report resources that ts-play created for an earlier inventory. `adopt.ts` sets it.',
+        'Do not remove or report resources that ts-play created for an earlier inventory. `adopt.ts` sets this variable if it finds such resources.',
     },
     rabbit_leftovers_broker_group: {
       type: 'string',

@@ -23,13 +23,13 @@ export const protectionVars = {
   rabbit_firewall_admins: {
     ...networks,
     description:
-      'With `rabbit_firewall: manage`, the addresses or networks that may reach management, metrics and the stats page. By default, these ports are not opened.',
+      'With `rabbit_firewall: manage`, the addresses or networks that may reach the management UI, the metrics ports and the HAProxy stats page. By default, these ports are not opened.',
   },
   rabbit_selinux: {
     type: 'string',
     enum: ['manage', 'ignore'],
     default: 'manage',
     description:
-      'For brokers and proxies on which SELinux is enforcing. `manage`: set the port labels, booleans and rules that the roles need.',
+      'Whether to configure SELinux on brokers and proxies where it is enforcing. `manage`: set the port labels, booleans and rules that the roles need.',
   },
 } as const satisfies VarsSchema['properties'];

@@ -9,7 +9,8 @@ export const params = {
     host: {
       type: 'string',
       minLength: 1,
-      description: 'The proxy to remove, by its name in the inventory. It must not be a host of the play.',
+      description:
+        'The proxy to remove, by its name in the inventory. The play must run on the remaining hosts only.',
     },
   }),
 } as const satisfies VarsSchema;

@@ -20,7 +20,8 @@ export const rabbitBackup = defineOperation({
       to: {
         type: 'string',
         minLength: 1,
-        description: 'The directory on the controller. It is created if it is missing.',
+        description:
+          'The directory on the controller in which to save the backup. It is created if it is missing.',
       },
     },
   },

@@ -15,12 +15,12 @@ export const params = {
       type: 'boolean',
       default: false,
       description:
-        'Remove the node while the cluster is stopped and cannot start without it. Not supported with Khepri.',
+        'Remove the dead node from a stopped cluster. Use this option if the cluster cannot start without that node. Not supported with Khepri.',
     },
     queues: {
       type: 'boolean',
       default: false,
-      description: 'Allow the loss of queues that are only on that node, including their messages.',
+      description: 'Allow the loss of queues that exist only on the dead node, including their messages.',
     },
   }),
 } as const satisfies VarsSchema;

@@ -9,13 +9,14 @@ export const params = {
       type: 'string',
       minLength: 1,
       formerly: ['rabbit_leave_host'],
-      description: 'The host to remove, by its name in the inventory. It must not be a host of the play.',
+      description:
+        'The host to remove, by its name in the inventory. The play must run on the remaining hosts only.',
     },
     lose: {
       type: 'array',
       items: { type: 'string' },
       default: [],
-      description: 'Queues whose loss you accept, because only this host has a copy.',
+      description: 'Queues that exist only on the broker being removed, and that you agree to lose.',
     },
     proxy_group: {
       type: 'string',

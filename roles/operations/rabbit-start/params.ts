@@ -8,7 +8,7 @@ export const params = {
     rejoin: {
       type: 'string',
       description:
-        'The hosts on the minority side of a partition, separated by commas. Their messages move to the other side, and they restart.',
+        'The hosts on the minority side of a partition, separated by commas. ts-play moves their messages to the majority side, and then restarts the brokers on these hosts.',
     },
     ...replacing(['rabbit_start_', 'start_'], {
       within: {

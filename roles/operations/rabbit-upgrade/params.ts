@@ -9,7 +9,7 @@ export const params = {
       type: 'string',
       pattern: '^[0-9A-Za-z.:+~-]+$',
       description:
-        "The version of the broker or of its package. Default: the newest in the host's package lists.",
+        "The version to upgrade to: a RabbitMQ version or a full package version. Default: the newest in the host's package lists.",
     },
     packages: {
       type: 'array',

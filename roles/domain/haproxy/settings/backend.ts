@@ -71,7 +71,7 @@ export const backendVars = {
     minimum: 100,
     default: 5000,
     description:
-      'Milliseconds between two checks of a broker. When the result changes, HAProxy checks again within a second. With `rabbit_failover: fast` the default is 1000',
+      'Milliseconds between two checks of a broker. When a broker starts to fail or to recover, HAProxy checks it again within a second. With `rabbit_failover: fast` the default is 1000',
   },
   haproxy_check_rise: {
     type: 'integer',
@@ -102,7 +102,7 @@ export const backendVars = {
     type: 'string',
     pattern: '^/[A-Za-z0-9._/%-]*$',
     description:
-      'The path of the management API to request; status 200 means healthy. Default: `/api/health/checks/port-listener/PORT` with the AMQP port',
+      'The URL path that the `management` health check requests; status 200 means healthy. Default: `/api/health/checks/port-listener/PORT` with the AMQP port',
   },
   haproxy_check_user: {
     type: 'string',
@@ -114,6 +114,6 @@ export const backendVars = {
     format: 'secret',
     minLength: 1,
     pattern: '^[^\\u0000-\\u001f\\u007f]+$',
-    description: "That user's password",
+    description: 'The password of `haproxy_check_user`',
   },
 } as const satisfies VarsSchema['properties'];

@@ -31,7 +31,7 @@ export const monitorVars = {
     format: 'secret',
     minLength: 1,
     pattern: '^[^\\u0000-\\u001f\\u007f]+$',
-    description: "That user's password",
+    description: 'The password of `haproxy_stats_user`',
   },
   haproxy_health_port: {
     type: 'integer',

@@ -12,6 +12,6 @@ export const othersVars = {
     items: { type: 'string', pattern: '^/' },
     default: [],
     description:
-      'Unmanaged files that ts-play may replace, such as `/etc/haproxy/haproxy.cfg`. Each file is backed up. Also list any other file that HAProxy loads with `-f`: that file is kept, but no longer loaded. Set it for one run only',
+      'Unmanaged files that ts-play may replace, such as `/etc/haproxy/haproxy.cfg`. Each file is backed up. If HAProxy loads other files with `-f`, list them too. They stay on disk, but HAProxy no longer loads them. Set this variable for one run only',
   },
 } as const satisfies VarsSchema['properties'];

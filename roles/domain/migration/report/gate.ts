@@ -10,7 +10,7 @@ export const reportParams = {
     type: 'array',
     items: { type: 'string' },
     default: [],
-    description: 'Blockers to ignore, as named in the `--check` report.',
+    description: 'Problems that should not block the migration. Use the names from the `--check` report.',
   },
   classic: {
     type: 'array',

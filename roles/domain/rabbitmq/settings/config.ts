@@ -22,7 +22,7 @@ export const vars = {
       type: 'string',
       enum: ['classic', 'quorum', 'stream'],
       description:
-        'The default queue type of new virtual hosts. Virtual hosts that have queues keep their default. RabbitMQ 3.13 and later.',
+        'The default queue type of new virtual hosts. Virtual hosts that already have queues are not affected. Requires RabbitMQ 3.13 or later.',
     },
     rabbit_config_listeners: {
       type: 'array',
@@ -40,7 +40,7 @@ export const vars = {
       type: 'string',
       minLength: 1,
       description:
-        "Path on the controller: the certificate's key (PEM). If it is encrypted, put `ssl_options.password` in `rabbit_config_secret_settings`. Never shown.",
+        "Path on the controller: the certificate's key (PEM). If it is encrypted, put `ssl_options.password` in `rabbit_config_secret_settings`. ts-play never prints the key.",
     },
     rabbit_config_tls_ca: {
       type: 'string',
@@ -110,27 +110,27 @@ export const vars = {
       format: 'secret',
       minLength: 1,
       description:
-        'The content of advanced.config: Erlang terms, for settings that rabbitmq.conf does not have. Never shown. For an empty configuration, use `[].`.',
+        'The content of advanced.config: Erlang terms, for settings that rabbitmq.conf does not have. ts-play never prints the content. For an empty configuration, use `[].`.',
     },
     rabbit_config_advanced_file: {
       type: 'string',
       minLength: 1,
       description:
-        'Path on the controller: a file with the content of advanced.config, instead of `rabbit_config_advanced`. Never shown.',
+        'Path on the controller: a file with the content of advanced.config, instead of `rabbit_config_advanced`. ts-play never prints the content.',
     },
     rabbit_config_keep: {
       type: 'array',
       items: { type: 'string', enum: ['/etc/rabbitmq/rabbitmq.conf', '/etc/rabbitmq/advanced.config'] },
       default: [],
       description:
-        'Files that ts-play must not empty when the inventory has no settings for them. `adopt.ts` sets it.',
+        'Configuration files that keep their content even if the inventory has no settings for them. `adopt.ts` sets this variable when needed.',
     },
     rabbit_config_adopt: {
       type: 'array',
       items: { type: 'string', pattern: '^/' },
       default: [],
       description:
-        'Unmanaged files that ts-play may replace, such as `/etc/rabbitmq/rabbitmq.conf`. Each file is backed up. Set it for one run only.',
+        'Unmanaged files that ts-play may replace, such as `/etc/rabbitmq/rabbitmq.conf`. Each file is backed up. Set this variable for one run only.',
     },
   }),
 } as const satisfies VarsSchema;

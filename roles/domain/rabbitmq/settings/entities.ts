@@ -128,7 +128,7 @@ export const vars = {
         ['name', 'pattern', 'definition'],
       ),
       description:
-        'Policies: `name`, `vhost`, `pattern`, `apply_to`, `priority`, `definition`. The ha-policy role manages the replication policy.',
+        'Policies: `name`, `vhost`, `pattern`, `apply_to`, `priority`, `definition`. To configure replication, use the `ha_policy_*` variables instead.',
     },
     rabbit_entities_policies_absent: {
       ...list({ name, vhost }, ['name']),

@@ -40,7 +40,7 @@ export const vars = {
     rabbit_seed: {
       type: 'string',
       description:
-        "The broker that the others join. If only one broker has data, they join that broker instead. Default: the play's first host.",
+        "The broker that the others join. If only one broker has data, ts-play uses the broker with the data instead. Default: the play's first host.",
     },
     rabbit_node_type: {
       type: 'string',
@@ -52,7 +52,8 @@ export const vars = {
     rabbit_cluster_name: {
       type: 'string',
       minLength: 1,
-      description: "The cluster's name. If unset, a name that was set manually is kept.",
+      description:
+        "The cluster's name. If you omit this variable, ts-play does not overwrite a name that you set manually.",
     },
     rabbit_allow_data_loss: {
       type: 'array',
@@ -70,7 +71,7 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Restart or remove a broker even if dead letters will be dropped while one of its queues is unavailable.',
+        'Restart or remove a broker even if a dead-letter queue becomes unavailable as a result. Dead letters are lost while that queue is unavailable.',
     },
     rabbit_allow_refused_clients: {
       type: 'boolean',
@@ -113,7 +114,7 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Change the password of an administrator even if ts-play did not set the current password. Otherwise the run fails.',
+        'Change the password of an administrator even if ts-play did not set the current password. If false, the run fails instead of overwriting such a password.',
     },
     rabbit_guest: {
       type: 'string',

@@ -61,7 +61,7 @@ export const vars = {
       type: 'string',
       enum: ['balanced', 'client-local'],
       description:
-        'How RabbitMQ chooses the leader of a new queue. Default: `balanced`. For mirrored queues, this default applies only if you set `ha_policy_survive`.',
+        'How RabbitMQ chooses the leader of a new queue. For quorum queues, the default is `balanced`. For mirrored queues, the default is `balanced` only if you set `ha_policy_survive`.',
     },
     ha_policy_delivery_limit: {
       type: 'integer',
@@ -74,7 +74,7 @@ export const vars = {
       enum: ['quorum', 'keep'],
       default: 'quorum',
       description:
-        'The default queue type to set when the policy uses quorum queues. `keep` leaves the current default.',
+        'If queues are replicated as quorum queues, `quorum` makes that type the default of the virtual host. `keep` leaves the current default.',
     },
     ha_policy_members: {
       type: 'string',
