@@ -30,7 +30,7 @@ export type InventoryData = Readonly<Record<string, InventoryGroup | null>>;
 export type InventoryFunction = () => InventoryData | Promise<InventoryData>;
 
 /**
- * Defines an inventory in TypeScript, for example from the API of a cloud. It is the default export of a file that
+ * Defines an inventory in TypeScript, for example from a cloud provider's API. It is the default export of a file that
  * `-i` names. `docs/guide/inventory.md` has an example.
  */
 export function defineInventory(make: InventoryFunction): InventoryFunction {

@@ -5,8 +5,9 @@ export type Keys = ReadonlyMap<string, true | Keys>;
 type KeyOf<T> = T extends unknown ? keyof T & string : never;
 
 /**
- * Lists the keys of a type for checks at run time: `keysOf<LinkWant>({ path: true, to: true })`. The compiler refuses a list that
- * lacks a key or has one too many. In place of `true`, another `keysOf` describes the objects in that key.
+ * Lists the keys of a TypeScript type, so that unknown keys can be rejected at run time: `keysOf<LinkWant>({ path:
+ * true, to: true })`. The compiler refuses a list that lacks a key or has one too many. In place of `true`, another
+ * `keysOf` describes the objects in that key.
  */
 export function keysOf<T>(keys: NoInfer<Readonly<Record<KeyOf<T>, true | Keys>>>): Keys {
   return new Map(Object.entries(keys));

@@ -74,7 +74,8 @@ type Returned<V> = TaskFunction<RoleHost<V>> | void;
 const LONGEST_NAME = 60;
 
 /**
- * Gives a step a name, which the output, errors and `--list-tasks` show: `step('join the cluster', async (context) => …)`.
+ * Gives a step a name that appears in the output, in errors and in `--list-tasks`: `step('join the cluster', async
+ * (context) => …)`.
  * @throws PlayError `input` if the name is not one short line, or the body is not a function
  */
 export function step<V>(name: string, body: StepBody<V>): Step<V> {

@@ -230,23 +230,23 @@ export interface TaskOptions {
    * `until`. A `false` entry is ignored: `notify: isLive && restart('app')`.
    */
   readonly notify?: Handler | readonly Handler[];
-  /** For `--tags` and `--skip-tags`. */
+  /** Tags that `--tags` and `--skip-tags` can select. */
   readonly tags?: readonly string[];
   /** The user who runs the task, like `become_user`. Default: the play's user. */
   readonly as?: string;
   /**
-   * A lock name. Tasks with the same lock name run on one host at a time. Each host reads the state again when its turn
-   * comes. If the task fails on one host, the others continue. To stop at the first failure, use a handler with
-   * `oneAtATime`.
+   * A lock name. Tasks with the same lock name run on one host at a time. When a host gets the lock, the task checks
+   * again whether the change is needed. If the task fails on one host, it still runs on the other hosts. If a failure
+   * must stop the other hosts, make the change in a handler and set `oneAtATime` on that handler.
    */
   readonly oneAtATime?: string;
-  /** The timeout for the change, in seconds. Default 600. */
+  /** How many seconds the task may take to apply its change. Default 600. */
   readonly timeLimit?: PositiveNumber;
-  /** If the task fails, try again. Check mode tries once. */
+  /** If the task fails, try again. Tasks are not retried in check mode. */
   readonly retry?: Retry;
   /**
-   * If the task fails, report it as `ignored` and continue with the next one. Its handlers still run if it had started
-   * a change. A lost connection is not ignored.
+   * If the task fails, report it as `ignored` and continue with the next task. If the failed task had started to change
+   * the host, its handlers still run. A lost connection is not ignored.
    */
   readonly ignoreFailure?: boolean;
   /**
@@ -254,7 +254,10 @@ export interface TaskOptions {
    * original host, and the task order does not change.
    */
   readonly on?: string;
-  /** Run the task on one host, like `run_once`: the play's first host that had not failed before this step. */
+  /**
+   * Run the task on one host, like `run_once`. ts-play picks the first host of the play, skipping hosts that failed
+   * before the current step.
+   */
   readonly once?: boolean;
 }
 

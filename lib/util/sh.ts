@@ -36,9 +36,9 @@ interface Source {
 const parts: unique symbol = Symbol.for('ts-play.script.parts');
 
 /**
- * POSIX shell code, created only by the {@link sh} tag, so that every value in it is quoted.
- * As text it shows its secrets as `***`; {@link Script.reveal} is only for the host's stdin.
- * A script of another copy of the library is an instance, too.
+ * POSIX shell code created by the {@link sh} template tag, which quotes every interpolated value. As text it shows its
+ * secrets as `***`; {@link Script.reveal} is only for the host's stdin. A script of another copy of the library is an
+ * instance, too.
  */
 export class Script {
   readonly #parts: readonly ScriptPart[];
@@ -200,9 +200,9 @@ const unescaped = new WeakMap<
 >();
 
 /**
- * Shell code with every value quoted: ``sh`rm -f ${path}` ``. Inside of quotes, a value is a part of the quoted text.
- * An array becomes several words, a Script is inserted unchanged, a Secret is quoted and never shown.
- * Escapes are those of `String.raw`: `\n` in the template reaches the shell unchanged.
+ * Builds a shell script and quotes every interpolated value: ``sh`rm -f ${path}` ``. Inside of quotes, a value is a
+ * part of the quoted text. An array becomes several words, a Script is inserted unchanged, a Secret is quoted and never
+ * shown. Escapes are those of `String.raw`: `\n` in the template reaches the shell unchanged.
  */
 export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): Script {
   if (!Array.isArray(literals?.raw)) throw new Error('sh takes no parentheses: write sh`…`');

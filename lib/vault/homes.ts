@@ -30,7 +30,7 @@ export function commandSecret(command: string): Secret {
 }
 
 /**
- * Reads a secret from a file that only its owner can access. The trailing newline is removed. Example:
+ * Reads a secret from a file, which must be accessible only to its owner. The trailing newline is removed. Example:
  * `fileSecret('~/.db-password')`. A relative path starts in the folder of the calling file.
  */
 export function fileSecret(path: string): Secret {

@@ -56,7 +56,7 @@ export const haproxyBuild = defineRole({
 });
 
 /**
- * Compiles HAProxy without installing it, unless a host already has the build. A playbook can do this side by side with
+ * Compiles HAProxy if no host has the build yet, but does not install it. A playbook can do this side by side with
  * other plays, and install HAProxy later with {@link haproxyBuild}.
  */
 export const haproxySource = defineRole({

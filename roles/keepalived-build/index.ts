@@ -39,8 +39,8 @@ export const keepalivedBuild = defineRole({
 });
 
 /**
- * Compiles Keepalived without installing it, unless a host already has the build. A playbook can do this side by side
- * with other plays, and install Keepalived later with {@link keepalivedBuild}.
+ * Compiles Keepalived if no host has the build yet, but does not install it. A playbook can do this side by side with
+ * other plays, and install Keepalived later with {@link keepalivedBuild}.
  */
 export const keepalivedSource = defineRole({
   ...keepalivedSettings,

@@ -47,7 +47,10 @@ function withRepeats(text: string, repeats: number): [string, number] {
   return [scenarioNamed(name).name, times === undefined ? repeats : Number(times)];
 }
 
-/** Adds the controller to the inventory as `localhost`, and finds the hosts and the lab of the cluster. */
+/**
+ * Returns the inventory with the controller added as `localhost`, plus the names of the cluster's hosts and of its lab,
+ * if any.
+ */
 export function withController(inventory: Inventory): {
   readonly inventory: Inventory;
   readonly hosts: readonly string[];

@@ -156,7 +156,7 @@ export const rabbitConfig = defineRole({
   ],
 });
 
-/** Updates only the partition handling, for playbooks that add or remove brokers. */
+/** Updates only RabbitMQ's partition handling setting when a playbook adds or removes brokers. */
 export const rabbitPartitions = defineRole({
   ...configSettings,
   selfContained: true,
@@ -189,8 +189,8 @@ export const rabbitRestarts = defineRole({
 });
 
 /**
- * Restarts the remaining brokers after the proxies have switched to a new address, port or PROXY protocol setting.
- * Belongs in a play on the brokers after the one that configures the proxies.
+ * Performs the broker restarts that had to wait until the proxies switched to a new address, port or PROXY protocol
+ * setting. Belongs in a play on the brokers after the one that configures the proxies.
  */
 export const rabbitLastRestarts = defineRole({
   ...configSettings,

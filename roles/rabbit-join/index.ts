@@ -48,7 +48,7 @@ export const rabbitJoin = defineRole({
   ],
 });
 
-/** Updates only firewall rules and SELinux port labels, for playbooks that add or remove brokers. */
+/** Updates only firewall rules and SELinux port labels when a playbook adds or removes brokers. */
 export const rabbitPorts = defineRole({
   ...joinSettings,
   selfContained: true,

@@ -19,11 +19,12 @@ export interface Block<T = readonly Task[]> {
 const KEYS = keysOf<Block>({ tasks: true, rescue: true, always: true });
 
 /**
- * Groups tasks with `rescue` and `always` tasks for error handling. Its result is a list of tasks, which is inserted
- * with `...`: `[...block({ tasks: [ … ], rescue: [ … ], always: [ … ] }), file({ … })]`. Blocks can contain blocks.
+ * Groups tasks for error handling, like Ansible's `block` with `rescue` and `always`. Its result is a list of tasks,
+ * which is inserted with `...`: `[...block({ tasks: [ … ], rescue: [ … ], always: [ … ] }), file({ … })]`. Blocks can
+ * contain blocks.
  *
- * If the connection to the host is lost in a block, only the tasks of `rescue` and `always` that run on another host (`on`)
- * still run, and the host is unreachable in any case.
+ * If the connection to the host is lost in a block, only the tasks of `rescue` and `always` that run on another host
+ * (`on`) still run, and the host is unreachable in any case.
  */
 export function block(given: Block<TaskList>): readonly Task[] {
   const warnings = checkKeys(given, { keys: KEYS, subject: 'a block' });

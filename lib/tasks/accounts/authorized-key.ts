@@ -15,9 +15,9 @@ import { keyFileAfter, keyFileLeaves, refuseWholeFile } from './key-resources.ts
 import { describeKey, formatKey, isComplete, type PublicKey, parseKey } from './public-key.ts';
 
 /**
- * When the task looks for an existing key, it ignores the key's options and comment. Whenever the task changes a
- * key, it makes `~/.ssh` and `authorized_keys` private. It also corrects permissions that sshd would reject. The
- * task follows symbolic links in the home directory with the user's permissions, so a link cannot make root
+ * When the task looks for an existing key, it ignores the key's options and comment. Whenever the task changes a key,
+ * it sets `~/.ssh` to mode 0700 and `authorized_keys` to mode 0600. The task also corrects permissions that sshd would
+ * reject. Symbolic links in the home directory are followed with the permissions of `user`, so a link cannot make root
  * overwrite another file.
  */
 export interface AuthorizedKeyWant {
@@ -30,9 +30,9 @@ export interface AuthorizedKeyWant {
   readonly key: string | Secret | readonly (string | Secret)[];
   /** Key options, such as `'restrict,from="192.0.2.0/24"'`. Default: taken from `key`. */
   readonly options?: string | undefined;
-  /** The text after each key. Default: taken from `key`. */
+  /** The comment at the end of each key's line. Default: taken from `key`. */
   readonly comment?: string | undefined;
-  /** Remove all other keys; each is reported. */
+  /** Remove all keys that are not in `key`. The output lists the removed keys. */
   readonly exclusive?: boolean | undefined;
   /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;

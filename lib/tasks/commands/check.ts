@@ -5,13 +5,13 @@ import { PlayError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 
-/** The task changes nothing, and fails if the condition is false. */
+/** The task changes nothing. It runs the `probe` script, and fails unless `holds` returns `true`. */
 export interface CheckWant {
   /** The condition in words, such as `the clock is synchronised`. */
   readonly that: string;
   /** A read-only script. */
   readonly probe: Script;
-  /** Checks the output: returns true, or the reason why the condition is false. */
+  /** Receives the result of `probe`. Return `true` to pass, or an error message to fail. */
   readonly holds: (reply: Reply) => true | string;
   /** Advice to show in the error. */
   readonly next?: string | undefined;

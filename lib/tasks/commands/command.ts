@@ -16,7 +16,7 @@ interface CommandBase extends ScriptContext, Judged {
 }
 
 interface Guards {
-  /** Skip the command if this read-only script succeeds. `cwd` and `env` apply to it too. */
+  /** Skip the command if this read-only script succeeds. The script runs with the command's `cwd` and `env`. */
   readonly unless: Script;
   /** Skip the command if this path exists. */
   readonly creates: string;
@@ -26,8 +26,9 @@ interface Guards {
 
 /**
  * `unless`, `creates` and `removes` are guards: conditions for skipping the command. If you set several guards, the
- * command is skipped only when all are met. The guards must be met after the command has run, or the task fails. A
- * command without a guard must set `changedWhen` or `failedWhen`, and runs every time.
+ * command is skipped only when all are met. After running the command, the task checks the guards again and fails if
+ * any is not met. For example, the task fails if the `creates` path still does not exist. Without a guard, the command
+ * runs every time, and you must set `changedWhen` or `failedWhen`.
  */
 export type CommandWant = CommandBase &
   (

@@ -22,8 +22,9 @@ export interface Confirmed {
 }
 
 /**
- * Makes the host roll these tasks back if they lock ts-play out. A new login with become must succeed in time. The
- * result is a list of tasks, which is inserted with `...`: `[...confirmed({ within: 60, tasks: [ … ] }), file({ … })]`.
+ * Runs a group of tasks, which the host rolls back by itself if ts-play can no longer log in. A new login with become
+ * must succeed in time. The result is a list of tasks, which is inserted with `...`: `[...confirmed({ within: 60,
+ * tasks: [ … ] }), file({ … })]`.
  * @throws PlayError `input` for a task that can't be reverted
  */
 export function confirmed(written: Confirmed): readonly Task[] {

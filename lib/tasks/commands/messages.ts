@@ -5,7 +5,8 @@ import { isError, PlayError } from '../../util/errors.ts';
 import { sh } from '../../util/sh.ts';
 
 /**
- * Fails the host with a message, even in check mode. To add a condition, write `condition && fail('…')`.
+ * Fails the host with a message, even in check mode. To fail only if a condition is true, write
+ * `condition && fail('…')`.
  * @example
  * fail('the release does not answer, so it was rolled back')
  */
@@ -20,7 +21,7 @@ export function fail(message: string, options: Omit<TaskOptions, 'notify'> = {})
 }
 
 /**
- * Prints a string, or any other value as JSON. Secrets are masked.
+ * Prints a value. Values other than strings are printed as JSON. Secrets are masked.
  * @example
  * debug({ port: 8080, users: ['ann'] }, { title: 'the settings' })
  */

@@ -6,15 +6,15 @@ import type { Script } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 
 /**
- * Handlers that earlier tasks have notified run first. The task then polls the condition until it is true or the
- * timeout expires.
+ * Before this task starts, ts-play runs all notified handlers. The task then polls the condition until it is true or
+ * the timeout expires.
  */
 export interface UntilWant {
   /** The condition in words, such as `the queue is synchronised`. */
   readonly that: string;
   /** A read-only script. */
   readonly probe: Script;
-  /** Checks the output: returns true, or what is still missing. */
+  /** Receives the result of `probe`. Return `true` to stop waiting, or a message that says what is still missing. */
   readonly holds: (reply: Reply) => true | string;
   /** The timeout in seconds. */
   readonly within: PositiveNumber;

@@ -20,9 +20,9 @@ import { replacedJobs, withJob, withVariable } from './crontab.ts';
 import { checkedSchedule } from './schedule.ts';
 
 interface CronEntry {
-  /** Identifies the job. With `value`, the name of the variable. */
+  /** The name of the job. If you set `value`, this is the name of the crontab variable instead. */
   readonly name: string;
-  /** The user that runs the job. Default: the task's user, or root with `file`. */
+  /** The user that runs the job. Default: the task's user, or root if `file` is set. */
   readonly user?: string | undefined;
   /**
    * A file name in `/etc/cron.d`, or an absolute path. The file is deleted when it becomes empty. Default: the user's
@@ -36,7 +36,7 @@ interface CronEntry {
 }
 
 interface CronLine {
-  /** Five fields as in `'30 2 * * 1-5'`, or a word such as `'@daily'` and `'@reboot'`. */
+  /** Five fields as in `'30 2 * * 1-5'`, or a word such as `'@daily'` or `'@reboot'`. */
   readonly schedule: string;
   /** One line of shell code. `%` is escaped automatically, because cron treats it as the end of the command. */
   readonly run: string | Script | Secret;
@@ -47,10 +47,10 @@ interface CronLine {
 }
 
 /**
- * The comment `#Ansible: NAME` identifies the job on the next line, as in Ansible. Sorting a crontab can separate this
- * comment from its job. If the task finds a misplaced comment, it moves the comment back above the job. The task fails
- * if it cannot tell which job the comment belongs to. When the task replaces or removes a job, the output shows the old
- * command without its arguments.
+ * Like Ansible, the task identifies a job by the comment `#Ansible: NAME` on the line above it. Sorting a crontab can
+ * separate this comment from its job. If the task finds a misplaced comment, it moves the comment back above the job.
+ * The task fails if it cannot tell which job the comment belongs to. When the task replaces or removes a job, the
+ * output shows the old command without its arguments.
  */
 export type CronWant = CronEntry &
   (Pick<CronLine, 'schedule' | 'run'> | Pick<CronLine, 'value'> | { readonly state: 'absent' }) &

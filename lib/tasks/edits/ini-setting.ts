@@ -13,9 +13,12 @@ import { withSetting } from './ini-text.ts';
 export interface IniSettingWant extends EditedFile {
   /** The section name, without brackets. Default: the lines above the first section. */
   readonly section?: string | undefined;
-  /** Required, except to remove the whole section. */
+  /** The name of the setting. To remove the whole section, omit `key` and set `state: 'absent'`. */
   readonly key?: string | undefined;
-  /** Required unless `state` is `absent`. A list writes one line per item, and `null` writes the key alone. */
+  /**
+   * Required unless `state` is `absent`. For a list, the task repeats the key on one line per item. For `null`, the
+   * task writes the key without a value.
+   */
   readonly value?:
     | string
     | number

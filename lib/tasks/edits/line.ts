@@ -8,15 +8,19 @@ import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-fi
 /** The task works like Ansible's `lineinfile`. Patterns are JavaScript regular expressions. */
 export interface LineWant extends EditedFile {
   /**
-   * The line, without a line ending. It is required unless `match` finds the lines to remove. With `state: 'absent'`
-   * every equal line is removed.
+   * The line, without a line ending. With `state: 'absent'`, every occurrence of this line is removed. You can omit
+   * `line` only if you set both `match` and `state: 'absent'`.
    */
   readonly line?: string | Secret | undefined;
   /**
-   * A pattern to search for. `line` replaces the last matching line. With `state: 'absent'` all matches are removed.
+   * A pattern to search for. `line` replaces the last matching line. With `state: 'absent'`, all matching lines are
+   * removed.
    */
   readonly match?: string | RegExp | undefined;
-  /** In `line`, `\1` and `\g<name>` stand for the groups of `match`. If no line matches, none is added. */
+  /**
+   * Replace `\1` and `\g<name>` in `line` with the groups that `match` captured. If nothing matches, the task does not
+   * add `line`.
+   */
   readonly backrefs?: boolean | undefined;
   /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;

@@ -8,20 +8,24 @@ import { type EditedFile, editType, type FileEdit } from './edited-file.ts';
 
 /**
  * Patterns are JavaScript regular expressions that may span lines; `^` and `$` match the start and end of each line.
- * The task fails if repeating the replacement would change the file again.
+ * The replacement must be idempotent: the task fails if a second run would change the file again.
  */
 export interface ReplaceWant extends EditedFile {
   /** The pattern to replace. */
   readonly match: string | RegExp;
-  /** The new text. As in Ansible, `\1` and `\g<name>` stand for groups, `\n` and `\t` for white space, and `\\` for a backslash. */
+  /**
+   * The new text. As in Ansible, `\1` and `\g<name>` insert captured groups. `\n` inserts a newline, `\t` a tab, and
+   * `\\` a backslash.
+   */
   readonly with: string | Secret;
   /**
-   * Replace only after the first match of this pattern, in which `.` also matches newlines. Without a match nothing is
-   * replaced.
+   * Replace only in the text that follows the first match of this pattern. In the pattern, `.` also matches newlines.
+   * If the pattern is not found, nothing is replaced.
    */
   readonly after?: string | RegExp | undefined;
   /**
-   * Replace only before the last match of this pattern. With `after`, replace only up to the next match instead.
+   * Replace only in the text that precedes the last match of this pattern. If you also set `after`, replace only
+   * between the first match of `after` and the next match of `before`.
    */
   readonly before?: string | RegExp | undefined;
 }

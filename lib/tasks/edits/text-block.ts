@@ -10,7 +10,7 @@ import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-fi
  * `END` marker lacks its counterpart. If the block occurs several times, only the last copy is kept.
  */
 export interface TextBlockWant extends EditedFile {
-  /** The lines; required unless the block is absent. An empty string removes the block. */
+  /** The text between the markers. Required unless `state` is `absent`. An empty string removes the block. */
   readonly content?: string | Secret | undefined;
   /**
    * The marker line, in which `{mark}` becomes `BEGIN` or `END`. Each block in a file needs a different marker. Default
@@ -23,7 +23,7 @@ export interface TextBlockWant extends EditedFile {
   readonly insertAfter?: string | RegExp | undefined;
   /** Where to insert a new block: before the last line that matches. `'top'` means the start of the file. */
   readonly insertBefore?: string | RegExp | undefined;
-  /** Insert at the first matching line instead of the last. */
+  /** Use the first line that matches `insertAfter` or `insertBefore`, instead of the last. */
   readonly firstMatch?: boolean | undefined;
   /** Create the file if it does not exist. */
   readonly create?: boolean | undefined;

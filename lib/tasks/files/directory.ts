@@ -33,7 +33,7 @@ export interface DirectoryWant extends Attributes {
   readonly path: string;
   /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
-  /** Apply owner, group and mode recursively. With `state: 'absent'`: also remove the contents. */
+  /** Apply owner, group and mode recursively. With `state: 'absent'`, remove the directory even if it is not empty. */
   readonly recurse?: boolean | undefined;
 }
 

@@ -17,8 +17,8 @@ export interface LinkWant {
   /** The link's target, absolute or relative to the link's directory. */
   readonly to: string;
   /**
-   * Replace an existing file or an empty directory at the path. Remove a non-empty directory with a `directory` task
-   * first.
+   * Replace an existing file or an empty directory at the path. To replace a non-empty directory, first remove it with
+   * a `directory` task.
    */
   readonly force?: boolean | undefined;
 }

@@ -17,7 +17,10 @@ import { CONTENT_LIMIT } from './support/content.ts';
 export interface TemplateWant extends FileOptions {
   /** The template on the controller, relative to the calling file. */
   readonly source: string;
-  /** Additional variables. They override host variables, but not `-e`. Jinja in their values is not evaluated. */
+  /**
+   * Additional variables. They override host variables, but not variables set with `-e`. Jinja expressions in `vars`
+   * are not evaluated.
+   */
   readonly vars?: object | undefined;
   /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;

@@ -24,7 +24,7 @@ import { type Entry, exists } from './support/entry.ts';
 export interface TouchWant extends Attributes {
   /** Absolute path; a symbolic link is followed. */
   readonly path: string;
-  /** Also update the timestamps, which is a change on every run. */
+  /** Also update the timestamps. The task then reports a change on every run. */
   readonly updateTimes?: boolean | undefined;
 }
 

@@ -8,19 +8,19 @@ import { abort, printedLines, requireProgram } from '../support/programs.ts';
 export interface GitSource {
   /** A URL without a password, or an absolute path on the host. */
   readonly repo: string;
-  /** Absolute path of the working tree. It must be missing, empty or a clone. */
+  /** Absolute path of the working tree. If the directory exists, it must be empty or contain a clone. */
   readonly path: string;
   /** A branch, a tag, a commit, or a full name as in `refs/pull/7/head`. Default: the remote's default branch. */
   readonly ref?: string | undefined;
   /** If false, an existing clone is not updated. Default `true`. */
   readonly update?: boolean | undefined;
-  /** A private SSH key file on the host. */
+  /** The path of an SSH private key on the host. */
   readonly keyFile?: string | undefined;
   /** Trust and remember the SSH key of a server that the host does not know yet. */
   readonly acceptHostKey?: boolean | undefined;
   /** The user name for HTTPS. Default `'git'`. */
   readonly user?: string | undefined;
-  /** The password or token of `user`. Git gets it in its environment, and does not store it. */
+  /** The password or token of `user`. It is passed to Git in an environment variable, and is not stored. */
   readonly password?: string | Secret | undefined;
 }
 

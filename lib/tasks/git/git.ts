@@ -21,21 +21,28 @@ import { localFilesFact } from './local-files.ts';
 import { untrackedPaths } from './untracked.ts';
 
 /**
- * The files belong to the user who runs the task; choose that user with the `as` option. Each run queries the remote
- * unless `ref` is a full commit hash. The task fails if tracked files have local changes, or if local commits would be
- * lost. Untracked and ignored files are kept, and the task fails if the checkout would overwrite one. If `ref` names a
- * tag, the task updates that tag from the remote. Other existing tags stay unchanged.
+ * The cloned files belong to the user who runs the task; choose that user with the `as` option. Each run queries the
+ * remote unless `ref` is a full commit hash. The task fails if tracked files have local changes, or if local commits
+ * would be lost. Untracked and ignored files are kept, and the task fails if the checkout would overwrite one. If `ref`
+ * names a tag, the task updates that tag from the remote. Other existing tags stay unchanged.
  */
 export interface GitWant extends GitSource {
-  /** Discard local changes and commits, and untracked files that are in the way; each is reported. */
+  /**
+   * Discard local changes and local commits. Also delete untracked files that the checkout would overwrite. The output
+   * lists what was discarded.
+   */
   readonly force?: boolean | undefined;
-  /** Fetch only this many commits. An abbreviated commit hash requires the full history. */
+  /**
+   * Fetch only this many commits. If `ref` is an abbreviated commit hash, the task ignores `depth` and fetches the full
+   * history.
+   */
   readonly depth?: PositiveInteger | undefined;
   /** Also check out the submodules. Default `true`. */
   readonly submodules?: boolean | undefined;
   /**
-   * Require a valid signature on the annotated tag or commit, from a key in the user's keyring. A list restricts the
-   * accepted GnuPG fingerprints. Signatures are verified only when a real run changes the checkout. Default `false`.
+   * Require a valid signature on the annotated tag or commit, from a key in the user's keyring. To accept only certain
+   * keys, pass a list of their GnuPG fingerprints. The signature is verified only when the checkout changes, and never
+   * in check mode. Default `false`.
    */
   readonly verify?: boolean | readonly string[] | undefined;
 }

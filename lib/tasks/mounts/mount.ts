@@ -20,7 +20,10 @@ import { isAutomatic, isConfined, mountCommand } from './mount-command.ts';
  * remounts the file system. The task fails if a different file system is mounted at `path`.
  */
 export interface MountWant {
-  /** The mount point, which is created. Use `'none'` for swap; then only the fstab entry is managed. */
+  /**
+   * The mount point, which is created if it is missing. For swap, use `'none'`: the task then manages only the fstab
+   * entry.
+   */
   readonly path: string;
   /** A device, `UUID=…`, a share, or the directory to bind; required for `mounted` and `present`. */
   readonly source?: string | undefined;

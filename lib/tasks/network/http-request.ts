@@ -24,8 +24,9 @@ export interface HttpRequest {
   /** The HTTP method, in upper case. Default `'GET'`. */
   readonly method?: string | undefined;
   /**
-   * The request headers. A GET or HEAD that is redirected to another server keeps only `Accept…`, `Range` and `User-Agent`.
-   * Other methods keep all headers except `Authorization` and `Cookie`.
+   * The request headers. After a redirect to another server, a GET or HEAD request sends only the `Accept…`, `Range`
+   * and `User-Agent` headers. Requests with other methods send that server all headers except `Authorization` and
+   * `Cookie`.
    */
   readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
   /** The raw request body. */

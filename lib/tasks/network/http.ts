@@ -19,17 +19,17 @@ import {
 
 /**
  * The host needs curl. GET and HEAD requests are treated as read-only, so they are also sent in check mode. ts-play may
- * send such a request several times. Some of these requests can arrive before earlier tasks have run, because
- * ts-play reads the state for many tasks at once. The last request is sent after all notified handlers have run. A
- * request that uses another method or sets `changedWhen` is sent once per run, and never in check mode. To use the
- * response in your code, call `query(hosts, httpFact({ url }))` instead.
+ * send such a request several times. Some of these requests can arrive before earlier tasks have run, because ts-play
+ * reads the state for many tasks at once. ts-play sends the request for the last time after all notified handlers have
+ * run. A request that uses another method or sets `changedWhen` is sent once per run, and never in check mode. If your
+ * code needs the response, call `query(hosts, httpFact({ url }))` instead of using this task.
  */
 export interface HttpWant extends HttpRequest {
   /** The accepted status codes. Default: 200 to 299. */
   readonly status?: number | readonly number[] | undefined;
   /** What the body must contain. */
   readonly contains?: string | RegExp | undefined;
-  /** Checks the response: returns true, or what is wrong. */
+  /** Receives the response. Return `true` to accept it, or an error message to reject it. */
   readonly holds?: ((response: HttpResponse) => true | string) | undefined;
   /** How many seconds to keep retrying a GET or HEAD request. Default: no retries. */
   readonly within?: PositiveNumber | undefined;

@@ -9,13 +9,13 @@ import { validateName } from '../support/names.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
 /**
- * Handlers that earlier tasks have notified run first. The managed host then tests the port with bash or nc. If the
- * name in `host` does not resolve, the task keeps waiting, even with `state: 'closed'`.
+ * Before this task starts, ts-play runs all notified handlers. The managed host then tests the port with bash or nc. If
+ * the name in `host` does not resolve, the task keeps waiting, even with `state: 'closed'`.
  */
 export interface WaitForPortWant {
   /** A TCP port. */
   readonly port: Port;
-  /** A name or an address. Default `'127.0.0.1'`. */
+  /** The hostname or IP address to connect to. Default `'127.0.0.1'`. */
   readonly host?: string | undefined;
   /** The state to wait for. Default `'open'`. */
   readonly state?: 'open' | 'closed' | undefined;

@@ -8,7 +8,7 @@ import { plannedType } from './planned-change.ts';
  * installed.
  */
 export interface PackageAutoremoveWant {
-  /** apt: also delete their configuration files. */
+  /** apt: also delete the configuration files of the removed packages. */
   readonly purge?: boolean | undefined;
 }
 

@@ -12,7 +12,10 @@ import { packageType } from './package.ts';
 
 /** All files are installed together, so the packages can depend on each other. */
 export interface PackageFilesWant {
-  /** Each needs `path` or `url`. With apt, the task fails if another package would be removed. */
+  /**
+   * The package files, each with a `path` or a `url`. With apt, the task fails if installing them would remove another
+   * package.
+   */
   readonly files: readonly PackageFileWant[];
 }
 

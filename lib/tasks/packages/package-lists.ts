@@ -15,7 +15,10 @@ import { managerIn, withManager } from './managers/managers.ts';
  * were deleted.
  */
 export interface PackageListsWant {
-  /** The maximum age in seconds, at least 60. Use 0 to refresh on every run. Default 3600. */
+  /**
+   * The maximum age of the package lists, in seconds. Use 0 to refresh on every run. Any other value must be at least
+   * 60. Default 3600.
+   */
   readonly maxAge?: number | undefined;
 }
 

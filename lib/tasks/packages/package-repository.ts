@@ -24,7 +24,7 @@ export interface PackageRepositoryWant {
   readonly name: string;
   /** An http(s) URL without credentials. */
   readonly url: string;
-  /** The armoured public key: its text, or its path on the controller. */
+  /** The repository's ASCII-armored public key, as text or as a path on the controller. */
   readonly key: string;
   /** apt: the suite, such as `bookworm`. Default: a flat repository. */
   readonly suite?: string | undefined;
@@ -33,11 +33,11 @@ export interface PackageRepositoryWant {
   /** apt: the architectures whose package lists are read, such as `amd64`. Default: the host's architectures. */
   readonly architectures?: readonly string[] | undefined;
   /**
-   * The packages for which this repository has priority, such as `erlang-*`. Other packages come from it only if no
-   * other repository has them. Default: all packages, without priority.
+   * The packages for which this repository is preferred, such as `erlang-*`. Other packages come from this repository
+   * only if no other repository has them. Default: the repository has normal priority for all packages.
    */
   readonly packages?: readonly string[] | undefined;
-  /** Prefer only this release series of `packages`, such as `27` or `26.2`. Default: all versions. */
+  /** The preferred release series for the listed `packages`, such as `27` or `26.2`. Default: all versions. */
   readonly series?: string | undefined;
   /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
@@ -80,7 +80,8 @@ ${pinProbe(want)}`,
 };
 
 /**
- * Adds a package repository and its signing key, after verifying the package lists.
+ * Adds a package repository and its signing key. The task first downloads the repository's package lists to verify that
+ * the repository is usable.
  * @example
  * packageRepository({ name: 'app', url: 'https://example.org/deb', suite: 'bookworm', key: 'app.asc' })
  */

@@ -10,7 +10,7 @@ import { plannedType } from './planned-change.ts';
  * default timeout (`timeLimit`) is one hour.
  */
 export interface PackageUpgradeWant {
-  /** apt: also remove packages if an upgrade needs that, like `apt full-upgrade`. */
+  /** apt: allow the upgrade to remove packages, like `apt full-upgrade`. */
   readonly full?: boolean | undefined;
   /** Packages to skip without putting them on hold, such as `linux-image-*`. */
   readonly except?: readonly string[] | undefined;

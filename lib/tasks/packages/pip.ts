@@ -18,23 +18,26 @@ import { PIP_PROBE } from './pip-probe.ts';
  * that dependencies are installed, but does not list them in its output.
  */
 export interface PipWant extends Pick<ScriptContext, 'cwd' | 'env'> {
-  /** Requirements, as in `gunicorn`, `django>=4.2,<5` and `celery[redis]`; also URLs and paths on the host. */
+  /**
+   * The packages, such as `gunicorn`, `django>=4.2,<5` or `celery[redis]`. An entry can also be a URL or a path on the
+   * host.
+   */
   readonly names?: readonly string[] | undefined;
   /** The absolute path on the host of a requirements file. */
   readonly requirements?: string | undefined;
-  /** `latest` also upgrades. Default `'present'`. */
+  /** `latest` installs the listed packages, or upgrades them if they are already installed. Default `'present'`. */
   readonly state?: 'present' | 'latest' | 'absent' | undefined;
-  /** The absolute path of a virtual environment, which is created. Default: the system's packages. */
+  /** The absolute path of a virtual environment, which is created if it is missing. Default: the system's packages. */
   readonly virtualenv?: string | undefined;
-  /** A new virtual environment also sees the system's packages. */
+  /** When creating the virtual environment, give it access to the system's Python packages. */
   readonly systemPackages?: boolean | undefined;
   /** The tool that creates the virtual environment. Default `'venv'`. */
   readonly creator?: 'venv' | 'virtualenv' | undefined;
-  /** The interpreter, also for a new virtual environment. Default `'python3'`. */
+  /** The Python interpreter. The task also uses it to create the virtual environment. Default `'python3'`. */
   readonly python?: string | undefined;
   /**
-   * Extra arguments for `pip install`, as in `['--index-url', url]`. Give a URL with a password as `PIP_INDEX_URL` in
-   * `env`.
+   * Extra arguments for `pip install`, as in `['--index-url', url]`. If the index URL contains a password, set
+   * `PIP_INDEX_URL` in `env` instead.
    */
   readonly args?: readonly string[] | undefined;
   /** The umask, in octal. Default `'022'`. */

@@ -11,8 +11,8 @@ export function restart(name: string): Handler {
 }
 
 /**
- * Makes a running service reload its configuration, or restarts it if it can't reload. Does not start a stopped
- * service.
+ * A handler that reloads a running service, or restarts the service if it does not support reloading. Does not start a
+ * stopped service.
  */
 export function reload(name: string): Handler {
   return handler(

@@ -5,7 +5,9 @@ import { validateName } from './names.ts';
 
 /** Who asks a server. */
 export interface Login {
-  /** Request headers. A redirect to another server keeps only `Accept…`, `Range` and `User-Agent`. */
+  /**
+   * Request headers. After a redirect to another server, only the `Accept…`, `Range` and `User-Agent` headers are sent.
+   */
   readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
   /** The user name for basic authentication. */
   readonly user?: string | undefined;

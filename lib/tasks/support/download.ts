@@ -8,7 +8,7 @@ import { followRedirects } from './redirects.ts';
 export interface DownloadOptions extends Login {
   /** A CA certificate file on the host. Default: the system's CAs. */
   readonly ca?: string | undefined;
-  /** Accept any certificate. Then only `sha256` protects the content. */
+  /** Accept any TLS certificate. Set `sha256` as well, or the download is not verified at all. */
   readonly insecure?: boolean | undefined;
   /** The connection timeout in seconds. Default 20. */
   readonly timeout?: PositiveInteger | undefined;

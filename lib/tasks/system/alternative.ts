@@ -22,9 +22,15 @@ export interface AlternativeWant {
   readonly path: string;
   /** The generic link, such as `/usr/bin/editor`; required for a new group. Default: unchanged. */
   readonly link?: string | undefined;
-  /** In automatic mode, the highest priority wins. Default: unchanged; 50 if new. */
+  /**
+   * If no program is selected manually, the link points to the program with the highest priority. Default: unchanged;
+   * 50 if new.
+   */
   readonly priority?: Integer | undefined;
-  /** `selected` pins the program, regardless of priorities. `present` only registers it. Default `'selected'`. */
+  /**
+   * `selected` points the link to this program, regardless of priorities. `present` only registers the program. Default
+   * `'selected'`.
+   */
   readonly state?: 'selected' | 'present' | 'absent' | undefined;
 }
 

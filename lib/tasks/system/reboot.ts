@@ -16,7 +16,7 @@ import { type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { newerKernel } from './kernels.ts';
 
-/** Handlers that earlier tasks have notified run before the reboot. */
+/** Before the reboot, ts-play runs all notified handlers. */
 export interface RebootWant {
   /**
    * `needed` reboots only if a newer kernel of the same flavor is installed, or if `/run/reboot-required` exists.

@@ -25,12 +25,12 @@ import {
 /**
  * The task saves the setting in `/etc/sysctl.d/60-ts-play-NAME.conf`. If a file that is loaded later at boot sets a
  * different value, the task also writes your value to `zz-ts-play-NAME.conf`. If `/etc/sysctl.conf` sets a different
- * value, the task comments that line out. The output labels both changes `value at boot`.
+ * value, the task comments that line out. Either correction appears in the output as `value at boot`.
  */
 export interface SysctlWant {
   /**
-   * The parameter, such as `net.ipv4.ip_forward`. Use slashes if a part contains a dot:
-   * `net/ipv4/conf/eth0.1/rp_filter`.
+   * The parameter, such as `net.ipv4.ip_forward`. If a part of the name contains a dot, separate the parts with
+   * slashes: `net/ipv4/conf/eth0.1/rp_filter`.
    */
   readonly name: string;
   /** The value. Differences in whitespace are ignored. */
@@ -38,11 +38,14 @@ export interface SysctlWant {
   /** If false, change only the running kernel. Default `true`. */
   readonly persist?: boolean | undefined;
   /**
-   * The file in `/etc/sysctl.d` to write to. Its other lines are kept. Not every host reads `/etc/sysctl.conf` at boot.
-   * Default: a dedicated file.
+   * The file in `/etc/sysctl.d` to write to. Its other lines are kept. You can also specify `/etc/sysctl.conf`, but
+   * some hosts do not read that file at boot. Default: a dedicated file.
    */
   readonly file?: string | undefined;
-  /** If the kernel lacks the parameter, save the setting instead of failing. Use this if a module is not loaded yet. */
+  /**
+   * If the kernel lacks the parameter, save the setting instead of failing. Use this option if the parameter belongs to
+   * a kernel module that is not loaded yet.
+   */
   readonly optional?: boolean | undefined;
 }
 

@@ -48,7 +48,7 @@ import { tarArguments, type Unpacking, unpack, validateUnpacking } from './unpac
  * `group` clears the setgid bits.
  */
 export interface ArchiveWant extends Sourced, Unpacking {
-  /** Absolute path; missing parents are created. A different archive replaces the whole directory. */
+  /** Absolute path; missing parents are created. When the archive changes, the task replaces the whole directory. */
   readonly to: string;
   /** The owner of the extracted files. Default: the task's user. */
   readonly owner?: string | undefined;
@@ -58,7 +58,7 @@ export interface ArchiveWant extends Sourced, Unpacking {
   readonly mode?: Mode | undefined;
   /**
    * Replace the directory even if files were added or modified since the last extraction. Each such file is reported.
-   * Files managed by other tasks in the same step do not require `force`.
+   * You do not need `force` for files that another task in the same step manages.
    */
   readonly force?: boolean | undefined;
 }

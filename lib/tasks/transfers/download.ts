@@ -43,7 +43,7 @@ export interface DownloadWant extends Sourced, Attributes {
   readonly to: string;
   /**
    * If true, a URL without `sha256` is downloaded and compared on every run, even in check mode. If false, an existing
-   * file keeps its content, owner and mode. Default: update, except from a URL without `sha256`.
+   * file keeps its content, owner and mode. Default: the file is updated unless its source is a URL without `sha256`.
    */
   readonly update?: boolean | undefined;
 }

@@ -55,7 +55,7 @@ const fetchFileType: TaskType<FetchFileWant, string | undefined> = {
 const make = defineTask(fetchFileType);
 
 /**
- * Copies a file from the host to the controller if it differs.
+ * Copies a file from the host to the controller, unless the controller's copy is identical.
  * @example
  * fetchFile({ path: '/etc/ssl/certs/ca.pem', to: 'fetched/ca.pem' }, { once: true })
  */

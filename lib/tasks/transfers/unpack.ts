@@ -8,7 +8,10 @@ export interface Unpacking {
   readonly strip?: NonNegativeInteger | undefined;
   /** Files to skip, as `tar --exclude` patterns such as `'*.md'` or `'app-1.4/docs'`. */
   readonly exclude?: string | readonly string[] | undefined;
-  /** Extra arguments for `tar -x`, as in `['--wildcards', '*.so']`. For a zip archive, start file names with `./`. */
+  /**
+   * Extra arguments for `tar -x`, as in `['--wildcards', '*.so']`. For a zip archive, file names in these arguments
+   * must start with `./`.
+   */
   readonly args?: readonly string[] | undefined;
 }
 

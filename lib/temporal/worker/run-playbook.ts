@@ -27,7 +27,8 @@ export interface ActivityOptions {
 }
 
 /**
- * Creates the activities for a custom worker, whose working directory is the project. `ts-play worker` has them, too.
+ * Creates the Temporal activities for a custom worker, which must run in the project directory. `ts-play worker` has
+ * them, too.
  */
 export function createActivities({ vault, signal }: ActivityOptions = {}): PlaybookActivities {
   return {

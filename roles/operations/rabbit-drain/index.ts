@@ -14,7 +14,10 @@ import { drainSteps, undrainSteps } from './steps.ts';
 
 type Params = VarsOf<typeof params>;
 
-/** Takes a broker or proxy out of service until {@link rabbitUndrain}. For a play on that host, see {@link onNode}. */
+/**
+ * Takes a broker or proxy out of service until you run {@link rabbitUndrain}. For a play on that host, see
+ * {@link onNode}.
+ */
 export const rabbitDrain = defineOperation({
   name: 'rabbit-drain',
   selfContained: true,
@@ -36,7 +39,8 @@ export const rabbitUndrain = defineOperation({
 });
 
 /**
- * A playbook that runs roles on one broker or proxy while it holds the cluster lock. @throws PlayError `input` for any
+ * A playbook that runs roles on one broker or proxy, under the cluster lock.
+ * @throws PlayError `input` for any
  * other host
  */
 export function onNode(

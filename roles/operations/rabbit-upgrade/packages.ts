@@ -1,7 +1,10 @@
 import { atomicWrite, lines, packageTransaction, type Script, sh } from '../../../lib/index.ts';
 import { BROKER_HOME, BROKER_USER } from '../../domain/rabbitmq/scripts/commands.ts';
 
-/** Returns the first package in a list, which must be RabbitMQ's. @throws RangeError if the list is empty */
+/**
+ * Returns the first package in a list, and assumes that it is the RabbitMQ package.
+ * @throws RangeError if the list is empty
+ */
 export function brokerPackage([first]: readonly string[]): string {
   if (first === undefined) throw new RangeError('no package is given');
   return first;

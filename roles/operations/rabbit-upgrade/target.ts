@@ -119,7 +119,7 @@ export function repositoryTasks(host: Pick<HostView, 'name' | 'setting'>): reado
 }
 
 /**
- * Adds the repositories for `rabbit_source: { upstream: true }`, which depend on the host's platform.
+ * Adds the package repositories that `rabbit_source: { upstream: true }` needs on the host's platform.
  * @param version the broker's next version, if not that of the host's variables
  */
 export function upstreamRepositories(version?: string): RoleUse {

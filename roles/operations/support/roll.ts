@@ -31,9 +31,9 @@ export interface Roll {
 }
 
 /**
- * A playbook that changes one host of `brokers` at a time while it holds the cluster lock. It first puts back into
- * service what an interrupted run left out of it. It continues only while the cluster is healthy. If a broker fails, it
- * is put back into service, also in every HAProxy of the proxy group. At the end, it balances the queue leaders.
+ * A playbook that changes one broker at a time, under the cluster lock. It first puts back into service what an
+ * interrupted run left out of it. It continues only while the cluster is healthy. If a broker fails, it is put back
+ * into service, also in every HAProxy of the proxy group. At the end, it balances the queue leaders.
  */
 export function rollOver(
   { groups }: Pick<Inventory, 'groups'>,

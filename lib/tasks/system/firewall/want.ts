@@ -10,29 +10,32 @@ import { isNetwork, rangeOf, type Traffic } from './rules.ts';
 export interface FirewallWant {
   /** A port, a range as in `'6000-6500'`, or a list of these. */
   readonly port?: number | string | readonly (number | string)[] | undefined;
-  /** firewalld service names. For ufw, application profiles such as `'Nginx Full'`, or names in `/etc/services`. */
+  /**
+   * The services to open or close. With firewalld, use its service names. With ufw, use application profiles such as
+   * `'Nginx Full'`, or names from `/etc/services`.
+   */
   readonly service?: string | readonly string[] | undefined;
   /**
-   * `vrrp` has no ports, and needs ufw 0.36.2 or later. `all` matches any protocol for the networks in `from` or `to`.
-   * Default `tcp`.
+   * Omit `port` for `vrrp`. If the host uses ufw, `vrrp` needs ufw 0.36.2 or later. `all` matches every protocol, and
+   * applies to the networks in `from` or `to`. Default `tcp`.
    */
   readonly protocol?: 'tcp' | 'udp' | 'vrrp' | 'all' | undefined;
   /** Addresses or networks, as in `10.0.0.0/8`. Default: all senders. */
   readonly from?: string | readonly string[] | undefined;
-  /** `out` is only for ufw. Default `in`. */
+  /** The direction of the traffic. Only ufw supports `out`. Default `in`. */
   readonly direction?: 'in' | 'out' | undefined;
   /** Destination addresses or networks, for outgoing traffic. Default: all receivers. */
   readonly to?: string | readonly string[] | undefined;
   /**
    * `closed` removes the rules that allow this traffic, and adds a deny rule if the traffic would still pass. With
    * `from` or `to`, `closed` always adds a deny rule, which stays if you later open the port to everyone. `absent` only
-   * removes the rule that allows exactly this traffic. Use `present` or `absent` with `richRule` and `sources`. Default
-   * `open`, or `present`.
+   * removes the rule that allows exactly this traffic. If you set `richRule` or `sources`, the state must be `present`
+   * or `absent`. Default `open`; `present` for `richRule` and `sources`.
    */
   readonly state?: 'open' | 'closed' | 'present' | 'absent' | undefined;
   /**
-   * Close the ports to senders that are not in `from`. Broader rules for specific sources, such as a trusted network,
-   * are kept.
+   * Close the ports to senders that are not in `from`. A broader rule for a specific sender is kept, such as a rule
+   * that allows all traffic from a trusted network.
    */
   readonly exclusive?: boolean | undefined;
   /** Only for ufw: the rule's comment. Default: unchanged. */
@@ -40,20 +43,20 @@ export interface FirewallWant {
   /** The default policy for this `direction`. It can be changed only with ufw. Default: unchanged. */
   readonly policy?: 'open' | 'closed' | undefined;
   /**
-   * Turn the firewall on or off, after the rules have changed. Default: unchanged; a disabled firewall only stores the
-   * rules.
+   * Turn the firewall on or off. The task updates the rules first. A firewall that is off stores the rules, but does
+   * not enforce them. Default: unchanged.
    */
   readonly enabled?: boolean | undefined;
   /**
-   * The firewalld zone. Default: the zone that handles traffic from `from`; without `from`, the zone of the default
-   * route's interface.
+   * The firewalld zone. Default: the zone that handles the `from` addresses; if `from` is not set, the zone of the
+   * default route's interface.
    */
   readonly zone?: string | undefined;
   /** Only for firewalld: addresses or networks to assign to `zone`. */
   readonly sources?: string | readonly string[] | undefined;
   /**
-   * Only for firewalld: a rich rule, for example for logging or rate limits. The check that SSH stays reachable ignores
-   * the rule's IP sets, destinations and forwarded ports.
+   * Only for firewalld: a rich rule, for example for logging or rate limits. When ts-play checks whether the rule would
+   * block SSH, it ignores the rule's IP sets, destinations and forwarded ports.
    */
   readonly richRule?: string | undefined;
   /** The firewall to configure. Default: the running firewall, or else the installed one. */
