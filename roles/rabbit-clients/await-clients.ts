@@ -35,11 +35,17 @@ export async function awaitClients<V>(context: StepContext<V>, seconds: number):
     if (broken.length === 0 || isLast) {
       for (const text of [...omissions, ...findingsOf(ports, 'doubt')]) warn(text);
       const info =
-        broken.length === 0 && connectionInfo(backends.length > 0 ? backends : context.playHosts, proxies);
+        broken.length === 0 && connectionInfo(backends.length > 0 ? backends : clusterOf(context), proxies);
       if (info)
         context.report({ title: 'how to connect', text: connectionLines(info).join('\n'), data: info });
       return broken;
     }
     await sleep(PAUSE);
   }
+}
+
+/** The brokers of a cluster without proxies. The play of drain.ts has only the broker that clients must not use. */
+function clusterOf<V>({ playHosts, group }: StepContext<V>): readonly HostView[] {
+  const brokers = group('brokers');
+  return playHosts.every((host) => brokers.some(({ name }) => name === host.name)) ? brokers : playHosts;
 }

@@ -252,3 +252,21 @@ describe('the certificates that ports serve', () => {
     );
   });
 });
+
+describe('the connection report of a play on one host, without proxies', () => {
+  for (const [what, node, urls] of [
+    ["lists all brokers of that host's cluster", 'b', 'amqp://a:5672, amqp://b:5672'],
+    ['does not list the brokers of another cluster', 'p', 'amqp://p:5672'],
+  ] as const) {
+    it(what, async () => {
+      const { context: run } = build({ limit: [node], vars: { rabbit_config_proxy_group: 'none' } });
+      const lines: string[] = [];
+      await rabbitClients.definition.steps[0]?.({
+        ...run,
+        playHosts: run.hosts,
+        report: ({ text }) => lines.push(...text.split('\n')),
+      });
+      assert.equal(lines[0], `connect  clients: ${urls}`);
+    });
+  }
+});
