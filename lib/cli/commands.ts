@@ -166,7 +166,19 @@ export async function addCommands(
     const line = description(context.shipped);
     if (line === undefined) continue;
     if (name === used)
-      program.addCommand(withFoldedHelp((await load())(context).description(line)), { hidden });
+      program.addCommand(withFoldedHelp(withSubcommandHint((await load())(context).description(line))), {
+        hidden,
+      });
     else program.command(name, { hidden }).description(line).helpGroup(groupOfCommand(name));
   }
+}
+
+/** Lists the subcommands after a usage error, such as an unknown subcommand. */
+function withSubcommandHint(command: Command): Command {
+  const names = command
+    .createHelp()
+    .visibleCommands(command)
+    .map((each) => each.name());
+  if (names.length === 0) return command;
+  return command.showHelpAfterError(`The subcommands of ${command.name()} are: ${names.join(', ')}`);
 }

@@ -1,10 +1,12 @@
 import type { PreparedRun } from '../run/prepare/prepare.ts';
 import type { ListedPlay } from '../run/prepare/steps/listing.ts';
+import { plannedTags } from '../run/prepare/steps/tags-of.ts';
+import { plural } from '../util/text/plural.ts';
 
 /** `--list-hosts`: the hosts of each play. */
 export function hostLines({ plays }: PreparedRun): readonly string[] {
   return plays.flatMap(({ name, play, hosts }) => [
-    `play ${name} (${play.hosts}): ${hosts.length} hosts`,
+    `play ${name} (${play.hosts}): ${plural(hosts.length, 'host')}`,
     ...hosts.map((host) => `  ${host.name}`),
   ]);
 }
@@ -23,4 +25,13 @@ export function taskLines(plays: readonly ListedPlay[]): readonly string[] {
       }),
     ]),
   ]);
+}
+
+/** `--list-tags`: the tags that are known without contacting a host. Adds a warning if a run may have more. */
+export function listedTags(prepared: PreparedRun): Promise<readonly string[]> {
+  return plannedTags(prepared, () =>
+    prepared.warnings.add(
+      'the list of tags may be incomplete, because some tasks are known only during a run',
+    ),
+  );
 }

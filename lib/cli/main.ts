@@ -51,6 +51,8 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
         exitCode = usageError(args);
         return;
       }
+      // For `-v help`. This call throws, and the handler below prints the help.
+      if (playbook === 'help') command.help();
       if (flags.typeCheck === false) {
         // The option may belong to a parameter of the playbook.
         exitCode = await runWithParams(playbook, args);
@@ -73,9 +75,12 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
     rejectUnknownCommand(args);
     await program.parseAsync([...args], { from: 'user' });
   } catch (thrown) {
+    if (program.args[0] === 'help') return runMain(program.args, shipped);
     const playbook = playbookBefore(thrown, program);
     if (playbook !== undefined) return runWithParams(playbook, args);
     flush();
+    if (hasExcessArguments(thrown, program))
+      writeErr('Give one playbook, and pass values as options. To list them: ts-play PLAYBOOK --help\n');
     return codeOf(thrown, args);
   }
   flush();
@@ -104,6 +109,12 @@ function playbookBefore(thrown: unknown, program: Command): string | undefined {
   const [first] = program.args;
   const commands = program.commands.map((command) => command.name());
   return first === undefined || first.startsWith('-') || commands.includes(first) ? undefined : first;
+}
+
+/** Whether a playbook is followed by another argument, as in `drain.ts mq2`. */
+function hasExcessArguments(thrown: unknown, { args, commands }: Command): boolean {
+  const isCommand = commands.some((command) => command.name() === args[0]);
+  return thrown instanceof CommanderError && thrown.code === 'commander.excessArguments' && !isCommand;
 }
 
 /** Runs a playbook whose parameters are also options of the command line. */

@@ -10,14 +10,13 @@ import type { RequestResult } from '../request/perform.ts';
 import { perform } from '../request/perform.ts';
 import { prepareRun } from '../run/prepare/prepare.ts';
 import { listPlays } from '../run/prepare/steps/listing.ts';
-import { plannedTags } from '../run/prepare/steps/tags-of.ts';
 import { ansibleVerbosity } from '../util/ansible-program.ts';
 import { askSecret } from '../util/secrets/ask-secret.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { quote } from '../util/sh.ts';
 import { confirmer } from './confirm.ts';
 import type { RunFlags } from './context.ts';
-import { hostLines, taskLines } from './list.ts';
+import { hostLines, listedTags, taskLines } from './list.ts';
 import { requestFields } from './options/request.ts';
 import { failedCommand, printError } from './process/failed.ts';
 import { writeErr, writeOut } from './process/terminal.ts';
@@ -82,6 +81,7 @@ async function printPrepared(
   );
   const warn = isList ? (text: string) => prepared.warnings.add(text) : undefined;
   const plays = listHosts ? [] : await listPlays(prepared, warn);
+  const tags = listTags ? await listedTags(prepared) : [];
   const warnings = prepared.warnings.events.map(({ host, text }) =>
     host === undefined ? text : `${host}: ${text}`,
   );
@@ -91,7 +91,7 @@ async function printPrepared(
   for (const text of warnings) writeErr(`warning: ${withoutSecrets(text)}\n`);
   const lines = [
     ...(listHosts ? hostLines(prepared) : listTasks ? taskLines(plays) : []),
-    ...(listTags ? [`tags: ${withoutSecrets((await plannedTags(prepared)).join(', '))}`] : []),
+    ...(listTags ? [`tags: ${withoutSecrets(tags.join(', '))}`] : []),
     ...(isList ? [] : syntaxLines(plays, options)),
   ];
   writeOut(`${lines.join('\n')}\n`);

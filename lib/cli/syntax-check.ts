@@ -1,10 +1,12 @@
 import { factBook } from '../inventory/facts/book.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import { isAnsiblePlaybook } from '../load/find-playbook.ts';
-import { plural } from '../report/text/numbers.ts';
+import { isTypeScript } from '../load/import-code.ts';
+import { isTypeCheckOn } from '../load/type-check-switch.ts';
 import type { RunOptions } from '../run/options.ts';
 import type { ListedPlay } from '../run/prepare/steps/listing.ts';
 import { filePlace, PlayError } from '../util/errors.ts';
+import { plural } from '../util/text/plural.ts';
 
 /** The most warnings about variables that can't be read. */
 const MOST = 10;
@@ -16,13 +18,21 @@ export function syntaxLines(
 ): readonly string[] {
   return [
     `no errors in ${playbookName}; no host was contacted`,
-    `  ${isAnsiblePlaybook(playbookName ?? '') ? 'syntax' : 'types'}: the playbook, and the files that it imports`,
+    `  ${codeLine(playbookName ?? '')}`,
     `  inventory: ${inventory.sources.join(', ') || 'a list of hosts'}, ${plural(inventory.hosts.size, 'host')}`,
     ...plays.map(
       ({ name, hosts }) =>
         `  play ${name}: variables and connection settings of ${plural(hosts.length, 'host')}`,
     ),
   ];
+}
+
+function codeLine(playbook: string): string {
+  if (isAnsiblePlaybook(playbook)) return 'syntax: the playbook, and the files that it imports';
+  if (!isTypeCheckOn()) return 'types: not checked, because of --no-type-check or TS_PLAY_TYPE_CHECK=false';
+  return isTypeScript(playbook)
+    ? 'types: the playbook, and the files that it imports'
+    : 'types: only imported TypeScript files, because the playbook is JavaScript';
 }
 
 /** Warnings about variables that no play uses, but that would be an error if one did. */

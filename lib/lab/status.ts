@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { controllerAddress, hostAddress, nameOption } from '../connection/lab/names.ts';
 import { relayDelay } from '../connection/lab/relay-client.ts';
+import { plural } from '../util/text/plural.ts';
 import { existingLab } from './description.ts';
 import { initOf, isOn } from './host.ts';
 import type { Release } from './image/recipe.ts';
@@ -63,7 +64,7 @@ export function formatStatus(status: LabStatus): string {
       ? `the relay does not answer: type ts-play lab up${option}`
       : `${status.delay} ms added to each round trip from the controller`;
   return [
-    `lab ${status.name}: ${status.hosts.length} hosts, Debian ${status.release}`,
+    `lab ${status.name}: ${plural(status.hosts.length, 'host')}, Debian ${status.release}`,
     ...status.hosts.map(({ host, address, state, init, release }) =>
       `  ${host}  ${address.padEnd(13)}  ${state.padEnd(3)}  ${init === undefined ? '' : `init ${init}`}  ${release ?? ''}`.trimEnd(),
     ),

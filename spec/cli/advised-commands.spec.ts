@@ -8,11 +8,9 @@ import { manualPages } from '../support/manual.ts';
 import { Workplace } from './command.ts';
 
 const TARGET = `[\\w/-]+\\.ts|(?:lab|vault|ansible) [a-z][a-z-]+|${COMMANDS.map(({ name }) => name).join('|')}`;
-/** A playbook or command, followed by options with at most one value each, and by placeholders. */
-const COMMAND = new RegExp(
-  `ts-play (${TARGET})\\b((?: --?\\w[\\w-]*(?: [^\\s;,-][^\\s;,]*)?| [A-Z\\d]+\\b)*)`,
-  'g',
-);
+/** An option, argument or value. A comment, a pipe, `--` or the next command ends the command line. */
+const WORD = String.raw`'[^'\n]*'|(?!--\s|ts-play )[^\s;,#|&>(](?:[^\s;,]|,(?=\S))*`;
+const COMMAND = new RegExp(`ts-play (${TARGET})\\b((?: (?:${WORD}))*)`, 'g');
 
 /** The string and template literals of a source file. An interpolated value becomes `VALUE`. */
 function stringsIn(file: string): string[] {
@@ -40,7 +38,11 @@ function commandsIn(text: string) {
   return [...text.matchAll(COMMAND)].map(([line, target = '', rest = '']) => ({
     line,
     target,
-    options: rest.match(/(?<= )--?\w[\w-]*/g)?.filter((option) => !option.includes('VALUE')) ?? [],
+    options:
+      rest
+        .replaceAll(/'.*?'/g, '')
+        .match(/(?<= )--?\w[\w-]*/g)
+        ?.filter((option) => !option.includes('VALUE')) ?? [],
   }));
 }
 
@@ -77,7 +79,13 @@ describe('the commands that messages advise, in a project from init', function (
   }
 
   it('are recognized as invalid if a path, subcommand or option is wrong', async () => {
-    const wrong = ['ts-play playbooks/site.ts', 'ts-play vault show', 'ts-play status.ts -i FILE --node a'];
+    const wrong = [
+      'ts-play playbooks/site.ts',
+      'ts-play vault show',
+      'ts-play status.ts -i FILE --node a',
+      'ts-play facts all -i a,b --maxage 1h',
+      "ts-play copy 'web:!a' site/ /var/www --onwer www",
+    ];
     assert.deepEqual(await invalidIn(wrong.join('; or ')), wrong);
   });
 

@@ -42,6 +42,12 @@ describe('help', () => {
     });
   }
 
+  for (const topic of [[], ['status.ts'], ['undo', '--yes']]) {
+    it(`accepts an option before help ${topic.join(' ')}`, async () => {
+      assert.deepEqual(await place.run('-v', 'help', ...topic), await place.run('help', ...topic));
+    });
+  }
+
   it('accepts the topic after --help', async () => {
     assert.match((await place.run('--help', 'undo')).stdout, /^Usage: ts-play undo /);
   });
@@ -90,6 +96,9 @@ export default definePlaybook({ examples: ['${example}'], plays: [{ name: 'p', h
     ['undo --yes --report --check', '--report needs a value'],
     ['site.ts --become-password-file f', 'use -K'],
     ['check shop.ts', 'ts-play shop.ts --check'],
+    ['vault nope', 'subcommands of vault are: encrypt, decrypt, view'],
+    ['ansible nope', 'subcommands of ansible are: add, remove'],
+    ['drain.ts mq2', 'pass values as options'],
     ['help undoo', 'did you mean ts-play undo?'],
     ['-i inventory.yml undo', 'undo must be the first argument'],
     ['-v ping all', 'ping must be the first argument'],

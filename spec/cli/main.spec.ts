@@ -235,10 +235,28 @@ describe('the command line', () => {
   describe('a run', () => {
     it('lists hosts and tasks without changing anything', async () => {
       const hosts = await place.run(...site, '--list-hosts', '--limit', 'two');
-      assert.deepEqual([hosts.code, hosts.stdout], [0, 'play marks (web): 1 hosts\n  two\n']);
+      assert.deepEqual([hosts.code, hosts.stdout], [0, 'play marks (web): 1 host\n  two\n']);
       const tasks = await place.run(...site, '--list-tasks');
       assert.deepEqual([tasks.code, tasks.stdout], [0, 'play marks (web)\n  role mark\n    leave a mark\n']);
       assert.equal(existsSync(place.path('one')), false);
+    });
+
+    it('lists tags without a warning if all tasks are known', async () => {
+      assert.deepEqual(await place.run(...site, '--list-tags'), {
+        code: 0,
+        stdout: 'tags: marks\n',
+        stderr: '',
+      });
+    });
+
+    it('warns that the tags of tasks that depend on facts are not listed', async () => {
+      place.write({
+        'facts.mjs': `import { debug, definePlaybook } from 'ts-play';
+const tasks = ({ facts }) => [debug(facts.os.id, { tags: ['os'] })];
+export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] });`,
+      });
+      const { stderr } = await place.run('facts.mjs', '-i', 'a,', '--list-tags');
+      assert.match(stderr, /^warning: the list of tags may be incomplete/);
     });
 
     it('lists tasks by their tags, and refuses a tag that no task has', async () => {
@@ -253,7 +271,7 @@ describe('the command line', () => {
       const listed = await place.run('spare.ts', '-i', 'empty.yml', '--list-hosts');
       assert.deepEqual(listed, {
         code: 0,
-        stdout: 'play full (web): 1 hosts\n  one\n',
+        stdout: 'play full (web): 1 host\n  one\n',
         stderr: 'warning: play "empty" has no hosts: the group spares (empty.yml:6:5) has no hosts\n',
       });
       await refused(['spare.ts', '-i', 'none.yml'], /nothing to do: no play has hosts/, /group web/);

@@ -30,6 +30,7 @@ describe('--syntax-check', () => {
     place.write({
       'hosts.yml': HOSTS,
       'site.ts': PLAYBOOK,
+      'site.mjs': PLAYBOOK,
       'types.ts': PLAYBOOK.replace("hosts: 'web'", 'hosts: 3'),
       'throws.ts': PLAYBOOK.replace(
         '[file(',
@@ -57,6 +58,17 @@ describe('--syntax-check', () => {
     assert.match(stdout, /play web: variables and connection settings of 2 hosts\n/);
     assert.equal(contacts, 0);
   });
+
+  for (const [playbook, options, line] of [
+    ['site.ts', [], 'types: the playbook'],
+    ['site.ts', ['--no-type-check'], 'types: not checked'],
+    ['site.mjs', [], 'types: only imported TypeScript files'],
+  ] as const) {
+    it(`prints "${line}" for ${[playbook, ...options].join(' ')}`, async () => {
+      const { stdout } = await check(playbook, ...options);
+      assert.ok(stdout.includes(`\n  ${line}`), stdout);
+    });
+  }
 
   it('finds missing key files and vault password files, with the message of a run', async () => {
     const missing = 'ansible_ssh_private_key_file=gone';

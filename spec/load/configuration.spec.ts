@@ -37,11 +37,11 @@ describe('the configuration of a project', () => {
   it('has defaults in a file above the playbook, which variables and options override', async () => {
     const listed = 'play p (all): 2 hosts\n  web1\n  web2\n';
     assert.deepEqual(await place.run(...args), { code: 0, stdout: listed, stderr: '' });
-    assert.equal((await place.run(...args, '-i', 'other,')).stdout, 'play p (all): 1 hosts\n  other\n');
+    assert.equal((await place.run(...args, '-i', 'other,')).stdout, 'play p (all): 1 host\n  other\n');
     process.env['TS_PLAY_INVENTORY'] = 'fromenv,';
     try {
-      assert.equal((await place.run(...args)).stdout, 'play p (all): 1 hosts\n  fromenv\n');
-      assert.equal((await place.run(...args, '-i', 'other,')).stdout, 'play p (all): 1 hosts\n  other\n');
+      assert.equal((await place.run(...args)).stdout, 'play p (all): 1 host\n  fromenv\n');
+      assert.equal((await place.run(...args, '-i', 'other,')).stdout, 'play p (all): 1 host\n  other\n');
     } finally {
       delete process.env['TS_PLAY_INVENTORY'];
     }
@@ -60,7 +60,7 @@ describe('the configuration of a project', () => {
     place.write({ 'playbooks/ts-play.config.json': '{\n  "inventory": ["json1,"],\n  "forks": 0\n}\n' });
     await refused(/"forks" must be a positive whole number/, /ts-play\.config\.json:3:3/);
     place.write({ 'playbooks/ts-play.config.json': '{ "inventory": ["json1,"] }\n' });
-    assert.equal((await place.run(...args)).stdout, 'play p (all): 1 hosts\n  json1\n');
+    assert.equal((await place.run(...args)).stdout, 'play p (all): 1 host\n  json1\n');
     rmSync(place.path('playbooks/ts-play.config.json'));
   });
 

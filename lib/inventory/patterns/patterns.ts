@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { inputError, messageOf, type PlayError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
+import { plural } from '../../util/text/plural.ts';
 import type { Inventory } from '../inventory.ts';
 import { isTemplate } from '../vars/templates.ts';
 import { isWild, nameTest } from './names.ts';
@@ -103,7 +104,12 @@ function hostsOf(term: Term, inventory: Inventory, warn: Warn): readonly string[
   if (slice === undefined || hosts.length === 0) return hosts;
   const part = slice(hosts);
   if (part.length > 0) return part;
-  return matchesNothing(term, `"${name}" has ${hosts.length} hosts, numbered from 0`, inventory, warn);
+  return matchesNothing(
+    term,
+    `"${name}" has ${plural(hosts.length, 'host')}, numbered from 0`,
+    inventory,
+    warn,
+  );
 }
 
 /** A `!` or `&` term that matches nothing is probably misspelt, and the play would run on hosts that the user excluded. */
@@ -165,7 +171,7 @@ function splitSlice(text: string): Sliced {
       const host = hosts.at(Number(index));
       if (host !== undefined) return [host];
       throw inputError(`no host ${text}`, {
-        why: `"${name}" has ${hosts.length} hosts, numbered from 0`,
+        why: `"${name}" has ${plural(hosts.length, 'host')}, numbered from 0`,
         next: `write a smaller number; ${name}[-1] is the last host`,
       });
     },

@@ -1,5 +1,5 @@
 import { groupBy } from '../../util/group-by.ts';
-import { plural } from '../text/numbers.ts';
+import { plural } from '../../util/text/plural.ts';
 import { html, type Markup } from './markup.ts';
 import type { Problem } from './record.ts';
 

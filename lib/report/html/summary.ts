@@ -1,8 +1,9 @@
 import type { HostRecap } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
+import { plural } from '../../util/text/plural.ts';
 import { recapColumns } from '../recap-table.ts';
 import { countTroubled, countUnknown, type RecapEvent } from '../state.ts';
-import { duration, plural } from '../text/numbers.ts';
+import { duration } from '../text/numbers.ts';
 import { clean, oneLine } from '../text/text.ts';
 import { html, type Markup } from './markup.ts';
 import type { RunRecord } from './record.ts';

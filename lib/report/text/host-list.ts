@@ -1,4 +1,4 @@
-import { plural } from './numbers.ts';
+import { plural } from '../../util/text/plural.ts';
 
 /** Up to this number, each host has lines of its own. */
 export const FEW_HOSTS = 10;

@@ -15,11 +15,6 @@ export function elapsed(ms: number): string {
   return `${Math.floor(minutes / 60)} h ${twoDigits(minutes % 60)} min`;
 }
 
-/** `1 host`, `3 hosts`. */
-export function plural(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
-
 function twoDigits(count: number): string {
   return String(count).padStart(2, '0');
 }

@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 
-export { duration, elapsed, plural } from './numbers.ts';
+export { plural } from '../../util/text/plural.ts';
+export { duration, elapsed } from './numbers.ts';
 
 /** Control characters other than newline and tab. */
 const CONTROL = /[^\P{Cc}\n\t]/gu;

@@ -14,11 +14,19 @@ export function tagsOf(playbook: Playbook, inventory: Inventory): Promise<readon
   return plannedTags({ playbook, plays: planOf(playbook, inventory), options: { inventory } });
 }
 
-/** The same for a prepared run. */
-export async function plannedTags({ playbook, plays, options }: PlannedRun): Promise<readonly string[]> {
+/**
+ * The same for a prepared run.
+ * @param onIncomplete is called for each step that may have other tasks in a run
+ */
+export async function plannedTags(
+  { playbook, plays, options }: PlannedRun,
+  onIncomplete?: () => void,
+): Promise<readonly string[]> {
   const tags = declaredTags(playbook);
-  for (const stage of plays.flatMap((play) => stagesOf(play, { options, tags })))
-    await layOutOffline(stage, stage.selected).catch(() => {});
+  for (const stage of plays.flatMap((play) => stagesOf(play, { options, tags }))) {
+    const layout = await layOutOffline(stage, stage.selected).catch(() => undefined);
+    if (!layout?.isComplete) onIncomplete?.();
+  }
   return tags.known;
 }
 
