@@ -73,9 +73,19 @@ own_port(Listener, BrokerTls) ->
     Known = #{"amqp" => {amqp, rabbit}, "mqtt" => {mqtt, rabbitmq_mqtt}, "stomp" => {stomp, rabbitmq_stomp},
               "stream" => {stream, rabbitmq_stream}, "http" => {management, rabbitmq_management}},
     [maps:merge(maps:from_list([{tls, BrokerTls} || Layer =:= ["ssl"]]),
-                #{address => local(element(5, Listener)), port => element(6, Listener), protocol => Protocol,
+                #{address => local(bound_address(Listener)), port => element(6, Listener), protocol => Protocol,
                   isOwn => true, hasHeader => application:get_env(Application, proxy_protocol, false)})
      || Layer =:= [] orelse Layer =:= ["ssl"], {ok, {Protocol, Application}} <- [maps:find(Name, Known)]].
+
+%% RabbitMQ 3.10 registers an HTTP listener for all addresses even if `management.tcp.ip` binds it to one.
+bound_address({listener, _, http, _, Registered, _, Options}) when is_list(Options) ->
+    Configured = proplists:get_value(ip, Options, Registered),
+    case is_list(Configured) andalso inet:parse_address(Configured) of
+        {ok, Parsed} -> Parsed;
+        _ when is_tuple(Configured) -> Configured;
+        _ -> Registered
+    end;
+bound_address(Listener) -> element(5, Listener).
 
 %% A port for all addresses of IPv6 has those of IPv4 too.
 local(Any) when Any =:= {0, 0, 0, 0}; Any =:= {0, 0, 0, 0, 0, 0, 0, 0} -> <<"127.0.0.1">>;

@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { packageRoot } from '../../../lib/util/package.ts';
+import { erl } from '../domain/rabbitmq/erlang/erl.ts';
+
+const SOURCE = join(packageRoot, 'roles/domain/clients/visits.erl');
+
+/** The listener record has the form that RabbitMQ 3.10.8 reports. */
+const addressFor = (options: string) =>
+  erl(
+    '-eval',
+    `{ok, visits, Code} = compile:file("${SOURCE}", [binary, export_all]),
+code:load_binary(visits, "", Code),
+[#{address := Address}] = visits:own_port({listener, node(), http, "a", {0,0,0,0,0,0,0,0}, 15672, ${options}}, none),
+io:put_chars(Address), halt().`,
+  );
+
+describe("the client check of a broker's management port", function () {
+  this.timeout(60_000);
+  for (const [options, address] of [
+    ['[{port, 15672}]', '127.0.0.1'],
+    ['[{ip, "0.0.0.0"}]', '127.0.0.1'],
+    ['[{ip, "192.0.2.13"}]', '192.0.2.13'],
+    ['[{ip, {192,0,2,13}}]', '192.0.2.13'],
+  ] as const) {
+    it(`connects to ${address} if the listener has the options ${options}`, () => {
+      assert.equal(addressFor(options), address);
+    });
+  }
+});
