@@ -25,6 +25,13 @@ describe('how to connect', () => {
       ['amqp://192.0.2.9:5000'],
       ['http://192.0.2.1:8080'],
     ],
+    [
+      "a broker's address instead of a wildcard",
+      { rabbit_config_listeners: ['0.0.0.0:5000'] },
+      undefined,
+      ['amqp://192.0.2.1:5000'],
+      ['http://192.0.2.1:15672'],
+    ],
   ] as const)
     it(`names ${what}`, () => {
       const info = connectionInfo(
@@ -33,4 +40,10 @@ describe('how to connect', () => {
       );
       assert.deepEqual(info, { user: 'admin', clientUrls, managementUrls });
     });
+
+  it('names a shared virtual IP once', () => {
+    const proxies = [known('p', '192.0.2.2', VIP), known('q', '192.0.2.3', VIP)];
+    const info = connectionInfo([known('b', '192.0.2.1', {})], proxies);
+    assert.deepEqual(info?.clientUrls, ['amqp://192.0.2.200:5673']);
+  });
 });
