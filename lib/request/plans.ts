@@ -1,6 +1,7 @@
 import { openPlaybook } from '../load/load-playbook.ts';
 import { useTypeCheck } from '../load/type-check-switch.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
+import { appliedHosts } from '../saved-plan/applied-hosts.ts';
 import { runOfPlan } from '../saved-plan/apply.ts';
 import { planAt, readPlan, refuseOtherSources } from '../saved-plan/file.ts';
 import { inputError } from '../util/errors.ts';
@@ -63,7 +64,9 @@ export async function openApplying(file: string, changes: PlanChanges, opening: 
     origin: 'the plan',
     usage: `ts-play apply ${file}`,
   });
-  return { ...job, execute: runOfPlan(plan, changes.limit !== undefined), appliesPlan: true };
+  const isLimited = changes.limit !== undefined;
+  const execute = runOfPlan(plan, isLimited, await appliedHosts(plan, job.request.journal));
+  return { ...job, execute, appliesPlan: true, partOfPlan: isLimited ? plan.start.started : undefined };
 }
 
 function refuseFields(

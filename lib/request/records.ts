@@ -54,6 +54,7 @@ export function recordsOf(
       args: args.map(hide),
       request: storedRequest(job.asked, hide),
       appliesPlan: job.appliesPlan,
+      partOfPlan: job.partOfPlan,
       playbook,
       inventory: [inventory].flat(),
       limit,

@@ -15,8 +15,13 @@ const NEXT = 'make a new plan';
  * Returns a function that runs a playbook like {@link execute}, but makes only the changes of a plan. First it runs the playbook in
  * check mode: a host whose prediction is not that of the plan fails before anything changes it.
  * @param isLimited whether hosts of the plan may be missing
+ * @param applied the hosts to which this plan was applied earlier; they do not fail if they need no change
  */
-export function runOfPlan(plan: RecordedRun, isLimited: boolean): typeof execute {
+export function runOfPlan(
+  plan: RecordedRun,
+  isLimited: boolean,
+  applied: readonly string[] = [],
+): typeof execute {
   const planned = plan.events.map(({ event }) => event);
   return async (playbook, given) => {
     const options = isLimited && plan.start.limit !== undefined ? withinPlan(given, hostsOf(planned)) : given;
@@ -44,16 +49,18 @@ export function runOfPlan(plan: RecordedRun, isLimited: boolean): typeof execute
       await predict(again);
       return predictedBy(again);
     });
+    const finished = new Set(applied.filter((host) => !predicted.has(host)));
+    const remaining = new Map([...before].filter(([host]) => !finished.has(host)));
     const onEvent = (event: RunEvent) => {
       options.onEvent?.(event);
       if (event.type === 'run')
         for (const text of [...(other?.warnings ?? []), ...warnings])
           options.onEvent?.({ type: 'warning', text });
     };
-    const refused = refusals(before, predicted, now, other?.name);
+    const refused = refusals(remaining, predicted, now, other?.name, applied);
     const isDone = refused.size === 0 && predicted.size === 0;
     if (!isDone && !options.signal?.aborted)
-      return execute(playbook, { ...options, onEvent, ...guard(before, refused, playsOf(planned)) });
+      return execute(playbook, { ...options, onEvent, ...guard(remaining, refused, playsOf(planned)) });
     // There is nothing to change, or the user has interrupted the run.
     for (const event of now) onEvent(event);
     return checked;
@@ -82,6 +89,7 @@ function refusals(
   predicted: Predicted,
   now: readonly RunEvent[],
   maker: string | undefined,
+  applied: readonly string[],
 ): ReadonlyMap<string, PlayError> {
   const refused = new Map<string, PlayError>();
   for (const host of hostsOf(now)) {
@@ -89,7 +97,10 @@ function refusals(
     if (why === undefined) continue;
     const also = maker === undefined ? '' : `, or ${maker}, which made it, wanted other changes`;
     const what = `the host is not as it was when the plan was made${also}`;
-    refused.set(host, new PlayError({ kind: 'failed', what, why, next: NEXT }));
+    const next = applied.includes(host)
+      ? `the plan was already applied to this host: exclude it with --limit, or ${NEXT}`
+      : NEXT;
+    refused.set(host, new PlayError({ kind: 'failed', what, why, next }));
   }
   for (const event of now) {
     if (event.type !== 'unreachable' && event.type !== 'host-failed') continue;

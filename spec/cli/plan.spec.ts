@@ -105,6 +105,31 @@ describe('a plan', function () {
       assert.deepEqual([code, read('one.motd'), read('two.motd')], [0, 'hello\n', undefined]);
     });
 
+  it('is applied to the remaining hosts after an apply with a limit', async () => {
+    await plan();
+    await apply('--limit', 'two');
+    const { code, stdout } = await apply();
+    assert.deepEqual([code, read('one.log'), read('two.log')], [0, 'reload\n', 'reload\n'], stdout);
+  });
+
+  it('fails a host that was modified after an apply with a limit', async () => {
+    await plan();
+    await apply('--limit', 'two');
+    place.write({ 'two.motd': 'edited' });
+    const { code, stdout } = await apply();
+    assert.deepEqual([code, read('two.motd')], [2, 'edited']);
+    assert.match(stdout, /the plan was already applied to this host/);
+  });
+
+  it('fails a host to which another plan was applied', async () => {
+    await plan();
+    const first = read('plan.json') ?? '';
+    await plan();
+    await apply('--limit', 'two');
+    place.write({ 'plan.json': first });
+    assert.equal((await apply()).code, 2);
+  });
+
   it('rejects a limit that selects none of its hosts', async () => {
     await plan('--limit', 'one');
     const { code, stderr } = await apply('--limit', 'two');

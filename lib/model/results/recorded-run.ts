@@ -15,6 +15,8 @@ export interface RunStart {
   readonly request?: RunRequest | undefined;
   /** Whether the run made the changes of a plan. */
   readonly appliesPlan?: boolean | undefined;
+  /** If the run applied a plan with a limit of its own: the `started` of that plan. */
+  readonly partOfPlan?: string | undefined;
   readonly playbook: string;
   readonly inventory: readonly string[];
   readonly limit?: string | undefined;
