@@ -87,6 +87,15 @@ describe('undo without the copy of a file', function () {
     assert.deepEqual([(await world().undo()).exitCode, world().sh('ls')], [0, 'old']);
   });
 
+  it('says that a forced rollback would destroy a moved secret', async () => {
+    await world().change([file({ path: at('old'), content: secret('hunter-1') })]);
+    await world().change([copy(), remove()]);
+    assert.match(
+      (await world().undo()).said,
+      /new: it may be the last copy of a secret.*permanently; --force/,
+    );
+  });
+
   it('keeps a whole archive', async () => {
     world().sh(RELEASES);
     await world().change([unpack(1)], { undo: false });

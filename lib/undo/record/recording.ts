@@ -10,10 +10,10 @@ import { hasSecret } from './footprint.ts';
 import { appendEntry, recordAfter, recordBefore } from './scripts.ts';
 
 /** The scripts that record the changes of a batch for `ts-play undo`. */
-export function recordingOf(entry: Entry, step: RecordedStep): Recording {
+export function recordingOf(entry: Entry, step: RecordedStep, host: string): Recording {
   const [run, store] = [runOf(step), customStore(step.setting)];
   return {
-    before: recordBefore(store, run, entry, aboutOf(entry)),
+    before: recordBefore(store, run, entry, aboutOf(entry, host)),
     after: entry.paths.length + entry.values.length > 0 ? recordAfter(store, run, entry) : undefined,
   };
 }
@@ -25,7 +25,12 @@ export function recordingOf(entry: Entry, step: RecordedStep): Recording {
 export function continuationOf(entry: Entry, step: RecordedStep, host: string): Recording | undefined {
   const ids = new Set(step.unfinished.flatMap((place) => (place.host === host ? place.id : [])));
   if (ids.size === 0) return undefined;
-  const before = appendEntry(customStore(step.setting), [step.author.run, ...ids], entry, aboutOf(entry));
+  const before = appendEntry(
+    customStore(step.setting),
+    [step.author.run, ...ids],
+    entry,
+    aboutOf(entry, host),
+  );
   return { before, after: undefined };
 }
 
@@ -46,7 +51,7 @@ function runOf({ author, playbook: { lock, plays } }: RecordedStep): StoredRun {
   };
 }
 
-function aboutOf({ tasks, values, handlers, repeats, phase }: Entry): About {
+function aboutOf({ tasks, values, handlers, repeats, phase }: Entry, host: string): About {
   const isCommand = tasks.some(({ task }) => isUnreported(task));
   const repeated = isCommand
     ? repeats.filter(({ script }) => !hasSecret(script)).map((each) => ({ ...each, isCommand }))
@@ -56,6 +61,7 @@ function aboutOf({ tasks, values, handlers, repeats, phase }: Entry): About {
     return repeated.length > 0 ? [] : `"${task.title}": if it restarts or reloads a service, run it again`;
   });
   return {
+    host: withoutSecrets(host),
     title: withoutSecrets(tasks[0]?.task.title ?? ''),
     count: tasks.length,
     tasks: tasks.map((each) => ({

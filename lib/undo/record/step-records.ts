@@ -97,10 +97,10 @@ export class StepRecords {
     const owner = `${user}@${name}`;
     if (entry.paths.length > 0) withChangedFiles().add(owner);
     if (!this.#step.setting) return undefined;
-    if (entry.tasks.some(({ task }) => isRecorded(task))) return recordingOf(entry, this.#step);
+    if (entry.tasks.some(({ task }) => isRecorded(task))) return recordingOf(entry, this.#step, name);
     if (!entry.tasks.some(({ task }) => isUnreported(task))) return undefined;
     return withChangedFiles().has(owner)
-      ? recordingOf(entry, this.#step)
+      ? recordingOf(entry, this.#step, name)
       : continuationOf(entry, this.#step, name);
   }
 }

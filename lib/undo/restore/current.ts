@@ -62,11 +62,12 @@ export function currentFact(history: History): Fact<Current> {
   });
 }
 
-/** A source that the run itself rewrote has its own records, so the rules for missing copies apply to it. */
+/** Skips a source that the run itself rewrote, if the records can restore it. */
 function findLastCopies({ paths }: History): readonly Script[] {
   return paths.flatMap(({ path, edits }) => {
     const source = edits.find(({ task }) => task.copyOf)?.task.copyOf;
-    if (!source || paths.some((each) => each.path === source && each.isRewritten)) return [];
+    if (!source || paths.some((each) => each.path === source && each.isRewritten && !each.lacksCopy))
+      return [];
     return sh`p=${path}
 if [ -f "$p" ] && { is_secret "$p" || grep -qs ${PRIVATE_KEY} "$p"; } && ! cmp -s ${source} "$p"; then printf 'last %s\n' "$p"; fi`;
   });

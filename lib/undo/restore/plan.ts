@@ -36,8 +36,8 @@ export interface PlanOptions extends Pick<Draft, 'removedElsewhere'> {
 
 /** `force` skips these rules. */
 const CONSISTENCY = [
-  replacementsStay,
   movedSecretsStay,
+  replacementsStay,
   recordsAreComplete,
   handlersAreRecorded,
   wholeTasks,

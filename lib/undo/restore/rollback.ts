@@ -8,6 +8,7 @@ import { customStore } from '../store/location.ts';
 import { actionsOf, changesOf } from './actions.ts';
 import type { Attempt } from './attempts.ts';
 import { currentFact } from './current.ts';
+import { excludedHostsError, sharedWithExcluded } from './excluded-hosts.ts';
 import { isRemovedWithoutCopy } from './history.ts';
 import type { UndoOptions, UndoProposal } from './options.ts';
 import { missedRestarts } from './other-users.ts';
@@ -28,6 +29,8 @@ export class Rollback {
   /** By the index of the target. */
   readonly #accounts = new Map<number, readonly Account[]>();
   readonly #results = new Map<Account, { readonly plan: Plan; readonly result: UndoResult }>();
+  /** The selected hosts of all targets, including unreachable hosts. */
+  readonly #selected = new Set<string>();
   /** Newest first. */
   #runs: readonly StoredRun[] = [];
 
@@ -39,6 +42,7 @@ export class Rollback {
   async load(target: number, context: Context): Promise<readonly Account[]> {
     const { id, store } = this.#options;
     const ids = [id ?? [], ...this.#attempts.map(({ places }) => places[0]?.id ?? [])].flat();
+    for (const { name } of context.hosts) this.#selected.add(name);
     const accounts = await loadAccounts(context, customStore(store), ids);
     this.#accounts.set(target, accounts);
     return accounts;
@@ -64,9 +68,11 @@ export class Rollback {
     );
   }
 
-  #selectRuns({ warn }: Context): void {
+  #selectRuns(context: Context): void {
+    const { warn } = context;
     const { id, force } = this.#options;
     const runs = runsToUndo([...this.#accounts.values()].flat(), this.#attempts, id);
+    this.#rejectExcludedHosts(runs, context);
     for (const run of runs) {
       if (run.guard !== undefined && !(force && run.isOwnGuard)) throw guardError(run);
       if (run.guard !== undefined) warn(`undo skips ${run.guard} of ${run.playbook}`);
@@ -77,6 +83,13 @@ export class Rollback {
     if (resumed.some(({ places }) => !runs.some((run) => run.id === places[0]?.id)))
       warn('the hosts have no records of an earlier part of this resumed run, so its changes stay');
     this.#runs = runs;
+  }
+
+  #rejectExcludedHosts(runs: readonly StoredRun[], { group, warn }: Context): void {
+    const excluded = new Set(group('all').flatMap(({ name }) => (this.#selected.has(name) ? [] : name)));
+    const shared = sharedWithExcluded([...this.#accounts.values()].flat(), runs, excluded);
+    if (shared.length > 0 && !this.#options.force) throw excludedHostsError(shared);
+    for (const text of shared) warn(text);
   }
 
   /** The accounts of a host that have something to roll back. */

@@ -6,7 +6,7 @@ import { type Attempt, chooseAttempts } from './attempts.ts';
 import { type History, hasChanges, historyOf } from './history.ts';
 import { type Records, recordsFact, type Store, storeFact } from './read.ts';
 
-export type Context = Pick<StepContext<unknown>, 'query' | 'warn' | 'report' | 'check'> & {
+export type Context = Pick<StepContext<unknown>, 'query' | 'warn' | 'report' | 'check' | 'group'> & {
   readonly hosts: readonly { readonly name: string }[];
 };
 

@@ -70,6 +70,8 @@ export interface StoredTask {
 
 /** The file `ENTRY.about`. It contains no secret. */
 export interface About {
+  /** The inventory name under which the host was changed. Missing in format 1. */
+  readonly host?: string | undefined;
   /** The title of the first task, and the number of tasks. */
   readonly title: string;
   readonly count: number;

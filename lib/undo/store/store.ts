@@ -60,7 +60,10 @@ umask 077`,
 /** Defines `erase PATH…`. Copies of directories may be read-only. */
 export const defineErase = sh`erase() { rm -rf -- "$@" 2>/dev/null || { chmod -R u+rwX -- "$@"; rm -rf -- "$@"; }; }`;
 
-/** Makes room for one more run. A run that has kept nothing stays only until the next one. The user may have chosen a directory that has other things. */
+/**
+ * Makes room for one more run. A run that has kept nothing stays only until the next one. The user may have chosen a directory that has
+ * other things. Skips `$run`, which another inventory name of the same machine may have just created.
+ */
 export const prune = sh`set +f
 is_ours() { set -- "\${1##*/}"; set -- "\${1#trash-}"; case \${1#confirm-} in *[!0-9a-f]*) false ;; ????????????) ;; *) false ;; esac; }
 for each in $(find "$store" -mindepth 2 -maxdepth 2 '(' -name run -o -name 'done' ')' -mtime +${BOUNDS.days - 1}); do
@@ -70,7 +73,7 @@ count=0 total=0
 # shellcheck disable=SC2045
 for each in $(ls -td "$store"/*/run); do
   each=\${each%/run} used=0
-  is_ours "$each" || continue
+  is_ours "$each" && [ "$each" != "\${run-}" ] || continue
   [ -e "$each/kept" ] || { erase "$each"; continue; }
   read -r used <"$each/used"
   count=$((count + 1)) total=$((total + \${used:-0}))

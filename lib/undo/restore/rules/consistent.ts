@@ -101,7 +101,7 @@ export const movedSecretsStay = pathRule(
   ({ current }) =>
     ({ path, isReplaced }) =>
       isReplaced && current.lastCopies.has(path)
-        ? 'it may be the last copy of a secret: its source was removed or changed'
+        ? 'it may be the last copy of a secret: its source was removed or changed, and a rollback deletes it permanently'
         : undefined,
 );
 
