@@ -44,7 +44,8 @@ export class Mistakes {
 }
 
 /**
- * Runs all checks, even if one of them throws. With it, the `validate` of a role reports all its errors in one run.
+ * Calls every validation function, and then throws their errors together.
+ * With it, the `validate` of a role reports all its errors in one run.
  * @throws PlayError `input`: the first error, with the rest in `others`
  */
 export function validateAll(checks: Iterable<() => unknown>): void {

@@ -48,7 +48,7 @@ export const rabbitJoin = defineRole({
   ],
 });
 
-/** Updates only firewall rules and SELinux port labels when a playbook adds or removes brokers. */
+/** Updates firewall rules and SELinux port labels; use it in playbooks that add or remove brokers. */
 export const rabbitPorts = defineRole({
   ...joinSettings,
   selfContained: true,

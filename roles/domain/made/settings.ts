@@ -8,7 +8,7 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Do not remove or report resources that ts-play created for an earlier inventory. `adopt.ts` sets this variable if it finds such resources.',
+        'Keep resources that ts-play created but the inventory no longer lists, and do not report them. `adopt.ts` sets this variable if it finds such resources.',
     },
     rabbit_leftovers_broker_group: {
       type: 'string',

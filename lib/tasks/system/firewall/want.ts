@@ -55,8 +55,8 @@ export interface FirewallWant {
   /** Only for firewalld: addresses or networks to assign to `zone`. */
   readonly sources?: string | readonly string[] | undefined;
   /**
-   * Only for firewalld: a rich rule, for example for logging or rate limits. When ts-play checks whether the rule would
-   * block SSH, it ignores the rule's IP sets, destinations and forwarded ports.
+   * Only for firewalld: a rich rule, for example for logging or rate limits. The lockout check does not evaluate
+   * IP sets, destinations or forwarded ports, so wrap a rule that uses them in `confirmed`.
    */
   readonly richRule?: string | undefined;
   /** The firewall to configure. Default: the running firewall, or else the installed one. */
