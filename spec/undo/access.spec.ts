@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { directory, file, line, permissions, secret } from '../../lib/index.ts';
-import { eachWorld } from './world.ts';
+import { eachWorld, IS_ROOT } from './world.ts';
 
 describe('undo of permissions', function () {
   this.timeout('1m');
@@ -22,6 +22,14 @@ describe('undo of permissions', function () {
     await world().change([addSecret()]);
     assert.deepEqual([(await world().undo({ id })).exitCode, modeOf('d/f')], [2, '600']);
   });
+
+  if (IS_ROOT)
+    it('keeps the owner of a file that got its secret in a later run', async () => {
+      world().sh('chown 65534 d/f; chmod 600 d/f');
+      const { id } = await world().change([permissions({ path: world().at('d/f'), owner: 'root' })]);
+      await world().change([addSecret()]);
+      assert.deepEqual([(await world().undo({ id })).exitCode, world().sh('stat -c %u d/f')], [2, '0']);
+    });
 
   it('keeps the mode of the directory that protects a secret', async () => {
     await world().change([chmod('d', '0700'), addSecret()]);
