@@ -34,8 +34,6 @@ export interface Change {
         readonly path?: string;
         /** Show `***` for the lines that stay: the playbook does not know them, and they may be secret. */
         readonly hidesContext?: boolean;
-        /** Show `***` for the removed lines, which may contain an old secret. */
-        readonly hidesRemoved?: boolean;
       }
     | undefined;
 }

@@ -12,7 +12,7 @@ import {
   setChanged,
   validateAttributes,
 } from '../files/support/attributes.ts';
-import { exists, isPrivate } from '../files/support/entry.ts';
+import { exists } from '../files/support/entry.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import type { Validate } from '../files/support/replace.ts';
 import { expectedText } from '../support/expected.ts';
@@ -143,11 +143,12 @@ function diff({ entry, text }: HostText, edit: FileEdit, pending: readonly Pendi
   const path = hostPath(edit.file.path);
   if (edit.ifMissing === 'nothing' && !exists(entry)) return [];
   const next = edit.edit(text);
-  const texts = isHidden(edit) ? {} : shownTexts(edit.file.path, text, next, isPrivate(entry));
+  const isPrivate = exists(entry) && (entry.mode & 0o004) === 0;
+  const texts = isHidden(edit) ? {} : shownTexts(edit.file.path, text, next, isPrivate);
   if (exists(entry)) {
     const attributes = attributeChanges(entry, edit.file);
     if (next === text) return attributes;
-    const shown = isHidden(edit) ? 'number' : isPrivate(entry) ? 'name' : 'text';
+    const shown = isHidden(edit) ? 'number' : isPrivate ? 'name' : 'text';
     const [from, ...others] = edit.lost?.(text) ?? lostLines(text, next, shown);
     return [{ ...edit.change, ...(from && { from }), ...texts }, ...attributes, ...losses('line', others)];
   }

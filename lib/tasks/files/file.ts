@@ -22,7 +22,7 @@ import {
   validateAttributes,
 } from './support/attributes.ts';
 import { type Content, isLarge, localContent, textContent } from './support/content.ts';
-import { type Entry, exists, isPrivate } from './support/entry.ts';
+import { type Entry, exists } from './support/entry.ts';
 import { isSymbolic, modeAfter } from './support/mode.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
 import { jointWrite } from './support/write-many.ts';
@@ -165,11 +165,10 @@ function diff(
   requireParent(entry, hostPath(want.path), pending);
   const content = contentOf(want);
   const { path, shown: mask = (each: string) => each } = want;
-  const hidden = isPrivate(entry) && !want.shown && { hidesRemoved: true };
   const shown = (before: string | undefined) =>
     before === undefined || content?.text === undefined
       ? {}
-      : { text: { before: mask(before), after: mask(content.text), path, ...hidden } };
+      : { text: { before: mask(before), after: mask(content.text), path } };
   if (!exists(entry)) return [{ what: 'file', from: 'absent', to: 'present', ...shown('') }];
   if (entry.kind !== 'file')
     throw new Error(`${want.path} is ${entry.kind === 'directory' ? 'a directory' : 'not a regular file'}`);

@@ -22,8 +22,7 @@ export function maskedDiff(text: ChangedText, { isSecretFile, hasSecret }: Secre
   const old = new Set(text.before.split(/\r?\n/));
   const isNew = (line: string) => line.startsWith('+') && !old.has(line.slice(1).replace(/\r$/, ''));
   // A new secret usually replaces an old one.
-  const hidesRemoved =
-    text.hidesRemoved || text.after.split(/\r?\n/).some((line) => !old.has(line) && hasSecret(line));
+  const hidesRemoved = text.after.split(/\r?\n/).some((line) => !old.has(line) && hasSecret(line));
   const kept = new Set(text.after.split(/\r?\n/));
   const masked = body.map((line) => {
     if (!/^[-+ ]./s.test(line) || isNew(line)) return line;

@@ -12,8 +12,6 @@ export interface ChangedText {
   readonly path?: string;
   /** Show `***` for the lines that stay: the playbook does not know them, and they may be secret. */
   readonly hidesContext?: boolean;
-  /** Show `***` for the removed lines, which may contain an old secret. */
-  readonly hidesRemoved?: boolean;
 }
 
 /**

@@ -33,7 +33,7 @@ describe('file', () => {
     const old = Buffer.from('bye\n').toString('base64');
     const { changes } = motd.assess(reply(`4:8180:1000:0:ann:root\n${sha256Of('bye\n')}\n${old}`), []);
     assert.deepEqual(changes, [
-      { what: 'content', text: { before: 'bye\n', after: 'hello\n', path: '/etc/motd', hidesRemoved: true } },
+      { what: 'content', text: { before: 'bye\n', after: 'hello\n', path: '/etc/motd' } },
       { what: 'owner', from: 'ann', to: 'root' },
       { what: 'mode', from: '0600', to: '0644' },
     ]);
@@ -156,9 +156,7 @@ inEveryShell('file', (box) => {
     assert.deepEqual((await converge(box(), task)).changes, []);
     chmodSync(path, 0o750);
     const { changes } = await converge(box(), file({ path, content: 'bye' }));
-    assert.deepEqual(changes, [
-      { what: 'content', text: { before: 'hello\n', after: 'bye', path, hidesRemoved: true } },
-    ]);
+    assert.deepEqual(changes, [{ what: 'content', text: { before: 'hello\n', after: 'bye', path } }]);
     assert.equal(statSync(path).mode & 0o7777, 0o750, 'the mode has changed');
     assert.deepEqual(readdirSync(box().root), ['.sandbox', 'motd']);
   });

@@ -71,8 +71,3 @@ export function newEntry(kind: 'file' | 'directory', mode: number): Existing {
 export function exists(entry: Entry): entry is Existing {
   return 'mode' in entry;
 }
-
-/** Whether the path exists and is not world-readable. Its old content may then be secret. */
-export function isPrivate(entry: Entry): boolean {
-  return exists(entry) && (entry.mode & 0o004) === 0;
-}
