@@ -71,6 +71,8 @@ async function runOnLab(file, lab, shared, without) {
   });
   await once(child, 'close');
   console.log(readFileSync(log, 'utf8').trimEnd());
+  // The listed playbooks may belong to the tests that were left out.
+  if (without) return result;
   const succeeded = readFileSync(playbookLog, { encoding: 'utf8', flag: 'a+' }).split('\n');
   for (const playbook of HOST_SPECS[name]?.playbooks ?? [])
     if (!succeeded.includes(playbook))
