@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { directory, file, line, permissions, secret } from '../../lib/index.ts';
+import { leftOut } from '../support/left-out.ts';
 import { eachWorld, IS_ROOT } from './world.ts';
 
 describe('undo of permissions', function () {
@@ -30,6 +31,7 @@ describe('undo of permissions', function () {
       await world().change([addSecret()]);
       assert.deepEqual([(await world().undo({ id })).exitCode, world().sh('stat -c %u d/f')], [2, '0']);
     });
+  else leftOut('the owner of a secret file', 'needs root');
 
   it('keeps the mode of the directory that protects a secret', async () => {
     await world().change([chmod('d', '0700'), addSecret()]);
