@@ -156,6 +156,7 @@ describe('ad hoc commands on the command line', () => {
         return stdout;
       }),
     );
-    for (const [i, output] of outputs.entries()) assert.match(output, /: \d hosts\n {2}web1\n/, examples[i]);
+    for (const [i, output] of outputs.entries())
+      assert.match(output, /: (1 host|[2-9] hosts)\n {2}web1\n/, examples[i]);
   });
 });
