@@ -17,6 +17,7 @@ import { quote } from '../util/sh.ts';
 import { confirmer } from './confirm.ts';
 import type { RunFlags } from './context.ts';
 import { hostLines, listedTags, taskLines } from './list.ts';
+import { rejectParamsTakenByNpm } from './options/npm-options.ts';
 import { requestFields } from './options/request.ts';
 import { failedCommand, printError } from './process/failed.ts';
 import { writeErr, writeOut } from './process/terminal.ts';
@@ -52,6 +53,8 @@ export async function runCommand(playbook: string, flags: RunFlags, command: Run
         },
       },
     );
+    if ('make' in job.playbook)
+      rejectParamsTakenByNpm(Object.keys(job.playbook.params.properties), command.args);
     if (isListed) return await printPrepared(job, flags);
     if (fleet && flags.detach) return await fleet.detach(job).then(() => EXIT.ok);
     return await runJob(job, flags, output, { ...command, ...(fleet && { executor: fleet.executor }) });

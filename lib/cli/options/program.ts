@@ -5,6 +5,7 @@ import { nearest } from '../../util/text/nearest.ts';
 import { replacementOf } from './ansible-options.ts';
 import { withGroupedHelp } from './help.ts';
 import { rejectMissingValue } from './missing-value.ts';
+import { rejectOptionsTakenByNpm } from './npm-options.ts';
 import { addTemporalOptions, positive } from './temporal-options.ts';
 import { addVaultOptions, several } from './vault-options.ts';
 
@@ -17,6 +18,7 @@ export function runProgram(args: readonly string[], params: readonly string[] = 
     .description('Runs a typed playbook on the hosts of an inventory.')
     .exitOverride()
     .hook('preAction', (_, command) => rejectMissingValue(command, args))
+    .hook('preAction', (_, command) => rejectOptionsTakenByNpm(command, args))
     .enablePositionalOptions()
     .passThroughOptions(false)
     .argument(
