@@ -53,7 +53,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   },
   {
     name: 'apply',
-    description: () => 'makes the changes of a plan, and no others: ts-play apply plan.json',
+    description: () => 'makes the changes of a plan: ts-play apply plan.json',
     load: async () => (await import('./commands/apply.ts')).applyCommand,
   },
   {

@@ -31,6 +31,8 @@ export interface RunCommand extends Pick<RequestContext, 'playbook' | 'executor'
   readonly args: readonly string[];
   /** Shows the run on a terminal or in a log, instead of the usual reporter. */
   readonly reporter?: ReportedOptions['reporter'];
+  /** Default: the exit code of the run. */
+  exitCodeOf?(result: RequestResult): number;
   /** Default: {@link openJob}. */
   open?(request: RunRequest, opening: Opening): Promise<Job>;
 }
@@ -106,7 +108,7 @@ export async function runJob(
   given: Job,
   flags: RunFlags,
   output: Output,
-  { args, reporter, executor }: RunCommand,
+  { args, reporter, executor, exitCodeOf }: RunCommand,
 ): Promise<number> {
   const { request, playbook, options } = given;
   // With questions, hosts take turns: the output of others would be between them.
@@ -126,7 +128,7 @@ export async function runJob(
   return reported(shown, async (view, signal) => {
     const result = await perform(job, { ...passwords, executor, reporters: [view], signal }, args);
     printRecords(job, result);
-    return result.exitCode;
+    return exitCodeOf?.(result) ?? result.exitCode;
   });
 }
 

@@ -53,6 +53,7 @@ function schemas(): Readonly<Record<RunEvent['type'] | 'journal', object>> {
       {
         ...all(text, 'step diff reason'),
         error,
+        dependsOn: list(text),
         code: number,
         basis: record(all(text, 'address state script')),
       },

@@ -85,6 +85,9 @@ export function defineTask<Want, State>(
           state,
           changes,
           ...(type.warnings && { warnings: type.warnings(state, want) }),
+          ...(type.dependsOn && {
+            dependsOn: pending.filter((each) => type.dependsOn?.(each, want)).map(({ task }) => task),
+          }),
           consequences() {
             const more = type.consequences?.(want, changes, state, pending);
             return more && { ...more, parse: (later) => assessment([...changes, ...more.parse(later)]) };

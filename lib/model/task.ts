@@ -125,8 +125,8 @@ export interface TaskType<Want, State> {
   /** What only the host's state tells: further resources, and properties after the change, such as the text of an edited file. */
   leaves?(state: State, want: Want): readonly Resource[];
   /**
-   * What its change may do beside its resources. Check mode calls later tasks `unknown` instead of `ok` if that may change their
-   * answer. `changes` is undefined if they are not known.
+   * What its change may do beside its resources. Check mode names the task in a note if that may change the result of
+   * later tasks. `changes` is undefined if they are not known.
    */
   sideEffects?(want: Want, changes: readonly Change[] | undefined): SideEffects | undefined;
   /**
@@ -142,6 +142,8 @@ export interface TaskType<Want, State> {
    * known. Without it, the task is ok if they would fulfil all its wishes, and is otherwise compared with the host.
    */
   predict?(state: State, want: Want, pending: readonly Pending[]): State;
+  /** @internal For check mode: whether this earlier task makes the result of `diff` an estimate. */
+  dependsOn?(earlier: Pending, want: Want): boolean;
   /**
    * The accounts that its changes need, as in `user app` or `group app`. Check mode fails if neither the host nor an earlier
    * task has them.
@@ -372,6 +374,8 @@ export interface Assessment {
   readonly changes: readonly Change[];
   /** What the user should know although the task succeeds. */
   readonly warnings?: readonly string[] | undefined;
+  /** @internal The titles of the earlier tasks that make the changes an estimate. */
+  readonly dependsOn?: readonly string[] | undefined;
   /** Returns a fact that completes this assessment with what the changes would cause. */
   consequences?(): Fact<Assessment> | undefined;
   /** Returns the state after the changes, if the task type can predict it. */

@@ -74,8 +74,7 @@ export function driftReporter(options: ReporterOptions): Reporter {
 }
 
 function trackCoverage(event: RunEvent, coverage: Coverage): void {
-  if (event.type === 'task' && (whyUnchecked(event) || event.reason === AFTER_FAILURE))
-    coverage.unchecked += 1;
+  if (event.type === 'task' && isUnchecked(event)) coverage.unchecked += 1;
   if (event.type === 'role' || event.type === 'task') coverage.begun.add(event.host);
   if (event.type === 'gate' && event.reasons.length > 0) coverage.hasFailedGate = true;
 }
@@ -93,6 +92,11 @@ function listed(hosts: ReadonlyMap<string, readonly Line[]>, paint: Paint): read
     );
     return lines.length === 0 ? [] : [paint('bold', hostList(names, Number.POSITIVE_INFINITY)), ...lines];
   });
+}
+
+/** Whether `drift` could not compare the task with its host. */
+export function isUnchecked(event: TaskEvent): boolean {
+  return whyUnchecked(event) !== undefined || event.reason === AFTER_FAILURE;
 }
 
 /** Explains why the state of a task is not known, although its host has not failed. */

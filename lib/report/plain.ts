@@ -110,7 +110,12 @@ class PlainLines {
       case 'report':
         return ['', paint('bold', oneLine(event.title)), clean(event.text)];
       case 'recap':
-        return ['', paint('bold', 'RECAP'), recapText(event, { ...this.#context(), paint })];
+        return [
+          ...this.#tracker.notes,
+          '',
+          paint('bold', 'RECAP'),
+          recapText(event, { ...this.#context(), paint }),
+        ];
       default:
         return [];
     }

@@ -1,8 +1,10 @@
 import type { GateMoment } from '../model/flow/gate.ts';
 import type { EventError, RunEvent, TaskRef } from '../model/results/events.ts';
+import { predictionNotes } from './notes.ts';
 import {
   type FirstError,
   type HostState,
+  hostTasks,
   isRunning,
   type PlayState,
   type RecapEvent,
@@ -107,6 +109,11 @@ export class Tracker {
       case 'recap':
         this.recap = event;
     }
+  }
+
+  /** See {@link predictionNotes}. */
+  get notes(): readonly string[] {
+    return predictionNotes(this.plays.flatMap(({ hosts }) => [...hosts.values()].flatMap(hostTasks)));
   }
 
   /** The names of the plays that are running. */

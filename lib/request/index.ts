@@ -43,7 +43,7 @@ export function savePlan(
   return performed(request?.playbook, context, () => openPlanning(request, file, context));
 }
 
-/** Like `ts-play apply`: makes the changes of a plan, and no others. @throws PlayError `input` */
+/** Like `ts-play apply`: makes the changes of a plan. @throws PlayError `input` */
 export function applyPlan(
   file: string,
   changes: PlanChanges = {},

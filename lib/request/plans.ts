@@ -40,7 +40,7 @@ export async function openPlanning(request: RunRequest, file: string, opening: O
   return { ...job, execute, documents: [document] };
 }
 
-/** The job that makes the changes of a plan, and no others. @throws PlayError `input` */
+/** The job that makes the changes of a plan. @throws PlayError `input` */
 export async function openApplying(file: string, changes: PlanChanges, opening: Opening): Promise<Job> {
   refuseFields(changes, FIXED, opening);
   const plan = await readPlan(file);

@@ -5,7 +5,7 @@ import type { Proposal, RunOptions } from '../run/options.ts';
 import { withinLimit } from '../run/prepare/hosts-of.ts';
 import { execute } from '../run/run.ts';
 import { inputError, PlayError } from '../util/errors.ts';
-import { differenceOf, type Predicted, predictedBy, unplanned } from './compare.ts';
+import { differenceOf, isBeyondPlan, type Predicted, predictedBy, unplanned } from './compare.ts';
 import { withComparableSecrets } from './secrets.ts';
 import { OtherVersion } from './versions/other-version.ts';
 
@@ -52,7 +52,8 @@ export function runOfPlan(
     const finished = new Set(applied.filter((host) => !predicted.has(host)));
     const remaining = new Map([...before].filter(([host]) => !finished.has(host)));
     const onEvent = (event: RunEvent) => {
-      options.onEvent?.(event);
+      const isUnplanned = event.type === 'task' && isBeyondPlan(before.get(event.host) ?? [], event);
+      options.onEvent?.(isUnplanned ? { ...event, unplanned: true } : event);
       if (event.type === 'run')
         for (const text of [...(other?.warnings ?? []), ...warnings])
           options.onEvent?.({ type: 'warning', text });

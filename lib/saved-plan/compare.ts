@@ -20,22 +20,22 @@ const PARTS: Readonly<Record<Part, string>> = {
   secrets: 'a text with a secret, in the change or on the host,',
 };
 
-/** The tasks that a run in check mode did not find in their wanted state, by host. */
+/** The tasks that a run in check mode found changes for, or could not predict with certainty, by host. */
 export type Predicted = ReadonlyMap<string, readonly TaskEvent[]>;
 
 /** Reads the predictions from the events of a run in check mode. */
 export function predictedBy(events: readonly RunEvent[]): Predicted {
   const tasks = events.filter((event) => event.type === 'task');
   return groupBy(
-    tasks.filter(({ status }) => status !== 'ok' && status !== 'skipped'),
+    tasks.filter(({ status, dependsOn }) => dependsOn || (status !== 'ok' && status !== 'skipped')),
     ({ host }) => host,
   );
 }
 
 /** How the prediction for a host differs from the planned one; undefined if it is the same. */
 export function differenceOf(planned: readonly TaskEvent[], now: readonly TaskEvent[]): string | undefined {
-  const left = [...planned];
-  for (const task of now) {
+  const left = planned.filter(({ status }) => status !== 'ok');
+  for (const task of now.filter(({ status }) => status !== 'ok')) {
     const at = left.findIndex((other) => isSameTask(other, task) && isSameResult(other, task));
     if (at >= 0) left.splice(at, 1);
     else
@@ -48,15 +48,27 @@ export function differenceOf(planned: readonly TaskEvent[], now: readonly TaskEv
   return gone && `"${gone.task}": planned: ${resultOf(gone)}; now: no change`;
 }
 
-/** Why a change is not in the plan; undefined if it is. A task that was unknown may change anything. */
+/** Why a change is not in the plan; undefined if it is. A task that was uncertain may change anything. */
 export function unplanned(planned: readonly TaskEvent[], proposal: Proposal): string | undefined {
   const stands = (task: TaskEvent) =>
     proposal.follows?.some((title) => isSameTask(task, { ...proposal, task: title }));
   if (planned.some((task) => task.status === 'unknown' && stands(task))) return undefined;
   const same = planned.filter((task) => isSameTask(task, proposal));
-  if (same.some((task) => task.status === 'unknown' || isWithin(proposal.changes, task))) return undefined;
+  if (same.some((task) => isUncertain(task) || isWithin(proposal.changes, task))) return undefined;
   const [task] = same;
   return `planned: ${task ? resultOf(task) : 'no change'}; needed: ${describeChanges(proposal.changes)}`;
+}
+
+/** Whether the task's changes are unknown, or depend on unpredicted effects of earlier tasks. */
+export function isUncertain({ status, dependsOn }: TaskEvent): boolean {
+  return status === 'unknown' || dependsOn !== undefined;
+}
+
+/** Whether a task has made a change that the plan does not list. */
+export function isBeyondPlan(planned: readonly TaskEvent[], made: TaskEvent): boolean {
+  const lists = (task: TaskEvent) =>
+    task.status === 'would change' && isSameTask(task, made) && isWithin(made.changes, task);
+  return made.status === 'changed' && !planned.some(lists);
 }
 
 function changeOf(planned: TaskEvent | undefined, now: TaskEvent): string {

@@ -251,7 +251,7 @@ describe('ansibleModule', function () {
         act('d', FAILS),
       ];
       const played = await world.play(tasks, { check: true });
-      assert.equal(statuses(played), 'ok, would change, unknown, unknown, unknown');
+      assert.equal(statuses(played), 'ok, would change, ok, unknown, unknown');
       assert.match(JSON.stringify(played.events), /the module has no check mode/);
       assert.deepEqual(readdirSync(world.host.root), []);
       assert.equal((await world.play(() => [lineIn('a', 'key=1')], { drift: true })).exitCode, 2);

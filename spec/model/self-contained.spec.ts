@@ -11,7 +11,6 @@ import {
   sh,
 } from '../../lib/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
-import { statuses } from '../ansible/module-world.ts';
 import { eachWorld } from '../undo/world.ts';
 
 describe('the option selfContained', () => {
@@ -32,16 +31,10 @@ describe('the option selfContained', () => {
   for (const [name, make] of Object.entries(forms)) {
     it(`decides whether check mode trusts a task after a script: ${name}`, async () => {
       const predict = async (options: RoleOptions) =>
-        statuses(
-          await world().run(
-            { plays: [{ name: 'p', hosts: 'all', roles: [make(options)] }] },
-            { check: true },
-          ),
-        );
-      assert.deepEqual(
-        [await predict({}), await predict({ selfContained: true })],
-        ['would change, unknown', 'would change, ok'],
-      );
+        (
+          await world().run({ plays: [{ name: 'p', hosts: 'all', roles: [make(options)] }] }, { check: true })
+        ).events.flatMap((event) => (event.type === 'task' ? (event.dependsOn ?? []) : []));
+      assert.deepEqual([await predict({}), await predict({ selfContained: true })], [['script'], []]);
     });
 
     it(`must be a boolean: ${name}`, () =>

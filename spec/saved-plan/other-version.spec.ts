@@ -69,11 +69,11 @@ describe('the plan of a ts-play that spells every script in another way', functi
     assert.equal(code, 0, stdout + stderr);
     const plan = readFileSync(place.path('plan.json'), 'utf8');
     assert.match(plan, /"from":"@daily root old"/);
-    assert.match(plan, /"status":"unknown"/);
+    assert.match(plan, /"dependsOn":\["own"\]/);
     // Earlier versions named no job, and trusted the host after a script.
     const vague = plan
       .replaceAll('"from":"@daily root old"', '"from":"present"')
-      .replaceAll('"status":"unknown"', '"status":"ok"');
+      .replace(',"dependsOn":["own"]', '');
     place.write({ 'plan.json': vague.replaceAll(/"(script|build)":"\w+"/g, '"$1":"other"') });
   });
   beforeEach(reset);

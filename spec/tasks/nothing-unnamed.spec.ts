@@ -30,7 +30,11 @@ describe('a task on a whole directory', function () {
     world().sh('touch f; tar -cf one.tar f');
     const gone = (name: string) => file({ path: world().at(name), state: 'absent' });
     const tasks = [unpack('one'), gone('app/f'), gone('apple')];
-    assert.deepEqual(await statuses(tasks, true), ['would change', 'unknown', 'ok']);
+    const checked = await runHere(tasks, { check: true });
+    assert.deepEqual(
+      checked.tasks.map(({ status, dependsOn }) => dependsOn?.join() ?? status),
+      ['would change', tasks[0]?.title, 'ok'],
+    );
     assert.deepEqual(await statuses(tasks), ['changed', 'changed', 'ok']);
   });
 

@@ -1,5 +1,7 @@
-import { Command } from 'commander';
-import { driftReporter } from '../../report/drift.ts';
+import { Command, Option } from 'commander';
+import { EXIT } from '../../model/results/exit-code.ts';
+import { driftReporter, isUnchecked } from '../../report/drift.ts';
+import type { RunResult } from '../../run/result.ts';
 import type { CommandContext, RunFlags } from '../context.ts';
 import { withOptionsOfRun } from '../options/run-options.ts';
 import { addTemporalOptions } from '../options/temporal-options.ts';
@@ -23,13 +25,23 @@ Parameters of the playbook are given with -e name=value.`;
 export function driftCommand({ args, exit }: CommandContext): Command {
   const command = new Command('drift')
     .argument('<playbook>', 'the playbook that describes the desired state')
+    .addOption(new Option('--strict', 'also exit with 2 if a task could not be checked').conflicts('detach'))
     .addHelpText('after', HELP)
-    .action(async (given: string, flags: RunFlags) => {
-      const how = { args, usage: `ts-play drift ${given}`, reporter: driftReporter };
+    .action(async (given: string, { strict, ...flags }: RunFlags & { readonly strict?: boolean }) => {
+      const how = {
+        args,
+        usage: `ts-play drift ${given}`,
+        reporter: driftReporter,
+        ...(strict && { exitCodeOf: strictExitCode }),
+      };
       exit(await runCommand(given, { ...flags, drift: true, journal: false }, how));
     });
   return addTemporalOptions(
     withOptionsOfRun(command, (long) => LEFT_OUT.has(long)),
     args,
   );
+}
+
+function strictExitCode({ exitCode, tasks }: RunResult): number {
+  return exitCode === EXIT.ok && tasks.some(isUnchecked) ? EXIT.failed : exitCode;
 }

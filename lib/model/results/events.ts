@@ -165,6 +165,10 @@ export type RunEvent =
       readonly error?: EventError | undefined;
       /** Why the status is `skipped` or `unknown`. */
       readonly reason?: string | undefined;
+      /** In check mode: the titles of earlier tasks whose effects are not predicted, and may change this result. */
+      readonly dependsOn?: readonly string[] | undefined;
+      /** When a plan is applied: the plan could not predict this change. */
+      readonly unplanned?: boolean | undefined;
       /** With the option `basis`, for `would change`. */
       readonly basis?: Basis | undefined;
       /** The exit code of the task's script, or of an ad hoc command. Missing if none ran, or if it did not end. */

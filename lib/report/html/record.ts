@@ -1,5 +1,6 @@
 import type { RunEvent } from '../../model/results/events.ts';
 import type { RecordedRun, RunStart } from '../../model/results/recorded-run.ts';
+import { predictionNotes } from '../notes.ts';
 import type { RecapEvent } from '../state.ts';
 import type { PageData, PageError } from './page-data.ts';
 import { cleanError, Results } from './results.ts';
@@ -48,6 +49,8 @@ export function recordOf({ start, events }: RecordedRun): RunRecord {
       warnings.set(event.text, [...(warnings.get(event.text) ?? []), ...(event.host ? [event.host] : [])]);
   }
   results.end(ended);
+  const notes = predictionNotes(events.map(({ event }) => event).filter((event) => event.type === 'task'));
+  if (notes.length > 0) reports.push({ title: 'Not predicted', text: notes.join('\n') });
   return {
     start,
     hosts: new Set(run?.plays.flatMap(({ hosts }) => hosts)).size,

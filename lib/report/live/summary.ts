@@ -48,6 +48,7 @@ export function summary(context: DrawContext, options: Options): string {
     ...plays,
     ...reports,
     warnings.join('\n'),
+    tracker.notes.join('\n'),
     recap && recapText(recap, { ...options, check, firstErrors, stops, paint }),
   ];
   return parts.filter(Boolean).join('\n\n');

@@ -31,6 +31,12 @@ export function statusWord(status: Status, check: boolean): string {
 /** `mode 0644 → 0600, content`. */
 export function describeChanges(changes: readonly Change[]): string {
   if (changes.length <= MAX_CHANGES) return changes.map(describeChange).join(', ');
+  if (changes.every(({ what }) => what.startsWith('package '))) {
+    const names = changes.map(
+      ({ what, to }) => oneLine(what).replace('package ', '') + (to === 'absent' ? ' (removed)' : ''),
+    );
+    return `${changes.length} packages: ${names.join(', ')}`;
+  }
   const first = changes.slice(0, EXAMPLES).map(describeChange).join(', ');
   return `${first} and ${changes.length - EXAMPLES} more changes (--output json has all)`;
 }

@@ -27,7 +27,9 @@ export async function insertContinuation(
   const placeholder = { ...rest, type: 'result', title, options: {}, claims: {}, resources: [] };
   const reportInstead = (own: Outcome) =>
     insert([placeholder]).every((added) => report(added, { ...own, durationMs: 0 }, list));
-  const isKnown = outcome.status === 'ok' && !(outcome.reply && prediction.awaited(task));
+  // A plan must allow the follow-up tasks of every result that the task can have.
+  const mayDiffer = step.basis !== undefined && outcome.dependsOn !== undefined;
+  const isKnown = outcome.status === 'ok' && !mayDiffer && !(outcome.reply && prediction.awaited(task));
   if (check && !isKnown)
     return reportInstead(prediction.unknown(placeholder, 'check mode does not know its result'));
   try {

@@ -9,6 +9,8 @@ export interface Outcome {
   readonly changes: readonly Change[];
   readonly error?: PlayError;
   readonly reason?: string;
+  /** In check mode: the earlier tasks whose unpredicted effects may change this result. */
+  readonly dependsOn?: readonly string[];
   readonly basis?: Basis | undefined;
   /** What its last script has answered, with secrets. Missing if none ran. */
   readonly reply?: Reply | undefined;

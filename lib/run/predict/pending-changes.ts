@@ -2,7 +2,10 @@ import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
 import { type Wish, wishesOf } from '../../model/resources/wishes.ts';
 import type { Assessment, Change, Pending, Task } from '../../model/task.ts';
 import { isSameValue } from './claims.ts';
-import { type Cause, causeOfDoubt, filledBy } from './side-effects.ts';
+import { type Cause, causesOfDoubt, filledBy } from './side-effects.ts';
+
+/** Limits the size of each task's event in a playbook with many commands. */
+const MAX_CAUSES = 20;
 
 /** The changes that check mode predicted for one host, in all plays and roles of the run. */
 export class PendingChanges {
@@ -31,6 +34,26 @@ export class PendingChanges {
     return this.#pending[place]?.task ?? cause?.title ?? this.#last;
   }
 
+  /**
+   * The earlier tasks that may create what a failed task lacks. Tasks whose package or directory appears in the error are
+   * the most likely; otherwise any package or script may create it.
+   */
+  providers(task: Task, error: string): readonly string[] {
+    if (wishesOf(task).some(({ kind, id }) => pendingWishes(this.#pending, kind, id).length > 0)) return [];
+    const words = new Set(error.split(/\W+/));
+    const packages = pendingWishes(this.#pending, 'package').filter(
+      ({ id, state }) => state.exists !== false && words.has(id.replace(/\W.*/, '')),
+    );
+    const named = this.#causes.filter(({ at, effects }) =>
+      typeof effects === 'object'
+        ? error.includes(`${effects.fills}/`)
+        : packages.some((each) => each.at === at),
+    );
+    const likely =
+      named.length > 0 ? named : this.#causes.filter(({ effects }) => typeof effects === 'string');
+    return [...new Set(likely.map(({ title }) => title))];
+  }
+
   /** The last earlier task that may bring a program: a package, a script, or files where programs are found. */
   get installer(): string | undefined {
     const causes = new Set(this.#causes.map(({ at }) => at));
@@ -42,10 +65,12 @@ export class PendingChanges {
     })?.task;
   }
 
-  /** The earlier package or script that may change the answer of a task that finds no difference now. */
-  doubt(task: Task, assessment: Pick<Assessment, 'leaves'>, isSelfContained: boolean): string | undefined {
+  /** The earlier packages and scripts that may change the result of a task that finds no difference now. */
+  doubt(task: Task, assessment: Pick<Assessment, 'leaves'>, isSelfContained: boolean): readonly string[] {
     const causes = this.#causes.filter((cause) => !(isSelfContained && cause.isSelfContained));
-    return causeOfDoubt(causes, this.#pending, task, assessment)?.title;
+    return causesOfDoubt(causes, this.#pending, task, assessment)
+      .slice(-MAX_CAUSES)
+      .map(({ title }) => title);
   }
 
   /** Records a task that would make these changes. Without them, it might change something. */

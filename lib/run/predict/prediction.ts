@@ -3,11 +3,12 @@ import { isLacking } from '../../model/programs.ts';
 import type { Basis } from '../../model/results/events.ts';
 import type { Assessment, Change, Pending, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
+import { someOf } from '../../util/text/some-of.ts';
 import { OK, type Outcome, unknown } from '../converge/outcome.ts';
 import type { PendingChanges } from './pending-changes.ts';
 
-/** Begins the reason of a task that finds no difference, but follows a package or a script. */
-export const IN_DOUBT = 'nothing differs now';
+/** Advice at the end of an error. It would be wrong if an earlier task creates what is missing. */
+const ADVICE = /: (?:add .* before it|set create: true.*)$/;
 
 /** Predicts the results of one host's tasks in check mode. Call it for each task, in order. */
 export class Prediction {
@@ -16,6 +17,8 @@ export class Prediction {
   readonly wouldNotify = new Set<string>();
   /** Handlers of tasks that could not be predicted, with the title of the task. */
   readonly mayNotify = new Map<string, string>();
+  /** Handlers of tasks that are `ok` now, with the earlier tasks that may change that. */
+  readonly doubts = new Map<string, readonly string[]>();
   readonly #isSelfContained: boolean;
 
   /** @param pendingChanges the predicted changes of the host itself, or of the host that a task's `on` names */
@@ -40,33 +43,46 @@ export class Prediction {
   }
 
   /** Records a task that would make these changes. */
-  changed(task: Task, { changes, leaves }: Pick<Assessment, 'changes' | 'leaves'>, basis?: Basis): Outcome {
+  changed(
+    task: Task,
+    { changes, leaves, dependsOn = [] }: Pick<Assessment, 'changes' | 'leaves' | 'dependsOn'>,
+    basis?: Basis,
+  ): Outcome {
     this.#record({ ...task, resources: leaves?.() ?? task.resources }, changes);
     for (const handler of notified(task)) this.wouldNotify.add(handler.name);
-    return { status: 'changed', changes, basis };
+    return { status: 'changed', changes, basis, ...(dependsOn.length > 0 && { dependsOn }) };
   }
 
   /** Predicts the result of a task that failed in check mode. It is unknown if an earlier change could be the reason. */
   failed(task: Task, error: PlayError): Outcome {
     const awaited = isLacking(error.what) ? this.#of(task).installer : this.awaited(task);
     if (awaited === undefined) return { status: 'failed', changes: [], error };
-    return this.unknown(task, `${error.what}; it may depend on "${awaited}"`);
+    const providers = this.#of(task).providers(task, error.what);
+    const isProvided = providers.length > 0 || this.#of(task).installer !== undefined;
+    const titles = (providers.length > 0 ? providers : [awaited]).map((title) => `"${title}"`);
+    return this.unknown(
+      task,
+      `${isProvided ? error.what.replace(ADVICE, '') : error.what}; it may depend on ${someOf(titles, 3)}`,
+    );
   }
 
-  /** Later tasks are compared with the host as it is, so the task is not recorded. */
+  /** A task that matches the host now is `ok`. Its outcome names the earlier tasks that may change that. */
   unchanged(task: Task, found?: Assessment): Outcome {
     // Without an assessment nobody knows what the task reads, so any earlier change may affect it.
-    const doubt = found ? this.#of(task).doubt(task, found, this.#isSelfContained) : this.awaited(task);
-    return doubt === undefined ? OK : this.#mayChange(task, `${IN_DOUBT}; it may depend on "${doubt}"`);
+    const causes = found
+      ? this.#of(task).doubt(task, found, this.#isSelfContained)
+      : (this.awaited(task) ?? []);
+    const dependsOn = [...new Set([found?.dependsOn ?? [], causes].flat())];
+    if (dependsOn.length === 0) return OK;
+    // An upgrade may find packages after all, and then affects later tasks.
+    if (found?.dependsOn?.length) this.#record(task);
+    for (const { name } of notified(task)) this.doubts.set(name, dependsOn);
+    return { ...OK, dependsOn };
   }
 
   /** Records a task whose result can't be predicted. */
   unknown(task: Task, reason: string): Outcome {
     this.#record(task);
-    return this.#mayChange(task, reason);
-  }
-
-  #mayChange(task: Task, reason: string): Outcome {
     for (const { name } of notified(task)) this.mayNotify.set(name, task.title);
     return unknown(reason);
   }

@@ -17,17 +17,17 @@ export interface Cause {
 /** A package replaces what is there. In `/etc`, it keeps existing files. */
 const PACKAGED = /^\/(?:usr(?!\/local)|lib\w*|s?bin|boot|opt|var\/www)\//;
 
-/** The last of these tasks that may change the answer of one that finds no difference now. */
-export function causeOfDoubt(
+/** The causes that may change the result of a task that finds no difference now. */
+export function causesOfDoubt(
   causes: readonly Cause[],
   pending: readonly Pending[],
   task: Task,
   { leaves }: Pick<Assessment, 'leaves'>,
-): Cause | undefined {
-  if (causes.length === 0) return undefined;
+): readonly Cause[] {
+  if (causes.length === 0) return [];
   const own = wishesOf(task);
   const wishes = own.length > 0 ? own : wishesOf({ claims: {}, resources: leaves?.() });
-  return causes.findLast(({ at, effects }) => {
+  return causes.filter(({ at, effects }) => {
     // A task in between may have set the resource.
     const open = wishes.filter(({ kind, id }) => (pendingWishes(pending, kind, id).at(-1)?.at ?? -1) < at);
     if (typeof effects === 'object')

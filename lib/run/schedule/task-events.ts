@@ -64,7 +64,7 @@ export function shownTitle({ title, options: { on } }: Task): string {
 }
 
 function taskResult(
-  { status, changes, error, reason, basis, reply, durationMs }: TaskOutcome,
+  { status, changes, error, reason, dependsOn, basis, reply, durationMs }: TaskOutcome,
   diff: string,
   check = false,
 ) {
@@ -75,6 +75,7 @@ function taskResult(
     ...(diff ? { diff } : {}),
     ...(error ? { error: eventError(error) } : {}),
     ...(reason === undefined ? {} : { reason }),
+    ...(dependsOn && { dependsOn }),
     ...(basis === undefined ? {} : { basis }),
     ...(reply && { code: reply.code }),
   };

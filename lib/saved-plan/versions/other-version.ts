@@ -6,11 +6,10 @@ import type { Change } from '../../model/task.ts';
 import type { TaskEvent } from '../../report/state.ts';
 import type { RunOptions } from '../../run/options.ts';
 import { applyOf, basisOfChange, hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
-import { IN_DOUBT } from '../../run/predict/prediction.ts';
 import { isMaskOf } from '../../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { someOf } from '../../util/text/some-of.ts';
-import { predictedBy } from '../compare.ts';
+import { isUncertain, predictedBy } from '../compare.ts';
 import { buildHash, variablesHash } from './origin.ts';
 import { isScriptComparable, scriptHashes } from './script-hashes.ts';
 import { stateHashes } from './state.ts';
@@ -74,8 +73,11 @@ export class OtherVersion {
     return this.#planned.flatMap((event) => {
       if (event.type !== 'task' || event.status === 'skipped') return event;
       // That version did not know that a package or a script may change the answer.
-      if (event.status === 'ok') return takeDoubted(event) ?? event;
+      if (event.status === 'ok' && !event.dependsOn) return takeDoubted(event) ?? event;
       const today = take(event);
+      // The task matched the host, so a difference now is not in the plan. Version 0.2.0 called such a task unknown.
+      if (event.status === 'ok' || event.reason?.startsWith('nothing differs now'))
+        return today && isUncertain(today) ? today : [];
       // The plan allows any change here, and this ts-play may predict more.
       if (event.status === 'unknown' && today?.status !== 'failed') return today ?? [];
       if (today === undefined) return event;
@@ -152,8 +154,8 @@ export class OtherVersion {
 }
 
 /** Whether the task differs only if an earlier package or script makes it. So does a handler that only such tasks notify. */
-function isDoubted({ status, reason = '' }: TaskEvent): boolean {
-  return status === 'unknown' && (reason.startsWith(IN_DOUBT) || reason.startsWith('it runs if '));
+function isDoubted({ status, reason = '', dependsOn }: TaskEvent): boolean {
+  return status === 'ok' ? dependsOn !== undefined : status === 'unknown' && reason.startsWith('it runs if ');
 }
 
 /** Today's change may name what it replaces, where the plan does not. That follows from the host's state, which is compared. */

@@ -35,6 +35,13 @@ const STAMPS: Readonly<Record<ManagerName, string>> = {
 };
 const SOURCES = ['/etc/apt/sources.list', '/etc/yum.repos.d/'];
 
+/** The output of {@link oldListsProbe}. */
+export const OLD_LISTS = 'old package lists';
+
+/** Detects apt lists that are missing or older than a week. Every `apt-get update` modifies the directory `partial`. */
+export const oldListsProbe = sh`if ! ls /var/lib/apt/lists/*_* >/dev/null 2>&1 ||
+  [ -z "$(find /var/lib/apt/lists/* ${STAMPS.apt} -prune -mtime -7 2>/dev/null)" ]; then echo ${OLD_LISTS}; fi`;
+
 const listsType: TaskType<PackageListsWant, ListsState> = {
   name: 'package-lists',
   argumentShape: SHAPES.PackageListsWant,

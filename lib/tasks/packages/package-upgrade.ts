@@ -6,8 +6,7 @@ import type { ManagerName } from './managers/manager.ts';
 import { plannedType } from './planned-change.ts';
 
 /**
- * The task does not refresh the package lists, so run `packageLists` first. Packages on hold are not upgraded. The
- * default timeout (`timeLimit`) is one hour.
+ * Run `packageLists` first. Packages on hold are not upgraded. The default timeout (`timeLimit`) is one hour.
  */
 export interface PackageUpgradeWant {
   /** apt: allow the upgrade to remove packages, like `apt full-upgrade`. */
@@ -22,6 +21,12 @@ const upgradeType = plannedType<PackageUpgradeWant>(
     argumentShape: SHAPES.PackageUpgradeWant,
     title: ({ except = [] }) =>
       `upgrade of all packages${except.length > 0 ? ` except ${except.join(', ')}` : ''}`,
+    warnings: ({ hasOldLists }) =>
+      hasOldLists
+        ? [
+            'the package lists are missing or older than a week, so upgrades may be missed: add packageLists() before packageUpgrade()',
+          ]
+        : [],
     validate({ except = [] }) {
       const wrong = except.find((name) => !/^[\w*][\w*.+-]*$/.test(name));
       if (wrong !== undefined)

@@ -99,6 +99,7 @@ export const packageType: TaskType<PackageWant, PackageState> = {
   sideEffects: ({ state }, changes) =>
     changes ? packageEffects(changes) : state === 'absent' ? 'anything' : 'additions',
   predict,
+  dependsOn: (earlier, { state }) => state === 'latest' && isListChange(earlier),
   validate(want) {
     const names = namesOf(want);
     if (names.length === 0) throw new Error('package needs at least one name');
@@ -237,15 +238,17 @@ function diff(state: PackageState, want: PackageWant, pending: readonly Pending[
   return changes;
 }
 
+function isListChange({ type }: Pending): boolean {
+  return type === 'package-lists' || type === 'package-repository';
+}
+
 /** @throws Error unless the host's package lists can show that there is no newer version */
 function requireCandidates(
   { lacksCandidates }: PackageState,
   { targetRelease }: PackageWant,
   pending: readonly Pending[],
 ): void {
-  if (pending.some(({ type }) => type === 'package-lists' || type === 'package-repository'))
-    throw new Error('the newest versions are not known yet');
-  if (lacksCandidates && targetRelease !== undefined)
+  if (lacksCandidates && targetRelease !== undefined && !pending.some(isListChange))
     throw new Error(
       `apt's lists have no release ${targetRelease}: correct targetRelease, or add packageLists() before it`,
     );

@@ -1,15 +1,19 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { pendingWishes } from '../../model/resources/predicted.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { defineInterrupted, prepareApt, setReading } from './managers/apt-get.ts';
 import { parseDnfPlan } from './managers/dnf-table.ts';
 import { type ManagerName, removedNames } from './managers/manager.ts';
 import { managerIn, managerOf, withManager } from './managers/managers.ts';
+import { OLD_LISTS, oldListsProbe } from './package-lists.ts';
 
 interface PlannedState {
   readonly manager: ManagerName;
   /** What the manager's simulation does. */
   readonly planned: readonly Change[];
+  /** Set if apt's lists are missing or older than a week. dnf refreshes its metadata itself. */
+  readonly hasOldLists?: true;
 }
 
 /**
@@ -18,7 +22,7 @@ interface PlannedState {
  * @param setUpApt runs before apt-get
  */
 export function plannedType<Want>(
-  own: Pick<TaskType<Want, PlannedState>, 'name' | 'argumentShape' | 'title' | 'validate'>,
+  own: Pick<TaskType<Want, PlannedState>, 'name' | 'argumentShape' | 'title' | 'validate' | 'warnings'>,
   what: string,
   commandOf: (want: Want, manager: ManagerName) => readonly string[],
   setUpApt: (want: Want) => Script | false = () => false,
@@ -34,6 +38,7 @@ export function plannedType<Want>(
             ? lines(
                 defineInterrupted,
                 setReading,
+                own.warnings && oldListsProbe,
                 setUpApt(want),
                 sh`if interrupted; then echo interrupted; fi; apt-get -s -q -y $reading ${commandOf(want, name)} </dev/null`,
               )
@@ -41,11 +46,21 @@ export function plannedType<Want>(
         ),
         parse: (reply) => parse(reply, what),
       }),
-    diff({ planned }, _want, pending) {
-      if (pending.some(({ type }) => type?.startsWith('package')))
-        throw new Error(`the ${what} are not known yet`);
-      return planned;
+    dependsOn: ({ type = '' }) => type.startsWith('package'),
+    predict(state, _want, pending) {
+      const { hasOldLists: _, ...refreshed } = state;
+      const mayRefresh = pending.some(({ type = '' }) => /^(?:package-lists|command|action)$/.test(type));
+      // An earlier task may already remove or hold the package.
+      const isSettled = ({ what: name }: Change) =>
+        pendingWishes(pending, 'package', name.replace('package ', '')).some(
+          ({ state: wanted }) => wanted.exists === false || wanted.hold === true,
+        );
+      return {
+        ...(mayRefresh ? refreshed : state),
+        planned: state.planned.filter((each) => !isSettled(each)),
+      };
     },
+    diff: ({ planned }) => planned,
     apply: (want, changes, { manager }) =>
       manager === 'apt'
         ? lines(prepareApt(removedNames(changes)), setUpApt(want), sh`get ${commandOf(want, manager)}`)
@@ -74,5 +89,9 @@ function parse({ code, stdout, stderr }: Reply, what: string): PlannedState {
   const unfinished = /^interrupted$/m.test(stdout)
     ? [{ what: 'installation', from: 'interrupted', to: 'finished' }]
     : [];
-  return { manager, planned: [...unfinished, ...added, ...removed] };
+  return {
+    manager,
+    planned: [...unfinished, ...added, ...removed],
+    ...(stdout.includes(OLD_LISTS) && { hasOldLists: true }),
+  };
 }

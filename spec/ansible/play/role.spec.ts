@@ -103,7 +103,7 @@ describe('a role of Ansible', function () {
     assert.ok(events.some((event) => event.type === 'applying' && event.record !== undefined));
   });
 
-  it('changes nothing in check mode, and makes later tasks unknown', async () => {
+  it('changes nothing in check mode, and compares later tasks with the current state', async () => {
     const tasks = [file({ path: project.path('log'), content: '' }, { title: 'later' })];
     await play(() => [{ roles: [role('steps')], tasks }], { check: true });
     assert.deepEqual(statuses(), [
@@ -111,7 +111,7 @@ describe('a role of Ansible', function () {
       'one keep: ok',
       'one real: changed',
       'one guess: would change',
-      'one later: unknown',
+      'one later: ok',
     ]);
     assert.equal(read('log'), '');
   });

@@ -24,9 +24,9 @@ export const inherent: readonly Inherent[] = [
     is: ({ status, reason }) => status === 'unknown' && /it may depend on "|^it runs if "/.test(reason ?? ''),
   },
   {
-    title: 'a task can be `unknown` although it needs no change now',
+    title: 'a task that is `ok` can need a change in the real run',
     reason: 'an earlier package installation or script may affect it',
-    is: ({ status, reason }) => status === 'unknown' && /^nothing differs now/.test(reason ?? ''),
+    is: ({ dependsOn }) => dependsOn !== undefined,
   },
   {
     title: 'an `until` task is `unknown` while its condition is false',

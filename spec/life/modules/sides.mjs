@@ -72,7 +72,6 @@ const STATUSES = { 'would change': 'changed', ignored: 'failed' };
 
 /** After a predicted change, our check mode doubts what a module says. The reason still has its answer. @param {string} reason */
 function doubted(reason) {
-  if (reason.startsWith('nothing differs now')) return 'ok';
   return reason.includes('; it may depend on') ? 'failed' : 'skipped';
 }
 

@@ -35,7 +35,10 @@ describe('check mode after a package or a script', () => {
   const told = async (...tasks: readonly Task[]) =>
     (await runHere(tasks, { check: true })).tasks
       .slice(1)
-      .map(({ status, reason }) => /"(.*)"/.exec(reason ?? '')?.[1] ?? status);
+      .map(
+        ({ status, reason, dependsOn }) =>
+          (status === 'ok' ? dependsOn?.join() : undefined) ?? /"(.*)"/.exec(reason ?? '')?.[1] ?? status,
+      );
 
   it('does not trust that something is absent after an installation', async () => {
     const absent = [
@@ -56,7 +59,7 @@ describe('check mode after a package or a script', () => {
       'the script',
       'the script',
       'ok',
-      `file ${old}`,
+      'the script',
     ]);
   });
 
@@ -74,13 +77,24 @@ describe('check mode after a package or a script', () => {
     ]);
   });
 
+  it('names the package that probably creates a missing file, and omits the advice to create it', async () => {
+    const edit = line({ path: `${root}/web.conf`, line: 'a' });
+    const reason = async (...earlier: Task[]) =>
+      (await runHere([...earlier, edit], { check: true })).tasks.at(-1)?.reason;
+    assert.equal(
+      await reason(installing('additions'), script),
+      `${root}/web.conf doesn't exist; it may depend on "the package"`,
+    );
+    assert.match((await reason(file({ path: old, content: '' }))) ?? '', /set create: true/);
+  });
+
   it('leaves the shipped roles to predict their own packages and scripts', () => {
     const changes = new PendingChanges();
     changes.record(installing('additions'), true, [{ what: 'run' }]);
     changes.record(script, true, [{ what: 'run' }]);
     assert.deepEqual(
       [changes.doubt(gone, {}, true), changes.doubt(gone, {}, false), changes.doubt(kept, {}, false)],
-      [undefined, 'the package', undefined],
+      [[], ['the package'], []],
     );
   });
 
@@ -88,11 +102,7 @@ describe('check mode after a package or a script', () => {
     const changes = new PendingChanges();
     changes.record(installing('additions'), false, [{ what: 'run' }]);
     const doubt = (path: string) => changes.doubt(file({ path, content: '' }), {}, false);
-    assert.deepEqual(['/usr/bin/a', '/usr/local/bin/a', '/etc/a'].map(doubt), [
-      'the package',
-      undefined,
-      undefined,
-    ]);
+    assert.deepEqual(['/usr/bin/a', '/usr/local/bin/a', '/etc/a'].map(doubt), [['the package'], [], []]);
   });
 
   it('tells an installation from an upgrade and a hold', () => {

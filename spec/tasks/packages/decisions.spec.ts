@@ -38,7 +38,7 @@ describe('what packages decides', () => {
     ['does not upgrade unasked', { updateCache: true }, newer + STALE, ''],
     ['upgrades for latest', latest, newer + STALE, 'package curl 7 → 8'],
     ['leaves the latest', { ...latest, updateCache: true }, has(), ''],
-    ['waits for new lists', latest, has(), /not known yet/, () => [packageLists()]],
+    ['uses the current lists before a refresh', latest, has(), '', () => [packageLists()]],
     [
       'refuses an unknown release',
       { ...latest, targetRelease: 'x' },

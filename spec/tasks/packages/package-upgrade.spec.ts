@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
-import { packageUpgrade } from '../../../lib/index.ts';
+import { packageLists, packageUpgrade, sh } from '../../../lib/index.ts';
 import { scriptOf } from '../../support/decisions.ts';
 import { inEveryShell } from '../../support/sandbox.ts';
 
@@ -11,6 +11,17 @@ describe('an upgrade of all packages but some', () => {
     const task = packageUpgrade({ except });
     for (const script of [task.probe.script.reveal(), scriptOf(task, 'manager|dnf')])
       assert.match(script.replaceAll("'", ''), /dnf \S+ upgrade --exclude=erlang\* --exclude=libstdc\+\+6 /);
+  });
+
+  it('names the packages of the current lists before a refresh, as an estimate', () => {
+    const stdout = 'manager|apt\nold package lists\nInst curl [7] (8 Debian)';
+    const { changes, dependsOn, warnings } = packageUpgrade().assess({ code: 0, stdout, stderr: '' }, [
+      { ...packageLists(), task: 'lists' },
+    ]);
+    assert.deepEqual(
+      [changes, dependsOn, warnings],
+      [[{ what: 'package curl', from: '7', to: '8' }], ['lists'], []],
+    );
   });
 
   it('refuses what is not the name of a package', () => {
@@ -28,5 +39,17 @@ inEveryShell('an upgrade with apt of all packages but some', (box) => {
     const { stdout } = await box().run(packageUpgrade({ except }).probe.script);
     assert.match(stdout, /^Package: erlang\* libstdc\+\+6\nPin: version \*\nPin-Priority: -1$/m);
     assert.ok(!readdirSync(box().root).includes('pins'));
+  });
+
+  it('warns if the package lists are missing or old', async () => {
+    box().rebase('/var/lib/apt/', '/var/lib/dpkg/');
+    for (const program of ['dpkg', 'apt-get']) box().standIn(program);
+    const task = packageUpgrade();
+    const warnings = async () => task.assess(await box().run(task.probe.script), []).warnings?.length;
+    assert.equal(await warnings(), 1);
+    await box().run(sh`mkdir -p /var/lib/apt/lists; touch -t 202001010000 /var/lib/apt/lists/a_Packages`);
+    assert.equal(await warnings(), 1);
+    await box().run(sh`mkdir /var/lib/apt/lists/partial`);
+    assert.equal(await warnings(), 0);
   });
 });

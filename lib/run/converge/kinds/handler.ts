@@ -16,7 +16,10 @@ export const handler: Runner<'handler'> = {
     if (prediction.wouldNotify.has(task.title) || (isLeftOver && !prediction.isCovered(task)))
       return prediction.changed(task, { changes }, step.basis?.(found, task));
     const notifier = prediction.mayNotify.get(task.title);
-    return isLeftOver || notifier === undefined ? OK : unknown(`it runs if "${notifier}" changes something`);
+    if (isLeftOver) return OK;
+    if (notifier !== undefined) return unknown(`it runs if "${notifier}" changes something`);
+    const dependsOn = prediction.doubts.get(task.title);
+    return dependsOn ? { ...OK, dependsOn } : OK;
   },
   apply: (entry, step) => applyChange(entry, step, verify),
 };

@@ -1,0 +1,36 @@
+import { groupBy } from '../util/group-by.ts';
+import { plural } from '../util/text/plural.ts';
+import { someOf } from '../util/text/some-of.ts';
+import type { TaskEvent } from './state.ts';
+import { hostList } from './text/host-list.ts';
+import { oneLine } from './text/text.ts';
+
+const MAX_TITLES = 10;
+/** Characters for the names of the hosts with one note. */
+const MAX_NAMES = 300;
+
+/** What a dry run could not predict, and what `apply` changed beyond its plan. Hosts with the same note share one line. */
+export function predictionNotes(tasks: readonly TaskEvent[]): readonly string[] {
+  const relevant = tasks.filter(({ dependsOn, unplanned }) => dependsOn || unplanned);
+  const notes = [...groupBy(relevant, ({ host }) => host)].map(([host, own]) => ({
+    host,
+    text: noteFor(own),
+  }));
+  return [...groupBy(notes, ({ text }) => text)].map(
+    ([text, same]) => `note: ${hostList(same.map(({ host }) => host).sort(), MAX_NAMES)}: ${text}`,
+  );
+}
+
+function noteFor(tasks: readonly TaskEvent[]): string {
+  const causes = tasks.flatMap(({ dependsOn = [] }) => dependsOn);
+  return causes.length > 0
+    ? `the effects of ${titles(causes)} are not predicted, and may change the result of ${plural(tasks.length, 'later task')}`
+    : `made ${plural(tasks.length, 'change')} that the plan could not predict: ${titles(tasks.map(({ task }) => task))}`;
+}
+
+function titles(all: readonly string[]): string {
+  return someOf(
+    [...new Set(all)].map((title) => `"${oneLine(title)}"`),
+    MAX_TITLES,
+  );
+}
