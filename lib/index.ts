@@ -41,6 +41,7 @@ export { type ExtraVars, parseExtraVars } from './inventory/vars/extra-vars.ts';
 export { readableVars } from './inventory/vars/templates.ts';
 export { type LintOptions, lintPlaybook } from './lint/lint-playbook.ts';
 export { defineConfig, type ProjectConfig } from './model/config.ts';
+export type { Environment } from './model/environment.ts';
 export {
   defineFact,
   type Fact,

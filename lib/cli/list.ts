@@ -16,7 +16,7 @@ export function taskLines(plays: readonly ListedPlay[]): readonly string[] {
   return plays.flatMap(({ name, pattern, roles }) => [
     `play ${name} (${pattern})`,
     ...roles.flatMap((role) => [
-      role.name === 'tasks' ? '  tasks' : `  role ${role.name}`,
+      ['preTasks', 'tasks'].includes(role.name) ? `  ${role.name}` : `  role ${role.name}`,
       ...(role.steps ?? [{ tasks: role.tasks }]).flatMap(({ name: step, tasks }) => {
         const titles = tasks.map(
           (title) => `    ${title ?? '(more tasks, which depend on facts of the hosts)'}`,

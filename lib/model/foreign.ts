@@ -5,6 +5,7 @@ import type { WrittenVars } from '../inventory/vars/as-written.ts';
 import type { PlayError } from '../util/errors.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
+import type { Environment } from './environment.ts';
 import type { Reply } from './fact.ts';
 import type { Status } from './results/events.ts';
 import type { RunRequest } from './results/run-request.ts';
@@ -152,6 +153,8 @@ export interface RolesJob extends ForeignJob {
     readonly strategy?: 'linear' | 'free';
     readonly anyErrorsFatal?: boolean;
   };
+  /** The play's `env`, by host. */
+  readonly environments?: ReadonlyMap<string, Environment> | undefined;
   /** The defaults in the play's schema. */
   readonly playDefaults: WrittenVars;
   /** The variables that the play's typed roles define on a host. */

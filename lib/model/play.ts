@@ -1,6 +1,7 @@
 import type { ConnectionType } from '../connection/definition.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import type { PositiveInteger } from './arguments/scalars.ts';
+import type { Environment } from './environment.ts';
 import type { BranchPart } from './flow/branch.ts';
 import type { Gate } from './flow/gate.ts';
 import type { TaskFunction, TaskList } from './flow/task-list.ts';
@@ -43,6 +44,10 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
    * is contacted. {@link definePlay} gives them their types in `tasks`.
    */
   readonly vars?: VarsSchema;
+  /** Environment variables for all tasks, roles and handlers of the play, or a function that returns them for a host. */
+  readonly env?: Environment | ((host: TaskHost) => Environment | undefined) | undefined;
+  /** Tasks that run before the play's roles. The handlers that they notify also run before the roles. */
+  readonly preTasks?: T;
   /** The play's own tasks. They run after its roles. */
   readonly tasks?: T;
   /**
@@ -60,6 +65,11 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
    */
   readonly maxFailed?: number | string;
   /**
+   * Continue without the hosts that are unreachable when their batch starts. They don't stop the play, count for `maxFailed` or
+   * start `undo`, but the exit code is still 4. A host that is lost later, for example in a reboot, counts as failed.
+   */
+  readonly ignoreUnreachable?: boolean;
+  /**
    * With `free`, a host does not wait for the others before steps that have no context, `() => (host) => [ … ]`, and before
    * the play's own tasks. All other steps look at the hosts, so they begin when all hosts have finished the step before.
    * Default `linear`: this is so for every step.
@@ -72,7 +82,7 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
   /**
    * If a host fails or its connection is lost, the other hosts finish this play, and then the run ends. Only plays with
    * `always` still start. As in Ansible's `any_errors_fatal`, with one difference: a host that was unreachable from the start
-   * doesn't end the run. Use a gate if the run needs it.
+   * doesn't end the run. Set `maxFailed: 0` if the run needs all hosts.
    */
   readonly anyErrorsFatal?: boolean;
   /** Also run on hosts that failed in an earlier play, because this play doesn't depend on earlier ones. */
@@ -163,8 +173,10 @@ type TasksOf<S> = TaskList | TaskFunction<TaskHost<PlayVars<S>>>;
  * the host, with the types that an inventory can contain.
  */
 export function definePlay<const S extends VarsSchema | undefined = undefined>(
-  play: Omit<Play, 'vars' | 'tasks' | 'undo'> & {
+  play: Omit<Play, 'vars' | 'env' | 'preTasks' | 'tasks' | 'undo'> & {
     readonly vars?: S;
+    readonly env?: Environment | ((host: TaskHost<PlayVars<S>>) => Environment | undefined) | undefined;
+    readonly preTasks?: TasksOf<S>;
     readonly tasks?: TasksOf<S>;
     readonly undo?: TasksOf<S>;
   },

@@ -3,6 +3,7 @@ import type { Script } from '../util/sh.ts';
 import type { PositiveNumber } from './arguments/scalars.ts';
 import type { ObjectShape } from './arguments/shape.ts';
 import type { Call } from './call.ts';
+import type { Environment } from './environment.ts';
 import type { Fact, Probe, Reply } from './fact.ts';
 import type { ConfirmedPart } from './flow/confirmation.ts';
 import type { Retry } from './flow/retry.ts';
@@ -236,6 +237,10 @@ export interface TaskOptions {
   readonly tags?: readonly string[];
   /** The user who runs the task, like `become_user`. Default: the play's user. */
   readonly as?: string;
+  /** `false` runs the task as the login user in a play with `become`. `true` uses sudo in a play without `become`. */
+  readonly become?: boolean;
+  /** Environment variables, like Ansible's `environment`. They override the variables of the task's blocks and play. */
+  readonly env?: Environment | undefined;
   /**
    * A lock name. Tasks with the same lock name run on one host at a time. When a host gets the lock, the task checks
    * again whether the change is needed. If the task fails on one host, it still runs on the other hosts. If a failure
@@ -276,6 +281,8 @@ export interface BlockPart {
   /** Identifies the block. */
   readonly block: symbol;
   readonly part: 'tasks' | 'rescue' | 'always';
+  /** @internal The options that the tasks of the block inherit. */
+  readonly inherited?: Pick<TaskOptions, 'env' | 'become'>;
 }
 
 /** How a task has ended. Without a script, because nothing had to change, `code` is 0 and the output is empty. */

@@ -187,6 +187,8 @@ export interface Part {
 export interface PartResult {
   /** The hosts that later plays must not use. */
   readonly failed: readonly string[];
+  /** The failed hosts that don't count, because of `ignoreUnreachable`. */
+  readonly ignored?: readonly string[] | undefined;
   readonly unfinished: readonly string[];
   /** The hosts of the part that have never answered. */
   readonly unreached: readonly string[];

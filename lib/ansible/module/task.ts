@@ -4,10 +4,9 @@ import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import type { Retry } from '../../model/flow/retry.ts';
 import type { Task, WrittenTaskOptions } from '../../model/task.ts';
-import { validateContext } from '../../tasks/commands/script-context.ts';
+import { type ScriptContext, validateContext } from '../../tasks/commands/script-context.ts';
 import { SHAPES } from '../../tasks/support/argument-shapes.ts';
 import { shortenedTitle } from '../../util/secrets/plain-values.ts';
-import type { Secret } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
 import { callerFile } from '../../util/stack.ts';
 import { checkArguments } from '../catalog/check-arguments.ts';
@@ -28,8 +27,6 @@ const AT_START = /^(?:LD_|PYTHON|LC_|LANG$|TZ$)/;
 export interface ModuleOptions<Result = ModuleResult>
   extends Omit<WrittenTaskOptions, 'retry'>,
     Verdicts<Result> {
-  /** More environment variables, as Ansible's `environment`. */
-  readonly env?: Readonly<Record<string, string | number | Secret>> | undefined;
   /** The Python on the host, such as that of a virtual environment. Default: `ansible_python_interpreter`, that of `ansible.cfg`, or the system's. */
   readonly python?: string | undefined;
   /** If the task fails, try again. `until` gets the module's result as `data`. */
@@ -39,7 +36,9 @@ export interface ModuleOptions<Result = ModuleResult>
   };
 }
 
-interface Want extends Pick<ModuleOptions, 'env' | 'python' | 'changedWhen' | 'failedWhen'> {
+interface Want
+  extends Pick<ScriptContext, 'env'>,
+    Pick<ModuleOptions, 'python' | 'changedWhen' | 'failedWhen'> {
   readonly name: string;
   readonly args: Readonly<Record<string, unknown>>;
   /** The file that makes the task. */
@@ -90,7 +89,14 @@ const make = defineTask<Want, undefined>({
 
 /** The task of `ansibleModule`, without the types of single modules. */
 export function moduleTask(name: string, args: Want['args'], options: ModuleOptions): Task {
-  const { env, python, changedWhen, failedWhen, retry, ...common } = options;
+  const { env: given, python, changedWhen, failedWhen, retry, ...common } = options;
+  // Python sets literal variables itself, so that adjacent modules can share its process.
+  const needsShell = Object.entries(given ?? {}).some(([key, value]) =>
+    typeof value === 'string'
+      ? key === 'PATH' && value.includes('$')
+      : typeof value === 'boolean' || (value ?? null) === null,
+  );
+  const env = needsShell ? undefined : (given as Want['env']);
   const caller = callerFile(new Error());
   const until = retry?.until;
   const withData = typeof until === 'function' && {
@@ -98,7 +104,11 @@ export function moduleTask(name: string, args: Want['args'], options: ModuleOpti
   };
   const task = make(
     { name, args, caller, env, python, changedWhen, failedWhen },
-    { ...common, ...(retry && { retry: { ...(retry as Retry), ...withData } }) },
+    {
+      ...common,
+      ...(needsShell && { env: given }),
+      ...(retry && { retry: { ...(retry as Retry), ...withData } }),
+    },
   );
   const { deprecation } = resolveModule(name, caller);
   if (deprecation === undefined) return task;

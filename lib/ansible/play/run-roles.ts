@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
-import type { Written } from '../../inventory/vars/as-written.ts';
+import { asWritten, type Written } from '../../inventory/vars/as-written.ts';
+import { mergeEnvironments } from '../../model/environment.ts';
 import type { Foreign, RolesJob } from '../../model/foreign.ts';
 import { Progress } from './progress.ts';
 import type { RoleSearch } from './role-outline.ts';
@@ -65,10 +66,24 @@ function rolesSetup(job: RolesJob, yaml: YamlWriter): object {
   const document = mapOf({
     play: playOf(job, roles),
     playDefaults: { pairs: [...job.playDefaults] },
-    roleDefaults: { pairs: job.hosts.map((host) => [host, { pairs: [...job.roleDefaults(host)] }]) },
+    roleDefaults: {
+      pairs: job.hosts.map((host) => [
+        host,
+        { pairs: [...job.roleDefaults(host), ...environmentVars(job, host)] },
+      ]),
+    },
   });
   const basedir = resolve(job.context.inventory.playbookFolder ?? folders[0] ?? '.');
   return { folders, basedir, selected: job.selected, document: yaml.document(document) };
+}
+
+/** The variable that holds the play's `env`. Ansible quotes its values, so `$PATH` is replaced here. */
+function environmentVars({ environments }: RolesJob, host: string): readonly (readonly [string, Written])[] {
+  const env = environments?.get(host);
+  if (env === undefined) return [];
+  const defaults =
+    'PATH' in env ? { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' } : {};
+  return [['ts_play_environment', asWritten(mergeEnvironments(defaults, env))]];
 }
 
 function playOf(job: RolesJob, roles: readonly AnsibleRole[]): Written {
@@ -85,6 +100,7 @@ function playOf(job: RolesJob, roles: readonly AnsibleRole[]): Written {
     any_errors_fatal: anyErrorsFatal,
     gather_facts: gathering.includes(false) ? false : gathering.find(Boolean),
     remote_user: remoteUser,
+    environment: job.environments && { template: '{{ ts_play_environment }}' },
     ...becomeKeywords(become),
     vars_files: { items: roles.flatMap(({ varsFiles }) => varsFiles.map((template) => ({ template }))) },
     roles: { items: roles.map((role, index) => entryOf(role, job.roles[index])) },

@@ -37,6 +37,8 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
       ],
       tags: [{ items: ['string'] }],
       as: ['string'],
+      become: ['boolean'],
+      env: ['unknown'],
       oneAtATime: ['string', { literal: true }],
       timeLimit: ['PositiveNumber'],
       retry: [
@@ -56,6 +58,8 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
       hosts: ['unknown'],
       roles: ['unknown'],
       vars: ['unknown'],
+      env: ['unknown'],
+      preTasks: ['unknown'],
       tasks: ['unknown'],
       serial: ['number', 'string', { items: ['number', 'string'] }],
       order: [
@@ -67,6 +71,7 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
       ],
       throttle: ['PositiveInteger'],
       maxFailed: ['number', 'string'],
+      ignoreUnreachable: ['boolean'],
       strategy: [{ literal: 'linear' }, { literal: 'free' }],
       gates: [
         {

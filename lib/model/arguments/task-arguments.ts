@@ -1,4 +1,5 @@
 import { UnsetValue } from '../../util/unset-value.ts';
+import { checkEnvironment } from '../environment.ts';
 import { checkKeys, isPlainObject } from '../slips/unknown-keys.ts';
 import type { TaskOptions, TaskType, WrittenTaskOptions } from '../task.ts';
 import { type Checked, checkShape } from './check.ts';
@@ -27,7 +28,15 @@ export function checkTaskArguments<Want>(given: Want, type: Declared): Checked<W
 export function checkTaskOptions(given: WrittenTaskOptions, type: string): Checked<TaskOptions> {
   // In JavaScript, `items.map(file)` passes an index, and `condition && { … }` may pass false.
   const options = typeof given === 'number' || !given ? {} : withoutFalsyHandlers(given);
-  return checkShape(options, OPTION_SHAPES.TaskOptions, { subject: `the options of task ${type}` });
+  const context = { subject: `the options of task ${type}` };
+  const checked = checkShape(options, OPTION_SHAPES.TaskOptions, context);
+  const { env, as, become } = checked.value;
+  const ignored =
+    become === false && as !== undefined
+      ? [`become: false in ${context.subject} has no effect, because as is set: remove one of them`]
+      : [];
+  const value = env === undefined ? checked.value : { ...checked.value, env: checkEnvironment(env, context) };
+  return { ...checked, value, warnings: [...checked.warnings, ...ignored] };
 }
 
 function withoutFalsyHandlers(options: WrittenTaskOptions): TaskOptions {

@@ -1,5 +1,8 @@
-import { keysOf } from '../keys.ts';
-import { checkKeys } from '../slips/unknown-keys.ts';
+import { checkShape } from '../arguments/check.ts';
+import { OPTION_SHAPES } from '../arguments/option-shapes.ts';
+import { type ObjectShape, pickFields } from '../arguments/shape.ts';
+import { checkEnvironment, type Environment } from '../environment.ts';
+import { oddTexts } from '../slips/odd-texts.ts';
 import type { BlockPart, Task } from '../task.ts';
 import { removeGuards } from './guards.ts';
 import { flatTasks, type TaskList } from './task-list.ts';
@@ -14,9 +17,22 @@ export interface Block<T = readonly Task[]> {
   readonly rescue?: T;
   /** Run at the end of the block, also after a failure. */
   readonly always?: T;
+  /** Tags that are added to all tasks of the block. */
+  readonly tags?: readonly string[];
+  /** Environment variables for all tasks of the block. */
+  readonly env?: Environment | undefined;
+  /** The default for the `become` option of the block's tasks. */
+  readonly become?: boolean;
 }
 
-const KEYS = keysOf<Block>({ tasks: true, rescue: true, always: true });
+const SHAPE: ObjectShape = {
+  fields: {
+    tasks: ['unknown'],
+    rescue: ['unknown'],
+    always: ['unknown'],
+    ...pickFields(OPTION_SHAPES.TaskOptions, 'tags', 'env', 'become'),
+  },
+};
 
 /**
  * Groups tasks for error handling, like Ansible's `block` with `rescue` and `always`. Its result is a list of tasks,
@@ -27,8 +43,14 @@ const KEYS = keysOf<Block>({ tasks: true, rescue: true, always: true });
  * (`on`) still run, and the host is unreachable in any case.
  */
 export function block(given: Block<TaskList>): readonly Task[] {
-  const warnings = checkKeys(given, { keys: KEYS, subject: 'a block' });
-  const { tasks, rescue = [], always = [] } = given;
+  const context = { subject: 'a block' };
+  const { value, warnings } = checkShape(given, SHAPE, context);
+  const { tasks, rescue = [], always = [], tags, env, become } = value;
+  const inherited = {
+    ...(env && { env: checkEnvironment(env, context) }),
+    ...(become !== undefined && { become }),
+  };
+  const odd = oddTexts([env]);
   removeGuards(flatTasks(rescue));
   const id = Symbol('block');
   const inPart = (part: BlockPart['part'], list: TaskList) =>
@@ -36,7 +58,12 @@ export function block(given: Block<TaskList>): readonly Task[] {
       (task): Task => ({
         ...task,
         warnings: [...warnings, ...(task.warnings ?? [])],
-        blocks: [{ block: id, part }, ...(task.blocks ?? [])],
+        ...(tags && { options: { ...task.options, tags: [...tags, ...(task.options.tags ?? [])] } }),
+        ...(odd && { odd: { ...odd, texts: [...odd.texts, ...(task.odd?.texts ?? [])] } }),
+        blocks: [
+          { block: id, part, ...(Object.keys(inherited).length > 0 && { inherited }) },
+          ...(task.blocks ?? []),
+        ],
       }),
     );
   return [...inPart('tasks', tasks), ...inPart('rescue', rescue), ...inPart('always', always)];

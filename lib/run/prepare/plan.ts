@@ -212,7 +212,7 @@ function planPlay(
 
 function isIdle(play: Play): boolean {
   const { roles = [], tasks = [], gates = [] } = play;
-  if (workOf(play) !== undefined) return false;
+  if ((workOf(play) ?? play.preTasks) !== undefined) return false;
   return roles.length === 0 && gates.length === 0 && typeof tasks !== 'function' && tasks.length === 0;
 }
 

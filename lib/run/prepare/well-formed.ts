@@ -53,7 +53,7 @@ export function asTasks(tasks: unknown, step: string): readonly Task[] {
 }
 
 function refusePlay(play: Readonly<Record<string, unknown>>, where: string): void {
-  const { hosts, roles = [], tasks = [], undo = [] } = play;
+  const { hosts, roles = [], preTasks = [], tasks = [], undo = [] } = play;
   if (typeof hosts !== 'string') {
     throw inputError(`hosts of ${where} is ${kindOf(hosts)}, not a pattern`, {
       next: "name groups or hosts, as in hosts: 'web'",
@@ -61,7 +61,7 @@ function refusePlay(play: Readonly<Record<string, unknown>>, where: string): voi
   }
   if (!Array.isArray(roles)) throw inputError(`roles of ${where} is ${kindOf(roles)}, not a list of roles`);
   for (const [index, role] of roles.entries()) refuseRole(role, `roles[${index}] of ${where}`);
-  for (const [name, value] of Object.entries({ tasks, undo })) {
+  for (const [name, value] of Object.entries({ preTasks, tasks, undo })) {
     const why = typeof value === 'function' ? undefined : notTasks(value);
     if (why !== undefined) throw inputError(`${name} of ${where} is ${why}`, { next: LIST });
   }

@@ -15,6 +15,7 @@ export function continuationsOf(
   host: InventoryHost,
   ofStep: Reading,
   warn: (text: string) => void,
+  withUser: (task: Task) => Task,
 ): NonNullable<ConvergeOptions['after']> {
   const { stage, first } = step;
   /** For each added task, the function that has returned it. */
@@ -23,7 +24,7 @@ export function continuationsOf(
     notePrinted(result);
     const reading = { ...ofStep, after: { source, tasks: all } };
     const next = (task: Task | undefined) => task?.continuation?.(result) as readonly Task[];
-    const tasks = await stage.layOutReading(host, () => next(source), first, reading);
+    const tasks = (await stage.layOutReading(host, () => next(source), first, reading)).map(withUser);
     // The search for unset variables calls the function with another view of the host, which only the outer function takes.
     const outer = layouts.get(source) ?? step.layout;
     const again: unknown = async (view: Parameters<typeof outer>[0]) =>

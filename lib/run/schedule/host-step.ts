@@ -34,7 +34,7 @@ export async function runHostStep(
     selected.push(...added);
     const wishing = added.filter((task) => !isRescue(task) && !transient.has(task));
     for (const [name, own] of groupBy(wishing, (task) => task.options.on ?? host.name))
-      batch.claimsOf(name).add(own);
+      batch.claimsOf(name, stage).add(own);
   };
   select(tasks);
   const isInProcess = isInProcessPlay(play.play) && tasks.every(isInProcessTask);
@@ -51,7 +51,9 @@ export async function runHostStep(
     const own = basisOfChange(assessment, target, options.hashKey);
     return basisOf?.({ ...of, host, task, assessment, user: target.user, basis: own }) ?? own;
   };
-  const tasksAfter = continuationsOf(laid, host, batch.reading(host, shells), warn);
+  const tasksAfter = continuationsOf(laid, host, batch.reading(host, shells), warn, (task) =>
+    shells.withUser(host.name, task),
+  );
   const proposal = (task: Task, changes: readonly Change[]) => ({
     ...of,
     task: shownTitle(task),
@@ -63,7 +65,7 @@ export async function runHostStep(
   const around = running.around?.({ ...of, branch }, selected);
   const ok = await converge(tasks, {
     shell: (on) => shell(on),
-    records: () => shells.records(host.name, tasks, () => shell(undefined)),
+    records: () => shells.records(host.name, tasks, () => shell(undefined), selected),
     host: host.name,
     changes: (on) => running.pool.changes(on ?? host.name),
     check: options.check ?? false,

@@ -48,7 +48,7 @@ export class MadeChanges {
   /** @param isRecorded false for a journal without identities: then tasks that run every time count as done */
   async #isDone(of: RoleOnHost, task: Task, isRecorded: boolean): Promise<boolean> {
     try {
-      const shell = await this.#shells.of(task.options.on ?? of.host);
+      const shell = await this.#shells.of(task.options.on ?? of.host, task.options.become === false);
       const [answer] = await shell.ask([task.probe]);
       if (typeof answer !== 'object') return false;
       const assessment = task.assess(answer, []);

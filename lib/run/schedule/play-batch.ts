@@ -62,6 +62,8 @@ export class PlayBatch {
   readonly made: MadeChanges;
   readonly omits: ReturnType<Omissions['forBatch']>;
   readonly unfinished = new Set<string>();
+  /** The unreachable hosts that `ignoreUnreachable` keeps from counting as failures. */
+  readonly ignored: string[] = [];
   readonly #claims = new Map<string, ClaimBook>();
 
   constructor(play: PlannedPlay, hosts: readonly InventoryHost[], running: Running, how: BatchOptions = {}) {
@@ -78,7 +80,7 @@ export class PlayBatch {
 
   /** How many more hosts may fail. If it is negative, no further step starts. */
   get mayFail(): number {
-    return (this.options.mayFail ?? Infinity) - this.hosts.failed.length;
+    return (this.options.mayFail ?? Infinity) - this.hosts.failed.length + this.ignored.length;
   }
 
   /** The tasks of each host. Without any if the step failed. */
@@ -102,7 +104,11 @@ export class PlayBatch {
           ? stage.layOutReading(host, layout, first, reading(host))
           : this.facts.settle(() => stage.layOut(host, layout, first)));
         awaits ||= all === undefined;
-        tasks.set(host.name, (this.options.isRest ? all?.filter(isOwn) : all) ?? []);
+        const own = (this.options.isRest ? all?.filter(isOwn) : all) ?? [];
+        tasks.set(
+          host.name,
+          own.map((task) => shells.withUser(host.name, task)),
+        );
       });
       const call = { stage, layout, first, tasks, reading, hosts: this.hosts.left, context };
       for (const [host, error] of await taskSlips(call, context.warn))
@@ -171,7 +177,8 @@ export class PlayBatch {
     };
   }
 
-  claimsOf(host: string): ClaimBook {
-    return getOrInsert(this.#claims, host, () => new ClaimBook());
+  /** `preTasks` have their own claims: they often set a temporary state that later tasks end, such as a stopped service. */
+  claimsOf(host: string, { role }: Stage): ClaimBook {
+    return getOrInsert(this.#claims, `${role === 'preTasks'} ${host}`, () => new ClaimBook());
   }
 }

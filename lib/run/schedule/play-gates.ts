@@ -45,7 +45,9 @@ export async function checkPlayGates(
     cacheDir: running.options.cacheDir ?? defaultCacheDir(),
     followsOwnTasks: () =>
       earlier.some(({ play }) => play.tasks !== undefined && !isInProcessPlay(play)) ||
-      [...earlier, planned].some((each) => each.roles.some(({ use }) => !use.selfContained)),
+      [...earlier, planned].some(
+        (each) => each.play.preTasks !== undefined || each.roles.some(({ use }) => !use.selfContained),
+      ),
     playHosts: allHosts,
     group: (group: string) => views.group(group),
   };

@@ -14,6 +14,8 @@ export const FORKS = 20;
 export class PlayHosts {
   /** The names of the hosts that failed or lost their connection. */
   readonly failed: string[] = [];
+  /** The failed hosts that were reported as unreachable. */
+  readonly unreachable: string[] = [];
   /** Lets an executor see and decide which hosts are dropped. */
   around: AroundBatch | undefined;
   readonly #play: string;
@@ -91,6 +93,7 @@ export class PlayHosts {
     this.around?.dropped(name, this.#phase, error);
     if (error.kind === 'unreachable') emit({ type: 'unreachable', host: name, error: report });
     else emit({ type: 'host-failed', play: this.#play, host: name, error: report });
+    if (error.kind === 'unreachable') this.unreachable.push(name);
     this.leave(name);
   }
 

@@ -19,10 +19,14 @@ const AHEAD_SECONDS = 2;
 
 /** Runs a batch of a play, with what an executor adds. */
 export async function runBatch(batch: PlayBatch): Promise<BatchResult> {
-  const { planned, running, hosts } = batch;
+  const { planned, running, hosts, ignored } = batch;
   hosts.around = running.aroundBatch?.(planned.name, running.branch);
   await runSteps(batch);
-  const result = { failed: hosts.failed, unfinished: [...batch.unfinished] };
+  const result = {
+    failed: hosts.failed,
+    unfinished: [...batch.unfinished],
+    ...(ignored.length > 0 && { ignored }),
+  };
   return hosts.around?.ended(result) ?? result;
 }
 
@@ -37,6 +41,7 @@ export async function runSteps(batch: PlayBatch): Promise<void> {
     if (refusal) throw refusal;
     if (!isInProcessPlay(play)) await shells.session(host);
   });
+  if (!options.steps?.[0]) judgeUnreachable(batch);
   await batch.facts.gather([...(expectedFacts().get(play) ?? [])].filter((name) => hosts.has(name)));
   const all = stagesOf(planned, running);
   const [from = 0, to] = options.steps ?? [];
@@ -45,6 +50,19 @@ export async function runSteps(batch: PlayBatch): Promise<void> {
   if (options.later || running.lookedAhead.get(play) !== running.pool.epoch) await readAhead(stages, batch);
   const sections = sectionsOf(stages, ({ use }) => use?.branches, running.options);
   await runSections(sections, shells, batch);
+}
+
+/** Handles the hosts that are unreachable before the play has changed them. */
+function judgeUnreachable({ planned: { name, play }, hosts, ignored, running }: PlayBatch): void {
+  if (play.ignoreUnreachable) return void ignored.push(...hosts.unreachable);
+  // Gates and self-contained roles decide for themselves which hosts they need.
+  const isDecided =
+    play.maxFailed !== undefined ||
+    play.gates?.length ||
+    play.roles?.some((use) => use.selfContained || use.gates?.length);
+  if (!play.anyErrorsFatal || isDecided) return;
+  const text = `anyErrorsFatal of play "${name}" does not end the run for a host that is unreachable from the start: set maxFailed: 0 to stop, or ignoreUnreachable: true to continue`;
+  for (const host of hosts.unreachable) running.emit({ type: 'warning', host, text });
 }
 
 /** The selected tasks of all steps, for the hosts as they are now. None of them runs. */
@@ -72,7 +90,10 @@ function aheadStep(stage: Stage, batch: PlayBatch): AheadStep {
     const probesOf = async (host: InventoryHost) => {
       const reading: Reading = { query: (fact) => query(host.name, fact), settle: async (code) => code() };
       return (await stage.layOutReading(host, layout, first, reading))
-        .filter((task) => stage.selected(task) && task.options.on === undefined && !isRescue(task))
+        .filter(
+          (task) =>
+            stage.selected(task) && (task.options.on ?? task.options.become) === undefined && !isRescue(task),
+        )
         .map(({ probe }) => probe);
     };
     return new Map(batch.hosts.left.map((host) => [host.name, probesOf(host)]));
@@ -122,6 +143,6 @@ async function recall(stage: Stage, batch: PlayBatch): Promise<void> {
   const whyOmitted = batch.omits(stage, all);
   for (const [host, tasks] of all) {
     const ran = tasks.filter((task) => stage.selected(task) && !isRescue(task) && !whyOmitted(host, task));
-    batch.claimsOf(host).add(ran);
+    batch.claimsOf(host, stage).add(ran);
   }
 }

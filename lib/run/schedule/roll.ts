@@ -20,7 +20,11 @@ export interface RollWork<Host> {
   batch(
     hosts: readonly Host[],
     options: { readonly later: boolean; readonly mayFail: number | undefined },
-  ): Promise<{ readonly failed: readonly string[]; readonly unfinished: readonly string[] }>;
+  ): Promise<{
+    readonly failed: readonly string[];
+    readonly unfinished: readonly string[];
+    readonly ignored?: readonly string[] | undefined;
+  }>;
   undo(hosts: readonly Host[]): Promise<void>;
   wasReached(host: string): boolean;
 }
@@ -44,17 +48,20 @@ export class Roll<Host extends { readonly name: string }> {
   readonly #removed: Set<string>;
   /** The hosts that this play must not use. */
   readonly #excluded: Set<string>;
+  readonly #batches: (readonly Host[])[];
 
   constructor(planned: Rolled<Host>, work: RollWork<Host>, removed: Set<string>) {
     this.#planned = planned;
     this.#work = work;
+    this.#batches = [...planned.batches];
     this.#removed = removed;
     this.#excluded = planned.play.always ? new Set() : removed;
   }
 
   /** @returns false if a gate did not hold or a failure is fatal: no later play may start */
   async run(): Promise<boolean> {
-    const { name, hosts, batches, play, maxFailed } = this.#planned;
+    const { name, hosts, play, maxFailed } = this.#planned;
+    const batches = this.#batches;
     const { emit, gates, wasReached } = this.#work;
     let hasFailed = false;
     const allFailed: string[] = [];
@@ -67,14 +74,23 @@ export class Roll<Host extends { readonly name: string }> {
         this.#stop('a gate does not hold', turn);
         return false;
       }
-      const { failed, unfinished } = await this.#work.batch(next, {
+      const result = await this.#work.batch(next, {
         later: moment === 'between',
         mayFail: maxFailed === undefined ? undefined : maxFailed - allFailed.length,
       });
-      this.#exclude(failed);
+      const { unfinished, ignored = [] } = result;
+      const failed = result.failed.filter((host) => !ignored.includes(host));
+      this.#exclude(result.failed);
+      if (ignored.length === next.length) {
+        // Other hosts take the place of this batch, so that an unreachable canary does not start a larger batch.
+        const [following = [], size] = [batches[turn + 1], batch.length];
+        if (following.length > size)
+          batches.splice(turn + 1, 1, following.slice(0, size), following.slice(size));
+        continue;
+      }
       if (failed.length > 0) {
         allFailed.push(...failed);
-        await this.#work.undo(next);
+        await this.#work.undo(next.filter((host) => !ignored.includes(host.name)));
         // A host that was never reached has not failed.
         hasFailed ||= failed.some(wasReached);
         if (maxFailed !== undefined && allFailed.length > maxFailed) {
@@ -107,8 +123,8 @@ export class Roll<Host extends { readonly name: string }> {
 
   /** Excludes the hosts of the remaining batches from later plays, because those depend on this one. */
   #stop(why: string, turn: number, unfinished: readonly string[] = []): void {
-    const { name, batches } = this.#planned;
-    const left = this.#remaining(batches.slice(turn).flat()).map((host) => host.name);
+    const { name } = this.#planned;
+    const left = this.#remaining(this.#batches.slice(turn).flat()).map((host) => host.name);
     this.#exclude(left);
     const parts = [`play "${name}" stops: ${why}`];
     if (unfinished.length > 0) parts.push(`hosts not finished: ${unfinished.join(', ')}`);

@@ -24,6 +24,8 @@ export interface LoginTarget {
 /** How a batch of a play has ended. */
 export interface BatchResult {
   readonly failed: readonly string[];
+  /** The failed hosts that don't count, because of `ignoreUnreachable`. */
+  readonly ignored?: readonly string[] | undefined;
   /** The hosts that have not failed, but did not run all steps because too many others failed. */
   readonly unfinished: readonly string[];
 }

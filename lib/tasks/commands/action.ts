@@ -1,4 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
+import { unexpandedReferences } from '../../model/environment.ts';
 import { defineFact } from '../../model/fact.ts';
 import type { TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
@@ -21,6 +22,7 @@ export const actionType: TaskType<ActionWant, null> = {
   name: 'action',
   argumentShape: SHAPES.ActionWant,
   judge: judgeOf,
+  warnings: (_, { env }) => unexpandedReferences(env),
   sideEffects: () => 'anything',
   always: true,
   title: ({ title }) => title,

@@ -1,5 +1,6 @@
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
+import { unexpandedReferences } from '../../model/environment.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { shortenedTitle } from '../../util/secrets/plain-values.ts';
@@ -55,6 +56,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
   name: 'command',
   argumentShape: SHAPES.CommandWant,
   judge: judgeOf,
+  warnings: (_, { env }) => unexpandedReferences(env),
   sideEffects: () => 'anything',
   title: ({ run }) => `command ${firstLine(run)}`,
   validate(want) {

@@ -1,3 +1,4 @@
+import { exportsOf } from '../../model/environment.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { Script, sh } from '../../util/sh.ts';
 import { validateName } from '../support/names.ts';
@@ -7,7 +8,7 @@ import { hostPath } from '../support/paths.ts';
 export interface ScriptContext {
   /** The working directory, an absolute path. Default `/`. */
   readonly cwd?: string | undefined;
-  /** Extra environment variables. `$PATH` in a value is not expanded. */
+  /** Extra environment variables. `PATH` may contain `$PATH` and `$HOME`. */
   readonly env?: Readonly<Record<string, string | number | Secret>> | undefined;
   /** The script's standard input. No newline is added. Default: empty. */
   readonly stdin?: string | Secret | undefined;
@@ -23,7 +24,7 @@ export function validateContext({ cwd, env = {} }: ScriptContext): void {
 export function inContext(script: Script, { cwd, env = {}, stdin }: ScriptContext): Script {
   return Script.lines([
     ...(cwd === undefined ? [] : [sh`cd ${cwd} || exit`]),
-    ...Object.entries(env).map(([name, value]) => sh`export ${name}=${value}`),
+    ...exportsOf(env),
     ...(stdin === undefined ? [script] : [sh`printf %s ${stdin} | (`, script, sh`)`]),
   ]);
 }

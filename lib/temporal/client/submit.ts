@@ -123,7 +123,7 @@ function expanded(limit: string): string {
 function finishedIn(plays: readonly PlannedPlay[], finished: NonNullable<RunOptions['finished']>): Finished {
   const all = new Map<string, Finished[number]>();
   for (const { name: play, roles, hosts } of plays)
-    for (const role of [...roles.map(({ use }) => use.name), 'tasks']) {
+    for (const role of ['preTasks', ...roles.map(({ use }) => use.name), 'tasks']) {
       const key = `${play}\n${role}`;
       const known = all.get(key)?.[2] ?? [];
       const seen = new Set(known);

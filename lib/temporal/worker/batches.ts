@@ -16,6 +16,7 @@ export type Contacts = Readonly<Record<'reached' | 'absent', ReadonlySet<string>
 export class Batches {
   readonly #stored: Record<string, StoredBatch>;
   readonly #replies: Replies;
+  readonly #reached: ReadonlySet<string>;
   readonly #onNote: () => void;
   readonly #counts = new Map<string, number>();
   /** By play: the batch that runs, and how earlier attempts have dropped its hosts. */
@@ -28,6 +29,7 @@ export class Batches {
     checkpoint.batches ??= {};
     this.#stored = checkpoint.batches;
     this.#replies = replies;
+    this.#reached = contactsOf(checkpoint).reached;
     this.#onNote = onNote;
   }
 
@@ -67,11 +69,14 @@ export class Batches {
         all.push([host, phase, kind === 'unreachable']);
         if (earlier === undefined) note({ drops: all });
       },
-      ended: ({ failed, unfinished }) => {
+      ended: ({ failed, unfinished, ignored: unreachableAtStart }) => {
         this.#replies.passed(key);
         if (earlier === undefined) {
-          note({ result: failed.length > 0 ? { failed, unfinished } : {} });
-          return { failed, unfinished };
+          // An earlier attempt may have caused the outage of a host that it has reached.
+          const ignored = unreachableAtStart?.filter((host) => !this.#reached.has(host));
+          const result = { failed, unfinished, ...(ignored && { ignored }) };
+          note({ result: failed.length > 0 ? result : {} });
+          return result;
         }
         const known = new Set(earlier.failed);
         const unreachable = new Set(all.flatMap(([host, , isUnreachable]) => (isUnreachable ? host : [])));

@@ -27,7 +27,7 @@ import { type Contacts, failedBefore } from './batches.ts';
 import type { Loaded } from './project.ts';
 import { tieOf } from './ties.ts';
 
-type Found = Partial<Pick<PartResult, 'failed' | 'unfinished' | 'isOver' | 'tie'>>;
+type Found = Partial<Pick<PartResult, 'failed' | 'ignored' | 'unfinished' | 'isOver' | 'tie'>>;
 
 /** Where a part runs, and where its events go. */
 export interface Site {

@@ -103,6 +103,8 @@ function rollWork(waves: Waves, index: number, play: PlayOutline): RollWork<Host
     wasReached: () => hasReached,
     async batch(hosts, { mayFail, later }) {
       const failed = new Set<string>();
+      const ignored: string[] = [];
+      const counted = () => failed.size - ignored.length;
       const ordered = (names: ReadonlySet<string>) =>
         hosts.flatMap(({ name }) => (names.has(name) ? name : []));
       const left = () => hosts.filter(({ name }) => !failed.has(name));
@@ -113,14 +115,15 @@ function rollWork(waves: Waves, index: number, play: PlayOutline): RollWork<Host
         const jobs = slices(waves, left(), { kind: 'steps', play: index, steps, isRest: later });
         // As in a local run, all hosts are connected, however many are unreachable.
         const isLimited = mayFail !== undefined && steps?.[1] !== 0;
-        const result = await waves.run(play.name, jobs, isLimited ? mayFail - failed.size : undefined);
+        const result = await waves.run(play.name, jobs, isLimited ? mayFail - counted() : undefined);
         for (const host of result.failed) failed.add(host);
+        ignored.push(...(result.ignored ?? []));
         hasReached ||= result.hasReached ?? false;
-        if (failed.size <= (mayFail ?? failed.size)) continue;
+        if (counted() <= (mayFail ?? counted())) continue;
         const unfinished = at < ranges.length - 1 ? left().map(({ name }) => name) : result.unfinished;
-        return { failed: ordered(failed), unfinished: ordered(new Set(unfinished)) };
+        return { failed: ordered(failed), ignored, unfinished: ordered(new Set(unfinished)) };
       }
-      return { failed: ordered(failed), unfinished: [] };
+      return { failed: ordered(failed), ignored, unfinished: [] };
     },
     async undo(hosts) {
       if (play.undo === undefined || outline.isCheck) return;

@@ -27,7 +27,7 @@ export interface Job {
 }
 
 /** The results of the parts of a wave, together. */
-export type WaveResult = Pick<PartResult, 'failed' | 'unfinished' | 'isOver' | 'tie'> & {
+export type WaveResult = Pick<PartResult, 'failed' | 'ignored' | 'unfinished' | 'isOver' | 'tie'> & {
   /** Whether one of the failed hosts had answered before. */
   readonly hasReached?: boolean;
 };
@@ -109,7 +109,8 @@ export class Waves {
     const errors: unknown[] = [];
     const scope = CancellationScope.current();
     const share = Math.min(jobs.length, WINDOW * new Set(jobs.map(({ queue }) => queue)).size);
-    const room = () => (mayFail === undefined ? undefined : mayFail - result().failed.length);
+    const room = () =>
+      mayFail === undefined ? undefined : mayFail - result().failed.length + (result().ignored?.length ?? 0);
     const canStart = ({ queue }: Job) => {
       const others = [...running.keys()];
       const hosts = others.reduce((sum, each) => sum + each.hosts.length, 0);
@@ -167,11 +168,12 @@ export class Waves {
     this.tags.merge(part.tags);
     this.exitCode = Math.max(this.exitCode, part.exitCode);
     this.mistake ??= part.mistake;
-    const { failed, unfinished, isOver, tie } = part;
+    const { failed, ignored = [], unfinished, isOver, tie } = part;
     if (failed.length + unfinished.length === 0 && !isOver && tie === undefined) return;
     const known = this.#results[wave] ?? NOTHING;
     this.#results[wave] = {
       failed: [...known.failed, ...failed],
+      ...((known.ignored || ignored.length > 0) && { ignored: [...(known.ignored ?? []), ...ignored] }),
       unfinished: [...known.unfinished, ...unfinished],
       hasReached: known.hasReached || failed.some((host) => this.reached.has(host)),
       tie: tie === RESULT_TIE ? tie : (known.tie ?? tie),

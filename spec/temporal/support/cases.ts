@@ -128,6 +128,7 @@ export function caseOf(seed: number): Case {
     // With `free`, it depends on their speed which hosts a failure stops.
     ...(maybe(0.35, { maxFailed: pick<unknown>(0, 1, 2, '40%') }) || maybe(0.2, { strategy: 'free' })),
     ...maybe(0.25, { anyErrorsFatal: true }),
+    ...(seed % 2 === 0 && { ignoreUnreachable: true }),
     ...maybe(0.2, { always: true }),
     ...maybe(0.2, { order: pick('reverse_inventory', 'reverse_sorted') }),
     ...maybe(0.25, { hasUndo: true }),

@@ -78,7 +78,12 @@ function sentValues(task: Task): readonly unknown[] {
   if (task.say !== undefined) return [];
   const [want] = [task.given?.()].flat();
   const scripts = notified(task).map(({ script, afterUndo }) => [script, afterUndo]);
-  return [isPlainObject(want) ? { ...want, title: undefined } : want, task.options.as, scripts];
+  return [
+    isPlainObject(want) ? { ...want, title: undefined } : want,
+    task.options.as,
+    task.options.env,
+    scripts,
+  ];
 }
 
 function textsWithAsterisks(roots: readonly unknown[]): readonly string[] {

@@ -90,7 +90,9 @@ function textOf(tasks: readonly Task[]): string {
     const hasText = value instanceof Script || (value instanceof Secret && value.matches(EITHER));
     return hasText ? within(value.reveal()) : '';
   };
-  return within(tasks.map((task) => [task.given?.(), task.claims, task.options.as, notified(task)]));
+  return within(
+    tasks.map((task) => [task.given?.(), task.claims, task.options.as, task.options.env, notified(task)]),
+  );
 }
 
 function unsetError(host: string, { path, siblings, trace }: Read): PlayError {

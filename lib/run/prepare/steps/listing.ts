@@ -70,7 +70,7 @@ async function titlesOf(stage: Stage, warn?: Warn): Promise<readonly (string | n
     });
     return [...new Set([...titles].map((title) => withoutSecrets(title))), ...(needsFacts ? [null] : [])];
   } catch (thrown) {
-    if (stage.role !== 'tasks') return [null];
+    if (stage.use) return [null];
     const error = asInputError(thrown);
     if (warn === undefined) throw error;
     const reasons = new Set<string>();

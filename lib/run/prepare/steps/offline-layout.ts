@@ -56,7 +56,7 @@ export function offlineStep(stage: Stage, onAsked = () => {}): ReturnType<Stage[
   const { hosts, allHosts, views } = stage.planned;
   const included = hosts.filter(stage.includes);
   // The step of a play's own tasks asks only whether there is a host.
-  const seen = stage.role === 'tasks' && !stage.hasContext ? included.slice(0, 1) : included;
+  const seen = !stage.use && !stage.hasContext ? included.slice(0, 1) : included;
   return stage.step({
     hosts: seen.map((host) => views.withVars(host, stage.vars(host))),
     playHosts: allHosts,

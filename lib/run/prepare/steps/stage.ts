@@ -4,7 +4,7 @@ import { withGuards } from '../../../model/flow/guards.ts';
 import { renewed } from '../../../model/flow/renewal.ts';
 import { flatTasks, type HostQuery } from '../../../model/flow/task-list.ts';
 import { continuationTitle, following } from '../../../model/flow/with-result.ts';
-import { withHandlers } from '../../../model/handler.ts';
+import { isHandlerTask, withHandlers } from '../../../model/handler.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import { driftSupportOf } from '../../../model/kinds/support.ts';
 import type { Play } from '../../../model/play.ts';
@@ -17,8 +17,10 @@ import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
 import type { PlannedPlay } from '../plan.ts';
 import { declaredVars } from '../vars/file-vars.ts';
 import { validateLate } from '../vars/late-vars.ts';
+import { playEnvironment } from '../vars/play-environment.ts';
 import { taskHost, taskVars, withHostFacts, withTaskHosts } from '../vars/play-vars.ts';
 import { asLayout, asTasks } from '../well-formed.ts';
+import { probeWithEnvironment, withInheritedOptions, withSecretEnvironment } from './inherited-options.ts';
 import { renderTasks, runVars, withRestoredSecrets } from './render-tasks.ts';
 import { recording } from './step-context.ts';
 import { TagBook } from './tag-book.ts';
@@ -72,7 +74,7 @@ export interface Staging {
   readonly secretFiles?: SecretFiles | undefined;
 }
 
-/** All steps of a play's roles, in order, and then the play's own tasks. */
+/** The play's `preTasks`, all steps of its roles, and then its `tasks`. */
 export function stagesOf(planned: PlannedPlay, staging: Staging): readonly Stage[] {
   const { options, tags = new TagBook(options), secretFiles } = staging;
   const { name: playName, play, roles } = planned;
@@ -101,25 +103,32 @@ export function stagesOf(planned: PlannedPlay, staging: Staging): readonly Stage
       }),
     ),
   );
-  const { tasks } = play;
-  // With `--role`, the play's own tasks don't run.
-  if (tasks === undefined || (options.roles ?? []).length > 0) return stages;
-  const layout: Layout<CheckedVars> = (host) => (typeof tasks === 'function' ? tasks(taskHost(host)) : tasks);
-  const own = stageOf({
-    role: 'tasks',
-    ...common,
-    owner: planned,
-    index: 0,
-    title: `tasks of play "${playName}"`,
-    last: true,
-    includes: () => true,
-    vars: (host) => taskVars(play, host, planned.views),
-    step: () => layout,
-    hasContext: false,
-    isSameForAll: typeof tasks !== 'function' && !flatTasks(tasks).some(isTemplatedTask),
-    selected: tags.selectedBy(play.tags ?? []),
-  });
-  return [...stages, own];
+  const own = (role: 'preTasks' | 'tasks', index: number): readonly Stage[] => {
+    const tasks = play[role];
+    // With `--role`, the play's own tasks don't run.
+    if (tasks === undefined || (options.roles ?? []).length > 0) return [];
+    const layout: Layout<CheckedVars> = (host) =>
+      typeof tasks === 'function' ? tasks(taskHost(host)) : tasks;
+    const stage = stageOf({
+      role,
+      ...common,
+      owner: planned,
+      index,
+      title: `${role} of play "${playName}"`,
+      last: true,
+      includes: () => true,
+      vars: (host) => taskVars(play, host, planned.views),
+      step: () => layout,
+      hasContext: false,
+      isSameForAll:
+        typeof tasks !== 'function' &&
+        typeof play.env !== 'function' &&
+        !flatTasks(tasks).some(isTemplatedTask),
+      selected: tags.selectedBy(play.tags ?? []),
+    });
+    return [stage];
+  };
+  return [...own('preTasks', 0), ...stages, ...own('tasks', 1)];
 }
 
 /** Groups the steps between which hosts don't wait for each other. */
@@ -168,11 +177,16 @@ function stageOf({ title, step, secretFiles, ...rest }: Source): Stage {
       selected: rest.selected,
     });
     secretFiles?.add(tasks);
-    return withHandlers(rest.role, tasks, use ? undefined : planned.name, after?.tasks);
+    const env = playEnvironment(planned, host);
+    const inheriting = tasks.map((task) => withInheritedOptions(task, env));
+    const list = withHandlers(rest.role, inheriting, use ? undefined : planned.name, after?.tasks);
+    return env ? list.map((task) => (isHandlerTask(task) ? withSecretEnvironment(task, env) : task)) : list;
   };
   /** The tasks, or for an async function the promise of a function that finishes them. */
   const build = (...[host, layout, first, reading]: [...Parameters<Stage['layOut']>, Reading?]) => {
-    const { query = () => new Promise(() => {}), after } = reading ?? {};
+    const { after } = reading ?? {};
+    const query: HostQuery['query'] = (fact) =>
+      reading?.query(probeWithEnvironment(fact, playEnvironment(planned, host))) ?? new Promise(() => {});
     const entry = entries.get(layout);
     const isFirst = host.name === first;
     const cached = entry?.tasks.get(host.name);

@@ -45,7 +45,7 @@ export async function loadUsedSecrets(playbook: Playbook, options: RunOptions): 
 
 /** The tasks that the plays have as lists, and not as functions. */
 export function staticTasks({ plays }: Playbook): readonly Task[] {
-  const all = plays.flatMap(({ tasks, undo }) => [tasks, undo]);
+  const all = plays.flatMap(({ preTasks, tasks, undo }) => [preTasks, tasks, undo]);
   return all.flatMap((each) => (typeof each === 'object' ? flatTasks(each) : []));
 }
 

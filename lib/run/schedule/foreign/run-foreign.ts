@@ -8,6 +8,7 @@ import { foreignContext } from '../../prepare/foreign-context.ts';
 import { foreignHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
 import { FINISHED } from '../../prepare/steps/omissions.ts';
+import { playEnvironment } from '../../prepare/vars/play-environment.ts';
 import type { Shells } from '../hosts/shells.ts';
 import type { LaidOutStage, PlayBatch } from '../play-batch.ts';
 import { ForeignTasks } from './foreign-tasks.ts';
@@ -68,6 +69,14 @@ function withRoles(
     selected: laidOut.map(({ stage }) => roles.findIndex(({ foreign }) => foreign === stage.use?.foreign)),
     playHosts: planned.hosts.map(({ name }) => name),
     keywords: play,
+    environments:
+      play.env &&
+      new Map(
+        job.hosts.map((name) => [
+          name,
+          playEnvironment(planned, foreignHost(name, running.options.inventory)) ?? {},
+        ]),
+      ),
     playDefaults: new Map(defaults),
     roleDefaults: (name) => roleDefaults(foreignHost(name, running.options.inventory), planned, job.warn),
   };

@@ -3,8 +3,10 @@ import type { BecomeUser } from '../../../host/become/become-user.ts';
 import type { HostSession, Shell } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
+import { isReadOnly } from '../../../model/resources/reversible.ts';
 import type { Task } from '../../../model/task.ts';
 import type { StepRecords } from '../../../undo/record/step-records.ts';
+import { inputError } from '../../../util/errors.ts';
 import type { Target } from '../../predict/basis.ts';
 import { becomeUser, canBecome } from '../../prepare/become.ts';
 import { namedHost } from '../../prepare/hosts-of.ts';
@@ -34,18 +36,38 @@ export class Shells {
   }
 
   /** @throws PlayError `unreachable` */
-  async of(name: string): Promise<Shell> {
+  async of(name: string, isLogin = false): Promise<Shell> {
     const host = this.#host(name);
-    const common = await this.session(host);
-    const { branch } = this.#running;
-    return branch === '' ? common : branchShell(common, () => this.session(host, branch));
+    const { pool, branch } = this.#running;
+    const become = isLogin ? undefined : this.#become(host);
+    const common = await pool.session(host, become);
+    return branch === '' ? common : branchShell(common, () => pool.session(host, become, branch));
+  }
+
+  /** Translates the `become` option of a host's task into `as`, if the task's user differs from the play's user. */
+  withUser(name: string, task: Task): Task {
+    const { on = name, as, become } = task.options;
+    if (become === undefined || as !== undefined) return task;
+    const host = this.#host(on);
+    if (become === (this.#become(host) !== undefined)) return task;
+    const user = become
+      ? becomeUser(host, true, this.#running)?.user
+      : this.#running.connections.route(host).user;
+    if (user === undefined) return task;
+    if (task.confirmed && !isReadOnly(task))
+      throw inputError(`"${task.title}" has the option become, so confirmed can't revert it`, {
+        next: 'move it outside confirmed()',
+      });
+    return { ...task, options: { ...task.options, as: user }, probe: { ...task.probe, as: user } };
   }
 
   /** The shells of a host and of the hosts that its tasks name in `on`. */
   async forTasks(host: string, tasks: readonly Task[]): Promise<(on: string | undefined) => Shell> {
     const names = new Set([host, ...tasks.flatMap(({ options }) => options.on ?? [])]);
     const shells = new Map(
-      await Promise.all([...names].map(async (name) => [name, await this.of(name)] as const)),
+      await Promise.all(
+        [...names].map(async (name) => [name, await this.#shellFor(name, host, tasks)] as const),
+      ),
     );
     return (on = host) => {
       const shell = shells.get(on);
@@ -78,9 +100,18 @@ export class Shells {
   }
 
   /** What records the changes of a step on a host. */
-  async records(name: string, tasks: readonly Task[], shell: () => Shell): Promise<StepRecords> {
+  async records(
+    name: string,
+    tasks: readonly Task[],
+    shell: () => Shell,
+    selected = tasks,
+  ): Promise<StepRecords> {
     const { stepRecords } = await import('./recorded-step.ts');
-    const target = (on = name) => ({ host: this.#host(on), become: this.#planned.play.become });
+    const target = (on = name) => {
+      const host = this.#host(on);
+      if (!isLoginOnly(on, name, selected)) return { host, become: this.#planned.play.become };
+      return { host: { ...host, vars: overlay(host.vars, { ansible_become: false }) }, become: false };
+    };
     return stepRecords(tasks, shell, target, this.#running);
   }
 
@@ -95,6 +126,19 @@ export class Shells {
     return canBecome(host, this.#planned.play.become, this.#running);
   }
 
+  async #shellFor(name: string, owner: string, tasks: readonly Task[]): Promise<Shell> {
+    if (isLoginOnly(name, owner, tasks)) return this.of(name, true);
+    const host = this.#host(name);
+    const hasLoginTask = tasks.some(({ options: { on = owner, become } }) => on === name && become === false);
+    if (!hasLoginTask || this.#become(host) === undefined) return this.of(name);
+    const { withLoginShell } = await import('./login-shell.ts');
+    return withLoginShell(
+      await this.of(name),
+      await this.of(name, true),
+      this.#running.connections.route(host).user,
+    );
+  }
+
   #become(host: InventoryHost): BecomeUser | undefined {
     return becomeUser(host, this.#planned.play.become, this.#running);
   }
@@ -106,6 +150,12 @@ export class Shells {
       withRemoteUser(namedHost(name, this.#running.options.inventory), this.#planned.play.remoteUser)
     );
   }
+}
+
+/** Whether all tasks that are delegated to a host have `become: false`. Such a host, often the controller, needs no sudo. */
+function isLoginOnly(name: string, owner: string, tasks: readonly Task[]): boolean {
+  const delegated = name === owner ? [] : tasks.filter(({ options }) => options.on === name);
+  return delegated.length > 0 && delegated.every(({ options }) => options.become === false);
 }
 
 /**

@@ -1,0 +1,112 @@
+// Applies `env` and `become` of plays and blocks to their tasks.
+import {
+  type Environment,
+  exportsOf,
+  mergeEnvironments,
+  unexpandedReferences,
+} from '../../../model/environment.ts';
+import type { Probe } from '../../../model/fact.ts';
+import { notified } from '../../../model/handler.ts';
+import type { Assessment, Handler, Task } from '../../../model/task.ts';
+import { Secret } from '../../../util/secrets/secret.ts';
+import { lines, type Script, sh } from '../../../util/sh.ts';
+
+/** The task types whose probe is the user's script. Other probes keep the C locale, because ts-play parses their output. */
+const USER_PROBES = new Set(['command', 'requirement', 'until']);
+const LOCALE = /^(?:LANG$|LC_)/;
+
+/** The task with the options of its blocks, and with its environment variables in all of its scripts. */
+export function withInheritedOptions(task: Task, playEnv: Environment | undefined): Task {
+  if ((playEnv ?? task.blocks ?? task.options.env) === undefined) return task;
+  const layers = [...(task.blocks ?? []).flatMap(({ inherited }) => inherited ?? []), task.options];
+  const env = layers.map((layer) => layer.env).reduce<Environment>(mergeEnvironments, playEnv ?? {});
+  const become = layers.findLast((layer) => layer.become !== undefined)?.become;
+  const own = become === undefined ? task : { ...task, options: { ...task.options, become } };
+  if (Object.keys(env).length === 0) return own;
+  const notify =
+    playEnv && task.options.notify && notified(task).map((handler) => handlerWith(handler, playEnv));
+  return taskWith({ ...own, options: { ...own.options, env, ...(notify && { notify }) } }, env);
+}
+
+/** The probe or fact with these variables. */
+export function probeWithEnvironment<P extends Probe>(probe: P, env: Environment | undefined): P {
+  return env === undefined ? probe : probeWith(probe, setupOf(withoutLocale(env)));
+}
+
+/** The task that runs a handler, with the secret variables. The handler's own script already has the other variables. */
+export function withSecretEnvironment(task: Task, env: Environment): Task {
+  const secrets = Object.entries(env).filter(([, value]) => value instanceof Secret);
+  return secrets.length === 0 ? task : taskWith(task, Object.fromEntries(secrets));
+}
+
+/** The host stores the script of a handler for rollbacks, so the script gets no secrets. */
+function handlerWith(handler: Handler, env: Environment): Handler {
+  const setup = setupOf(
+    Object.fromEntries(Object.entries(env).filter(([, value]) => !(value instanceof Secret))),
+  );
+  const { script, afterUndo } = handler;
+  return {
+    ...handler,
+    script: lines(setup, script),
+    ...(afterUndo && { afterUndo: lines(setup, afterUndo) }),
+  };
+}
+
+function taskWith(task: Task, env: Environment): Task {
+  const setup = setupOf(env);
+  const probeSetup = USER_PROBES.has(task.type) ? setup : setupOf(withoutLocale(env));
+  const assessmentWith = (assessment: Assessment): Assessment => ({
+    ...assessment,
+    consequences() {
+      const fact = assessment.consequences?.();
+      return fact && { ...probeWith(fact, probeSetup), parse: (reply) => assessmentWith(fact.parse(reply)) };
+    },
+    apply() {
+      const apply = assessment.apply();
+      return {
+        ...apply,
+        script: lines(setup, apply.script),
+        ...(apply.probe && { probe: lines(probeSetup, apply.probe) }),
+      };
+    },
+  });
+  const { call } = task;
+  return {
+    ...task,
+    warnings: [...(task.warnings ?? []), ...unexpandedReferences(env)],
+    probe: probeWith(task.probe, probeSetup),
+    assess: (...given) => assessmentWith(task.assess(...given)),
+    ...(call && {
+      call: {
+        ...call,
+        group: `${call.group}\n${setup.reveal()}`,
+        script: (...given) => lines(setup, call.script(...given)),
+      },
+    }),
+  };
+}
+
+function probeWith<P extends Probe>(probe: P, setup: Script): P {
+  const { joint } = probe;
+  const own: Probe = {
+    script: lines(setup, probe.script),
+    joint: joint && {
+      item: joint.item,
+      probe: {
+        name: `${joint.probe.name}\n${setup.reveal()}`,
+        script: (items) => lines(setup, joint.probe.script(items)),
+        split: (reply, items) => joint.probe.split(reply, items),
+      },
+    },
+  };
+  return { ...probe, ...own };
+}
+
+/** Scripts start with `LC_ALL=C`, which would override `LANG`. */
+function setupOf(env: Environment): Script {
+  return lines(Object.keys(env).some((name) => LOCALE.test(name)) && sh`unset LC_ALL`, ...exportsOf(env));
+}
+
+function withoutLocale(env: Environment): Environment {
+  return Object.fromEntries(Object.entries(env).filter(([name]) => !LOCALE.test(name)));
+}
