@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { directory, file, git, link } from '../../lib/index.ts';
+import { recordPlainValue } from '../../lib/util/secrets/plain-values.ts';
 import { eachWorld } from './world.ts';
 
 describe('undo and references outside its records', function () {
@@ -45,5 +46,18 @@ describe('undo and references outside its records', function () {
     ]);
     world().sh('rmdir old');
     assert.deepEqual([(await world().undo()).exitCode, world().sh('cat current/f')], [2, 'new']);
+  });
+
+  it('restores a link whose path contains an encrypted string', async () => {
+    world().sh('mkdir shop; echo good >good; ln -s ../good shop/current');
+    const tasks = () => {
+      recordPlainValue('shop');
+      return [
+        file({ path: world().at('bad'), content: 'bad' }),
+        link({ path: world().at('shop/current'), to: '../bad' }),
+      ];
+    };
+    await world().run({ plays: [{ name: 'p', hosts: 'all', tasks }] });
+    assert.deepEqual([(await world().undo()).exitCode, world().sh('cat shop/current')], [0, 'good']);
   });
 });

@@ -63,7 +63,7 @@ function declared({ task, assessment, apply }: TaskChange, secretPaths: Readonly
   const { files = assessment.leaves?.() ?? [], values = [], repeat, unmanaged, copyOf } = undo;
   const usesSecret = apply.script.secrets.length > 0 || hasSecret(textIn(assessment.state));
   const all = files.filter(({ kind, id }) => kind === 'file' && !NOT_RECORDED.test(id));
-  const recordable = all.filter(({ id }) => /^\/[^\n]+$/.test(id) && !hasSecret(id));
+  const recordable = all.filter(({ id }) => /^\/[^\n]+$/.test(id));
   const getsSecret = ({ id, isSecret, state }: Resource) =>
     isSecret ||
     secretPaths.has(id) ||
