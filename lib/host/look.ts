@@ -92,14 +92,14 @@ function groups(probes: ReadonlyMap<string, Probe>): readonly (readonly [string,
 }
 
 function toScript(id: string, group: readonly [string, Probe][]): ProbeScript {
-  const [[, { script, as, joint }]] = group as readonly [[string, Probe]];
+  const [[, { script, as, joint, isPrivate = false }]] = group as readonly [[string, Probe]];
   const keys = group.map(([key]) => key);
   if (joint === undefined || group.length === 1)
-    return { part: { id, script, as }, keys, read: (reply) => [reply] };
+    return { part: { id, script, as, isPrivate }, keys, read: (reply) => [reply] };
   const { probe } = joint;
   const items = group.flatMap(([, each]) => (each.joint ? [each.joint.item] : []));
   return {
-    part: { id, script: probe.script(items), as },
+    part: { id, script: probe.script(items), as, isPrivate },
     keys,
     read: (reply) => probe.split(reply, items) ?? [],
   };

@@ -49,7 +49,12 @@ export function defineTask<Want, State>(
     const claims = { ...type.claims?.(want), ...claimsOf(own) };
     const resources = type.claims ? withClaims(own, claims) : own;
     const programs = type.programs?.(want) ?? [];
-    const probe = { script: askingFor(programs, fact.script), as: options.as ?? fact.as, joint: fact.joint };
+    const probe = {
+      script: askingFor(programs, fact.script),
+      as: options.as ?? fact.as,
+      joint: fact.joint,
+      ...(fact.isPrivate && { isPrivate: true }),
+    };
     const stateId = () => wholeStateId(type.name, probe);
     return renewable(make, [written, givenOptions], {
       type: type.name,

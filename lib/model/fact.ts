@@ -16,6 +16,8 @@ export interface Probe {
   readonly as?: string | undefined;
   /** For facts of one kind that a single script can read faster than one script each. */
   readonly joint?: Joint | undefined;
+  /** Omits the script and its output from `-vvv` and the journal, because they may contain secrets that the run does not know. */
+  readonly isPrivate?: boolean | undefined;
 }
 
 /**

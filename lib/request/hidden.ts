@@ -29,11 +29,24 @@ export function hider(
   return (text) => redactor.clean(withoutSecrets(text));
 }
 
+/** The command line as it is stored. `resume` repeats it, so the paths and names that the stored request shows are not masked. */
+export function storedArgs(
+  args: readonly string[],
+  request: RunRequest,
+  hide: (text: string) => string,
+): readonly string[] {
+  const { vars: _, ...stored } = storedRequest(request, hide);
+  const shown = new Set(Object.values(stored).flatMap((value) => [String(value), value].flat()));
+  return args.map((arg) => (shown.has(arg.replace(/^(?:--[\w-]+=|-\w)/, '')) ? arg : hide(arg)));
+}
+
 /** The request as it is stored or sent. */
 export function storedRequest(request: RunRequest, hide: (text: string) => string): RunRequest {
   const { extraVars, vars } = request;
   let redacted = request.redacted || secretsIn(vars).length > 0;
+  const files = new Set<unknown>(extraVars?.filter((each) => each.startsWith('@')));
   const hidden = JSON.stringify({ extraVars, vars }, (_, value: unknown) => {
+    if (files.has(value)) return value;
     if ((typeof value !== 'string' && typeof value !== 'number') || hide(String(value)) === String(value))
       return value;
     redacted = true;

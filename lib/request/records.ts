@@ -11,7 +11,7 @@ import { junitAt, pageAt, refuseUnwritable, writeDocument } from '../report/docu
 import type { PlayError } from '../util/errors.ts';
 import { asPlayError, messageOf } from '../util/errors.ts';
 import { version } from '../util/package.ts';
-import { hider, storedRequest } from './hidden.ts';
+import { hider, storedArgs, storedRequest } from './hidden.ts';
 import type { Job } from './job.ts';
 
 /** What was written about a run. */
@@ -51,7 +51,7 @@ export function recordsOf(
       program: version(),
       started,
       folder: process.cwd(),
-      args: args.map(hide),
+      args: storedArgs(args, job.asked, hide),
       request: storedRequest(job.asked, hide),
       appliesPlan: job.appliesPlan,
       partOfPlan: job.partOfPlan,

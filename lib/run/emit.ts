@@ -10,9 +10,12 @@ import { jsonWithoutSecrets } from '../util/secrets/redact.ts';
  */
 const NAMES = new Set(['type', 'id', 'play', 'plays', 'role', 'host', 'hosts', 'status', 'stream', 'kind']);
 
+/** At the top level of an event, also the user names, host names and hashes that `undo` and `resume` read from the journal. */
+const EVENT_NAMES = new Set([...NAMES, 'record', 'unfinished', 'made']);
+
 /** Wraps a listener: known secrets are removed from the events that it receives. */
 export function redacting(listener: Listener, redactor: Redactor): Listener {
-  return (event) => listener(cleaned(event, redactor) as RunEvent);
+  return (event) => listener(cleaned(event, redactor, EVENT_NAMES) as RunEvent);
 }
 
 /** Converts an error to its form in events. */
@@ -29,12 +32,12 @@ export function eventError(error: PlayError): EventError {
   };
 }
 
-function cleaned(value: unknown, redactor: Redactor): unknown {
+function cleaned(value: unknown, redactor: Redactor, names = NAMES): unknown {
   if (typeof value === 'string') return redactor.clean(value);
   if (Array.isArray(value)) return value.map((item) => cleaned(item, redactor));
   if (typeof value !== 'object' || value === null) return value;
   const copy: Record<string, unknown> = { ...value };
-  for (const key of Object.keys(copy)) if (!NAMES.has(key)) copy[key] = cleaned(copy[key], redactor);
+  for (const key of Object.keys(copy)) if (!names.has(key)) copy[key] = cleaned(copy[key], redactor);
   return copy;
 }
 
