@@ -18,7 +18,7 @@ export interface Part {
   readonly apply?: boolean;
   /** A pattern of `case`: if the output is another, or the batch is older than {@link SERIES_SECONDS}, its rest is skipped. */
   readonly mustPrint?: Script;
-  /** For a script without a reply, whose failure changes nothing. `exit` runs when the batch ends, also after a failure. `notices` may call `mark`. */
+  /** For a script without a reply, whose failure changes nothing. `exit` runs when the batch ends, also after a failure, and its lines become notices. `notices` may call `mark`. */
   readonly aside?: 'now' | 'exit' | 'notices';
   /** Its script and its output may have secrets that the run does not know, so no listener gets them. */
   readonly isPrivate?: boolean;
@@ -123,10 +123,10 @@ ${end}`;
 
 function partScript({ id, script, as, apply, mustPrint, aside }: Part, password: Secret | undefined): Script {
   if (aside === 'notices') return script;
-  if (aside) {
-    const silent = sh`( here ${script.quoted()} ) </dev/null >/dev/null 2>&1`;
-    return aside === 'now' ? silent : sh`aside() { ${silent}; }; trap aside EXIT`;
-  }
+  if (aside === 'now') return sh`( here ${script.quoted()} ) </dev/null >/dev/null 2>&1`;
+  if (aside === 'exit')
+    return sh`aside() { ( here ${script.quoted()} ) </dev/null 2>/dev/null | while read -r line; do [ -z "$line" ] || mark notice "$line"; done; }
+trap aside EXIT`;
   if (mustPrint)
     return sh`answer ${id} ${script.quoted()} || exit 0; case $answer in (${mustPrint}) ;; *) exit 0 ;; esac`;
   const code = apply ? lines(sh`set -eu`, script) : script;

@@ -42,6 +42,8 @@ export interface ApplyOptions {
 export interface Recording {
   readonly before: Script;
   readonly after: Script | undefined;
+  /** Gets each line that `after` prints. */
+  readonly onNotice?: ((line: string) => void) | undefined;
 }
 
 /** A script that is not part of a task. */

@@ -225,6 +225,7 @@ export class HostSession {
             await this.#changes.make(all, timeLimit, options)
           : await this.#changes.restart(all, restartSeconds, options);
       if (result === undefined) return { reply: { code: 0, stdout: '', stderr: '' }, answers: [] };
+      for (const notice of result.frames.notices) recording?.onNotice?.(notice);
       const failed = steps.map(({ id }) => result.frames.reply(id)).find((r) => r && r.code !== 0);
       const reply = failed ?? result.frames.reply('apply') ?? cutIn(result);
       if (folder?.removal.every(({ id }) => result.frames.reply(id))) folder = undefined;

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { directory, file, line, permissions, secret } from '../../lib/index.ts';
 import { leftOut } from '../support/left-out.ts';
-import { eachWorld, IS_ROOT } from './world.ts';
+import { eachWorld, IS_ROOT, rewriting } from './world.ts';
 
 describe('undo of permissions', function () {
   this.timeout('1m');
   const world = eachWorld();
   beforeEach(() => void world().sh('mkdir -m 755 d; echo user=a >d/f; chmod 644 d/f'));
   const chmod = (name: string, mode: string) => permissions({ path: world().at(name), mode });
-  const addSecret = () => line({ path: world().at('d/f'), line: secret('password=hunter-1') });
+  const addSecret = () => line({ path: world().at('d/f'), line: secret('password=hunter-1'), secret: true });
   const modeOf = (name: string) => world().sh(`stat -c %a ${name}`);
 
   for (const force of [false, true])
@@ -58,10 +58,38 @@ describe('undo of permissions', function () {
     assert.deepEqual([(await world().undo()).exitCode, modeOf('d/f')], [0, '600']);
   });
 
-  it("records no copy of a secret file's backup when its directory is removed", async () => {
-    await world().change([addSecret()]);
-    await world().change([file({ path: world().at('d/f'), content: '', backup: true })]);
-    await world().change([directory({ path: world().at('d'), state: 'absent', recurse: true })]);
-    assert.equal(world().sh('grep -rl hunter ../store || :'), '');
+  it('keeps the mode of a file that was edited manually after the run', async () => {
+    await world().change([chmod('d/f', '0600')]);
+    world().sh('echo password=hunter-1 >>d/f');
+    assert.deepEqual([(await world().undo({ force: true })).exitCode, modeOf('d/f')], [2, '600']);
+  });
+
+  it('keeps the mode of a directory into which a later run wrote a secret', async () => {
+    const { id } = await world().change([chmod('d', '0700')]);
+    await world().change([file({ path: world().at('d/new'), content: secret('hunter-1'), mode: '0640' })]);
+    assert.deepEqual([(await world().undo({ id })).exitCode, modeOf('d')], [2, '700']);
+  });
+
+  it('restores the modes of a directory in which an application writes', async () => {
+    await world().change([directory({ path: world().at('d'), mode: 'go=', recurse: true })]);
+    world().sh('echo row | tee d/upload >>d/f');
+    assert.deepEqual([(await world().undo()).exitCode, modeOf('d d/f')], [0, '755\n644']);
+  });
+
+  it('restores the mode together with the content that had no secret', async () => {
+    const first = world().state();
+    await world().change([chmod('d/f', '0600'), line({ path: world().at('d/f'), line: secret('hunter-1') })]);
+    assert.deepEqual([(await world().undo()).exitCode, world().state()], [0, first]);
+  });
+
+  it('gives the group no access to a directory whose ACL it could not record', async () => {
+    const withAcl = `ls() { command ls "$@" | sed s/^drwxr-xr-x/drwxr-xr-x+/; }; umask 022; cd /\n`;
+    const connect = async () =>
+      rewriting(world(), [
+        ['command -v getfacl', 'false'],
+        ['umask 022; cd /\n', withAcl],
+      ]);
+    await world().change([directory({ path: world().at('d'), state: 'absent', recurse: true })], { connect });
+    assert.deepEqual([(await world().undo()).exitCode, modeOf('d d/f')], [2, '705\n644']);
   });
 });

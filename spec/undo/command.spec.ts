@@ -28,7 +28,7 @@ describe('ts-play undo', () => {
       process.execPath,
       [join(packageRoot, 'lib/bin.mjs'), 'undo', ...args],
       {
-        env: { ...process.env, TS_PLAY_JOURNAL: journal() },
+        env: { ...process.env, TS_PLAY_JOURNAL: journal(), TS_PLAY_UNDO: world().store },
         encoding: 'utf8',
       },
     );
@@ -68,7 +68,7 @@ describe('ts-play undo', () => {
   for (const [title, second, number, expected] of [
     ['includes the failed run before a retry', { f: 'one' }, undefined, 'f:old'],
     ['includes the failed run before a retry that got further', { f: 'one', g: 'two' }, undefined, 'f:old'],
-    ['leaves a failed run with other contents', { f: 'two' }, undefined, 'f:one'],
+    ['includes the failed run before a retry with other contents', { f: 'two' }, undefined, 'f:old'],
     ['leaves a failed run with other tasks', { g: 'two' }, undefined, 'f:one'],
     ['leaves the failed run if the retry is named', { f: 'one', g: 'two' }, 2, 'f:one'],
   ] as const)
@@ -110,6 +110,31 @@ describe('ts-play undo', () => {
     );
     await undoRun(undefined, { inventory: inventory(), journal: journal() });
     assert.equal(world().sh('grep -r . | sort'), 'f:old\nproduction:deployed');
+  });
+
+  it('rolls back all records that one journal names', async () => {
+    for (const content of ['one', 'two', 'three']) await write(content);
+    world().sh('cd ../runs; grep -h applying 2.ndjson 3.ndjson >>1.ndjson');
+    assert.deepEqual([(await undoRun(1, { journal: journal() })).exitCode, world().sh('cat f')], [0, 'old']);
+  });
+
+  it('counts an attempt without records as remaining', async () => {
+    await failing({ f: 'one' });
+    world().sh('rm -r ../store');
+    await failing({ f: 'one', g: 'two' });
+    assert.match(command('--yes'), /its records have expired.*1 restored, 1 remaining/s);
+  });
+
+  it('does not print "0 remaining" if a handler fails', async () => {
+    const path = world().at('f');
+    await world().change([
+      file(
+        { path, content: 'new' },
+        { notify: { name: 'load', script: sh`grep new ${path} || ! mkdir ${path}.once` } },
+      ),
+    ]);
+    assert.match(command('--yes', '-i', inventory()), /\nundo: 1 restored; 1 host failed\n$/);
+    assert.match(command('--yes', '-i', inventory()), /0 remaining\n$/);
   });
 
   it('needs no journal', async () => {

@@ -6,7 +6,9 @@ import {
   confirmed,
   directory,
   file,
+  git,
   line,
+  link,
   PlayError,
   permissions,
   type RunOptions,
@@ -46,7 +48,9 @@ describe('confirmed', () => {
 
   it('keeps changes after a new login, leaves no copy, and logs in only once if nothing changes', async () => {
     const tasks = [
-      ...confirmed({ tasks: [door('wide'), file({ path: world().at('d/f'), content: secret('hunter-1') })] }),
+      ...confirmed({
+        tasks: [door('wide'), file({ path: world().at('d/f'), content: 'hunter-1', secret: true })],
+      }),
     ];
     const { exitCode, said } = await play(tasks);
     assert.deepEqual([exitCode, logins.length], [0, 2], said);
@@ -186,6 +190,27 @@ describe('confirmed', () => {
     await leaveTimer(permissions({ path, mode: '0600' }));
     await play([line({ path, line: secret('hunter-1') })]);
     assert.equal(world().sh(`sh ${world().store}/confirm-*/revert; stat -c %a d/f`), '600');
+  });
+
+  it('reports a restored link whose old target is missing', async () => {
+    const tasks = [
+      link({ path: world().at('d/l'), to: '../door' }),
+      door('shut', sh`rm -f ${world().at('d/f')}`),
+    ];
+    assert.match(
+      (await play(confirmed({ tasks }))).said,
+      /with errors.*old target of the link \S+ is missing/s,
+    );
+  });
+
+  it('keeps the Git objects of a later branch', async () => {
+    const commit = 'git add f; git -c user.name=t -c user.email=t@example.org commit -qm change';
+    world().sh(
+      `git init -qb main remote; cd remote; echo old >f; ${commit}; git clone -q "$PWD" ../app; echo new >f; ${commit}`,
+    );
+    await leaveTimer(git({ repo: world().at('remote'), path: world().at('app'), ref: 'main' }));
+    world().sh(`git -C app branch later; sh ${world().store}/confirm-*/revert`);
+    assert.equal(world().sh('cd app; git show later:f; cat f'), 'new\nold');
   });
 
   it('replaces a timer whose process has ended', async () => {

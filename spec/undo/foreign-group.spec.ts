@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { confirmed, file, secret, sh, type Task } from '../../lib/index.ts';
+import { confirmed, file, sh, type Task } from '../../lib/index.ts';
 import { asNobody, eachWorld, IS_ROOT, rewriting } from './world.ts';
 
 // Only root can give a file a group that its owner is not in.
@@ -18,7 +18,7 @@ import { asNobody, eachWorld, IS_ROOT, rewriting } from './world.ts';
     }
 
     it('leaves nothing for undo after it restored a secret file', async () => {
-      await revert(file({ path: world().at('f'), content: secret('hunter-1') }));
+      await revert(file({ path: world().at('f'), content: 'hunter-1', secret: true }));
       const { exitCode, said } = await world().undo({}, { connect });
       assert.deepEqual([exitCode, world().sh('cat f')], [0, 'old'], said);
     });

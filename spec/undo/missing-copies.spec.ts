@@ -40,25 +40,11 @@ describe('undo without the copy of a file', function () {
 
   const cases: readonly (readonly [string, string, () => readonly Task[]])[] = [
     ['a moved file', `${LARGE} >old`, () => [copy(), remove()]],
-    [
-      'a private key whose source a command removed',
-      `echo '-----BEGIN PRIVATE KEY-----' >old`,
-      () => [copy(), action({ title: 'remove', run: sh`rm ${at('old')}` })],
-    ],
     ['a file that was moved over another', `${LARGE} >old; touch new`, () => [copy(), remove()]],
     [
       'the backup of an overwritten file',
       `${LARGE} >old`,
       () => [copy(), file({ path: at('old'), content: '' })],
-    ],
-    [
-      'a new private key and its link',
-      `echo '-----BEGIN PRIVATE KEY-----' >old; ln -s old current`,
-      () => [
-        file({ path: at('new'), content: secret('hunter-1') }),
-        link({ path: at('current'), to: 'new' }),
-        remove(),
-      ],
     ],
     [
       'a new release and its link',
@@ -81,19 +67,32 @@ describe('undo without the copy of a file', function () {
       return keepsAll(tasks());
     });
 
-  it('removes a copied private key whose source still exists', async () => {
+  it('moves the last copy of a private key to the trash', async () => {
     world().sh(`echo '-----BEGIN PRIVATE KEY-----' >old`);
-    await world().change([copy()]);
-    assert.deepEqual([(await world().undo()).exitCode, world().sh('ls')], [0, 'old']);
+    await world().change([copy(), action({ title: 'remove', run: sh`rm ${at('old')}` })]);
+    await world().undo({ force: true });
+    assert.match(world().sh('cat ../store/trash-*/files$PWD/new'), /PRIVATE KEY/);
   });
 
-  it('says that a forced rollback would destroy a moved secret', async () => {
-    await world().change([file({ path: at('old'), content: secret('hunter-1') })]);
-    await world().change([copy(), remove()]);
-    assert.match(
-      (await world().undo()).said,
-      /new: it may be the last copy of a secret.*permanently; --force/,
+  it('is announced by the run that changes the file, and not for a change of its mode', async () => {
+    const content = `${world().sh(`${LARGE} | tee old`)}\n`;
+    assert.equal(
+      (await world().change([file({ path: at('old'), content, mode: '0600' })], options)).said,
+      '',
     );
+    assert.match(
+      (await world().change([remove()], options)).said,
+      /not be able to restore .*old: it exceeds/,
+    );
+  });
+
+  it('counts a link that format 2 did not record as remaining, and keeps its target', async () => {
+    await world().change([file({ path: at('new'), content: '' })]);
+    world().sh(String.raw`cd ../store/*/; sed -i 's/"version":3/"version":2/' run
+sed -i 's|"lost":.*|"lost":["\\"link /srv/***/current\\""]}|' *.about`);
+    const { exitCode, said } = await world().undo();
+    assert.deepEqual([exitCode, world().sh('ls')], [2, 'new']);
+    assert.match(said, /current": its files have no record/);
   });
 
   it('keeps a whole archive', async () => {

@@ -1,5 +1,14 @@
 import assert from 'node:assert/strict';
-import { type Connection, file, type RunEvent, service, type Task } from '../../lib/index.ts';
+import {
+  type Connection,
+  command,
+  file,
+  type RunEvent,
+  secret,
+  service,
+  sh,
+  type Task,
+} from '../../lib/index.ts';
 import { runRequest, undoRun } from '../../lib/request/index.ts';
 import { fakeSystemd } from './service.ts';
 import { asNobody, eachWorld, IS_ROOT, rewriting, saidIn } from './world.ts';
@@ -72,6 +81,21 @@ describe('undo of a run with and without become', function () {
 
   it('succeeds if it repeats the restart after all files', async () => {
     const { state, said } = await undoAfter([ownFile(), restart()], { isRootFirst: true });
+    assert.deepEqual(state, [0, 'old\nold'], said);
+  });
+
+  it('fails if it has repeated a restart command too early', async () => {
+    const { state, said } = await undoAfter([
+      ownFile(),
+      command({ run: sh`systemctl restart app`, changedWhen: false }),
+    ]);
+    assert.deepEqual(state, [2, 'old\nnew'], said);
+  });
+
+  it('becomes a user whose name is masked in the output', async () => {
+    const { state, said } = await undoAfter([file({ path: world().at('user'), content: secret('nobody') })], {
+      isRootFirst: true,
+    });
     assert.deepEqual(state, [0, 'old\nold'], said);
   });
 

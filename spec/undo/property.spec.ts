@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { Case, variantOf } from './generator/case.ts';
 import { violations } from './generator/guarantees.ts';
+import { webApplication } from './generator/scenarios.ts';
 import { eachWorld, saidIn } from './world.ts';
 
 const FIRST = Number(process.env['SEED'] ?? 1);
@@ -24,4 +25,27 @@ describe('the rollback of a generated playbook', function () {
       assert.ok(found.length === 0, [...found, saidIn(observation.events)].join('\n'));
     });
   }
+
+  for (const [seed, host, run] of [
+    [1, 'GNU', 'resumed'],
+    [2, 'no root', 'whole'],
+    [3, 'no root', 'confirmed'],
+  ] as const)
+    it(`gives the same contents with and without encryption: ${run} run; ${host}`, async () => {
+      async function contents(isEncrypted: boolean) {
+        world().sh('find .. -mindepth 1 ! -path ../root -delete');
+        const generated = new Case(world(), seed, {
+          run,
+          host,
+          isEncrypted,
+          trouble: 'none',
+          generators: [webApplication],
+        });
+        const seen = await generated.observe().finally(() => generated.dispose());
+        assert.deepEqual(violations(seen), [], saidIn(seen.events));
+        assert.equal(seen.before.get(world().at('shop/conf'))?.content, "shop:hunter's-vault@production:22");
+        return [...seen.before, ...seen.after].map(([path, { content }]) => [path, content]);
+      }
+      assert.deepEqual(await contents(true), await contents(false));
+    });
 });

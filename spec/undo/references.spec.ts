@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { directory, file, git, link } from '../../lib/index.ts';
-import { recordPlainValue } from '../../lib/util/secrets/plain-values.ts';
+import { command, directory, file, git, link, sh, tree } from '../../lib/index.ts';
 import { eachWorld } from './world.ts';
 
 describe('undo and references outside its records', function () {
@@ -48,16 +47,26 @@ describe('undo and references outside its records', function () {
     assert.deepEqual([(await world().undo()).exitCode, world().sh('cat current/f')], [2, 'new']);
   });
 
-  it('restores a link whose path contains an encrypted string', async () => {
-    world().sh('mkdir shop; echo good >good; ln -s ../good shop/current');
-    const tasks = () => {
-      recordPlainValue('shop');
-      return [
-        file({ path: world().at('bad'), content: 'bad' }),
-        link({ path: world().at('shop/current'), to: '../bad' }),
-      ];
-    };
-    await world().run({ plays: [{ name: 'p', hosts: 'all', tasks }] });
-    assert.deepEqual([(await world().undo()).exitCode, world().sh('cat shop/current')], [0, 'good']);
-  });
+  for (const [force, left] of [
+    [false, 'lock node_modules start'],
+    [true, 'node_modules'],
+  ] as const)
+    it(`leaves the output of a build command without failing${force ? ', also with force' : ''}`, async () => {
+      world().sh(
+        'mkdir old ../source; echo old >old/start; echo new | tee ../source/start ../source/lock; ln -s old current',
+      );
+      const notify = { name: 'load', script: sh`cd ${world().root}; cp current/start ../loaded` };
+      await world().change([
+        tree({ source: `${world().top}/source`, path: world().at('new') }, { notify }),
+        command({
+          run: sh`mkdir node_modules; ${force ? sh`:` : sh`echo 2 >lock`}`,
+          cwd: world().at('new'),
+          creates: world().at('new/node_modules'),
+        }),
+        link({ path: world().at('current'), to: 'new' }, { notify }),
+      ]);
+      const { exitCode, said } = await world().undo({ force });
+      assert.deepEqual([exitCode, world().sh('cat ../loaded; ls new | xargs')], [0, `old\n${left}`], said);
+      assert.match(said, /new: it stays, because .* created node_modules/);
+    });
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { command, confirmed, file, secret, service, sh } from '../../lib/index.ts';
+import { command, confirmed, file, service, sh } from '../../lib/index.ts';
 import { fakeSystemd } from './service.ts';
 import { eachWorld, rewriting } from './world.ts';
 
@@ -48,12 +48,12 @@ describe('a restart by a task', function () {
   });
 
   it('keeps the earlier files together if one has no copy', async () => {
-    const key = file({ path: world().at('app/key'), content: secret('hunter-1') });
+    const key = file({ path: world().at('app/key'), content: 'hunter-1', secret: true });
     await world().change([configure(), key, loaders.restarted()], options);
     assert.deepEqual(await undo(), [2, 'new\nnew']);
   });
 
-  const token = () => file({ path: world().at('token'), content: secret('hunter-1') });
+  const token = () => file({ path: world().at('token'), content: 'hunter-1', secret: true });
 
   it('is repeated although a file in another directory has no copy', async () => {
     await world().change([configure(), token(), loaders.restarted()], options);
@@ -111,8 +111,20 @@ describe('a restart by a task', function () {
     assert.match((await world().undo({}, options)).said, /no records of a run/);
   });
 
-  it("is rejected if confirmed can't repeat it", () => {
-    const guarded = command({ run: sh`:`, unless: sh`true`, changedWhen: false });
-    assert.throws(() => confirmed({ tasks: [guarded] }), /can't repeat "command :"/);
+  it("runs with a warning if confirmed can't repeat it", async () => {
+    const guarded = command({
+      run: sh`touch ran`,
+      cwd: world().root,
+      unless: sh`test -e ran`,
+      changedWhen: false,
+    });
+    const { said } = await world().change(confirmed({ tasks: [configure(), guarded] }));
+    assert.match(said, /can't repeat "command touch ran"/);
+    assert.equal(world().sh('ls ran'), 'ran');
+  });
+
+  it('is announced in the plan if it mixes old and new files', async () => {
+    await world().change([configure(), token(), loaders.restarted()], options);
+    assert.match((await world().undo({}, { ...options, check: true })).said, /mix of old and new files/);
   });
 });

@@ -8,15 +8,11 @@ import {
   directory,
   file,
   type Gate,
-  line,
-  link,
   parseInventory,
-  permissions,
   type RunOptions,
   secret,
   sh,
 } from '../../lib/index.ts';
-import { recordPlainValue } from '../../lib/util/secrets/plain-values.ts';
 import { counter } from './counter.ts';
 import { eachWorld, rewriting } from './world.ts';
 
@@ -102,8 +98,8 @@ describe('undo', () => {
     assert.match((await world().undo()).said, /its copy is damaged/);
     world().sh('rm ../store/*/*.after');
     assert.match((await world().undo()).said, /its task was interrupted/);
-    world().sh(`sed -i 's/"version":2/"version":3/' ../store/*/run`);
-    assert.match((await world().undo()).said, /have format 3/);
+    world().sh(`sed -i 's/"version":3/"version":4/' ../store/*/run`);
+    assert.match((await world().undo()).said, /have format 4/);
     assert.equal(world().sh('cat f'), 'new');
   });
 
@@ -158,7 +154,7 @@ describe('undo', () => {
     await world().change([
       file({ path: world().at('f'), content: 'new\n' }, { notify }),
       file({ path: world().at('other'), content: 'new\n' }, { notify: { name: 'other', script: sh`:` } }),
-      file({ path: world().at('key'), content: secret('hunter-1\n') }, { notify }),
+      file({ path: world().at('key'), content: 'hunter-1', secret: true }, { notify }),
     ]);
     const { exitCode, said } = await world().undo();
     assert.match(said, /\/f: "log" needs it together with .*\/key/);
@@ -207,6 +203,7 @@ echo 3 >s/x; echo 44 >s/y; tar -cf ../one.tar -C s .; ln -f s/x s/y; echo 555 >s
     ];
     await world().run({ plays: [{ name: 'p', hosts: 'all', serial: 1, tasks }] }, options);
     world().sh('rm ../log; touch ../broken');
+    assert.match((await world().undo({ store }, { ...options, check: true })).said, /ignores serial/);
     assert.equal((await world().undo({ store }, options)).exitCode, 2);
     assert.equal(world().sh('ls; cat ../log'), 'ran');
   });
@@ -246,12 +243,6 @@ echo 3 >s/x; echo 44 >s/y; tar -cf ../one.tar -C s .; ln -f s/x s/y; echo 555 >s
     assert.equal(world().sh('ls | xargs'), 'f f.20200101-000000~');
   });
 
-  it('keeps a file whose handler contains a secret', async () => {
-    const notify = { name: 'load', script: sh`: ${secret('hunter-1')}` };
-    await world().change([file({ path: world().at('f'), content: '' }, { notify })]);
-    assert.deepEqual([(await world().undo()).exitCode, world().sh('ls')], [2, 'f']);
-  });
-
   it('keeps the last ten trash directories for 30 days', async () => {
     world().sh(
       `for n in $(seq 10 21) 40; do d=../store/trash-abcdefabcd$n; mkdir -p $d; touch -d "$n days ago" $d/done; done`,
@@ -264,43 +255,24 @@ echo 3 >s/x; echo 44 >s/y; tar -cf ../one.tar -C s .; ln -f s/x s/y; echo 555 >s
   });
 
   describe('records', () => {
-    it('keep no secret: not a replaced one, a removed one, a private key or that of a handler', async () => {
-      world().sh(`mkdir d; echo hunter-0 >d/f; echo '-----BEGIN PRIVATE KEY----- hunter-key' >d/key`);
-      const path = world().at('d/f');
-      const notify = { name: 'tell', script: sh`: ${secret('hunter-handler')}` };
-      await world().change([line({ path, line: 'x' })]);
-      await world().change([file({ path, content: secret('hunter-1') }, { notify })]);
-      await world().change([file({ path, content: secret('hunter-2') })]);
-      await world().change([line({ path, line: 'y' })]);
-      await world().change([permissions({ path, mode: '0400' })]);
-      assert.equal((await world().undo()).said, '');
-      await world().change([directory({ path: world().at('d'), state: 'absent', recurse: true })]);
-      assert.equal(world().sh('grep -rl hunter ../store || :'), '');
-      assert.match((await world().undo()).said, /d\/f: no copy was kept/);
+    it('restore a rotated private key', async () => {
+      world().sh(`echo '-----BEGIN PRIVATE KEY----- hunter-0' >key; chmod 600 key`);
+      const first = world().state();
+      await world().change([file({ path: world().at('key'), content: secret('hunter-1') })]);
+      assert.deepEqual([(await world().undo()).said, world().state()], ['', first]);
     });
 
-    it('keep no crontab that got a decrypted string', async () => {
-      world().sh(`mkdir ../bin; touch table; cat >../bin/crontab <<END; chmod +x ../bin/crontab
+    it('restore a crontab with a secret without printing it', async () => {
+      world().sh(`mkdir ../bin; echo TOKEN=hunter-0 >table; cat >../bin/crontab <<END; chmod +x ../bin/crontab
 #!/bin/sh
 case \\$* in *-l) cat $PWD/table ;; *) cat >$PWD/table ;; esac
 END`);
       const connect = async () =>
         rewriting(world(), [['LC_ALL=C PATH=', `LC_ALL=C PATH=${world().top}/bin:`]]);
-      const tasks = () => {
-        recordPlainValue('hunter-1');
-        return [cron({ name: 'a', schedule: '@daily', run: 'sync hunter-1' })];
-      };
-      await world().run({ plays: [{ name: 'p', hosts: 'all', tasks }] }, { connect });
-      await world().change([cron({ name: 'b', schedule: '@daily', run: 'true' })], { connect });
-      assert.equal(world().sh('grep -rl hunter ../store table'), 'table');
-    });
-
-    it('delete no file through a copied link when a path gets a secret', async () => {
-      world().sh('mkdir real; echo kept >real/f; ln -s $PWD/real d');
-      await world().change([link({ path: world().at('d'), to: 'other' })]);
-      world().sh('rm d; mkdir d');
-      await world().change([file({ path: world().at('d/f'), content: secret('hunter-1') })]);
-      assert.equal(world().sh('cat real/f'), 'kept');
+      await world().change([cron({ name: 'a', schedule: '@daily', run: 'true' })], { connect });
+      const { events } = await world().undo({}, { connect, scripts: true });
+      assert.equal(world().sh('cat table'), 'TOKEN=hunter-0');
+      assert.doesNotMatch(JSON.stringify(events), /hunter/);
     });
 
     it('are private, cost a run without changes nothing, and can be switched off', async () => {
@@ -322,7 +294,7 @@ mkdir abcdefabcd01; touch abcdefabcd01/run; truncate -s 17M ../root/large`);
       const { id } = await world().change([write('large')]);
       assert.equal(
         world().sh(`ls ../store | grep -v ${id} | cut -c 11- | xargs`),
-        '10 11 12 13 14 15 16 17 18',
+        '01 10 11 12 13 14 15 16 17 18',
       );
       assert.match((await world().undo({ id })).said, /large: no copy was kept/);
       world().sh(
@@ -354,12 +326,18 @@ touch db/run certificates/run; touch -d '40 days ago' job/done`);
       assert.equal(world().sh('cd ../store; ls db/* certificates/* job/* | wc -l'), '3');
     });
 
-    it('keep no copy of a file that is removed as a secret, or of an Erlang cookie', async () => {
-      world().sh('echo hunter-0 | tee f >.erlang.cookie');
-      await world().change([
+    it('keep no copy for a task with secret: true, which says so', async () => {
+      world().sh('echo hunter-0 >f');
+      const { said } = await world().change([
         file({ path: world().at('f'), state: 'absent', secret: true }),
-        write('.erlang.cookie'),
+        file({ path: world().at('g'), content: 'hunter-1', secret: true }),
       ]);
+      assert.equal(
+        said,
+        `undo will not be able to restore ${world().at('f')}: a task with secret: true keeps no copy`,
+      );
+      await world().undo({ force: true });
+      assert.equal(world().sh('ls'), '');
       assert.equal(world().sh('grep -rl hunter ../store || :'), '');
     });
 
@@ -374,7 +352,10 @@ touch db/run certificates/run; touch -d '40 days ago' job/done`);
       world().sh('echo old >f');
       await world().change([write('g')], { undo: world().at('f/store') });
       const connect = async () => rewriting(world(), [['-ge 262144 ]', '-ge 999999999999999 ]']]);
-      await world().change([write('f')], { connect });
+      assert.match(
+        (await world().change([write('f')], { connect })).said,
+        /not be able to restore some changes/,
+      );
       assert.match((await world().undo()).said, /further changes: .* nearly full/);
       assert.equal(world().sh('cat f g'), 'new\nnew');
     });

@@ -14,7 +14,6 @@ import {
   sh,
   template,
 } from '../../lib/index.ts';
-import { recordPlainValue } from '../../lib/util/secrets/plain-values.ts';
 import { Workplace } from '../cli/command.ts';
 import { eachWorld } from '../undo/world.ts';
 
@@ -66,21 +65,6 @@ describe('a plan with secrets that are ordinary strings', function () {
   it('is refused after a secret has changed', async () => {
     const { stdout, stderr } = await place.run('apply', 'old.json');
     assert.match(stdout + stderr, /a text with a secret/);
-  });
-});
-
-describe('undo of an edit with a string of an encrypted file', function () {
-  this.timeout(60_000);
-  const world = eachWorld();
-
-  it('has no copy of the old secret', async () => {
-    world().sh('echo p=hunter-old >f');
-    const tasks = () => {
-      recordPlainValue('hunter-new');
-      return [line({ path: world().at('f'), match: /^p=/, line: 'p=hunter-new' })];
-    };
-    await world().run({ plays: [{ name: 'p', hosts: 'all', tasks }] });
-    assert.match((await world().undo()).said, /f: no copy was kept/);
   });
 });
 

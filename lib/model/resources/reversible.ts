@@ -30,11 +30,6 @@ export function isRepeatable({ type, always, options }: Task): boolean {
 
 /** Why `confirmed` rejects a task, and what to do about it; undefined if the host can roll it back. */
 export function rejectionByConfirmed(task: Task): readonly [what: string, next: string] | undefined {
-  if (isUnreported(task) && !isRepeatable(task) && task.options.on === undefined)
-    return [
-      `confirmed can't repeat "${task.title}" after a rollback`,
-      'if it restarts or reloads a service, use a handler; otherwise move it outside confirmed()',
-    ];
   const cell = supportOf(task).confirmed;
   if (cell === 'yes' || isReadOnly(task) || (cell === 'if reversible' && isReversible(task)))
     return undefined;

@@ -3,17 +3,14 @@ import type { Resource } from './resource.ts';
 
 /** What the host records before a change, so that `ts-play undo` and `confirmed` can take it back. */
 export interface Undo {
-  /**
-   * The paths that the change touches. Default: the task's resources of the kind `file`. If the change uses a secret, no file gets a
-   * copy, unless it is listed here with `isSecret: false`.
-   */
+  /** The paths that the change touches. Default: the task's resources of the kind `file`. */
   readonly files?: readonly Resource[] | undefined;
   /**
    * Prints the physical paths below these directories that belong to other programs, one per line. A rollback leaves them alone. It runs
    * before and after the change, with `before` or `after` as `$1`.
    */
   readonly unmanaged?: Script | undefined;
-  /** The file on the host that the change copies. If it contains a secret, so do the changed files. */
+  /** @deprecated Not needed: the records keep a private copy of every file. */
   readonly copyOf?: string | undefined;
   /** All else that it changes. They are restored in this order, after the paths. */
   readonly values?: readonly Restorable[] | undefined;

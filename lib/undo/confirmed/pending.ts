@@ -27,7 +27,8 @@ for timer in ${UNIT_PREFIX}*.service; do
 done; unset machine home store timer`,
     onNotice(notice) {
       const directory = notice.slice(notice.indexOf('/'));
-      warn(notice.startsWith('dead') ? deadWarning(directory) : pendingWarning(directory));
+      if (notice.startsWith('dead')) warn(deadWarning(directory));
+      if (notice.startsWith('pending')) warn(pendingWarning(directory));
     },
   };
 }

@@ -3,8 +3,8 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Entry } from '../record/entry.ts';
 import { defineRestore, reloadUnits } from '../restore/scripts.ts';
 import { FORMAT } from '../store/format.ts';
-import { readSecrets } from '../store/secrets.ts';
 import { LISTS } from '../store/snapshot.ts';
+import { writtenAfter } from '../store/store.ts';
 
 /** Seconds that a running change may take after the deadline, and that a value or a handler may take. */
 const [LATE_SECONDS, SCRIPT_SECONDS] = [15, 120];
@@ -14,20 +14,19 @@ const [LATE_SECONDS, SCRIPT_SECONDS] = [15, 120];
  * the two snapshots: everything else belongs to other programs.
  */
 const defineRestoreEntry = sh`paths() { sed -n 's|^[ac]:[^/]*||p' "$@"; }
-protects_later_secret() {
-  for secret in $secrets; do
-    case $secret/ in "$p"/*) [ "$secret" -nt "$1.after" ] && [ "$(stat -c %f:%u:%g "$p")" != "$2:$3:$4" ] && return ;; esac
-  done
-  false
+protects_later_file() {
+  case $nl$later$nl in *"$nl$p"[/"$nl"]*) [ "$(stat -c %f:%u:%g "$p")" != "$2:$3:$4" ] ;; *) false ;; esac
 }
 restore_entry() {
-  acls=$1.acls
+  acls=$1.acls later=$(${writtenAfter(sh`"$1.after"`)})
   grep -qsx end "$1.after" || sh "$1.snapshot" || { failed=1; echo end >>"$1.after"; }
   { echo end; paths "$1.before"; } >"$1.existed"
   { echo end; sed -n 's|^[aAcC]||p' "$1.list"; } >"$1.named"
   { echo end; sed -n 's|^unmanaged ||p' "$1.after"; } >"$1.ignored"
   ! sed -n 's|^! \(.*\)|\1 has too many files: the new files stay|p' "$1.after" | grep . || failed=1
   for p in $({ grep '^c' "$1.after" | paths; paths "$1.after" | grep -Fxf "$1.named"; } | grep -Fxvf "$1.existed" | sort -ru); do
+    # A later branch, tag or stash may need the fetched objects.
+    case $p in */.git/objects/*) [ -z "$(find "\${p%/objects/*}/refs" -type f -newer "$1.after" 2>/dev/null)" ] || continue ;; esac
     remove "$p" || failed=1
   done
   changed=$nl$({ cat "$1.named"; grep -Fxvf "$1.after" "$1.before" | sed -n '/^to /d; s|^[^/]*/|/|p'; } | grep -Fxvf "$1.ignored")$nl
@@ -36,7 +35,7 @@ restore_entry() {
     p=/\${line#*/}; IFS=' '; set -- "$1" \${line%%/*}; IFS=$nl
     case $changed in *"$nl$p$nl"*) ;; *) continue ;; esac
     if [ -L "$1.old$p" ] || { [ -e "$1.old$p" ] && [ ! -d "$1.old$p" ]; }; then restore "$p" "$2" "$3" "$4" "$1.old$p"
-    elif protects_later_secret "$@"; then printf '%s keeps its owner and mode: it protects a new secret\n' "$p"; false
+    elif protects_later_file "$@"; then printf '%s keeps its owner and mode: a later run may have written a secret there\n' "$p"; false
     else restore "$p" "$2" "$3" "$4"; fi || failed=1
   done
   ${reloadUnits}
@@ -63,13 +62,15 @@ if [ "$(readlink "$run/verdict")" = reverted ]; then
   deadline=$((now + ${LATE_SECONDS}))
   while is_busy && [ "$now" -lt "$deadline" ]; do sleep 1; clock; done
   ! is_busy || { kill "$pid"; sleep 2; }
-  ${readSecrets}
-  secret_trees=$(cat "$run/secret.trees")
+  secret_paths=$(cat "$run/secret.paths")
   for e in $(sed '1!G;h;$!d' "$run/index"); do
     trash=$store/trash-${id}/$e
     open_trash
     restore_entry "$run/$e"
     restore_values
+  done
+  for p in $(set +f; sed -n '/^link /h; /^resolves$/{g;s/^link //p;}' "$run"/*.before); do
+    [ ! -L "$p" ] || [ -e "$p" ] || { printf 'the old target of the link %s is missing\n' "$p"; failed=1; }
   done
   for e in $(cat "$run/handlers"); do timeout ${SCRIPT_SECONDS} sh -eu "$run/$e.handler" || failed=1; done
   # A program that had not read its restored files yet may have ignored a value, and has loaded the new value from them now.
@@ -88,11 +89,10 @@ is_original() {
   [ -n "$again" ] || return
   while read -r e; do [ ! -e "$run/$e.$1" ] || break; done <"$run/index"
   [ "$now" = "$(cat "$run/$e.$1")" ]
-}
-save_value() { grep -qsx "$1" "$run/../secrets" || printf '%s\n' "$now" >>"$trash.$1"; }`,
+}`,
     ...values.map(
       ({ key, read, restore }) => sh`old=\${0%.*}.${key} now=$( ${lines(sh`(`, read, sh`) 2>/dev/null`)})
-[ "$now" = "$(cat "$old")" ] || is_original ${key} || { save_value ${key}; sh -euc ${restore.quoted()} <"$old"; } || code=1`,
+[ "$now" = "$(cat "$old")" ] || is_original ${key} || { printf '%s\n' "$now" >>"$trash".${key}; sh -euc ${restore.quoted()} <"$old"; } || code=1`,
     ),
     sh`exit $code`,
   );

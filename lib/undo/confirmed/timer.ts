@@ -4,7 +4,6 @@ import { posix } from 'node:path';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Entry } from '../record/entry.ts';
 import { recordAll, snapshotAfter } from '../record/scripts.ts';
-import { ignoreSecrets } from '../store/secrets.ts';
 import { LISTS } from '../store/snapshot.ts';
 import { defineErase, findStore, openStore } from '../store/store.ts';
 import { defineIsDead, UNIT_PREFIX } from './pending.ts';
@@ -78,7 +77,7 @@ export function askOthers(timer: Timer): Script {
  * @param handlers the scripts of all changes so far, in order, by a key of letters and digits
  */
 export function beforeChange(timer: Timer, entry: Entry, handlers: ReadonlyMap<string, Script>): Script {
-  const snapshot = lines(sh`e=\${0%.*}`, LISTS, ignoreSecrets, snapshotAfter({ ...entry, values: [] }));
+  const snapshot = lines(sh`e=\${0%.*}`, LISTS, snapshotAfter({ ...entry, values: [] }));
   return sh`( set +eu
 ${openStore(timer.store)}
 run=$store/confirm-${timer.id}

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Shell } from '../../host/session.ts';
 import type { ApplyOptions } from '../../host/session-options.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
+import { isUnreported } from '../../model/resources/reversible.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { HostLogin, RecordedStep } from '../engine.ts';
@@ -60,14 +61,20 @@ export class Transaction {
 
   /** Adds the timer's records to the options of a batch. @throws Error for a change that can't be rolled back */
   around(entry: Entry, { before, recording, ...options }: ApplyOptions): ApplyOptions {
-    const unfit = entry.tasks.find(({ isComplete }) => !isComplete);
-    if (unfit) throw new Error(`confirmed can't revert "${unfit.task.title}": move it outside confirmed()`);
+    for (const { task } of entry.tasks.filter(({ isComplete }) => !isComplete)) {
+      if (!isUnreported(task))
+        throw new Error(`confirmed can't revert "${task.title}": move it outside confirmed()`);
+      this.#step.warn(
+        `confirmed can't repeat "${task.title}" after a rollback: if it reloads a service, use a handler`,
+      );
+    }
     if (!this.isBegun) this.#begin();
     this.#entries.push(entry);
     return {
       ...options,
       before: lines(beforeChange(this.#timer, entry, this.#handlers()), before),
       recording: {
+        ...recording,
         before: recording?.before ?? sh`:`,
         after: lines(afterChange(this.#timer, entry), recording?.after),
       },

@@ -2,12 +2,11 @@ import { randomBytes } from 'node:crypto';
 import { handlersOf, isHandlerTask, notified } from '../../model/handler.ts';
 import type { Task } from '../../model/task.ts';
 import { lines, type Script } from '../../util/sh.ts';
+import type { TaskChange } from '../engine.ts';
 import type { StoredHandler } from '../store/format.ts';
 import type { Footprint, RecordedPath, RecordedValue } from './footprint.ts';
 
-export interface RecordedTask extends Footprint {
-  readonly task: Task;
-}
+export interface RecordedTask extends Footprint, TaskChange {}
 
 export interface EntryHandler extends Omit<StoredHandler, 'script'> {
   readonly script: Script;

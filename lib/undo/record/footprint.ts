@@ -3,9 +3,7 @@ import { createHash } from 'node:crypto';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
 import { isReversible } from '../../model/resources/reversible.ts';
 import type { Restorable, Undo } from '../../model/resources/undo.ts';
-import { containsPlainValue } from '../../util/secrets/plain-values.ts';
-import { withoutSecrets } from '../../util/secrets/redact.ts';
-import type { Script } from '../../util/sh.ts';
+import type { Task } from '../../model/task.ts';
 import type { TaskChange } from '../engine.ts';
 import type { Scope } from '../store/format.ts';
 
@@ -19,11 +17,10 @@ export interface RecordedPath {
 export interface RecordedValue extends Restorable {
   /** Letters and digits that identify it. */
   readonly key: string;
-  readonly isSecret: boolean;
 }
 
 /** What a change touches. */
-export interface Footprint extends Pick<Undo, 'repeat' | 'unmanaged' | 'copyOf'> {
+export interface Footprint extends Pick<Undo, 'repeat' | 'unmanaged'> {
   readonly paths: readonly RecordedPath[];
   readonly values: readonly RecordedValue[];
   /** False if the change has further effects. */
@@ -34,20 +31,25 @@ export interface Footprint extends Pick<Undo, 'repeat' | 'unmanaged' | 'copyOf'>
 export const UNKNOWN: Footprint = { paths: [], values: [], isComplete: false };
 
 /** ts-play's own state must not be rolled back, and kernel files can't be copied. */
-const NOT_RECORDED = /^\/(?:var\/(?:lib|cache)\/ts-play|proc|sys)(?:\/|$)/;
+export function isRecordedFile({ kind, id }: Resource): boolean {
+  return kind === 'file' && !/^\/(?:var\/(?:lib|cache)\/ts-play|proc|sys)(?:\/|$)/.test(id);
+}
 
 /** Twelve letters and digits for a string. */
 export function keyOf(text: string): string {
   return `k${createHash('sha256').update(text).digest('hex').slice(0, 11)}`;
 }
 
-/** Whether a string or a script contains a secret that the run knows. */
-export function hasSecret(text: string | Script): boolean {
-  if (typeof text !== 'string') return text.secrets.length > 0 || hasSecret(String(text));
-  return withoutSecrets(text) !== text;
+/** The paths of the tasks with `secret: true`, which get no copy. */
+export function secretPathsOf(tasks: readonly Task[]): ReadonlySet<string> {
+  const marked = tasks.filter((task) => hasFlag([task.given?.()].flat()[0], 'secret'));
+  return new Set(marked.flatMap(({ resources = [] }) => resources.map(({ id }) => id)));
 }
 
-/** @param secretPaths the files to which tasks of the step write a secret */
+function hasFlag(want: unknown, name: string): boolean {
+  return Reflect.get(Object(want), name) === true;
+}
+
 export function footprintOf(change: TaskChange, secretPaths: ReadonlySet<string>): Footprint {
   try {
     return declared(change, secretPaths);
@@ -58,46 +60,26 @@ export function footprintOf(change: TaskChange, secretPaths: ReadonlySet<string>
   }
 }
 
-function declared({ task, assessment, apply }: TaskChange, secretPaths: ReadonlySet<string>): Footprint {
+function declared({ task, assessment }: TaskChange, secretPaths: ReadonlySet<string>): Footprint {
   const undo = assessment.undo?.() ?? {};
-  const { files = assessment.leaves?.() ?? [], values = [], repeat, unmanaged, copyOf } = undo;
-  const usesSecret = apply.script.secrets.length > 0 || hasSecret(textIn(assessment.state));
-  const all = files.filter(({ kind, id }) => kind === 'file' && !NOT_RECORDED.test(id));
+  const { files = assessment.leaves?.() ?? [], values = [], repeat, unmanaged } = undo;
+  const all = files.filter(isRecordedFile);
   const recordable = all.filter(({ id }) => /^\/[^\n]+$/.test(id));
-  const getsSecret = ({ id, isSecret, state }: Resource) =>
-    isSecret ||
-    secretPaths.has(id) ||
-    (usesSecret && !(undo.files && isSecret === false)) ||
-    (apply.hasPlainSecrets && containsPlainValue(textIn(state)));
-  const secretIds = new Set(recordable.filter(getsSecret).map(({ id }) => id));
-  const paths = widestScopes(recordable.map((file) => pathOf(file, secretIds.has(file.id))));
+  const isSecret = (id: string) => secretPaths.has(id) || hasFlag(assessment.want, 'secret');
+  const paths = widestScopes(recordable.map((file) => pathOf(file, isSecret(file.id))));
   const isKernelFile = !task.hasUndo && files.some(({ id }) => /^\/(?:proc|sys)\//.test(id));
   const isOwn = task.options.as === undefined;
   return {
     paths: [...paths, ...backupsOf(paths, assessment.want)],
-    values: (isOwn ? values : []).map((value) => ({
-      ...value,
-      key: keyOf(`${value.name}\n${value.read}`),
-      isSecret:
-        usesSecret ||
-        apply.hasPlainSecrets === true ||
-        value.read.secrets.length + value.restore.secrets.length > 0,
-    })),
+    values: (isOwn ? values : []).map((value) => ({ ...value, key: keyOf(`${value.name}\n${value.read}`) })),
     repeat: isOwn ? repeat : undefined,
     unmanaged,
-    copyOf,
     isComplete:
       isReversible(task) &&
       !isKernelFile &&
       recordable.length === all.length &&
       (isOwn || (values.length === 0 && !repeat)),
   };
-}
-
-/** The file's text, for the task types that read it. */
-function textIn(state: unknown): string {
-  const text = typeof state === 'object' && state !== null && 'text' in state ? state.text : state;
-  return typeof text === 'string' ? text : '';
 }
 
 function widestScopes(paths: readonly RecordedPath[]): readonly RecordedPath[] {

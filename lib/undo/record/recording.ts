@@ -1,13 +1,21 @@
 import type { Recording } from '../../host/session-options.ts';
 import { notified } from '../../model/handler.ts';
-import { isUnreported } from '../../model/resources/reversible.ts';
-import { withoutSecrets } from '../../util/secrets/redact.ts';
+import { isReversible, isUnreported } from '../../model/resources/reversible.ts';
+import { runRedactor, withoutSecrets } from '../../util/secrets/redact.ts';
 import type { RecordedStep } from '../engine.ts';
 import { type About, FORMAT, type StoredHandler, type StoredRun } from '../store/format.ts';
 import { customStore } from '../store/location.ts';
-import type { Entry, EntryHandler } from './entry.ts';
-import { hasSecret } from './footprint.ts';
+import type { Entry, EntryHandler, RecordedTask } from './entry.ts';
+import { isRecordedFile } from './footprint.ts';
 import { appendEntry, recordAfter, recordBefore } from './scripts.ts';
+
+/** By the first word of the lines that {@link recordAfter} prints. */
+const CAUSES: Readonly<Record<string, string>> = {
+  secret: 'a task with secret: true keeps no copy',
+  large: 'it exceeds the size limits of the records, or the disk is nearly full',
+  unrecorded:
+    'the records are too large, the disk is nearly full, or the user has no private directory for them',
+};
 
 /** The scripts that record the changes of a batch for `ts-play undo`. */
 export function recordingOf(entry: Entry, step: RecordedStep, host: string): Recording {
@@ -15,6 +23,11 @@ export function recordingOf(entry: Entry, step: RecordedStep, host: string): Rec
   return {
     before: recordBefore(store, run, entry, aboutOf(entry, host)),
     after: entry.paths.length + entry.values.length > 0 ? recordAfter(store, run, entry) : undefined,
+    onNotice(notice) {
+      const [, cause = '', path] = /^(\w+) ?(.*)/.exec(notice) ?? [];
+      if (!CAUSES[cause] || hasSelfContainedRole(step.playbook)) return;
+      step.warn(`undo will not be able to restore ${path || 'some changes'}: ${CAUSES[cause]}`);
+    },
   };
 }
 
@@ -34,8 +47,13 @@ export function continuationOf(entry: Entry, step: RecordedStep, host: string): 
   return { before, after: undefined };
 }
 
-function runOf({ author, playbook: { lock, plays } }: RecordedStep): StoredRun {
-  const { run: id, playbook, who, since } = author;
+function hasSelfContainedRole({ plays }: RecordedStep['playbook']): boolean {
+  return plays.some(({ roles }) => roles?.some((role) => role.selfContained));
+}
+
+function runOf(step: RecordedStep): StoredRun {
+  const { lock, plays } = step.playbook;
+  const { run: id, playbook, who, since } = step.author;
   const hasGates = plays.flatMap((play) => [play, ...(play.roles ?? [])]).some(({ gates }) => gates?.length);
   const guard = hasGates ? 'gates' : lock && `the lock ${lock.name}`;
   return {
@@ -45,48 +63,55 @@ function runOf({ author, playbook: { lock, plays } }: RecordedStep): StoredRun {
     who,
     since,
     guard,
-    isOwnGuard:
-      guard === undefined ? undefined : !plays.some(({ roles }) => roles?.some((role) => role.selfContained)),
+    isOwnGuard: guard === undefined ? undefined : !hasSelfContainedRole(step.playbook),
     isRolling: plays.some(({ serial, throttle }) => (serial ?? throttle) !== undefined) || undefined,
   };
 }
 
-function aboutOf({ tasks, values, handlers, repeats, phase }: Entry, host: string): About {
-  const isCommand = tasks.some(({ task }) => isUnreported(task));
-  const repeated = isCommand
-    ? repeats.filter(({ script }) => !hasSecret(script)).map((each) => ({ ...each, isCommand }))
-    : repeats;
-  const lost = tasks.flatMap(({ task, isComplete }) => {
-    if (!isUnreported(task)) return isComplete ? [] : `"${task.title}"`;
-    return repeated.length > 0 ? [] : `"${task.title}": if it restarts or reloads a service, run it again`;
-  });
+function aboutOf(entry: Entry, host: string): About {
+  const { tasks, values, handlers, repeats, phase } = entry;
+  const isCommand = tasks.some(({ task }) => isUnreported(task)) || undefined;
+  const masked = secretsOf(entry);
+  const incomplete = tasks.filter(({ isComplete }) => !isComplete);
+  const isFileTask = ({ task }: RecordedTask) => isReversible(task) && task.resources?.some(isRecordedFile);
+  const describe = ({ task }: RecordedTask) =>
+    `"${withoutSecrets(task.title)}"${isUnreported(task) ? ': if it restarts or reloads a service, run it again' : ''}`;
   return {
-    host: withoutSecrets(host),
+    host,
     title: withoutSecrets(tasks[0]?.task.title ?? ''),
     count: tasks.length,
     tasks: tasks.map((each) => ({
       values: each.values.map(({ key }) => key),
-      handlers: notified(each.task).map(({ name }) => withoutSecrets(name)),
-      copyOf: each.copyOf && withoutSecrets(each.copyOf),
+      handlers: notified(each.task).map(({ name }) => name),
     })),
-    values: values.map(({ key, name, read, restore, isSecret }) => ({
+    values: values.map(({ key, name, read, restore }) => ({
       key,
-      name: withoutSecrets(name),
-      ...(!isSecret && { read: read.reveal(), restore: restore.reveal() }),
+      name,
+      read: read.reveal(),
+      restore: restore.reveal(),
     })),
     handlers: handlers.map(stored),
-    repeats: repeated.map(stored),
+    repeats: repeats.map((each) => stored({ ...each, isCommand })),
     phase,
     isConfirmed: tasks.some(({ task }) => task.confirmed),
-    lost: [...new Set(lost)].map(withoutSecrets),
+    lost: incomplete.filter((each) => !isFileTask(each)).map(describe),
+    unrecorded: incomplete.filter(isFileTask).map(describe),
+    masked,
+    hidesStates: tasks.some(({ apply }) => withoutSecrets(String(apply.script)).includes('***')),
   };
 }
 
-function stored({ name, script, marker, ...rest }: EntryHandler): StoredHandler {
-  return {
-    ...rest,
-    name: withoutSecrets(name),
-    script: hasSecret(script) ? undefined : script.reveal(),
-    marker: hasSecret(name) ? undefined : marker,
-  };
+function stored(handler: EntryHandler): StoredHandler {
+  return { ...handler, script: handler.script.reveal() };
+}
+
+function secretsOf({ paths, values, handlers, repeats }: Entry): readonly string[] {
+  const scripts = [...handlers, ...repeats].map(({ script }) => script);
+  scripts.push(...values.flatMap(({ read, restore }) => [read, restore]));
+  const found = new Set(scripts.flatMap(({ secrets }) => secrets.map((each) => each.reveal())));
+  const names = [...values, ...handlers, ...repeats].map(({ name }) => name);
+  const text = [...scripts, ...names, ...paths.map(({ path }) => path)].join('\n');
+  // A script prints a secret without the shell's quoting.
+  runRedactor().clean(`${text}\n${text.replaceAll("'\\''", "'")}`, (spelling) => found.add(spelling));
+  return [...found];
 }

@@ -2,13 +2,6 @@
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { recordAcls } from '../store/acls.ts';
 import { type About, FORMAT, type StoredRun } from '../store/format.ts';
-import {
-  defineAddSecret,
-  ignoreSecrets,
-  importUserSecrets,
-  PRIVATE_KEY,
-  readSecrets,
-} from '../store/secrets.ts';
 import { defineSnapshot, defineValue, LISTS, omitUnmanaged } from '../store/snapshot.ts';
 import { BOUNDS, defineErase, findStore, openStore, prune } from '../store/store.ts';
 import { type Entry, isUndo } from './entry.ts';
@@ -66,23 +59,6 @@ function resolvePaths({ tasks, paths }: Entry): Script {
   return paths.length === 0 ? sh`list=` : sh`list=$(place ${items}) || exit`;
 }
 
-/** Lists the paths and values that get a secret now. Needs `$list`. */
-function listSecrets({ tasks, paths, values }: Entry): Script {
-  const addFiles = (scope: Script) =>
-    sh`for item in $list; do case $item in ${scope}*) add_secret "\${item#?}" ;; esac; done`;
-  return lines(
-    readSecrets,
-    defineAddSecret,
-    importUserSecrets,
-    paths.some(({ scope }) => scope === 's') && addFiles(sh`s`),
-    ...tasks.map(
-      ({ copyOf }) =>
-        copyOf !== undefined && sh`! is_secret "$(readlink -f -- ${copyOf})" || ${addFiles(sh`c`)}`,
-    ),
-    ...values.map(({ key, isSecret }) => isSecret && sh`add_secret ${key}`),
-  );
-}
-
 /** Writes `$e.list`, `$e.before` and the old values. */
 function snapshotBefore({ paths, values, unmanaged }: Entry, onUnreadableValue: Script): Script {
   return lines(
@@ -95,7 +71,7 @@ echo end; } >"$e.before" || exit`,
   );
 }
 
-/** Writes `$e.after`. Its last line is `end` if it is complete. Needs `is_secret`. */
+/** Writes `$e.after`. Its last line is `end` if it is complete. */
 export function snapshotAfter({ values, unmanaged }: Pick<Entry, 'values' | 'unmanaged'>): Script {
   const print = lines(
     sh`snapshot "$(cat "$e.list")" || exit`,
@@ -128,15 +104,13 @@ fi
 trap '[ $? = 0 ] || { true >"$run/incomplete"; true >"$run/kept"; }' EXIT
 read -r used <"$run/used"
 used=$((\${used:-0} + ${Math.ceil(text.length / 1024) + ENTRY_SIZE}))`,
-    hasState && lines(resolvePaths(entry), listSecrets(entry)),
+    hasState && resolvePaths(entry),
     sh`[ "$used" -le ${BOUNDS.run} ] || exit`,
     hasState &&
       sh`has_room 0 || exit
 true >"$run/kept"
 ${snapshotBefore(entry, sh`:`)}
 used=$((used + (\${#list} + \${#items}) / 100))
-# shellcheck disable=SC2046,SC2086
-[ -z "$files" ] || files=$(grep -L ${PRIVATE_KEY} -- $files)
 # shellcheck disable=SC2046,SC2086
 [ -z "$items" ] || copy $files $(specials)`,
     sh`echo "$used" >"$run/used"
@@ -155,36 +129,44 @@ export function appendEntry(
 umask 077
 [ -z "$store" ] || for id in ${ids}; do
   run=$store/$id
-  [ -e "$run/kept" ] && grep -qF ${`{"version":${FORMAT},`} "$run/run" || continue
+  [ -e "$run/kept" ] && grep -q ${`^{"version":[2-${FORMAT}],`} "$run/run" || continue
   printf '%s\n' ${JSON.stringify(about)} >"$run"/${entry.name}.about && echo ${entry.name} >>"$run/index" || true >"$run/incomplete"
   break
 done`;
 }
 
-/** Records the state after the change, and deletes the copies of unchanged files below a directory. */
+/** Prints `CAUSE PATH` for the first few changed paths that have no copy. */
+const printUncopied = sh`set --
+for line in $(grep -h '^!' "$e.before" "$e.after"; grep -Fxvf "$e.after" "$e.before"); do
+  p=/\${line#*/}
+  case $line in c:8*) [ ! -e "$e.old$p" ] && ! grep -qF -e ":\${line#c:*:*:*:}" "$e.after" ;; *) [ "$line" = "! $p" ] ;; esac || continue
+  if grep -qFx -e "s$p" -e "S$p" "$e.list"; then set -- "$@" "secret $p"; else set -- "$@" "large $p"; fi
+  [ $# -lt 10 ] || break
+done
+printf '%s\n' "$@"`;
+
+/** Records the state after the change, prints what undo can't restore, and deletes the copies of unchanged files below a directory. */
 export function recordAfter(store: string | undefined, run: StoredRun, entry: Entry): Script {
   return lines(
     findStore(store),
     sh`umask 077; e=$store/${run.id}/${entry.name}
-[ -n "$store" ] && [ -f "$e.about" ] || exit`,
+[ -n "$store" ] && [ -s "$e.about" ] || { echo unrecorded; exit; }`,
     LISTS,
-    readSecrets,
     snapshotAfter(entry),
+    entry.paths.length > 0 && printUncopied,
     entry.paths.some(({ scope }) => scope === 'C') &&
       sh`# shellcheck disable=SC2046,SC2086
 cd "$e.old" && rm -f -- $(grep -Fxf "$e.after" "$e.before" | sed -n 's|^[0-9a-f]*  /|./|p')`,
   );
 }
 
-/** For `confirmed`: records a whole entry in `$run`, including secrets, or fails. An undo has no size limit. Needs `$store`. */
+/** For `confirmed`: records a whole entry in `$run`, even with `secret: true`, or fails. An undo has no size limit. */
 export function recordAll(entry: Entry): Script {
   return lines(
     FUNCTIONS,
     sh`e=$run/${entry.name} used=0`,
     resolvePaths(entry),
-    listSecrets(entry),
-    ignoreSecrets,
-    sh`printf '%s\n' "$list" | sed -n 's/^S//p' >>"$run/secret.trees"
+    sh`printf '%s\n' "$list" | sed -n 's/^[sS]//p' >>"$run/secret.paths"
 list=$(printf '%s\n' "$list" | sed 's/^s/c/; s/^S/C/')
 ${snapshotBefore(entry, sh`exit`)}
 case $nl$items in *"$nl!"*) exit 1 ;; esac

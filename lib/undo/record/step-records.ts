@@ -10,7 +10,7 @@ import { canAffectLogin } from '../confirmed/login-risk.ts';
 import { Transaction } from '../confirmed/transaction.ts';
 import type { HostLogin, RecordedStep, TaskChange } from '../engine.ts';
 import { type Entry, entryOf, randomId } from './entry.ts';
-import { type Footprint, footprintOf, UNKNOWN } from './footprint.ts';
+import { type Footprint, footprintOf, secretPathsOf, UNKNOWN } from './footprint.ts';
 import { continuationOf, recordingOf } from './recording.ts';
 
 /** The users and hosts, as `USER@HOST`, for which the run has recorded a file. */
@@ -28,8 +28,7 @@ export class StepRecords {
 
   constructor(step: RecordedStep) {
     this.#step = step;
-    const resources = step.tasks.flatMap((task) => task.resources ?? []);
-    this.#secretPaths = new Set(resources.flatMap(({ id, isSecret }) => (isSecret ? id : [])));
+    this.#secretPaths = secretPathsOf(step.tasks);
   }
 
   /** Where the change of a task is recorded; undefined if it is not recorded, or if an earlier call returned that location. */

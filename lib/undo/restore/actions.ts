@@ -77,10 +77,11 @@ export function changesOf({ paths, values, handlers }: Action): readonly Change[
   return [{ what: 'temporary files', to: 'absent' }];
 }
 
-function pathChange({ path: what, original, now, isReplaced, copy }: PathDifference): Change {
+function pathChange({ path: what, original, now, isReplaced, copy, tasks }: PathDifference): Change {
   if (!original) return { what, from: typeOf(now), to: 'absent' };
+  const target = tasks.some(({ entry }) => entry.about.hidesStates) ? 'its old target' : original.target;
   if (hasSameAttributes(original, now))
-    return { what, to: original.target === undefined ? 'old content' : `link to ${original.target}` };
+    return { what, to: original.target ? `link to ${target}` : 'old content' };
   return {
     what,
     from: describeNode(now),
@@ -89,6 +90,7 @@ function pathChange({ path: what, original, now, isReplaced, copy }: PathDiffere
 }
 
 function valueChange({ name, key, task: { entry } }: ValueEdit): Change {
+  if (entry.about.hidesStates) return { what: name, to: 'as before' };
   const [to, from] = [entry.before, entry.after].map((snapshot) => snapshot?.values.get(key)?.text);
   return { what: name, from: (to && from) || undefined, to: to || 'as before' };
 }

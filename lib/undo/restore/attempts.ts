@@ -20,6 +20,11 @@ export function placesOf({ events }: RecordedRun): readonly RecordPlace[] {
   return events.flatMap(({ event }) => (event.type === 'applying' && event.record ? event.record : []));
 }
 
+/** The names of the records, newest first. A Temporal run of an earlier version has several. */
+export function idsOf(places: readonly RecordPlace[]): readonly string[] {
+  return [...new Set(places.map(({ id }) => id))].reverse();
+}
+
 export function hasChangedTask({ events }: RecordedRun): boolean {
   return events.some(({ event }) => event.type === 'task' && event.status === 'changed');
 }
@@ -75,25 +80,4 @@ export function hasFailed(run: RecordedRun): boolean {
   if (last?.type !== 'recap') return true;
   if (last.exitCode !== EXIT.unreachable) return last.exitCode !== EXIT.ok;
   return placesOf(run).some(({ host }) => last.hosts[host]?.unreachable || last.hosts[host]?.failed);
-}
-
-/**
- * The attempts to roll back. A run that changed a path of the failed run again had other inputs, so it is no retry.
- * @param changesOf identifies the paths and values that an attempt changed on all hosts
- */
-export function chooseAttempts<T extends Pick<Attempt, 'relation'>>(
-  attempts: readonly T[],
-  changesOf: (attempt: T) => { readonly paths: readonly string[]; readonly hasChanges: boolean },
-): readonly T[] {
-  const later = new Set<string>();
-  let hasLaterChanges = false;
-  const end = attempts.findIndex((attempt) => {
-    const { paths, hasChanges } = changesOf(attempt);
-    if (attempt.relation === 'previous' && hasLaterChanges) return true;
-    if (attempt.relation === 'retried' && paths.some((path) => later.has(path))) return true;
-    for (const path of paths) later.add(path);
-    hasLaterChanges ||= hasChanges;
-    return false;
-  });
-  return end < 0 ? attempts : attempts.slice(0, end);
 }

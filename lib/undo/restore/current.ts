@@ -5,8 +5,8 @@ import { parentsOf } from '../../model/resources/resource.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { parseSnapshot, type Snapshot, typeOf } from '../store/parse-snapshot.ts';
-import { BACKUP_SUFFIX, PRIVATE_KEY, readSecrets } from '../store/secrets.ts';
 import { defineSnapshot, defineValue, LISTS } from '../store/snapshot.ts';
+import { writtenAfter } from '../store/store.ts';
 import { commandsOf, failureMarker } from './commands.ts';
 import type { History } from './history.ts';
 import { linesOf } from './read.ts';
@@ -16,10 +16,8 @@ import { findLaterRefs, findMissingTargets } from './references.ts';
 export interface Current extends Snapshot {
   /** The contents of the directories that the run created. */
   readonly children: ReadonlyMap<string, readonly string[]>;
-  /** The files to which any run has written a secret, with their modes. */
-  readonly secrets: ReadonlyMap<string, number>;
-  /** The secret files that the run copied from a file that has since been removed or changed. */
-  readonly lastCopies: ReadonlySet<string>;
+  /** The files that later runs wrote, with their modes. */
+  readonly laterFiles: ReadonlyMap<string, number>;
   /** The paths that an interrupted undo may have left in an intermediate state. */
   readonly interrupted: ReadonlySet<string>;
   /** The markers of the commands that failed when undo repeated them. */
@@ -45,31 +43,19 @@ export function currentFact(history: History): Fact<Current> {
   return defineFact({
     name: 'state of what a run has changed',
     fresh: true,
+    isPrivate: true,
     timeLimit: 600,
     script: lines(
       sh`store=${history.store}`,
       LISTS,
-      readSecrets,
       defineSnapshot,
       defineValue,
-      ...findLastCopies(history),
       ...findFailureMarkers(history),
       ...findLaterRefs(history),
       ...findMissingTargets(history),
       probe(history),
     ),
     parse: (reply) => parse(linesOf(reply)),
-  });
-}
-
-/** Skips a source that the run itself rewrote, if the records can restore it. */
-function findLastCopies({ paths }: History): readonly Script[] {
-  return paths.flatMap(({ path, edits }) => {
-    const source = edits.find(({ task }) => task.copyOf)?.task.copyOf;
-    if (!source || paths.some((each) => each.path === source && each.isRewritten && !each.lacksCopy))
-      return [];
-    return sh`p=${path}
-if [ -f "$p" ] && { is_secret "$p" || grep -qs ${PRIVATE_KEY} "$p"; } && ! cmp -s ${source} "$p"; then printf 'last %s\n' "$p"; fi`;
   });
 }
 
@@ -88,7 +74,8 @@ function probe(history: History): Script {
   ]);
   const copies = paths.flatMap(({ copy, original }) => (original?.sha256 && copy) || []);
   const created = paths.filter(
-    ({ original, final }) => typeOf(final) === 'directory' && typeOf(original) !== 'directory',
+    ({ original, edits }) =>
+      edits.some(({ after }) => typeOf(after) === 'directory') && typeOf(original) !== 'directory',
   );
   const reads = new Map(
     [...values.values()].flat().flatMap(({ key, read }) => (read ? [[key, read] as const] : [])),
@@ -102,7 +89,7 @@ for item in $items; do
   p=\${item#?}; [ ! -L "$p" ] || continue
   [ -w "$p" ] || printf 'unwritable %s\n' "$p"
   [ -r "$p" ] || printf 'unreadable %s\n' "$p"
-  if [ -d "$p" ]; then set -- "$@" "$p"; elif is_secret "$p"; then secrets=$secrets$p$nl; fi
+  if [ -d "$p" ]; then set -- "$@" "$p"; fi
 done
 stat -c 'device %d %n' -- / "$store" "$@"; stat -f -c 'free %a:%f:%S %n' -- / "$store" "$@"`,
     ),
@@ -110,11 +97,8 @@ stat -c 'device %d %n' -- / "$store" "$@"; stat -f -c 'free %a:%f:%S %n' -- / "$
     ...[...reads].map(([key, read]) => sh`value ${key} ${read}`),
     sh`echo "user $(id -u) $(id -G)"
 [ ! -f ${progressFile(history)} ] || sed 's/^/interrupted /' ${progressFile(history)}
-set --
-for p in $secrets; do
-  set +f; case $p in /*) for each in "$p" "$p"${BACKUP_SUFFIX}; do [ ! -f "$each" ] || set -- "$@" "$each"; done ;; esac
-done
-[ $# = 0 ] || stat -c 'secret %a %n' -- "$@"
+for p in $(${writtenAfter(sh`"$store"/${history.id}/index`)}); do stat -c 'later %a %n' -- "$p"; done
+set +f
 for dir in ${created.map(({ path }) => path)}; do
   [ -L "$dir" ] || for p in "$dir"/* "$dir"/.[!.]* "$dir"/..?*; do
     if [ -e "$p" ] || [ -L "$p" ]; then printf 'child %s\n' "\${p%%"$nl"*}"; fi
@@ -146,8 +130,7 @@ function parse(all: readonly string[]): Current {
   return {
     ...parseSnapshot(all),
     children: groupBy(rows('child'), (path) => posix.dirname(path)),
-    secrets: new Map(byPath('secret').map(([path, mode]) => [path, Number.parseInt(mode, 8)])),
-    lastCopies: new Set(rows('last')),
+    laterFiles: new Map(byPath('later').map(([path, mode]) => [path, Number.parseInt(mode, 8)])),
     interrupted: new Set(rows('interrupted')),
     failureMarkers: new Set(rows('failed')),
     laterRefs: rows('ref'),

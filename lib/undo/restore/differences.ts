@@ -31,7 +31,7 @@ interface ValueDifference extends Base {
 
 export type Difference = PathDifference | ValueDifference;
 
-const NO_COPY = 'no copy was kept: it had a secret, or was too large, or the disk was nearly full';
+const NO_COPY = 'no copy was kept: it was marked as secret, or was too large, or the disk was nearly full';
 const CHANGED = 'it has changed since the run';
 
 /** Git rewrites these files in commands such as `git status`. That is no local change of a clone. */

@@ -5,6 +5,9 @@ import type { StoredHandler, StoredValue } from '../store/format.ts';
 import { hasSameAttributes, hasSameContent, type Node, typeOf } from '../store/parse-snapshot.ts';
 import type { RecordedEntry, Records } from './read.ts';
 
+/** Formats 1 and 2 have only the title of a task whose path contained a secret. */
+const MASKED_PATH = /^"(?:file|template|link|directory|tree|archive|download|git|line) .*\*\*\*/;
+
 /** One task of the run. */
 export interface TaskRecord {
   /** The index of its entry. */
@@ -14,7 +17,6 @@ export interface TaskRecord {
   readonly list: readonly string[];
   readonly values: readonly StoredValue[];
   readonly handlers: readonly StoredHandler[];
-  readonly copyOf: string | undefined;
 }
 
 /** What one task did to a path. */
@@ -65,6 +67,10 @@ export interface History {
   /** By key, oldest first. Also has the tasks that left their value unchanged. */
   readonly values: ReadonlyMap<string, readonly ValueEdit[]>;
   readonly isComplete: boolean;
+  /** Describes the tasks that changed files without a record. */
+  readonly unrecorded: readonly string[];
+  /** The paths of the tasks with `secret: true`. The trash gets no copy of them. */
+  readonly secretPaths: readonly string[];
 }
 
 /** @param attempts oldest first */
@@ -86,6 +92,12 @@ export function historyOf(store: string, attempts: readonly Records[]): History 
       ({ key }) => key,
     ),
     isComplete: attempts.every(({ isComplete }) => isComplete),
+    unrecorded: entries.flatMap(
+      ({ about }) => about.unrecorded ?? about.lost.filter((text) => MASKED_PATH.test(text)),
+    ),
+    secretPaths: attempts
+      .flatMap(({ run, entries }) => (run.version < 3 ? [] : entries.flatMap(({ lists }) => lists.flat())))
+      .flatMap((item) => (/^s/i.test(item) ? item.slice(1) : [])),
   };
 }
 
@@ -113,7 +125,6 @@ function tasksOf(entry: RecordedEntry, at: number): readonly TaskRecord[] {
     list: entry.lists[index] ?? [],
     values: values.filter(({ key }) => task.values.includes(key)),
     handlers: handlers.filter(({ name }) => task.handlers.includes(name)),
-    copyOf: task.copyOf,
   }));
 }
 

@@ -15,7 +15,9 @@ export function missedRestarts(plans: readonly Plan[]): readonly string[] {
       (!repeated.has(name) && hasRestoredFiles(plans.slice(0, index)));
     return history.entries
       .flatMap(({ about }) => about.repeats)
-      .flatMap(({ name, isCommand }) => (!isCommand && isMissed(name) ? name : []));
+      .flatMap(({ name, isCommand, script = '' }) =>
+        (!isCommand || /restart|reload|kill/.test(script)) && isMissed(name) ? name : [],
+      );
   });
   return [...new Set(names)].map(
     (name) => `"${name}": the service may use restored files of another user, so run it yourself`,

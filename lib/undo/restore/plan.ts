@@ -1,13 +1,12 @@
 // Decides before the first change what is restored on a host, and what stays.
+import { buildOutputOf } from './build-output.ts';
 import type { Current } from './current.ts';
 import { type Difference, differencesOf } from './differences.ts';
 import type { History } from './history.ts';
 import { referencedObjectsStay } from './rules/clones.ts';
 import {
-  handlersAreRecorded,
   linksHaveTargets,
   linkTargetsStay,
-  movedSecretsStay,
   recordsAreComplete,
   replacementsStay,
   wholeDirectories,
@@ -25,6 +24,7 @@ export interface Plan {
   readonly restored: readonly Difference[];
   /** What stays, with the reason. */
   readonly kept: ReadonlyMap<Difference, string>;
+  readonly buildOutput: ReturnType<typeof buildOutputOf>;
 }
 
 /** What a plan depends on, apart from the records and the host's state. */
@@ -36,10 +36,8 @@ export interface PlanOptions extends Pick<Draft, 'removedElsewhere'> {
 
 /** `force` skips these rules. */
 const CONSISTENCY = [
-  movedSecretsStay,
   replacementsStay,
   recordsAreComplete,
-  handlersAreRecorded,
   wholeTasks,
   wholeHandlers,
   wholeDirectories,
@@ -62,7 +60,8 @@ export function planOf(
   current: Current,
   { force, removedElsewhere, excluded }: PlanOptions,
 ): Plan {
-  const all = differencesOf(history, current);
+  const buildOutput = buildOutputOf(history, current, force);
+  const all = differencesOf(history, current).filter(({ name }) => !buildOutput.paths.has(name));
   const kept = new Map(
     all.flatMap((each) => {
       const reason = each.obstacle ?? excluded?.get(each.name);
@@ -83,5 +82,5 @@ export function planOf(
       }
     }
   }
-  return { history, current, restored: open(), kept };
+  return { history, current, restored: open(), kept, buildOutput };
 }

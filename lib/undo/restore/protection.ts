@@ -36,7 +36,7 @@ function canAffectLogin({ paths, values, handlers }: Action): boolean {
 }
 
 /** Whether a restart task is repeated although only some of the files before it are restored. */
-function restartsWithMixedFiles({ restored, kept, history }: Plan): boolean {
+export function restartsWithMixedFiles({ restored, kept, history }: Plan): boolean {
   const files = pathsIn([...kept.keys()]).filter(({ now }) => typeOf(now) !== 'directory');
   return [restored, files].every((some) => some.some((each) => repeatsAfter(each, history).length > 0));
 }

@@ -1,5 +1,6 @@
 // The facts that read the records of a host.
 import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
+import { runRedactor } from '../../util/secrets/redact.ts';
 import { sh } from '../../util/sh.ts';
 import { type About, FORMAT, type StoredRun } from '../store/format.ts';
 import { STORE } from '../store/location.ts';
@@ -64,13 +65,14 @@ printf '%s\n' "$store" "$(cat /proc/sys/kernel/random/boot_id 2>/dev/null) $(sta
 /** @throws Error for records of a later format */
 export function recordsFact(store: string, run: StoredRun): Fact<Records> {
   const { id, version } = run;
-  if (version !== 1 && version !== FORMAT)
+  if (![1, 2, FORMAT].includes(version))
     throw new Error(
       `the records of ${id} have format ${version}, but this ts-play reads up to ${FORMAT}: upgrade it`,
     );
   const directory = `${store}/${id}`;
   return defineFact({
     name: 'records of a run',
+    isPrivate: true,
     script: sh`cd ${directory} || exit
 find . ! -type d
 [ ! -f index ] || while read -r e; do
@@ -84,6 +86,7 @@ done <index`,
         .split(/\n+== /);
       const files = listing.split('\n').map((file) => `${directory}${file.slice(1)}`);
       const entries = parts.map((part) => parseEntry(directory, part, version));
+      for (const secret of entries.flatMap(({ about }) => about.masked ?? [])) runRedactor().learn(secret);
       return { run, entries, files, isComplete: !files.includes(`${directory}/incomplete`) };
     },
   });

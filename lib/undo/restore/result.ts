@@ -31,7 +31,7 @@ export interface UndoResult {
 
 /** @param after the state after the rollback; without it, the result is predicted */
 export function resultOf(host: string, plan: Plan, after?: Current): UndoResult {
-  const { history, kept } = plan;
+  const { history, kept, buildOutput } = plan;
   const reasons = new Map([...kept].map(([{ name }, reason]) => [name, reason]));
   const left = new Set((after ? differencesOf(history, after) : [...kept.keys()]).map(({ name }) => name));
   const restored = plan.restored.filter(({ name }) => !left.has(name));
@@ -42,16 +42,22 @@ export function resultOf(host: string, plan: Plan, after?: Current): UndoResult 
   const remaining = [
     ...[...reasons].flatMap(([name, reason]) => (left.has(name) ? `${name}: ${reason}` : [])),
     ...[...left].flatMap((name) =>
-      reasons.has(name) ? [] : `${name}: it still differs from its state before the run`,
+      reasons.has(name) || buildOutput.paths.has(name)
+        ? []
+        : `${name}: it still differs from its state before the run`,
     ),
-    ...new Set(skipped.map(({ name }) => `"${name}": it contains a secret, so run it yourself`)),
+    ...new Set(skipped.map(({ name }) => `"${name}": its script was not recorded, so run it yourself`)),
     ...pending.map(({ name }) => `"${name}": ${COMMAND_FAILED}`),
+    ...history.unrecorded.map((task) => `${task}: its files have no record, so restore them yourself`),
     ...(history.isComplete
       ? []
       : ['further changes: their records were too large, or the disk was nearly full']),
   ];
   const irreversible = [
-    ...new Set(history.entries.flatMap(({ about }) => about.lost)),
+    ...new Set(
+      history.entries.flatMap(({ about }) => about.lost).filter((text) => !history.unrecorded.includes(text)),
+    ),
+    ...buildOutput.descriptions,
     ...obsolete.map(({ name }) => `"${name}": it failed, and names a path that undo removed`),
     ...lostHardLinks(plan),
   ];
@@ -74,12 +80,12 @@ export function sumOf(results: readonly UndoResult[]): Omit<UndoResult, 'host'> 
   };
 }
 
-/** `3 restored, 1 remaining, 2 not covered by undo`. */
-export function describeResults(results: readonly UndoResult[], check: boolean): string {
+/** `3 restored, 1 remaining, 2 not covered by undo`. @param hasFailed whether more may remain than the results show */
+export function describeResults(results: readonly UndoResult[], check: boolean, hasFailed = false): string {
   const { restored, remaining, irreversible } = sumOf(results);
   return [
     `${restored} ${check ? 'to restore' : 'restored'}`,
-    `${remaining.length} remaining`,
+    ...(hasFailed && remaining.length === 0 ? [] : [`${remaining.length} remaining`]),
     ...(irreversible.length > 0 ? [`${irreversible.length} not covered by undo`] : []),
   ].join(', ');
 }
@@ -92,7 +98,7 @@ export function failureOf({ remaining }: UndoResult, plans: readonly Plan[]): Pl
       kind: 'failed',
       what: `undo could not roll back ${remaining.length === 1 ? 'one change' : `${remaining.length} changes`}`,
       why: [...remaining.slice(0, MAX_LINES), ...(more > 0 ? [`and ${more} more`] : [])].join('\n'),
-      next: `compare by hand: the old files are in ${plans.map(({ history }) => `${history.store}/${history.id}`).join(' and ')}`,
+      next: `compare by hand: any saved copies are in ${plans.map(({ history }) => `${history.store}/${history.id}`).join(' and ')}`,
     });
   if (plans.some(({ history }) => hasChanges(history))) return undefined;
   const entries = plans.flatMap(({ history }) => history.entries);

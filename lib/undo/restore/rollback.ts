@@ -6,14 +6,14 @@ import { sh } from '../../util/sh.ts';
 import type { StoredRun } from '../store/format.ts';
 import { customStore } from '../store/location.ts';
 import { actionsOf, changesOf } from './actions.ts';
-import type { Attempt } from './attempts.ts';
+import { type Attempt, idsOf } from './attempts.ts';
 import { currentFact } from './current.ts';
 import { excludedHostsError, sharedWithExcluded } from './excluded-hosts.ts';
 import { isRemovedWithoutCopy } from './history.ts';
 import type { UndoOptions, UndoProposal } from './options.ts';
 import { missedRestarts } from './other-users.ts';
 import { type Plan, planOf } from './plan.ts';
-import { timerSeconds } from './protection.ts';
+import { restartsWithMixedFiles, timerSeconds } from './protection.ts';
 import { describeResults, failureOf, resultOf, sumOf, type UndoResult } from './result.ts';
 import { type Account, type Context, historyIn, loadAccounts, runsToUndo } from './survey.ts';
 import { tasksOf } from './tasks.ts';
@@ -41,7 +41,7 @@ export class Rollback {
 
   async load(target: number, context: Context): Promise<readonly Account[]> {
     const { id, store } = this.#options;
-    const ids = [id ?? [], ...this.#attempts.map(({ places }) => places[0]?.id ?? [])].flat();
+    const ids = [id ?? [], ...this.#attempts.map(({ places }) => idsOf(places))].flat();
     for (const { name } of context.hosts) this.#selected.add(name);
     const accounts = await loadAccounts(context, customStore(store), ids);
     this.#accounts.set(target, accounts);
@@ -76,12 +76,13 @@ export class Rollback {
     for (const run of runs) {
       if (run.guard !== undefined && !(force && run.isOwnGuard)) throw guardError(run);
       if (run.guard !== undefined) warn(`undo skips ${run.guard} of ${run.playbook}`);
-      if (id !== undefined && run.id !== id)
+      if (this.#attempts[0]?.places.every((place) => place.id !== run.id))
         warn(`undo includes the earlier run of ${run.playbook} at ${run.since}`);
     }
-    const resumed = this.#attempts.filter(({ relation }) => relation === 'resumed');
-    if (resumed.some(({ places }) => !runs.some((run) => run.id === places[0]?.id)))
-      warn('the hosts have no records of an earlier part of this resumed run, so its changes stay');
+    if (context.hosts.length > 1 && runs.some(({ isRolling }) => isRolling))
+      warn(
+        'undo ignores serial and restores the files of all hosts at once: use --limit for one host at a time',
+      );
     this.#runs = runs;
   }
 
@@ -90,6 +91,8 @@ export class Rollback {
     const shared = sharedWithExcluded([...this.#accounts.values()].flat(), runs, excluded);
     if (shared.length > 0 && !this.#options.force) throw excludedHostsError(shared);
     for (const text of shared) warn(text);
+    if (excluded.size > 0 && runs.some(({ version }) => version === 1))
+      warn('these records name no hosts, so undo includes all inventory names of each selected machine');
   }
 
   /** The accounts of a host that have something to roll back. */
@@ -116,6 +119,9 @@ export class Rollback {
     const planAll = async () =>
       new Map((await Promise.all(accounts.map((each) => this.#plan(each, context)))).flat());
     const plans = await planAll();
+    for (const [{ host }, plan] of plans)
+      if (restartsWithMixedFiles(plan))
+        context.warn(`${host}: undo repeats a restart with a mix of old and new files`);
     if (
       !approve ||
       !run ||
@@ -180,7 +186,11 @@ export class Rollback {
     if (finished.length < accounts.length) return undefined;
     const plans = [...this.#results].flatMap(([each, own]) => (each.host === host ? own.plan : []));
     const sum = sumOf(finished.map((each) => each.result));
-    const data = { host, ...sum, remaining: [...sum.remaining, ...missedRestarts(plans)] };
+    const places = this.#attempts.flatMap(({ places, relation }) => (relation === 'previous' ? [] : places));
+    const expired = idsOf(places.filter((place) => place.host === host))
+      .filter((id) => !accounts.some(({ records }) => records.has(id)))
+      .map((id) => `the part ${id} of this run: its records have expired, or were never written`);
+    const data = { host, ...sum, remaining: [...sum.remaining, ...missedRestarts(plans), ...expired] };
     const saved = data.trash.map((directory) => `; the replaced files are in ${directory}`).join('');
     if (!isRepeated)
       context.report({
@@ -188,7 +198,11 @@ export class Rollback {
         text: `${host}: ${describeResults([data], context.check)}${saved}`,
         data,
       });
-    return failureOf(data, plans);
+    // A build on the controller belongs to the deployment on the other hosts.
+    return failureOf(
+      data,
+      host === 'localhost' && this.#selected.size > 1 && data.remaining.length === 0 ? [] : plans,
+    );
   }
 }
 

@@ -6,12 +6,13 @@ import { renameOver } from '../../model/rename.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { defineRestoreAcl } from '../store/acls.ts';
 import type { StoredHandler } from '../store/format.ts';
-import { PRIVATE_KEY } from '../store/secrets.ts';
+import { BACKUP_SUFFIX } from '../store/snapshot.ts';
 
-/** Defines `save` and `discard` for the entered path. Both fail, and leave the file, unless its content is in `$trash` or is a secret. */
+/** Defines `save` and `discard` for the entered path. Both fail, and leave the file, unless its content is in `$trash` or it is in `$secret_paths`. */
 const defineTrash = sh`open_trash() { [ -e "\${trash%/*}/done" ] || { mkdir -p -m 700 "\${trash%/*}" && true >"\${trash%/*}/done"; }; }
 needs_saving() {
-  [ -L "$name" ] || { [ -f "$name" ] && ! is_secret "$path" && ! grep -qs ${PRIVATE_KEY} "$name"; }
+  for secret in $secret_paths; do case $path in "$secret" | "$secret"/* | "$secret"${BACKUP_SUFFIX}) return 1 ;; esac; done
+  [ -L "$name" ] || [ -f "$name" ]
 }
 to_trash() {
   saved=$trash$path
@@ -50,7 +51,10 @@ replace() {
   if [ -f "$1" ] && [ ! -L "$1" ] && [ -f "$name" ] && [ ! -L "$name" ]; then
     [ -n "\${apart-}" ] || ! cmp -s "$1" "$name" 2>/dev/null || return 0
     if needs_same_inode "$@"; then
-      save && cat "$1" >"$name" || return
+      save || return
+      # The old content may be more private than the current content.
+      [ "$(stat -c %a:%g "$1")" = "$(stat -c %a:%g "$name")" ] || chmod go= "$name" 2>/dev/null || :
+      cat "$1" >"$name" || return
       # A file without a checksum is compared by size and time. Only its owner can set the time.
       touch -r "$1" "$name" 2>/dev/null || :
       return 0
@@ -90,6 +94,10 @@ restore() {
     discard || return
     ${newPath(sh`"$name"`, sh`mkdir -m 700 "$name" || return`)}
     restore_acl || return
+    if [ -s "\${acls-}" ] && grep -qFx "$path" "$acls"; then
+      printf 'warning: %s is restored without its ACL and group permissions, because getfacl was missing\n' "$path" >&2
+      failed=1; set -- "$1" "$(printf %x $((0x$2 & ~070)))" "$3" "$4"
+    fi
   fi
   [ -e "$name" ] || [ -L "$name" ] || return 0
   found=$(stat -c %f:%u:%g "$name")

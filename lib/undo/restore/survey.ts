@@ -2,7 +2,7 @@
 import type { StepContext } from '../../model/step.ts';
 import { PlayError } from '../../util/errors.ts';
 import type { StoredRun } from '../store/format.ts';
-import { type Attempt, chooseAttempts } from './attempts.ts';
+import { type Attempt, idsOf } from './attempts.ts';
 import { type History, hasChanges, historyOf } from './history.ts';
 import { type Records, recordsFact, type Store, storeFact } from './read.ts';
 
@@ -71,18 +71,13 @@ export function runsToUndo(
       accounts.map(({ store }) => store),
       id,
     );
-  if (attempts.length < 2) return [...loaded.values()];
-  const runOf = ({ places }: Attempt) => loaded.get(places[0]?.id ?? '') ?? [];
-  const chosen = chooseAttempts(attempts, (attempt) => {
-    const histories = accounts.map(
-      (account) => [account.host, historyIn(account, [runOf(attempt)].flat())] as const,
-    );
-    return {
-      paths: histories.flatMap(([host, { paths }]) => paths.map(({ path }) => `${host}:${path}`)),
-      hasChanges: histories.some(([, history]) => hasChanges(history)),
-    };
-  });
-  return chosen.flatMap(runOf);
+  if (attempts.length === 0) return [...loaded.values()];
+  const runs: StoredRun[] = [];
+  for (const { places, relation } of attempts) {
+    if (relation === 'previous' && accounts.some((account) => hasChanges(historyIn(account, runs)))) break;
+    runs.push(...idsOf(places).flatMap((each) => loaded.get(each) ?? []));
+  }
+  return runs;
 }
 
 /** @param runs newest first */

@@ -10,7 +10,6 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { randomId } from '../record/entry.ts';
 import type { StoredHandler } from '../store/format.ts';
 import { inRunOrder } from '../store/handler-order.ts';
-import { readSecrets } from '../store/secrets.ts';
 import { LISTS } from '../store/snapshot.ts';
 import { type Action, changesOf, pathCalls, valueCall } from './actions.ts';
 import { commandScript } from './commands.ts';
@@ -92,17 +91,13 @@ function actionTask(action: Action, script: Script, notify: readonly Handler[]):
 }
 
 function actionScript({ paths, values }: Action, history: History, trash: string): Script {
-  const secretTrees = history.entries.flatMap(({ lists }) =>
-    lists.flat().filter((item) => item.startsWith('S')),
-  );
   return lines(
     sh`store=${history.store} trash=${trash}/files progress=${progressFile(history)}`,
     defineRestore(history.id),
     // The list settings must not reach the scripts of values.
     sh`(`,
     LISTS,
-    readSecrets,
-    sh`secret_trees=${secretTrees.map((item) => item.slice(1)).join('\n')}
+    sh`secret_paths=${history.secretPaths.join('\n')}
 [ ! -f "$progress" ] || for p in $(cat "$progress"); do ! enter "$p" 2>/dev/null || rm -rf "$staging"; done`,
     ...pathCalls(paths),
     reloadUnits,

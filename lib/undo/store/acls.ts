@@ -2,9 +2,10 @@
 import { sh } from '../../util/sh.ts';
 
 /** Writes `$e.acls` for the directories in the last snapshot. */
-export const recordAcls = sh`if command -v getfacl >/dev/null; then
-  for p in $(pick c s); do [ ! -d "$p" ] || [ -L "$p" ] || printf '%s\n' "$p"; done | getfacl -pnsE - >"$e.acls" || :
-fi`;
+export const recordAcls = sh`directories=$(for p in $(pick c s); do [ ! -d "$p" ] || [ -L "$p" ] || printf '%s\n' "$p"; done)
+# shellcheck disable=SC2012,SC2086
+[ -z "$directories" ] || if command -v getfacl >/dev/null; then getfacl -pnsE $directories || :
+else ls -ldn $directories | sed -n 's|^d.........+[^/]*||p'; fi >"$e.acls"`;
 
 /** Defines `restore_acl`, which replaces the inherited ACL of the entered, newly created directory with its ACL in the file `$acls`. */
 export const defineRestoreAcl = sh`restore_acl() {

@@ -1,21 +1,20 @@
 // The records of a user are in one private directory on the host, the store:
-//   secrets               the paths, and the keys of the values, to which ts-play has written a secret
 //   RUN/run               a line of JSON: StoredRun
 //   RUN/index             the names of the entries, oldest first; an entry is one batch of changes
 //   RUN/ENTRY.about       a line of JSON: About
 //   RUN/ENTRY.list        the physical paths, each after its Scope; a line `#` ends the paths of a task
 //   RUN/ENTRY.before      a snapshot before the changes, and ENTRY.after a snapshot afterwards
 //   RUN/ENTRY.old/PATH    the old files, and ENTRY.KEY the old values
-//   RUN/ENTRY.acls        the old ACLs of directories, if the host has getfacl
+//   RUN/ENTRY.acls        the old ACLs of directories, or without getfacl only their paths
 //   RUN/failed-KEY        marks a command that failed when undo repeated it
 //   confirm-ID/           the entries and the timer of a pending `confirmed`
 //   trash-ID/NAME/PATH    the files that a rollback removed or overwrote, and NAME.KEY the values
 
-/** Format 1 has neither `#` lines nor `tasks`; see restore/format-1.ts. */
-export const FORMAT = 2;
+/** Format 1 has neither `#` lines nor `tasks`; see restore/format-1.ts. Formats 1 and 2 omit all copies and scripts with a secret. */
+export const FORMAT = 3;
 
 /**
- * How much of a path is recorded. `a`: type, owner and mode. `c`: also a checksum and a copy. `s`: a secret, which gets neither.
+ * How much of a path is recorded. `a`: type, owner and mode. `c`: also a checksum and a copy. `s`: neither, for `secret: true`.
  * A capital letter includes everything below the path. `b`: the backup files next to the path.
  */
 export type Scope = 'a' | 'c' | 's' | 'A' | 'C' | 'S' | 'b';
@@ -39,7 +38,7 @@ export interface StoredRun {
 /** A handler, or a task that a rollback repeats like a handler. */
 export interface StoredHandler {
   readonly name: string;
-  /** Missing if it contains a secret. */
+  /** May be missing in formats 1 and 2. */
   readonly script?: string | undefined;
   readonly timeLimit?: number | undefined;
   readonly oneAtATime?: string | undefined;
@@ -54,7 +53,7 @@ export interface StoredHandler {
 export interface StoredValue {
   readonly key: string;
   readonly name: string;
-  /** Both scripts are missing if the value contains a secret. */
+  /** Both scripts may be missing in formats 1 and 2. */
   readonly read?: string;
   readonly restore?: string;
 }
@@ -64,11 +63,9 @@ export interface StoredTask {
   readonly values: readonly string[];
   /** The names of the handlers that it notifies. */
   readonly handlers: readonly string[];
-  /** The file on the host that it copied. */
-  readonly copyOf?: string | undefined;
 }
 
-/** The file `ENTRY.about`. It contains no secret. */
+/** The file `ENTRY.about`. */
 export interface About {
   /** The inventory name under which the host was changed. Missing in format 1. */
   readonly host?: string | undefined;
@@ -86,4 +83,10 @@ export interface About {
   readonly isConfirmed: boolean;
   /** Describes the changes that undo does not cover. */
   readonly lost: readonly string[];
+  /** Describes the tasks that changed files without a record. */
+  readonly unrecorded?: readonly string[];
+  /** The secrets in these names and scripts. Undo does not load the playbook, so it learns here what to mask. */
+  readonly masked?: readonly string[];
+  /** Whether a task wrote a secret, so that undo must not print values or link targets. */
+  readonly hidesStates?: boolean;
 }

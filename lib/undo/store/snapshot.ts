@@ -1,7 +1,9 @@
 // Reads the state of many paths with a few programs. All paths are physical: no directory above them is a link.
 import { type Script, sh } from '../../util/sh.ts';
-import { BACKUP_SUFFIX } from './secrets.ts';
 import { BOUNDS } from './store.ts';
+
+/** The pattern of what `backup: true` appends to a name. */
+export const BACKUP_SUFFIX = sh`.[0-9]???????-?????[0-9]~*`;
 
 /** Lists have one item a line, and are split without patterns. */
 export const LISTS = sh`nl='
@@ -13,7 +15,7 @@ IFS=$nl; set -f`;
  * `SCOPE:MODE:UID:GID:SIZE:TIME [#LINKS#INODE] PATH` for what exists, `link PATH` and then `to TARGET`, `SHA256  PATH`, and `! PATH` for a
  * directory that can't be listed. The line `resolves` follows a link whose target exists.
  * It sets `$items` to all that exists, and `$files` to the files with a checksum.
- * Files for which `is_secret` succeeds get no checksum. `managed` filters the paths below a directory.
+ * `managed` filters the paths below a directory.
  */
 export const defineSnapshot = sh`managed() { head -n ${BOUNDS.paths + 1}; }
 backups() { set +f; for p in "$1"${BACKUP_SUFFIX}; do [ ! -f "$p" ] || printf 's%s\n' "$p"; done; set -f; }
@@ -33,13 +35,7 @@ expand() {
   done
 }
 pick() { for item in $items; do case $item in "$1"* | "$2"*) printf '%s\n' "\${item#?}" ;; esac; done; }
-hashed() {
-  for item in $items; do
-    p=\${item#c}
-    [ "$p" != "$item" ] && [ -f "$p" ] && [ ! -L "$p" ] && [ -r "$p" ] || continue
-    is_secret "$p" || printf '%s\n' "$p"
-  done
-}
+hashed() { for p in $(pick c c); do [ ! -f "$p" ] || [ -L "$p" ] || [ ! -r "$p" ] || printf '%s\n' "$p"; done; }
 # shellcheck disable=SC2046,SC2086
 snapshot() {
   items= files=
@@ -58,16 +54,15 @@ snapshot() {
 
 /**
  * Defines `value KEY CODE [FILE]`. It prints `value KEY SHA256 TEXT`, and writes the whole value to the file. The text is there
- * only if it is short.
+ * only if it is short and simple.
  */
 export const defineValue = sh`value() {
-  ! is_secret "$1" || return 0
   text=$(printf %s "$2" | timeout 30 sh -c 'eval "$(cat)"' 2>/dev/null && echo .) || return
   text=\${text%.}
   [ \${#text} -le 1048576 ] || return
   [ $# = 2 ] || printf %s "$text" >"$3" || return
   sum=$(printf %s "$text" | sha256sum) text=\${text%"$nl"}
-  case $text in *"$nl"* | ?????????????????????????*) text= ;; esac
+  case $text in *[!A-Za-z0-9.[:blank:]_-]* | ?????????????????????????*) text= ;; esac
   printf 'value %s %s %s\n' "$1" "\${sum%% *}" "$text"
 }`;
 

@@ -57,11 +57,18 @@ umask 077`,
   );
 }
 
+/** Prints the files that recorded tasks wrote after a file of the store was written. Needs `$store` and the list settings. */
+export function writtenAfter(file: Script): Script {
+  return sh`for p in $(find "$store" -maxdepth 2 -name '*.list' -newer ${file} -exec sed -n 's/^[csCS]//p' {} + 2>/dev/null); do
+  [ ! -f "$p" ] || [ ${file} -nt "$p" ] || printf '%s\n' "$p"
+done`;
+}
+
 /** Defines `erase PATH…`. Copies of directories may be read-only. */
 export const defineErase = sh`erase() { rm -rf -- "$@" 2>/dev/null || { chmod -R u+rwX -- "$@"; rm -rf -- "$@"; }; }`;
 
 /**
- * Makes room for one more run. A run that has kept nothing stays only until the next one. The user may have chosen a directory that has
+ * Makes room for one more run. Runs that have kept nothing are counted separately. The user may have chosen a directory that has
  * other things. Skips `$run`, which another inventory name of the same machine may have just created.
  */
 export const prune = sh`set +f
@@ -69,12 +76,12 @@ is_ours() { set -- "\${1##*/}"; set -- "\${1#trash-}"; case \${1#confirm-} in *[
 for each in $(find "$store" -mindepth 2 -maxdepth 2 '(' -name run -o -name 'done' ')' -mtime +${BOUNDS.days - 1}); do
   ! is_ours "\${each%/*}" || erase "\${each%/*}"
 done
-count=0 total=0
+count=0 empty=0 total=0
 # shellcheck disable=SC2045
 for each in $(ls -td "$store"/*/run); do
   each=\${each%/run} used=0
   is_ours "$each" && [ "$each" != "\${run-}" ] || continue
-  [ -e "$each/kept" ] || { erase "$each"; continue; }
+  [ -e "$each/kept" ] || { [ $((empty += 1)) -lt ${BOUNDS.runs} ] || erase "$each"; continue; }
   read -r used <"$each/used"
   count=$((count + 1)) total=$((total + \${used:-0}))
   [ "$count" -lt ${BOUNDS.runs} ] && [ "$total" -le ${BOUNDS.store - BOUNDS.run} ] || erase "$each"

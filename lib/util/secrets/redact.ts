@@ -33,8 +33,8 @@ export class Redactor {
     for (const spelling of spellings(value)) this.#addSpelling(spelling);
   }
 
-  /** The text with every secret replaced with `***`. @param masked receives the replaced strings */
-  clean(text: string, masked?: Set<string>): string {
+  /** The text with every secret replaced with `***`. @param onMatch receives the replaced strings */
+  clean(text: string, onMatch?: (spelling: string) => void): string {
     if (this.#known.size === 0) return text;
     let cleaned = '';
     let end = 0;
@@ -47,7 +47,7 @@ export class Redactor {
         text.startsWith(value, at),
       );
       if (found === undefined) continue;
-      masked?.add(found);
+      onMatch?.(found);
       // Secrets that overlap are one.
       if (at >= end) cleaned += `${text.slice(end, at)}***`;
       end = Math.max(end, at + found.length);
@@ -55,7 +55,7 @@ export class Redactor {
     const long = end === 0 ? text : cleaned + text.slice(end);
     if (this.#short.size === 0) return long;
     return long.replaceAll(this.#pattern(), (found) => {
-      masked?.add(found);
+      onMatch?.(found);
       return '***';
     });
   }

@@ -60,14 +60,16 @@ export function describeUsers(): void {
       ['plain', 'root'],
       ['root', 'plain'],
     ] as const)
-      it(`keep no secret that ${writer} wrote and ${remover} removed`, async () => {
+      it(`keep a private copy of a secret that ${writer} wrote and ${remover} removed`, async () => {
         const token = file({ path: `/srv/zz/d/${writer}`, content: secret('hunter-1'), owner: 'plain' });
         await recorded([token], await loginAs(writer));
         await recorded(
           [directory({ path: '/srv/zz/d', state: 'absent', recurse: true })],
           await loginAs(remover),
         );
-        assert.equal(await on(HOST, 'grep -rl hunter /var/lib/ts-play ~plain/.local || :'), '');
+        assert.equal(await on(HOST, "su ops -c 'grep -rls hunter /var/lib/ts-play ~plain/.local' || :"), '');
+        await undo(await loginAs(remover));
+        assert.equal(await on(HOST, `cat /srv/zz/d/${writer}`), 'hunter-1');
       });
 
     it("show how to reach root's records with another login", async () => {

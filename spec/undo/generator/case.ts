@@ -1,7 +1,17 @@
 // Runs one generated playbook and its rollback, and observes the files from outside.
+import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
-import { action, confirmed, file, PlayError, type RunEvent, sh, type Task } from '../../../lib/index.ts';
+import {
+  action,
+  confirmed,
+  file,
+  type Play,
+  PlayError,
+  type RunEvent,
+  sh,
+  type Task,
+} from '../../../lib/index.ts';
 import { resumeRun, runRequest, undoRun } from '../../../lib/request/index.ts';
 import { fakeSystemd } from '../service.ts';
 import { asNobody, busyBox, IS_ROOT, type Replacements, rewriting, type World } from '../world.ts';
@@ -9,8 +19,7 @@ import { changedPaths, type Files, readFiles } from './files.ts';
 import type { Observation } from './guarantees.ts';
 import { type Pick, picker } from './random.ts';
 import { FOR_CONFIRMED, FOR_UNDO, LOW_LIMITS, type Scenario } from './scenarios.ts';
-
-const INVENTORY = { all: { hosts: { here: { ansible_connection: 'local' } } } };
+import { VAULT, writeInventory } from './vault.ts';
 
 /** The circumstances of a case. Without root, the spec can neither switch the user nor mount a small disk. */
 export function variantOf(seed: number) {
@@ -30,7 +39,25 @@ export function variantOf(seed: number) {
     pick(run === 'confirmed' ? FOR_CONFIRMED : FOR_UNDO),
   );
   const host = pick(['GNU', 'GNU', 'no root', 'BusyBox'] as const);
-  return { run, trouble: run === 'confirmed' ? 'none' : trouble, generators, host };
+  return {
+    run,
+    trouble: run === 'confirmed' ? 'none' : trouble,
+    generators,
+    host,
+    isEncrypted: pick([true, true, false]),
+  };
+}
+
+/** The play reads every variable of the vault, so that the run masks all its words. */
+function playOf(name: string, tasks: readonly Task[]): Play {
+  return {
+    name,
+    hosts: 'all',
+    tasks({ vars }) {
+      for (const [key, value] of Object.entries(VAULT)) assert.equal(vars[key], value);
+      return tasks;
+    },
+  };
 }
 
 export class Case {
@@ -42,18 +69,20 @@ export class Case {
   readonly #hasSmallDisk: boolean;
   readonly #replacements: Replacements;
   readonly #groups: (readonly string[])[] = [];
+  readonly #output: RunEvent[] = [];
+  #inventory = {};
 
-  constructor(world: World, seed: number) {
+  constructor(world: World, seed: number, variant = variantOf(seed)) {
     this.#world = world;
     this.#pick = picker(seed);
-    this.#variant = variantOf(seed);
+    this.#variant = variant;
     const { trouble, generators, host } = this.#variant;
     this.#journal = mkdtempSync(`${world.top}-runs-`);
     const mount = () => spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=4m,mode=700', 'tmpfs', world.top]);
     this.#hasSmallDisk = trouble.startsWith('full') && IS_ROOT && mount().status === 0;
     if (this.#hasSmallDisk) execFileSync('mkdir', [world.root]);
     this.#scenarios = generators.map((generate, i) => {
-      const name = `s${i}`;
+      const name = i === 0 ? VAULT.db_user : VAULT.env;
       return {
         name,
         ...generate({ pick: this.#pick, name, dir: world.at(name), aside: `${world.top}/${name}` }),
@@ -73,6 +102,7 @@ export class Case {
 
   async observe(): Promise<Observation> {
     const { run, trouble } = this.#variant;
+    this.#inventory = await writeInventory(`${this.#journal}/project`, this.#variant.isEncrypted);
     writeFileSync(this.#world.at('unrelated'), 'old');
     this.#inScenarios(({ given }) => given);
     const initial = this.#files();
@@ -86,6 +116,7 @@ export class Case {
       initial,
       after: this.#files(),
       groups: this.#groups,
+      output: this.#variant.isEncrypted ? JSON.stringify([this.#output, ...readFiles(this.#journal)]) : '',
       isForced: trouble === 'force',
       isLockedOut: this.#isLockedOut(),
       mayKeepAll: this.#hasSmallDisk || isKeyRequired,
@@ -108,7 +139,7 @@ export class Case {
     });
     await runRequest(this.#request(), {
       ...context,
-      playbook: { plays: [{ name: 'p', hosts: 'all', tasks }] },
+      playbook: { plays: [playOf('p', tasks)] },
     });
     return {
       before,
@@ -138,7 +169,7 @@ export class Case {
     const test = action({ title: 'test', run: sh`[ -e ${repaired} ]` });
     // A retry repeats all tasks, so only the tasks before the first scenario, which are idempotent, precede its failure.
     if (run !== 'whole') lists.splice(run === 'retried' ? 1 : this.#pick([...lists.keys()]) + 1, 0, [test]);
-    const playbook = { plays: lists.map((tasks, i) => ({ name: String(i), hosts: 'all', tasks })) };
+    const playbook = { plays: lists.map((tasks, i) => playOf(String(i), tasks)) };
     let last = this.#files();
     const { context } = this.#context(this.#meanwhile(), (event) => {
       if (event.type !== 'play-end') return;
@@ -155,7 +186,7 @@ export class Case {
   async #undo(replacements: Replacements) {
     const { events, context } = this.#context(replacements);
     const force = this.#variant.trouble === 'force';
-    const { exitCode } = await undoRun(undefined, { journal: this.#journal }, { ...context, force });
+    const { exitCode } = await undoRun(undefined, { journal: this.#journal, scripts: true }, { ...context, force });
     return { events, isSuccess: exitCode === 0 };
   }
 
@@ -167,7 +198,7 @@ export class Case {
   }
 
   #request() {
-    return { playbook: 'site', inventory: 'hosts', journal: this.#journal, undo: this.#world.store };
+    return { playbook: 'site', ...this.#inventory, journal: this.#journal, undo: this.#world.store };
   }
 
   #context(replacements: Replacements, listener?: (event: RunEvent) => void) {
@@ -179,9 +210,10 @@ export class Case {
     };
     const onEvent = (event: RunEvent) => {
       events.push(event);
+      this.#output.push(event);
       listener?.(event);
     };
-    return { events, context: { inventory: INVENTORY, connect, reporters: [{ onEvent, async end() {} }] } };
+    return { events, context: { connect, reporters: [{ onEvent, async end() {} }] } };
   }
 
   #meanwhile(): Replacements {

@@ -16,6 +16,8 @@ export interface Observation {
   /** The paths that one task changed, or tasks that share a handler. */
   readonly groups: readonly (readonly string[])[];
   readonly events: readonly RunEvent[];
+  /** The events and journals of all runs, if the vault is encrypted. */
+  readonly output: string;
   readonly isSuccess: boolean;
   readonly isForced: boolean;
   readonly isLockedOut: boolean;
@@ -28,6 +30,7 @@ type Check = (observation: Observation) => readonly (string | false | undefined)
 
 const isUpload = (path: string) => path.includes('/upload');
 const isSecret = (state: FileState | undefined) => state?.content?.includes('hunter') === true;
+const hasNoCopy = (state: FileState) => state.content?.includes('hunter-uncopied') === true;
 
 function remainingPaths({ initial, after, groups }: Observation): readonly string[] {
   return changedPaths(initial, after).filter((path) => !isUpload(path) && groups.flat().includes(path));
@@ -65,20 +68,28 @@ const nothingIsDestroyed: Check = ({ before, after, world }) => {
     const state = before.get(path);
     if (isUpload(path)) return `the application's ${path} was touched`;
     return (
-      state?.content && !isSecret(state) && !contents.has(state.content) && `the content of ${path} is gone`
+      state?.content && !hasNoCopy(state) && !contents.has(state.content) && `the content of ${path} is gone`
     );
   });
 };
 
-const noAccessIsWidened: Check = ({ before, after, world }) => {
+const noAccessIsWidened: Check = ({ initial, before, after, world, output }) => {
   const access = (files: Files, path: string) =>
     [path, dirname(path)].map((each) => `${files.get(each)?.mode} ${files.get(each)?.owner}`).join();
   return [
     ...[...after].map(
       ([path, state]) =>
-        isSecret(state) && access(before, path) !== access(after, path) && `${path} has other permissions`,
+        isSecret(state) &&
+        state.content !== initial.get(path)?.content &&
+        access(before, path) !== access(after, path) &&
+        `${path} has other permissions`,
     ),
-    ...[...readFiles(world.store)].map(([path, state]) => isSecret(state) && `${path} contains a secret`),
+    ...[...readFiles(world.store)].map(([path, state]) => hasNoCopy(state) && `${path} contains a secret`),
+    ...[...readFiles(world.store)].map(
+      ([path, { mode }]) => dirname(path) === world.store && (mode & 0o077) !== 0 && `${path} is not private`,
+    ),
+    output.includes('hunter') &&
+      `the output has a secret: ${output.slice(output.indexOf('hunter') - 200).slice(0, 250)}`,
   ];
 };
 

@@ -1,5 +1,6 @@
 // The parts of a generated playbook. Each has a directory of its own. Secrets contain `hunter`, and an application's files are named `upload*`.
 import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import {
   action,
   archive,
@@ -15,12 +16,14 @@ import {
   service,
   sh,
   type Task,
+  template,
   touch,
   tree,
 } from '../../../lib/index.ts';
 import { quote } from '../../../lib/util/sh.ts';
 import type { Replacements } from '../world.ts';
 import type { Pick } from './random.ts';
+import { VAULT } from './vault.ts';
 
 export interface Scenario {
   /** Shell code that creates the initial state, in the scenario's directory. */
@@ -161,10 +164,14 @@ function addedSecret({ pick, dir }: Place): Scenario {
     { path, mode: '0600' },
     { path: `${dir}/d`, mode: '0700' },
   ]);
+  const isUncopied = pick([true, false]);
   return {
     given: 'mkdir d; echo user=a >d/conf',
-    plays: separately(permissions(protect), line({ path, line: secret('password=hunter-1') })),
-    mayRemain: true,
+    plays: separately(
+      permissions(protect),
+      line({ path, line: secret(`password=hunter-${isUncopied ? 'uncopied' : 1}`), secret: isUncopied }),
+    ),
+    mayRemain: isUncopied,
   };
 }
 
@@ -196,7 +203,24 @@ function sharedHandler({ pick, dir, aside, name }: Place): Scenario {
     given: `echo old | tee conf key >${aside}.loaded`,
     plays: [files.map(([base, content]) => file({ path: `${dir}/${base}`, content }, { notify }))],
     later,
-    mayRemain: key !== 'key' || later !== ':',
+    mayRemain: later !== ':',
+  };
+}
+
+/** A template with a password replaces a hand-written file, and the handler has the password too. */
+export function webApplication({ pick, dir, aside, name }: Place): Scenario {
+  writeFileSync(`${aside}.j2`, '{{ db_user }}:{{ db_password }}@{{ env }}:{{ port }}');
+  const password = pick([VAULT.db_password, secret(VAULT.db_password)]);
+  const notify = { name: `restart ${name}`, script: sh`echo ${password}; cat ${dir}/conf >${aside}.loaded` };
+  return {
+    given: `echo ${pick(['manual', 'hunter-old'])} | tee conf >${aside}.loaded; echo 1 >app-1; ln -s app-1 current`,
+    plays: [
+      [
+        template({ path: `${dir}/conf`, source: `${aside}.j2` }, { notify }),
+        file({ path: `${dir}/app-2`, content: 'workshop' }, { notify }),
+        link({ path: `${dir}/current`, to: 'app-2' }, { notify }),
+      ],
+    ],
   };
 }
 
@@ -227,7 +251,14 @@ function loginKey({ pick, dir, aside }: Place): Scenario {
 type Generator = (place: Place) => Scenario;
 
 /** Their tasks can share one step, and so one `confirmed`. */
-export const FOR_CONFIRMED: readonly Generator[] = [release, clone, movedFile, addedSecret, sharedHandler];
+export const FOR_CONFIRMED: readonly Generator[] = [
+  release,
+  clone,
+  movedFile,
+  addedSecret,
+  sharedHandler,
+  webApplication,
+];
 export const FOR_UNDO: readonly Generator[] = [
   ...FOR_CONFIRMED,
   ...[

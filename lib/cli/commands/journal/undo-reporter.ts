@@ -28,7 +28,7 @@ export function undoReporter(options: ReporterOptions): Reporter {
       );
       const unknown = failed.filter((name) => !results.some(({ host }) => host === name)).length;
       const counts = [
-        results.length > 0 && describeResults(results, check),
+        results.length > 0 && describeResults(results, check, failed.length > 0),
         unknown > 0 && `no result from ${plural(unknown, 'host')}`,
         failed.length > unknown && `${plural(failed.length - unknown, 'host')} failed`,
       ];

@@ -4,6 +4,7 @@ import { openUndoing } from '../../../request/undo.ts';
 import { describeChange } from '../../../run/converge/outcome.ts';
 import type { UndoProposal } from '../../../undo/restore/options.ts';
 import { inputError } from '../../../util/errors.ts';
+import { withoutSecrets } from '../../../util/secrets/redact.ts';
 import { type AdHocFlags, withRunOptions } from '../../ad-hoc.ts';
 import type { CommandContext } from '../../context.ts';
 import { ask } from '../../process/ask.ts';
@@ -54,7 +55,7 @@ export function undoCommand({ args, exit }: CommandContext): Command {
         );
       let isUnasked = false;
       const approve = async (proposals: readonly UndoProposal[]) => {
-        writeErr(`${proposals.flatMap(linesOf).map(printable).join('\n')}\n`);
+        writeErr(`${proposals.flatMap(linesOf).map(withoutSecrets).map(printable).join('\n')}\n`);
         isUnasked = !process.stdin.isTTY || !process.stderr.isTTY;
         return !isUnasked && /^y(es)?$/i.test((await ask('Roll back? (y)es, (N)o: ')).trim());
       };

@@ -62,18 +62,13 @@ export const wholeDirectories = pathRule(({ kept, history }) => {
   };
 });
 
-export const handlersAreRecorded: Rule =
-  ({ history }) =>
-  (difference) => {
-    const secret = handlersAfter(difference, history).find(({ script }) => script === undefined);
-    return secret && `undo can't run "${secret.name}" afterwards, because it contains a secret`;
-  };
-
 /** A task without a record may have removed a file, or may share a handler. */
 export const recordsAreComplete: Rule =
   ({ history }) =>
   (difference) => {
     const isCreated = difference.kind === 'path' && !difference.original;
+    const [task] = history.unrecorded;
+    if (isCreated && task) return `${task} has no record, and may need it`;
     if (history.isComplete || !(isCreated || handlersAfter(difference, history).length > 0)) return undefined;
     return 'the records are incomplete, so it may belong to a change that stays';
   };
@@ -95,15 +90,6 @@ export const replacementsStay = pathRule(({ kept, removedElsewhere }) => {
     return source && `it may be the last copy of the old ${source}`;
   };
 });
-
-/** The trash keeps no secret, so a rollback would destroy it. */
-export const movedSecretsStay = pathRule(
-  ({ current }) =>
-    ({ path, isReplaced }) =>
-      isReplaced && current.lastCopies.has(path)
-        ? 'it may be the last copy of a secret: its source was removed or changed, and a rollback deletes it permanently'
-        : undefined,
-);
 
 /** Equal for files that may have the same content. Large and secret files have no checksum, so their size is compared. */
 function contentKey(node: Node | undefined): string | undefined {

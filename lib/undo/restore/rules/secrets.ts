@@ -1,13 +1,21 @@
-// A rollback gives no further user access to a secret, and does not delete the last backup of a secret.
-import { type Node, typeOf } from '../../store/parse-snapshot.ts';
+// Any content that was written under a stricter owner or mode may be secret, so a rollback gives no further user access to it.
+import { hasSameContent, type Node, typeOf } from '../../store/parse-snapshot.ts';
 import { withoutBackupSuffix } from '../history.ts';
-import { pathRule } from './rule.ts';
+import { pathRule, pathsIn } from './rule.ts';
 
-export const secretsStayPrivate = pathRule(({ current, restored }) => {
-  const staying = new Map([...current.secrets].filter(([path]) => !restored.get(path)?.isReplaced));
-  return ({ path, now, original, isReplaced }) => {
-    const exposed = !isReplaced && now && original && exposedSecret(path, now, original, staying);
-    return exposed ? `its old owner or mode would expose the secret in ${exposed}` : undefined;
+export const secretsStayPrivate = pathRule(({ current, restored, kept }) => {
+  const staying = new Map([...current.laterFiles].filter(([path]) => !restored.get(path)?.isReplaced));
+  for (const { path, now, isReplaced } of pathsIn(kept))
+    if (now && isReplaced && typeOf(now) === 'file') staying.set(path, modeOf(now));
+  return ({ path, now, original, final, isReplaced, tasks }) => {
+    if (isReplaced || !now || !original || !widensAccess(now, original)) return undefined;
+    const isNamed =
+      staying.has(path) || tasks.some(({ list }) => list.some((item) => item.slice(1) === path));
+    const isEdited = isNamed && !hasSameContent(now, original) && !hasSameContent(now, final);
+    const exposed = isEdited
+      ? path
+      : [...staying].find(([file, mode]) => file.startsWith(`${path}/`) && mode & 0o044)?.[0];
+    return exposed && `its old owner or mode would expose the new content of ${exposed}`;
   };
 });
 
@@ -19,26 +27,13 @@ export const backupsStayWithTheirFile = pathRule(({ kept }) => {
   };
 });
 
-/**
- * The secret file that other users could reach if a path got its old attributes; undefined if there is none.
- * @param secrets the files whose secret stays on the host, with their modes
- */
-function exposedSecret(
-  path: string,
-  now: Node,
-  old: Node,
-  secrets: ReadonlyMap<string, number>,
-): string | undefined {
-  const [from, to] = [Number.parseInt(now.mode, 16), Number.parseInt(old.mode, 16)];
-  const isDirectory = typeOf(now) === 'directory';
-  // Only the search permission of a directory gives access to its files.
-  const granted = to & (isDirectory ? 0o011 : 0o077);
+const modeOf = ({ mode }: Node) => Number.parseInt(mode, 16);
+
+function widensAccess(now: Node, old: Node): boolean {
+  // The search permission of a directory gives access to its files, and the read permission of a file to its content.
+  const bits = typeOf(now) === 'directory' ? 0o011 : 0o044;
+  const [from, to] = [modeOf(now) & bits, modeOf(old) & bits];
   const hasOtherUsers =
-    (now.uid !== old.uid && old.uid !== '0') || (now.gid !== old.gid && (granted & 0o070) !== 0);
-  if ((granted & ~from) === 0 && !hasOtherUsers) return undefined;
-  // The old owner and group had access to this same content before the run.
-  if (!isDirectory && now.stamp === old.stamp && (granted & ~from & 0o007) === 0) return undefined;
-  if (!isDirectory) return secrets.has(path) ? path : undefined;
-  if ((from & 0o011) === 0o011) return undefined;
-  return [...secrets].find(([file, mode]) => file.startsWith(`${path}/`) && (mode & 0o044) !== 0)?.[0];
+    (now.uid !== old.uid && old.uid !== '0') || (now.gid !== old.gid && (to & 0o070) !== 0);
+  return from !== bits && ((to & ~from) !== 0 || hasOtherUsers);
 }
