@@ -18,12 +18,10 @@ export const HOST_SPECS = JSON.parse(readFileSync(new URL('./host-specs.json', i
 
 /** What plain `npm test` runs. It must fit into ten minutes on a new machine with two cores. */
 const DEFAULT = ['lint', 'types', 'core', 'site'];
-/** The tests of these parts that it leaves to `npm test -- ci`. */
-export const NOT_DEFAULT = /^site\.ts on real hosts in operation /;
-const CI = ['lint', 'types', 'package', 'api', 'coverage', 'ci'];
+const CI = [...DEFAULT, 'scripts', 'package', 'api', 'coverage', 'ci'];
 /** The words that stand for several parts. @type {Readonly<Record<string, readonly string[]>>} */
 const GROUPS = { ci: CI, all: [...CI, 'rare'], rest: ['rest', 'rare', 'long', 'node'] };
-const OTHERS = ['all', 'specs', 'core', 'quick', 'e2e', 'life'];
+const OTHERS = ['all', 'specs', 'quick', 'e2e', 'life'];
 
 /**
  * @param {readonly string[]} words
@@ -57,6 +55,14 @@ export function chosenHostSpecs(parts, files) {
         ),
     ),
   );
+}
+
+/**
+ * Whether plain `npm test` runs this spec on real hosts.
+ * @param {string} file
+ */
+export function isDefault(file) {
+  return DEFAULT.includes(specName(file));
 }
 
 /**

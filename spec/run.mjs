@@ -7,7 +7,7 @@ import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { prepareClone } from '../lib/launch/setup.mjs';
 import { NODE_LINES, nodeLine } from './node-line.mjs';
-import { chosenHostSpecs, HOST_SPECS, isCore, isQuick, NOT_DEFAULT, partsOf } from './parts.mjs';
+import { chosenHostSpecs, HOST_SPECS, isCore, isDefault, isQuick, partsOf } from './parts.mjs';
 import { CHECKS, check, tool } from './runner/checks.mjs';
 import { needsHosts, root, specFiles, specName } from './runner/files.mjs';
 import { runOnLabs, whyNoHosts } from './runner/labs.mjs';
@@ -37,14 +37,7 @@ const results = progress?.read() ?? [];
 
 if (named.length > 0) results.push(...(await runMocha(named)));
 for (const [part, run] of Object.entries(CHECKS)) if (parts.includes(part)) results.push(...run());
-if (parts.includes('coverage'))
-  await Promise.all([runWithCoverage(), runAlongside(hostSpecs.filter(isLight))]);
-else if (parts.includes('specs')) await runWithoutHosts('specs');
-if (parts.includes('core'))
-  await Promise.all([
-    runWithoutHosts('core specs', isCore),
-    runAlongside(args.length === 0 ? hostSpecs : [], NOT_DEFAULT),
-  ]);
+await (parts.includes('coverage') ? withCoverage(runStages) : runStages());
 if (parts.includes('quick')) await runWithoutHosts(`quick specs on Node.js ${process.version}`, isQuick);
 await runOnHosts(hostSpecs.filter(isOpen));
 if (parts.includes('node')) runOnOtherNodes();
@@ -90,17 +83,26 @@ function record(result) {
  * @param {string} title
  * @param {(file: string) => boolean} isWanted
  */
-async function runWithoutHosts(title, isWanted = () => true) {
+async function runWithoutHosts(title, isWanted) {
   console.log(`\n== ${title}`);
   const chosen = files.filter((file) => !needsHosts(file) && isWanted(file));
   results.push(...(await runMocha(chosen, { jobs: availableParallelism() })));
 }
 
-async function runWithCoverage() {
+/** The first stage is plain `npm test`. CI runs the same stage, and then the remaining specs. */
+async function runStages() {
+  const hasCore = parts.includes('core');
+  if (hasCore) await runStage('core specs', isCore, isDefault);
+  if (parts.includes('specs') || parts.includes('coverage'))
+    await runStage('specs', (file) => !(hasCore && isCore(file)), isLight);
+}
+
+/** @param {() => Promise<void>} run */
+async function withCoverage(run) {
   rmSync('coverage', { recursive: true, force: true });
   // The processes that run specs write to this directory.
   process.env['NODE_V8_COVERAGE'] = join(root, 'coverage/raw');
-  await runWithoutHosts('specs');
+  await run();
   delete process.env['NODE_V8_COVERAGE'];
   results.push(tool('coverage', 'c8/bin/c8.js', 'report', '--check-coverage'));
 }
@@ -112,11 +114,16 @@ function isLight(file) {
 
 /**
  * Runs host specs in one lab while the specs without hosts use the CPU time that the lab leaves idle.
- * @param {readonly string[]} chosen
- * @param {RegExp} [without] matches the titles of tests to leave out
+ * @param {string} title
+ * @param {(file: string) => boolean} isWanted selects the specs without hosts
+ * @param {(file: string) => boolean} isAlongside selects the host specs
  */
-async function runAlongside(chosen, without) {
-  if (chosen.length > 0 && whyNoHosts() === undefined) await runOnLabs(chosen, record, 1, without);
+async function runStage(title, isWanted, isAlongside) {
+  const alongside = whyNoHosts() === undefined ? hostSpecs.filter(isAlongside) : [];
+  await Promise.all([
+    runWithoutHosts(title, isWanted),
+    alongside.length > 0 && runOnLabs(alongside, record, 1),
+  ]);
 }
 
 /** @param {readonly string[]} chosen */

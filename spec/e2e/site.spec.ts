@@ -19,7 +19,6 @@ import {
   vipHolder,
   vipHolders,
 } from './support/cluster.ts';
-import { itWorksInOperation } from './support/in-operation.ts';
 import { CACHE, lab, on, ownCache, type Played, site, tasksWith, troubles, until } from './support/lab.ts';
 import { ProcessWatch } from './support/process-watch.ts';
 import { countedSite, type RunCost } from './support/run-cost.ts';
@@ -207,7 +206,4 @@ describe('site.ts on real hosts', function () {
       ({ cost } = await countedSite(BROKERS));
     assert.deepEqual(excess(), []);
   });
-
-  // Plain `npm test` leaves this out by its title.
-  describe('in operation', itWorksInOperation);
 });

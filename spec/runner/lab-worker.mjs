@@ -3,7 +3,7 @@
 import { runMocha } from './mocha.mjs';
 import { total } from './results.mjs';
 
-const [, , file = '', without] = process.argv;
-const result = total(file, await runMocha([file], { without: without ? new RegExp(without) : undefined }));
+const [, , file = ''] = process.argv;
+const result = total(file, await runMocha([file]));
 // Exit explicitly, so that a leftover handle can't keep the process alive.
 process.send?.(result, () => process.exit(0));

@@ -13,6 +13,9 @@ import { makeResult } from './results.mjs';
 
 const LOGS = join(root, '.ts-play/tests');
 
+/** Holds the builds and lab snapshots for all stages of a run. @type {string | undefined} */
+let sharedDirectory;
+
 /** Why this machine can't run real hosts; `undefined` when it can. */
 export function whyNoHosts() {
   if (process.platform !== 'linux') return 'they need Linux';
@@ -26,34 +29,39 @@ export function whyNoHosts() {
  * @param {readonly string[]} files in the order in which they start
  * @param {(result: Result) => void} onResult
  * @param {1 | 2} count how many labs run at the same time
- * @param {RegExp} [without] matches the titles of tests to leave out
  */
-export async function runOnLabs(files, onResult, count = 2, without = undefined) {
+export async function runOnLabs(files, onResult, count = 2) {
   mkdirSync(LOGS, { recursive: true });
   console.log(`The output of running specs is in ${LOGS}`);
   const waiting = [...files];
-  const shared = mkdtempSync(join(tmpdir(), 'ts-play-shared-'));
+  sharedDirectory ??= temporaryDirectory();
+  const shared = sharedDirectory;
   const work = async (/** @type {string} */ lab) => {
     for (let file = waiting.shift(); file !== undefined; file = waiting.shift())
-      onResult(await runOnLab(file, lab, shared, without));
+      onResult(await runOnLab(file, lab, shared));
   };
   const lab = process.env['TS_PLAY_TEST_LAB'] ?? 'e2e';
   await Promise.all([lab, `${lab}1`].slice(0, count).map(work));
-  rmSync(shared, { recursive: true, force: true });
+}
+
+/** Creates a directory that is removed when the runner exits. */
+function temporaryDirectory() {
+  const directory = mkdtempSync(join(tmpdir(), 'ts-play-shared-'));
+  process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
+  return directory;
 }
 
 /**
  * @param {string} file
  * @param {string} lab
  * @param {string} shared the directory that all specs of this run share
- * @param {RegExp | undefined} without
  * @returns {Promise<Result>}
  */
-async function runOnLab(file, lab, shared, without) {
+async function runOnLab(file, lab, shared) {
   const name = specName(file);
   const [log, playbookLog] = [join(LOGS, `${name}.log`), join(shared, `${name}.playbooks`)];
   const output = openSync(log, 'w');
-  const child = fork(new URL('./lab-worker.mjs', import.meta.url), [file, without?.source ?? ''], {
+  const child = fork(new URL('./lab-worker.mjs', import.meta.url), [file], {
     env: {
       TS_PLAY_TEST_CACHE: shared,
       ...process.env,
@@ -71,8 +79,6 @@ async function runOnLab(file, lab, shared, without) {
   });
   await once(child, 'close');
   console.log(readFileSync(log, 'utf8').trimEnd());
-  // The listed playbooks may belong to the tests that were left out.
-  if (without) return result;
   const succeeded = readFileSync(playbookLog, { encoding: 'utf8', flag: 'a+' }).split('\n');
   for (const playbook of HOST_SPECS[name]?.playbooks ?? [])
     if (!succeeded.includes(playbook))

@@ -20,17 +20,16 @@ const MAX_REASON_LENGTH = 500;
 /**
  * With several jobs, each file shows its output when it has ended.
  * @param {readonly string[]} files
- * @param {{ jobs?: number, without?: RegExp | undefined }} options `without` matches the titles of tests to leave out
+ * @param {{ jobs?: number }} options
  * @returns {Promise<Result[]>}
  */
-export async function runMocha(files, { jobs = 1, without } = {}) {
+export async function runMocha(files, { jobs = 1 } = {}) {
   getPrograms(files);
   // A fresh clone has no packages yet when this module is loaded.
   const { default: Mocha } = await import('mocha');
   const parallel = jobs > 1 && files.length > 1;
   const require = [join(root, 'spec/source-maps.mjs')];
   const mocha = new Mocha({ timeout: 60_000, reporter: 'spec', forbidOnly: true, parallel, jobs, require });
-  if (without) mocha.grep(without).invert();
   for (const file of files) mocha.addFile(compiledPath(file));
   if (!parallel) await mocha.loadFilesAsync();
   /** @type {Map<string, Result>} */

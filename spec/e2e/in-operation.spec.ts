@@ -13,19 +13,24 @@ import {
   VIP,
   vipHolder,
   vipHolders,
-} from './cluster.ts';
-import { describeContents } from './contents.ts';
-import { lab, on, site, tasksWith, troubles, until } from './lab.ts';
-import { describeLeftOut } from './left-out.ts';
-import { itNamesSabotages } from './sabotages.ts';
-import { describeWalk } from './walk/walk.ts';
+} from './support/cluster.ts';
+import { describeContents } from './support/contents.ts';
+import { lab, on, site, tasksWith, troubles, until } from './support/lab.ts';
+import { describeLeftOut } from './support/left-out.ts';
+import { itNamesSabotages } from './support/sabotages.ts';
+import { clusterLab } from './support/snapshot.ts';
+import { describeWalk } from './support/walk/walk.ts';
 
 async function vipMovesTo(host: string): Promise<void> {
   assert.deepEqual(await until(vipHolders, (hosts) => hosts.join() === host, 60), [host]);
 }
 
-/** Adds tests of drift, other logins and faults, for a lab on which site.ts has built the cluster. */
-export function itWorksInOperation(): void {
+describe('site.ts on a cluster in operation', function () {
+  this.timeout('25m');
+
+  before(() => clusterLab());
+  after(() => lab('down'));
+
   it('repairs drift as predicted, and changes nothing else', async () => {
     await on('hadoop001', 'echo "# by hand" >> /etc/haproxy/haproxy.cfg');
     await on('hadoop002', 'systemctl stop keepalived');
@@ -226,4 +231,4 @@ export function itWorksInOperation(): void {
     const last = await site();
     assert.equal(last.code, 0, troubles(last));
   });
-}
+});
