@@ -45,6 +45,7 @@ export const CHECKS = {
     tool('types of scripts with @ts-check', TSC, '-p', 'spec/tsconfig.scripts.json'),
     tool('types of code for browsers', TSC, '-p', 'lib/report/html/client'),
   ],
+  scripts: () => [check('Python, shell scripts and workflows', process.execPath, 'spec/checks/scripts.mjs')],
   package: checkPackage,
   api: () => [check('API reference', 'npm', 'run', '--silent', 'api')],
 };
