@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { packageRoot } from '../../lib/util/package.ts';
 import { BUNDLED, localHosts, type Program, useFleet } from './support/fleet.ts';
 import { ownWorker } from './support/own-worker.ts';
@@ -99,6 +100,17 @@ describe('a run through workers, with faults', function () {
     assert.equal(client.code, undefined, client.output);
     return client;
   }
+
+  it('keeps the result of a slice that takes longer than the worker timeout', async () => {
+    const client = await begun('work.ts', ...TIMEOUT.short);
+    // The SDK's own heartbeat timer expires five seconds after the timeout.
+    await sleep(16_000);
+    go();
+    await client.ended;
+    assert.equal(client.code, 0, client.output);
+    assert.doesNotMatch(client.output, /worker was lost/);
+    for (const host of HOSTS) assert.deepEqual(results(client, host), ALL_CHANGED);
+  });
 
   it('continues on another worker after one is killed, and fails the host whose action was running', async () => {
     const [client, lost] = [await begun('work.ts', '-e', 'second=action', ...TIMEOUT.short), name];

@@ -178,11 +178,11 @@ export class Heartbeats implements Services {
   }
 
   /**
-   * Without a heartbeat through it, the SDK counts the activity as timed out, and then tells it of no shutdown. One in each timeout
-   * is never held back, so after a pause it can't overwrite a later checkpoint.
+   * If no heartbeat passes through the SDK, it treats the activity as timed out: it discards the result and reports no shutdown.
+   * The SDK never delays one heartbeat per timeout, so after a short pause that heartbeat cannot overwrite a later checkpoint.
    */
   async #tellSdk(): Promise<void> {
-    if (this.#leaving || performance.now() - this.#toldSdk < this.#timeoutMs * 0.95) return;
+    if (performance.now() - this.#toldSdk < this.#timeoutMs * 0.95) return;
     this.#toldSdk = performance.now();
     this.context.heartbeat(this.#packed);
     await sleep(RETRY_MS);
