@@ -6,7 +6,7 @@ import type { RunRequest } from '../../lib/model/results/run-request.ts';
 import { type RequestResult, runRequest } from '../../roles/project.ts';
 import { runOnTemporal } from '../../roles/temporal.ts';
 import { type Case, caseOf, INVENTORY, PLAYBOOK } from './support/cases.ts';
-import { UNBUNDLED, useFleet, workInProject } from './support/fleet.ts';
+import { localHosts, UNBUNDLED, useFleet, workInProject } from './support/fleet.ts';
 import { until } from './support/server.ts';
 
 const FIRST = Number(process.env['TS_PLAY_FLEET_SEED'] ?? 1);
@@ -152,6 +152,28 @@ describe('a run through workers', function () {
       );
       assert.match(unsliced.join(), /^the plays "p0", "p1" run unsliced .* depend on the result of another$/);
     }
+  });
+
+  it('can be rolled back completely after its workflow has continued as new', async () => {
+    const { out, folder } = fleet();
+    const names = Array.from({ length: 16 }, (_, index) => `conf${index}`);
+    const contents = () => [...new Set(names.flatMap((name) => fleet().lines(name)))];
+    fleet().write(Object.fromEntries(names.map((name) => [name, 'old\n'])), out);
+    fleet().write({
+      'one.yml': localHosts(1),
+      'long.mjs': `import { file } from 'ts-play';
+const play = (name) => ({ name, hosts: 'all', tasks: [file({ path: '${out}/' + name, content: 'new\\n' })] });
+export default { plays: ${JSON.stringify(names)}.map(play) };`,
+    });
+    const env = { TS_PLAY_JOURNAL: join(folder, 'runs'), TS_PLAY_UNDO: join(folder, 'undo') };
+    await fleet().worker('recording', ['--queue', 'recording'], { env });
+    const args = ['long.mjs', '-i', 'one.yml', '-e', 'ts_play_queue=recording'];
+    const run = await fleet().submit(args, { env }).ended;
+    assert.deepEqual([run.code, contents()], [0, ['new']], run.output);
+    const undo = await fleet().start(['undo', '--yes'], { env }).ended;
+    assert.deepEqual([undo.code, contents()], [0, ['old']], undo.output);
+    const stored = readdirSync(env.TS_PLAY_UNDO).filter((name) => /^[0-9a-f]{12}$/.test(name));
+    assert.equal(stored.length, 1, stored.join());
   });
 
   it('runs what ties hosts together on one worker, and says why', async () => {

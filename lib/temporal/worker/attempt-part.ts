@@ -51,7 +51,7 @@ export async function attemptPart(
   try {
     const signal = AbortSignal.any([attempt.signal, idle.signal]);
     const contacts = contactsOf(attempt.checkpoint);
-    const hooks = hooksOf(loaded.prepared, place, tasks);
+    const hooks = hooksOf(loaded, place, tasks);
     const result = await runPart(loaded, part, {
       ...(queue && { queue }),
       signal,
@@ -69,11 +69,12 @@ export async function attemptPart(
 
 /** What keeps the attempts of an activity apart. */
 function hooksOf(
-  prepared: PreparedRun,
+  { prepared, ticket }: Parameters<typeof runPart>[0],
   { attempt, files, name, late }: Place,
   tasks: { running: number },
 ): RunHooks {
-  const identity = { run: attempt.info.run, part: name, attempt: attempt.number };
+  // Undo records are stored under this id. Temporal's run id changes whenever the workflow continues as new.
+  const identity = { run: ticket.id ?? attempt.info.run, part: name, attempt: attempt.number };
   const isCheck = prepared.options.check ?? false;
   const once = atMostOnce(attempt, isCheck, late);
   // Check mode changes nothing, and needs what it predicts of each task.

@@ -45,7 +45,7 @@ export async function runPart(
     prepared,
     ticket,
     forks,
-  }: Pick<Loaded, 'prepared' | 'forks'> & { ticket: Pick<Loaded['ticket'], 'queue'> },
+  }: Pick<Loaded, 'prepared' | 'forks'> & { ticket: Pick<Loaded['ticket'], 'queue' | 'id'> },
   { work, drifted }: Pick<Part, 'work' | 'drifted'>,
   { queue, signal, listener, hooks, contacts: { reached, absent } }: Site,
 ): Promise<PartResult> {
