@@ -6,13 +6,13 @@ import type { Output } from '../report/options.ts';
 import { printable } from '../report/text/printable.ts';
 import type { PlayError } from '../util/errors.ts';
 import { inProcessScope } from '../util/run-scope.ts';
+import { redactConsole } from '../util/secrets/redacted-console.ts';
 import { addCommands } from './commands.ts';
 import type { RunFlags } from './context.ts';
 import { helpFooter, withFoldedHelp } from './options/help.ts';
 import { runProgram } from './options/program.ts';
 import { failedCommand, showStacksFor } from './process/failed.ts';
 import { guarded, whileLoading } from './process/guard.ts';
-import { redactConsole } from './process/redacted-console.ts';
 import { writeErr } from './process/terminal.ts';
 import type { Shipped } from './shipped.ts';
 import { rejectMisplacedCommand, rejectUnknownCommand } from './unknown-command.ts';
@@ -27,10 +27,13 @@ export function hasRun(): boolean {
 /** The command line. @returns the process's exit code, see {@link EXIT} */
 export function main(args: readonly string[], shipped: Shipped): Promise<number> {
   showStacksFor(args);
-  redactConsole();
   setUpLoader({ ...shipped, whileLoading, notice: (text) => writeErr(`${text}\n`) });
   const failed = (error: PlayError) => failedCommand(error, outputOf(args));
-  return inProcessScope(() => guarded(failed, () => runMain(args, shipped)));
+  return inProcessScope(() => {
+    // A playbook may keep a reference to `console.log` when it is loaded.
+    redactConsole();
+    return guarded(failed, () => runMain(args, shipped));
+  });
 }
 
 async function runMain(args: readonly string[], shipped: Shipped): Promise<number> {

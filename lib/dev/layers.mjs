@@ -23,7 +23,7 @@ const ALLOWED = {
   report: 'model',
   journal: 'model',
   undo: 'model host tasks',
-  run: 'template facts vault inventory connection model host journal undo',
+  run: 'deprecated template facts vault inventory connection model host journal undo',
   lint: 'inventory model report run',
   adhoc: 'facts inventory model host tasks run undo',
   index: 'facts vault inventory connection model deprecated host tasks run lint adhoc',

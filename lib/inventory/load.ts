@@ -20,6 +20,7 @@ import { readInput } from './sources/read-input.ts';
 import { runScript } from './sources/script.ts';
 import { readScriptGroups, scriptHosts } from './sources/script-groups.ts';
 import { findSource, type Source } from './sources/sources.ts';
+import { keepLoadedValues, publicVars } from './vars/decrypted-strings.ts';
 import { readFolders } from './vars/vars-folders.ts';
 
 /** How long an inventory script or function may take, in seconds. */
@@ -48,6 +49,8 @@ export interface LoadOptions {
   readonly ansible?: AnsibleConfig | undefined;
   /** The vault passwords for this inventory, and for its runs unless they have their own. */
   readonly vault?: VaultOptions | undefined;
+  /** Encrypted variables that are not secret, as in the configuration setting `publicVars`. */
+  readonly publicVars?: readonly string[] | undefined;
   /** Ends scripts and questions for passwords, and the wait for a function. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -65,9 +68,10 @@ export async function loadInventory(
 ): Promise<Inventory> {
   const { vault, signal = runSignal() } = options;
   const sources = [given].flat();
-  if (vault === undefined && options.signal === undefined) return readInventory(sources, options);
+  if ((vault ?? options.signal ?? options.publicVars) === undefined) return readInventory(sources, options);
   return inNewScope(() =>
     interruptible(signal, async () => {
+      for (const name of [options.publicVars ?? []].flat()) publicVars().add(name);
       if (vault) await useRunPasswords(vault);
       return readInventory(sources, options);
     }),
@@ -101,6 +105,7 @@ async function readInventory(given: readonly InventorySource[], options: LoadOpt
     folders: { ...folders, defaults: ansible?.vars, hashBehaviour },
   });
   keepPasswords(inventory.groups);
+  keepLoadedValues(inventory.groups);
   return inventory;
 }
 

@@ -1,7 +1,17 @@
 import type { ProjectConfig } from '../model/config.ts';
 import { UNDO } from '../run/check-options.ts';
 import { inputError, type Place } from '../util/errors.ts';
-import { count, filled, flag, isMap, type Kinds, misfitsOf, oneOf, someFilled } from '../util/kinds.ts';
+import {
+  count,
+  filled,
+  flag,
+  isMap,
+  type Kinds,
+  misfitsOf,
+  oneOf,
+  someFilled,
+  texts,
+} from '../util/kinds.ts';
 import { didYouMean } from '../util/text/nearest.ts';
 
 const OUTPUTS = ['live', 'plain', 'json'];
@@ -15,6 +25,8 @@ const SETTINGS: Kinds<ProjectConfig> = {
   become: flag,
   becomeUser: filled,
   vaultId: someFilled,
+  publicVars: texts,
+  secretStringMethods: flag,
   output: [oneOf(OUTPUTS)[0], OUTPUTS.join(', ')],
   diff: flag,
   acceptNew: flag,
@@ -31,7 +43,7 @@ export function variableOf(name: string): string {
 /** The value that the text of an environment variable stands for. */
 function valueIn(text: string, name: keyof ProjectConfig): unknown {
   if (name === 'inventory') return [text];
-  if (name === 'vaultId') return text.split(',').map((each) => each.trim());
+  if (name === 'vaultId' || name === 'publicVars') return text.split(',').map((each) => each.trim());
   if (name === 'forks') return Number(text);
   if (name === 'undo') return { true: true, false: false }[text] ?? text;
   if (name === 'journal' && text === 'false') return false;

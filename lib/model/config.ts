@@ -14,6 +14,10 @@ export interface ProjectConfig {
   readonly becomeUser?: string;
   /** Vault identities, as for `--vault-id`: `NAME@FILE`, `NAME@prompt` or `FILE`. */
   readonly vaultId?: string | readonly string[];
+  /** Encrypted variables that are not secret, such as `db_user` or `users.name`. They are not masked and do not affect file modes. */
+  readonly publicVars?: readonly string[];
+  /** False turns off the deprecated `.reveal()` and `instanceof Secret` for strings from encrypted files. Default `true`. */
+  readonly secretStringMethods?: boolean;
   /** How a run is shown. */
   readonly output?: 'live' | 'plain' | 'json';
   /** Show the changes in text files. */

@@ -2,11 +2,9 @@ import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
 import { isTemplate, withoutTemplates } from '../inventory/vars/templates.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
+import { SECRET_NAME } from '../util/secrets/origin.ts';
 import { Redactor, withoutSecrets } from '../util/secrets/redact.ts';
 import { Secret, secretsIn } from '../util/secrets/secret.ts';
-
-/** Names of variables whose values are never written to a disk, even if no schema calls them secret. */
-const SECRET_NAME = /pass|pwd|secret|token|credential|cookie|(?:^|_)(?:pw|pin|key)$|api_?key|private_?key/i;
 
 /** Returns a function that replaces the secrets that a run's variables have in plain text. Call it when the run knows its own. */
 export function hider(

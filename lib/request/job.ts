@@ -71,6 +71,7 @@ export async function openJob(wanted: RunRequest, opening: Opening): Promise<Job
   ]);
   const options: RunOptions = {
     ...optionsOf(request),
+    ...(settled.settings.secretStringMethods === false && { secretStringMethods: false }),
     inventory: inPlaybook(inventory, playbookFolder(given)),
     extraVars: withVars(extra, restoredVars(request, extra, origin, usage), playbook),
     ...(request.resume !== undefined && (await finishedBy(request.resume, given, request.journal))),

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { Inventory, Vars } from '../inventory/inventory.ts';
+import { publicVars } from '../inventory/vars/decrypted-strings.ts';
 import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
 import { parseExtraVars } from '../inventory/vars/extra-vars.ts';
 import { overlay } from '../inventory/vars/templates.ts';
@@ -45,6 +46,7 @@ export function namesPasswords({ vaultId, vaultPasswordFile, askVaultPass }: Par
 export async function settle(asked: RunRequest, vault?: VaultOptions): Promise<Settled> {
   useTypeCheck(asked.typeCheck);
   const settings = await projectSettings(playbookFolder(asked.playbook));
+  for (const name of settings.publicVars ?? []) publicVars().add(name);
   const defaults = fieldsIn({
     ...settings,
     ...(namesPasswords(asked) && { vaultId: undefined }),

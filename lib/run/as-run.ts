@@ -1,13 +1,16 @@
 import { messageOf, PlayError } from '../util/errors.ts';
+import { releasePatches } from '../util/run-patch.ts';
 import { inNewScope } from '../util/run-scope.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 
 /** Calls `work` with secrets, caches and vault passwords of its own. The error that it throws has none of its secrets. */
 export function asRun<T>(work: () => Promise<T>): Promise<T> {
   return inNewScope(() =>
-    work().catch((thrown: unknown) => {
-      throw thrown instanceof PlayError ? cleaned(thrown) : cleanedCause(thrown);
-    }),
+    work()
+      .catch((thrown: unknown) => {
+        throw thrown instanceof PlayError ? cleaned(thrown) : cleanedCause(thrown);
+      })
+      .finally(releasePatches),
   );
 }
 

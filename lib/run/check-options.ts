@@ -48,6 +48,7 @@ export const RUN_OPTIONS: Kinds<RunOptions> = {
   scripts: flag,
   write: flag,
   acceptNew: flag,
+  secretStringMethods: flag,
   wait: flag,
   undo: UNDO,
   follow: flag,

@@ -92,6 +92,8 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly ask?: AskSecret;
   /** Accept and save the host key of an unknown host. */
   readonly acceptNew?: boolean;
+  /** False turns off the deprecated `.reveal()` and `instanceof Secret` for strings from encrypted files. Default `true`. */
+  readonly secretStringMethods?: boolean;
   /**
    * How long to try to connect again after a connection was lost, in seconds. Default 30. A change continues on its host
    * meanwhile, and the run then waits for its end.

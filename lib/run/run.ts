@@ -1,3 +1,4 @@
+import { secretStringWarnings } from '../deprecated/secret-strings.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { Listener } from '../model/results/events.ts';
 import { EXIT, exitCodeOf } from '../model/results/exit-code.ts';
@@ -89,7 +90,7 @@ async function runPrepared(
     await closeRunning(running);
   }
   // Gates and the functions of task types run after the tasks were checked.
-  for (const text of conversionWarnings()) emit({ type: 'warning', text });
+  for (const text of [...conversionWarnings(), ...secretStringWarnings()]) emit({ type: 'warning', text });
   for (const text of temporaryStates().values()) emit({ type: 'warning', text });
   const stop = stopOf(options.signal);
   if (stop) emit({ type: 'error', error: eventError(stop) });

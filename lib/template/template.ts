@@ -1,4 +1,4 @@
-import { isDecrypted } from '../util/secrets/decrypted-secret.ts';
+import { isDecrypted, originOf } from '../util/secrets/decrypted-secret.ts';
 import { Secret } from '../util/secrets/secret.ts';
 import { budgeted, called } from './budget.ts';
 import { mayChangeValues, withCopies } from './python/mutable.ts';
@@ -56,7 +56,7 @@ function resultOf(written: string, scope: Scope): unknown {
   const pieces = piecesOf(template, mayChangeValues(written) ? withCopies(scope) : scope, USUAL);
   const value = pieces.length === 1 ? pieces[0] : textOf(pieces);
   if (value instanceof Secret)
-    return withSecrecy(withBreaks(written, value.reveal()), isDecrypted(value) ? 'decrypted' : 'marked');
+    return withSecrecy(withBreaks(written, value.reveal()), isDecrypted(value) ? originOf(value) : 'marked');
   return typeof value === 'string' ? withBreaks(written, value) : value;
 }
 

@@ -1,5 +1,7 @@
 import { inputError, type PlayError } from '../util/errors.ts';
-import { decryptedSecret, isDecrypted } from '../util/secrets/decrypted-secret.ts';
+import { decryptedSecret, isDecrypted, originOf } from '../util/secrets/decrypted-secret.ts';
+import { type Origin, strongerOrigin } from '../util/secrets/origin.ts';
+import { findOrigin } from '../util/secrets/plain-values.ts';
 import { Secret } from '../util/secrets/secret.ts';
 import { CONTAINER, copied, lettersOf, spend } from './budget.ts';
 import { undefinedError, withoutValues } from './errors.ts';
@@ -122,7 +124,7 @@ export function entriesOf(map: MapValue): readonly (readonly [string, unknown])[
 }
 
 /** Which secrets a template has used: none, only strings of encrypted files, or also values that are marked as secret. */
-type Secrecy = false | 'decrypted' | 'marked';
+type Secrecy = false | Origin | 'marked';
 
 /** The secrets whose text was used since the last {@link watchSecrets} began. */
 let used: Secrecy = false;
@@ -143,7 +145,7 @@ export function watchSecrets<T>(code: () => T): { readonly result: T; readonly s
 /** A text as the kind of secret that it was made of. */
 export function withSecrecy(value: string, secrecy: Secrecy): string | Secret {
   if (!secrecy) return value;
-  return secrecy === 'decrypted' ? decryptedSecret(value) : new Secret(value);
+  return secrecy === 'marked' ? new Secret(value) : decryptedSecret(value, secrecy);
 }
 
 /** The value, of a secret its text. @throws PlayError `input` for an undefined value */
@@ -152,8 +154,12 @@ export function plain(value: unknown): unknown {
   if (typeof value === 'function')
     throw inputError('a macro is used as a value', { next: 'call it: name()' });
   if (value instanceof WholeFloat) return value.value;
+  // A numeric password keeps its type, so only its value identifies it.
+  const origin = typeof value === 'number' && value >= 100_000 ? findOrigin(String(value)) : undefined;
+  if (origin?.isCredential && used !== 'marked') used = origin;
   if (!(value instanceof Secret)) return value;
-  used = used !== 'marked' && isDecrypted(value) ? 'decrypted' : 'marked';
+  used =
+    used !== 'marked' && isDecrypted(value) ? strongerOrigin(used || undefined, originOf(value)) : 'marked';
   const revealed = value.reveal();
   spend(revealed.length);
   return revealed;

@@ -6,7 +6,7 @@ import { addChild, type Definition, type Draft, type DraftGroup, define, setPrio
 import { atPlace } from '../mistakes.ts';
 import { noBreakSpace } from '../sources/pasted-text.ts';
 import { expandHosts } from '../sources/ranges.ts';
-import { withDecryptedStrings } from '../vars/decrypted-strings.ts';
+import { decryptedScalar, mapScalars } from '../vars/decrypted-strings.ts';
 import { isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
 import { pythonLiteral } from './python-literal.ts';
 import { type ShellWord, shellWords } from './shell-words.ts';
@@ -149,7 +149,7 @@ class IniReader {
 
   #hostVar({ text, column }: ShellWord): readonly [string, Definition] {
     const at = text.indexOf('=');
-    if (at > 0) return [text.slice(0, at), this.#definition(text.slice(at + 1), column)];
+    if (at > 0) return [text.slice(0, at), this.#definition(text.slice(0, at), text.slice(at + 1), column)];
     throw inputError(`"${text}" is not a variable`, {
       where: this.#place(column),
       why: 'only variables can follow a host on its line',
@@ -168,7 +168,7 @@ class IniReader {
       });
     }
     const value = line.slice(at + 1).trim();
-    const definition = this.#definition(value);
+    const definition = this.#definition(name, value);
     if (name === 'ansible_group_priority') {
       const wrong = setPriority(this.#group, definition.value);
       if (wrong !== undefined) throw wrong;
@@ -194,16 +194,18 @@ class IniReader {
     else this.#pending.set(child, [...(this.#pending.get(child) ?? []), entry]);
   }
 
-  #definition(text: string, column?: number): Definition {
+  #definition(name: string, text: string, column?: number): Definition {
     const place = this.#place(column);
     const literal = atPlace(place, () => pythonLiteral(text));
     const value = literal === undefined ? text : literal;
     // A float such as `2.0` keeps its fraction in templates.
     const isSpecial = typeof value === 'number' && isSpecialNumber(value, text, false);
     const template = isSpecial ? markNumber(place) : templateIn(value) ? place : undefined;
-    if (this.#isSecret && (typeof value === 'string' || typeof value === 'object')) {
+    if (this.#isSecret) {
       // The templates in a list or a map are found by their text.
-      const hidden = withDecryptedStrings(value, (item) => item !== value && templateIn(item));
+      const hidden = mapScalars(value, [name], (item, keys) =>
+        item !== value && templateIn(item) ? item : decryptedScalar(item, keys),
+      );
       return { value: hidden, place, template, text };
     }
     return { value, place, template, text };

@@ -17,7 +17,7 @@ import {
 import { inputError, type Place, PlayError } from '../../util/errors.ts';
 import { refuseDeep } from '../../util/limits.ts';
 import { perRun } from '../../util/run-scope.ts';
-import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
+import { decryptedSecret, isDecrypted, originOf } from '../../util/secrets/decrypted-secret.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { factBook } from '../facts/book.ts';
 import type { Value, Vars } from '../inventory.ts';
@@ -199,7 +199,10 @@ export function templatesOf(value: object, where: Place): ReadonlyMap<string | n
 function secretTemplate(template: Secret, scope: Scope): unknown {
   try {
     const value = evaluateTemplate(template.reveal(), scope);
-    if (isDecrypted(template)) return withDecryptedStrings(value as Value);
+    const origin = originOf(template);
+    if (origin.isCredential && value instanceof Secret && isDecrypted(value))
+      return decryptedSecret(value.reveal(), origin);
+    if (isDecrypted(template)) return withDecryptedStrings(value as Value, () => origin);
     return typeof value === 'string' || typeof value === 'number' ? new Secret(String(value)) : value;
   } catch (thrown) {
     if (!(thrown instanceof PlayError) || failures.has(thrown)) throw thrown;

@@ -1,6 +1,7 @@
 import { isScalar, type Node, type Scalar } from 'yaml';
 import { inputError, type Place } from '../../util/errors.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
+import { currentVault, utf8, VaultedSecret } from '../../vault/current.ts';
 import { taggedSecret } from '../../vault/tags.ts';
 import { isTemplate } from '../vars/templates.ts';
 
@@ -27,6 +28,24 @@ export function secretValue(node: Node, tag: string, where: Place, isRoot: boole
     });
   }
   return taggedSecret(tag, text, where);
+}
+
+/** A `!vault` value as an ordinary string. Without its password it stays a secret, which fails only if it is used. */
+export function publicValue(value: Secret): string | Secret {
+  if (!(value instanceof VaultedSecret)) return value;
+  try {
+    return utf8(currentVault().open(value.vaultText, 'the value', {}), 'the value', {});
+  } catch {
+    return value;
+  }
+}
+
+/** The keys that lead to a value, without the groups and the host that precede a variable in an inventory. */
+export function variableKeys(keys: readonly string[]): readonly string[] {
+  const rest = keys.slice(keys[1] === 'hosts' ? 3 : 2);
+  if (rest.length === 0) return keys;
+  if (keys[1] === 'children') return variableKeys(rest);
+  return keys[1] === 'hosts' || keys[1] === 'vars' ? rest : keys;
 }
 
 /** In an encrypted inventory, the value of `hosts: web1`, which is a name. */

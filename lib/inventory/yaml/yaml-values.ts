@@ -13,19 +13,19 @@ import {
 import { mapFrom } from '../../template/values.ts';
 import { inputError, type Place, PlayError } from '../../util/errors.ts';
 import { LIMITS } from '../../util/limits.ts';
-import { decryptedSecret } from '../../util/secrets/decrypted-secret.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { isSecretTag } from '../../vault/tags.ts';
 import { type Entry, typedKey } from '../entry.ts';
 import type { Value } from '../inventory.ts';
 import { booleanOf, wordsOf } from '../vars/boolean-words.ts';
+import { decryptedScalar, isPublicVar } from '../vars/decrypted-strings.ts';
 import { placedParts } from '../vars/part-places.ts';
 import { GROUPED, isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
 import { isTemplate, markTemplates } from '../vars/templates.ts';
 import { duplicateKeys } from './duplicate-keys.ts';
 import { booleanWord, isMergeKey, keyText } from './scalars.ts';
-import { nameIn, secretValue } from './secret-values.ts';
+import { nameIn, publicValue, secretValue, variableKeys } from './secret-values.ts';
 
 /** Nested aliases can expand a small file to gigabytes; no real inventory has this many values. */
 export const MAX_VALUES = 1_000_000;
@@ -39,6 +39,8 @@ export class YamlValues {
   readonly #targets: ReadonlyMap<Alias, Node>;
   readonly #anchors: ReadonlySet<string>;
   readonly #open = new Set<Node>();
+  /** The keys of the maps around the value that is being read. */
+  readonly #keys: string[] = [];
   #count = 0;
   /** The first template in the value that is being read. */
   #template: Place | undefined;
@@ -97,11 +99,11 @@ export class YamlValues {
   }
 
   /** An alias of a secret is the same secret: it is decrypted once. */
-  #secret(node: Node, tag: string): Secret | null {
+  #secret(node: Node, tag: string): Value {
     try {
       const made = this.#secrets.get(node) ?? secretValue(node, tag, this.#place(node), node === this.#root);
       this.#secrets.set(node, made);
-      return made;
+      return isPublicVar(variableKeys(this.#keys)) ? publicValue(made) : made;
     } catch (error) {
       if (!(error instanceof PlayError)) throw error;
       this.mistakes.push(error);
@@ -164,8 +166,8 @@ export class YamlValues {
       this.#template ??= markNumber(this.#place(node), source);
     else if (typeof value === 'string' && !this.#literal && isTemplate(value))
       this.#template ??= this.#place(node);
-    if (typeof value === 'string' && value !== '' && this.#isSecret) return decryptedSecret(value);
-    if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value;
+    if (typeof value === 'string') return this.#decrypted(value);
+    if (typeof value === 'boolean' || value === null) return value;
     if (typeof value !== 'number') return source;
     if (!Number.isFinite(value)) {
       return this.#mistake(node, `${source} can't be represented in JSON`, { next: 'quote it' });
@@ -175,7 +177,11 @@ export class YamlValues {
         next: 'quote it',
       });
     }
-    return value;
+    return this.#decrypted(value);
+  }
+
+  #decrypted(value: string | number): Value {
+    return this.#isSecret ? decryptedScalar(value, variableKeys(this.#keys)) : value;
   }
 
   #map(node: YAMLMap): Value {
@@ -197,12 +203,15 @@ export class YamlValues {
         } else this.#mistake(key, 'a key is a map or a list', { next: 'write a name before the colon' });
         continue;
       }
+      const named = keyText(key);
+      this.#keys.push(named.key);
       const entry = {
-        ...keyText(key),
+        ...named,
         ...this.#readWithTemplate(value),
         ...(this.#isSecret ? nameIn(key, value) : {}),
         place: this.#place(pair.key as Node | null),
       };
+      this.#keys.pop();
       const first = entries.get(entry.key);
       if (first === undefined || duplicateKeys().areAllowed) entries.set(entry.key, entry);
       else this.#duplicate(entry, first);

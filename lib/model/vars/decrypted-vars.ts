@@ -2,10 +2,9 @@
 import type { Vars } from '../../inventory/inventory.ts';
 import { mappedVars } from '../../inventory/vars/templates.ts';
 import { perRun } from '../../util/run-scope.ts';
-import { hasDecryptedSecrets, isDecrypted } from '../../util/secrets/decrypted-secret.ts';
-import { recordUntypedValue } from '../../util/secrets/plain-values.ts';
+import { hasDecryptedSecrets, isDecrypted, originOf } from '../../util/secrets/decrypted-secret.ts';
+import { plainValues, recordPlainValue } from '../../util/secrets/plain-values.ts';
 import { Secret, secretsIn } from '../../util/secrets/secret.ts';
-import { addSecretMethods } from '../../util/secrets/string-methods.ts';
 import type { CheckedVars } from '../host-view.ts';
 import { mapParts } from './schema-parts.ts';
 
@@ -17,6 +16,7 @@ const copies = perRun(() => new WeakMap<object, unknown>());
 /** The variables as code sees them. A value is converted when it is read, so the run hides only the values that it uses. */
 export function varsForCode(vars: CheckedVars): CheckedVars {
   if (!hasDecryptedSecrets()) return vars;
+  plainValues().beforeUse?.();
   const view = views.get(vars) ?? mappedVars(vars as Vars, hasDecrypted, valueForCode);
   views.set(vars, view);
   originals.set(view, vars);
@@ -38,8 +38,8 @@ export function valueForCode(value: unknown): unknown {
 function converted(value: object): unknown {
   if (!(value instanceof Secret)) return mapParts(value, valueForCode);
   const text = value.reveal();
-  recordUntypedValue(text);
-  addSecretMethods();
+  recordPlainValue(text, originOf(value));
+  if (text !== '') plainValues().untyped.add(text);
   return text;
 }
 

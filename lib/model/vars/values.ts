@@ -1,7 +1,8 @@
 import type { ValidateFunction } from 'ajv';
 import { quickAjv } from '../../util/ajv.ts';
 import { isPlainlyValid } from '../../util/plainly-valid.ts';
-import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
+import { isDecrypted, originOf } from '../../util/secrets/decrypted-secret.ts';
+import type { Origin } from '../../util/secrets/origin.ts';
 import { recordPlainValue } from '../../util/secrets/plain-values.ts';
 import { Secret, secret } from '../../util/secrets/secret.ts';
 import type { CheckedVars } from '../host-view.ts';
@@ -51,7 +52,7 @@ export function checkValues(schema: VarsSchema, given: Readonly<Record<string, u
   const values: Record<string, unknown> = {};
   for (const [name, property] of Object.entries(schema.properties)) {
     const isSet = given[name] !== undefined;
-    const value = plain(isSet ? given[name] : property.default, property);
+    const value = plain(isSet ? given[name] : property.default, property, name);
     if (value === undefined) continue;
     const error = isSet || needsDefaults(value, property) ? firstError(value, property) : undefined;
     if (error === undefined) values[name] = withSecrets(value, property);
@@ -123,17 +124,22 @@ function shownValue(value: unknown, schema: Schema): string {
  * A copy for the validator, with secrets revealed. An encrypted value is always text, so it is parsed as JSON if the schema
  * expects another type.
  */
-function plain(value: unknown, schema: Schema | undefined): unknown {
-  if (schema === undefined) return mapParts(value, (part) => plain(part, undefined));
+function plain(value: unknown, schema: Schema | undefined, name: string): unknown {
+  if (schema === undefined) return mapParts(value, (part) => plain(part, undefined, name));
   if (schema.type === 'string' && schema.coerce && isCoercible(value)) return String(value);
   const members = membersFor(schema, value);
   if (!(value instanceof Secret))
-    return mapParts(value, (part, key) => plain(part, members.flatMap((each) => partOf(each, key) ?? [])[0]));
+    return mapParts(value, (part, key) =>
+      plain(part, members.flatMap((each) => partOf(each, key) ?? [])[0], name),
+    );
   const text = value.reveal();
   // In an encrypted file, numbers and booleans have their own types, so a string is meant as a string.
   const isString = isDecrypted(value) && membersOf(schema).some(({ type = 'string' }) => type === 'string');
   const typed = isString ? text : fromText(text, schema);
-  recordStrings(withSecrets(typed, schema));
+  recordStrings(
+    withSecrets(typed, schema),
+    isDecrypted(value) ? originOf(value) : { name, isCredential: true },
+  );
   return typed;
 }
 
@@ -142,9 +148,9 @@ function isCoercible(value: unknown): boolean {
   return typeof value === 'boolean' || (typeof value === 'number' && /^-?[\d.]{1,15}$/.test(String(value)));
 }
 
-function recordStrings(value: unknown): void {
-  if (typeof value === 'string') recordPlainValue(value);
-  else mapParts(value, recordStrings);
+function recordStrings(value: unknown, origin: Origin): void {
+  if (typeof value === 'string') recordPlainValue(value, origin);
+  else mapParts(value, (part) => recordStrings(part, origin));
 }
 
 /** A copy in which every secret of the schema is wrapped, at any depth, even if the value is not a string. */

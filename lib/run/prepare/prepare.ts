@@ -1,4 +1,6 @@
+import { enableSecretStrings } from '../../deprecated/secret-strings.ts';
 import type { Vars } from '../../inventory/inventory.ts';
+import { maskLoadedValues } from '../../inventory/vars/decrypted-strings.ts';
 import { type ExtraVars, noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { renewed } from '../../model/flow/renewal.ts';
@@ -7,7 +9,9 @@ import { sourceWarnings } from '../../model/slips/odd-texts.ts';
 import { inputError } from '../../util/errors.ts';
 import { interruptible } from '../../util/interrupt.ts';
 import { Mistakes, validateAll } from '../../util/mistakes.ts';
+import { plainValues } from '../../util/secrets/plain-values.ts';
 import { runRedactor } from '../../util/secrets/redact.ts';
+import { redactConsole } from '../../util/secrets/redacted-console.ts';
 import { secretsIn } from '../../util/secrets/secret.ts';
 import { loadSecrets } from '../../util/secrets/slow-secrets.ts';
 import { inheritPasswords, useRunPasswords } from '../../vault/current.ts';
@@ -72,6 +76,11 @@ export async function prepareRun(
     });
   if (asked.vault) await useRunPasswords(asked.vault);
   inheritPasswords(asked.inventory.groups);
+  plainValues().beforeUse = () => {
+    redactConsole();
+    if (asked.secretStringMethods !== false) enableSecretStrings();
+  };
+  maskLoadedValues(asked.inventory.groups);
   await loadSecrets([asked.password, asked.becomePassword]);
   const { playbook: written, options: given } = await makePlaybook(
     requested,

@@ -1,20 +1,21 @@
 import { containsRevealedSecret } from '../../model/arguments/plain-secrets.ts';
 import { defineFact } from '../../model/fact.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
-import { containsPlainValue, hasPlainValues } from '../../util/secrets/plain-values.ts';
+import type { Origin } from '../../util/secrets/origin.ts';
+import { findOrigin, hasPlainValues } from '../../util/secrets/plain-values.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { callerFile } from '../../util/stack.ts';
 import {
   type Attributes,
   accountsOf,
   attributeChanges,
-  privateMode,
   setChanged,
   validateAttributes,
 } from '../files/support/attributes.ts';
 import { exists } from '../files/support/entry.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import type { Validate } from '../files/support/replace.ts';
+import { modeWarnings, secretMode } from '../files/support/secret-mode.ts';
 import { expectedText } from '../support/expected.ts';
 import { losses } from '../support/losses.ts';
 import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
@@ -76,13 +77,17 @@ export function editType<Want>(
 ): EditType<Want> {
   // The edits of shipped roles contain no secrets, but may contain a word that an encrypted file has, too.
   const ofUser = new WeakSet<object>();
-  const hasPlainSecret = (want: Want, text: string): boolean =>
-    containsRevealedSecret(text, want) || (ofUser.has(Object(want)) && containsPlainValue(text));
+  const originIn = (want: Want, text: string): Origin | undefined => {
+    if (containsRevealedSecret(text, want)) return { name: '', isCredential: true };
+    return ofUser.has(Object(want)) ? findOrigin(text) : undefined;
+  };
   /** The edit, with a private mode if it creates a file with a secret that code has got as a string. */
   const editOn = (want: Want, { entry, text }: HostText): FileEdit => {
     const edit = editOf(want);
-    if (exists(entry) || isHidden(edit) || !hasPlainSecret(want, edit.edit(text))) return edit;
-    return { ...edit, file: { ...edit.file, mode: privateMode(edit.file.mode) } };
+    const origin = exists(entry) || isHidden(edit) ? undefined : originIn(want, edit.edit(text));
+    return origin
+      ? { ...edit, file: { ...edit.file, mode: secretMode(edit.file.mode, entry, origin) } }
+      : edit;
   };
   return {
     ...own,
@@ -108,9 +113,15 @@ export function editType<Want>(
     diff: (state, want, pending) => diff(state, editOf(want), pending),
     warnings({ entry, text }, want) {
       const edit = editOf(want);
-      if (!exists(entry) || (entry.mode & 0o004) === 0 || edit.file.mode !== undefined) return [];
+      const isPublic = exists(entry) && (entry.mode & 0o004) !== 0;
+      const isCreated = !exists(entry) && edit.ifMissing === 'create' && !isHidden(edit);
+      if (edit.file.mode !== undefined || !(isPublic || isCreated)) return [];
       const added = addedLines(text, edit.edit(text));
-      if (added === '' || !(edit.hasSecret || hasPlainSecret(want, added))) return [];
+      if (added === '') return [];
+      const origin = originIn(want, added);
+      if (isCreated || !(edit.hasSecret || origin?.isCredential))
+        return modeWarnings(edit.file, entry, origin);
+      // An edit keeps the mode, because other users may need the rest of the file.
       return [
         `all users can read ${edit.file.path}, which gets a secret: set mode, such as '0640', or '0644' to allow it`,
       ];

@@ -1,8 +1,8 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
-import { isDecrypted, restoredSecret } from '../../util/secrets/decrypted-secret.ts';
-import { containsPlainValue } from '../../util/secrets/plain-values.ts';
+import { isDecrypted, originOf, restoredSecret } from '../../util/secrets/decrypted-secret.ts';
+import { findOrigin } from '../../util/secrets/plain-values.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -16,15 +16,14 @@ import {
   type Attributes,
   accountsOf,
   attributeChanges,
-  octal,
-  privateMode,
   setChanged,
   validateAttributes,
 } from './support/attributes.ts';
 import { type Content, isLarge, localContent, textContent } from './support/content.ts';
 import { type Entry, exists } from './support/entry.ts';
-import { isSymbolic, modeAfter } from './support/mode.ts';
+import { modeAfter } from './support/mode.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
+import { modeWarnings, type Secrecy, secretMode } from './support/secret-mode.ts';
 import { jointWrite } from './support/write-many.ts';
 
 export type { Attributes } from './support/attributes.ts';
@@ -121,6 +120,17 @@ export const fileType: TaskType<FileWant, FileState> = {
  */
 export const file = defineTask(fileType);
 
+const rendered = new WeakSet<FileWant>();
+
+/** Writes the result of a template, which is a `Secret` if the template has read one. Its text is not searched for secrets. */
+export const renderedFile = defineTask<FileWant, FileState>({
+  ...fileType,
+  validate(want) {
+    rendered.add(want);
+    validate(want);
+  },
+});
+
 const contents = perRun(() => new WeakMap<FileWant, Content>());
 
 /** The content as it was first read: a run sends exactly what it compared. */
@@ -129,7 +139,7 @@ function contentOf(want: FileWant): Content | undefined {
   if (known || want.state === 'absent') return known;
   const content =
     want.source === undefined
-      ? textContent(restoredSecret(want.content), want.secret)
+      ? textContent(rendered.has(want) ? want.content : restoredSecret(want.content), want.secret)
       : localContent(want.source, want.secret);
   contents().set(want, content);
   return content;
@@ -149,7 +159,11 @@ function validate(want: FileWant): void {
   }
   if (want.state === 'absent' && want.update === false)
     throw new Error(`file ${want.path} can't be absent with update: false`);
-  if (isMarkedSecret(want) && want.mode !== undefined && (modeAfter(want.mode, 0o600) & 0o007) !== 0) {
+  if (
+    secrecyOf(want) === 'marked' &&
+    want.mode !== undefined &&
+    (modeAfter(want.mode, 0o600) & 0o007) !== 0
+  ) {
     throw new Error(`file ${want.path} is secret, but mode ${want.mode} gives permissions to all users`);
   }
 }
@@ -206,44 +220,27 @@ function apply(want: FileWant, changes: readonly Change[], state: FileState): Sc
   };
 }
 
-/** Whether the task or its content is explicitly secret. Other users then never get access to the file. */
-function isMarkedSecret(want: FileWant): boolean {
+function secrecyOf(want: FileWant): Secrecy {
   const content = contentOf(want);
-  return content?.secret === true && (want.secret === true || !isDecrypted(content.inline));
+  if (content?.secret)
+    return want.secret || !isDecrypted(content.inline) ? 'marked' : originOf(content.inline);
+  return typeof want.content === 'string' && !rendered.has(want) ? findOrigin(want.content) : undefined;
 }
 
-/** Whether the content has a string of an encrypted file, or a secret that code has got as a string. Only a new file is then private. */
-function hasUnmarkedSecret(want: FileWant): boolean {
-  const { content } = want;
-  if (isMarkedSecret(want)) return false;
-  return contentOf(want)?.secret === true || (typeof content === 'string' && containsPlainValue(content));
-}
-
-function warnings({ entry }: FileState, want: FileWant): readonly string[] {
-  const isPublic =
-    exists(entry) && (entry.mode & 0o004) !== 0 && want.mode === undefined && want.update !== false;
-  return isPublic && hasUnmarkedSecret(want)
-    ? [
-        `all users can read ${want.path}, which contains an encrypted value: set mode, such as '0640', or '0644' to allow it`,
-      ]
-    : [];
+function warnings({ entry, sha256 }: FileState, want: FileWant): readonly string[] {
+  const isConverged = sha256 === contentOf(want)?.sha256 && wantedAttributes(want, entry).mode === undefined;
+  return exists(entry) && (isConverged || want.update === false)
+    ? []
+    : modeWarnings(want, entry, secrecyOf(want));
 }
 
 /** The attributes that were given, and the defaults for the others. */
 function wantedAttributes(want: FileWant, entry: Entry): Attributes {
   const { owner, group } = want;
-  const mode = !exists(entry) && hasUnmarkedSecret(want) ? privateMode(want.mode) : want.mode;
-  const hidden = isMarkedSecret(want);
-  const usual = exists(entry)
-    ? hidden && (entry.mode & 0o007) !== 0 && octal(entry.mode & ~0o007)
-    : hidden && '0600';
+  const mode = secretMode(want.mode, entry, secrecyOf(want));
   return {
     ...(owner === undefined ? {} : { owner }),
     ...(group === undefined ? {} : { group }),
-    ...(mode !== undefined
-      ? { mode: hidden && isSymbolic(mode) ? `${mode},o=` : mode }
-      : usual
-        ? { mode: usual }
-        : {}),
+    ...(mode === undefined ? {} : { mode }),
   };
 }

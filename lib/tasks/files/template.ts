@@ -7,7 +7,7 @@ import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
 import { callerFolder } from '../../util/stack.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
-import { type FileOptions, file, fileType } from './file.ts';
+import { type FileOptions, file, fileType, renderedFile } from './file.ts';
 import { CONTENT_LIMIT } from './support/content.ts';
 
 /**
@@ -57,7 +57,7 @@ export function template(want: TemplateWant, options: WrittenTaskOptions = {}): 
     withText(content) {
       if (Buffer.byteLength(reveal(content)) > CONTENT_LIMIT)
         throw new Error(`the result of ${source} is too large: more than ${CONTENT_LIMIT / 1024 ** 2} MiB`);
-      return file({ ...rest, content }, options);
+      return renderedFile({ ...rest, content }, options);
     },
   };
   return templated;

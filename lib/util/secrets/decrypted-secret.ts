@@ -1,19 +1,22 @@
 import { sharedValue } from '../shared.ts';
-import { isUntypedValue } from './plain-values.ts';
+import { type Origin, UNKNOWN_ORIGIN } from './origin.ts';
+import { findOrigin, isUntypedValue } from './plain-values.ts';
 import { Secret } from './secret.ts';
 
 const decrypted = sharedValue('decrypted-secrets.1', () => ({
   secrets: new WeakSet<object>(),
   hasAny: false,
 }));
+const origins = sharedValue('secret-origins.1', () => new WeakMap<object, Origin | undefined>());
 
 /**
  * A string that is secret only because its whole file is encrypted, or the result of a template that uses no other secrets. Nobody
  * has marked it as a secret, so it must have the same effect on a host as the string in a plain file.
  */
-export function decryptedSecret(value: string): Secret {
+export function decryptedSecret(value: string, origin?: Origin): Secret {
   const made = new Secret(value);
   decrypted.secrets.add(made);
+  origins.set(made, origin);
   decrypted.hasAny = true;
   return made;
 }
@@ -21,6 +24,11 @@ export function decryptedSecret(value: string): Secret {
 /** Whether {@link decryptedSecret} has made the value. */
 export function isDecrypted(value: unknown): boolean {
   return typeof value === 'object' && value !== null && decrypted.secrets.has(value);
+}
+
+/** The variable that a {@link decryptedSecret} comes from. */
+export function originOf(value: unknown): Origin {
+  return origins.get(Object(value)) ?? UNKNOWN_ORIGIN;
 }
 
 /** Whether this process has read a string from an encrypted file. */
@@ -35,5 +43,5 @@ export function decryptedValue<T>(value: T): T | string {
 
 /** The secret for an untyped string of an encrypted file that code passes on; any other value unchanged. */
 export function restoredSecret<T>(value: T): T | Secret {
-  return isUntypedValue(value) ? decryptedSecret(value) : value;
+  return isUntypedValue(value) ? decryptedSecret(value, findOrigin(value)) : value;
 }

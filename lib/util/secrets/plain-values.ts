@@ -2,24 +2,55 @@
 // hides them, and a new file that contains one is private.
 import { perRun } from '../run-scope.ts';
 import { sharedValue } from '../shared.ts';
+import { isDistinctive, type Origin, strongerOrigin, UNKNOWN_ORIGIN } from './origin.ts';
 import { Redactor, runRedactor } from './redact.ts';
+import { spellings } from './spellings.ts';
 
-const plainValues = sharedValue('plain-values.1', () =>
-  perRun((): { search?: Redactor; readonly untyped: Set<unknown> } => ({ untyped: new Set() })),
+interface PlainValues {
+  search?: Redactor;
+  /** The origin of each spelling of the recorded values. */
+  origins?: Map<string, Origin>;
+  /** The strings of encrypted files that no schema gives a type. */
+  readonly untyped: Set<unknown>;
+  /** Called before code can get a value. */
+  beforeUse?: () => void;
+  /** Decides `instanceof Secret` for a string: see lib/deprecated/secret-strings.ts. */
+  isInstance?: (text: string, called: (value: unknown) => boolean) => boolean;
+}
+
+/** The secrets that code has received as strings in the current run. */
+export const plainValues: () => PlainValues = sharedValue('plain-values.1', () =>
+  perRun((): PlainValues => ({ untyped: new Set() })),
 );
 
 /** Records that code gets the value of a secret as a string. */
-export function recordPlainValue(value: string): void {
+export function recordPlainValue(value: string, origin = UNKNOWN_ORIGIN): void {
   const values = plainValues();
   values.search ??= new Redactor();
+  values.origins ??= new Map();
   values.search.learn(value);
   runRedactor().learn(value);
+  values.beforeUse?.();
+  // Short lines, such as PEM headers, also occur in unrelated files.
+  const longest = value.split(/\r?\n/).reduce((a, b) => (b.length > a.length ? b : a));
+  const line = longest === value ? value : longest.trim();
+  const own = { ...origin, isUncertain: /^\p{L}\p{Ll}{0,15}$/u.test(line) };
+  if (strongerOrigin(values.origins.get(line), own) === own)
+    for (const spelling of spellings(line)) values.origins.set(spelling, own);
 }
 
-/** The same for a string of an encrypted file that no schema gives a type. Code may also treat it as a `Secret`. */
-export function recordUntypedValue(value: string): void {
-  recordPlainValue(value);
-  if (value !== '') plainValues().untyped.add(value);
+/** The origin of the recorded values that a text contains as whole words. A long password also matches inside a word, as in `-pPASSWORD`. */
+export function findOrigin(text: string): Origin | undefined {
+  const { search, origins } = plainValues();
+  // An older copy of the library records no origins.
+  if (origins === undefined) return containsPlainValue(text) ? UNKNOWN_ORIGIN : undefined;
+  let found: Origin | undefined;
+  search?.clean(text, (spelling, isWord) => {
+    const origin = origins.get(spelling);
+    if (origin && (isWord || (origin.isCredential && isDistinctive(spelling))))
+      found = strongerOrigin(found, origin);
+  });
+  return found;
 }
 
 /** Whether the current run has recorded any value. */
@@ -38,7 +69,7 @@ export function shortenedTitle(text: string, maxLength: number): string {
   return shown.length > maxLength ? `${shown.slice(0, maxLength - 1)}…` : shown;
 }
 
-/** Whether {@link recordUntypedValue} has recorded this value in the current run. */
+/** Whether code has received this value as an untyped string of an encrypted file. */
 export function isUntypedValue(value: unknown): value is string {
   return typeof value === 'string' && plainValues().untyped.has(value);
 }

@@ -33,8 +33,8 @@ export class Redactor {
     for (const spelling of spellings(value)) this.#addSpelling(spelling);
   }
 
-  /** The text with every secret replaced with `***`. @param onMatch receives the replaced strings */
-  clean(text: string, onMatch?: (spelling: string) => void): string {
+  /** The text with every secret replaced with `***`. @param onMatch gets each secret, and whether it is a whole word */
+  clean(text: string, onMatch?: (spelling: string, isWord: boolean) => void): string {
     if (this.#known.size === 0) return text;
     let cleaned = '';
     let end = 0;
@@ -47,17 +47,15 @@ export class Redactor {
         text.startsWith(value, at),
       );
       if (found === undefined) continue;
-      onMatch?.(found);
+      onMatch?.(found, isBoundary(text, at) && isBoundary(text, at + found.length));
       // Secrets that overlap are one.
       if (at >= end) cleaned += `${text.slice(end, at)}***`;
       end = Math.max(end, at + found.length);
     }
+    if (onMatch && this.#short.size > 0)
+      for (const [word] of text.matchAll(this.#pattern())) onMatch(word, true);
     const long = end === 0 ? text : cleaned + text.slice(end);
-    if (this.#short.size === 0) return long;
-    return long.replaceAll(this.#pattern(), (found) => {
-      onMatch?.(found);
-      return '***';
-    });
+    return this.#short.size === 0 ? long : long.replaceAll(this.#pattern(), '***');
   }
 
   #addSpelling(value: string): void {
@@ -90,6 +88,10 @@ export class Redactor {
     this.#shortPattern = new RegExp(`(?<![\\p{L}\\p{N}_])(?:${escaped.join('|')})(?![\\p{L}\\p{N}_])`, 'gu');
     return this.#shortPattern;
   }
+}
+
+function isBoundary(text: string, at: number): boolean {
+  return !/^[\p{L}\p{N}_]{2}$/u.test(text.substring(at - 1, at + 1));
 }
 
 /** 16 bits for the first characters of a text. Only the last four of them count. */

@@ -3,9 +3,8 @@ import { inspect } from 'node:util';
 import { brandClass } from '../brand.ts';
 import { isInRun } from '../run-scope.ts';
 import { UnsetValue } from '../unset-value.ts';
-import { isBundled, isCalledByUser } from '../user-caller.ts';
 import { MASK, recordConversion } from './conversions.ts';
-import { isUntypedValue } from './plain-values.ts';
+import { plainValues } from './plain-values.ts';
 import { runRedactor } from './redact.ts';
 
 /** Tells the current run about a value that is no longer hidden in a {@link Secret}. */
@@ -60,8 +59,7 @@ export class Secret {
   }
 }
 
-// Released programs test an untyped string of an encrypted file with `instanceof Secret`: see string-methods.ts.
-brandClass(Secret, 'secret', (text, called) => isUntypedValue(text) && !isBundled && isCalledByUser(called));
+brandClass(Secret, 'secret', (text, called) => plainValues().isInstance?.(text, called) === true);
 
 /** Marks a value as secret; a Secret is returned unchanged. */
 export function secret(value: string | Secret): Secret;

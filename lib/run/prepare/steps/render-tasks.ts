@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost, Value, Vars } from '../../../inventory/inventory.ts';
 import { withDecryptedStrings } from '../../../inventory/vars/decrypted-strings.ts';
@@ -7,12 +8,14 @@ import { renderTemplate } from '../../../inventory/vars/template-file.ts';
 import type { HostScope } from '../../../inventory/vars/template-scope.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
+import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask, type TemplatedTask } from '../../../model/vars/templated-task.ts';
 import { asPlayError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
-import { containsPlainValue, hasPlainValues } from '../../../util/secrets/plain-values.ts';
+import { findOrigin, hasPlainValues } from '../../../util/secrets/plain-values.ts';
+import { secretsIn } from '../../../util/secrets/secret.ts';
 import type { RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
 
@@ -79,18 +82,33 @@ function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: R
   }
 }
 
-/** Code and schemas turn secrets into ordinary strings. A template needs the secrets, because a filter can change their text. */
-export function withRestoredSecrets<T extends object>(vars: T): T {
+/**
+ * Code and schemas turn secrets into ordinary strings. A template needs the secrets, because a filter can change their text.
+ * @param original a variable before that conversion; if it is the same, the variable has no secret
+ */
+export function withRestoredSecrets<T extends object>(vars: T, original?: (name: string) => unknown): T {
   if (!hasPlainValues()) return vars;
-  const restore = (value: Value) => withDecryptedStrings(value, (text) => !containsPlainValue(text));
   const slots: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(vars);
-  for (const slot of Object.values(slots)) {
+  for (const [name, slot] of Object.entries(slots)) {
+    const restore = (value: Value) => {
+      const restored = withDecryptedStrings(value, findOrigin);
+      return secretsIn(restored).length > 0 && isDeepStrictEqual(original?.(name), value) ? value : restored;
+    };
     const { get, value } = slot;
     // A getter may need facts, so it must not run yet.
     if (get) slot.get = () => restore(get.call(vars));
     else slot.value = restore(value);
   }
   return Object.defineProperties({}, slots) as T;
+}
+
+/** The value that the inventory or the schema gives a role's variable; undefined if it can't be evaluated without the role. */
+export function originalVar(host: InventoryHost, { schema }: RoleUse, name: string): unknown {
+  try {
+    return factBook().attempt(() => host.vars[name] ?? schema.properties[name]?.default).value;
+  } catch {
+    return undefined;
+  }
 }
 
 /** The variables by which Ansible describes a play and its run. */

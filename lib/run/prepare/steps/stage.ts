@@ -21,7 +21,7 @@ import { playEnvironment } from '../vars/play-environment.ts';
 import { taskHost, taskVars, withHostFacts, withTaskHosts } from '../vars/play-vars.ts';
 import { asLayout, asTasks } from '../well-formed.ts';
 import { probeWithEnvironment, withInheritedOptions, withSecretEnvironment } from './inherited-options.ts';
-import { renderTasks, runVars, withRestoredSecrets } from './render-tasks.ts';
+import { originalVar, renderTasks, runVars, withRestoredSecrets } from './render-tasks.ts';
 import { recording } from './step-context.ts';
 import { TagBook } from './tag-book.ts';
 import { type CachedStep, type StepTraits, taskCache } from './task-cache.ts';
@@ -171,7 +171,9 @@ function stageOf({ title, step, secretFiles, ...rest }: Source): Stage {
       extra: planned.views.extra.vars,
       layers: () => [
         planned.views.scope(host, planned.play.roles, use).vars,
-        use ? withRestoredSecrets(declaredVars(rest.vars(host))) : declaredVars(rest.vars(host)),
+        use
+          ? withRestoredSecrets(declaredVars(rest.vars(host)), (name) => originalVar(host, use, name))
+          : declaredVars(rest.vars(host)),
         runVars(planned, host, options),
       ],
       selected: rest.selected,

@@ -15,7 +15,7 @@ import { filePlace, inputError, type Place, type PlayError } from '../../../util
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { perRun } from '../../../util/run-scope.ts';
-import { decryptedValue, isDecrypted } from '../../../util/secrets/decrypted-secret.ts';
+import { decryptedValue, isDecrypted, originOf } from '../../../util/secrets/decrypted-secret.ts';
 import { didYouMean, isTypo } from '../../../util/text/nearest.ts';
 import { withFileVars, withFraction } from './file-vars.ts';
 import { namesInFiles } from './role-files.ts';
@@ -251,7 +251,7 @@ export function hostVar(
   const written = decryptedValue(value);
   if (typeof written === 'string') {
     const typed = (schema.type === 'boolean' ? booleanOf(written) : undefined) ?? fromText(written, schema);
-    return isDecrypted(value) ? withDecryptedStrings(typed) : typed;
+    return isDecrypted(value) ? withDecryptedStrings(typed, () => originOf(value)) : typed;
   }
   return schema.type === 'string' && typeof value !== 'object' ? text : value;
 }

@@ -110,8 +110,3 @@ function isNamed(wanted: string, name: string, id: number): boolean {
 function nameOf(name: string, id: number): string {
   return name === 'UNKNOWN' || name === '' ? String(id) : name;
 }
-
-/** The mode of a new file with a secret: an octal mode as it is given, and a symbolic one applied to 0600. */
-export function privateMode(mode: Attributes['mode']): string {
-  return octal(modeAfter(mode ?? '0600', 0o600));
-}
