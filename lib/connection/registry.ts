@@ -33,6 +33,7 @@ export class Connections {
   route(host: InventoryHost): Route {
     const known = this.#routes.get(host);
     if (known) return known;
+    if (host.vaultError) throw host.vaultError;
     const { user, privateKeyFile, hostKeyChecking } = this.#defaults;
     const vars = new VarReader(host, {
       ansible_user: user,

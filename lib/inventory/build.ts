@@ -127,9 +127,15 @@ function buildHost(
   { defaults, hashBehaviour }: VarsFolders,
 ): InventoryHost {
   const definitions = merged([{ vars: groupVars }, ...ownLayers], hashBehaviour);
+  const vaultError = [...layers, ...ownLayers].find((layer) => layer.vaultError)?.vaultError;
+  const vars = varsOf(definitions);
+  // The encrypted file may override any variable, so no value is reliable.
+  const get = () => {
+    throw vaultError;
+  };
   return {
     name: host.name,
-    vars: varsOf(definitions),
+    ...(vaultError ? { vars: new Proxy(vars, { get }), vaultError } : { vars }),
     words: () => varsOf(definitions, 'words'),
     isDefault: (variable) =>
       defaults?.has(variable) === true && defaults.get(variable)?.place === definitions.get(variable)?.place,

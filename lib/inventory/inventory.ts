@@ -1,4 +1,4 @@
-import type { Place } from '../util/errors.ts';
+import type { Place, PlayError } from '../util/errors.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 
 /** A value from YAML or JSON. Encrypted values and others that are marked as secret are a {@link Secret}. */
@@ -49,6 +49,8 @@ export interface InventoryHost {
   isDefault?(variable: string): boolean;
   /** How the maps of `-e` combine with those of the host. Default `replace`. */
   readonly hashBehaviour?: HashBehaviour | undefined;
+  /** @internal Why a file with its variables could not be decrypted. Reading a variable throws this error. */
+  readonly vaultError?: PlayError;
   /** @internal Identifies a login that differs from the inventory's login. */
   readonly loginId?: string;
 }

@@ -22,6 +22,7 @@ import { readScriptGroups, scriptHosts } from './sources/script-groups.ts';
 import { findSource, type Source } from './sources/sources.ts';
 import { keepLoadedValues, publicVars } from './vars/decrypted-strings.ts';
 import { readFolders } from './vars/vars-folders.ts';
+import { requireDecrypted } from './vars/vault-errors.ts';
 
 /** How long an inventory script or function may take, in seconds. */
 const SECONDS = 60;
@@ -104,6 +105,8 @@ async function readInventory(given: readonly InventorySource[], options: LoadOpt
     folderPaths: [...new Set(near.concat(options.playbookFolder ?? []).map((folder) => resolve(folder)))],
     folders: { ...folders, defaults: ansible?.vars, hashBehaviour },
   });
+  const hosts = [...inventory.hosts.values()];
+  if (hosts.every(({ vaultError }) => vaultError)) requireDecrypted(hosts);
   keepPasswords(inventory.groups);
   keepLoadedValues(inventory.groups);
   return inventory;

@@ -35,6 +35,8 @@ export interface Change {
         readonly path?: string;
         /** Show `***` for the lines that stay: the playbook does not know them, and they may be secret. */
         readonly hidesContext?: boolean;
+        /** The old text is not world-readable, so the values in removed lines are masked. */
+        readonly isPrivate?: boolean;
       }
     | undefined;
 }

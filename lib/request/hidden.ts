@@ -1,9 +1,10 @@
+import { withoutCredentials } from '../inventory/vars/decrypted-strings.ts';
 import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
 import { isTemplate, withoutTemplates } from '../inventory/vars/templates.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { SECRET_NAME } from '../util/secrets/origin.ts';
-import { Redactor, withoutSecrets } from '../util/secrets/redact.ts';
+import { Redactor } from '../util/secrets/redact.ts';
 import { Secret, secretsIn } from '../util/secrets/secret.ts';
 
 /** Returns a function that replaces the secrets that a run's variables have in plain text. Call it when the run knows its own. */
@@ -24,7 +25,7 @@ export function hider(
     [name]: all.map(({ value }) => value).filter((value) => typeof value === 'string' && !isTemplate(value)),
   }));
   for (const value of textsOf([withoutTemplates(vars), given], isSecret, false)) redactor.learn(value);
-  return (text) => redactor.clean(withoutSecrets(text));
+  return (text) => redactor.clean(withoutCredentials(text));
 }
 
 /** The command line as it is stored. `resume` repeats it, so the paths and names that the stored request shows are not masked. */

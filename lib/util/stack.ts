@@ -3,6 +3,7 @@ import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { createJiti as CreateJiti } from 'jiti';
+import { keepingErrorFields } from './error-fields.ts';
 import { recordCaller } from './files/build-folders.ts';
 import { packageRoot } from './package.ts';
 
@@ -112,12 +113,14 @@ function readSourceMap(file: string): SourceMap | undefined {
       interopDefault: false,
       sourceMaps: true,
     });
-    const code = jiti.transform({
-      filename: file,
-      source: readFileSync(file, 'utf8'),
-      ts: extname(file).includes('ts'),
-      async: true,
-    });
+    const code = keepingErrorFields(() =>
+      jiti.transform({
+        filename: file,
+        source: readFileSync(file, 'utf8'),
+        ts: extname(file).includes('ts'),
+        async: true,
+      }),
+    );
     const [, map = ''] =
       /\n\/\/# sourceMappingURL=data:application\/json;[^,]*base64,(\S+)\s*$/.exec(code) ?? [];
     return new SourceMap(JSON.parse(Buffer.from(map, 'base64').toString()) as SourceMapPayload);

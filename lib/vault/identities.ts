@@ -58,12 +58,23 @@ export async function openVault(options: VaultOptions, questions = KNOWN_PASSWOR
     if (bytes.length === 0) throw inputError('the vault password is empty');
     return { id: 'default', from: 'given', password: () => bytes };
   });
-  for (const source of sourcesOf(options)) {
-    const identity =
-      source.from === 'prompt' ? await asked(source, questions) : fromFile(source, [...identities]);
-    identities.push(identity);
+  const sources = sourcesOf(options);
+  const missing: Identity[] = [];
+  for (const source of sources) {
+    try {
+      identities.push(
+        source.from === 'prompt' ? await asked(source, questions) : fromFile(source, [...identities]),
+      );
+    } catch (error) {
+      // A project may list the vault ids of all environments, while a user has only some of the files.
+      if (source.id === undefined || source.from === 'prompt' || sources.length === 1) throw error;
+      const password = () => {
+        throw error;
+      };
+      missing.push({ id: source.id, from: source.from, password });
+    }
   }
-  return new Vault(identities);
+  return new Vault([...identities, ...missing]);
 }
 
 /** The passwords that Ansible's variables name, or our own one for a file. `TS_PLAY_VAULT_ID` is a setting of the project. */

@@ -26,10 +26,12 @@ const CODE = [
   'vars.words.map((word) => typeof word).join()',
   'String(vars.words.includes("true"))',
   'vars.url',
-  '"constant"',
+  '`${vars.service} in ${vars.env} on ${vars.port}`',
+  '"workshop"',
 ];
 const JINJA = [
   '{{ password }}',
+  'env={{ env }}\nport={{ port }}\npassword={{ password }}',
   '{{ url | upper }} {{ next_port + 1 }}',
   '{% for user in active %}{{ user.name }} {{ user.uid + 1 }} {{ user.password | b64encode }}{% endfor %}',
   '{{ users | to_json }} {{ options | to_nice_yaml }} {{ words }}',
@@ -61,7 +63,7 @@ export function randomProject(
     .map((value, index) => {
       const mode = pick(random, ['', '', '0644', '0640', 'u=rw,go=r']);
       const more = mode && `, mode: '${mode}'`;
-      const name = `${index}${chance(random, 0.25) ? '-old' : ''}${mode && '-mode'}`;
+      const name = `${pick(random, ['shop', 'production', 'anna'])}-${index}${chance(random, 0.25) ? '-old' : ''}${JINJA.includes(value) ? '-template' : ''}${mode && '-mode'}`;
       names.push(name);
       if (JINJA.includes(value)) files[`${index}.j2`] = `${value}\n`;
       const task = JINJA.includes(value)
@@ -73,7 +75,17 @@ export function randomProject(
     users: pick(random, [[], [{ name: '', state: '', uid: 0, password: '' }]]),
     words: pick(random, [[], ['']]),
     password: pick(random, ['changeme', null]),
-    ...{ options: {}, enabled: false, port: 0, active: [], next_port: null, alias: null, url: '' },
+    ...{
+      options: {},
+      enabled: false,
+      port: 0,
+      active: [],
+      next_port: null,
+      alias: null,
+      url: '',
+      env: '',
+      service: '',
+    },
   });
   const code = `tasks: ({ vars }) => [${tasks.join(',\n')}]`;
   const role = `roles: [defineRole({ name: 'app', defaults: ${form === 'files' ? "'defaults.yml'" : defaults}, ${code} })()]`;
@@ -94,6 +106,8 @@ function inventoryFiles(random: Random, varsFile: string, isLoose: boolean): Rec
   const values = {
     ansible_connection: 'local',
     ansible_become: 'no',
+    env: 'production',
+    service: 'shop',
     users: ['anna', 'bert'].map((name, uid) => ({
       name,
       uid,

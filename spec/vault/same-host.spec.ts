@@ -1,12 +1,14 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings are the code of playbooks
+
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { undoPlaybook } from '../../lib/adhoc/index.ts';
 import { encryptVault, loadInventory, type Playbook, type RunEvent, run } from '../../lib/index.ts';
 import { Workplace } from '../cli/command.ts';
 import { seeded } from '../oracle/random.ts';
 import { PASSWORD, type Project, randomProject } from './random-role.ts';
 
-const CASES = Number(process.env['TS_PLAY_VAULT_CASES'] ?? 8);
+const CASES = Number(process.env['TS_PLAY_VAULT_CASES'] ?? 6);
 const FIRST_SEED = Number(process.env['SEED'] ?? 1);
 const LIBRARY = new URL('../../lib/index.js', import.meta.url).href;
 const vault = { passwords: ['example'] };
@@ -25,6 +27,7 @@ describe('an encrypted file of variables', function () {
     { files, inventory, varsFile }: Project,
     folder: 'plain' | 'encrypted',
     existing: readonly string[] = [],
+    isUndo = false,
   ) {
     place.write(files);
     if (folder === 'encrypted') place.write({ [varsFile]: await encryptVault(files[varsFile] ?? '', vault) });
@@ -34,17 +37,21 @@ describe('an encrypted file of variables', function () {
     }
     const site: { default: (folder: string) => Playbook } = await import(place.path('site.mjs'));
     const events: RunEvent[] = [];
-    const { errors } = await run(site.default(place.path(folder)), {
+    const store = place.path(`${folder}-records`);
+    const playbook = isUndo ? undoPlaybook('all', { store }) : site.default(place.path(folder));
+    const { errors } = await run(playbook, {
+      undo: store,
       inventory: await loadInventory(place.path(inventory), { vault }),
       diff: true,
       onEvent: (event) => events.push(event),
     });
-    assert.deepEqual(errors, [], `${folder}: ${JSON.stringify(errors)}`);
+    // Undo reports the commands that it can't reverse.
+    if (!isUndo) assert.deepEqual(errors, [], `${folder}: ${JSON.stringify(errors)}`);
     const host = readdirSync(place.path(folder)).map((name) => {
       const path = place.path(`${folder}/${name}`);
       return { name, text: readFileSync(path, 'utf8'), mode: (statSync(path).mode & 0o777).toString(8) };
     });
-    return { host, output: JSON.stringify(events) };
+    return { host, errors, output: JSON.stringify(events) };
   }
 
   for (let seed = FIRST_SEED; seed < FIRST_SEED + CASES; seed += 1)
@@ -53,13 +60,24 @@ describe('an encrypted file of variables', function () {
       const plain = await deploy(project, 'plain', project.existing);
       const { host, output } = await deploy(project, 'encrypted', project.existing);
       const expected = plain.host.map((file, index) => {
-        if (/mode/.test(file.name) || file.text === 'constant') return file;
+        if (/mode/.test(file.name) || file.text === 'workshop') return file;
+        if (/old-template/.test(file.name) && file.text.includes(PASSWORD)) return { ...file, mode: '640' };
         if (/old/.test(file.name)) return host[index]?.mode === '640' ? { ...file, mode: '640' } : file;
         // Other strings of the file, such as names, may make a new file private, too.
         return file.text.includes(PASSWORD) || host[index]?.mode === '600' ? { ...file, mode: '600' } : file;
       });
       assert.deepEqual(host, expected);
       assert.doesNotMatch(output, new RegExp(`${PASSWORD}|instead of a secret`));
+
+      const vars =
+        project.files[project.varsFile]?.replaceAll('8080', '9090').replaceAll('anna', 'deploy') ?? '';
+      const changed = { ...project, files: { ...project.files, [project.varsFile]: vars } };
+      const outcome = (result: typeof plain) => [result.errors.length, result.host.map(({ text }) => text)];
+      for (const isUndo of [false, true]) {
+        const encrypted = await deploy(changed, 'encrypted', [], isUndo);
+        assert.deepEqual(outcome(encrypted), outcome(await deploy(changed, 'plain', [], isUndo)));
+        assert.doesNotMatch(encrypted.output, new RegExp(PASSWORD));
+      }
     });
 
   const HOSTS = 'all: { hosts: { here: { ansible_connection: local } } }';

@@ -1,6 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { Command } from 'commander';
+import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
 import { findPlaybook } from '../../load/find-playbook.ts';
 import { loadPlaybook } from '../../load/load-playbook.ts';
 import { rolesDefinedIn } from '../../load/var-types.ts';
@@ -8,9 +9,15 @@ import { EXIT } from '../../model/results/exit-code.ts';
 import { readSources, settle } from '../../request/sources.ts';
 import { defaultCacheDir } from '../../run/options.ts';
 import { readTypes, sourcesFor, staleTypes } from '../../run/prepare/vars/types/stale-types.ts';
-import { inventoryPartOf, inventoryText, typesText } from '../../run/prepare/vars/types/type-text.ts';
+import {
+  inventoryPartOf,
+  inventoryText,
+  SECRET_STRING_TYPES,
+  typesText,
+} from '../../run/prepare/vars/types/type-text.ts';
 import { TYPES_FILE } from '../../run/prepare/vars/types/types-file.ts';
 import { inputError } from '../../util/errors.ts';
+import { hasDecryptedSecrets } from '../../util/secrets/decrypted-secret.ts';
 import type { CommandContext } from '../context.ts';
 import { requestFields } from '../options/request.ts';
 import { writeOut } from '../process/terminal.ts';
@@ -36,6 +43,7 @@ export function typesCommand({ shipped, exit }: CommandContext): Command {
         const roles = rolesDefinedIn(modules);
         const inventory =
           settled.request.inventory === undefined ? undefined : (await readSources(settled, '')).inventory;
+        requireDecrypted(inventory?.hosts.values() ?? []);
         const file = resolve(TYPES_FILE);
         const before = existsSync(file) ? readTypes(file) : undefined;
         // Without an inventory, the types of the last one stay.
@@ -44,9 +52,12 @@ export function typesCommand({ shipped, exit }: CommandContext): Command {
           inventory ? inventoryText(inventory, sourcesFor(file, inventory)) : inventoryPartOf(before ?? ''),
         );
         const name = relative('.', file);
-        if (text === before) return writeOut(`${name} is up to date\n`);
+        const hasMethods =
+          inventory && hasDecryptedSecrets() && settled.settings.secretStringMethods !== false;
+        const whole = hasMethods ? text + SECRET_STRING_TYPES : text;
+        if (whole === before || (check && text === before)) return writeOut(`${name} is up to date\n`);
         if (!check) {
-          writeFileSync(file, text);
+          writeFileSync(file, whole);
           return writeOut(`wrote ${name}${inventory ? '' : '; add -i for the variables of an inventory'}\n`);
         }
         const stale = before === undefined ? undefined : staleTypes(file, roles, inventory);

@@ -3,6 +3,7 @@ import { extraVarPlace, withExtraVars } from '../../inventory/vars/extra-vars.ts
 import { writtenVar } from '../../inventory/vars/templates.ts';
 import { withSecrets } from '../../model/vars/values.ts';
 import type { Sources } from '../../request/sources.ts';
+import { findOrigin } from '../../util/secrets/plain-values.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import type { VarSchema } from '../project/role-vars.ts';
 import type { SetValue } from './explain.ts';
@@ -45,6 +46,7 @@ export class HostVars {
 
   /** All places that set a variable, in order of precedence: the last one counts. */
   values(host: InventoryHost, name: string): readonly SetValue[] {
+    if (host.vaultError) throw host.vaultError;
     const lowest = this.#playbook.defaults(host.name).get(name);
     const given = this.#playbook.given(host.name).get(name);
     const found = [
@@ -64,6 +66,7 @@ export class HostVars {
 
   /** All variables of a host, with the values that count. As in Ansible, the defaults of `ansible.cfg` are left out. */
   all(host: InventoryHost): Readonly<Record<string, unknown>> {
+    if (host.vaultError) throw host.vaultError;
     const complete = this.#complete.hosts.get(host.name) ?? host;
     const given = this.#playbook.given(host.name);
     const shown = (name: string) =>
@@ -76,7 +79,12 @@ export class HostVars {
 
   /** A value of a variable, with `***` instead of secrets. */
   hidden(name: string, value: unknown): unknown {
-    if (value instanceof Secret || PASSWORD.test(name)) return '***';
+    if (
+      value instanceof Secret ||
+      PASSWORD.test(name) ||
+      (typeof value === 'number' && findOrigin(String(value)))
+    )
+      return '***';
     const schema = this.#schemas.get(name);
     return schema === undefined ? value : withSecrets(value, schema);
   }

@@ -2,15 +2,16 @@ import { isTemplate } from '../../template/template.ts';
 import { isMap, mapFrom, pairsOf } from '../../template/values.ts';
 import { isInRun, perRun } from '../../util/run-scope.ts';
 import { decryptedSecret } from '../../util/secrets/decrypted-secret.ts';
-import { isDistinctive, type Origin, SECRET_NAME } from '../../util/secrets/origin.ts';
+import { isDistinctive, type Origin, SECRET_NAME, strongerOrigin } from '../../util/secrets/origin.ts';
 import { recordPlainValue } from '../../util/secrets/plain-values.ts';
+import { runRedactor } from '../../util/secrets/redact.ts';
 import { announce } from '../../util/secrets/secret.ts';
 import type { Value } from '../inventory.ts';
 
 /** The setting `publicVars` of the current run. */
 export const publicVars: () => Set<string> = perRun(() => new Set());
 
-/** The decrypted values that a run masks even if it does not read them, because a host may print them. */
+/** The scalars of the encrypted files that the current run has loaded. */
 const loaded = perRun(() => new Map<string | number, Origin>());
 const loadedWith = new WeakMap<object, ReturnType<typeof loaded>>();
 
@@ -24,12 +25,7 @@ export function decryptedScalar(value: Value, keys: readonly string[]): Value {
   if ((typeof value !== 'string' && typeof value !== 'number') || value === '' || isPublicVar(keys))
     return value;
   const origin = { name: keys.join('.'), isCredential: keys.some((key) => SECRET_NAME.test(key)) };
-  const isMasked =
-    typeof value === 'number'
-      ? origin.isCredential && value >= 100_000
-      : !isTemplate(value) && (origin.isCredential || (isDistinctive(value) && !value.includes('\n')));
-  if (isMasked) loaded().set(value, origin);
-  if (isMasked && isInRun()) mask(origin, value);
+  register(origin, value);
   return typeof value === 'number' ? value : decryptedSecret(value, origin);
 }
 
@@ -39,12 +35,24 @@ export function keepLoadedValues(owner: object): void {
 }
 
 export function maskLoadedValues(owner: object): void {
-  loadedWith.get(owner)?.forEach(mask);
+  loadedWith.get(owner)?.forEach(register);
 }
 
-function mask(origin: Origin, value: string | number): void {
-  if (typeof value === 'number') recordPlainValue(String(value), origin);
-  else announce(value);
+/** A host may print a value that the run does not read, so likely secrets are masked from the start. */
+function register(origin: Origin, value: string | number): void {
+  loaded().set(value, strongerOrigin(loaded().get(value), origin));
+  if (!isInRun()) return;
+  if (typeof value === 'number') {
+    if (origin.isCredential && value >= 100_000) recordPlainValue(String(value), origin);
+  } else if (!isTemplate(value) && (origin.isCredential || (isDistinctive(value) && !value.includes('\n'))))
+    announce(value);
+}
+
+/** Masks data that is stored to be used again. The text is unchanged if it only shares ordinary values with an encrypted file. */
+export function withoutCredentials(text: string): string {
+  const found: string[] = [];
+  const masked = runRedactor().clean(text, (spelling) => found.push(spelling));
+  return found.every((value) => loaded().get(value)?.isCredential === false) ? text : masked;
 }
 
 /** The value with secrets for its strings at any depth. A string without an origin stays as it is. */

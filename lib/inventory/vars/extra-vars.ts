@@ -82,7 +82,9 @@ export function withExtraVars(inventory: Inventory, vars: Vars): Inventory {
     ],
     textOf: (variable) => (names.has(variable) ? undefined : host.textOf?.(variable)),
   });
-  const hosts = new Map([...inventory.hosts].map(([name, host]) => [name, over(host)]));
+  const hosts = new Map(
+    [...inventory.hosts].map(([name, host]) => [name, host.vaultError ? host : over(host)]),
+  );
   return bindTemplates({ ...inventory, hosts });
 }
 

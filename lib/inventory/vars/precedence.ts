@@ -1,3 +1,4 @@
+import type { PlayError } from '../../util/errors.ts';
 import type { Definition, DraftGroup, DraftHost } from '../draft.ts';
 import type { HashBehaviour, VarDefinition } from '../inventory.ts';
 import { mergeMaps } from './merge.ts';
@@ -7,6 +8,8 @@ export interface Layer {
   /** Who sets them, for people: `group web`, `host web1` or `group_vars/web.yml`. */
   readonly from: string;
   readonly vars: ReadonlyMap<string, Definition>;
+  /** Why the file could not be decrypted. Its variables are then unknown. */
+  readonly vaultError?: PlayError;
 }
 
 /** The variables of one folder with `group_vars` and `host_vars`: by name, one layer for each file. */

@@ -34,6 +34,7 @@ const MAGIC: Readonly<Record<string, (scope: HostScope, vars: Vars, read: ReadVa
       () => [...inventory.hosts.keys()],
       (name) => {
         const host = inventory.hosts.get(name);
+        if (host?.vaultError) throw host.vaultError;
         return host && allVars(host.vars, { host, inventory }, read);
       },
     ),

@@ -1,8 +1,9 @@
-import { readdir, readlink, stat } from 'node:fs/promises';
+import { readdir, readFile, readlink, stat } from 'node:fs/promises';
 import { extname, join, resolve } from 'node:path';
-import { codeOf, inputError } from '../../util/errors.ts';
-import { isFolder } from '../../util/files/folders.ts';
+import { codeOf, inputError, PlayError } from '../../util/errors.ts';
+import { isFolder, isRegularPath } from '../../util/files/folders.ts';
 import { readAll } from '../../util/mistakes.ts';
+import { isVaultText } from '../../vault/envelope.ts';
 import { type Definition, type Draft, define } from '../draft.ts';
 import { readInput } from '../sources/read-input.ts';
 import { readVars } from './extra-vars.ts';
@@ -121,8 +122,13 @@ async function withoutBrokenLinks(
 
 async function readLayer(folder: string, path: string, draft: Draft): Promise<Layer> {
   const file = join(folder, path);
-  const text = await readInput(file, 'variables');
+  const text = await readInput(file, 'variables').catch(async (error: unknown) => {
+    const isEncrypted = isRegularPath(file) && isVaultText(await readFile(file, 'utf8').catch(() => ''));
+    if (isEncrypted && error instanceof PlayError && error.kind === 'input') return error;
+    throw error;
+  });
   const vars = new Map<string, Definition>();
+  if (text instanceof PlayError) return { from: path, vars, vaultError: text };
   if (isEmpty(text)) return { from: path, vars };
   for (const { key, value, place, template, words } of readVars(text, file)) {
     define(vars, key, { value, place, template, words });

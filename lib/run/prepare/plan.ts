@@ -3,6 +3,7 @@ import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import type { Warn } from '../../inventory/patterns/patterns.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { numberWarnings } from '../../inventory/vars/templates.ts';
+import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
 import { foreignPlayOf } from '../../model/foreign.ts';
 import type { CheckedVars, HostView, RoleHost } from '../../model/host-view.ts';
 import type { Play, Playbook } from '../../model/play.ts';
@@ -190,6 +191,7 @@ function planPlay(
   const hosts = all
     .filter((host) => isInLimit(host) && (wanted.length === 0 || selected.get(host.name)?.length))
     .map((host) => withPlayLogin(host, play, warn));
+  requireDecrypted(hosts);
   // Not in the order of `order`: with `shuffle`, a role that numbers its hosts would change them in every run.
   const allHosts = matched.map((host) => views.of(host));
   views.add(play.roles ?? [], allHosts);

@@ -48,12 +48,9 @@ export function taskEvents(
   };
 }
 
-function diffOf(task: Task, { changes }: TaskOutcome, { redactor, secretFiles }: Running): string {
-  const hasSecret = (line: string) => redactor.clean(line) !== line;
+function diffOf(task: Task, { changes }: TaskOutcome, { secretFiles }: Running): string {
   const diffs = changes.flatMap(({ text }) =>
-    text && secretFiles
-      ? maskedDiff(text, { isSecretFile: secretFiles.has(task, text.path), hasSecret })
-      : [],
+    text && secretFiles ? maskedDiff(text, secretFiles.has(task, text.path)) : [],
   );
   return diffs.join('\n');
 }

@@ -38,7 +38,7 @@ export function parseText([first, ...base64]: readonly string[], path: string): 
   return { entry, text };
 }
 
-/** The texts for `--diff`. @param isPrivate hides the lines that stay */
+/** The texts for `--diff`. @param isPrivate hides the lines that stay, and the values in removed lines */
 export function shownTexts(
   path: string,
   before: string,
@@ -51,7 +51,7 @@ export function shownTexts(
       before: escapeBytes(before),
       after: escapeBytes(after),
       path,
-      ...(isPrivate && { hidesContext: true }),
+      ...(isPrivate && { hidesContext: true, isPrivate }),
     },
   };
 }

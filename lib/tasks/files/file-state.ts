@@ -16,19 +16,29 @@ export interface FileState {
   readonly sha256?: string | undefined;
   /** The content of the file, if it differs and may be shown. */
   readonly text?: string | undefined;
+  /** The same for a secret file, of which only the names of settings may be shown. */
+  readonly secretText?: string | undefined;
 }
 
 type Wanted = Attributes & { readonly path: string; readonly state?: 'present' | 'absent' | undefined };
 
-/** The state of a file. @param content undefined if the file must be absent */
-export function fileFact(want: Wanted, content: Content | undefined): Fact<FileState> {
+/**
+ * The state of a file.
+ * @param content undefined if the file must be absent
+ * @param readsSecret also fetches the old text although the content is secret
+ */
+export function fileFact(want: Wanted, content: Content | undefined, readsSecret = false): Fact<FileState> {
   const path = hostPath(want.path);
-  const shownSum = content?.text === undefined ? '' : content.sha256;
+  const shownSum = content && (readsSecret || content.text !== undefined) ? content.sha256 : '';
   return withOwnerAliases(want, {
     name: `file ${want.path}`,
-    script: content ? presenceProbe(path, content) : absenceProbe(path),
+    script: content ? presenceProbe(path, content, shownSum !== '') : absenceProbe(path),
     joint: content && !isLarge(content) ? jointFile(path, shownSum) : undefined,
-    parse: (reply) => parse(reply, want),
+    parse(reply) {
+      const state = parse(reply, want);
+      // Stored plans have a hash of the state without this text.
+      return readsSecret && state.text ? { ...state, text: undefined, secretText: state.text } : state;
+    },
   });
 }
 
@@ -48,14 +58,14 @@ elif [ -e "$p" ] || [ -L "$p" ]; then echo present
 else echo absent; fi`;
 }
 
-function presenceProbe(path: string, content: Content): Script {
+function presenceProbe(path: string, content: Content, readsText: boolean): Script {
   return lines(
     entryProbe(path),
     sh`if [ -f "$p" ]; then
 h=$(${isLarge(content) ? HASH_STDIN : sh`sha256sum`} <"$p")
 h=\${h%% *}
 printf '%s\n' "$h"`,
-    content.text !== undefined &&
+    readsText &&
       sh`if [ "$h" != ${content.sha256} ] && [ "\${s%%:*}" -le ${DIFF_LIMIT} ]; then base64 <"$p"; fi`,
     sh`fi`,
   );

@@ -2,6 +2,7 @@ import { defineTask } from '../../model/define-task.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { isDecrypted, originOf, restoredSecret } from '../../util/secrets/decrypted-secret.ts';
+import { changedSettings } from '../../util/secrets/masked-diff.ts';
 import { findOrigin } from '../../util/secrets/plain-values.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -19,8 +20,8 @@ import {
   setChanged,
   validateAttributes,
 } from './support/attributes.ts';
-import { type Content, isLarge, localContent, textContent } from './support/content.ts';
-import { type Entry, exists } from './support/entry.ts';
+import { type Content, DIFF_LIMIT, isLarge, localContent, textContent } from './support/content.ts';
+import { type Entry, exists, isPrivate } from './support/entry.ts';
 import { modeAfter } from './support/mode.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
 import { modeWarnings, type Secrecy, secretMode } from './support/secret-mode.ts';
@@ -94,7 +95,7 @@ export const fileType: TaskType<FileWant, FileState> = {
   localPaths: (want, absolute) =>
     want.source === undefined ? want : { ...want, source: absolute(want.source) },
   validate,
-  fact: (want) => fileFact(want, contentOf(want)),
+  fact: (want) => fileFact(want, contentOf(want), showsSettings(want)),
   accounts: accountsOf,
   diff,
   warnings,
@@ -169,7 +170,7 @@ function validate(want: FileWant): void {
 }
 
 function diff(
-  { entry, sha256, text }: FileState,
+  { entry, sha256, text, secretText }: FileState,
   want: FileWant,
   pending: readonly Pending[],
 ): readonly Change[] {
@@ -182,13 +183,24 @@ function diff(
   const shown = (before: string | undefined) =>
     before === undefined || content?.text === undefined
       ? {}
-      : { text: { before: mask(before), after: mask(content.text), path } };
+      : {
+          text: {
+            before: mask(before),
+            after: mask(content.text),
+            path,
+            ...(isPrivate(entry) && !want.shown && { isPrivate: true }),
+          },
+        };
   if (!exists(entry)) return [{ what: 'file', from: 'absent', to: 'present', ...shown('') }];
   if (entry.kind !== 'file')
     throw new Error(`${want.path} is ${entry.kind === 'directory' ? 'a directory' : 'not a regular file'}`);
   if (want.update === false) return [];
   const changes: Change[] = [];
-  if (sha256 !== content?.sha256) changes.push({ what: 'content', ...shown(text) });
+  if (sha256 !== content?.sha256) {
+    const old = showsSettings(want) ? (text ?? secretText) : undefined;
+    const settings = old !== undefined && changedSettings(mask(old), mask(reveal(content?.inline ?? '')));
+    changes.push({ what: 'content', ...(settings ? { text: { ...settings, path } } : shown(text)) });
+  }
   return [...changes, ...attributeChanges(entry, wantedAttributes(want, entry))];
 }
 
@@ -218,6 +230,12 @@ function apply(want: FileWant, changes: readonly Change[], state: FileState): Sc
     uploads: [{ ...content.upload, isVerifiedByScript: true }],
     ...(!check && { probe: hashedProbe(want, content) }),
   };
+}
+
+/** The diff of a template with a secret names the settings that change. */
+function showsSettings(want: FileWant): boolean {
+  const content = contentOf(want);
+  return rendered.has(want) && !want.secret && content?.secret === true && content.size <= DIFF_LIMIT;
 }
 
 function secrecyOf(want: FileWant): Secrecy {

@@ -1,8 +1,8 @@
 // The function of `withResult` can set a variable that later tasks use. So each attempt calls it, with the reply of the first.
 
 import type { KeyObject } from 'node:crypto';
+import { withoutCredentials } from '../../inventory/vars/decrypted-strings.ts';
 import type { Reply } from '../../model/fact.ts';
-import { runRedactor } from '../../util/secrets/redact.ts';
 import { checkpointLimit } from '../protocol.ts';
 import { decrypt, encrypt, publicKeyOf, userKey } from '../sealed.ts';
 import type { Checkpoint } from './attempt.ts';
@@ -52,7 +52,7 @@ export class Replies {
     if (LOST in replies) return;
     this.#key ??= userKey();
     const { code, stdout = '', stderr = '' } = reply ?? {};
-    const isPublic = reply && [stdout, stderr].every((text) => runRedactor().clean(text) === text);
+    const isPublic = reply && [stdout, stderr].every((text) => withoutCredentials(text) === text);
     const text = isPublic ? encrypt({ code, stdout, stderr }, publicKeyOf(this.#key)) : '';
     this.#size += name.length + text.length;
     this.#checkpoint.replies =

@@ -1,5 +1,7 @@
 // Texts that are made of several secrets. Each is put together when a task uses it, because its secrets may have to be read first.
+
 import { stringify } from 'yaml';
+import { checkKinds, oneOf } from '../kinds.ts';
 import { refuseDeep } from '../limits.ts';
 import { UnsetValue } from '../unset-value.ts';
 import { ComposedSecret, reveal, Secret } from './secret.ts';
@@ -34,11 +36,14 @@ const YAML_CONTROLS = /[\u007f-\u009f\u2028\u2029\ufffe\uffff]/g;
 
 /**
  * Formats variables as `NAME=value` lines, quoted for a shell and for systemd's `EnvironmentFile`. Undefined values are
- * left out.
+ * left out. The format `'docker'` writes no quotes, as `docker run --env-file` requires.
  */
 export function secretEnv(
   variables: Readonly<Record<string, string | number | boolean | Secret | undefined>>,
+  options: { readonly format?: 'shell' | 'docker' } = {},
 ): Secret {
+  // `list.map(secretEnv)` passes an index.
+  if (typeof options !== 'number') checkKinds(options, 'secretEnv', { format: oneOf(['shell', 'docker']) });
   if (kindOf(variables) !== 'Object' || variables instanceof Secret)
     throw new Error('secretEnv takes an object: write secretEnv({ NAME: value })');
   const lines = Object.entries(variables).flatMap(([name, value]) => {
@@ -48,15 +53,22 @@ export function secretEnv(
       );
     if (value === undefined) return [];
     const text = scalar(value, `${name} in secretEnv`);
-    return new ComposedSecret([text], () => `${name}=${envWord(reveal(text), name)}\n`);
+    return new ComposedSecret(
+      [text],
+      () => `${name}=${envWord(reveal(text), name, options.format === 'docker')}\n`,
+    );
   });
   return secretJoin(lines);
 }
 
-function envWord(text: string, name: string): string {
+function envWord(text: string, name: string, isDocker: boolean): string {
+  if (isDocker && /[\r\n]/.test(text))
+    throw new Error(
+      `${name} in secretEnv contains a line break, which Docker can't read: encode it, as with base64`,
+    );
   if (text.includes('\0'))
     throw new Error(`${name} in secretEnv contains a NUL character: encode it, as with base64`);
-  if (/^[\w@%+=:,./-]*$/.test(text)) return text;
+  if (isDocker || /^[\w@%+=:,./-]*$/.test(text)) return text;
   return text.includes("'") ? `"${text.replaceAll(/["$\\`]/g, '\\$&')}"` : `'${text}'`;
 }
 

@@ -3,35 +3,50 @@
 import { type ChangedText, unifiedDiff } from '../text/diff.ts';
 import { escapeRegex } from '../text/glob.ts';
 import { URL_PASSWORD } from './mask.ts';
+import { withoutSecrets } from './redact.ts';
+import { NAME, settingOf, WORD } from './settings.ts';
 
 /** The value of a setting whose name ends like that of a secret, unless it is a switch. */
 const SECRET_SETTING =
-  /((?:password|passphrase|(?<![a-z])pass|secret|token|(?:api|secret|private)[_-]?key)["']?[ \t]*[:=][ \t]*)(?!(?:yes|no|true|false|on|off)\s*$)\S.*/is;
+  /((?:password|passphrase|(?<![a-z])pass|secret|token|(?:api|secret|private|[_-])key)["']?[ \t]*[:=][ \t]*)(?!(?:yes|no|true|false|on|off)\s*$)\S.*/is;
 
-/** What a run knows about the secrets of a file. */
-interface Secrecy {
-  /** A task writes a secret to it. */
-  readonly isSecretFile: boolean;
-  hasSecret(line: string): boolean;
-}
-
-/** A unified diff with `***` for old text that may be secret. It has as many lines as the plain one. */
-export function maskedDiff(text: ChangedText, { isSecretFile, hasSecret }: Secrecy): string {
+/**
+ * A unified diff with `***` for old text that may be secret. It has as many lines as the plain one.
+ * @param isSecretFile a task of the run writes a secret to the file
+ */
+export function maskedDiff(text: ChangedText, isSecretFile: boolean): string {
   const lines = unifiedDiff(text).split('\n');
-  const body = lines.slice(2);
-  const old = new Set(text.before.split(/\r?\n/));
-  const isNew = (line: string) => line.startsWith('+') && !old.has(line.slice(1).replace(/\r$/, ''));
-  // A new secret usually replaces an old one.
-  const hidesRemoved = text.after.split(/\r?\n/).some((line) => !old.has(line) && hasSecret(line));
-  const kept = new Set(text.after.split(/\r?\n/));
-  const masked = body.map((line) => {
-    if (!/^[-+ ]./s.test(line) || isNew(line)) return line;
+  const [old, kept] = [new Set(text.before.split(/\r?\n/)), new Set(text.after.split(/\r?\n/))];
+  const added = [...kept].filter((line) => !old.has(line)).join('\n');
+  // The rules of sudo are private, but have no secrets and need review. A new secret usually replaces an old one.
+  const isPrivate = text.isPrivate && !/\/sudoers(?:\.d\/|$)/.test(text.path ?? '');
+  const hidesRemoved = isSecretFile || isPrivate || withoutSecrets(added) !== added;
+  const visible = new Set(withoutSecrets(added).match(WORD));
+  const masked = lines.slice(2).map((line) => {
+    const content = line.slice(1).replace(/\r$/, '');
+    if (!/^[-+ ]./s.test(line) || !old.has(content)) return line;
     // The last line is removed and added again if it gets a line break.
-    const isContext = kept.has(line.slice(1).replace(/\r$/, ''));
-    if (isSecretFile || (isContext ? text.hidesContext : hidesRemoved)) return `${line[0]}***`;
-    return maskedLine(line);
+    if (kept.has(content)) return isSecretFile || text.hidesContext ? `${line[0]}***` : maskedLine(line);
+    return hidesRemoved ? line[0] + settingOf(withoutSecrets(line.slice(1)), visible) : maskedLine(line);
   });
   return [...lines.slice(0, 2), ...masked].join('\n');
+}
+
+/** Both versions of a secret file, reduced to the names and harmless values of their settings. */
+export function changedSettings(before: string, after: string): ChangedText {
+  // The only line of a file may be a passphrase, whose first word looks like a name.
+  const hasNames = /[=\n]/.test(after.trim());
+  const masked = (line: string) =>
+    settingOf(line) === line ? line : `${(hasNames && NAME.exec(line)?.[0]) || ''}***`;
+  const old = new Map(before.split('\n').map((line) => [line, masked(line)]));
+  const masks = new Set(old.values());
+  const changed = (mask: string) => (masks.has(mask) && mask !== '' ? `${mask} (changed)` : mask);
+  const shown = (text: string) =>
+    text
+      .split('\n')
+      .map((line) => old.get(line) ?? changed(masked(line)))
+      .join('\n');
+  return { before: shown(before), after: shown(after) };
 }
 
 /** An old line with `***` for what looks like a password. */

@@ -4,7 +4,7 @@ import { perRun } from '../run-scope.ts';
 import { sharedValue } from '../shared.ts';
 import { isDistinctive, type Origin, strongerOrigin, UNKNOWN_ORIGIN } from './origin.ts';
 import { Redactor, runRedactor } from './redact.ts';
-import { spellings } from './spellings.ts';
+import { secretLines, spellings } from './spellings.ts';
 
 interface PlainValues {
   search?: Redactor;
@@ -32,8 +32,7 @@ export function recordPlainValue(value: string, origin = UNKNOWN_ORIGIN): void {
   runRedactor().learn(value);
   values.beforeUse?.();
   // Short lines, such as PEM headers, also occur in unrelated files.
-  const longest = value.split(/\r?\n/).reduce((a, b) => (b.length > a.length ? b : a));
-  const line = longest === value ? value : longest.trim();
+  const line = secretLines(value).reduce((a, b) => (b.length > a.length ? b : a), '');
   const own = { ...origin, isUncertain: /^\p{L}\p{Ll}{0,15}$/u.test(line) };
   if (strongerOrigin(values.origins.get(line), own) === own)
     for (const spelling of spellings(line)) values.origins.set(spelling, own);

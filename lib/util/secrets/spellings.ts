@@ -1,4 +1,5 @@
 import { escapeQuotes } from '../text/escape-quotes.ts';
+import { NAME, settingOf } from './settings.ts';
 
 /** Longer values (in characters) are only searched for line by line: the whole of a large file is never printed encoded. */
 const MOST = 8192;
@@ -7,14 +8,22 @@ const WRAPPED = [76, 64];
 
 /** How a secret can appear in output: each of its lines, unchanged and encoded, and the whole of it encoded. */
 export function spellings(value: string): ReadonlySet<string> {
-  const lines = value.split(/\r?\n/);
   const found = new Set<string>();
-  // A program may print a line of a long text without its indentation.
-  for (const line of lines.length === 1 ? lines : lines.map((each) => each.trim())) {
+  for (const line of secretLines(value)) {
     for (const each of [line, ...escaped(line), ...base64(line)]) found.add(each);
   }
-  if (lines.length > 1 && value.length <= MOST) for (const each of wholeText(value)) found.add(each);
+  if (value.includes('\n') && value.length <= MOST) for (const each of wholeText(value)) found.add(each);
   return found;
+}
+
+/** The lines of a secret without their indentation, except for harmless settings such as `port = 80`. */
+export function secretLines(value: string): readonly string[] {
+  if (!value.includes('\n')) return [value];
+  const lines = value
+    .trim()
+    .split(/\r?\n/)
+    .map((line) => line.trim());
+  return lines.filter((line) => lines.length === 1 || !NAME.test(line) || settingOf(line) !== line);
 }
 
 /** As in the trace of a shell, in JSON, in Python's messages, and in a URL or a form. */

@@ -12,6 +12,8 @@ export interface ChangedText {
   readonly path?: string;
   /** Show `***` for the lines that stay: the playbook does not know them, and they may be secret. */
   readonly hidesContext?: boolean;
+  /** The old text is not world-readable, so the values in removed lines are masked. */
+  readonly isPrivate?: boolean;
 }
 
 /**

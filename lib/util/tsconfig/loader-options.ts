@@ -7,12 +7,12 @@ import type { JitiOptions } from 'jiti';
 import { privateFolder, writePrivate } from '../files/private-file.ts';
 import type { Aliases } from './aliases.ts';
 import type { Tsconfig } from './read.ts';
-import { emitOptions, transpiler } from './transpile.ts';
+import { emitOptions, transpiler, withBabel } from './transpile.ts';
 
 /** @param cache the folder for compiled code; its name must contain {@link loaderKey} */
 export function loaderOptions(tsconfig: Tsconfig | undefined, cache: string | false): JitiOptions {
   const options = { fsCache: cache, interopDefault: false };
-  if (tsconfig === undefined) return options;
+  if (tsconfig === undefined) return { ...options, transform: (file) => withBabel(file) };
   return {
     ...options,
     transform: transpiler(emitOptions(tsconfig.options)),

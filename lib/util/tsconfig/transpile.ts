@@ -1,5 +1,6 @@
 // jiti compiles with Babel and fixed settings. A file whose meaning depends on tsconfig.json goes through tsc first:
 // one with decorators, with JSX, or with class fields that are assigned instead of defined.
+
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire, SourceMap } from 'node:module';
@@ -7,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TsConfigJson } from 'get-tsconfig';
 import type { createJiti as CreateJiti, TransformOptions, TransformResult } from 'jiti';
+import { keepingErrorFields } from '../error-fields.ts';
 import { hasStandardClassFields, tscScript } from './compiler.ts';
 
 type Transform = (file: TransformOptions) => TransformResult;
@@ -36,7 +38,7 @@ export function emitOptions(options: TsConfigJson.CompilerOptions): EmitOptions 
 /** The `transform` option of jiti. */
 export function transpiler(options: EmitOptions): Transform {
   return (file) => {
-    if (!file.ts || file.filename?.includes('/node_modules/')) return withBabel(file, () => {});
+    if (!file.ts || file.filename?.includes('/node_modules/')) return withBabel(file);
     const syntax = new Set<string>();
     const plain = withBabel(file, ({ type }) => syntax.add(type));
     const dependsOnOptions =
@@ -52,13 +54,15 @@ export function transpiler(options: EmitOptions): Transform {
 }
 
 /** jiti's own transform. @param visit gets each node before it is transformed */
-function withBabel(file: TransformOptions, visit: (node: SyntaxNode) => void): TransformResult {
+export function withBabel(file: TransformOptions, visit?: (node: SyntaxNode) => void): TransformResult {
   const { createJiti } = createRequire(import.meta.url)('jiti') as { createJiti: typeof CreateJiti };
   const transform = createJiti(import.meta.url, { fsCache: false }).options.transform as Transform;
   const plugin = ({ types }: Babel): object => ({
-    pre: ({ ast }: { readonly ast: SyntaxNode }) => types.traverseFast(ast, visit),
+    pre: ({ ast }: { readonly ast: SyntaxNode }) => visit && types.traverseFast(ast, visit),
   });
-  return transform({ ...file, babel: { ...file.babel, plugins: [plugin] } });
+  return keepingErrorFields(() =>
+    transform(visit ? { ...file, babel: { ...file.babel, plugins: [plugin] } } : file),
+  );
 }
 
 /** Babel prints a node on the line of its `loc`, so that stack traces have the lines of the source. */

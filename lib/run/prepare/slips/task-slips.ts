@@ -7,10 +7,12 @@ import type { Layout, StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
+import { hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
 import { ownPlace } from '../../../util/stack.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
 import type { Reading, Stage } from '../steps/stage.ts';
+import { comparedSecrets } from './compared-secrets.ts';
 import { conversionWarnings, findMaskedSecret } from './masked-secrets.ts';
 import { judgeTexts } from './odd-texts.ts';
 import { findOddVar } from './odd-vars.ts';
@@ -75,6 +77,7 @@ export async function taskSlips(
       judgeTexts(odd, host, vars, warnOnce);
     if (error) found.set(host.name, error.at({ host: host.name }));
   }
+  if (hasDeferredSecrets()) for (const text of comparedSecrets(stage, hosts)) warnOnce(text);
   for (const text of conversionWarnings()) warn(text);
   return found;
 }

@@ -96,6 +96,7 @@ export class HostViews {
   }
 
   #read(host: InventoryHost, of: RoleSettings<VarsSchema>, name: string): unknown {
+    if (host.vaultError) throw host.vaultError;
     const uses = this.#uses.get(host.name) ?? [];
     const own = uses.filter(({ schema }) => schema === of.vars);
     const use = own.findLast(({ given }) => given[name] !== undefined);

@@ -15,6 +15,7 @@ import { getOrInsert } from '../../../util/get-or-insert.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
 import { revealValue, type Secret } from '../../../util/secrets/secret.ts';
 import type { Connect, RunOptions } from '../../options.ts';
+import { withoutContent } from './file-content.ts';
 
 /**
  * The most shells of a host for branches of `parallel`; further branches share them. A login has 8 channels. The common
@@ -203,9 +204,9 @@ export class Pool {
         type: 'script',
         host,
         ...(as === undefined ? {} : { as }),
-        script: script.toString(),
+        script: withoutContent(script.toString(), script),
         code: reply?.code,
-        stdout: reply?.stdout ?? '',
+        stdout: withoutContent(reply?.stdout ?? '', script),
         stderr: reply?.stderr ?? '',
       });
   }

@@ -71,3 +71,8 @@ export function newEntry(kind: 'file' | 'directory', mode: number): Existing {
 export function exists(entry: Entry): entry is Existing {
   return 'mode' in entry;
 }
+
+/** Whether the entry exists and is not world-readable. */
+export function isPrivate(entry: Entry): boolean {
+  return exists(entry) && (entry.mode & 0o004) === 0;
+}

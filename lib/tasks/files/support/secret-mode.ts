@@ -1,7 +1,7 @@
 // The mode of a file that contains a secret. docs/guide/secrets.md states the rule.
 import type { Origin } from '../../../util/secrets/origin.ts';
 import { type Attributes, octal } from './attributes.ts';
-import { type Entry, exists } from './entry.ts';
+import { type Entry, exists, isPrivate } from './entry.ts';
 import { isSymbolic, modeAfter } from './mode.ts';
 
 /** Why content is secret: it is explicitly marked, or it contains an encrypted variable. */
@@ -24,7 +24,7 @@ export function modeWarnings(
 ): readonly string[] {
   if (mode !== undefined || typeof secrecy !== 'object') return [];
   const { name, isCredential, isUncertain } = secrecy;
-  if ((isCredential && !isUncertain) || (exists(entry) && (entry.mode & 0o004) === 0)) return [];
+  if ((isCredential && !isUncertain) || isPrivate(entry)) return [];
   const chosen = secretMode(mode, entry, secrecy);
   const effect = chosen ? `${path} gets mode ${chosen} because it` : `all users can read ${path}, which`;
   return [

@@ -4,6 +4,7 @@ import { parentsOf } from '../../../model/resources/resource.ts';
 import type { Change } from '../../../model/task.ts';
 import { attributeChanges } from '../../files/support/attributes.ts';
 import { escapeBytes } from '../../files/support/bytes.ts';
+import { isPrivate } from '../../files/support/entry.ts';
 import { excluder } from './exclude.ts';
 import { folderOf, type SourceEntry } from './source.ts';
 import { type Found, MAX_TEXTS, shownText, type TreeState } from './state.ts';
@@ -100,7 +101,16 @@ export function changesOf({ updates, removals }: Comparison, want: TreeWant): re
     const before = now ? now.text : '';
     if (type !== 'file' || before === undefined || texts++ >= MAX_TEXTS) return {};
     const after = shownText(size, () => readFileSync(`${want.source}/${name}`));
-    return after === undefined ? {} : { text: { before, after, path: posix.join(want.path, name) } };
+    return after === undefined
+      ? {}
+      : {
+          text: {
+            before,
+            after,
+            path: posix.join(want.path, name),
+            ...(now && isPrivate(now.entry) && { isPrivate: true }),
+          },
+        };
   };
   const written = ({ wanted: { name, type, content }, now, replaces = 'absent' }: Update): Change => {
     if (type === 'link') return { what: `link ${shown(name)}`, from: now?.content ?? replaces, to: content };

@@ -28,7 +28,8 @@ export function staleTypes(
   const text = readTypes(file);
   const stale = roles.filter((role) => !text.includes(roleText(role))).map(({ name }) => `role ${name}`);
   const [written, sources] = [inventoryPartOf(text), inventory ? sourcesFor(file, inventory) : []];
-  if (inventory && written.startsWith(inventoryHead(sources)))
+  const isDecrypted = inventory && [...inventory.hosts.values()].every((host) => !host.vaultError);
+  if (isDecrypted && written.startsWith(inventoryHead(sources)))
     stale.push(...changedNames(written, inventoryText(inventory, sources)));
   const all = [...new Set(stale)];
   return all.length === 0

@@ -1,0 +1,225 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import {
+  action,
+  defineRole,
+  encryptVault,
+  file,
+  line,
+  loadInventory,
+  type Play,
+  parseExtraVars,
+  type RunOptions,
+  Secret,
+  secret,
+  secretEnv,
+  sh,
+  template,
+  tree,
+  withResult,
+} from '../../lib/index.ts';
+import { hider } from '../../lib/request/hidden.ts';
+import { maskedDiff } from '../../lib/util/secrets/masked-diff.ts';
+import { eachWorld } from '../undo/world.ts';
+
+const vault = { passwords: ['example'] };
+const VARS = 'db_user: shop\ndb_password: k7-example\npin: 48151623\nstripe: sk-live-4711\n';
+
+describe('a vault with words and credentials', function () {
+  this.timeout(60_000);
+  const world = eachWorld();
+  const path = () => world().at('f');
+  const mode = () => world().sh('stat -c %a f');
+  const write = (name: string, text: string) => writeFileSync(world().at(name), text);
+  const render = (text: string) => {
+    write('f.j2', text);
+    return [template({ path: path(), source: world().at('f.j2') })];
+  };
+
+  beforeEach(async () => {
+    world().sh('mkdir group_vars');
+    write('hosts.ini', '[staging]\nhere\n[prod]\nother\n[all:vars]\nansible_connection=local\n');
+    write('group_vars/staging.yml', await encryptVault(VARS, vault));
+    write('group_vars/prod.yml', await encryptVault('port: 443', { passwords: ['unknown'] }));
+  });
+
+  async function deploy(play: Partial<Play>, options: Partial<RunOptions> = {}, publicVars: string[] = []) {
+    const inventory = await loadInventory(world().at('hosts.ini'), { vault, publicVars });
+    const { events, said } = await world().run(
+      { plays: [{ name: 'p', hosts: 'all', ...play }] },
+      { inventory, limit: 'staging', diff: true, ...options },
+    );
+    const output = JSON.stringify(events);
+    assert.doesNotMatch(output, /k7-example|48151623|sk-live|old-4711/i);
+    return {
+      said,
+      output,
+      diff: events.map((event) => (event.type === 'task' && event.diff) || '').join(''),
+    };
+  }
+
+  const NAMED = /\/f gets mode 0600 because .* variable db_user:/;
+  for (const [kind, text, before, after, warning] of [
+    ['file', 'Our workshop', '', '644', /^$/],
+    ['file', 'user=shop', '', '600', NAMED],
+    ['file', 'user=shop', '644', '644', /all users can read .* variable db_user:/],
+    ['file', 'mysql -pk7-example shop', '', '600', /^$/],
+    ['file', 'p=k7-example', '644', '640', /^$/],
+    ['line', 'user=shop', '', '600', NAMED],
+    ['template', 'Welcome to the shop', '', '644', /^$/],
+    ['template', '{{ db_user | upper }}', '', '600', NAMED],
+    ['template', '{{ db_user }}:{{ db_password | upper }}', '644', '640', /^$/],
+    ['template', 'code {{ pin }}', '644', '640', /^$/],
+  ] as const)
+    it(`gives ${before ? 'an existing' : 'a new'} file mode ${after} for the ${kind} "${text}"`, async () => {
+      if (before) world().sh(`echo old >f; chmod ${before} f`);
+      const tasks: Play['tasks'] = ({ vars }) => {
+        assert.deepEqual(
+          [vars['db_user'], vars['db_password'], vars['pin']],
+          ['shop', 'k7-example', 48151623],
+        );
+        if (kind === 'template') return render(text);
+        return [
+          kind === 'file'
+            ? file({ path: path(), content: text })
+            : line({ path: path(), line: text, create: true }),
+        ];
+      };
+      assert.match((await deploy({ tasks })).said, warning);
+      assert.equal(mode(), after);
+      assert.equal((await deploy({ tasks })).said, '');
+    });
+
+  it('does not make a role default secret that equals an encrypted word', async () => {
+    const db = defineRole({
+      name: 'app',
+      defaults: { db_user: '', title: 'shop' },
+      tasks: () => render('{{ title }}'),
+    });
+    await deploy({ roles: [db()] });
+    assert.equal(mode(), '644');
+  });
+
+  it('neither masks nor protects the variables in publicVars', async () => {
+    write('group_vars/all.yml', `env: !vault ${JSON.stringify(await encryptVault('production', vault))}`);
+    const { said, diff } = await deploy({ tasks: render('{{ db_user }} {{ env }}') }, {}, ['db_user', 'env']);
+    assert.deepEqual([said, mode()], ['', '644']);
+    assert.match(diff, /^\+shop production$/m);
+  });
+
+  it('warns when code compares a !vault value with a string', async () => {
+    write('group_vars/all.yml', `state: !vault ${JSON.stringify(await encryptVault('on', vault))}`);
+    const { said } = await deploy({ tasks: ({ vars }) => render(vars['state'] === 'on' ? 'a' : 'b') });
+    assert.match(said, /the variable state is a Secret/);
+  });
+
+  it('masks unread values in output, but not in the result that code gets', async () => {
+    write('f', 'k7-example sk-live-4711');
+    const results: string[] = [];
+    const task = withResult(action({ title: 'read', run: sh`cat ${path()}` }), ({ stdout }) => {
+      results.push(stdout);
+      return [];
+    });
+    await deploy({ tasks: task });
+    assert.equal(results[0], 'k7-example sk-live-4711');
+  });
+
+  it('stores a command line that has an encrypted word, but no credential', async () => {
+    const extraVars = await parseExtraVars(['app=shop']);
+    let stored: string[] = [];
+    const tasks: Play['tasks'] = ({ vars }) => {
+      stored = [`app=${vars['db_user']}`, 'a=k7-example'].map(hider({ plays: [] }, extraVars));
+      return [];
+    };
+    await deploy({ tasks }, { extraVars });
+    assert.deepEqual(stored, ['app=shop', 'a=***']);
+  });
+
+  it('requires the password of a group whose hosts or variables are used', async () => {
+    await assert.rejects(deploy({ tasks: render('a') }, { limit: 'all' }), /no vault password decrypts/);
+    await assert.rejects(
+      deploy({ tasks: render('{{ hostvars.other.port | default(80) }}') }),
+      /no vault password decrypts/,
+    );
+  });
+
+  it('reports the missing password file of a vault id only when it is needed', async () => {
+    world().sh('umask 077; echo example >key');
+    const vaultIds = [`prod@${world().at('missing')}`, `staging@${world().at('key')}`];
+    const { hosts } = await loadInventory(world().at('hosts.ini'), { vault: { vaultIds } });
+    assert.equal(hosts.get('here')?.vars['pin'], 48151623);
+    assert.throws(() => hosts.get('other')?.vars['port'], /missing/);
+  });
+
+  const OLD = 'PORT=1\nPAYMENT=old-4711\n';
+  for (const [name, tasks] of Object.entries({
+    template: () => render('PORT=1\n'),
+    line: () => [line({ path: path(), match: /^PAY/, state: 'absent' })],
+    tree: () => [tree({ path: world().root, source: world().at('source') })],
+  }))
+    it(`names a setting that ${name} removes from a private file, without its value`, async () => {
+      write('f', OLD);
+      world().sh('chmod 640 f; mkdir source; echo PORT=1 >source/f');
+      const { diff, output } = await deploy({ tasks }, { scripts: true });
+      assert.match(diff, /^-PAYMENT=\*\*\*$/m);
+      assert.ok(!output.includes(btoa(OLD)));
+    });
+
+  it('shows which settings change in a template with a credential', async () => {
+    write('f', OLD);
+    const { diff } = await deploy({ tasks: render('PORT=2\nPAYMENT={{ db_password | upper }}\n') });
+    assert.deepEqual(diff.split('\n').slice(3), [
+      '-PORT=1',
+      '-PAYMENT=***',
+      '+PORT=2',
+      '+PAYMENT=*** (changed)',
+    ]);
+  });
+
+  it('masks console.log during a run, and leaves no patch behind', async () => {
+    const { log } = console;
+    const logged = new Set<unknown>();
+    const own = (text: unknown) => void logged.add(text);
+    console.log = own;
+    try {
+      const { said } = await deploy({
+        tasks({ vars }) {
+          console.log(vars['db_password']);
+          return render((vars['db_user'] as Secret).reveal());
+        },
+      });
+      assert.match(said, /\.reveal\(\) is deprecated/);
+      assert.deepEqual([[...logged], console.log, 'reveal' in String.prototype], [['***'], own, false]);
+    } finally {
+      console.log = log;
+    }
+  });
+
+  it('does not patch strings with secretStringMethods: false', async () => {
+    await deploy(
+      { tasks: ({ vars }) => render(`${vars['db_user'] instanceof Secret} ${'reveal' in String.prototype}`) },
+      { secretStringMethods: false },
+    );
+    assert.equal(world().sh('cat f'), 'false false');
+  });
+});
+
+describe('a removed line of a private file', () => {
+  for (const [path, before, shown] of [
+    ['crontab', '*/5 3 * * * /usr/bin/curl -H "Bearer abc" https://a/b', '*/5 3 * * * /usr/bin/curl -H "***'],
+    ['/etc/redis.conf', 'requirepass 4711', 'requirepass ***'],
+    ['/etc/app.json', '  "stripe": "abc",', '  "stripe": "***",'],
+    ['/etc/key.pem', 'AbCdEf==', '***'],
+    ['/etc/sudoers.d/app', 'deploy ALL=(app) ALL', 'deploy ALL=(app) ALL'],
+  ] as const)
+    it(`is shown as ${shown}`, () => {
+      const diff = maskedDiff({ path, before: `${before}\n`, after: '', isPrivate: true }, false);
+      assert.equal(diff.split('\n').at(-1), `-${shown}`);
+    });
+});
+
+describe('secretEnv for Docker', () => {
+  const docker = (value: string) => secretEnv({ A: secret(value) }, { format: 'docker' }).reveal();
+  it('writes no quotes', () => assert.equal(docker("it's $a"), "A=it's $a\n"));
+  it('rejects a line break', () => assert.throws(() => docker('a\nb'), /line break/));
+});
