@@ -186,6 +186,7 @@ export { type Interpolated, lines, type Script, sh } from './util/sh.ts';
 export { type ChangedText, unifiedDiff } from './util/text/diff.ts';
 export { didYouMean, nearest } from './util/text/nearest.ts';
 export { formatSize } from './util/text/size.ts';
+export { type ControllerFile, readControllerFile } from './vault/controller-file.ts';
 export { useVaultPasswords } from './vault/current.ts';
 export { commandSecret, environmentSecret, fileSecret } from './vault/homes.ts';
 export type { VaultOptions } from './vault/identities.ts';

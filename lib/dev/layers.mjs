@@ -19,7 +19,7 @@ const ALLOWED = {
   deprecated: 'inventory model',
   host: 'connection model',
   facts: 'template inventory model',
-  tasks: 'model',
+  tasks: 'vault model',
   report: 'model',
   journal: 'model',
   undo: 'model host tasks',

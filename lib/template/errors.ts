@@ -1,4 +1,5 @@
 import { inputError, type Place, PlayError, type Trouble } from '../util/errors.ts';
+import { perRun } from '../util/run-scope.ts';
 
 /** Errors because something is not defined: `default` and `is defined` accept them. */
 const ofUndefined = new WeakSet<PlayError>();
@@ -7,6 +8,9 @@ const explained = new WeakSet<PlayError>();
 
 /** Errors whose place is that of an expression of the file that is being rendered. */
 const located = new WeakSet<PlayError>();
+
+/** The paths of encrypted templates. Errors do not quote their expressions. */
+export const encryptedTemplates = perRun(() => new Set<string>());
 
 /** An expression or a statement as it was written. Only those of a file have a place. */
 export interface Source {
@@ -40,7 +44,8 @@ export function within<T>({ text, where }: Source, code: () => T): T {
   } catch (caught) {
     const thrown = where === undefined ? caught : fromJavaScript(caught);
     if (!(thrown instanceof PlayError) || explained.has(thrown)) throw thrown;
-    const shown = text.length > 1000 ? `${text.slice(0, 200)}…` : text;
+    const short = text.length > 1000 ? `${text.slice(0, 200)}…` : text;
+    const shown = encryptedTemplates().has(where?.file ?? '') ? 'an encrypted template' : short;
     const why = [`in ${shown}`, ...(thrown.why === undefined ? [] : [thrown.why])].join('\n');
     const error = amended(thrown, { ...thrown.at(where ?? {}).toTrouble(), why });
     if (thrown.where.file === undefined) located.add(error);

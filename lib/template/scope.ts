@@ -1,6 +1,8 @@
 export interface TemplateFile {
   readonly path: string;
   readonly text: string;
+  /** Whether the text was decrypted. The result of the template is then a secret. */
+  readonly isEncrypted?: boolean;
 }
 
 /** What the expressions of a template can refer to. */

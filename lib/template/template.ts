@@ -1,6 +1,7 @@
-import { isDecrypted, originOf } from '../util/secrets/decrypted-secret.ts';
+import { decryptedSecret, isDecrypted, originOf } from '../util/secrets/decrypted-secret.ts';
 import { Secret } from '../util/secrets/secret.ts';
 import { budgeted, called } from './budget.ts';
+import { encryptedTemplates } from './errors.ts';
 import { mayChangeValues, withCopies } from './python/mutable.ts';
 import { type Scope, type TemplateFile, withLocals } from './scope.ts';
 import { textOf } from './statements/frame.ts';
@@ -9,7 +10,7 @@ import { run } from './statements/render.ts';
 import { type Dialect, HEADER, USUAL, withHeader } from './syntax/dialect.ts';
 import { parseTemplate } from './syntax/parse.ts';
 import type { Template } from './syntax/syntax.ts';
-import { finished, watchSecrets, withSecrecy } from './values.ts';
+import { finished, plain, watchSecrets, withSecrecy } from './values.ts';
 
 /** Parsed templates by their text: a group's variable has the same one on each host. */
 const parsed = new Map<string, Template>();
@@ -60,10 +61,15 @@ function resultOf(written: string, scope: Scope): unknown {
   return typeof value === 'string' ? withBreaks(written, value) : value;
 }
 
-function fileText({ path, text }: TemplateFile, scope: Scope, given: Dialect): string {
+function fileText(file: TemplateFile, scope: Scope, given: Dialect): string {
+  const { path, text } = file;
   const whole = text.replace(LINE_END, '\n');
   const dialect = withHeader(given, whole, path);
-  const template = parseFile({ path, text: whole.replace(HEADER, '') }, dialect, HEADER.test(whole) ? 2 : 1);
+  const template = parseFile(
+    { ...file, text: whole.replace(HEADER, '') },
+    dialect,
+    HEADER.test(whole) ? 2 : 1,
+  );
   const pieces = piecesOf(template, mayChangeValues(text) ? withCopies(scope) : scope, dialect);
   return withBreaks(text, textOf(pieces), dialect.newline_sequence);
 }
@@ -85,7 +91,12 @@ function piecesOf(template: Template, scope: Scope, dialect: Dialect): readonly 
   return runPage(template, { ...scope, rendered }, { run, load }).output;
 }
 
-function parseFile({ path, text }: TemplateFile, dialect: Dialect, line: number): Template {
+function parseFile({ path, text, isEncrypted }: TemplateFile, dialect: Dialect, line: number): Template {
+  if (isEncrypted) {
+    encryptedTemplates().add(path);
+    // Reading the text counts as the use of a secret.
+    plain(decryptedSecret(text));
+  }
   const key = JSON.stringify([path, dialect, line]);
   const known = parsedFiles.get(key);
   if (known?.text === text) return known.template;

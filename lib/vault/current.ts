@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { inputError, type Place } from '../util/errors.ts';
 import { perRun } from '../util/run-scope.ts';
 import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
+import { sharedValue } from '../util/shared.ts';
 import { isVaultText } from './envelope.ts';
 import {
   hasPasswords,
@@ -12,9 +13,12 @@ import {
 } from './identities.ts';
 import type { Opened, Vault } from './vault.ts';
 
-let byDefault: Vault | undefined;
+/** Shared, because a JavaScript playbook may import another copy of the library, whose tasks decrypt their sources. */
+const { ofProcess, ofRun } = sharedValue('vault-passwords.1', () => ({
+  ofProcess: {} as { vault?: Vault },
+  ofRun: perRun((): { vault?: Vault | undefined } => ({})),
+}));
 let defaultOptions: VaultOptions | undefined;
-const ofRun = perRun((): { vault?: Vault | undefined } => ({}));
 const ofEnvironment = perRun(vaultOfEnvironment);
 /** The passwords that something was loaded with. */
 const loadedWith = new WeakMap<object, Vault | undefined>();
@@ -27,7 +31,7 @@ const decryptedTexts = new Set<string>();
  * @throws PlayError `input` for a missing password file, or if there is no terminal to ask for a password
  */
 export async function useVaultPasswords(options: VaultOptions): Promise<void> {
-  byDefault = await openVault(withEnvironment(options));
+  ofProcess.vault = await openVault(withEnvironment(options));
   defaultOptions = options;
 }
 
@@ -39,7 +43,7 @@ export function defaultVaultOptions(): VaultOptions | undefined {
 /** Sets the passwords of the current run. Without any, it has the default ones. @throws PlayError `input` */
 export async function useRunPasswords(options: VaultOptions): Promise<void> {
   const all = withEnvironment(options);
-  if (hasPasswords(byDefault === undefined ? all : options)) ofRun().vault = await openVault(all);
+  if (hasPasswords(ofProcess.vault === undefined ? all : options)) ofRun().vault = await openVault(all);
 }
 
 /** Lets later runs that use this object have the passwords of the current one: see {@link inheritPasswords}. */
@@ -89,7 +93,7 @@ function hashOf(text: string): string {
 
 /** The passwords of the current run. */
 export function currentVault(): Vault {
-  return ofRun().vault ?? byDefault ?? ofEnvironment();
+  return ofRun().vault ?? ofProcess.vault ?? ofEnvironment();
 }
 
 export function utf8({ plain }: Opened, subject: string, where: Place): string {

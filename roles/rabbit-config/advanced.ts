@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { file, messageOf, type Script, Secret, sh, type Task } from '../../lib/index.ts';
+import { file, messageOf, readControllerFile, type Script, Secret, sh, type Task } from '../../lib/index.ts';
 import { callOf } from '../domain/rabbitmq/erlang/program.ts';
 import { WRITTEN } from '../domain/rabbitmq/scripts/config-files.ts';
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
@@ -22,7 +21,7 @@ export function advancedConfig(own: Vars): Secret | undefined {
   if (text !== undefined) return new Secret(`${HEADER}${text.reveal().trimEnd()}\n`);
   if (path === undefined) return undefined;
   try {
-    return new Secret(`${HEADER}${readFileSync(path, 'utf8').trimEnd()}\n`);
+    return new Secret(`${HEADER}${readControllerFile(path).bytes.toString().trimEnd()}\n`);
   } catch (error) {
     throw new Error(`rabbit_config_advanced_file: ${messageOf(error)}`);
   }

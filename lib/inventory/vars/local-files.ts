@@ -1,14 +1,16 @@
 // The files of the controller that templates read.
+
 import { isUtf8 } from 'node:buffer';
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { reserve } from '../../template/budget.ts';
 import type { TemplateFile } from '../../template/scope.ts';
 import { text } from '../../template/values.ts';
-import { inputError, messageOf } from '../../util/errors.ts';
+import { inputError, messageOf, PlayError } from '../../util/errors.ts';
 import { expandHome } from '../../util/files/home.ts';
-import { VaultedSecret } from '../../vault/current.ts';
-import { isVaultText } from '../../vault/envelope.ts';
+import { announce, Secret } from '../../util/secrets/secret.ts';
+import { textOf } from '../../util/text/bytes.ts';
+import { type ControllerFile, readControllerFile } from '../../vault/controller-file.ts';
 
 /** The text for `lookup('file', …)`. An encrypted file makes the result a secret. @throws PlayError `input` */
 export function readLookup(path: string, folders: readonly string[]): string {
@@ -21,8 +23,11 @@ export function readLookup(path: string, folders: readonly string[]): string {
       next: 'correct the path',
     });
   }
-  const content = bytesOf(file, subject).toString();
-  return isVaultText(content) ? text(new VaultedSecret(content, { file })) : content;
+  const { bytes, isEncrypted } = read(file, subject);
+  const content = textOf(bytes);
+  if (!isEncrypted) return content;
+  announce(content);
+  return text(new Secret(content));
 }
 
 /** The template that another one names; undefined if it is in none of the folders. */
@@ -34,13 +39,9 @@ export function findTemplate(name: string, folders: readonly string[]): Template
 /** @throws PlayError `input` */
 export function readTemplate(path: string): TemplateFile {
   const subject = `the template ${path}`;
-  const bytes = bytesOf(path, subject);
+  const { bytes, isEncrypted } = read(path, subject);
   if (!isUtf8(bytes)) throw inputError(`${subject} is not valid UTF-8`, { next: 'convert it with iconv' });
-  const content = bytes.toString();
-  if (!isVaultText(content)) return { path, text: content };
-  throw inputError(`${subject} is encrypted`, {
-    next: 'decrypt it, and move its secrets to encrypted variables',
-  });
+  return { path, text: bytes.toString(), isEncrypted };
 }
 
 /** As in Ansible, the subfolder of each folder comes first. */
@@ -53,11 +54,12 @@ function placesOf(path: string, folders: readonly string[], subfolder: string): 
   ];
 }
 
-function bytesOf(path: string, subject: string): Buffer {
+function read(path: string, subject: string): ControllerFile {
   try {
     reserve(statSync(path).size);
-    return readFileSync(path);
+    return readControllerFile(path);
   } catch (cause) {
+    if (cause instanceof PlayError) throw cause;
     throw inputError(`${subject} can't be read`, { why: messageOf(cause), next: 'check the path', cause });
   }
 }

@@ -2,7 +2,7 @@
 import type { Change } from '../../model/task.ts';
 import { LIMITS } from '../../util/limits.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { bytesOf, escapeBytes, textOf } from '../files/support/bytes.ts';
+import { bytesOf, escapeBytes, textOf } from '../../util/text/bytes.ts';
 import { sha256Of } from '../files/support/checksum.ts';
 import { DIFF_LIMIT, textContent } from '../files/support/content.ts';
 import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';

@@ -1,6 +1,6 @@
 import { maskedLine } from '../../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
-import { escapeBytes } from '../files/support/bytes.ts';
+import { escapeBytes } from '../../util/text/bytes.ts';
 import { linesOf } from './edit.ts';
 
 /** How much of an old line may be shown: all, what stands before its first `=`, `:` or space, or only its number. */

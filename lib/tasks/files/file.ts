@@ -1,3 +1,5 @@
+import { exposureWarnings } from './support/source-file.ts';
+import { UNKNOWN_ORIGIN } from '../../util/secrets/origin.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
@@ -68,6 +70,8 @@ export type FileWant = FileOptions &
     | {
         /** A file on the controller, relative to the calling file. */
         readonly source: string;
+        /** If false, a source that is encrypted with Ansible Vault is copied without decryption. Default `true`. */
+        readonly decrypt?: boolean | undefined;
         readonly content?: undefined;
         readonly state?: 'present' | undefined;
       }
@@ -141,7 +145,7 @@ function contentOf(want: FileWant): Content | undefined {
   const content =
     want.source === undefined
       ? textContent(rendered.has(want) ? want.content : restoredSecret(want.content), want.secret)
-      : localContent(want.source, want.secret);
+      : localContent(want.source, want.secret, want.decrypt);
   contents().set(want, content);
   return content;
 }
@@ -240,12 +244,15 @@ function showsSettings(want: FileWant): boolean {
 
 function secrecyOf(want: FileWant): Secrecy {
   const content = contentOf(want);
+  if (content?.isDecrypted && !want.secret) return UNKNOWN_ORIGIN;
   if (content?.secret)
     return want.secret || !isDecrypted(content.inline) ? 'marked' : originOf(content.inline);
   return typeof want.content === 'string' && !rendered.has(want) ? findOrigin(want.content) : undefined;
 }
 
 function warnings({ entry, sha256 }: FileState, want: FileWant): readonly string[] {
+  if (contentOf(want)?.isDecrypted && !want.secret)
+    return want.update === false ? [] : exposureWarnings(want.path, entry, want.mode);
   const isConverged = sha256 === contentOf(want)?.sha256 && wantedAttributes(want, entry).mode === undefined;
   return exists(entry) && (isConverged || want.update === false)
     ? []

@@ -50,7 +50,7 @@ export const packageFilesType: TaskType<PackageFilesWant, PackageState> = {
     for (const file of files) {
       validateSha256(file.sha256);
       packageOf(file);
-      if (file.path !== undefined) requireSha256(file.path, file.sha256);
+      if (file.path !== undefined) requireSha256(localFile(file.path), file.sha256);
       if (file.url !== undefined) validateUrl('a package', file.url);
     }
   },

@@ -246,6 +246,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
       content: ['string', 'Secret'],
       state: [{ literal: 'present', synonyms: ['file'] }, { literal: 'absent' }],
       source: ['string'],
+      decrypt: ['boolean'],
     },
     required: ['path'],
   },
@@ -498,6 +499,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
         { fields: { onHost: ['string'] }, required: ['onHost'] },
       ],
       sha256: ['string'],
+      decrypt: ['boolean'],
       ca: ['string'],
       insecure: ['boolean'],
       timeout: ['PositiveInteger'],
@@ -520,6 +522,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
         { fields: { onHost: ['string'] }, required: ['onHost'] },
       ],
       sha256: ['string'],
+      decrypt: ['boolean'],
       ca: ['string'],
       insecure: ['boolean'],
       timeout: ['PositiveInteger'],
@@ -539,6 +542,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
   TreeWant: {
     fields: {
       source: ['string'],
+      decrypt: ['boolean'],
       path: ['string'],
       delete: ['boolean'],
       exclude: ['string', { items: ['string'] }],

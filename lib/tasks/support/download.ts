@@ -1,4 +1,5 @@
 import type { PositiveInteger } from '../../model/arguments/scalars.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Login } from './curl-config.ts';
 import { requireProgram } from './programs.ts';
@@ -62,7 +63,7 @@ export function hasLogin({ user, headers = {} }: Login): boolean {
 }
 
 /** Ends the script if a file, a quoted shell word, has another checksum. */
-export function verify(name: string, sha256: string, file: Script): Script {
+export function verify(name: string, sha256: string | Secret, file: Script): Script {
   return sh`got=$(sha256sum <${file})
 if [ "\${got%% *}" != ${sha256} ]; then
   printf '%s has sha256 %s, not %s\n' ${name} "\${got%% *}" ${sha256} >&2; exit 1

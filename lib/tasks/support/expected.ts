@@ -1,7 +1,7 @@
 // Patterns of the shell's `case` for what probes print after a change.
 import { type Script, sh } from '../../util/sh.ts';
+import { bytesOf } from '../../util/text/bytes.ts';
 import type { Attributes } from '../files/support/attributes.ts';
-import { bytesOf } from '../files/support/bytes.ts';
 import { type Entry, exists } from '../files/support/entry.ts';
 import { modeAfter } from '../files/support/mode.ts';
 

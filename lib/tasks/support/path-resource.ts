@@ -1,8 +1,8 @@
 import { pendingWishes } from '../../model/resources/predicted.ts';
 import { parentsOf, type Resource, type ResourceKinds } from '../../model/resources/resource.ts';
 import type { Pending } from '../../model/task.ts';
+import { bytesOf } from '../../util/text/bytes.ts';
 import { type Attributes, withAttributes, withOctalMode } from '../files/support/attributes.ts';
-import { bytesOf } from '../files/support/bytes.ts';
 import { sha256Of } from '../files/support/checksum.ts';
 import { type Entry, exists, newEntry } from '../files/support/entry.ts';
 import { modeAfter } from '../files/support/mode.ts';

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import type { Program } from '../../model/programs.ts';
 import { sh } from '../../util/sh.ts';
-import { localFile } from '../files/support/checksum.ts';
+import { type SourceFile, sourceFile } from '../files/support/source-file.ts';
 import { FIND, forChanges } from '../support/programs.ts';
 import { type Sourced, sourceName, sourcePrograms } from './source.ts';
 import type { Unpacking } from './unpack.ts';
@@ -19,7 +19,7 @@ const FORMATS = [
 export function archivePrograms(want: Sourced & Unpacking): readonly Program[] {
   const { source } = want;
   const isFor = forChanges('archive');
-  const start = 'path' in source ? startOf(localFile(source.path).path) : '';
+  const start = 'path' in source ? startOf(sourceFile(source.path, want.decrypt)) : '';
   const formats = FORMATS.filter(({ magic, suffix }) =>
     'url' in source ? suffix.test(sourceName(want)) : 'onHost' in source || start.startsWith(magic),
   );
@@ -52,7 +52,8 @@ export function archivePrograms(want: Sourced & Unpacking): readonly Program[] {
 }
 
 /** The first bytes of a file, in hex. */
-function startOf(path: string): string {
+function startOf({ path, decrypted }: SourceFile): string {
+  if (decrypted) return decrypted.bytes.toString('hex', 0, 6);
   const [file, bytes] = [openSync(path, 'r'), Buffer.alloc(6)];
   try {
     readSync(file, bytes);

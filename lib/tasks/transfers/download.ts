@@ -15,6 +15,7 @@ import {
 import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { replaceFile } from '../files/support/replace.ts';
+import { exposureWarnings } from '../files/support/source-file.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { fetchedResource, fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
@@ -23,6 +24,7 @@ import { forChanges } from '../support/programs.ts';
 import {
   absoluteSource,
   knownSum,
+  localSource,
   obtain,
   parseSource,
   type Sourced,
@@ -107,6 +109,8 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
     ),
   accounts: accountsOf,
   programs: (want) => sourcePrograms(want, isAskedAgain(want) ? undefined : forChanges('file')),
+  warnings: ({ entry }, want) =>
+    want.update !== false && localSource(want)?.decrypted ? exposureWarnings(want.to, entry, want.mode) : [],
   diff,
   apply,
 };
@@ -152,9 +156,12 @@ function diff(
 ): readonly Change[] {
   if (want.update === false && exists(entry)) return [];
   const wanted = served ?? (sha256 === knownSum(want) ? sha256 : sourceSum(want, source, pending));
-  const to = wanted?.slice(0, 12) ?? 'present';
+  // The checksum of a guessable secret would reveal it.
+  const isSecret = localSource(want)?.decrypted !== undefined;
+  const to = isSecret || wanted === undefined ? 'present' : wanted.slice(0, 12);
   if (!exists(entry)) return [{ what: 'file', from: 'absent', to }];
-  const content = (wanted ?? sha256) === sha256 ? [] : [{ what: 'file', from: sha256.slice(0, 12), to }];
+  const sums = isSecret ? {} : { from: sha256.slice(0, 12), to };
+  const content = (wanted ?? sha256) === sha256 ? [] : [{ what: 'file', ...sums }];
   return [...content, ...attributeChanges(entry, want)];
 }
 
@@ -163,11 +170,16 @@ function apply(want: DownloadWant, changes: readonly Change[], { entry, source }
   if (!changes.some(({ what }) => what === 'file')) return { script: setChanged(sh`${path}`, want, changes) };
   const { script, uploads } = obtain(want, sourceSum(want, source, []), sh`"$candidate"`);
   const content = lines(script, sh`[ "$from" = "$candidate" ] || cat <"$from" >"$candidate"`);
-  const attributes = source && !exists(entry) ? withOctalMode(want, source.mode & 0o777) : want;
+  const attributes = exists(entry) ? want : newAttributes(want, source);
   return {
     script: lines(newPath(posix.dirname(path)), replaceFile({ path, content, attributes })),
     uploads,
     // Some URLs return something else each time.
     ...(isAskedAgain(want) && { probe: downloadType.fact({ ...want, update: undefined }).script }),
   };
+}
+
+function newAttributes(want: DownloadWant, source: SourceState | undefined): Attributes {
+  if (localSource(want)?.decrypted) return withOctalMode(want, 0o600);
+  return source ? withOctalMode(want, source.mode & 0o777) : want;
 }

@@ -1,8 +1,10 @@
 import { posix } from 'node:path';
 import type { Program } from '../../model/programs.ts';
 import { type Pending, type Upload, uploadedPath } from '../../model/task.ts';
+import { Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
+import { requireSha256, validateSha256 } from '../files/support/checksum.ts';
+import { type SourceFile, sourceFile, uploadOf } from '../files/support/source-file.ts';
 import { validateLogin } from '../support/curl-config.ts';
 import { type DownloadOptions, downloadTo, hasLogin, validateUrl, verify } from '../support/download.ts';
 import { hostPath } from '../support/paths.ts';
@@ -14,6 +16,8 @@ export interface Sourced extends DownloadOptions {
   readonly source: { readonly path: string } | { readonly url: string } | { readonly onHost: string };
   /** The checksum in hex. Without it, downloads are not verified and changes at the URL are not detected. */
   readonly sha256?: string;
+  /** If false, a controller file that is encrypted with Ansible Vault is copied without decryption. Default `true`. */
+  readonly decrypt?: boolean | undefined;
 }
 
 /** A source on the host. */
@@ -34,9 +38,11 @@ export function validateSource(what: string, want: Sourced): void {
   const other = Object.keys(want).find((key) => /^(?:sha|md5|checksum)/i.test(key));
   if ('sha256' in want) validateSha256(String(sha256));
   else if (other) throw new Error(`${what} has no argument ${other}: use sha256`);
-  if ('path' in source) requireSha256(source.path, sha256 ?? localFile(source.path).sha256);
+  if ('path' in source) validateLocal(sourceFile(source.path, want.decrypt), sha256);
   else if ('url' in source) validateUrl(what, source.url, '; use user and password');
   else hostPath(source.onHost);
+  if (!('path' in source) && want.decrypt)
+    throw new Error(`only a file on the controller can be decrypted: remove decrypt from ${what}`);
   const { ca, insecure, timeout } = want;
   if (!('url' in source) && (ca ?? insecure ?? timeout) !== undefined)
     throw new Error(`ca, insecure and timeout are for a URL: remove them from ${what}`);
@@ -50,6 +56,19 @@ export function validateSource(what: string, want: Sourced): void {
   if (ca !== undefined) hostPath(ca);
 }
 
+function validateLocal(file: SourceFile, sha256 = file.sha256): void {
+  if (file.decrypted && file.sha256 !== sha256.toLowerCase())
+    throw new Error(
+      `the decrypted content of ${file.path} does not have sha256 ${sha256}: correct sha256, or set decrypt: false`,
+    );
+  requireSha256(file, sha256);
+}
+
+/** The source, if it is on the controller. */
+export function localSource({ source, decrypt }: Sourced): SourceFile | undefined {
+  return 'path' in source ? sourceFile(source.path, decrypt) : undefined;
+}
+
 /** The name of the file, without its directory. */
 export function sourceName({ source }: Sourced): string {
   if ('url' in source) return posix.basename(new URL(source.url).pathname);
@@ -57,8 +76,8 @@ export function sourceName({ source }: Sourced): string {
 }
 
 /** The checksum, if the controller knows it. */
-export function knownSum({ source, sha256 }: Sourced): string | undefined {
-  return sha256?.toLowerCase() ?? ('path' in source ? localFile(source.path).sha256 : undefined);
+export function knownSum(want: Sourced): string | undefined {
+  return want.sha256?.toLowerCase() ?? localSource(want)?.sha256;
 }
 
 /** What the host needs to get the source. */
@@ -115,9 +134,11 @@ export function obtain(
 ): { readonly script: Script; readonly uploads: readonly Upload[] } {
   const { source } = want;
   if ('path' in source) {
-    const local = localFile(source.path);
-    const upload = { from: local.path, sha256: sha256 ?? local.sha256 };
-    return { script: sh`from=${uploadedPath(upload)}`, uploads: [upload] };
+    const local = sourceFile(source.path, want.decrypt);
+    const upload = uploadOf({ ...local, sha256: sha256 ?? local.sha256 });
+    const from = sh`from=${uploadedPath(upload)}`;
+    const check = local.decrypted && verify(local.path, new Secret(local.sha256), sh`"$from"`);
+    return { script: check ? lines(from, check) : from, uploads: [upload] };
   }
   const script =
     'url' in source

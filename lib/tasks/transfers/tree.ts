@@ -1,7 +1,9 @@
+import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import type { TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
+import { exposureWarnings } from '../files/support/source-file.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
 import { FIND } from '../support/programs.ts';
@@ -28,6 +30,10 @@ const treeType: TaskType<TreeWant, TreeState> = {
   programs: () => [FIND],
   undo: (want, state) => ({ files: treeTouches(compare(state, want, sourceOf(want)), want) }),
   fact: (want) => treeFact(want, sourceOf(want)),
+  warnings: ({ found }, want) =>
+    sourceOf(want).flatMap(({ name, decrypted }) =>
+      decrypted ? exposureWarnings(posix.join(want.path, name), found.get(name)?.entry, want.mode) : [],
+    ),
   diff: (state, want) => changesOf(compare(state, want, sourceOf(want)), want),
   apply: (want, _changes, state) => treeApply(compare(state, want, sourceOf(want)), want, state.hasTar),
 };
@@ -43,7 +49,7 @@ const sources = perRun(() => new WeakMap<TreeWant, readonly SourceEntry[]>());
 
 /** The entries as they were first read: a run sends exactly what it compared. */
 function sourceOf(want: TreeWant): readonly SourceEntry[] {
-  const entries = sources().get(want) ?? readTree(want.source, excluder(want.exclude));
+  const entries = sources().get(want) ?? readTree(want.source, excluder(want.exclude), want.decrypt);
   sources().set(want, entries);
   return entries;
 }

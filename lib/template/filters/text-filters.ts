@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { inputError } from '../../util/errors.ts';
 import { expandHome } from '../../util/files/home.ts';
+import { bytesOf, textOf } from '../../util/text/bytes.ts';
 import { lettersOf, reserve } from '../budget.ts';
 import type { Arguments, Operation } from '../operations.ts';
 import { format } from '../python/arithmetic.ts';
@@ -44,14 +45,8 @@ export const textFilters: Readonly<Record<string, Operation>> = {
   ],
   regex_escape: ['re_type', (value, type = 'python') => escapeRegex(text(value), text(type))],
   quote: ['', (value) => (value === null ? "''" : quoted(text(value)))],
-  b64encode: [
-    'encoding',
-    (value, encoding) => Buffer.from(text(value), charset(encoding)).toString('base64'),
-  ],
-  b64decode: [
-    'encoding',
-    (value, encoding) => Buffer.from(text(value), 'base64').toString(charset(encoding)),
-  ],
+  b64encode: ['encoding', (value, encoding) => encode(text(value), charset(encoding)).toString('base64')],
+  b64decode: ['encoding', (value, encoding) => decode(Buffer.from(text(value), 'base64'), charset(encoding))],
   hash: ['hashtype', (value, type = 'sha1') => hash(text(value), text(type))],
   to_uuid: ['namespace', (value, namespace = ANSIBLE) => uuid(text(value), text(namespace))],
   checksum: ['', (value) => hash(text(value), 'sha1')],
@@ -162,9 +157,18 @@ function charset(encoding: unknown = 'utf-8'): BufferEncoding {
   throw inputError(`unknown encoding "${name}"`);
 }
 
+function encode(value: string, encoding: BufferEncoding): Buffer {
+  return /^utf-?8$/.test(encoding) ? bytesOf(value) : Buffer.from(value, encoding);
+}
+
+/** Keeps bytes that are not valid UTF-8, like Python's `surrogateescape`. */
+function decode(bytes: Buffer, encoding: BufferEncoding): string {
+  return /^utf-?8$/.test(encoding) ? textOf(bytes) : bytes.toString(encoding);
+}
+
 function hash(value: string, type: string): string {
   try {
-    return createHash(type).update(value).digest('hex');
+    return createHash(type).update(bytesOf(value)).digest('hex');
   } catch {
     throw inputError(`unknown hash "${type}"`, { next: 'use sha256, sha512, sha1 or md5' });
   }

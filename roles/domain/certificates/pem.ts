@@ -1,7 +1,6 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { inputError, messageOf, type Secret } from '../../../lib/index.ts';
+import { inputError, messageOf, PlayError, readControllerFile, type Secret } from '../../../lib/index.ts';
 
 /** Text in PEM format. It may contain a key, so no message quotes it. */
 export interface Pem {
@@ -19,8 +18,9 @@ const KEY = /-----BEGIN ([A-Z ]*PRIVATE KEY)-----[\s\S]+?-----END \1-----/;
 /** @throws PlayError `input` */
 export function readPem(variable: string, path: string): Pem {
   try {
-    return { origin: `${variable} ${path}`, text: readFileSync(resolve(path), 'utf8') };
+    return { origin: `${variable} ${path}`, text: readControllerFile(resolve(path)).bytes.toString() };
   } catch (cause) {
+    if (cause instanceof PlayError) throw cause;
     throw inputError(`can't read ${variable} on the controller: ${resolve(path)}`, { why: messageOf(cause) });
   }
 }

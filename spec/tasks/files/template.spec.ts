@@ -63,7 +63,7 @@ describe('template', function () {
     writeFileSync(site.path('latin'), Buffer.from([0xe9]));
     await assert.rejects(refused('', { source: site.path('latin') }), /not valid UTF-8/);
     await assert.rejects(refused('', { source: site.path('none') }), /none can't be read/);
-    await assert.rejects(refused('$ANSIBLE_VAULT;1.1;AES256\n00'), /is encrypted/);
+    await assert.rejects(refused('$ANSIBLE_VAULT;1.1;AES256\n00'), /not valid Ansible Vault data/);
     await assert.rejects(refused('{{ "a" | center(2000000) }}'), /more than 1 MiB/);
     assert.throws(() => site.task('', { vars: { a: [new Map()] } }), /vars.a.0 is a Map/);
     assert.throws(() => site.task('', { path: 'relative' }), /absolute/);

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { hasVaultHeader } from '../../../vault/controller-file.ts';
 
 /** A file on the controller at the time it was read. */
 export interface LocalFile {
@@ -12,20 +13,31 @@ export interface LocalFile {
   readonly sha256: string;
 }
 
-const seen = new Map<string, string>();
+interface Digest extends Pick<LocalFile, 'sha256'> {
+  /** Whether the stored file is encrypted with Ansible Vault. */
+  readonly isEncrypted: boolean;
+}
+
+const seen = new Map<string, Digest>();
 
 /**
  * Reads the size and checksum of a file on the controller; an unchanged file is hashed only once. Throws if it can't be
  * read.
  */
-export function localFile(path: string, stats?: Stats): LocalFile {
+export function localFile(path: string): LocalFile {
+  const { isEncrypted: _, ...file } = inspectFile(path);
+  return file;
+}
+
+/** Like {@link localFile}, and also detects encryption. */
+export function inspectFile(path: string, stats?: Stats): LocalFile & Digest {
   const whole = resolve(path);
   try {
     const { size, ctimeMs, ino } = stats ?? statSync(whole);
     const key = `${whole}\0${size}\0${ctimeMs}\0${ino}`;
-    const sha256 = seen.get(key) ?? hashFile(whole, size);
-    seen.set(key, sha256);
-    return { path: whole, size, sha256 };
+    const digest = seen.get(key) ?? hashFile(whole, size);
+    seen.set(key, digest);
+    return { path: whole, size, ...digest };
   } catch (error) {
     throw new Error(`can't read ${whole} on the controller: ${(error as Error).message}`, { cause: error });
   }
@@ -44,21 +56,21 @@ export function validateSha256(sha256: string): void {
 }
 
 /** Throws if a file on the controller has another checksum. */
-export function requireSha256(path: string, sha256: string): void {
-  const found = localFile(path);
+export function requireSha256(found: LocalFile, sha256: string): void {
   if (found.sha256 !== sha256.toLowerCase())
     throw new Error(`${found.path} has sha256 ${found.sha256}, not ${sha256.toLowerCase()}`);
 }
 
-function hashFile(path: string, size: number): string {
+function hashFile(path: string, size: number): Digest {
   const hash = createHash('sha256');
   const chunk = Buffer.allocUnsafe(Math.min(size + 1, 1 << 20));
   const file = openSync(path, 'r');
   try {
-    for (let got = readSync(file, chunk); got > 0; got = readSync(file, chunk))
-      hash.update(chunk.subarray(0, got));
+    let got = readSync(file, chunk);
+    const isEncrypted = hasVaultHeader(chunk.subarray(0, got));
+    for (; got > 0; got = readSync(file, chunk)) hash.update(chunk.subarray(0, got));
+    return { sha256: hash.digest('hex'), isEncrypted };
   } finally {
     closeSync(file);
   }
-  return hash.digest('hex');
 }

@@ -3,8 +3,9 @@ import { type Upload, uploadedPath } from '../../../model/task.ts';
 import { HASH_STDIN } from '../../../util/files/host-hash.ts';
 import { reveal, Secret } from '../../../util/secrets/secret.ts';
 import { type Script, sh } from '../../../util/sh.ts';
-import { bytesOf, escapeBytes, printfWord, textOf } from './bytes.ts';
-import { type LocalFile, localFile, sha256Of } from './checksum.ts';
+import { bytesOf, escapeBytes, printfWord, textOf } from '../../../util/text/bytes.ts';
+import { sha256Of } from './checksum.ts';
+import { type SourceFile, sourceFile, uploadOf } from './source-file.ts';
 
 /** Larger local files (in bytes) are sent over their own channel. */
 export const INLINE_LIMIT = 256 * 1024;
@@ -21,6 +22,8 @@ export interface Content {
   /** Bytes. */
   readonly size: number;
   readonly secret: boolean;
+  /** Whether the content comes from a source file that is encrypted with Ansible Vault. */
+  readonly isDecrypted?: boolean;
   /** The text, for a diff; undefined if it is secret, binary or large. */
   readonly text?: string | undefined;
   /** Sent as part of the script. */
@@ -43,15 +46,18 @@ export function textContent(given: string | Secret, isSecret = false): Content {
 }
 
 /** The content of a file on the controller. A small one is sent as part of the script, anything else separately. */
-export function localContent(path: string, isSecret = false): Content {
-  const file: LocalFile = localFile(path);
-  const bytes = file.size <= INLINE_LIMIT ? readFileSync(file.path) : undefined;
+export function localContent(path: string, isSecret = false, decrypt = true): Content {
+  const file = sourceFile(path, decrypt);
+  return file.decrypted ? { ...contentOfFile(file, true), isDecrypted: true } : contentOfFile(file, isSecret);
+}
+
+function contentOfFile(file: SourceFile, isSecret: boolean): Content {
+  const bytes = file.size <= INLINE_LIMIT ? (file.decrypted?.bytes ?? readFileSync(file.path)) : undefined;
   const text = bytes && utf8(bytes);
   if (text !== undefined && !text.includes('\0')) return textContent(text, isSecret);
   if (bytes && file.size <= BINARY_LIMIT && !isSecret)
     return { ...textContent(textOf(bytes)), text: undefined };
-  const upload = { from: file.path, sha256: file.sha256 };
-  return { sha256: file.sha256, size: file.size, secret: isSecret, upload };
+  return { sha256: file.sha256, size: file.size, secret: isSecret, upload: uploadOf(file) };
 }
 
 /** Whether hashing takes so long that a change does it only once. A secret's checksum must not be part of a probe. */

@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import type { Script } from '../../../util/sh.ts';
+import { readControllerFile } from '../../../vault/controller-file.ts';
 
 /** The wanted repository. Its key is the armoured public key itself. */
 export interface Repository {
@@ -59,7 +59,7 @@ export function repositoryOf<R extends Repository & { readonly state?: string | 
 
 function readKey(path: string): string {
   try {
-    return readFileSync(path, 'latin1');
+    return readControllerFile(path).bytes.toString('latin1');
   } catch (error) {
     throw new Error(`can't read the key on the controller: ${(error as Error).message}`, { cause: error });
   }

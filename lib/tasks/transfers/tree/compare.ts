@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { parentsOf } from '../../../model/resources/resource.ts';
 import type { Change } from '../../../model/task.ts';
+import { escapeBytes } from '../../../util/text/bytes.ts';
 import { attributeChanges } from '../../files/support/attributes.ts';
-import { escapeBytes } from '../../files/support/bytes.ts';
 import { isPrivate } from '../../files/support/entry.ts';
 import { excluder } from './exclude.ts';
 import { folderOf, type SourceEntry } from './source.ts';
@@ -97,9 +97,9 @@ function inTheWay(want: TreeWant, { wanted, replaces }: Update): Error {
 export function changesOf({ updates, removals }: Comparison, want: TreeWant): readonly Change[] {
   const shown = (name: string) => escapeBytes(name.slice(2)) || want.path;
   let texts = 0;
-  const textOf = ({ wanted: { name, type, size }, now }: Update): Pick<Change, 'text'> => {
+  const textOf = ({ wanted: { name, type, size, decrypted }, now }: Update): Pick<Change, 'text'> => {
     const before = now ? now.text : '';
-    if (type !== 'file' || before === undefined || texts++ >= MAX_TEXTS) return {};
+    if (type !== 'file' || decrypted || before === undefined || texts++ >= MAX_TEXTS) return {};
     const after = shownText(size, () => readFileSync(`${want.source}/${name}`));
     return after === undefined
       ? {}

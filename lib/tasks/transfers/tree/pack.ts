@@ -1,9 +1,12 @@
 // The files of a tree as one stream, in the format of GNU tar. It has only regular files, and its offsets are known in advance.
+
 import { closeSync, openSync, readSync } from 'node:fs';
 import { type Upload, uploadedPath } from '../../../model/task.ts';
+import { Secret } from '../../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { sha256Of } from '../../files/support/checksum.ts';
 import { portions } from '../../files/support/joint-paths.ts';
+import type { Decrypted } from '../../files/support/source-file.ts';
 
 const BLOCK = 512;
 const CHUNK = 256 * 1024;
@@ -17,6 +20,7 @@ export interface Packed {
   readonly to: string;
   readonly size: number;
   readonly sha256: string;
+  readonly decrypted?: Decrypted | undefined;
 }
 
 /** The upload of these files, and the script that writes and verifies them. Their directories must exist. */
@@ -32,13 +36,14 @@ export function pack(
     size = at + padded(file.size);
     return { file, at };
   });
-  const sha256 = sha256Of(files.map((file) => `${file.to}\0${file.sha256}`).join('\0'));
+  const sha256 = sha256Of(files.map((file) => `${file.to}\0${file.decrypted?.id ?? file.sha256}`).join('\0'));
   const upload: Upload = {
     from: root,
     sha256,
     isVerifiedByScript: true,
     made: { size: size + 2 * BLOCK, chunks: () => joined(pieces(files)) },
   };
+  const sums = sha256Of(files.map((file) => `${file.sha256}\n`).join(''));
   const packed = uploadedPath(upload);
   const unpack = lines(
     ...(hasTar
@@ -49,7 +54,7 @@ export function pack(
     sh`written=$({
 ${lines(...portions(files).map((some) => sh`sha256sum ${some.map(({ to }) => to)}`))}
 } | grep -F '  ./' | tr -d '\\' | cut -c 1-64 | sha256sum)
-[ "\${written%% *}" = ${sha256Of(files.map((file) => `${file.sha256}\n`).join(''))} ] ||
+[ "\${written%% *}" = ${files.some((file) => file.decrypted) ? new Secret(sums) : sums} ] ||
   { printf 'the files have other checksums: was %s changed during the run?\n' ${root} >&2; exit 1; }`,
   );
   return { upload, unpack };
@@ -60,11 +65,15 @@ function padded(size: number): number {
 }
 
 function* pieces(files: readonly Packed[]): Generator<Buffer> {
-  for (const { from, to, size } of files) {
+  for (const { from, to, size, decrypted } of files) {
     const name = Buffer.from(`${to}\0`);
     if (name.length > NAME)
       yield Buffer.concat([header('././@LongLink', name.length, 'L'), name], BLOCK + padded(name.length));
     yield header(to, size, '0');
+    if (decrypted) {
+      yield Buffer.concat([decrypted.bytes], padded(size));
+      continue;
+    }
     const file = openSync(from, 'r');
     try {
       for (let left = size; left > 0; left -= CHUNK) {

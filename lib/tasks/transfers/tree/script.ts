@@ -2,15 +2,15 @@ import { posix } from 'node:path';
 import { newPath, relabel } from '../../../model/new-path.ts';
 import type { Apply } from '../../../model/task.ts';
 import { lines, Script, sh } from '../../../util/sh.ts';
+import { escapeBytes, printfWord } from '../../../util/text/bytes.ts';
 import { octal } from '../../files/support/attributes.ts';
-import { escapeBytes, printfWord } from '../../files/support/bytes.ts';
 import { portions } from '../../files/support/joint-paths.ts';
 import { directoryMode, modeAfter } from '../../files/support/mode.ts';
 import { keepOld, replaceFile } from '../../files/support/replace.ts';
 import { hostPath } from '../../support/paths.ts';
 import type { Comparison, Removal, Update } from './compare.ts';
 import { pack } from './pack.ts';
-import { folderOf } from './source.ts';
+import { defaultMode, folderOf } from './source.ts';
 import { namedAttributes, type TreeWant, wantedAttributes } from './want.ts';
 
 /** The private directory, in each existing one, where its new entries wait. They inherit its group and default ACL. */
@@ -38,11 +38,12 @@ export function treeApply({ updates, removals }: Comparison, want: TreeWant, has
       ? undefined
       : pack(
           want.source,
-          files.map(({ wanted: { name, size, content = '' }, at }) => ({
+          files.map(({ wanted: { name, size, content = '', decrypted }, at }) => ({
             from: `${want.source}/${name}`,
             to: at,
             size,
             sha256: content,
+            decrypted,
           })),
           hasTar,
         );
@@ -139,7 +140,7 @@ function modeOf({ wanted, now, isWritten, attributes }: Update, want: TreeWant):
   const { mode } = now ? wantedAttributes(want, wanted, now.entry) : namedAttributes(want, wanted);
   // As after chown, a file with a new owner has no set-user-id bit.
   const lost = wanted.type === 'file' && attributes.some(({ what }) => what !== 'mode') ? 0o6000 : 0;
-  const before = (now?.entry.mode ?? (wanted.mode & 0o100 ? 0o755 : 0o644)) & ~lost;
+  const before = (now?.entry.mode ?? defaultMode(wanted)) & ~lost;
   if (mode === undefined) return isWritten && wanted.type === 'file' ? octal(before) : undefined;
   return directoryMode(octal(modeAfter(mode, before, wanted.type === 'directory')));
 }

@@ -1,5 +1,5 @@
 import { lstatSync, readdirSync, readlinkSync, statSync } from 'node:fs';
-import { localFile } from '../../files/support/checksum.ts';
+import { type Decrypted, sourceFile } from '../../files/support/source-file.ts';
 import type { IsExcluded } from './exclude.ts';
 
 /** The most entries of a tree: their states must fit into one answer of the host. */
@@ -14,10 +14,11 @@ export interface SourceEntry {
   readonly content?: string;
   readonly size: number;
   readonly mode: number;
+  readonly decrypted?: Decrypted | undefined;
 }
 
 /** The entries of a tree, each directory before its contents. Throws if one can't be copied. */
-export function readTree(root: string, isExcluded: IsExcluded): readonly SourceEntry[] {
+export function readTree(root: string, isExcluded: IsExcluded, decrypt = true): readonly SourceEntry[] {
   const stats = statSync(root, { throwIfNoEntry: false });
   if (stats === undefined) throw new Error(`there is no directory ${root} on the controller`);
   if (!stats.isDirectory()) throw new Error(`${root} is not a directory: use file({ source })`);
@@ -33,22 +34,35 @@ export function readTree(root: string, isExcluded: IsExcluded): readonly SourceE
       const path = `${root}${name.slice(1)}`;
       if (name.includes('\ufffd')) throw new Error(`the name of ${path} is not UTF-8: rename or exclude it`);
       if (each.isDirectory()) visit(name);
-      else entries.push(entryOf(name, path));
+      else entries.push(entryOf(name, path, decrypt));
     }
   };
   visit('.');
   return entries;
 }
 
-function entryOf(name: string, path: string): SourceEntry {
+function entryOf(name: string, path: string, decrypt: boolean): SourceEntry {
   const stats = lstatSync(path);
   const { size, mode } = stats;
   if (stats.isSymbolicLink()) return { name, type: 'link', content: readlinkSync(path), size, mode: 0o777 };
   if (!stats.isFile()) throw new Error(`${path} is a device, a socket or a pipe: exclude it`);
-  return { name, type: 'file', content: localFile(path, stats).sha256, size, mode: mode & 0o7777 };
+  const file = sourceFile(path, decrypt, stats);
+  return {
+    name,
+    type: 'file',
+    content: file.sha256,
+    size: file.size,
+    mode: mode & 0o7777,
+    decrypted: file.decrypted,
+  };
 }
 
 /** The name of the directory that contains an entry; empty for the tree itself. */
 export function folderOf(name: string): string {
   return name.slice(0, Math.max(0, name.lastIndexOf('/')));
+}
+
+/** The mode of a new entry if the task sets none. A decrypted file is private. */
+export function defaultMode({ mode, decrypted }: SourceEntry): number {
+  return (mode & 0o100 ? 0o755 : 0o644) & (decrypted ? 0o700 : 0o777);
 }

@@ -1,6 +1,7 @@
 import type { Fact, Reply } from '../../../model/fact.ts';
+import { groupAdjacent } from '../../../util/group-adjacent.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
-import { textOf } from '../../files/support/bytes.ts';
+import { textOf } from '../../../util/text/bytes.ts';
 import { DIFF_LIMIT, utf8 } from '../../files/support/content.ts';
 import { type Existing, entryProbe, exists, parseEntry, STAT_FORMAT } from '../../files/support/entry.ts';
 import { portions } from '../../files/support/joint-paths.ts';
@@ -48,9 +49,14 @@ echo //mounts; ${listMounts(sh`"$p"`)}
 echo //entries`,
     ...portions(source).map((some) => sh`entries ${names(some)}`),
     sh`echo //sums`,
-    ...ofType('file').map(
-      (some) => sh`sums ${some.map(({ content }) => content?.slice(-8)).join()} ${names(some)}`,
-    ),
+    ...ofType('file')
+      .flatMap((some) => groupAdjacent(some, ({ decrypted }) => !decrypted))
+      .map((some) =>
+        // Secret files have no diff, so their text is not fetched.
+        some[0].decrypted
+          ? sh`(texts=${MAX_TEXTS}; sums - ${names(some)})`
+          : sh`sums ${some.map(({ content }) => content?.slice(-8)).join()} ${names(some)}`,
+      ),
     sh`echo //links`,
     ...ofType('link').map((some) => sh`links ${names(some)}`),
     want.delete && lines(listing('directories', sh`-type d`, want), listing('others', sh`! -type d`, want)),

@@ -11,6 +11,8 @@ import type { SourceEntry } from './source.ts';
 export interface TreeWant {
   /** A directory on the controller, relative to the calling file. Its contents are copied. */
   readonly source: string;
+  /** If false, a file that is encrypted with Ansible Vault is copied without decryption. Default `true`. */
+  readonly decrypt?: boolean | undefined;
   /** Absolute path of the directory on the host; missing parents are created. */
   readonly path: string;
   /** Delete files that are not in the source, except excluded paths and nested mounts. */

@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { messageOf, PlayError, secret } from '../../../../lib/index.ts';
+import { messageOf, PlayError, readControllerFile, secret } from '../../../../lib/index.ts';
 import { combined } from './combined.ts';
 import { decoded, parsedJson } from './definitions-text.ts';
 import { type Entity, leftOut } from './entity.ts';
@@ -167,7 +166,7 @@ const files = new Map<string, { readonly document: string; readonly entities: re
 /** @throws PlayError `input` with the path, if the file can't be read or has no valid definitions */
 export function readDefinitions(path: string): readonly Entity[] {
   try {
-    const document = decoded(readFileSync(path));
+    const document = decoded(readControllerFile(path).bytes);
     const known = files.get(path);
     const entities = known?.document === document ? known.entities : definedEntities(document);
     files.set(path, { document, entities });
