@@ -1,15 +1,9 @@
-import { isAbsolute } from 'node:path';
-import { PlayError } from '../util/errors.ts';
-import { perRun } from '../util/run-scope.ts';
-import { runSources } from '../util/run-sources.ts';
 import { withoutWaiting } from '../util/secrets/slow-secrets.ts';
 import { callerFolder } from '../util/stack.ts';
-import { redacted } from './arguments/argument-error.ts';
 import type { Checked } from './arguments/check.ts';
 import { containsPlainSecrets, recordRevealedSecrets } from './arguments/plain-secrets.ts';
 import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments.ts';
 import { NO_RUN, renewable, renewed, wouldWait } from './flow/renewal.ts';
-import { SUPPORT } from './kinds/support.ts';
 import { localPath } from './local-path.ts';
 import { askingFor, checkPrograms } from './programs.ts';
 import { claimsOf, withClaims } from './resources/claims.ts';
@@ -25,22 +19,30 @@ import type {
   TaskType,
   WrittenTaskOptions,
 } from './task.ts';
+import { placeholderType } from './unread-source.ts';
+import { type Validated, validateTask } from './validate-task.ts';
+
+/** By the arguments with which a task is created again: where its missing sources are searched. */
+const unreadTasks = new WeakMap<object, Validated<unknown>>();
 
 /**
  * Turns a task type into a function that playbooks can call: `const file = defineTask(fileType)`, then
  * `file({ path: … })`. That function throws the error of the type's `validate` for invalid arguments.
  */
 export function defineTask<Want, State>(
-  type: TaskType<Want, State>,
+  declared: TaskType<Want, State>,
 ): (want: Want, options?: WrittenTaskOptions) => Task {
   return function make(given, givenOptions = {}): Task {
-    const checkedOptions = checkTaskOptions(givenOptions, type.name);
+    const checkedOptions = checkTaskOptions(givenOptions, declared.name);
     const options = checkedOptions.value;
-    if (wouldWait(make, [given, options])) return draftOf(type, make, given, checkedOptions);
-    const args = checkTaskArguments(given, type);
+    if (wouldWait(make, [given, options])) return draftOf(declared, make, given, checkedOptions);
+    const args = checkTaskArguments(given, declared);
     const warnings = [...args.warnings, ...checkedOptions.warnings];
-    const want = checked(type, args, options, make, warnings);
+    const validated = validateTask(declared, args, options, make, warnings, unreadTasks.get(given as object));
+    const { want, searches, unread } = validated;
+    const type = unread ? placeholderType(declared, unread) : declared;
     const written = asWritten(given, args.value, want);
+    if (unread) unreadTasks.set(written as object, validated);
     const hasPlainSecrets = containsPlainSecrets(args);
     recordRevealedSecrets(args);
     const fact = type.fact(want);
@@ -64,6 +66,13 @@ export function defineTask<Want, State>(
       judge: type.judge?.(want),
       ...(type.call && { call: type.call(want) }),
       download: type.download?.(want),
+      ...(searches.size > 0 && {
+        sources: {
+          paths: [...searches.values()].flat(),
+          error: unread,
+          reread: () => make(written, givenOptions),
+        },
+      }),
       options,
       warnings,
       odd: oddTexts([given, options]),
@@ -172,43 +181,4 @@ function draftOf<Want, State>(
   const draft: object = renewable(make, [asWritten(given, converted, want), options], known, NO_RUN);
   for (const field of UNKNOWN) Object.defineProperty(draft, field, { get: () => made()[field] });
   return draft as Task;
-}
-
-/** The files and folders of the controller that the tasks of the current run read. */
-export const localSources = perRun(() => new Set<string>());
-
-/** Applies the type's own rules to the arguments, and makes local paths absolute. Errors get the stack of the caller. */
-function checked<Want, State>(
-  type: TaskType<Want, State>,
-  { value: given, revealed }: Checked<Want>,
-  options: TaskOptions,
-  call: (want: Want) => Task,
-  warnings: readonly string[],
-): Want {
-  const sources = type.name === 'template' ? 'templates' : 'files';
-  try {
-    const want = type.localPaths?.(given, (path) => {
-      const absolute = isAbsolute(path)
-        ? path
-        : localPath(callerFolder(), path, type.download ? undefined : sources);
-      if (type.download === undefined)
-        for (const sources of [localSources, runSources]) sources().add(absolute);
-      return absolute;
-    });
-    type.validate?.(want ?? given);
-    if (options.on !== undefined && options.notify !== undefined && SUPPORT.handler.on === 'rejected') {
-      throw new Error(`a task with on: '${options.on}' can't notify handlers`);
-    }
-    if (options.timeLimit === Number.POSITIVE_INFINITY)
-      throw new Error('timeLimit must be a finite number of seconds');
-    return want ?? given;
-  } catch (thrown) {
-    if (!(thrown instanceof Error)) throw thrown;
-    // An unknown key is the likely cause, as with `dest` for `path`.
-    const message = redacted([thrown.message, ...warnings].join('; '), revealed);
-    const cause = revealed.length === 0 ? thrown : undefined;
-    const error = thrown instanceof PlayError ? thrown : new Error(message, { cause });
-    Error.captureStackTrace(error, call);
-    throw error;
-  }
 }

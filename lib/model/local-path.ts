@@ -19,17 +19,25 @@ export function inRoleFolder<T>(folder: string, code: () => T): T {
  * @param subfolder where Ansible keeps such sources; none for a file that the task writes
  */
 export function localPath(folder: string, path: string, subfolder?: 'templates' | 'files'): string {
-  const beside = resolve(folder, path);
-  const usual = [beside, resolve(path)];
-  if (subfolder === undefined) return usual.find(existsSync) ?? beside;
-  const role = roleFolder.getStore();
-  const ofRole = role === undefined ? [] : [resolve(role, subfolder, path), resolve(role, path)];
+  const found = searchPaths(folder, path, subfolder).find(existsSync);
+  if (found !== undefined || subfolder === undefined) return found ?? resolve(folder, path);
   return (
-    [...ofRole, ...usual, resolve(folder, subfolder, path)].find(existsSync) ??
-    [role ?? folder, folder]
+    [roleFolder.getStore() ?? folder, folder]
       .flatMap((each) => counterpartOf(each) ?? [])
       .flatMap((each) => [resolve(each, subfolder, path), resolve(each, path)])
-      .find(existsSync) ??
-    beside
+      .find(existsSync) ?? resolve(folder, path)
   );
+}
+
+/** Where {@link localPath} searches first, in order. */
+export function searchPaths(
+  folder: string,
+  path: string,
+  subfolder?: 'templates' | 'files',
+): readonly string[] {
+  const usual = [resolve(folder, path), resolve(path)];
+  if (subfolder === undefined) return usual;
+  const role = roleFolder.getStore();
+  const ofRole = role === undefined ? [] : [resolve(role, subfolder, path), resolve(role, path)];
+  return [...ofRole, ...usual, resolve(folder, subfolder, path)];
 }

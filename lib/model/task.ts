@@ -294,6 +294,17 @@ export interface ScriptResult extends Reply {
   readonly failed: boolean;
 }
 
+/** @internal The files and directories on the controller that a task reads. */
+export interface TaskSources {
+  /** Absolute paths. For a missing source, all paths at which it is searched. */
+  readonly paths: readonly string[];
+  /** Why a source could not be read. The task can't run until `reread` succeeds. */
+  readonly error?: PlayError | undefined;
+  readonly isTemplate?: boolean;
+  /** Creates the task again from the current files. */
+  reread(): Task;
+}
+
 /** A task type with its arguments. */
 export interface Task {
   readonly type: string;
@@ -310,6 +321,10 @@ export interface Task {
   /** Whether the pending handlers of the earlier tasks of its step run before it. */
   readonly flushesHandlers?: boolean;
   readonly options: TaskOptions;
+  /** @internal Set for a task that reads files on the controller. */
+  readonly sources?: TaskSources | undefined;
+  /** @internal With sources or a continuation: how many tasks with `once` precede the task, if another host runs them. */
+  readonly onceTasksBefore?: number;
   /** Warnings about unknown keys. */
   readonly warnings?: readonly string[];
   /** @internal The arguments and the default title, to search them for unset variables. */

@@ -97,6 +97,7 @@ export function openRunning(
     handoffs: new Handoffs(),
     ids: { last: 0 },
     turns: new Turns(),
+    controllerWrites: [],
     secretFiles: options.diff ? new SecretFiles() : undefined,
     forks: new PQueue({ concurrency: options.forks ?? Number.POSITIVE_INFINITY }),
     ...hooks,

@@ -74,9 +74,9 @@ describe("places in the user's files", function () {
   });
 
   it('reports where a tasks function throws, and where a task is called with invalid arguments', async () => {
-    const { code, stdout } = await place.run('project/throws.ts', '-i', 'hosts.yml', '--output', 'plain');
-    assert.equal(code, 2);
-    assert.match(stdout, /failed: here — not on this host\n {2}at: \S*project\/throws\.ts:20:41\n/);
-    assert.match(stdout, /failed: here — n is too large\n {2}at: \S*project\/throws\.ts:24:82\n/);
+    const { code, stderr } = await place.run('project/throws.ts', '-i', 'hosts.yml', '--output', 'plain');
+    assert.equal(code, 1);
+    assert.match(stderr, /not on this host\n {2}at: .*project\/throws\.ts:20:41\n/);
+    assert.match(stderr, /n is too large\n {2}at: .*project\/throws\.ts:24:82\n/);
   });
 });

@@ -71,7 +71,7 @@ describe('runs in one process', function () {
       assert.deepEqual(['a', 'b', 'c'].map(read), [value, value.toUpperCase(), value]);
     }
     rmSync(place.path('source'));
-    await assert.rejects(output(tasks), { kind: 'input', message: /can't read .*source/ });
+    await assert.rejects(output(tasks.slice(1)), { kind: 'input', message: /can't read .*source/ });
   });
 
   it('hide the secret of a handler that does not run', async () => {

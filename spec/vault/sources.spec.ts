@@ -62,6 +62,15 @@ describe('encrypted files on the controller', function () {
     for (const name of COPIES) assert.deepEqual(readFileSync(site.path(name)), readFileSync(source));
   });
 
+  it('use the passwords of the run in tasks that were created earlier, and are rejected without a password', async () => {
+    encrypted('tls/key', 'k7-key');
+    const tasks = copies();
+    await assert.rejects(site.play({ tasks }), { what: /no vault password/, next: /decrypt: false/ });
+    assert.deepEqual(site.contacted, []);
+    await deploy(() => tasks);
+    for (const name of COPIES) assert.equal(readFileSync(site.path(name), 'utf8'), 'k7-key');
+  });
+
   it('can be archives', async () => {
     site.write({ 'tls/key': 'k7-key' });
     const path = encrypted('keys.tgz', execFileSync('tar', ['-czC', site.path('tls'), 'key']));

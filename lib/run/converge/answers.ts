@@ -58,6 +58,11 @@ export class Answers {
     return answer;
   }
 
+  /** Drops the answer for a task whose probe has changed. */
+  forget(entry: Entry): void {
+    this.#known.delete(entry);
+  }
+
   /** Drops all answers, also from the shell's cache: something other than the run may have changed the task's host. */
   outdate({ task }: Entry): void {
     this.#hosts.shell(task.options.on).outdate();

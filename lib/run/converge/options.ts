@@ -4,6 +4,7 @@ import type { Apply, Change, ScriptResult, Task } from '../../model/task.ts';
 import type { StepRecords } from '../../undo/record/step-records.ts';
 import type { BasisOf } from '../predict/basis.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
+import type { HostSources } from '../sources/host-sources.ts';
 import type { AroundStep } from './outcome.ts';
 import type { Progress } from './progress.ts';
 import type { Turns } from './turns.ts';
@@ -16,6 +17,7 @@ export interface ConvergeOptions {
   readonly host: string;
   readonly check: boolean;
   readonly turns: Turns;
+  readonly sources?: HostSources | undefined;
   /** The changes that check mode predicted for a host, with those of other hosts' tasks, other roles and other plays. */
   pendingChanges(on: string | undefined): PendingChanges;
   /** Whether the tasks are from a self-contained role. */

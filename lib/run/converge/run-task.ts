@@ -15,6 +15,7 @@ import { state } from './kinds/state.ts';
 import { wait } from './kinds/wait.ts';
 import { type Outcome, skipped, type TaskOutcome } from './outcome.ts';
 import { pendingBefore } from './pending-handlers.ts';
+import { recordingWrites, withCurrentSources } from './sources.ts';
 import type { HostStep, Runner } from './step.ts';
 import type { Entry } from './task-list.ts';
 import { endTemporaryState } from './temporary-states.ts';
@@ -30,7 +31,7 @@ export async function runTask(entry: Entry, step: HostStep): Promise<TaskOutcome
     return { ...skipped(step.whyOmitted?.(task) ?? 'excluded by --tags or --skip-tags'), durationMs: 0 };
   const started = performance.now();
   const work = () => runWithRetries(entry, step);
-  const outcome = await (step.around?.task(task, work) ?? work());
+  const outcome = await recordingWrites(entry, step, () => step.around?.task(task, work) ?? work());
   const durationMs = Math.round(performance.now() - started);
   endTemporaryState(task, outcome.status);
   if (outcome.status !== 'failed') return { ...outcome, durationMs };
@@ -66,12 +67,12 @@ async function runOnce(entry: Entry, step: HostStep): Promise<Outcome> {
   const runner: Runner = RUNNERS[kind.name];
   entry.reply = null;
   try {
-    if (step.check) return await runner.predict(entry, step);
+    if (step.check) return await withCurrentSources(entry, step, async () => runner.predict(entry, step));
     if (task.confirmed && kind.name !== 'confirm') {
       step.recorder ??= await step.records?.();
       step.recorder?.enter(task.confirmed.of, task.confirmed.part === 'flush');
     }
-    return await runner.apply(entry, step);
+    return await withCurrentSources(entry, step, async () => runner.apply(entry, step));
   } catch (thrown) {
     const error = asPlayError(thrown, 'failed', { task: task.title });
     if (error.kind !== 'failed') throw error;

@@ -35,9 +35,9 @@ export class TaskList {
   /** Set when the connection to the host is lost. */
   lost: PlayError | undefined;
   #entries: readonly Entry[];
-  readonly #options: Pick<ConvergeOptions, 'selected' | 'progressOf'>;
+  readonly #options: Pick<ConvergeOptions, 'selected' | 'progressOf' | 'sources'>;
 
-  constructor(tasks: readonly Task[], options: Pick<ConvergeOptions, 'selected' | 'progressOf'>) {
+  constructor(tasks: readonly Task[], options: Pick<ConvergeOptions, 'selected' | 'progressOf' | 'sources'>) {
     this.#options = options;
     this.#entries = this.#entriesOf(tasks);
   }
@@ -69,6 +69,11 @@ export class TaskList {
   willRun({ task: { blocks = [], options }, isSelected }: Entry): boolean {
     if (this.lost !== undefined && options.on === undefined) return false;
     return isSelected && blocks.every(({ block, part }) => part !== 'rescue' || this.rescuing.has(block));
+  }
+
+  /** Whether the task's sources must be read again before it is sent. */
+  hasOutdatedSources({ task }: Entry): boolean {
+    return this.#options.sources?.isOutdated(task) === true;
   }
 
   /** The tasks from this index on that may share a batch: they will run one after the other, in the same part of a block. */

@@ -80,6 +80,13 @@ export class Prediction {
     return { ...OK, dependsOn };
   }
 
+  /** Marks an outcome as an estimate, because these earlier tasks may rewrite the task's sources. */
+  estimated(task: Task, outcome: Outcome, writers: readonly string[]): Outcome {
+    const dependsOn = [...new Set([...(outcome.dependsOn ?? []), ...writers])];
+    for (const { name } of notified(task)) this.doubts.set(name, dependsOn);
+    return { ...outcome, dependsOn };
+  }
+
   /** Records a task whose result can't be predicted. */
   unknown(task: Task, reason: string): Outcome {
     this.#record(task);

@@ -43,7 +43,7 @@ export async function checkInput(
   if (options.basis) mistakes.attempt(() => rejectUnsupported(plays, 'plan'));
   const ofRun = isList ? new Mistakes() : mistakes;
   if (!isChecked)
-    await refuseUsedTemplates(plays, options, warn).catch((thrown: unknown) => ofRun.add(thrown));
+    await refuseUsedTemplates(plays, options, warn, isList).catch((thrown: unknown) => ofRun.add(thrown));
   // Only with right variables are the tasks known, and so their tags.
   if (!isChecked && mistakes.error === undefined)
     await refuseUnknownTags({ playbook, plays, options }).catch((thrown: unknown) => mistakes.add(thrown));

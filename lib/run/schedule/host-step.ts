@@ -7,6 +7,9 @@ import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
 import { converge } from '../converge/converge.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
 import { FINISHED } from '../prepare/steps/omissions.ts';
+import { HostSources } from '../sources/host-sources.ts';
+import type { StepBuilds } from '../sources/step-builds.ts';
+import { writeOf } from '../sources/writes.ts';
 import { continuationsOf, followedTitles } from './continuations.ts';
 import type { Shells } from './hosts/shells.ts';
 import { type LaidOutStage, type PlayBatch, placeOf } from './play-batch.ts';
@@ -18,6 +21,7 @@ export async function runHostStep(
   laid: LaidOutStage,
   shells: Shells,
   batch: PlayBatch,
+  builds: StepBuilds,
 ): Promise<boolean> {
   const { stage, whyOmitted } = laid;
   const { planned: play, running, made } = batch;
@@ -36,6 +40,8 @@ export async function runHostStep(
     for (const [name, own] of groupBy(wishing, (task) => task.options.on ?? host.name))
       batch.claimsOf(name, stage).add(own);
   };
+  const sources = sourcesOf(host, laid, batch, builds);
+  sources.begin(tasks.filter(isSelected));
   select(tasks);
   const isInProcess = isInProcessPlay(play.play) && tasks.every(isInProcessTask);
   let shell = isInProcess ? noShell : await shells.forTasks(host.name, selected);
@@ -70,6 +76,7 @@ export async function runHostStep(
     changes: (on) => running.pool.changes(on ?? host.name),
     check: options.check ?? false,
     turns: running.turns,
+    sources,
     pendingChanges: (on) => running.pendingChanges(on ?? host.name),
     isSelfContained: stage.isSelfContained ?? false,
     selected: isSelected,
@@ -112,6 +119,29 @@ export async function runHostStep(
   around?.ended?.(ok);
   if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...made.summary(of) });
   return ok;
+}
+
+function sourcesOf(
+  host: InventoryHost,
+  laid: LaidOutStage,
+  { running }: PlayBatch,
+  builds: StepBuilds,
+): HostSources {
+  const { stage, first = '', whyOmitted } = laid;
+  const { inventory, check = false } = running.options;
+  const willRun = (task: Task) => stage.selected(task) && !whyOmitted(first, task) && !isRescue(task);
+  const writeOnFirst = (task: Task) => writeOf(task, inventory.hosts.get(first) ?? host, inventory);
+  return new HostSources({
+    writes: running.controllerWrites,
+    builds,
+    check,
+    first,
+    onceTasks: () =>
+      (laid.tasks.get(first) ?? [])
+        .filter((task) => task.options.once)
+        .map((task) => ({ task, write: willRun(task) ? writeOnFirst(task) : undefined })),
+    writeOf: (task) => writeOf(task, host, inventory),
+  });
 }
 
 function noShell(): never {

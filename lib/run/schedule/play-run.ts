@@ -6,6 +6,7 @@ import { allEnded } from '../../util/all-ended.ts';
 import { joined, type Reading, type Stage, stagesOf } from '../prepare/steps/stage.ts';
 import { expectedFacts } from '../prepare/vars/used-templates.ts';
 import { workOf } from '../prepare/work.ts';
+import { StepBuilds } from '../sources/step-builds.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
 import { doWork } from './do-work.ts';
 import { runHostStep } from './host-step.ts';
@@ -126,14 +127,18 @@ async function runTogether(stages: readonly Stage[], shells: Shells, batch: Play
   const done =
     stages[0]?.use?.foreign &&
     (await (await import('./foreign/run-foreign.ts')).runForeign(laidOut, shells, batch));
-  await hosts.onAll(async (host) => {
+  for (const { use } of stages)
+    if (use?.foreign) batch.running.controllerWrites.push({ title: use.name, isSpeculative: true });
+  const builds = new StepBuilds(batch.running.options.signal);
+  const runOn = async (host: InventoryHost) => {
     for (const laid of done?.has(host.name) ? [] : laidOut) {
       // It can also fail in another branch.
       if (!hosts.has(host.name)) return;
       if (batch.mayFail < 0) unfinished.add(host.name);
-      else if (!(await runHostStep(host, laid, shells, batch))) hosts.leave(host.name);
+      else if (!(await runHostStep(host, laid, shells, batch, builds))) hosts.leave(host.name);
     }
-  });
+  };
+  await hosts.onAll((host) => builds.onHost(host.name, () => runOn(host)));
   if (laidOut.length < stages.length) await runTogether(stages.slice(laidOut.length), shells, batch);
 }
 

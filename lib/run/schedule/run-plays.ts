@@ -69,6 +69,7 @@ async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Bra
   if (order.isOver && !planned.play.always) return;
   order.waiting.delete(planned);
   const foreign = foreignPlayOf(planned.play);
+  if (foreign) running.controllerWrites.push({ title: planned.name, isSpeculative: true });
   const inPlay = planned.play.always ? running : { ...running, removed };
   const holds = foreign
     ? await (await import('./foreign/run-foreign-play.ts')).runForeignPlay(foreign, planned, running, removed)

@@ -12,6 +12,7 @@ import type { PreparedRun } from '../prepare/prepare.ts';
 import type { Handoffs } from '../prepare/steps/handoffs.ts';
 import type { Omissions } from '../prepare/steps/omissions.ts';
 import type { TagBook } from '../prepare/steps/tag-book.ts';
+import type { ControllerWrite } from '../sources/writes.ts';
 import type { Pool } from './hosts/pool.ts';
 import type { SecretFiles } from './hosts/secret-files.ts';
 
@@ -75,6 +76,8 @@ export interface Running extends PreparedRun {
   readonly forks: { add<T>(work: () => Promise<T>): Promise<T> };
   /** The turns of tasks with `oneAtATime`, in all plays. */
   readonly turns: Turns;
+  /** The tasks that may have written files on the controller, in order. */
+  readonly controllerWrites: ControllerWrite[];
   /** For each play that has looked ahead before the run's first change: the pool's epoch at that time. */
   readonly lookedAhead: Map<Play, number>;
   /** The hosts on which a task has changed a way in, with the title of the last one. */

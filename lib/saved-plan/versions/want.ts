@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { localSources } from '../../model/define-task.ts';
 import { isPlainObject } from '../../model/slips/unknown-keys.ts';
+import { localSources } from '../../model/validate-task.ts';
 import { applyOf, hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
 import { isUntypedValue } from '../../util/secrets/plain-values.ts';
 import { Secret } from '../../util/secrets/secret.ts';

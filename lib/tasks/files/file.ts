@@ -1,10 +1,9 @@
-import { exposureWarnings } from './support/source-file.ts';
-import { UNKNOWN_ORIGIN } from '../../util/secrets/origin.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { isDecrypted, originOf, restoredSecret } from '../../util/secrets/decrypted-secret.ts';
 import { changedSettings } from '../../util/secrets/masked-diff.ts';
+import { UNKNOWN_ORIGIN } from '../../util/secrets/origin.ts';
 import { findOrigin } from '../../util/secrets/plain-values.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -27,6 +26,7 @@ import { type Entry, exists, isPrivate } from './support/entry.ts';
 import { modeAfter } from './support/mode.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
 import { modeWarnings, type Secrecy, secretMode } from './support/secret-mode.ts';
+import { exposureWarnings } from './support/source-file.ts';
 import { jointWrite } from './support/write-many.ts';
 
 export type { Attributes } from './support/attributes.ts';
@@ -164,6 +164,8 @@ function validate(want: FileWant): void {
   }
   if (want.state === 'absent' && want.update === false)
     throw new Error(`file ${want.path} can't be absent with update: false`);
+  // Reports an unreadable source.
+  contentOf(want);
   if (
     secrecyOf(want) === 'marked' &&
     want.mode !== undefined &&

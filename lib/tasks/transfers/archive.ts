@@ -144,8 +144,8 @@ function validate(want: ArchiveWant): void {
   const { to } = want;
   if (posix.dirname(hostPath(to)) === hostPath(to)) throw new Error(`an archive can't be unpacked as '/'`);
   validateAttributes(want);
-  validateSource('an archive', want);
   validateUnpacking(want);
+  validateSource('an archive', want);
   if ('onHost' in want.source && hostPath(want.source.onHost).startsWith(`${hostPath(to)}/`))
     throw new Error(
       `${want.source.onHost} would be deleted, because all of ${to} is replaced: keep it in another directory`,

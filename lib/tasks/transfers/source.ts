@@ -38,9 +38,8 @@ export function validateSource(what: string, want: Sourced): void {
   const other = Object.keys(want).find((key) => /^(?:sha|md5|checksum)/i.test(key));
   if ('sha256' in want) validateSha256(String(sha256));
   else if (other) throw new Error(`${what} has no argument ${other}: use sha256`);
-  if ('path' in source) validateLocal(sourceFile(source.path, want.decrypt), sha256);
-  else if ('url' in source) validateUrl(what, source.url, '; use user and password');
-  else hostPath(source.onHost);
+  if ('url' in source) validateUrl(what, source.url, '; use user and password');
+  else if ('onHost' in source) hostPath(source.onHost);
   if (!('path' in source) && want.decrypt)
     throw new Error(`only a file on the controller can be decrypted: remove decrypt from ${what}`);
   const { ca, insecure, timeout } = want;
@@ -54,6 +53,7 @@ export function validateSource(what: string, want: Sourced): void {
     throw new Error(`${what} has a user, but no password: give one, or use owner for the owner of the files`);
   validateLogin(what, want);
   if (ca !== undefined) hostPath(ca);
+  if ('path' in source) validateLocal(sourceFile(source.path, want.decrypt), sha256);
 }
 
 function validateLocal(file: SourceFile, sha256 = file.sha256): void {

@@ -366,8 +366,8 @@ inFolder('the order of handlers', () => {
 
 inFolder('conditions in a list of tasks', () => {
   const unreadable = () => file({ path: at('a'), source: at('missing') });
-  const errors = () =>
-    events.flatMap((event) => (event.type === 'host-failed' ? event.error.what : [])).join();
+  const invalid = () => file({ path: 'relative', content: '' });
+  const errors = () => events.flatMap((event) => ('error' in event && event.error?.what) || []).join();
 
   it('may be an empty string or zero', async () => {
     const { lines } = await play({
@@ -376,20 +376,20 @@ inFolder('conditions in a list of tasks', () => {
     assert.deepEqual(lines, ['changed a', 'changed b']);
   });
 
-  it('show the message of fail if a later task rejects its arguments', async () => {
+  it('show the message of fail if a later task has no source', async () => {
     await play({ tasks: () => [fail('set app_version'), unreadable()] });
     assert.equal(errors(), 'set app_version');
   });
 
   it('show that message also after an await', async () => {
     await play({
-      tasks: async ({ query }) => [!(await query(contentOf('v'))) && fail('no version'), unreadable()],
+      tasks: async ({ query }) => [!(await query(contentOf('v'))) && fail('no version'), invalid()],
     });
     assert.equal(errors(), 'no version');
   });
 
   it('do not show the message of a fail in a rescue', async () => {
-    await play({ tasks: () => [block({ tasks: [], rescue: [fail('rolled back')] }), unreadable()] });
-    assert.match(errors(), /can't read/);
+    await play({ tasks: async () => [block({ tasks: [], rescue: [fail('rolled back')] }), invalid()] });
+    assert.match(errors(), /not an absolute path/);
   });
 });

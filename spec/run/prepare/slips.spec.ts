@@ -9,6 +9,7 @@ import {
   sh,
   sysctl,
   type Task,
+  withResult,
 } from '../../../lib/index.ts';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import type { Play } from '../../../lib/model/play.ts';
@@ -101,7 +102,10 @@ describe('an unset variable', () => {
 
   it('is not a value that an earlier play has yet to provide', async () => {
     const later = {} as Loose;
-    assert.equal((await check(playOf(() => action({ title: 't', run: sh`${later.word}` })))).exitCode, 0);
+    const play = playOf(() => action({ title: 't', run: sh`${later.word}` }));
+    const earlier = { tasks: withResult(action({ title: 'read', run: sh`:` }), () => []) };
+    assert.equal((await new Site().run([earlier, play], { syntaxCheck: true })).exitCode, 0);
+    await assert.rejects(check(play), /a value in a script is undefined/);
   });
 
   it('may have a default, also beside the word itself', async () => {

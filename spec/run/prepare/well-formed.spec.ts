@@ -129,12 +129,8 @@ describe('a step with an invalid result', () => {
     );
   });
 
-  it('fails the same way in the play’s own tasks', async () => {
-    const site = new Site();
-    await site.run([{ hosts: 'h1', tasks: (() => undefined) as never }]);
-    assert.equal(
-      site.of('host-failed')[0]?.error.what,
-      'tasks of play "p1" returns undefined, not a list of tasks',
-    );
-  });
+  it('is rejected before the run in the play’s own tasks', () =>
+    assert.rejects(new Site().run([{ hosts: 'h1', tasks: (() => undefined) as never }]), {
+      what: 'tasks of play "p1" returns undefined, not a list of tasks',
+    }));
 });

@@ -89,7 +89,7 @@ describe('file', () => {
     assert.throws(() => file({ path: '/etc/motd', content: '', mode: '644x' }), /octal/);
     assert.throws(() => file({ path: '/etc/motd', content: '', owner: '-R' }), /not a valid name/);
     assert.throws(
-      () => file({ path: '/etc/motd', source: '/nowhere/at-all' }),
+      () => file({ path: '/etc/motd', source: '/nowhere/at-all' }).assess(reply(''), []),
       /can't read \/nowhere\/at-all/,
     );
     assert.throws(

@@ -78,7 +78,10 @@ describe('archive', () => {
       new RegExp(`has sha256 ${packed.sha256}, not ${sha256}`),
     );
     assert.throws(() => archive({ ...want, sha256: 'abc' }), /64 hexadecimal/);
-    assert.throws(() => archive({ ...want, source: { path: '/nowhere/x' } }), /can't read \/nowhere\/x/);
+    assert.match(
+      String(archive({ ...want, source: { path: '/nowhere/x' } }).sources?.error),
+      /can't read \/nowhere\/x/,
+    );
     assert.throws(() => archive({ ...want, source: { url: 'ftp://x/y' } }), /http\(s\)/);
     assert.throws(
       () => archive({ ...want, source: { url: 'https://u:p@x/y' } }),

@@ -197,9 +197,9 @@ describe('tree', () => {
   });
 
   it('refuses wrong arguments', () => {
+    assert.match(String(site({ source: `${root}/none` }).sources?.error), /there is no directory/);
     shell('mkfifo host/pipe');
     for (const [wrong, error] of [
-      [{ source: `${root}/none` }, /there is no directory/],
       [{ source: `${source}/index` }, /use file/],
       [{ source: '' }, /needs a source/],
       [{ source: host }, /pipe: exclude it/],

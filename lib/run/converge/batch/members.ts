@@ -12,6 +12,8 @@ export function seriesCandidates(list: TaskList, from: number): readonly Entry[]
     const { on, as = task.probe.as } = task.options;
     if (kind.name !== 'state' || !task.isVerifiable || task.judge || (on ?? as) !== undefined) break;
     if (runsAlone(task) || needsResult(task)) break;
+    if (task.sources?.paths.some((path) => taken.has(`file ${path}`) || list.hasOutdatedSources(entry)))
+      break;
     const names = (task.resources ?? []).map((resource) => `${resource.kind} ${resource.id}`);
     const parents = names.flatMap(parentsOf);
     if (parents.some((name) => taken.has(name)) || names.some((name) => taken.has(name) || above.has(name)))

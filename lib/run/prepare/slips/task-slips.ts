@@ -89,9 +89,9 @@ export async function taskSlips(
 export function layOutEarly(
   { stage, layout, first }: Pick<StepCall, 'stage' | 'layout' | 'first'>,
   host: InventoryHost,
-): readonly Task[] {
+): readonly Task[] | undefined {
   try {
-    return stage.layOut(host, layout, first) ?? [];
+    return stage.layOut(host, layout, first);
   } catch (thrown) {
     if (thrown instanceof ArgumentError) throw thrown.at({ host: host.name, role: stage.role });
     if (!(thrown instanceof UnsetValue)) throw thrown;

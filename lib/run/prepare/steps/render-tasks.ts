@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import { factBook } from '../../../inventory/facts/book.ts';
@@ -11,7 +12,7 @@ import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask, type TemplatedTask } from '../../../model/vars/templated-task.ts';
-import { asPlayError } from '../../../util/errors.ts';
+import { asPlayError, inputError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { findOrigin, hasPlainValues } from '../../../util/secrets/plain-values.ts';
@@ -41,13 +42,37 @@ export function renderTasks(tasks: readonly Task[], rendering: Rendering): reado
   const missing: string[] = [];
   const all = tasks.map((task) => {
     if (!isTemplatedTask(task) || !rendering.selected(task)) return task;
-    const attempt = mistakes.attempt(() => factBook().attempt(() => rendered(task, vars, rendering)));
+    const attempt = mistakes.attempt(() => factBook().attempt(() => rerenderable(task, vars, rendering)));
     missing.push(...(attempt?.missing ?? []));
     return attempt === undefined || attempt.missing ? task : attempt.value;
   });
   if (mistakes.error) throw asRefusal(mistakes.error);
   if (missing.length > 0) factBook().miss(missing, 'template');
   return all;
+}
+
+/** The rendered task. It is rendered again if an earlier task may have written the template, or a file that it reads. */
+function rerenderable(task: TemplatedTask, vars: Vars, rendering: Rendering): Task {
+  const { template, ...unrendered } = task;
+  const paths = task.sources?.paths ?? [template.source];
+  const source = paths.find(existsSync);
+  const reread = (): Task => {
+    const { value } = factBook().attempt(() => rerenderable(task, vars, rendering));
+    if (value) return value;
+    throw inputError(`the template ${template.source} needs facts that were not gathered`, {
+      next: 'create the template in an earlier play',
+    });
+  };
+  const sources = { paths, isTemplate: true, reread };
+  try {
+    return {
+      ...rendered(source ? { ...task, template: { ...template, source } } : task, vars, rendering),
+      sources,
+    };
+  } catch (thrown) {
+    if (source !== undefined) throw thrown;
+    return { ...unrendered, sources: { ...sources, error: asPlayError(thrown, 'input') } };
+  }
 }
 
 function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: Rendering): Task {

@@ -14,6 +14,8 @@ import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask } from '../../../model/vars/templated-task.ts';
 import type { RunOptions } from '../../options.ts';
 import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
+import { hostCopy } from '../../sources/host-copies.ts';
+import { omittedWrites, writeOf } from '../../sources/writes.ts';
 import type { PlannedPlay } from '../plan.ts';
 import { declaredVars } from '../vars/file-vars.ts';
 import { validateLate } from '../vars/late-vars.ts';
@@ -162,9 +164,19 @@ function stageOf({ title, step, secretFiles, ...rest }: Source): Stage {
           following(renewed(task), after.source),
         )
       : asTasks(given, title).map(renewed);
-    const own = all.filter(
-      (task) => (!task.options.once || isFirst) && !(options.drift && driftSupportOf(task) === 'skipped'),
-    );
+    const own: Task[] = [];
+    const onceBefore: number[] = [];
+    let onceCount = 0;
+    for (const task of all) {
+      if (options.drift && driftSupportOf(task) === 'skipped') {
+        const write = writeOf(task, host, options.inventory);
+        if (write) omittedWrites().set(write.title, write);
+      } else if (task.options.once && !isFirst) onceCount += 1;
+      else {
+        own.push(task);
+        onceBefore.push(after ? (after.source.onceTasksBefore ?? 0) : onceCount);
+      }
+    }
     const tasks = renderTasks(own, {
       host,
       inventory: options.inventory,
@@ -180,7 +192,9 @@ function stageOf({ title, step, secretFiles, ...rest }: Source): Stage {
     });
     secretFiles?.add(tasks);
     const env = playEnvironment(planned, host);
-    const inheriting = tasks.map((task) => withInheritedOptions(task, env));
+    const inheriting = tasks.map((task, at) =>
+      hostCopy(task, onceBefore[at] ?? 0, (each) => withInheritedOptions(each, env)),
+    );
     const list = withHandlers(rest.role, inheriting, use ? undefined : planned.name, after?.tasks);
     return env ? list.map((task) => (isHandlerTask(task) ? withSecretEnvironment(task, env) : task)) : list;
   };

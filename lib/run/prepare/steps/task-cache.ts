@@ -89,7 +89,8 @@ export interface StepTraits {
   readonly isSameForAll?: boolean;
 }
 
-function hasCallback({ continuation, given }: Task): boolean {
+/** Whether the run calls a function of the playbook for this task. */
+export function hasCallback({ continuation, given }: Task): boolean {
   const [args] = [given?.()].flat();
   return [continuation, ...Object.values(args ?? {})].some((value) => typeof value === 'function');
 }

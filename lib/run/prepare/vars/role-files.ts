@@ -8,7 +8,7 @@ import { readVars } from '../../../inventory/vars/extra-vars.ts';
 import { withModesAsText } from '../../../inventory/vars/file-modes.ts';
 import { isTemplate } from '../../../inventory/vars/templates.ts';
 import { isEmpty } from '../../../inventory/vars/vars-folders.ts';
-import { localSources } from '../../../model/define-task.ts';
+import { localSources } from '../../../model/validate-task.ts';
 import type { FileChoice, RoleSource } from '../../../model/vars/role-source.ts';
 import { inputError, messageOf, PlayError } from '../../../util/errors.ts';
 import { entriesOf } from '../../../util/files/folders.ts';

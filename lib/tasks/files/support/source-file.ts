@@ -1,6 +1,7 @@
 import type { Stats } from 'node:fs';
 import type { Upload } from '../../../model/task.ts';
-import { asPlayError, PlayError } from '../../../util/errors.ts';
+import { UnreadSource } from '../../../model/unread-source.ts';
+import { PlayError } from '../../../util/errors.ts';
 import { readControllerFile } from '../../../vault/controller-file.ts';
 import { inspectFile, type LocalFile, sha256Of } from './checksum.ts';
 import { type Entry, exists } from './entry.ts';
@@ -19,15 +20,15 @@ export interface SourceFile extends LocalFile {
 
 /** Reads the source of a task. Throws if the file can't be read or decrypted. */
 export function sourceFile(path: string, decrypt = true, stats?: Stats): SourceFile {
-  const file = inspectFile(path, stats);
-  if (!file.isEncrypted || !decrypt) return file;
   try {
+    const file = inspectFile(path, stats);
+    if (!file.isEncrypted || !decrypt) return file;
     const { bytes } = readControllerFile(file.path);
     return { ...file, size: bytes.length, sha256: sha256Of(bytes), decrypted: { bytes, id: file.sha256 } };
   } catch (thrown) {
-    const trouble = asPlayError(thrown, 'input').toTrouble();
-    const advice = [trouble.next, 'to copy the encrypted file, set decrypt: false'];
-    throw new PlayError({ ...trouble, next: advice.filter(Boolean).join('; ') });
+    if (!(thrown instanceof PlayError)) throw new UnreadSource(thrown as Error);
+    const advice = [thrown.next, 'to copy the encrypted file, set decrypt: false'];
+    throw new UnreadSource(new PlayError({ ...thrown.toTrouble(), next: advice.filter(Boolean).join('; ') }));
   }
 }
 

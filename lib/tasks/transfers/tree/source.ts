@@ -1,4 +1,5 @@
 import { lstatSync, readdirSync, readlinkSync, statSync } from 'node:fs';
+import { UnreadSource } from '../../../model/unread-source.ts';
 import { type Decrypted, sourceFile } from '../../files/support/source-file.ts';
 import type { IsExcluded } from './exclude.ts';
 
@@ -20,7 +21,8 @@ export interface SourceEntry {
 /** The entries of a tree, each directory before its contents. Throws if one can't be copied. */
 export function readTree(root: string, isExcluded: IsExcluded, decrypt = true): readonly SourceEntry[] {
   const stats = statSync(root, { throwIfNoEntry: false });
-  if (stats === undefined) throw new Error(`there is no directory ${root} on the controller`);
+  if (stats === undefined)
+    throw new UnreadSource(new Error(`there is no directory ${root} on the controller`));
   if (!stats.isDirectory()) throw new Error(`${root} is not a directory: use file({ source })`);
   const entries: SourceEntry[] = [];
   const visit = (folder: string): void => {

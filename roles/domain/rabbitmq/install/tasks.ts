@@ -53,14 +53,15 @@ export async function installation<V>(
  */
 export function validateInstallation(host: HostView, names: readonly string[]): void {
   const wanted = wantedBroker(host, names[0] ?? '');
+  if (!wanted) return;
   // The tasks check their arguments.
-  if (wanted)
-    installTasks(wanted, names, {
-      manager: undefined,
-      broker: undefined,
-      erlang: undefined,
-      isErlangPackaged: false,
-    });
+  const tasks = installTasks(wanted, names, {
+    manager: undefined,
+    broker: undefined,
+    erlang: undefined,
+    isErlangPackaged: false,
+  });
+  for (const { sources } of tasks) if (sources?.error) throw sources.error;
 }
 
 /** The packages are held, so that an upgrade of the host's packages changes neither the broker nor Erlang. */

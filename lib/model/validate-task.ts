@@ -1,0 +1,78 @@
+import { existsSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
+import { asInputError, PlayError } from '../util/errors.ts';
+import { perRun } from '../util/run-scope.ts';
+import { runSources } from '../util/run-sources.ts';
+import { callerFolder, ownPlace } from '../util/stack.ts';
+import { redacted } from './arguments/argument-error.ts';
+import type { Checked } from './arguments/check.ts';
+import { SUPPORT } from './kinds/support.ts';
+import { localPath, searchPaths } from './local-path.ts';
+import type { Task, TaskOptions, TaskType } from './task.ts';
+import { UnreadSource } from './unread-source.ts';
+
+/** The files and folders of the controller that the tasks of the current run read. */
+export const localSources = perRun(() => new Set<string>());
+
+/** A registered symbol, so that another copy of the library recognizes the errors, too. */
+const INVALID = Symbol.for('ts-play.invalid-task.1');
+
+export interface Validated<Want> {
+  /** The arguments, with absolute paths on the controller. */
+  readonly want: Want;
+  /** For each source, the paths at which it is searched. An existing source has only its own path. */
+  readonly searches: ReadonlyMap<string, readonly string[]>;
+  /** Why a source can't be read now. */
+  readonly unread?: PlayError | undefined;
+}
+
+/**
+ * Applies the type's own rules to the arguments, and makes local paths absolute. Errors get the stack of the caller.
+ * @param earlier the previous result, if the task is created again
+ */
+export function validateTask<Want, State>(
+  type: TaskType<Want, State>,
+  { value: given, revealed }: Checked<Want>,
+  options: TaskOptions,
+  call: (want: Want) => Task,
+  warnings: readonly string[],
+  earlier?: Validated<unknown>,
+): Validated<Want> {
+  const subfolder = type.name === 'template' ? 'templates' : 'files';
+  const searches = new Map<string, readonly string[]>();
+  let want = given;
+  try {
+    want =
+      type.localPaths?.(given, (path) => {
+        const folder = isAbsolute(path) ? undefined : callerFolder();
+        if (type.download) return folder ? localPath(folder, path) : path;
+        const paths = folder ? searchPaths(folder, path, subfolder) : (earlier?.searches.get(path) ?? [path]);
+        const absolute = folder ? localPath(folder, path, subfolder) : (paths.find(existsSync) ?? path);
+        for (const sources of [localSources, runSources]) sources().add(absolute);
+        searches.set(absolute, existsSync(absolute) ? [absolute] : paths);
+        return absolute;
+      }) ?? given;
+    if (options.on !== undefined && options.notify !== undefined && SUPPORT.handler.on === 'rejected') {
+      throw new Error(`a task with on: '${options.on}' can't notify handlers`);
+    }
+    if (options.timeLimit === Number.POSITIVE_INFINITY)
+      throw new Error('timeLimit must be a finite number of seconds');
+    type.validate?.(want);
+    return { want, searches };
+  } catch (caught) {
+    const thrown = caught instanceof UnreadSource ? caught.cause : caught;
+    if (!(thrown instanceof Error)) throw thrown;
+    // An unknown key is the likely cause, as with `dest` for `path`.
+    const message = redacted([thrown.message, ...warnings].join('; '), revealed);
+    const cause = revealed.length === 0 ? thrown : undefined;
+    const error = thrown instanceof PlayError ? thrown : new Error(message, { cause });
+    Error.captureStackTrace(error, call);
+    if (thrown === caught) throw Object.defineProperty(error, INVALID, { value: true });
+    return { want, searches, unread: asInputError(error, earlier?.unread?.where ?? ownPlace(error)) };
+  }
+}
+
+/** Whether {@link validateTask} has thrown the error. */
+export function isValidationError(thrown: unknown): boolean {
+  return INVALID in Object(thrown);
+}

@@ -1,0 +1,63 @@
+import { existsSync } from 'node:fs';
+import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { isRescue } from '../../../model/flow/block.ts';
+import type { Task } from '../../../model/task.ts';
+import { isValidationError } from '../../../model/validate-task.ts';
+import { messageOf, type PlayError } from '../../../util/errors.ts';
+import { type ControllerWrite, canAffect, omittedWrites, writeOf } from '../../sources/writes.ts';
+import type { Stage } from '../steps/stage.ts';
+import { hasCallback } from '../steps/task-cache.ts';
+
+/** Follows a playbook's tasks before the run, to tell certain errors from errors that an earlier task may still resolve. */
+export class EarlierTasks {
+  readonly #writes: ControllerWrite[] = [];
+  /** Whether some earlier tasks are known only during the run. */
+  #hasUnknownTasks = false;
+  /** Whether the run calls code of the playbook that may set the playbook's own variables. */
+  #hasCallbacks = false;
+
+  /** Records a step or a play whose tasks are not known before the run. */
+  addUnknown(stage?: Stage): void {
+    this.#hasUnknownTasks ||= !stage?.isSelfContained;
+  }
+
+  /** Records a host's tasks. @returns the errors of the sources that no earlier task can make readable */
+  add(tasks: readonly Task[], host: InventoryHost, stage: Stage): readonly PlayError[] {
+    const errors: PlayError[] = [];
+    this.#hasCallbacks ||= Boolean(stage.planned.play.gates?.length);
+    for (const task of tasks.filter(stage.selected)) {
+      // A guard stops the host, and explains why a source is missing.
+      if (task.type === 'fail' && !isRescue(task) && !task.options.ignoreFailure) {
+        this.addUnknown(stage);
+        break;
+      }
+      // The task may have been created before the vault passwords were known.
+      const { sources } = task.sources?.error ? task.sources.reread() : task;
+      if (sources?.error) {
+        const writes = [...this.#writes, ...omittedWrites().values()];
+        const canAppear = this.#hasUnknownTasks || writes.some((write) => canAffect(write, sources));
+        if (!canAppear || sources.paths.some(existsSync)) errors.push(sources.error);
+        continue;
+      }
+      const write = writeOf(task, host, stage.options.inventory);
+      if (write) this.#writes.push(write);
+      if (task.continuation) this.addUnknown(stage);
+      this.#hasCallbacks ||= !stage.isSelfContained && task.judge !== undefined && hasCallback(task);
+    }
+    return errors;
+  }
+
+  /** Whether a step that has thrown this error before the run would also throw it during the run. */
+  isCertain(thrown: unknown, { use, index, planned: { play } }: Stage): boolean {
+    const isInvalid = isValidationError(thrown);
+    if (use && !isInvalid) return false;
+    const rejected = isInvalid ? /(?<!\w)'([^']+)'/.exec(messageOf(thrown))?.[1] : undefined;
+    if (this.#hasUnknownTasks || this.#hasCallbacks || play.gates?.length) {
+      // Only a literal in the step's own code is sure to stay the same.
+      const code = String(use ? use.steps[index] : [play.preTasks, play.tasks]);
+      return rejected !== undefined && [...`'"\``].some((quote) => code.includes(quote + rejected + quote));
+    }
+    // The step's code may read a file that an earlier task writes.
+    return rejected !== undefined || this.#writes.length === 0;
+  }
+}

@@ -1,0 +1,99 @@
+import type { Task } from '../../model/task.ts';
+import { asInputError, PlayError } from '../../util/errors.ts';
+import { sourceFields } from './host-copies.ts';
+import type { StepBuilds } from './step-builds.ts';
+import { type ControllerWrite, canAffect, omittedWrites } from './writes.ts';
+
+interface SourceContext {
+  /** The run's writes on the controller so far. In check mode, they are only predicted. */
+  readonly writes: ControllerWrite[];
+  readonly builds: StepBuilds;
+  readonly check: boolean;
+  /** The host that runs the tasks with `once`. */
+  readonly first: string | undefined;
+  /** The tasks with `once` of that host, in order, with what they will write. */
+  onceTasks(): readonly { readonly task: Task; readonly write: ControllerWrite | undefined }[];
+  writeOf(task: Task): ControllerWrite | undefined;
+}
+
+/** Keeps the tasks of one host's step up to date with their sources. Without a write on the controller, nothing is read twice. */
+export class HostSources {
+  readonly context: SourceContext;
+  /** How many of the run's writes preceded the last reading of a task's sources. */
+  readonly #readAfter = new Map<Task, number>();
+
+  constructor(context: SourceContext) {
+    this.context = context;
+  }
+
+  /** Reads the sources that earlier steps have written. @throws PlayError `failed` for a source that no task can create */
+  begin(tasks: readonly Task[]): void {
+    for (const [at, task] of tasks.entries()) {
+      if (!task.sources || this.#unfinishedBuilds(task).length > 0) continue;
+      this.refresh(task);
+      const { sources } = task;
+      if (!sources.error || task.blocks || task.options.ignoreFailure || task.options.retry) continue;
+      const canResolve = (earlier: Task) => {
+        const write = this.context.writeOf(earlier);
+        return earlier.continuation || earlier.type === 'fail' || (write && canAffect(write, sources));
+      };
+      if (!tasks.slice(0, at).some(canResolve) && this.predictedWrites(task).length === 0)
+        throw new PlayError({ ...sources.error.toTrouble(), kind: 'failed' });
+    }
+  }
+
+  /** Whether the task must not be sent before its turn, because its sources may differ by then. */
+  isOutdated(task: Task): boolean {
+    return this.#unfinishedBuilds(task).length > 0 || this.#isWritten(task);
+  }
+
+  /** Waits for the builds that another host runs. @returns a build that has not succeeded */
+  async failedBuild(task: Task): Promise<Task | undefined> {
+    const { builds, first = '' } = this.context;
+    for (const build of this.#unfinishedBuilds(task))
+      if (!(await builds.hasSucceeded(build, first))) return build;
+    return undefined;
+  }
+
+  /**
+   * Reads a task's sources again if they may have changed. The task is updated in place, because reports, rollback records and
+   * executors identify it by reference.
+   * @returns whether it was updated
+   */
+  refresh(task: Task): boolean {
+    const { sources } = task;
+    if (!sources || !(sources.error || this.#isWritten(task))) return false;
+    this.#readAfter.set(task, this.context.writes.length);
+    try {
+      Object.assign(task, sourceFields(sources.reread()));
+    } catch (thrown) {
+      Object.assign(task, { sources: { ...sources, error: asInputError(thrown) }, isVerifiable: false });
+    }
+    return true;
+  }
+
+  /** In check mode: the earlier tasks that did not run, but may write the task's sources. */
+  predictedWrites({ sources }: Task): readonly ControllerWrite[] {
+    const { check, writes } = this.context;
+    if (!check || !sources) return [];
+    return [...writes, ...(sources.error ? omittedWrites().values() : [])].filter((write) =>
+      canAffect(write, sources),
+    );
+  }
+
+  #isWritten(task: Task): boolean {
+    const { check, writes } = this.context;
+    const { sources } = task;
+    if (check || !sources) return false;
+    return writes.slice(this.#readAfter.get(task)).some((write) => canAffect(write, sources));
+  }
+
+  #unfinishedBuilds({ sources, onceTasksBefore }: Task): readonly Task[] {
+    if (!sources || !onceTasksBefore) return [];
+    const { builds, onceTasks } = this.context;
+    return onceTasks()
+      .slice(0, onceTasksBefore)
+      .filter(({ task, write }) => write && canAffect(write, sources) && !builds.results.get(task))
+      .map(({ task }) => task);
+  }
+}

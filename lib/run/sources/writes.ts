@@ -1,0 +1,51 @@
+// Which tasks may write files on the controller, and therefore the sources of later tasks.
+import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
+import { isInProcessTask } from '../../model/in-process.ts';
+import type { Task, TaskSources } from '../../model/task.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
+import { perRun } from '../../util/run-scope.ts';
+import { revealValue } from '../../util/secrets/secret.ts';
+
+/** A task or play that may write files on the controller. */
+export interface ControllerWrite {
+  readonly title: string;
+  /** The files and directories that it writes. Undefined for a script, which may write anywhere. */
+  readonly paths?: readonly string[];
+  /** True if its tasks are not known, as in an Ansible play. */
+  readonly isSpeculative?: boolean;
+}
+
+/** The writes of the actions that `drift` omits, by title. They explain why a source is missing. */
+export const omittedWrites = perRun(() => new Map<string, ControllerWrite>());
+
+const controllers = new WeakMap<InventoryHost, boolean>();
+
+/** What a host's task may write on the controller; undefined if it writes nothing there. */
+export function writeOf(task: Task, host: InventoryHost, inventory: Inventory): ControllerWrite | undefined {
+  const { title, download, options } = task;
+  if (download) return { title, paths: [download.to] };
+  if (isInProcessTask(task)) return { title };
+  const target = options.on === undefined ? host : inventory.hosts.get(options.on);
+  const isLocal = target
+    ? getOrInsert(controllers, target, () => isController(target))
+    : options.on === 'localhost';
+  if (!isLocal || task.say || task.flushesHandlers) return undefined;
+  const paths = (task.resources ?? []).filter(({ kind }) => kind === 'file').map(({ id }) => id);
+  return paths.length === 0 || task.sideEffects ? { title } : { title, paths };
+}
+
+/** Whether the write may create or change one of the sources. */
+export function canAffect({ paths }: ControllerWrite, sources: TaskSources): boolean {
+  const overlap = (a: string, b: string) => `${a}/`.startsWith(`${b}/`) || b.startsWith(`${a}/`);
+  return paths?.some((path) => sources.paths.some((source) => overlap(path, source))) ?? true;
+}
+
+function isController({ name, vars }: InventoryHost): boolean {
+  if (name === 'localhost' || name === '127.0.0.1') return true;
+  try {
+    return /(?:^|\.)local$/.test(String(revealValue(vars['ansible_connection'])));
+  } catch {
+    // The connection reports a variable that can't be evaluated.
+    return false;
+  }
+}

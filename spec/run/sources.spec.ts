@@ -1,0 +1,129 @@
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import {
+  action,
+  archive,
+  download,
+  fetchFile,
+  file,
+  type Play,
+  type Script,
+  sh,
+  type Task,
+  type TaskOptions,
+  template,
+  tree,
+  withResult,
+} from '../../lib/index.ts';
+import { TemplateSite } from '../facts/site.ts';
+import { Site } from './site.ts';
+
+describe('sources that an earlier task builds', function () {
+  this.timeout(120_000);
+  let site: TemplateSite;
+  beforeEach(() => {
+    site = new TemplateSite();
+  });
+  afterEach(() => site.dispose());
+
+  const read = (name: string): string => readFileSync(site.path(name), 'utf8');
+  const local = (run: Script, options: TaskOptions = { once: true }): Task =>
+    action({ title: 'build', cwd: site.path('.'), run }, { on: 'localhost', ...options });
+  const build = (version: string, options?: TaskOptions): Task =>
+    local(
+      sh`rm -rf dist; sleep 0.2; mkdir dist; printf ${version} >dist/v; tar -cf app.tar -C dist v`,
+      options,
+    );
+  const ship = (host: string): readonly Task[] => [
+    file({ content: 'constant', path: site.path(`${host}-constant`) }),
+    file({ source: site.path('dist/v'), path: site.path(`${host}-file`) }),
+    template({ source: site.path('dist/v'), path: site.path(`${host}-template`) }),
+    tree({ source: site.path('dist'), path: site.path(`${host}-tree`) }),
+    download({ source: { path: site.path('dist/v') }, to: site.path(`${host}-download`) }),
+    archive({ source: { path: site.path('app.tar') }, to: site.path(`${host}-archive`) }),
+  ];
+  const shipped = (host: string): string =>
+    ['file', 'template', 'tree/v', 'download', 'archive/v'].map((name) => read(`${host}-${name}`)).join('');
+  const onBoth = (first: Task): Partial<Play> => ({
+    hosts: 'a,b',
+    tasks: ({ name }) => [first, ...ship(name)],
+  });
+
+  it('reach all hosts, whether one host or each host runs the build', async () => {
+    for (const [version, once, forks] of [
+      ['1', true, 2],
+      ['2', true, 2],
+      ['3', false, 2],
+      ['4', true, 1],
+    ] as const) {
+      const { exitCode } = await site.play(onBoth(build(version, { once })), '', { forks });
+      assert.deepEqual([exitCode, shipped('a') + shipped('b')], [0, version.repeat(10)]);
+    }
+  });
+
+  it('are not shipped by other hosts after the build has failed', async () => {
+    await site.play({ tasks: [build('1')] });
+    const { tasks } = await site.play(onBoth(local(sh`exit 1`)));
+    assert.match(JSON.stringify(tasks), /its source may be outdated/);
+    assert.ok(!existsSync(site.path('b-file')));
+  });
+
+  it('are unknown in check mode and in a drift check while they are missing', async () => {
+    for (const options of [{ check: true }, { drift: true }]) {
+      const { tasks } = await site.play(onBoth(build('1')), '', options);
+      assert.equal(tasks.filter(({ status }) => status === 'unknown').length, 10);
+    }
+  });
+
+  it('fail their task if the build does not create them', async () => {
+    const { exitCode, tasks } = await site.play({ tasks: [local(sh`:`), ...ship('a')] });
+    assert.equal(exitCode, 2);
+    assert.match(JSON.stringify(tasks), /dist\/v on the controller: ENOENT/);
+  });
+
+  it('can be fetched files', async () => {
+    site.write({ token: 'new' });
+    const fetch = fetchFile({ path: site.path('token'), to: site.path('fetched') });
+    await site.play({ tasks: [fetch, file({ source: site.path('fetched'), path: site.path('out') })] });
+    assert.equal(site.output, 'new');
+  });
+
+  it('are rejected before contact if no earlier task can create them', async () => {
+    const unrelated = file({ path: site.path('other'), content: '' }, { on: 'localhost' });
+    const remote = action({ title: 'remote', run: sh`:` });
+    for (const task of ship('a').slice(1)) {
+      await assert.rejects(site.play({ tasks: [unrelated, remote, task, build('1')] }), /dist|app\.tar/);
+      assert.deepEqual(site.contacted, []);
+    }
+  });
+});
+
+describe('an error in the tasks function of a later play', () => {
+  const remote = action({ title: 'stop', run: sh`:` });
+  const relative = (): readonly Task[] => [file({ path: 'srv/conf', content: '' })];
+
+  it('is reported before contact', async () => {
+    const site = new Site();
+    await assert.rejects(site.run([{ tasks: [remote] }, { tasks: relative }]), /absolute/);
+    await assert.rejects(site.run([{ tasks: [remote] }, { tasks: () => JSON.parse('{') }]), /JSON/);
+    await assert.rejects(
+      site.run([{ tasks: withResult(remote, () => []) }, { tasks: relative }]),
+      /absolute/,
+    );
+    assert.deepEqual(site.connected, []);
+  });
+
+  it('is ignored before the run if earlier code may resolve it', async () => {
+    let directory = 'unknown';
+    const discover = withResult(remote, () => {
+      directory = '/srv';
+      return [];
+    });
+    const site = new Site(() => ({ code: 0, stdout: '' }));
+    await site.run([
+      { tasks: discover },
+      { tasks: () => [file({ path: `${directory}/conf`, content: '' })] },
+    ]);
+    assert.ok(site.of('task').some(({ task }) => task === 'file /srv/conf'));
+  });
+});
