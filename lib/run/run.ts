@@ -5,6 +5,7 @@ import { EXIT, exitCodeOf } from '../model/results/exit-code.ts';
 import { asPlayError } from '../util/errors.ts';
 import { unlessAborted } from '../util/interrupt.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
+import { repeatScriptWarnings, scriptWarnings } from '../util/shell/warnings.ts';
 import { asRun } from './as-run.ts';
 import { checkOptions } from './check-options.ts';
 import { conclude } from './conclude.ts';
@@ -42,6 +43,7 @@ export async function execute(
   const started = performance.now();
   checkOptions(given);
   taskCache().enable();
+  repeatScriptWarnings();
   return resultOf([given.onEvent], given.signal, (listener, signal) =>
     withForeignPrograms(async () => {
       const prepared = await unlessAborted(signal, async () => unlocked(await prepareRun(requested, given)));
@@ -90,7 +92,8 @@ async function runPrepared(
     await closeRunning(running);
   }
   // Gates and the functions of task types run after the tasks were checked.
-  for (const text of [...conversionWarnings(), ...secretStringWarnings()]) emit({ type: 'warning', text });
+  for (const text of [...conversionWarnings(), ...secretStringWarnings(), ...scriptWarnings()])
+    emit({ type: 'warning', text });
   for (const text of temporaryStates().values()) emit({ type: 'warning', text });
   const stop = stopOf(options.signal);
   if (stop) emit({ type: 'error', error: eventError(stop) });

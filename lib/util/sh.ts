@@ -9,6 +9,7 @@ import { Secret } from './secrets/secret.ts';
 import { withoutWaiting } from './secrets/slow-secrets.ts';
 import { Holes, outlineOfWord } from './shell/holes.ts';
 import { asWord, isPlain, type Quoting } from './shell/quoting.ts';
+import { checkTemplate } from './shell/warnings.ts';
 import { escapeQuotes } from './text/escape-quotes.ts';
 import { UnsetValue } from './unset-value.ts';
 import { isBundled, isCalledByUser } from './user-caller.ts';
@@ -31,6 +32,9 @@ interface Source {
   /** For a template: its stack names the file in which it stands. */
   readonly place?: Traced;
 }
+
+const VISIBLE_SECRET =
+  'a secret is an argument of a program, so every user on the host can see it with ps: pass it through stdin or env. If the program accepts only an argument, put the secret in env and write "$NAME"';
 
 /** The parts of a script, for a script of another copy of the library that it is put into. */
 const parts: unique symbol = Symbol.for('ts-play.script.parts');
@@ -70,6 +74,10 @@ export class Script {
         all.push(value);
         continue;
       }
+      if (hasSecret(value))
+        checkTemplate(source.place, () =>
+          holes.isProcessArgument(i, outlines) ? VISIBLE_SECRET : undefined,
+        );
       if (value instanceof Script) {
         const inner = Script.#toQuoteAgain(value);
         if (inner && holes.isNested(i, outlines)) {
@@ -83,7 +91,11 @@ export class Script {
       const quoting = (text: string) => {
         if (isPlain(text)) return holes.canMerge[i] ? holes.write(i, text, outlines, 'plain') : text;
         hasQuotes = true;
-        return holes.write(i, text, outlines, 'quoting');
+        const code = holes.write(i, text, outlines, 'quoting');
+        checkTemplate(source.place, () =>
+          holes.hazard(i, outlines)(text, !Array.isArray(value) || value[0] === text),
+        );
+        return code;
       };
       all.push(...quoteValue(value, quoting));
     }
@@ -182,6 +194,12 @@ function holesOf(literals: readonly string[]): Holes {
   const holes = new Holes(literals);
   parsed.set(literals, holes);
   return holes;
+}
+
+/** Whether a value puts a secret into the words around it. An inserted script has its own commands, unless it is quoted. */
+function hasSecret(value: Interpolated | undefined): boolean {
+  if (value instanceof Script) return value.source?.literals.length === 0 && value.secrets.length > 0;
+  return Array.isArray(value) ? value.some(hasSecret) : value instanceof Secret;
 }
 
 /** What stands for a value while the template is parsed. A script of one line may supply a command word, such as `ssh`. */

@@ -39,7 +39,7 @@ export function ownPlace(error: Error): Frame | undefined {
 }
 
 /** The nearest line of the user's own files in a stack, or else the line of the package that ts-play has called. */
-export function ownLine(error: Error): Pick<Frame, 'file' | 'line'> | undefined {
+export function ownLine(error: Pick<Error, 'stack'>): Pick<Frame, 'file' | 'line'> | undefined {
   const frames = framesOf(error);
   const end = frames.findIndex(({ file }, index) => index > 0 && isEngine(file));
   const callers = end < 0 ? frames : frames.slice(0, end);
@@ -48,7 +48,7 @@ export function ownLine(error: Error): Pick<Frame, 'file' | 'line'> | undefined 
 }
 
 /** The file of the code that has called the library, also in a package; undefined if ts-play's own code has. */
-export function callerFile(error: Error): string | undefined {
+export function callerFile(error: Pick<Error, 'stack'>): string | undefined {
   const ours = ['lib', 'dist/lib', 'dist/roles', 'dist/bundle'].map((folder) =>
     join(packageRoot, folder, '/'),
   );

@@ -2,10 +2,9 @@
 // written into the line without `sh`. TS_PLAY_SH_CORPUS=all adds bash and more values.
 import assert from 'node:assert/strict';
 import { sh } from '../../lib/util/sh.ts';
-import { corpus, observe, tagArguments } from './sh-corpus/judge.ts';
+import { corpus, observe, SPECIAL, tagArguments } from './sh-corpus/judge.ts';
 
 const IS_FULL = process.env['TS_PLAY_SH_CORPUS'] === 'all';
-const SPECIAL = 'it\'s  "a" $HOME `b` $(c); \\q * & é #';
 const VALUES = IS_FULL ? [SPECIAL, 'Ann Lee', "it's", 'pa$word'] : [SPECIAL];
 const WORD = 'PLACEHOLDER';
 

@@ -127,7 +127,36 @@ E`;
     assert.equal(outputOf(sh`awk 'BEGIN { print "${'a b'}" }'`), 'a b\n');
   });
 
+  it('rejects only the characters that are special at their place in a program text', () => {
+    const url = 'https://example.org/?lang=en';
+    const places: readonly (readonly [(value: string) => Script, readonly string[], readonly string[]])[] = [
+      [(v) => sh`echo A | sed "s|A|${v}|"`, [url, 'it\'s "$a" (*) [b];'], ['a|b', 'a&b', 'a\\1', 'a\nb']],
+      [(v) => sh`echo A | sed '/B/d; s|C|D|g; 1s/[^/]/${v}/'`, ['a|b#'], [url]],
+      [(v) => sh`echo ${v} | sed -n "\|${v}|p"`, [url, 'pa$word (a)'], ['a*', '[a]', 'a$']],
+      [(v) => sh`echo ${v} | sed -En "/${v}/p"`, ["it's!"], ['a?', '(a)']],
+      [(v) => sh`echo A | sed "/A/c ${v}"`, ['a&b; c/d'], ['a\np']],
+      [(v) => sh`echo A | sed "s/A/echo ${v}/e"`, ['a b'], ['a;b']],
+      [(v) => sh`echo ${v} | awk "/${v}/"`, ["it's a#b"], ['a?', 'a/ {']],
+      [(v) => sh`awk 'BEGIN { print "${v}" }'`, [url, "it's $1"], ['a"b', 'a\\n']],
+      [(v) => sh`awk 'BEGIN { system("echo ${v}") }'`, ['a b'], ['a;b']],
+      [(v) => sh`perl -le 'print"${v}"'`, [url], ['$a', '@{[1]}']],
+    ];
+    for (const [script, accepted, rejected] of places) {
+      for (const value of accepted) assert.equal(outputOf(script(value)), `${value}\n`);
+      for (const value of rejected) assert.throws(() => script(value), /in the program text/, value);
+    }
+  });
+
+  it('quotes a value in a script file whose name is a value', () => {
+    const written = sh`tee() { cat; }; tee ${'/etc/profile.d/app.sh'} <<E
+printf %s "${'pa$word$(echo ran)'}"
+E`;
+    assert.equal(outputOf(sh`sh -c ${outputOf(written)}`), 'pa$word$(echo ran)');
+  });
+
   it('runs a value that is the whole script', () => {
+    assert.equal(outputOf(sh`ssh() { sh -c "$2"; }; ssh $OPTIONS web ${'echo a'}`), 'a\n');
+    assert.equal(outputOf(sh`retry() { sh -c "$3"; }; retry ssh web ${'echo a'}`), 'a\n');
     assert.equal(outputOf(sh`sh -c ${'echo a; echo b'}`), 'a\nb\n');
   });
 

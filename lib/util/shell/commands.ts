@@ -5,10 +5,14 @@ import { stepsOf } from './place.ts';
 export const MARK = '\0';
 
 export class Command {
+  /** The index of its first word or redirection. */
+  start = 0;
   /** The index behind its last word or redirection. */
   end = 0;
   /** The command word and the arguments as they are written. Leading assignments and redirections are left out. */
   readonly rawWords: string[] = [];
+  /** The assignments and keywords before the command word, as they are written. */
+  readonly assignments: string[] = [];
   /** The word after `<<<`. */
   hereString?: string;
   /** The command that reads its output through a pipe. */
@@ -21,6 +25,7 @@ export class Command {
 }
 
 const TOKEN = /(\d*(?:<<<|<<-?|[<>][&|>]?)|&>>?)|(\|[|&]?|[;&()\n])|[^ \t\n;&|()<>]+/g;
+const OPTIONS_VARIABLE = /^"?\$\{?(?:\w*_|ssh)?(?:opts?|options|flags)(?:\[@\]|:?-)?\}?"?$/i;
 const OPENS_GROUP = /^(?:[({]|if|do)$/;
 const CLOSES_GROUP = /^(?:[)}]|fi|done)$/;
 const BEFORE_COMMAND = /^(?:!|then|else|elif|while|until)$|^[\w\0]+\+?=/;
@@ -55,6 +60,7 @@ export function commandsOf(code: string): readonly Command[] {
     }
     if (current === undefined) {
       current = new Command();
+      current.start = index;
       first = commands.push(current) - 1;
       for (const writer of writers) writer.pipe ??= current;
       writers = [];
@@ -62,8 +68,8 @@ export function commandsOf(code: string): readonly Command[] {
     current.end = index + token.length;
     const word = code.slice(index, current.end);
     if (redirection === '<<<') current.hereString = unquoted(word);
-    if (!operator && !redirection && !(isFirstWord && BEFORE_COMMAND.test(token)))
-      current.rawWords.push(word);
+    if (!operator && !redirection)
+      (isFirstWord && BEFORE_COMMAND.test(token) ? current.assignments : current.rawWords).push(word);
     redirection = operator;
   }
   return commands;
@@ -80,9 +86,10 @@ function masked(code: string): string {
   return parts.join('');
 }
 
-/** A word after quote removal. `$name` stays, and any other expansion becomes `_`. */
-function unquoted(word: string): string {
+/** A word after quote removal. `$name` stays, a variable whose name means options becomes `$OPTIONS`, and any other expansion becomes `_`. */
+export function unquoted(word: string): string {
   if (!/['"\\$`#]/.test(word)) return word;
+  if (OPTIONS_VARIABLE.test(word)) return '$OPTIONS';
   const steps = stepsOf(word.replace(/^("?)\$\{SHELL\b[^}\0]*\}/, '$1$$SHELL'));
   const parts = steps.map(({ text, outermost, isDelimiter, depth }) => {
     if (outermost === undefined) return text.replace(/^\\/, '');

@@ -1,4 +1,5 @@
 import { type Command, commandsOf, isAtCommandStart, MARK } from './commands.ts';
+import { type Hazard, hazardAt, isProcessArgument } from './hazards.ts';
 import { openedAt } from './place.ts';
 import { PROGRAMS, programName } from './programs.ts';
 import { asWord, type Hole, isEmbedded, keptApart, type Quoting, quotingAt, Unquotable } from './quoting.ts';
@@ -7,12 +8,15 @@ const KNOWN_WORDS = new Set([...PROGRAMS.keys()].flatMap((name) => name.split(' 
 /** Limits the cache of a template whose values keep changing its commands. */
 const MAX_VARIANTS = 64;
 
-/** What matters of a value for parsing its command: an option, an assignment or a listed program. Anything else is `_`. */
+/** What matters of a value for parsing its command: an option, an assignment, a script file or a listed program. Anything else is `_`. */
 export function outlineOfWord(value: string): string {
   if (value.startsWith('-')) return /^-[\w-]*(?:$|=)/.exec(value)?.[0] ?? '--_=';
   if (/^\w+=/.test(value)) return '_=';
+  if (/\.(?:ba)?sh$/.test(value)) return '_.sh';
   const name = programName(value);
-  return KNOWN_WORDS.has(name) ? name : '_';
+  if (!KNOWN_WORDS.has(name)) return '_';
+  // After an unlisted command, a path such as /etc/ssh is not a program.
+  return /^[^/]+$|bin\/[^/]+$/.test(value) ? name : `_/${name}`;
 }
 
 /** For each value of a template, what stands for it during parsing. See {@link outlineOfWord}. */
@@ -24,6 +28,8 @@ interface Parsed {
   quoting?: Quoting;
   plain?: Quoting;
   isNested?: boolean;
+  hazard?: Hazard;
+  isProcessArgument?: boolean;
 }
 
 /** The places of a template's values. Each is parsed once, and again only if other values change the options or programs. */
@@ -74,6 +80,20 @@ export class Holes {
     const parsed = this.#parsed(at, outlines);
     parsed.isNested ??= quotingAt(parsed.hole) !== asWord || isEmbedded(parsed.hole);
     return parsed.isNested;
+  }
+
+  /** Finds the warnings for the values of this hole. */
+  hazard(at: number, outlines: Outlines): Hazard {
+    const parsed = this.#parsed(at, outlines);
+    parsed.hazard ??= hazardAt(parsed.hole);
+    return parsed.hazard;
+  }
+
+  /** Whether `ps` shows the value of this hole. */
+  isProcessArgument(at: number, outlines: Outlines): boolean {
+    const parsed = this.#parsed(at, outlines);
+    parsed.isProcessArgument ??= isProcessArgument(parsed.hole);
+    return parsed.isProcessArgument;
   }
 
   write(at: number, text: string, outlines: Outlines, how: 'plain' | 'quoting'): string {

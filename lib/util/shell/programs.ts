@@ -1,5 +1,5 @@
 // The programs that run a part of their arguments or their input. docs/guide/playbooks.md lists them.
-import type { Arguments, Syntax } from './arguments.ts';
+import { type Arguments, parseArguments, type Syntax } from './arguments.ts';
 
 /** What one call of a program runs. */
 export interface Runs {
@@ -79,6 +79,15 @@ function remoteCommand([first = '', ...rest]: readonly string[]): readonly strin
   return isHost ? rest.slice(1) : rest;
 }
 
+function sshArguments(words: readonly string[]): Arguments {
+  const valued = '-B -b -c -D -E -e -F -I -i -J -L -l -m -O -o -P -p -Q -R -S -W -w';
+  // An option without a value stands for the options in a variable.
+  return parseArguments(
+    words.map((word) => (word === '$OPTIONS' ? '-q' : word)),
+    { valued, leading: 1 },
+  );
+}
+
 const LAUNCHERS: Readonly<Record<string, Program>> = {
   'sh|ash|bash|dash|ksh|zsh|$SHELL': SHELL,
   'su|runuser': {
@@ -98,10 +107,15 @@ const LAUNCHERS: Readonly<Record<string, Program>> = {
     leading: 1,
     runs: ({ values, operands }) => ({ scripts: values('-c --command'), commands: [operands.slice(1)] }),
   },
-  ssh: {
-    valued: '-B -b -c -D -E -e -F -I -i -J -L -l -m -O -o -P -p -Q -R -S -W -w',
-    leading: 1,
-    runs: ({ operands }) => scriptsOrInput([remoteCommand(operands).join(' ')]),
+  ssh: { runs: (_, words) => scriptsOrInput([remoteCommand(sshArguments(words).operands).join(' ')]) },
+  // After another command, ssh may be a subcommand that takes its script as an option, as in `vagrant ssh -c`.
+  'unlisted ssh': {
+    valued: '--command',
+    runs(parsed, words) {
+      const { operands, values } = sshArguments(words);
+      const scripts = [...parsed.values('--command'), remoteCommand(operands).join(' ')];
+      return scriptsOrInput(scripts.some(Boolean) ? scripts : values('-c'));
+    },
   },
   eval: { runs: (_, words) => ({ scripts: [words.join(' ')] }) },
   trap: { leading: 0, runs: ({ operands }) => ({ scripts: operands.slice(0, 1) }) },

@@ -1,6 +1,7 @@
 // How a value is written so that the shell reads exactly that value, wherever it stands in a script.
 import { escapeQuotes } from '../text/escape-quotes.ts';
 import { isAtCommandStart, MARK } from './commands.ts';
+import { interpretation } from './interpreters.ts';
 import { isPattern, type Opened, openedAt } from './place.ts';
 import { type Embedded, embeddedInDocument, embeddedInWord } from './reader.ts';
 
@@ -97,34 +98,39 @@ function directQuoting(opened: readonly Opened[], hole: Hole, embedded: Embedded
     const word: Quoting = AFTER_DOLLAR.test(before) ? (text) => `\`\`${asWord(text)}` : asWord;
     // In `sh -c ${code}`, the value is the script itself.
     if (embedded?.reader !== 'shell' || embedded.text.startsWith(MARK) || last) return word;
+    // After an unlisted command, programs rely on one level of quotes for such a value.
+    if (embedded.guess) return word;
     const nested = quotingAt(holeIn(embedded));
     return (text) => word(nested(text));
   }
   // Quotes in the pattern of an expansion count although the whole is in double quotes.
   if (isPattern(last, before)) return top.kind === 'a here-document' ? refusing(last.kind) : asWord;
   if (top.kind === 'a comment') return (text) => asWord(text.replaceAll('\n', ' '));
-  if (last !== top && embedded) return refusing(last.kind);
+  if (last !== top && embedded && !embedded.guess) return refusing(last.kind);
   const nested = embedded ? embeddedQuoting(embedded) : same;
   const written = writing(last, top, hole);
   return (text) => written(nested(text));
 }
 
-/** Quotes for a second shell. An interpreter has its own quoting rules, so only words inside a string pass. */
+/** Quotes for a second shell. An interpreter has its own quoting rules, so a value that it would read as code is rejected. */
 function embeddedQuoting(embedded: Embedded): Quoting {
-  const { reader, text } = embedded;
+  const { reader, guess } = embedded;
   const hole = holeIn(embedded);
-  if (reader === 'shell') return quotingAt(hole);
-  if (text.trim() === MARK) return same;
-  const isInString = reader === 'sed' || /['"]/.test(hole.before.replaceAll(/'[^']*'|"[^"]*"/g, ''));
+  if (reader === 'shell') {
+    const isComment = guess && openedAt(hole.before).at(-1)?.kind === 'a comment';
+    return isComment ? (text) => text.replaceAll('\n', ' ') : quotingAt(hole);
+  }
+  // A guess justifies only a warning.
+  if (guess) return same;
   const refuse = refusing(
     `the program text of ${reader}`,
     `pass it as an argument or a variable of ${reader}; if it is already escaped for ${reader}, pass the whole program as one value`,
   );
-  return (value) => (isInString && !/[^\p{L}\p{N} _@%+=:,./-]/u.test(value) ? value : refuse(value));
+  return (value) => (interpretation(embedded, value) === 'code' ? refuse(value) : value);
 }
 
 /** The hole as the reader of the embedded code sees it. */
-function holeIn({ text }: Embedded): Hole {
+export function holeIn({ text }: Embedded): Hole {
   const [before = '', after = ''] = text.split(MARK);
   return { before, after };
 }
@@ -172,23 +178,36 @@ function inBackticks({ from }: Opened, outer: Opened | undefined, hole: Hole): H
 }
 
 /** The code for a second shell or an interpreter that contains the hole. Undefined if the value is data. */
-function embeddedAt({ before, after, isInScript }: Hole, opened: readonly Opened[]): Embedded | undefined {
-  if (opened.length === 0 && isAtCommandStart(before)) return undefined;
+export function embeddedAt(hole: Hole, opened: readonly Opened[]): Embedded | undefined {
+  if (opened.length === 0 && isAtCommandStart(hole.before)) return undefined;
+  const { script, document } = surroundingsOf(hole, opened);
+  if (document === undefined) return embeddedInWord(script);
+  const embedded = embeddedInDocument(script, document.at, document.text);
+  return hole.isInScript && (!embedded || embedded.guess)
+    ? { reader: 'shell', text: document.text }
+    : embedded;
+}
+
+/** The script of the innermost substitution around a hole, and the here-document that contains the hole, with the index of its `<<`. */
+export function surroundingsOf(
+  { before, after }: Hole,
+  opened: readonly Opened[],
+): { readonly script: string; readonly document?: { readonly at: number; readonly text: string } } {
   const substitution = opened.findLastIndex(({ kind }) => kind === 'code');
   const start = opened[substitution]?.from ?? 0;
   const script = before.slice(start) + MARK + after;
   const document = opened[substitution + 1];
-  if (document?.announcedAt === undefined) return embeddedInWord(script);
+  if (document?.announcedAt === undefined) return { script };
   const body = before.slice(document.from) + MARK + after;
   const lines = (document.stripsTabs ? body.replaceAll(/^\t+/gm, '') : body).split('\n');
   const end = lines.indexOf(document.delimiter ?? '');
   const written = lines.slice(0, end < 0 ? undefined : end).join('\n');
   const text = document.isLiteral ? written : unescaped(written, false);
-  const embedded = embeddedInDocument(script, document.announcedAt - start, text);
-  return embedded ?? (isInScript ? { reader: 'shell', text } : undefined);
+  return { script, document: { at: document.announcedAt - start, text } };
 }
 
-function isLiteral(opened: Opened | undefined): boolean {
+/** Whether the shell expands nothing in this place. */
+export function isLiteral(opened: Opened | undefined): boolean {
   return (
     opened?.isLiteral ??
     (opened?.kind === 'single quotes' || opened?.kind === "$'…'" || opened?.kind === 'a comment')

@@ -5,8 +5,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
+import { inNewScope } from '../../../lib/util/run-scope.ts';
+import { scriptWarnings } from '../../../lib/util/shell/warnings.ts';
 
-const REAL = ['dash', 'bash', 'cat', 'env', 'flock', 'nice', 'nohup', 'timeout', 'xargs'];
+export const SPECIAL = 'it\'s  "a" $HOME `b` $(c); \\q * & é #';
+const REAL = ['dash', 'bash', 'cat', 'echo', 'env', 'flock', 'nice', 'nohup', 'timeout', 'xargs'];
 const END_OF_CALL = '\x1e';
 const read = (file: string): string => readFileSync(join(packageRoot, 'spec/util/sh-corpus', file), 'utf8');
 
@@ -20,6 +23,15 @@ export function corpus(name: string): readonly string[] {
 export function tagArguments(template: string, value: string): [TemplateStringsArray, ...string[]] {
   const raw = template.split('§');
   return [Object.assign([...raw], { raw }), ...raw.slice(1).map(() => value)];
+}
+
+/** The warnings about the scripts that a function creates, one on each line. */
+export function warningsOf(create: () => unknown): string {
+  return inNewScope(() => {
+    scriptWarnings();
+    create();
+    return scriptWarnings().join('\n');
+  });
 }
 
 /** For each script: the calls of stubs with their arguments and input, the files that it has written, and its output. */

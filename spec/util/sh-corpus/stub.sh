@@ -18,6 +18,9 @@ options() {
 case "$name $1 $2" in
   'sudo -S -v') ;;
   sudo\ * | sshpass\ * | systemd-run\ * | 'runuser -u '*) options '-u -p' "$@"; shift "$count"; exec "$@" ;;
+  retry\ [a-z]* | tsh\ *) exec "$@" ;;
+  aws-vault\ * | pct\ * | lxc-attach\ *) shift 3; exec "$@" ;;
+  gcloud\ * | vagrant\ *) shift "$(($# - 1))"; exec sh -c "${1#--command=}" ;;
   chroot\ * | retry\ * | bundle\ *) shift; exec "$@" ;;
   ssh\ *)
     options '-i -o -p -l' "$@"; shift "$count"; record "$1"; shift

@@ -8,6 +8,7 @@ import type { Task } from '../../../model/task.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
+import { scriptWarnings } from '../../../util/shell/warnings.ts';
 import { ownPlace } from '../../../util/stack.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
@@ -78,7 +79,7 @@ export async function taskSlips(
     if (error) found.set(host.name, error.at({ host: host.name }));
   }
   if (hasDeferredSecrets()) for (const text of comparedSecrets(stage, hosts)) warnOnce(text);
-  for (const text of conversionWarnings()) warn(text);
+  for (const text of [...conversionWarnings(), ...scriptWarnings()]) warn(text);
   return found;
 }
 

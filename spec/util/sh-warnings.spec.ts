@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import { secret } from '../../lib/util/secrets/secret.ts';
+import { quote, type Script, sh } from '../../lib/util/sh.ts';
+import { corpus, SPECIAL, tagArguments, warningsOf } from './sh-corpus/judge.ts';
+
+describe('the warnings of sh', () => {
+  const warns = (template: string, value = SPECIAL) =>
+    warningsOf(() => sh(...tagArguments(template, value))) !== '';
+
+  it('appear for each line of warned.txt, unless the value is a plain word', () => {
+    assert.deepEqual(
+      corpus('warned').filter((each) => !warns(each) || warns(each, 'word')),
+      [],
+    );
+  });
+
+  it('appear for no other line of the corpus', () => {
+    const warned = corpus('warned');
+    const others = [...corpus('data'), ...corpus('launchers')].filter((each) => !warned.includes(each));
+    assert.deepEqual(
+      others.filter((each) => warns(each)),
+      [],
+    );
+    assert.deepEqual(
+      corpus('interpreters').filter((each) => warns(each, 'Ann Lee')),
+      [],
+    );
+  });
+
+  const password = secret('hunter22');
+  const CASES: readonly (readonly [() => Script, RegExp])[] = [
+    [() => sh`ssh web sudo ${'app hunter22'}`, /looks like shell code/],
+    [() => sh`ssh web app ${'--force --all'}`, /looks like shell code/],
+    [() => sh`retry ssh web "rm ${'/tmp/*.log'}"`, /looks like shell code/],
+    [() => sh`ssh web app ${quote('a b')}`, /already quoted/],
+    [() => sh`sh -c "app "${quote("it's")}`, /already quoted/],
+    [() => sh`retry ssh web "app ${quote('a b')}"`, /already quoted/],
+    [() => sh`sed "s/A/${'\\/srv'}/"`, /backslashes/],
+    [
+      () => sh`ssh $EXTRA db psql <<E
+select ${'a b'}
+E`,
+      /assumes that \$EXTRA is the host/,
+    ],
+    [() => sh`mysql -p${password}`, /with ps/],
+    [() => sh`a=$(curl ${['-u', password]})`, /with ps/],
+    [() => sh`env A=${password} app`, /with ps/],
+    [() => sh`eval "app ${password}"`, /with ps/],
+    [() => sh`su -c ${sh`echo ${password}`.quoted()}`, /with ps/],
+  ];
+  it('name the cause, the file and the line, but not the value', () => {
+    for (const [script, cause] of CASES) {
+      const warnings = warningsOf(script);
+      assert.match(warnings, cause, String(script));
+      assert.match(warnings, /^\S+sh-warnings\.spec\.[jt]s:\d+: .*$/);
+      assert.doesNotMatch(warnings, /hunter22/);
+    }
+  });
+
+  it('do not appear for scripts that follow their advice', () => {
+    const scripts = () => [
+      sh`ssh web sudo ${sh`app ${'a b'}`}`,
+      sh`ssh web sudo ${['app', 'a b']}`,
+      sh`ssh "$EXTRA" app ${'a b'}`,
+      sh`quiet ssh web ${sh`app ${'a b'}`.quoted()}`,
+      sh`v=${'a b'}; open_port ssh tcp "for $v"`,
+      sh`c=${sh`app ${'a b'}`.quoted()}; eval "$c"`,
+      sh`c=${'app start'}; eval "$c"`,
+      sh`echo 'A="${'a b'}"' >/etc/default/app`,
+      sh`printf %s ${password} | app; A=${password} app; [ "$a" = ${password} ]`,
+      sh`send() { echo "$1" | app; }; send ${password}`,
+      sh`app <<E
+${password}
+E`,
+    ];
+    assert.equal(warningsOf(scripts), '');
+  });
+});
