@@ -9,8 +9,8 @@ import { isMaskOf } from '../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { unifiedDiff } from '../util/text/diff.ts';
 
-/** `want` counts only where the script of another ts-play differs. */
-type Part = Exclude<keyof Basis, 'want'>;
+/** `want` and `rendered` count only where the script of another ts-play differs. */
+type Part = Exclude<keyof Basis, 'want' | 'rendered'>;
 
 /** What a prediction rests on, for people. */
 const PARTS: Readonly<Record<Part, string>> = {

@@ -27,10 +27,10 @@ export function planAt(
     execute(playbook, options) {
       variables = variablesHash(options);
       const key = options.hashKey?.();
-      const basisOf: RunOptions['basisOf'] = (change) => ({
-        ...change.basis,
-        want: wantOf(change, key).hash,
-      });
+      const basisOf: RunOptions['basisOf'] = (change) => {
+        const { hash, rendered } = wantOf(change, key);
+        return { ...change.basis, want: hash, rendered };
+      };
       return execute(playbook, { ...options, basis: true, diff: true, basisOf });
     },
     document: {

@@ -117,6 +117,45 @@ describe('the plan of a ts-play that spells every script in another way', functi
   }
 });
 
+describe('the plan of a ts-play that quotes values differently', function () {
+  this.timeout(180_000);
+  const place = new Workplace();
+  let plan = '';
+  const apply = async (text: string) => {
+    place.write({ 'plan.json': text.replace(/"build":"\w+"/, '"build":"other"') });
+    const { code, stdout, stderr } = await place.run('apply', 'plan.json');
+    return { code, output: stdout + stderr };
+  };
+  const withoutRendered = (text: string) => text.replaceAll(/,"rendered":"\w+"/g, '');
+
+  before(async () => {
+    place.write({
+      'hosts.yml': hosts('one'),
+      'site.mjs': `import { action, sh } from 'ts-play';
+        const run = sh\`eval echo \${"'a  b'"} >\${process.cwd()}/out\`;
+        export default { plays: [{ name: 'p', hosts: 'all', tasks: [
+          action({ title: 'write', run }, { notify: { name: 'again', script: run } })] }] };`,
+    });
+    await place.run('plan', 'site.mjs', '-i', 'hosts.yml', '-o', 'plan.json');
+    plan = readFileSync(place.path('plan.json'), 'utf8');
+  });
+  after(() => place.dispose());
+
+  it('is rejected for an action, with or without a hash of the rendered script', async () => {
+    const other = plan.replaceAll(/"(script|rendered)":"\w+"/g, '"$1":"other"');
+    for (const text of [other, withoutRendered(other)])
+      assert.match((await apply(text)).output, /"write": the script/);
+    assert.ok(!existsSync(place.path('out')));
+  });
+
+  it('is applied with a warning if the code of ts-play may be the only difference', async () => {
+    const { code, output } = await apply(withoutRendered(plan).replace(/^(.*"script":)"\w+"/s, '$1"other"'));
+    assert.equal(code, 0, output);
+    assert.match(output, /may differ from the planned scripts: "again"/);
+    assert.match(output, /site\.mjs:2: a value is already quoted/);
+  });
+});
+
 describe('the state in the plan of another ts-play', () => {
   const state = { entry: { kind: 'file', label: 'x' }, rules: [{ port: 1, isNew: true }], mounts: [] };
   const isFound = (planned: unknown) => [...stateHashes(state)].includes(hashOf(planned));

@@ -79,6 +79,8 @@ export interface Basis {
   readonly script: string;
   /** Only in a plan: what the task wants, without the code of ts-play. With secrets, it is hashed with the key. */
   readonly want?: string | undefined;
+  /** Only in a plan of 0.2.1 or later: the user's scripts as `sh` has quoted them, hashed like `want`. */
+  readonly rendered?: string | undefined;
   /** For a script with secrets, whose values the other hashes leave out. Empty if the run has no key. */
   readonly secrets?: {
     /** Tells one key from another. */

@@ -11,6 +11,7 @@ import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import { isUncertain, predictedBy } from '../compare.ts';
 import { buildHash, variablesHash } from './origin.ts';
+import { hasUncertainQuoting } from './quoting.ts';
 import { isScriptComparable, scriptHashes } from './script-hashes.ts';
 import { stateHashes } from './state.ts';
 import { wantOf } from './want.ts';
@@ -27,6 +28,8 @@ export class OtherVersion {
   readonly #hasOtherVariables: boolean;
   /** The titles of the tasks that could not be compared in full. */
   readonly #uncompared = new Set<string>();
+  /** The titles of the tasks whose values may have other quotes than in the plan. */
+  readonly #requoted = new Set<string>();
 
   /** Undefined for a plan of this ts-play. */
   static of(plan: RecordedRun, options: RunOptions): OtherVersion | undefined {
@@ -49,11 +52,17 @@ export class OtherVersion {
 
   /** Names what the predictions so far could not compare. */
   get warnings(): readonly string[] {
-    const titles = [...this.#uncompared].map((title) => `"${title}"`);
-    if (titles.length === 0) return [];
+    const named = (titles: ReadonlySet<string>) =>
+      someOf(
+        [...titles].map((title) => `"${title}"`),
+        MOST_NAMED,
+      );
     return [
-      `the plan is from ${this.name}, so details that it does not record for these changes are not compared, such as the mode of a new file, or a secret: ${someOf(titles, MOST_NAMED)}. If variables or source files have changed since, make a new plan`,
-    ];
+      this.#requoted.size > 0 &&
+        `${this.name} made the plan and had other rules for quoting the values of sh, so these scripts may differ from the planned scripts: ${named(this.#requoted)}. To compare them exactly, make a new plan`,
+      this.#uncompared.size > 0 &&
+        `the plan is from ${this.name}, so details that it does not record for these changes are not compared, such as the mode of a new file, or a secret: ${named(this.#uncompared)}. If variables or source files have changed since, make a new plan`,
+    ].filter((warning) => warning !== false);
   }
 
   /** The option `basisOf` for one run in check mode. */
@@ -135,6 +144,7 @@ export class OtherVersion {
     const scriptOf = ({ script, secrets }: Basis) => (key === undefined ? script : (secrets?.script ?? ''));
     if (scriptOf(is) === scriptOf(was)) return true;
     if (this.#version < 3) {
+      if (hasUncertainQuoting(change, this.#version)) this.#requoted.add(withoutSecrets(task.title));
       if (scriptHashes(change, this.#version, key).includes(scriptOf(was))) return true;
       // The rest of the script is the same, so a secret has changed.
       if (key !== undefined && scriptHashes(change, this.#version).includes(was.script)) return false;
@@ -143,8 +153,14 @@ export class OtherVersion {
       // The call with the key decides.
       if (is.secrets.key !== undefined && is.secrets.key === was.secrets?.key) return true;
     } else {
-      const { hash, isComplete } = wantOf(change, key);
+      const { hash, rendered, isComplete } = wantOf(change, key);
       if (hash !== was.want && wantOf(change, key, true).hash !== was.want) return false;
+      if (was.rendered !== undefined && was.rendered !== rendered) return false;
+      if (was.rendered === undefined && hasUncertainQuoting(change, this.#version)) {
+        // ts-play adds almost no code to these tasks, so the quoting is what differs.
+        if (task.type === 'action' || task.type === 'command') return false;
+        this.#requoted.add(withoutSecrets(task.title));
+      }
       if (isComplete) return true;
     }
     if (this.#hasOtherVariables) return false;

@@ -60,7 +60,7 @@ export function templateHash(script: Script): string {
 }
 
 /** The text of a script with each value as a word of its own, also inside of quotes, as these versions had it. */
-function inWords(value: Interpolated, reveals: boolean): string {
+export function inWords(value: Interpolated, reveals: boolean): string {
   if (typeof value === 'string' || typeof value === 'number') return quote(value);
   if (value instanceof Secret) return reveals ? quote(value.reveal()) : '***';
   if (!(value instanceof Script)) return value.map((item) => inWords(item, reveals)).join(' ');

@@ -16,6 +16,8 @@ const MOST_READ = 4 * 1024 ** 2;
 export interface Want {
   /** Made with the key if the change has secrets; then it is undefined without one. */
   readonly hash: string | undefined;
+  /** The user's scripts with their quotes, hashed like `hash`. */
+  readonly rendered: string | undefined;
   /** False if the hash may lack something: the arguments have functions, or scripts that a shipped role has written. */
   readonly isComplete: boolean;
 }
@@ -80,8 +82,10 @@ export function wantOf(
   isComplete &&= assessment.want !== undefined || theirs.length > 0;
   const hidden = isComplete ? [] : [...new Set(secrets.map((secret) => secret.reveal()))].sort();
   const hash = hashOf([task.type, user, args, code, [...files].sort(), hidden]);
-  if (secrets.length === 0 && !apply?.hasPlainSecrets) return { hash, isComplete };
-  return { hash: key === undefined ? undefined : keyedHash(key, hash), isComplete };
+  const rendered = hashOf([...new Set(theirs.map((script) => script.reveal()))].sort());
+  if (secrets.length === 0 && !apply?.hasPlainSecrets) return { hash, rendered, isComplete };
+  const keyed = (text: string) => (key === undefined ? undefined : keyedHash(key, text));
+  return { hash: keyed(hash), rendered: keyed(rendered), isComplete };
 }
 
 function sha256Of(bytes: Uint8Array): string {
