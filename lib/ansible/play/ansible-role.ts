@@ -101,6 +101,7 @@ export function ansibleRole(name: string, options: AnsibleRoleOptions = {}): Rol
 }
 
 function advice(key: string): string | undefined {
+  if (key === 'become_user' || key === 'becomeUser') return "write as: 'USER'";
   if (key === 'remote_user') return 'set remoteUser in the play';
   if (/^become_\w+$/.test(key)) return `set ansible_${key} in the inventory`;
   if (/^(?:delegate_to|run_once|ignore_errors|no_log|check_mode|environment)$/.test(key))
@@ -156,10 +157,6 @@ function refuseMalformed(name: unknown, options: unknown, where: Place): void {
     as,
   } = options;
   const isText = (value: unknown) => typeof value === 'string' && value.trim() !== '';
-  // Without this error the role would run as another user, usually root.
-  const slip = ['become_user', 'becomeUser'].find((key) => options[key] !== undefined);
-  if (slip)
-    throw inputError(`unknown key "${slip}" in the options of ${name}`, { where, next: "write as: 'USER'" });
   if (![varsFiles].flat().every(isText))
     throw refuse(`the option varsFiles of ${name} must be a path or a list of paths`);
   if (!isText(when) && !['boolean', 'function'].includes(typeof when))

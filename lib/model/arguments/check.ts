@@ -1,4 +1,5 @@
 // The one place where arguments and options are validated: the result has the declared type, or the call throws.
+import { filePlace } from '../../util/errors.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { ownPlace } from '../../util/stack.ts';
 import { type CheckContext, checkKeys } from '../slips/unknown-keys.ts';
@@ -8,7 +9,7 @@ import { keysOfShapes, type ObjectShape } from './shape.ts';
 
 export interface Checked<T> {
   readonly value: T;
-  /** About unknown keys. */
+  /** About unknown keys, and strings in place of booleans. */
   readonly warnings: readonly string[];
   /** The secrets that `value` contains as plain values. */
   readonly revealed: readonly Secret[];
@@ -22,12 +23,17 @@ export interface Checked<T> {
 export function checkShape<T>(given: T, shape: ObjectShape, context: CheckContext): Checked<T> {
   const findings = noFindings();
   const value = convert(given, [shape], '', findings) as T;
-  const { mismatches, revealed, hasUnknownKeys } = findings;
-  if (mismatches.length === 0 && !hasUnknownKeys) return { value, warnings: [], revealed };
+  const { mismatches, revealed, looseBooleans, hasUnknownKeys } = findings;
+  if (mismatches.length + looseBooleans.length === 0 && !hasUnknownKeys)
+    return { value, warnings: [], revealed };
   const { subject, origin = new Error() } = context;
   const warnings = checkKeys(given, { ...context, keys: keysOfShapes(shape), origin });
   // Unset values come first: the search for their variable replaces other unset variables with a placeholder.
   const mismatch = mismatches.find((each) => (each.value ?? null) === null) ?? mismatches[0];
   if (mismatch) throw mismatchError(mismatch, subject, ownPlace(origin), warnings);
-  return { value, warnings, revealed };
+  const loose = looseBooleans.map(([path, meaning]) => {
+    const place = ownPlace(origin);
+    return `${path} of ${subject}${place ? ` (${filePlace(place)})` : ''} is ${meaning ? 'a' : 'an empty'} string, which counts as ${meaning}: write true or false`;
+  });
+  return { value, warnings: [...warnings, ...loose], revealed };
 }

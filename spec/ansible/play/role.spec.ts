@@ -311,7 +311,6 @@ describe('ansibleRole', () => {
       ['r', { vars: [] }, /vars of r/],
       ['r', { tags: 'a' }, /tags of r/],
       ['r', { gatherFacts: 'no' }, /gatherFacts of r/],
-      ['r', { become_user: 'app' }, /unknown key "become_user"/],
       ['r', { become: 'yes' }, /become of r/],
       ['r', { as: 'app', become: false }, /contradict/],
       ['r', { when: 1 }, /when of r/],
@@ -324,6 +323,11 @@ describe('ansibleRole', () => {
     ];
     for (const [name, options, what] of cases)
       assert.throws(() => ansibleRole(name as string, options as AnsibleRoleOptions), { what });
+  });
+
+  it('warns that become_user has no effect', () => {
+    const { warnings } = ansibleRole('r', { become_user: 'app' } as AnsibleRoleOptions);
+    assert.match(String(warnings), /"become_user" .* has no effect: write as: 'USER'/);
   });
 
   it('warns of a variable among its options, and is named after its folder', () => {

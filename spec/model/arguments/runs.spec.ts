@@ -21,6 +21,13 @@ describe('arguments without a static type', function () {
     assert.deepEqual(readdirSync(`${root}/d`), ['kept']);
   });
 
+  it("accept backup: '' and ignoreFailure: 'flaky' with warnings", () => {
+    const task = file({ path: '/a', content: '', backup: '' as never }, { ignoreFailure: 'flaky' as never });
+    assert.equal(task.options.ignoreFailure, true);
+    assert.match(String(task.warnings), /backup of task file.* is an empty string, which counts as false/);
+    assert.match(String(task.warnings), /ignoreFailure of .* is a string, which counts as true/);
+  });
+
   for (const [vars, what] of [
     ['port: 80, state: removed', /^state of task .* must be 'open' or 'closed', not "removed"$/],
     ['port: 70000', /^port of task .* must be a number from 1 to 65535, not 70000$/],
