@@ -51,7 +51,9 @@ export function validateCertificate(
 export const keepsChain = keepsIntermediates({
   part: HAPROXY,
   paths: [PEM],
+  override: 'haproxy_tls_allow_incomplete_chain',
   wanted({ setting }) {
+    if (setting(haproxySettings, 'haproxy_tls_allow_incomplete_chain')) return [];
     if (setting(haproxySettings, 'haproxy_tls_port') === undefined || !managesHaproxy({ setting })) return [];
     const pem = proxyPem(
       setting(haproxySettings, 'haproxy_tls_pem'),

@@ -8,7 +8,9 @@ import { TLS } from './paths.ts';
 export const keepsChain = keepsIntermediates({
   part: BROKER_CONFIG,
   paths: [`${TLS}/certificate.pem`, `${TLS}/ca.pem`],
+  override: 'rabbit_config_tls_allow_incomplete_chain',
   wanted({ setting }) {
+    if (setting(configSettings, 'rabbit_config_tls_allow_incomplete_chain')) return [];
     if (setting(configSettings, 'rabbit_config_tls_certificate') === undefined) return [];
     return (['rabbit_config_tls_certificate', 'rabbit_config_tls_ca'] as const).flatMap((variable) => {
       const path = setting(configSettings, variable);

@@ -10,7 +10,9 @@ interface Server {
   readonly part: Part;
   /** On the host. */
   readonly paths: readonly string[];
-  /** From the variables; empty without TLS. */
+  /** The variable that turns this check off. */
+  readonly override: string;
+  /** From the variables; empty without TLS, and with the override. */
   wanted(host: HostView): readonly Pem[];
 }
 
@@ -24,7 +26,7 @@ export function askCertificates(paths: readonly string[]): Fact<string> {
 }
 
 /** Rejects a renewal after which clients that trust only the root certificate could no longer verify the server. */
-export function keepsIntermediates({ part, paths, wanted }: Server): Gate {
+export function keepsIntermediates({ part, paths, override, wanted }: Server): Gate {
   return {
     name: 'new certificates have their intermediate certificates',
     at: ['preflight'],
@@ -39,7 +41,7 @@ export function keepsIntermediates({ part, paths, wanted }: Server): Gate {
         );
         return issuer === undefined
           ? []
-          : `${files[0].origin} lacks the certificate of the issuer ${issuer.replaceAll('\n', ', ')}, and would replace a chain with an intermediate certificate. Clients that trust only the root could no longer connect: append the issuer's certificate, as in fullchain.pem`;
+          : `${files[0].origin} lacks the certificate of the issuer ${issuer.replaceAll('\n', ', ')}, and would replace a chain with an intermediate certificate. Clients that trust only the root could no longer connect: append the issuer's certificate, as in fullchain.pem. If all clients have it, set ${override}: true`;
       });
       return [...new Set((await Promise.all(reasons)).flat())];
     },

@@ -38,6 +38,12 @@ export const frontVars = {
     minLength: 1,
     description: 'A PEM file on the controller, as an alternative to haproxy_tls_pem',
   },
+  haproxy_tls_allow_incomplete_chain: {
+    type: 'boolean',
+    default: false,
+    description:
+      'Allow a new certificate without the intermediate certificate that the deployed file has. All clients must already have that intermediate certificate.',
+  },
   haproxy_tls_min_version: {
     type: 'string',
     enum: ['TLSv1.2', 'TLSv1.3'],

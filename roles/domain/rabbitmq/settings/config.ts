@@ -47,6 +47,12 @@ export const vars = {
       minLength: 1,
       description: 'Path on the controller: the certificate authorities (PEM) to trust.',
     },
+    rabbit_config_tls_allow_incomplete_chain: {
+      type: 'boolean',
+      default: false,
+      description:
+        'Allow a new certificate without the intermediate certificate that the deployed file has. All clients must already have that intermediate certificate.',
+    },
     rabbit_config_tls_listeners: {
       type: 'array',
       items: { type: 'string', minLength: 1 },

@@ -75,6 +75,7 @@ const haproxy = (files: string): Topics => ({
     {
       haproxy_tls_port: 5675,
       haproxy_tls_pem: `{{ lookup("file", "${files}/two.pem") }}`,
+      haproxy_tls_allow_incomplete_chain: true,
       haproxy_mqtt_tls_port: 8884,
       haproxy_stomp_tls_port: 61616,
       haproxy_stream_tls_port: 5554,

@@ -16,11 +16,15 @@ describe('the renewal of a certificate', () => {
   const pemOf = (chain: readonly Issued[]) =>
     chain.map(({ certificate }) => certificate).join('') + chain[0]?.key;
 
-  async function rejection(installed: readonly Issued[], renewed: readonly Issued[]): Promise<string> {
+  async function rejection(
+    installed: readonly Issued[],
+    renewed: readonly Issued[],
+    vars = {},
+  ): Promise<string> {
     const directory = mkdtempSync(join(tmpdir(), 'ts-play-renewal-'));
     if (installed.length > 0) writeFileSync(join(directory, 'front.pem'), pemOf(installed));
     const context: Partial<GateContext> = {
-      next: [known('p', '192.0.2.11', { haproxy_tls_port: 5674, haproxy_tls_pem: pemOf(renewed) })],
+      next: [known('p', '192.0.2.11', { haproxy_tls_port: 5674, haproxy_tls_pem: pemOf(renewed), ...vars })],
       async query(_, { script, parse }) {
         const stdout = String(execFileSync('sh', ['-c', script.reveal().replace('/etc/haproxy', directory)]));
         assert.doesNotMatch(stdout, /PRIVATE/);
@@ -44,6 +48,11 @@ describe('the renewal of a certificate', () => {
         new RegExp(`lacks the certificate of the issuer CN=${issuer},`),
       );
     });
+
+  it('is accepted without a chain if the override is set', async () => {
+    const vars = { haproxy_tls_allow_incomplete_chain: true };
+    assert.equal(await rejection([leaf(first), first], [leaf(first)], vars), '');
+  });
 
   for (const [what, installed, renewed] of [
     ['a complete new chain', [leaf(first), first], [leaf(second), second]],
