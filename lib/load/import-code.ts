@@ -59,7 +59,12 @@ export async function importCode(
       const loaded = await withPrivateCode(cache, () =>
         loader().whileLoading(path, () => importInRun(jiti, path, run)),
       );
-      return { exported: loaded.default, files: [...new Set([path, ...run.files])] };
+      const files = [...new Set([path, ...run.files])];
+      if (lookup.tsconfig?.options.paths) {
+        const { shadowedPackages } = await import('./shadowed-packages.ts');
+        for (const warning of shadowedPackages(lookup.tsconfig, files)) warnOnce(warning);
+      }
+      return { exported: loaded.default, files };
     } catch (thrown) {
       throw thrownBy(thrown, path, what, ['ts-play', ...modules.flatMap(Object.keys)], lookup);
     }

@@ -1,10 +1,11 @@
-// Each run compiles the user's files into a module cache of its own. It shares no TypeScript module with earlier runs, or with
-// the program that has started it, so it sees the files as they are now.
+// Each run compiles the user's files into a module cache of its own. It shares a TypeScript module only with the program that has
+// started it, and only while the file is unchanged, so it sees the files as they are now.
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { extname, join } from 'node:path';
 import type { Jiti, ModuleCache } from 'jiti';
 import { packageRoot } from '../util/package.ts';
+import { offerModule, unchangedFiles } from './program-modules.ts';
 
 /** What a run has loaded. */
 export interface RunModules {
@@ -32,9 +33,17 @@ export async function importInRun(
     previous = { run, native: [] };
   }
   const ofProgram = Object.entries(native).filter(
-    ([file]) => file.endsWith('.json') && !previous.native.includes(file) && isOfUser(file),
+    ([file]) => !previous.native.includes(file) && isOfUser(file),
   );
-  for (const [file] of ofProgram) delete native[file];
+  for (const [file, module] of ofProgram) {
+    const reuse = () => {
+      const files = module && unchangedFiles(module, isOfUser);
+      for (const each of files ?? []) run.files.add(each);
+      return files && module;
+    };
+    if (file.endsWith('.json')) offerModule(native, file, reuse);
+    else if (!Object.hasOwn(run.cache, file)) offerModule(run.cache, file, reuse);
+  }
   const before = new Set(Object.keys(native));
   const compiledBefore = new Set(Object.keys(Object.assign(run.cache, packages)));
   try {

@@ -144,23 +144,31 @@ describe('the installed package', function () {
     assert.equal(await node('both.cjs'), 'true\n');
   });
 
-  it('loads files anew for a request, although a CommonJS program has imported them', async () => {
+  it('reloads the changed files that a CommonJS program has imported, and shares the others', async () => {
     project.write({
       'app/release.ts': "export const release = 'old';",
+      'app/shared.ts': "export const state = { text: 'unset' };",
+      'app/state.json': { text: 'unset' },
       'app/build.json': { build: 1 },
       'app/site.ts': `import { definePlaybook } from 'ts-play';
 import { motd } from '../src/role';
 import { build } from './build.json';
 import { release } from './release';
-export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [motd({ motd_text: release + build })] }] });`,
+import { state } from './shared';
+import json from './state.json';
+export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [motd({ motd_text: release + build + state.text + json.text })] }] });`,
       'app/main.ts': `import { writeFileSync } from 'node:fs';
 import { runRequest } from 'ts-play/project';
 import './site';
+import { state } from './shared';
+import json from './state.json';
+state.text = 'a';
+json.text = 'b';
 writeFileSync('app/release.ts', "export const release = 'new';");
 writeFileSync('app/build.json', '{ "build": 2 }');
 runRequest({ playbook: 'app/site.ts', inventory: 'hosts.yml' });`,
     });
-    assert.equal(await written('--import tsx app/main.ts'), 'new2 to here\n');
+    assert.equal(await written('--import tsx app/main.ts'), 'new2ab to here\n');
   });
 
   describe('with a role that tsc has compiled to CommonJS with node16', () => {

@@ -182,6 +182,13 @@ export default [seen, new User().age];`,
     assert.equal((error as PlayError).where.line, 7);
   });
 
+  it('is named in a warning if an alias replaces an imported package', async () => {
+    await load({ ...PACKAGE, ...tsconfig({ paths: { redis: ['./redis.ts'] } }) });
+    assert.match(notices.join(), /alias "redis" of .* replaces the installed package redis/);
+    await load({ 'main.ts': "export { from as default } from './redis';" });
+    assert.deepEqual(notices, []);
+  });
+
   it('is named for an alias without a file', async () => {
     await assert.rejects(load({ ...ALIASED, ...tsconfig({ paths: { '@/*': ['./lib/*'] } }) }), {
       next: /alias "@\/\*" of .*tsconfig\.json/,
