@@ -64,6 +64,12 @@ export function readMarkers(printed: string): readonly Marker[] {
   );
 }
 
+/** The role and the handler that the file name of a marker contains. */
+export function namesOf({ path }: Marker): { readonly role: string; readonly name: string } {
+  const [, role = '', name = ''] = /([^/]+?)--([^/@]+)@[^/]*$/.exec(path) ?? [];
+  return { role: decodedName(role), name: decodedName(name) };
+}
+
 /** Lists the pending handlers of all roles on a host. */
 export const listPending = inMarkerFolders(sh`ls -A -- "$folder"`);
 

@@ -10,6 +10,8 @@ interface Contradiction {
 interface HandlerOrder {
   readonly names: readonly string[];
   readonly contradictions: readonly Contradiction[];
+  /** The lists that move `first` before `second`, although `second` was mentioned earlier. */
+  readonly overrides: readonly Contradiction[];
 }
 
 /** Names come in the order of their first mention, but each after all that precede it in a list. An earlier list wins. */
@@ -21,14 +23,19 @@ export function mergeOrders(lists: readonly (readonly string[])[]): HandlerOrder
     return sorted;
   };
   const contradictions: Contradiction[] = [];
+  const overrides: Contradiction[] = [];
+  const mentioned = [...predecessors.keys()];
   for (const [list, given] of lists.entries()) {
     if (given.length < 2) continue;
     const names = [...new Set(given)];
     for (const [at, second] of names.entries())
       for (const first of names.slice(0, at)) {
         if (withPredecessors([first]).has(second)) contradictions.push({ list, first, second });
-        else predecessors.get(second)?.add(first);
+        else {
+          if (mentioned.indexOf(first) > mentioned.indexOf(second)) overrides.push({ list, first, second });
+          predecessors.get(second)?.add(first);
+        }
       }
   }
-  return { names: [...withPredecessors(predecessors.keys())], contradictions };
+  return { names: [...withPredecessors(mentioned)], contradictions, overrides };
 }

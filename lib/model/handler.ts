@@ -38,14 +38,19 @@ function orderOf(tasks: readonly Task[]): ReturnType<typeof mergeOrders> {
   return mergeOrders(tasks.map((task) => notified(task).map(({ name }) => name)));
 }
 
-/** Adds a warning to each task whose `notify` list contradicts earlier lists. */
+/** Adds a warning to each task whose `notify` list contradicts earlier lists, or the order of earlier tasks. */
 function withOrderWarnings(tasks: readonly Task[], earlier: readonly Task[]): readonly Task[] {
-  const { contradictions } = orderOf([...earlier, ...tasks]);
+  const { contradictions, overrides } = orderOf([...earlier, ...tasks]);
   return tasks.map((task, index) => {
-    const found = contradictions.find(({ list }) => list === earlier.length + index);
+    const isOwn = ({ list }: { readonly list: number }) => list === earlier.length + index;
+    const contradiction = contradictions.find(isOwn);
+    // systemd must read its units before any other handler, so that order is always intended.
+    const found = contradiction ?? overrides.find((each) => isOwn(each) && each.first !== 'daemon-reload');
     // The lists of an undo come from records, which the user can't reorder.
     if (found === undefined || task.type === 'undo') return task;
-    const warning = `"${task.title}" notifies "${found.first}" before "${found.second}", but other notify lists of the step require the opposite order: use the same order in all lists`;
+    const warning = contradiction
+      ? `"${task.title}" notifies "${found.first}" before "${found.second}", but other notify lists of the step require the opposite order: use the same order in all lists`
+      : `the handler "${found.first}" runs before "${found.second}", as in the notify list of "${task.title}", although an earlier task notifies "${found.second}" first: reorder that list, or move its task before the earlier task to keep this order`;
     return { ...task, warnings: [...(task.warnings ?? []), warning] };
   });
 }
@@ -96,9 +101,7 @@ export function handlerTask(
   const { name, timeLimit, oneAtATime } = handler;
   const markers = new Markers(role, name);
   const script = hash(role, name, identifyChange({ script: handler.script, user: undefined }));
-  // Markers on hosts have this hash, so the first claim of a type must keep its name.
-  const identify = ({ claims, resources, title, probe }: Task) =>
-    hash(role, name, play, Object.keys(claims)[0] ?? resources?.[0]?.id ?? `${title}\n${probe.script}`);
+  const identify = (task: Task) => notifierId(role, name, play, task);
   const owns = (marker: Marker) =>
     marker.script === script ||
     tasks.some((task) => notifies(task, name) && marker.notifiers.includes(identify(task)));
@@ -138,6 +141,17 @@ rm -f -- ${paths}`,
       };
     },
   };
+}
+
+/** Identifies a task in the markers of a handler. Markers on hosts have this hash, so the first claim of a type must keep its name. */
+export function notifierId(role: string, handler: string, play: string, task: Task): string {
+  const { claims, resources, title } = task;
+  return hash(
+    role,
+    handler,
+    play,
+    Object.keys(claims)[0] ?? resources?.[0]?.id ?? `${title}\n${task.probe.script}`,
+  );
 }
 
 function hash(...parts: readonly string[]): string {

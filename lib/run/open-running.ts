@@ -37,9 +37,10 @@ export function runEvent(prepared: PreparedRun): RunEvent {
   };
 }
 
-/** Ends the connections of a run. Before that, it warns if the run has locked the user out. */
+/** Ends the connections of a run. Before that, it warns about orphaned handlers, and if the run has locked the user out. */
 export async function closeRunning(running: Running): Promise<void> {
   try {
+    running.pool.orphans.warn(running.emit);
     if (running.loginRisks.size > 0 && !running.options.signal?.aborted)
       await (await import('./schedule/hosts/lock-outs.ts')).warnOfLockOuts(running);
   } finally {

@@ -4,7 +4,7 @@ import { Answers } from './answers.ts';
 import { runBlocks } from './blocks.ts';
 import { insertContinuation } from './continuation.ts';
 import type { ConvergeOptions } from './options.ts';
-import { runHandlersBefore } from './pending-handlers.ts';
+import { runHandlersBefore, warnOfEarlyCheck } from './pending-handlers.ts';
 import { report, reportHeld } from './results.ts';
 import { runTask } from './run-task.ts';
 import type { HostStep } from './step.ts';
@@ -45,5 +45,6 @@ async function runEntry(entry: Entry, step: HostStep): Promise<boolean> {
   if (entry.isSelected && !(await runHandlersBefore(entry, step))) return false;
   const outcome = await runTask(entry, step);
   if (!report(entry, outcome, step.list)) return false;
+  if (entry.task.type === 'requirement' && outcome.status === 'ok') warnOfEarlyCheck(entry, step);
   return entry.isSelected && entry.task.continuation ? insertContinuation(entry, outcome, step) : true;
 }

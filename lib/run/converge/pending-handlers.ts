@@ -2,10 +2,30 @@
 // handler does, it would always time out, and the handler would never run.
 import { notifies } from '../../model/handler.ts';
 import type { Task } from '../../model/task.ts';
+import { Script } from '../../util/sh.ts';
+import { callerFile } from '../../util/stack.ts';
 import { hasFailed, type TaskOutcome } from './outcome.ts';
 import { hold, report } from './results.ts';
 import type { HostStep } from './step.ts';
 import type { Entry, TaskList } from './task-list.ts';
+
+/** Probes that validate a configuration, which belongs before the restart. */
+const VALIDATES =
+  /\b(?:nginx|sshd|httpd|apache2?(?:ctl)?|keepalived|php-fpm\S*)\s[^\n;|]*-[tT]\b|\b(?:haproxy|visudo|nft)\s[^\n;|]*-c|config-?test|check[ -]?conf|\bvalidate\b|systemd-analyze|testparm|postfix check/;
+
+/** Warns if a `check` of the user has passed while a handler is pending, because it may have tested the old process. */
+export function warnOfEarlyCheck(entry: Entry, { list, warn, check }: HostStep): void {
+  const pending = check ? undefined : pendingBefore(entry, list).find((name) => name !== 'require a reboot');
+  if (pending === undefined) return;
+  const [want] = [entry.task.given?.()].flat();
+  const probe: unknown = Reflect.get(Object(want), 'probe');
+  if (!(probe instanceof Script) || VALIDATES.test(String(probe))) return;
+  const place = probe.source?.place;
+  if (place !== undefined && callerFile(place) === undefined) return;
+  warn(
+    `"${entry.task.title}" passed before the pending handler "${pending}" ran: put flushHandlers() before the check, or move the check before the tasks that notify the handler`,
+  );
+}
 
 /** Call it when a task may change something. */
 export function notifyHandlers(task: Task, list: TaskList): void {

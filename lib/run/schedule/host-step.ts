@@ -116,6 +116,7 @@ export async function runHostStep(
     warn,
     signal: options.signal,
   });
+  running.pool.orphans.addStep(of, [...tasks, ...selected]);
   around?.ended?.(ok);
   if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...made.summary(of) });
   return ok;

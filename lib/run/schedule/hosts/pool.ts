@@ -16,6 +16,7 @@ import type { Redactor } from '../../../util/secrets/redact.ts';
 import { revealValue, type Secret } from '../../../util/secrets/secret.ts';
 import type { Connect, RunOptions } from '../../options.ts';
 import { withoutContent } from './file-content.ts';
+import { OrphanedHandlers } from './orphaned-handlers.ts';
 
 /**
  * The most shells of a host for branches of `parallel`; further branches share them. A login has 8 channels. The common
@@ -42,6 +43,7 @@ export interface PoolOptions {
 export class Pool {
   /** How many hosts are being connected, and how many were connected so far. */
   readonly attempts = { pending: 0, succeeded: 0 };
+  readonly orphans = new OrphanedHandlers();
   readonly #options: PoolOptions;
   readonly #connections = new Map<string, Promise<RenewableConnection>>();
   readonly #sessions = new Map<string, Promise<HostSession>>();
@@ -184,7 +186,7 @@ export class Pool {
       resetConnection: () => this.reset(host.name),
       reconnectSeconds: run.reconnectSeconds ?? RENEW_SECONDS,
       patience: run.follow ? 'follow' : (run.wait ?? isLocal(host)) ? 'wait' : 'refuse',
-      notices: pendingTimers(customStore(run.undo), warn),
+      notices: this.orphans.withMarkers(host.name, pendingTimers(customStore(run.undo), warn)),
       onWait: warn,
       beforeChange,
     });
