@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { sh } from '../../lib/util/sh.ts';
-import { corpus, tagArguments, warningsOf } from '../util/sh-corpus/judge.ts';
+import { corpus, tagArguments, userSh, warningsOf } from '../util/sh-corpus/judge.ts';
 import { RELEASES } from './releases.ts';
 import { areExact, type Case, cases, RECORD, type Rendering, render } from './sh-record.ts';
 
@@ -33,7 +33,8 @@ describe('sh compared with each release', () => {
       .filter((today) => !recordOf(today).some(({ script, isExact }) => isExact && script === today.script));
     const exact = areExact(changed);
     const hasWarning = ({ template, value }: Case) =>
-      corpus('warned').includes(template) && warningsOf(() => sh(...tagArguments(template, value))) !== '';
+      corpus('warned').includes(template) &&
+      warningsOf(() => userSh(...tagArguments(template, value))) !== '';
     assert.deepEqual(
       changed.filter((each, index) => !exact[index] && !hasWarning(each)),
       [],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { secret } from '../../lib/util/secrets/secret.ts';
-import { quote, type Script, sh } from '../../lib/util/sh.ts';
-import { corpus, SPECIAL, tagArguments, warningsOf } from './sh-corpus/judge.ts';
+import { quote, type Script } from '../../lib/util/sh.ts';
+import { corpus, SPECIAL, userSh as sh, tagArguments, warningsOf } from './sh-corpus/judge.ts';
 
 describe('the warnings of sh', () => {
   const warns = (template: string, value = SPECIAL) =>
@@ -52,7 +52,7 @@ E`,
     for (const [script, cause] of CASES) {
       const warnings = warningsOf(script);
       assert.match(warnings, cause, String(script));
-      assert.match(warnings, /^\S+sh-warnings\.spec\.[jt]s:\d+: .*$/);
+      assert.match(warnings, /^\/project\/site\.ts:1: .*$/);
       assert.doesNotMatch(warnings, /hunter22/);
     }
   });

@@ -2,7 +2,7 @@
 import type { Traced } from '../caller.ts';
 import { currentScope, isInRun, perRun } from '../run-scope.ts';
 import { sharedValue } from '../shared.ts';
-import { callerFile, ownLine } from '../stack.ts';
+import { isEngineError, ownLine } from '../stack.ts';
 import { isBundled } from '../user-caller.ts';
 
 const recorded = sharedValue('script-warnings.1', () => ({
@@ -16,7 +16,7 @@ const lines = new WeakMap<Traced, string | undefined>();
 export function checkTemplate(place: Traced | undefined, find: () => string | undefined): void {
   if (place === undefined || isBundled) return;
   if (!lines.has(place)) {
-    const own = callerFile(place) === undefined ? undefined : ownLine(place);
+    const own = isEngineError(place) ? undefined : ownLine(place);
     lines.set(place, own && `${own.file}:${own.line}`);
   }
   const line = lines.get(place);

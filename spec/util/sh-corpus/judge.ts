@@ -4,8 +4,10 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { runInThisContext } from 'node:vm';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { inNewScope } from '../../../lib/util/run-scope.ts';
+import { sh } from '../../../lib/util/sh.ts';
 import { scriptWarnings } from '../../../lib/util/shell/warnings.ts';
 
 export const SPECIAL = 'it\'s  "a" $HOME `b` $(c); \\q * & é #';
@@ -24,6 +26,9 @@ export function tagArguments(template: string, value: string): [TemplateStringsA
   const raw = template.split('§');
   return [Object.assign([...raw], { raw }), ...raw.slice(1).map(() => value)];
 }
+
+/** Calls `sh` from a playbook outside of the package, because only such templates cause warnings. */
+export const userSh: typeof sh = runInThisContext('(sh) => (...all) => sh(...all)', '/project/site.ts')(sh);
 
 /** The warnings about the scripts that a function creates, one on each line. */
 export function warningsOf(create: () => unknown): string {
