@@ -106,21 +106,24 @@ describe('an encrypted file of variables', function () {
       assert.deepEqual(host, [{ name: 'out', text: 'k7-example', mode: '600' }]);
     });
 
-  for (const content of AS_SECRET)
-    it(`still works as a Secret on the command line in ${content}`, async () => {
-      place.write({
-        key: 'example',
-        'hosts.yml': HOSTS,
-        'group_vars/all.yml': await encryptVault('password: k7-example', vault),
-        'site.ts': `import { file, Secret, secret, sh } from 'ts-play';
-          export default { plays: [{ name: 'p', hosts: 'all', tasks: ({ vars: { password } }) =>
-            [file({ path: '${place.path('out')}', content: ${content} })] }] };`,
-      });
-      const options = ['-i', 'hosts.yml', '--vault-password-file', 'key', '--no-type-check'];
-      const { code, stdout, stderr } = await place.run('site.ts', ...options);
-      assert.equal(code, 0, stdout + stderr);
-      assert.equal(readFileSync(place.path('out'), 'utf8'), 'k7-example');
+  it('still works as a Secret on the command line, also after ts-play types', async () => {
+    place.write({
+      key: 'example',
+      'hosts.yml': HOSTS,
+      'ts-play.config.json': '{ "publicVars": ["name"] }',
+      'group_vars/all.yml': await encryptVault('password: k7-example\nname: shop', vault),
+      'site.ts': `import { definePlaybook, file, Secret, secret, secretJoin, sh } from 'ts-play';
+        export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ vars: { password, name } }) =>
+          [file({ path: '${place.path('out-')}' + name, content: secretJoin([${AS_SECRET.join().replace('password instanceof', '(password as unknown) instanceof')} ?? '']) })] }] });`,
     });
+    const options = ['site.ts', '-i', 'hosts.yml', '--vault-password-file', 'key'];
+    await place.run('types', ...options);
+    const { code, stdout, stderr } = await place.run(...options);
+    assert.equal(code, 0, stdout + stderr);
+    assert.match(stdout, /out-shop/);
+    assert.match(stdout + stderr, /site\.ts:3: instanceof Secret is deprecated/);
+    assert.equal(readFileSync(place.path('out-shop'), 'utf8'), 'k7-example'.repeat(AS_SECRET.length));
+  });
 
   it('makes no other string a Secret', async () => {
     const { host } = await deploy(
