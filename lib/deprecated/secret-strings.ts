@@ -7,7 +7,7 @@ import { perRun } from '../util/run-scope.ts';
 import { isUntypedValue, plainValues } from '../util/secrets/plain-values.ts';
 import { Secret } from '../util/secrets/secret.ts';
 import { ownLine } from '../util/stack.ts';
-import { isBundled, isCalledByUser } from '../util/user-caller.ts';
+import { deepTrace, isBundled, isCalledByUser } from '../util/user-caller.ts';
 
 /** The deprecation warnings of the current run. */
 export const secretStringWarnings: () => Set<string> = perRun(() => new Set());
@@ -17,7 +17,7 @@ export function enableSecretStrings(): void {
   addMethods();
   plainValues().isInstance ??= (text, called) => {
     const isInstance = isUntypedValue(text) && !isBundled && isCalledByUser(called);
-    if (isInstance) warn('instanceof Secret');
+    if (isInstance) warn('instanceof Secret', called);
     return isInstance;
   };
 }
@@ -28,11 +28,11 @@ const addMethods = runPatch(() =>
     .map((name) => {
       Reflect.defineProperty(String.prototype, name, {
         configurable: true,
-        get(this: unknown): unknown {
+        get: function get(this: unknown): unknown {
           // A bundle may not be in strict mode, and then `this` is a String object.
           const text = types.isStringObject(this) ? this.valueOf() : this;
           if (!plainValues().isInstance || !isUntypedValue(text)) return undefined;
-          warn(`.${name}()`);
+          warn(`.${name}()`, get);
           return Secret.prototype[name].bind(new Secret(text));
         },
         set(this: object, value: unknown): void {
@@ -43,8 +43,8 @@ const addMethods = runPatch(() =>
     }),
 );
 
-function warn(usage: string): void {
-  const place = ownLine(new Error());
+function warn(usage: string, called: (value: unknown) => unknown): void {
+  const place = ownLine(deepTrace(called));
   secretStringWarnings().add(
     `${place ? `${filePlace(place)}: ` : ''}${usage} is deprecated for a string from an encrypted file: use the string itself, or secret(value) if you need a Secret`,
   );
