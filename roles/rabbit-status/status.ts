@@ -247,7 +247,7 @@ function unlimited(queues: readonly QueueHealth[]): readonly string[] {
   const open = queues.filter(({ limited, exclusive }) => !limited && !exclusive).map(queueTitle);
   if (open.length === 0) return [];
   return [
-    `${open.length} queues have no maximum length: ${few(open)}; ha_policy_operator: { max-length: 100000 } sets one`,
+    `${open.length} queues have no maximum length: ${few(open)}; add { max-length: 100000, overflow: reject-publish } to ha_policy_definition, or to their own policy if the replication policy does not apply to them`,
   ];
 }
 

@@ -360,7 +360,7 @@ no problems found`,
       statusOf(seen({ health: view, wantsLimits })).remarks.filter((text) => text.includes('maximum length'));
     assert.deepEqual(remarks(false), []);
     assert.deepEqual(remarks(true), [
-      '1 queues have no maximum length: open; ha_policy_operator: { max-length: 100000 } sets one',
+      '1 queues have no maximum length: open; add { max-length: 100000, overflow: reject-publish } to ha_policy_definition, or to their own policy if the replication policy does not apply to them',
     ]);
   });
 

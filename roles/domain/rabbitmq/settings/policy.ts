@@ -98,8 +98,9 @@ export const vars = {
       type: 'object',
       additionalProperties: ANYTHING,
       default: {},
-      examples: [{ 'dead-letter-exchange': 'failed' }, { 'max-length': 100000 }],
-      description: 'Additional policy keys, such as `dead-letter-exchange` or `max-length`.',
+      examples: [{ 'dead-letter-exchange': 'failed' }, { 'max-length': 100000, overflow: 'reject-publish' }],
+      description:
+        'Additional policy keys, such as `dead-letter-exchange`, or `max-length` with `overflow: reject-publish`.',
     },
     ha_policy_absent: {
       type: 'array',
@@ -117,7 +118,7 @@ export const vars = {
       default: {},
       examples: [{ 'max-length': 100000 }, { 'message-ttl': 60000 }],
       description:
-        'Limits such as `max-length: 100000`, set as an operator policy on the queues that match `ha_policy_pattern`.',
+        'An operator policy for the queues of `ha_policy_vhost` that match `ha_policy_pattern`. Without `overflow: reject-publish`, a length limit drops the oldest messages.',
     },
     ha_policy_operator_absent: {
       type: 'array',
