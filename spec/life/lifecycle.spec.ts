@@ -4,7 +4,7 @@ import { ADMIN_CURL, BROKERS, mainPids, rabbit } from '../e2e/support/cluster.ts
 import { describeDrain } from '../e2e/support/drain.ts';
 import { lab, on, tasksWith, troubles } from '../e2e/support/lab.ts';
 import { itProtectsTheActiveProxy } from '../e2e/support/proxy-changes.ts';
-import { gateReasons, restartsUnderLoad, run } from '../e2e/support/rolling.ts';
+import { completesKilledRestart, gateReasons, run } from '../e2e/support/rolling.ts';
 import { clusterLab } from '../e2e/support/snapshot.ts';
 
 describe("a cluster's life cycle on real hosts", function () {
@@ -46,7 +46,7 @@ describe("a cluster's life cycle on real hosts", function () {
     await on('hadoop001', 'rabbitmqctl -q delete_vhost lost');
   });
 
-  it('restarts node by node while a client loses no message', restartsUnderLoad);
+  it('completes a killed rolling restart while a client loses no message', completesKilledRestart);
 
   it('changes nothing while a queue would lose its majority', async () => {
     const queue = 'http://127.0.0.1:15672/api/queues/%2F/at-risk';

@@ -1,7 +1,16 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { BROKERS, backends, mainPids, PROXIES, rabbit, underLoad, vipHolder } from './cluster.ts';
+import {
+  BROKERS,
+  backends,
+  mainPids,
+  PROXIES,
+  rabbit,
+  scriptsEnded,
+  underLoad,
+  vipHolder,
+} from './cluster.ts';
 import { type Options, on, type Played, play, site, tasksWith, troubles, until } from './lab.ts';
 
 /** Runs a shipped playbook. */
@@ -34,11 +43,15 @@ export async function assertAllInService(): Promise<void> {
     assert.match(await on(host, 'ls /var/lib/ts-play/rabbitmq/out 2>/dev/null || :'), /^(rolled)?$/, host);
 }
 
-/** Requires that restart-rolling.ts restarts each broker, keeps other runs out, and loses no message of a client. */
-export async function restartsUnderLoad(): Promise<void> {
+/**
+ * Requires that restart-rolling.ts restarts each broker, keeps other runs out, and loses no message of a client.
+ * @param earlierRun runs first, under the same load
+ */
+export async function restartsUnderLoad(earlierRun?: () => Promise<void>): Promise<void> {
   const before = await mainPids('rabbitmq-server', BROKERS);
   let other: Promise<Played> | undefined;
   const report = await underLoad(async () => {
+    await earlierRun?.();
     const rolled = await run('restart-rolling', [], {
       onLine(line) {
         if (other === undefined && line.includes('"applying"')) other = site();
@@ -55,4 +68,27 @@ export async function restartsUnderLoad(): Promise<void> {
   await assertAllInService();
   assert.ok(report.confirmed > 100, JSON.stringify(report));
   assert.equal(report.lost, 0, JSON.stringify(report));
+}
+
+/** Kills restart-rolling.ts while the second broker is out of service, and requires that the next run completes the restart. */
+export async function completesKilledRestart(): Promise<void> {
+  const marksOn = (host: string) => on(host, 'ls /var/lib/ts-play/rabbitmq/out');
+  const firstBrokerPid = () => mainPids('rabbitmq-server', ['hadoop001']);
+  let afterKill: unknown;
+  await restartsUnderLoad(async () => {
+    const killed = run('restart-rolling', [], {
+      onLine(line, kill) {
+        if (['"applying"', '"host":"hadoop002"', '"restart the broker"'].every((text) => line.includes(text)))
+          kill('SIGKILL');
+      },
+    });
+    // The output of a killed run has no recap.
+    const ended = await killed.catch(() => undefined);
+    if (ended) assert.fail(`the run ended before it was killed: ${troubles(ended)}`);
+    await scriptsEnded(BROKERS);
+    assert.match(await marksOn('hadoop002'), /server-hadoop002/);
+    afterKill = await firstBrokerPid();
+  });
+  assert.deepEqual(await firstBrokerPid(), afterKill, 'the first broker was restarted twice');
+  assert.equal(await marksOn('hadoop001'), '');
 }

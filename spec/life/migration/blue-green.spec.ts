@@ -218,7 +218,7 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
     });
   }
 
-  if (!IS_LARGE) return leftOut('--back, and the loss of power', 'set TS_PLAY_MIGRATION_RUNS');
+  if (!IS_LARGE) return leftOut('--back, and the loss of power', 'run the spec blue-green-large');
 
   it('keeps all messages with --back, and when the new cluster loses power during the move', async () => {
     await beginAgain(SCALE);

@@ -173,7 +173,7 @@ describe('migrate-queues.ts on real brokers', function () {
   });
 
   // It takes minutes, so only the large runs have it.
-  if (SCALE !== LARGE) leftOut('the power failure', 'set TS_PLAY_MIGRATION_RUNS');
+  if (SCALE !== LARGE) leftOut('the power failure', 'run the spec in-place-large');
   else {
     it('says how to open a virtual host after a power failure, and opens it', async () => {
       const scale = { vhosts: ['cut'], queues: 2, backlog: 4000, withoutTtl: true };

@@ -1,0 +1,4 @@
+// Runs blue-green.spec.ts at the large scale, which includes the power failure of the new cluster.
+// The runner starts a process for each host spec, so the variable affects no other spec.
+process.env.TS_PLAY_MIGRATION_RUNS ??= '1';
+await import('./blue-green.spec.ts');
