@@ -85,6 +85,24 @@ export const GROUPS = {
       'roles/haproxy-build/handlers',
     ],
   },
+  rolling: {
+    code: [
+      'roles/domain/rolling/sequence.ts',
+      'roles/domain/rolling/proxy-rollout.ts',
+      'roles/domain/rabbitmq/rolling/turn.ts#brokerPhases,restartComponents,vipsHandedOver,resumeTasks,clientTests,safeToRestart',
+      'roles/operations/support/rolling-step.ts',
+    ],
+    specs: [
+      'roles/domain/rolling/sequence',
+      'roles/domain/rabbitmq/rolling/turn',
+      'roles/operations/support/rolling-step',
+      'roles/domain/rolling/proxy-rollout',
+    ],
+  },
+  'shared-settings': {
+    code: ['roles/domain/shared-settings/compare.ts'],
+    specs: ['roles/domain/shared-settings/compare'],
+  },
   migration: {
     code: [
       'roles/operations/rabbit-blue-green/back.ts',

@@ -3,7 +3,6 @@ import type { HostView } from '../../../lib/index.ts';
 import type { Context, Pair, SharedSetting, Side, Site, Values } from './model.ts';
 import { LEFTOVERS, type Part, type Status } from './parts.ts';
 import { backendsOf } from './relations.ts';
-import { SHARED_SETTINGS } from './table.ts';
 
 /** What a real or a proposed run performs. */
 export type Selection = (host: HostView, part: Part) => Status;
@@ -34,11 +33,13 @@ type ReadEnd = End & Values<unknown>;
 
 /** Compares what a run would write with what the other hosts and roles have deployed. Each value is read at most once. */
 export class Comparison {
+  readonly #settings: readonly SharedSetting[];
   readonly #site: Site;
   readonly #context: Context;
   readonly #values = new Map<Side<unknown>, Map<string, ReturnType<End['read']>>>();
 
-  constructor(site: Site, context: Context) {
+  constructor(settings: readonly SharedSetting[], site: Site, context: Context) {
+    this.#settings = settings;
     this.#site = site;
     this.#context = context;
   }
@@ -46,7 +47,7 @@ export class Comparison {
   async conflicts(selection: Selection): Promise<readonly Conflict[]> {
     const statuses = new Map<Part, Map<string, Status>>();
     const cached: Selection = (host, part) => lookUp(statuses, part, host.name, () => selection(host, part));
-    const found = SHARED_SETTINGS.flatMap((setting) =>
+    const found = this.#settings.flatMap((setting) =>
       setting.between
         .candidates(this.#site, this.#context)
         .map((pair) => this.#compare(setting, pair, cached)),

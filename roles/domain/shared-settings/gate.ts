@@ -4,6 +4,7 @@ import { workingCommand } from './advice.ts';
 import { Comparison, type Conflict, type Selection } from './compare.ts';
 import { statusOf } from './parts.ts';
 import { siteOf, unique } from './relations.ts';
+import { SHARED_SETTINGS } from './table.ts';
 
 const isCompared = defineHandoff<boolean>({
   name: 'comparison of shared settings',
@@ -22,7 +23,7 @@ export const sharedSettings: Gate = {
     if (await isDone) return [];
     const site = siteOf(context);
     const hosts = unique([...site.brokers, ...site.proxies]);
-    const comparison = new Comparison(site, context);
+    const comparison = new Comparison(SHARED_SETTINGS, site, context);
     const conflicts = await comparison.conflicts(currentSelection(hosts));
     const reasons = [...new Set(conflicts.flatMap((conflict) => reasonsFor(conflict, conflicts)))];
     if (conflicts.length === 0 || conflicts.some(({ cause }) => cause !== 'partial')) return reasons;

@@ -1,5 +1,16 @@
 import assert from 'node:assert/strict';
-import { debug, type NoVars, type RoleHost, type StepContext, sh, type Task } from '../../../../lib/index.ts';
+import { syncBuiltinESMExports } from 'node:module';
+import { mock } from 'node:test';
+import timers from 'node:timers/promises';
+import {
+  debug,
+  type NoVars,
+  PlayError,
+  type RoleHost,
+  type StepContext,
+  sh,
+  type Task,
+} from '../../../../lib/index.ts';
 import { isRescue } from '../../../../lib/model/flow/block.ts';
 import { watchVips } from '../../../../roles/domain/keepalived/vip.ts';
 import { proxySteps } from '../../../../roles/domain/rolling/proxy-steps.ts';
@@ -24,6 +35,16 @@ interface World {
   /** Receives the hosts that are observed after their change. */
   readonly observed?: string[];
   readonly isConverged?: boolean;
+  readonly isSimultaneous?: boolean;
+  readonly check?: boolean;
+  /** Thrown by the test that observes the changed proxies. */
+  readonly observeError?: Error;
+  /** Seconds after which no host has a virtual IP. */
+  readonly vipsLostAfter?: number;
+  /** The virtual IPs that each host has in addition. */
+  readonly duplicateVips?: readonly string[];
+  /** The virtual IPs that the change configures. */
+  readonly vips?: readonly string[];
 }
 
 function contextOf(
@@ -49,16 +70,26 @@ async function rolled({
   states,
   observed,
   isConverged,
+  isSimultaneous = false,
+  check = false,
+  observeError,
+  vipsLostAfter = Infinity,
+  duplicateVips = [],
+  vips,
 }: World): Promise<readonly string[][]> {
+  const lostAt = performance.now() + vipsLostAfter * 1000;
+  const vipsOf = (host: string) =>
+    VIPS.filter((vip, index) => holders[index] === host || duplicateVips.includes(vip));
   const steps = proxySteps<NoVars>({
     name: 'keepalived',
     pidFile: '/run/pid',
     configure: () => () => [task('write'), task('start', 'service')],
     changeOf: async () => ({
-      isSimultaneous: false,
-      vips: [],
+      isSimultaneous,
+      ...(vips && { vips }),
       async observe(_, changed) {
         observed?.push(...changed.map(({ name }) => name));
+        if (observeError) throw observeError;
       },
       turnOf: ({ tasks }) => ({
         paths: [],
@@ -71,7 +102,7 @@ async function rolled({
   });
   const base = contextOf(names, (host, fact) =>
     fact === 'IPv4 addresses'
-      ? addresses(VIPS.filter((_, index) => holders[index] === host))
+      ? addresses([`192.0.2.${names.indexOf(host) + 1}`, ...(performance.now() < lostAt ? vipsOf(host) : [])])
       : (states?.[host] ?? state),
   );
   const alive = new Set(base.hosts);
@@ -80,6 +111,7 @@ async function rolled({
     const layout = await step({
       ...base,
       hosts: [...alive],
+      check,
       differing: async (_, tasks) => (isConverged ? [] : tasks),
     });
     log.push(
@@ -104,6 +136,89 @@ const WORLDS: readonly World[] = ['a', 'ab', 'abc'].flatMap(([...names]) =>
 );
 
 describe('a rolling change of the proxies', () => {
+  // A simulated clock, which advances only while the code sleeps.
+  beforeEach(() => {
+    let now = 0;
+    mock.method(performance, 'now', () => now);
+    mock.method(timers, 'setTimeout', async (milliseconds: number) => {
+      now += milliseconds;
+      assert.ok(now < 600_000, 'the wait does not end');
+    });
+    syncBuiltinESMExports();
+  });
+  afterEach(() => {
+    mock.reset();
+    syncBuiltinESMExports();
+  });
+
+  const PAIR: World = { names: ['a', 'b'], holders: ['a', 'a'] };
+  const tasksMatching = async (pattern: RegExp, world: Partial<World>) =>
+    (await rolled({ ...PAIR, ...world })).flat().filter((word) => pattern.test(word));
+
+  const OUTCOMES: Readonly<Record<string, readonly [Partial<World>, string]>> = {
+    'discards the backups if the virtual IPs stay in place': [{}, 'discard'],
+    'rolls back if Keepalived releases the virtual IPs seconds after the change': [
+      { vipsLostAfter: 5 },
+      'restore',
+    ],
+    'rolls back if no host takes a new virtual IP': [{ vips: ['192.0.2.202'] }, 'restore'],
+    'ignores a virtual IP that had two holders before the change': [{ duplicateVips: VIPS }, 'discard'],
+  };
+  for (const [title, [world, outcome]] of Object.entries(OUTCOMES))
+    it(title, async () => {
+      assert.deepEqual(await tasksMatching(/restore|discard/, world), [`a ${outcome}`, `b ${outcome}`]);
+    });
+
+  it('leaves the active proxy unchanged if the changed standby could not take over', async () => {
+    const observeError = new PlayError({ kind: 'failed', what: 'no failover' });
+    assert.deepEqual(await tasksMatching(/write|restore|report/, { observeError }), [
+      'b write',
+      'a restore',
+      'a report',
+      'b restore',
+      'b report',
+    ]);
+  });
+
+  it('does not start a rollback when the run is interrupted', async () => {
+    const observeError = new Error('interrupted');
+    await assert.rejects(rolled({ ...PAIR, observeError }), observeError);
+  });
+
+  it('only predicts the change in check mode', async () => {
+    assert.deepEqual(await tasksMatching(/^a/, { check: true, vipsLostAfter: 1 }), [
+      'a write',
+      'a start',
+      'a resume',
+    ]);
+  });
+
+  const ORDERS: Readonly<Record<string, readonly [Partial<World>, readonly string[]]>> = {
+    'changes all standbys before the active proxy': [{ names: ['a', 'b', 'c'] }, ['bc', 'a']],
+    'tests one proxy first if none has a virtual IP': [{ holders: [] }, ['a', 'b']],
+    'changes active proxies together if their settings must match': [
+      { holders: ['a', 'b'], isSimultaneous: true },
+      ['', 'ab'],
+    ],
+  };
+  for (const [title, [world, order]] of Object.entries(ORDERS))
+    it(title, async () => {
+      const written = (await rolled({ ...PAIR, ...world })).map((words) =>
+        words.flatMap((word) => (word.endsWith('write') ? word.charAt(0) : [])).join(''),
+      );
+      assert.deepEqual(written, [...order, '', '']);
+    });
+
+  it('neither tests nor stops a converged proxy while another proxy changes', async () => {
+    for (const a of ['running', 'drained']) {
+      const states = { a, b: 'running unfinished' };
+      assert.deepEqual(
+        await tasksMatching(/a (back|test|stop|restore)/, { isConverged: true, states, failing: 'b test' }),
+        [],
+      );
+    }
+  });
+
   it('rolls back every proxy, wherever it fails', async () => {
     for (const world of WORLDS)
       for (const failing of world.names.flatMap((name) =>

@@ -21,6 +21,8 @@ export class Sides {
   /** What is left of a restart, by host. */
   readonly alarms: { what: string; node: string }[] = [];
   readonly unfinished = new Map<string, string>();
+  /** The brokers that have not loaded their changed settings yet. */
+  readonly unread = new Set<string>();
   /** The content of rabbitmq.conf. */
   conf = '';
   servers = '';
@@ -87,6 +89,8 @@ export class Sides {
         `started=${conf(this.runs.get(host)) === conf(inventory) ? 3 : 1}\nchanged=2`,
       'partition handling in configuration files': () => 'written=/etc/rabbitmq/rabbitmq.conf',
       'record of an interrupted restart': () => this.unfinished.get(host) ?? '',
+      'settings that the broker has not read': () =>
+        this.unread.has(host) ? '/etc/rabbitmq/rabbitmq.conf' : '',
       'state of the proxy': () => 'haproxy',
       "the cluster's health": () => packed(health({ alarms: this.alarms })).stdout,
       'routes of dead letters': () => packed({ sources: [], exchanges: [], led: [] }).stdout,

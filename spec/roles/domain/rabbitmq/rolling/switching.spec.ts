@@ -7,6 +7,7 @@ import { routesOf } from '../../../../../roles/domain/rabbitmq/rolling/links.ts'
 import { lastRestarts, restartSteps } from '../../../../../roles/domain/rabbitmq/rolling/restart-steps.ts';
 import { admitReady, noHalfSwitch } from '../../../../../roles/domain/rabbitmq/rolling/switching.ts';
 import { Comparison } from '../../../../../roles/domain/shared-settings/compare.ts';
+import { SHARED_SETTINGS } from '../../../../../roles/domain/shared-settings/table.ts';
 import { keepsBrokers } from '../../../../../roles/haproxy-build/keeps-brokers.ts';
 import { reachedByProxies } from '../../../../../roles/rabbit-config/reached.ts';
 import { packed } from '../packed.ts';
@@ -178,8 +179,8 @@ describe('a run that would change only one side', () => {
   /** The brokers that the proxy would lose in a run on these hosts. */
   async function lostWith(inventory: Inventory, selected: readonly string[]): Promise<readonly string[]> {
     const { gate, hosts: brokers, proxies } = three().run(inventory);
-    const conflicts = await new Comparison({ brokers, proxies }, gate).conflicts(({ name }) =>
-      selected.includes(name) ? 'selected' : 'excluded',
+    const conflicts = await new Comparison(SHARED_SETTINGS, { brokers, proxies }, gate).conflicts(
+      ({ name }) => (selected.includes(name) ? 'selected' : 'excluded'),
     );
     return conflicts.map(({ pair }) => pair[1].name);
   }
