@@ -13,6 +13,11 @@ export function withoutPasswords(text: string): string {
   return text.replaceAll(IN_URL, '$1***').replaceAll(AFTER_NAME, '$1***');
 }
 
+/** The arguments of `file` that keep these custom sections of a configuration file private; undefined if they have no password. */
+export function passwordProtection(sections = '') {
+  return withoutPasswords(sections) === sections ? undefined : { mode: '0600', shown: withoutPasswords };
+}
+
 /** Whether the value of a setting is a secret, by its name. Not so for `password_hashing_module` or `token_path`. */
 export function isSecretName(name: string): boolean {
   return LAST_NAME.test(name);

@@ -13,7 +13,7 @@ import { serviceSections } from './services.ts';
 const RESERVED_CONNECTIONS = 100;
 
 /**
- * The content of haproxy.cfg. It contains no secrets.
+ * The content of haproxy.cfg. Only the extra sections may contain secrets.
  * @param position how many proxies of the play come before this one
  */
 export function haproxyConfig(vars: HaproxyVars, backends: readonly HostView[], position = 0): string {

@@ -29,6 +29,7 @@ import {
 } from '../domain/haproxy/paths.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { keepForeign } from '../domain/own-files.ts';
+import { passwordProtection } from '../domain/passwords.ts';
 import { certificateOf } from './certificate.ts';
 import { checkLogin } from './check.ts';
 import { haproxyConfig } from './config.ts';
@@ -37,7 +38,7 @@ import { haproxyProfile } from './profile.ts';
 import { gentleReload, inTurn, notedRestart, verifiedReload } from './reload.ts';
 import { haproxyUsers } from './secrets.ts';
 import { haproxyUnit } from './unit.ts';
-import { keepLoaded } from './update.ts';
+import { keepLoaded, keepLoadedPrivate } from './update.ts';
 
 const PUBLIC = { owner: 'root', group: 'root', mode: '0644' };
 const PRIVATE = { owner: 'root', group: 'root', mode: '0600' };
@@ -154,13 +155,15 @@ export function configTask(
   position: number,
   notify?: Handler,
 ): Task {
+  const protection = passwordProtection(vars.haproxy_extra_config);
   return file(
     {
       path: CONFIG,
       content: haproxyConfig(vars, backends, position),
       ...PUBLIC,
       ...keepForeign,
-      validate: (candidate) => sh`${keepLoaded}
+      ...protection,
+      validate: (candidate) => sh`${protection ? keepLoadedPrivate : keepLoaded}
 ${program(vars)} -c -f ${candidate} -f ${USERS}`,
     },
     { ...(notify && { notify }), tags },

@@ -12,6 +12,9 @@ export const keepLoaded: Script = sh`if [ -S ${SOCKET} ] && [ -e ${PID_FILE} ] &
   cp -- ${CONFIG} ${LOADED}
 else rm -f -- ${LOADED}; fi`;
 
+/** Like {@link keepLoaded}, but only root can read the copy. */
+export const keepLoadedPrivate: Script = sh`(umask 077; rm -f -- ${LOADED}; ${keepLoaded})`;
+
 /**
  * Shell functions about two configurations: `same WHAT` is true if the loaded one and the new one agree. Servers are only those of
  * our own sections, one `$backend` at a time; all other lines are settings. A new `hard-stop-after` is only for later reloads: the

@@ -20,7 +20,7 @@ export interface Site {
 /** How much lower the priority of a host is while its HAProxy has no broker. More than the usual differences. */
 const WITHOUT_BROKERS = 100;
 
-/** The content of keepalived.conf. It contains no secrets. */
+/** The content of keepalived.conf. Only the extra sections may contain secrets. */
 export function keepalivedConfig(vars: KeepalivedVars, site: Site): string {
   return `# Written by ts-play (role keepalived-build): changes made here are lost.
 ${globalDefs(vars, site.routerId)}

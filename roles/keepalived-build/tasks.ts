@@ -13,6 +13,7 @@ import { type Origin, reloadOlder, restartOlder } from '../domain/build/refresh.
 import { checkScriptTask } from '../domain/keepalived/check-script.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { keepForeign } from '../domain/own-files.ts';
+import { passwordProtection } from '../domain/passwords.ts';
 import { keepalivedAuth, keepalivedConfig, type Site } from './config.ts';
 import {
   ADMIN_UNIT,
@@ -115,6 +116,7 @@ export function serviceTasks(host: RoleHost<KeepalivedVars>, site: Site): readon
         content: keepalivedConfig(vars, site),
         ...ownedByRoot('0644'),
         ...keepForeign,
+        ...passwordProtection(vars.keepalived_extra_config),
         validate: (candidate) => configTest(program(vars), candidate),
       },
       { notify: reload, tags },

@@ -175,7 +175,7 @@ export const keepalivedVars = {
     keepalived_extra_config: {
       type: 'string',
       description:
-        'More sections for the end of keepalived.conf, such as another `vrrp_instance`. Do not include secrets, because diffs show this value',
+        'More sections for the end of keepalived.conf, such as another `vrrp_instance`. May be a secret. Password settings such as `auth_pass` are masked in diffs, and give the file mode 0600',
     },
     keepalived_adopt: {
       type: 'array',

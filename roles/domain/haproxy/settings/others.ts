@@ -5,7 +5,7 @@ export const othersVars = {
   haproxy_extra_config: {
     type: 'string',
     description:
-      'More sections for the end of haproxy.cfg, such as other frontends. They inherit the `defaults` of this role (mode tcp) unless they begin with a `defaults` section. Do not include secrets, because diffs show this value',
+      'More sections for the end of haproxy.cfg, such as other frontends. They inherit the `defaults` of this role (mode tcp) unless they begin with a `defaults` section. May be a secret. Password settings such as `stats auth` are masked in diffs, and give the file mode 0600',
   },
   haproxy_adopt: {
     type: 'array',
