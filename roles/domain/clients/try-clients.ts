@@ -3,6 +3,7 @@ import { few } from '../few.ts';
 import { askGreetings, endpointTitle } from '../haproxy/facts/greeting.ts';
 import { haproxySettings, managesHaproxy } from '../haproxy/settings.ts';
 import { drainStates } from '../rabbitmq/rolling/drained.ts';
+import { configSettings } from '../rabbitmq/settings/config.ts';
 import { asDeployed } from './deployed.ts';
 import { type Finding, isReached, judge, type Verdict } from './judge.ts';
 import { certificatesOf, loginOf, type Way, waysOf } from './tours.ts';
@@ -58,8 +59,11 @@ async function visitPorts(context: Context, scope: Scope): Promise<Clients> {
     const isSame = ({ name }: HostView) => name === host.name;
     const login = loginOf(host);
     const fronts = ways.filter((way) => behind(way).some(isSame)).map(({ proxies: _, ...target }) => target);
+    const hasTls =
+      ways.some(({ tls }) => tls) || host.setting(configSettings, 'rabbit_config_tls_certificate');
+    const loginNeedsTls = typeof login === 'object' && login.isAdministrator && Boolean(hasTls);
     const tour = {
-      fronts,
+      fronts: loginNeedsTls ? fronts.map((front) => ({ ...front, loginNeedsTls })) : fronts,
       withOwn: brokers.some(isSame) && !drained.get(host.name),
       certificates,
       ...(typeof login === 'object' && login),

@@ -64,7 +64,7 @@ front(#{<<"address">> := Address, <<"port">> := Port, <<"protocol">> := Protocol
     case Front of
         #{<<"tls">> := #{<<"certificates">> := Accepted, <<"mayRefuse">> := MayRefuse}} ->
             Common#{tls => #{accepted => Accepted, mayRefuse => MayRefuse}};
-        _ -> Common#{passedOn => BrokerTls}
+        _ -> Common#{passedOn => BrokerTls, loginNeedsTls => maps:get(<<"loginNeedsTls">>, Front, false)}
     end.
 
 %% The management plugin has TLS options of its own, so only its plain port counts.
@@ -123,6 +123,7 @@ converse(#{protocol := Protocol} = Port, Login) ->
                 refused -> false;
                 Secured -> logins:log_in(Protocol, {ssl, Secured}, Login)
             end;
+        #{loginNeedsTls := true} -> logins:log_in(Protocol, {gen_tcp, Socket}, none);
         _ -> logins:log_in(Protocol, {gen_tcp, Socket}, Login)
     end.
 

@@ -6,6 +6,8 @@ import { call } from '../rabbitmq/erlang/writer.ts';
 /** A port for clients at one address. */
 export interface Target extends Pick<Front, 'protocol' | 'port'> {
   readonly address: string;
+  /** Whether the password may be sent only after a TLS handshake. */
+  readonly loginNeedsTls?: true;
   readonly tls?: {
     /** What it may serve, as DER in base64. Empty if that is unknown. */
     readonly certificates: readonly string[];

@@ -221,6 +221,19 @@ describe('the role rabbit-clients', () => {
       assert.match((await played(world)).warned, why);
   });
 
+  it("requires TLS for the administrator's login at a proxy if the cluster has TLS", async () => {
+    const needsTls = async (vars: Vars) =>
+      (await played({ vars })).tours.get('a')?.fronts.every(({ loginNeedsTls }) => loginNeedsTls);
+    assert.equal(await needsTls({}), false);
+    for (const tls of [{ haproxy_tls_port: 5671 }, { rabbit_config_tls_certificate: '/missing.pem' }]) {
+      assert.equal(await needsTls(tls), true);
+      assert.equal(
+        await needsTls({ ...tls, rabbit_clients_user: 'probe', rabbit_clients_password: 'x' }),
+        false,
+      );
+    }
+  });
+
   it('refuses a password without a user', () => {
     const { hosts, ...rest } = build({}).context;
     rabbitClients.definition.validate?.(hosts, rest);
