@@ -11,7 +11,7 @@ import { run } from '../lib/run/run.ts';
 import { packageRoot } from '../lib/util/package.ts';
 import { shipped } from '../roles/program.ts';
 import { Workplace } from './cli/command.ts';
-import { manual, manualPages } from './support/manual.ts';
+import { MAIN_ROLES, manual, manualPages } from './support/manual.ts';
 import { follow } from './support/walkthrough.ts';
 
 /** Checks that the TypeScript examples in the documentation compile, and that the first playbook works. */
@@ -48,7 +48,9 @@ describe('the examples in the documentation', function () {
   it('compile', async () => {
     // The examples of these two pages need Ansible's files or Temporal's SDK, and have dedicated specs.
     const pages = manualPages().filter((page) => !/guide\/(ansible|temporal)/.test(page));
-    const files = ['README.md', ...pages].flatMap(written);
+    const files = ['README.md', ...pages, ...MAIN_ROLES.map((name) => `roles/${name}/README.md`)].flatMap(
+      written,
+    );
     assert.ok(files.length >= 4);
     await typeCheck(files, join(folder, 'cache'));
   });

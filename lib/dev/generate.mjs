@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../launch/setup.mjs';
 import { apiReference } from './api-reference.mjs';
 import { benchmarkTable, readResults, speedTable } from './benchmark-results.mjs';
-import { allVariables, roleIndex, roleReadme, shippedFolders } from './role-index.mjs';
+import { allVariables, MAIN_ROLES, roleIndex, roleReadme, shippedFolders } from './role-index.mjs';
 import { argumentShapes, optionShapes } from './shapes.mjs';
 import { supportTable } from './support-table.mjs';
 import { taskReference } from './task-reference.mjs';
@@ -29,7 +29,8 @@ putTable('README.md', 'speed', speedTable(Object.values(readResults())));
 if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
   await prepareClone({ specs: true });
   putTable('docs/reference/task-kinds.md', 'support', await supportTable(root));
-  for (const folder of shippedFolders(root)) put(`${folder.path}/README.md`, await roleReadme(root, folder));
+  for (const folder of shippedFolders(root))
+    if (!MAIN_ROLES.includes(folder.name)) put(`${folder.path}/README.md`, await roleReadme(root, folder));
   putTable('docs/reference/variables.md', 'variables', await allVariables(root));
 }
 

@@ -5,8 +5,6 @@ import { pathToFileURL } from 'node:url';
 
 /** The page in docs/rabbitmq, where it is not `configuration` for a role or `runbook` for an operation. */
 const GUIDES = {
-  'haproxy-build': 'proxies',
-  'keepalived-build': 'proxies',
   'rabbit-adopt': 'existing-clusters',
   'rabbit-status': 'runbook',
   'rabbit-blue-green': 'migration',
@@ -64,19 +62,20 @@ async function definitions(root, { name, path }) {
     .sort((a, b) => Number(b.name === name) - Number(a.name === name));
 }
 
+/** The roles whose README is written by hand. */
+export const MAIN_ROLES = ['erlang-cookie', 'rabbit-join', 'ha-policy', 'haproxy-build', 'keepalived-build'];
+
 /** The README of a role or operation: its purpose, its import, and links to the manual. */
 export async function roleReadme(root, folder) {
   const [{ description, exported, params }] = await definitions(root, folder);
   const docs = relative(folder.path, 'docs');
   return `# ${folder.name}
 
-${description}
+${description} See the [reference](${docs}/reference/variables.md#${folder.name}) and the [guide](${docs}/rabbitmq/${GUIDES[folder.name] ?? (params ? 'runbook' : 'configuration')}.md).
 
 \`\`\`ts
 import { ${exported} } from '${moduleOf(folder)}';
 \`\`\`
-
-See the [reference](${docs}/reference/variables.md#${folder.name}) and the [guide](${docs}/rabbitmq/${GUIDES[folder.name] ?? (params ? 'runbook' : 'configuration')}.md).
 `;
 }
 

@@ -20,7 +20,7 @@ import { sharedCookie } from './shared.ts';
 export const erlangCookie = defineRole({
   ...cookieSettings,
   selfContained: true,
-  description: 'Sets the same Erlang cookie on all nodes of the cluster.',
+  description: 'Installs RabbitMQ, and sets the same Erlang cookie on all nodes of the cluster.',
   validate(hosts, { playHosts }) {
     for (const host of hosts) validateInstallation(host, host.vars.erlang_packages);
     for (const seed of hosts.flatMap(({ vars }) => vars.erlang_cookie_seed ?? []))
@@ -30,7 +30,7 @@ export const erlangCookie = defineRole({
   lint: lintCookie,
   gates: [foreignExpected, canInstall, isOffered, ownUnit, ...oneCluster, reachesAllMembers, sharedSettings],
   steps: [
-    step('copy the cookie', async (context) => {
+    step('install RabbitMQ and set the cookie', async (context) => {
       const [shared, missing, install, nodes] = await Promise.all([
         sharedCookie(context),
         context.query(context.hosts, brokerMissing),

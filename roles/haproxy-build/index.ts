@@ -46,12 +46,12 @@ export const haproxyBuild = defineRole({
   ],
   steps: [
     step('download and compile', build.make),
-    step('install and start', rolling.changeStandby),
+    step('install, configure and start', rolling.changeStandby),
     step('change the active proxies', rolling.changeActive),
     // After the handlers, so these see the reloaded HAProxy.
     step('send clients to the ready brokers', together(rolling.resume, admitClients)),
     step('watch the virtual IPs', rolling.commit),
-    step('check that it answers', checkAnswers),
+    step('check the health port', checkAnswers),
   ],
 });
 

@@ -29,12 +29,12 @@ export const keepalivedBuild = defineRole({
   ],
   steps: [
     step('download and compile', build.make),
-    step('install and start', rolling.changeStandby),
+    step('install, configure and start', rolling.changeStandby),
     step('change the active proxies', rolling.changeActive),
     step('return the standby proxies to service', rolling.resume),
-    step('check for missing virtual IPs', repairAddresses),
+    step('restore missing virtual IPs', repairAddresses),
     step('watch the virtual IPs', rolling.commit),
-    step('check the virtual addresses', checkAddresses),
+    step('connect through the virtual IPs', checkAddresses),
   ],
 });
 

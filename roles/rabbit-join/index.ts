@@ -39,11 +39,11 @@ export const rabbitJoin = defineRole({
     sharedSettings,
   ],
   steps: [
-    step('install and start', together(openPorts, install, resolveHostNames, start)),
+    step('install and start RabbitMQ', together(openPorts, install, resolveHostNames, start)),
     // When all brokers run: one that starts with the new limit of open files needs no restart.
     ...restartSteps(limitFile),
     step('join the cluster', join),
-    step('set up the cluster', together(enablePlugins, nameAndUsers)),
+    step('set the plugins, cluster name and users', together(enablePlugins, nameAndUsers)),
     step('record the password on every member', spreadRecord),
   ],
 });

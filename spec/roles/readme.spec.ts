@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { Operation, Role, VarsSchema } from '../../lib/index.ts';
+import { nameOfStep, type Operation, type Role, type VarsSchema } from '../../lib/index.ts';
 import { shippedModules } from '../../roles/index.ts';
-import { manual } from '../support/manual.ts';
+import { MAIN_ROLES, manual } from '../support/manual.ts';
 import { varsTable } from '../support/vars-table.ts';
 
 describe('the reference of the shipped roles and operations', () => {
@@ -18,6 +18,17 @@ describe('the reference of the shipped roles and operations', () => {
       );
     });
   }
+});
+
+describe('the README of a main role', () => {
+  for (const name of MAIN_ROLES)
+    it(`names only steps that ${name} has`, () => {
+      const roles = Object.values(shippedModules[`ts-play/roles/${name}`] ?? {}).filter(isRole);
+      const steps = roles.flatMap(({ definition }) => definition.steps.map(nameOfStep));
+      const rows = [...manual(`../roles/${name}/README.md`).matchAll(/^\| `.* \| (.*) \| \[/gm)];
+      assert.ok(rows.length > 0);
+      for (const [, step] of rows) assert.ok(steps.includes(step), step);
+    });
 });
 
 describe('the table of variables', () => {

@@ -23,3 +23,6 @@ export function manual(page: string, ...headings: readonly string[]): string {
     )
     .join('');
 }
+
+/** The roles whose README has an example and a table of steps. */
+export const MAIN_ROLES = ['erlang-cookie', 'rabbit-join', 'ha-policy', 'haproxy-build', 'keepalived-build'];
