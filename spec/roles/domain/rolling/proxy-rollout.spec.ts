@@ -4,6 +4,7 @@ import { mock } from 'node:test';
 import timers from 'node:timers/promises';
 import {
   debug,
+  flushHandlers,
   type NoVars,
   PlayError,
   type RoleHost,
@@ -19,6 +20,7 @@ import { inEveryShell } from '../../../support/sandbox.ts';
 import { context } from '../rabbitmq/nodes.ts';
 
 const VIPS = ['192.0.2.200', '192.0.2.201'];
+const FORMER_VIP = '192.0.2.199';
 const task = (title: string, type = 'file'): Task => ({ ...debug('', { title }), type });
 const addresses = (vips: readonly string[]) =>
   vips.map((vip) => `2: eth0    inet ${vip}/24 scope global eth0`).join('\n');
@@ -37,6 +39,10 @@ interface World {
   readonly isConverged?: boolean;
   readonly isSimultaneous?: boolean;
   readonly check?: boolean;
+  /** The host with a virtual IP that is deployed, but no longer in the inventory. */
+  readonly formerHolder?: string;
+  /** Receives all tasks, including the rollbacks. */
+  readonly planned?: Task[];
   /** Thrown by the test that observes the changed proxies. */
   readonly observeError?: Error;
   /** Seconds after which no host has a virtual IP. */
@@ -72,6 +78,8 @@ async function rolled({
   isConverged,
   isSimultaneous = false,
   check = false,
+  formerHolder,
+  planned,
   observeError,
   vipsLostAfter = Infinity,
   duplicateVips = [],
@@ -79,7 +87,9 @@ async function rolled({
 }: World): Promise<readonly string[][]> {
   const lostAt = performance.now() + vipsLostAfter * 1000;
   const vipsOf = (host: string) =>
-    VIPS.filter((vip, index) => holders[index] === host || duplicateVips.includes(vip));
+    host === formerHolder
+      ? [FORMER_VIP]
+      : VIPS.filter((vip, index) => holders[index] === host || duplicateVips.includes(vip));
   const steps = proxySteps<NoVars>({
     name: 'keepalived',
     pidFile: '/run/pid',
@@ -88,6 +98,7 @@ async function rolled({
       isSimultaneous,
       ...(vips && { vips }),
       async observe(_, changed) {
+        assert.notDeepEqual(changed, []);
         observed?.push(...changed.map(({ name }) => name));
         if (observeError) throw observeError;
       },
@@ -103,7 +114,9 @@ async function rolled({
   const base = contextOf(names, (host, fact) =>
     fact === 'IPv4 addresses'
       ? addresses([`192.0.2.${names.indexOf(host) + 1}`, ...(performance.now() < lostAt ? vipsOf(host) : [])])
-      : (states?.[host] ?? state),
+      : fact.startsWith('VRRP')
+        ? FORMER_VIP
+        : (states?.[host] ?? state),
   );
   const alive = new Set(base.hosts);
   const log: string[][] = [];
@@ -114,6 +127,7 @@ async function rolled({
       check,
       differing: async (_, tasks) => (isConverged ? [] : tasks),
     });
+    planned?.push(...[...alive].flatMap(layout));
     log.push(
       [...alive].flatMap((host) => {
         const words = (inRescue: boolean) =>
@@ -180,6 +194,15 @@ describe('a rolling change of the proxies', () => {
     ]);
   });
 
+  it('reports the failed test, and runs pending handlers after the restore', async () => {
+    const planned: Task[] = [];
+    const observeError = new PlayError({ kind: 'failed', what: 'no failover' });
+    await rolled({ ...PAIR, observeError, planned });
+    const [test, restore, flush] = planned.slice(-4);
+    assert.throws(() => test?.say?.(undefined), observeError);
+    assert.deepEqual([restore?.type, flush?.type], ['command', flushHandlers().type]);
+  });
+
   it('does not start a rollback when the run is interrupted', async () => {
     const observeError = new Error('interrupted');
     await assert.rejects(rolled({ ...PAIR, observeError }), observeError);
@@ -195,6 +218,17 @@ describe('a rolling change of the proxies', () => {
 
   const ORDERS: Readonly<Record<string, readonly [Partial<World>, readonly string[]]>> = {
     'changes all standbys before the active proxy': [{ names: ['a', 'b', 'c'] }, ['bc', 'a']],
+    'changes the holder of a removed virtual IP last': [{ holders: [], formerHolder: 'a' }, ['b', 'a']],
+    'does not count a converged proxy as the test': [
+      {
+        names: ['a', 'b', 'c'],
+        holders: ['b', 'c'],
+        isConverged: true,
+        state: 'running unfinished',
+        states: { a: 'running' },
+      },
+      ['ab', 'c'],
+    ],
     'tests one proxy first if none has a virtual IP': [{ holders: [] }, ['a', 'b']],
     'changes active proxies together if their settings must match': [
       { holders: ['a', 'b'], isSimultaneous: true },
@@ -254,7 +288,16 @@ describe('a rolling change of the proxies', () => {
   });
 
   it('stops that standby again', async () => {
-    assert.deepEqual((await rolled(STOPPED))[0], ['a write', 'a start', 'a test', 'a stop', 'a report']);
+    const planned: Task[] = [];
+    assert.deepEqual((await rolled({ ...STOPPED, planned }))[0], [
+      'a write',
+      'a start',
+      'a test',
+      'a stop',
+      'a report',
+    ]);
+    const stop = planned.find(isRescue)?.assess({ code: 0, stdout: '', stderr: '' }, []).apply();
+    assert.match(String(stop?.script), /systemctl stop '?keepalived/);
   });
 
   it('does not expect a drained standby to take over', async () => {

@@ -138,7 +138,9 @@ describe('the phases of a broker in a rolling change', () => {
   });
 
   it('test nothing in check mode', () => {
-    assertTasks(phasesOf({ context: contextOf({ check: true }) }).verify);
+    const { drain, verify } = phasesOf({ context: contextOf({ check: true }) });
+    assertTasks(verify);
+    assertTasks(drain?.filter(({ continuation }) => continuation));
   });
 
   it('do not wait for clients of a drained broker', () => {
