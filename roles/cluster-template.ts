@@ -4,8 +4,8 @@ import { isIP } from 'node:net';
 import { stringify } from 'yaml';
 import type { Answers, TemplateContent, TemplateMaker } from '../lib/cli/shipped.ts';
 import { CURRENT } from './domain/build/current.ts';
-import { FAST } from './domain/failover.ts';
 import { isVip } from './domain/keepalived/addresses.ts';
+import { FAST } from './domain/settings/failover.ts';
 
 const GROUPS = ['brokers', 'proxies', 'spares'];
 const NAME = /^\w[\w.-]*$/;

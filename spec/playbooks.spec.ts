@@ -10,8 +10,8 @@ import { defaultCacheDir } from '../lib/run/options.ts';
 import { makePlaybook } from '../lib/run/prepare/make.ts';
 import { type PlannedPlay, plan } from '../lib/run/prepare/plan.ts';
 import { packageRoot } from '../lib/util/package.ts';
-import { keepalivedSettings } from '../roles/domain/keepalived/settings.ts';
 import { oneCluster } from '../roles/domain/rabbitmq/gates/one-cluster.ts';
+import { keepalivedSettings } from '../roles/domain/settings/keepalived.ts';
 import { shipped } from '../roles/program.ts';
 
 describe('the shipped playbooks that build a cluster', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { haproxyVars } from '../roles/domain/haproxy/settings.ts';
-import { keepalivedVars } from '../roles/domain/keepalived/settings.ts';
+import { haproxyVars } from '../roles/domain/settings/haproxy.ts';
+import { keepalivedVars } from '../roles/domain/settings/keepalived.ts';
 import { topicsByRole } from './e2e/support/walk/inventories.ts';
 import { walkOf } from './e2e/support/walk/stops.ts';
 

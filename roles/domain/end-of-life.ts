@@ -1,5 +1,5 @@
 import type { Finding, Spot } from '../../lib/index.ts';
-import { compareVersions, plainVersion } from './rabbitmq/rules/versions.ts';
+import { compareVersions, plainVersion } from './versions.ts';
 
 /** How long the makers of a program fix its release series. */
 export interface Lifetimes {

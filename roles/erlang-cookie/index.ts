@@ -1,5 +1,5 @@
 import { defineRole, file, type Secret, step, type Task } from '../../lib/index.ts';
-import { createdOnHost } from '../domain/made/on-host.ts';
+import { createdOnHost } from '../domain/ownership/on-host.ts';
 import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
 import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
@@ -7,8 +7,8 @@ import { canInstall, isOffered } from '../domain/rabbitmq/install/gate.ts';
 import { brokerMissing } from '../domain/rabbitmq/install/installed.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { installation, validateInstallation } from '../domain/rabbitmq/install/tasks.ts';
-import { cookieSettings } from '../domain/rabbitmq/settings/cookie.ts';
 import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
+import { cookieSettings } from '../domain/settings/rabbitmq/cookie.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { cookie } from './cookie.ts';
 import { earlyCookie } from './early.ts';

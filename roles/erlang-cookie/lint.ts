@@ -1,6 +1,6 @@
 import type { Finding, LintUse } from '../../lib/index.ts';
 import { WEAK_COOKIE, WEAK_COOKIE_RISK } from '../domain/rabbitmq/rules/weak-cookie.ts';
-import type { Vars } from '../domain/rabbitmq/settings/cookie.ts';
+import type { Vars } from '../domain/settings/rabbitmq/cookie.ts';
 
 /** Finds a configured cookie that is weak. */
 export function lintCookie(uses: readonly LintUse<Vars>[]): readonly Finding[] {

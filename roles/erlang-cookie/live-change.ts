@@ -2,7 +2,7 @@ import { type Gate, type GateContext, type Secret, sh } from '../../lib/index.ts
 import { readCookie } from '../domain/rabbitmq/facts/cookie.ts';
 import { askBroker, isActive, knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { WEAK_COOKIE } from '../domain/rabbitmq/rules/weak-cookie.ts';
-import { cookieSettings } from '../domain/rabbitmq/settings/cookie.ts';
+import { cookieSettings } from '../domain/settings/rabbitmq/cookie.ts';
 import { candidateCookies, chooseCookie, newCookie } from './choose.ts';
 import { accepts, WAYS_OUT } from './cookie.ts';
 

@@ -3,7 +3,7 @@ import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
 import { clustersOf } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { WEAK_COOKIE, WEAK_COOKIE_NOTE } from '../domain/rabbitmq/rules/weak-cookie.ts';
-import type { Vars } from '../domain/rabbitmq/settings/cookie.ts';
+import type { Vars } from '../domain/settings/rabbitmq/cookie.ts';
 import { newCookie } from './choose.ts';
 import { chosenCookie } from './live-change.ts';
 

@@ -1,6 +1,6 @@
 import { can, reaches, takesKey } from '../domain/rabbitmq/capabilities.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
-import { copyName, type Vars } from '../domain/rabbitmq/settings/policy.ts';
+import { copyName, type Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { mirrorCopies, quorumMembers } from './intent.ts';
 
 /** The policies and settings that the variables result in on one version of RabbitMQ. */

@@ -1,7 +1,7 @@
 import type { StepContext } from '../../lib/index.ts';
 import { can } from '../domain/rabbitmq/capabilities.ts';
 import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
+import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { DELIVERY_LIMIT, isQuorum } from './definition.ts';
 
 /**

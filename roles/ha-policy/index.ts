@@ -2,7 +2,7 @@ import { defineRole, step } from '../../lib/index.ts';
 import { noMigrationInPlace } from '../domain/migration/progress/unfinished.ts';
 import { clusterStep, firstHostOr } from '../domain/rabbitmq/cluster-step.ts';
 import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
-import { policySettings } from '../domain/rabbitmq/settings/policy.ts';
+import { policySettings } from '../domain/settings/rabbitmq/policy.ts';
 import { keepsAll } from './intent.ts';
 import { lintPolicies } from './lint.ts';
 import { completeMembers } from './members.ts';

@@ -1,4 +1,4 @@
-import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
+import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 
 /** More members would make every message slower, but the queues hardly safer. */
 const MAX_MEMBERS = 7;

@@ -1,8 +1,8 @@
 import type { Finding, LintUse, RoleHost } from '../../lib/index.ts';
 import { MIRRORED, unconfirmedDeadLetters } from '../domain/rabbitmq/rules/promise.ts';
-import { plainVersion } from '../domain/rabbitmq/rules/versions.ts';
-import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
-import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
+import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
+import { plainVersion } from '../domain/versions.ts';
 import { isQuorum } from './definition.ts';
 import { keepsAll } from './intent.ts';
 

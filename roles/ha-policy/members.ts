@@ -2,8 +2,8 @@ import type { ClusterBody } from '../domain/rabbitmq/cluster-step.ts';
 import { askReplicated, type Health } from '../domain/rabbitmq/facts/health.ts';
 import { knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { afterJoining } from '../domain/rabbitmq/rules/queue-members.ts';
-import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
 import { membersComplete, membersReady, newMembers } from '../domain/rabbitmq/tasks/members-complete.ts';
+import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { asMigrated, type Compiled, compile } from './definition.ts';
 import { keepsAll } from './intent.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { HostView, RoleHost, StepContext, Task } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
-import { madeEntity } from '../domain/made/in-cluster.ts';
+import { madeEntity } from '../domain/ownership/in-cluster.ts';
 import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
 import { batched } from '../domain/rabbitmq/entities/combined.ts';
 import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
@@ -12,8 +12,8 @@ import { queue } from '../domain/rabbitmq/entities/topology.ts';
 import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
 import { defaultTypeClaim } from '../domain/rabbitmq/facts/entities.ts';
 import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import { entitiesSettings } from '../domain/rabbitmq/settings/entities.ts';
-import { copyName, policySettings, type Vars } from '../domain/rabbitmq/settings/policy.ts';
+import { entitiesSettings } from '../domain/settings/rabbitmq/entities.ts';
+import { copyName, policySettings, type Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { asMigrated, type Compiled, compile, copyOf } from './definition.ts';
 
 /**

@@ -1,6 +1,6 @@
 import type { Gate } from '../../lib/index.ts';
 import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
-import { policySettings, type Vars } from '../domain/rabbitmq/settings/policy.ts';
+import { policySettings, type Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { asMigrated } from './definition.ts';
 import { keepsAll } from './intent.ts';

@@ -1,6 +1,6 @@
 import { PlayError } from '../../lib/index.ts';
 import { can, reaches, takesKey, takesOperatorKey } from '../domain/rabbitmq/capabilities.ts';
-import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
+import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { isQuorum } from './definition.ts';
 
 interface Refusal {

@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Change, HostView, Task } from '../../lib/index.ts';
-import { madeInCluster } from '../domain/made/in-cluster.ts';
+import { madeInCluster } from '../domain/ownership/in-cluster.ts';
 import { type ClusterBody, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
 import { type PolicyChange, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import type { Live, Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { competing, overlapping } from '../domain/rabbitmq/rules/overlap.ts';
-import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
-import { copyName } from '../domain/rabbitmq/settings/policy.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
+import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
+import { copyName } from '../domain/settings/rabbitmq/policy.ts';
 import { advise } from './advice.ts';
 import { askKept, defaultQueueType } from './default-queue-type.ts';
 import { asMigrated, type Compiled, compile, copyOf } from './definition.ts';

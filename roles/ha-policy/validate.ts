@@ -1,6 +1,6 @@
 import { validateAll } from '../../lib/index.ts';
 import { everReaches, isNumericKey, OPERATOR_KEYS } from '../domain/rabbitmq/capabilities.ts';
-import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
+import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 
 /** Refuses settings that are wrong for every version of RabbitMQ. Runs before any host is contacted. */
 export function validate(vars: Vars, nodes: number): void {

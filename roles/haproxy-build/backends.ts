@@ -1,10 +1,10 @@
 import { type HostView, PlayError, type StepContext } from '../../lib/index.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { type Cluster, clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { ordered, preferred } from '../domain/rabbitmq/rules/founding-node.ts';
 import { matchUnreachable } from '../domain/rabbitmq/rules/unreachable-members.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 
 type Nodes = ReadonlyMap<string, Snapshot>;
 

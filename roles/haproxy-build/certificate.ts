@@ -2,12 +2,12 @@ import { inputError, type RoleHost, type Secret, secret, type ValidateContext } 
 import { checkPair } from '../domain/certificates/pair.ts';
 import { keyIn } from '../domain/certificates/pem.ts';
 import { keepsIntermediates } from '../domain/certificates/renewal.ts';
-import { clientsSettings } from '../domain/clients/settings.ts';
 import { PEM } from '../domain/haproxy/paths.ts';
 import { proxyPem } from '../domain/haproxy/pem.ts';
-import { type HaproxyVars, haproxySettings, managesHaproxy } from '../domain/haproxy/settings.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
-import { HAPROXY } from '../domain/shared-settings/parts.ts';
+import { HAPROXY } from '../domain/role-parts.ts';
+import { clientsSettings } from '../domain/settings/clients.ts';
+import { type HaproxyVars, haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 
 /**
  * Certificate, chain and key of the TLS port as one PEM text; undefined when there is no TLS port.

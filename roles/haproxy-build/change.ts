@@ -21,14 +21,14 @@ import {
   UNIT,
   USERS,
 } from '../domain/haproxy/paths.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { CHECK, checkScriptTask } from '../domain/keepalived/check-script.ts';
 import { priorities, rankOf } from '../domain/keepalived/priority.ts';
-import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
-import { type Route, routesOf, tryRoutes } from '../domain/rabbitmq/rolling/links.ts';
-import { serverBehind } from '../domain/rabbitmq/rolling/server.ts';
-import type { ProxyChange } from '../domain/rolling/proxy-change.ts';
+import { serverBehind } from '../domain/rolling/brokers/server.ts';
+import type { ProxyChange } from '../domain/rolling/proxies/change.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
+import { type Route, routesOf, tryRoutes } from '../domain/routes/links.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
+import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { askCheckedBroker, listensForVips, reachesBroker } from './client-tests.ts';
 import { requireSafeRollback } from './keepalived-rollback.ts';

@@ -1,7 +1,7 @@
 import { defineFact, type GateContext, type HostView, lines, Secret, sh } from '../../lib/index.ts';
-import { type HaproxyVars, haproxySettings } from '../domain/haproxy/settings.ts';
-import { routesOf, tryRoutes } from '../domain/rabbitmq/rolling/links.ts';
-import { ADMIN_PLUGINS, isLocal, pluginListeners, portOf } from '../domain/rabbitmq/settings/listeners.ts';
+import { routesOf, tryRoutes } from '../domain/routes/links.ts';
+import { type HaproxyVars, haproxySettings } from '../domain/settings/haproxy.ts';
+import { ADMIN_PLUGINS, isLocal, pluginListeners, portOf } from '../domain/settings/rabbitmq/listeners.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { basicLogin, checkUri } from './check.ts';
 

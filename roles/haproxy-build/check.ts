@@ -1,7 +1,7 @@
 import { type Secret, secret } from '../../lib/index.ts';
 import { CHECK_LOGIN } from '../domain/haproxy/paths.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { hasFeature } from '../domain/haproxy/versions.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 
 /**
  * Start of a broker's answer to the AMQP protocol header: a frame on channel 0 with the method connection.start. A port

@@ -2,10 +2,10 @@ import { defineFact, type HostView, sh, type Task, until } from '../../lib/index
 import { askGreetings, endpointsAt, listensOn } from '../domain/haproxy/facts/greeting.ts';
 import { frontsOf } from '../domain/haproxy/fronts.ts';
 import { BACKEND } from '../domain/haproxy/names.ts';
-import { haproxySettings } from '../domain/haproxy/settings.ts';
 import { socketCommand } from '../domain/haproxy/socket.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
+import { haproxySettings } from '../domain/settings/haproxy.ts';
 
 /** True if a broker has passed HAProxy's check and gets clients, otherwise the reason. After a reload, unchecked servers count as up. */
 export const askCheckedBroker = defineFact<true | string>({

@@ -5,8 +5,8 @@ import { type Front, frontsIn } from '../domain/haproxy/fronts.ts';
 import { bracketed, serverName } from '../domain/haproxy/names.ts';
 import { PEM } from '../domain/haproxy/paths.ts';
 import type { ServiceLink } from '../domain/haproxy/services.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { hasFeature } from '../domain/haproxy/versions.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { checkLines } from './check.ts';
 
 /** The lines for the client side: addresses, ports, connection limit, balancing and TCP keepalive. */

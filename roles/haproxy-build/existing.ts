@@ -1,6 +1,6 @@
 import { defineFact, nameOfStep, type Step, sh, step } from '../../lib/index.ts';
 import { CONFIG } from '../domain/haproxy/paths.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 
 const hasHaproxy = defineFact<boolean>({
   name: 'whether HAProxy is installed',

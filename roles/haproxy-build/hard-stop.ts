@@ -1,5 +1,5 @@
 import type { HostView } from '../../lib/index.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 
 /** How many proxies of the play come before this one. */
 export function positionOf(name: string, playHosts: readonly HostView[]): number {

@@ -1,11 +1,11 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { packagesAvailable } from '../domain/build/available.ts';
-import { haproxySettings, managesHaproxy } from '../domain/haproxy/settings.ts';
+import { openFirewalls } from '../domain/firewall/gate.ts';
+import { haproxyNeeds } from '../domain/firewall/proxies.ts';
 import { switchedTo } from '../domain/haproxy/tasks/held.ts';
 import { versionedVars } from '../domain/haproxy/versions.ts';
 import { noSwitch } from '../domain/migration/progress/switch.ts';
-import { openFirewalls } from '../domain/protection/gate.ts';
-import { haproxyNeeds } from '../domain/protection/proxies.ts';
+import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
 import { keepsChain } from './certificate.ts';

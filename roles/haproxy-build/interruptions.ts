@@ -4,7 +4,7 @@ import {
   type Interruption,
   lastInterruption,
 } from '../domain/haproxy/facts/interruption.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { hardStopAfter, positionOf } from './hard-stop.ts';
 import { handlers } from './tasks.ts';
 

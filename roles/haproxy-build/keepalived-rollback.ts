@@ -4,7 +4,7 @@ import { askDeployedHaproxy, type DeployedHaproxy } from '../domain/haproxy/fact
 import { listensOn } from '../domain/haproxy/facts/greeting.ts';
 import { askDeployedKeepalived, type DeployedKeepalived } from '../domain/keepalived/deployed.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
-import { managesKeepalived } from '../domain/keepalived/settings.ts';
+import { managesKeepalived } from '../domain/settings/keepalived.ts';
 import { bindAddressesOf, wantedHealthPorts } from '../domain/shared-settings/sides/haproxy.ts';
 
 /** @throws PlayError `failed` if a rollback of Keepalived after this change of HAProxy would cause an outage */

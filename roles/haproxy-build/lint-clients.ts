@@ -1,9 +1,9 @@
 import type { Finding, LintContext, LintUse } from '../../lib/index.ts';
 import { clientAddress } from '../domain/haproxy/client-address.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
-import { keepalivedSettings } from '../domain/keepalived/settings.ts';
-import { type ClientTarget, clientTargets } from '../domain/rabbitmq/settings/client-targets.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
+import { keepalivedSettings } from '../domain/settings/keepalived.ts';
+import { type ClientTarget, clientTargets } from '../domain/settings/rabbitmq/client-targets.ts';
 
 interface Front {
   readonly ports: readonly number[];

@@ -1,8 +1,8 @@
 import type { Finding, LintContext, LintUse, RoleHost } from '../../lib/index.ts';
 import { endOfLife } from '../domain/end-of-life.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { isGuessable } from '../domain/passwords.ts';
-import { lineOf } from '../domain/rabbitmq/settings/partition-handling.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
+import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';
 import { lintClients } from './lint-clients.ts';
 import { LIFETIMES } from './upstream.ts';
 

@@ -1,8 +1,8 @@
 import { haproxyWord } from '../domain/formats.ts';
 import { BACKEND } from '../domain/haproxy/names.ts';
 import { HEALTH_URI, WITHOUT_BROKER } from '../domain/haproxy/paths.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { hasFeature } from '../domain/haproxy/versions.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 
 /** The sections for the stats page, the health check and metrics. */
 export function monitorSections(vars: HaproxyVars): readonly string[] {

@@ -1,7 +1,7 @@
 import { onlyOwnConfig } from '../domain/build/other-config.ts';
 import { ADMIN_UNIT, CONFIG, PID_FILE, program, UNIT, USERS } from '../domain/haproxy/paths.ts';
-import { type HaproxyVars, haproxySettings, managesHaproxy } from '../domain/haproxy/settings.ts';
 import { onlyOwnFiles } from '../domain/own-files.ts';
+import { type HaproxyVars, haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { haproxyConfig } from './config.ts';
 import { haproxyUnit } from './unit.ts';

@@ -1,7 +1,7 @@
 import { inputError, type RoleHost, type ValidateContext } from '../../lib/index.ts';
 import { clientAddress } from '../domain/haproxy/client-address.ts';
 import { frontsIn } from '../domain/haproxy/fronts.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { frontAddresses } from './cluster.ts';
 
 /** Bind addresses that mean all addresses of the host. */

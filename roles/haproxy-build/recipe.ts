@@ -3,8 +3,8 @@ import { type Library, needs } from '../domain/build/packages.ts';
 import type { ProgramOrigin } from '../domain/build/provide.ts';
 import type { Recipe } from '../domain/build/recipe.ts';
 import { requireSource } from '../domain/build/source.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { hasFeature } from '../domain/haproxy/versions.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { HAPROXY } from './upstream.ts';
 
 /** The library that each flag links against. */

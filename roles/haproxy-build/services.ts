@@ -2,7 +2,7 @@ import { type HostView, PlayError } from '../../lib/index.ts';
 import { frontsIn, servicesOf } from '../domain/haproxy/fronts.ts';
 import { backendOf, type Service } from '../domain/haproxy/names.ts';
 import { type ServiceLink, serviceLink } from '../domain/haproxy/services.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { checkLines } from './check.ts';
 import { frontLines, serverLines } from './cluster.ts';
 

@@ -27,9 +27,9 @@ import {
   UNIT_DIR,
   USERS,
 } from '../domain/haproxy/paths.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { keepForeign } from '../domain/own-files.ts';
 import { passwordProtection } from '../domain/passwords.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { certificateOf } from './certificate.ts';
 import { checkLogin } from './check.ts';
 import { haproxyConfig } from './config.ts';

@@ -7,9 +7,9 @@ import {
 } from '../../lib/index.ts';
 import { type Front, frontsIn, frontsOf, servicesOf } from '../domain/haproxy/fronts.ts';
 import { servicesBehind } from '../domain/haproxy/services.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
-import { entitiesSettings } from '../domain/rabbitmq/settings/entities.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
+import { entitiesSettings } from '../domain/settings/rabbitmq/entities.ts';
 import {
   ADMIN_PLUGINS,
   amqpListeners,
@@ -17,7 +17,7 @@ import {
   isListed,
   pluginListeners,
   portOf,
-} from '../domain/rabbitmq/settings/listeners.ts';
+} from '../domain/settings/rabbitmq/listeners.ts';
 import { frontAddresses } from './cluster.ts';
 import { ALL_ADDRESSES, portsOf } from './ports.ts';
 

@@ -1,11 +1,11 @@
 import { inputError, PlayError, type RoleHost, type ValidateContext, validateAll } from '../../lib/index.ts';
 import { validateSource } from '../domain/build/source.ts';
-import { refuseMixedFailover } from '../domain/failover.ts';
 import { clientAddress } from '../domain/haproxy/client-address.ts';
 import { serverName } from '../domain/haproxy/names.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { refuseOld } from '../domain/haproxy/versions.ts';
-import { configSettings } from '../domain/rabbitmq/settings/config.ts';
+import { refuseMixedFailover } from '../domain/settings/failover.ts';
+import type { HaproxyVars } from '../domain/settings/haproxy.ts';
+import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { validateCertificate } from './certificate.ts';
 import { haproxyConfig } from './config.ts';
 import { secondsOf } from './lint.ts';

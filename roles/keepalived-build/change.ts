@@ -10,23 +10,23 @@ import {
   type StepContext,
   sh,
 } from '../../lib/index.ts';
-import { checkPasses } from '../domain/keepalived/check-passes.ts';
 import { CHECK } from '../domain/keepalived/check-script.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
-import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { keepalivedFaults } from '../domain/keepalived/standby.ts';
 import { awaitVips, electionSeconds, failoverSeconds } from '../domain/keepalived/vip.ts';
 import { askVrrpLines, needsElection, routerIds, vrrpLines } from '../domain/keepalived/vrrp-lines.ts';
-import { keepalived } from '../domain/rabbitmq/rolling/components.ts';
-import { type Component, markOf, putBack, takeOut } from '../domain/rabbitmq/rolling/out-of-service.ts';
+import { type Component, markOf, putBack, takeOut } from '../domain/markers/out-of-service.ts';
+import { keepalived } from '../domain/rolling/brokers/components.ts';
 import {
   isDue,
   type ProxyBefore,
   type ProxyChange,
   type ProxyTurn,
   withoutStart,
-} from '../domain/rolling/proxy-change.ts';
+} from '../domain/rolling/proxies/change.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
+import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
+import { checkPasses } from './check-passes.ts';
 import { keepalivedConfig } from './config.ts';
 import { ADMIN_UNIT, AUTH, CONFIG, homeFolder, UNIT } from './paths.ts';
 import { askSites } from './site.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type StepContext, sh } from '../../lib/index.ts';
-import { suspicion } from '../domain/clients/suspicion.ts';
+import { suspicion } from '../domain/client-test/suspicion.ts';
 import { askGreetings, missingGreeting, virtualEndpoints } from '../domain/haproxy/facts/greeting.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { PID_FILE } from './paths.ts';

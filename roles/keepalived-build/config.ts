@@ -2,7 +2,7 @@ import { type Secret, secret } from '../../lib/index.ts';
 import { keepalivedWord } from '../domain/formats.ts';
 import { CHECK } from '../domain/keepalived/check-script.ts';
 import type { Instance } from '../domain/keepalived/instances.ts';
-import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
+import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { AUTH } from './paths.ts';
 
 /** The part of a host's configuration that depends on facts of the host. */

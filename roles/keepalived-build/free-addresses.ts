@@ -1,7 +1,7 @@
 import { defineFact, type Fact, type Gate, sh } from '../../lib/index.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
-import { keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
 import { addressFact, misplaced } from '../domain/keepalived/vip.ts';
+import { keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 
 interface Neighbours {
   /** The hardware addresses of the host itself. */

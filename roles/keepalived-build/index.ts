@@ -1,8 +1,8 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { packagesAvailable } from '../domain/build/available.ts';
-import { keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
-import { openFirewalls } from '../domain/protection/gate.ts';
-import { keepalivedNeeds } from '../domain/protection/proxies.ts';
+import { openFirewalls } from '../domain/firewall/gate.ts';
+import { keepalivedNeeds } from '../domain/firewall/proxies.ts';
+import { keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { freeAddresses } from './free-addresses.ts';
 import { lintKeepalived } from './lint.ts';

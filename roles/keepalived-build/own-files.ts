@@ -1,9 +1,9 @@
 import { onlyOwnConfig } from '../domain/build/other-config.ts';
 import { CHECK } from '../domain/keepalived/check-script.ts';
 import { priorities } from '../domain/keepalived/priority.ts';
-import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
 import { onlyOwnFiles } from '../domain/own-files.ts';
 import { withoutPasswords } from '../domain/passwords.ts';
+import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { keepalivedAuth, keepalivedConfig } from './config.ts';
 import { networkFact } from './network.ts';

@@ -3,7 +3,7 @@ import { needs } from '../domain/build/packages.ts';
 import type { ProgramOrigin } from '../domain/build/provide.ts';
 import type { Recipe } from '../domain/build/recipe.ts';
 import { requireSource } from '../domain/build/source.ts';
-import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
+import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { KEEPALIVED } from './upstream.ts';
 
 /** Where Keepalived comes from. */

@@ -1,7 +1,7 @@
 import { action, type HostView, restart, type StepContext, type Task, withResult } from '../../lib/index.ts';
-import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { keepalivedFaults } from '../domain/keepalived/standby.ts';
 import { addressFact, electionSeconds, failoverSeconds, watchVips } from '../domain/keepalived/vip.ts';
+import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 
 type Context = StepContext<KeepalivedVars>;
 

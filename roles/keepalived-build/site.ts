@@ -2,7 +2,7 @@ import type { HostView, RoleHost, StepContext } from '../../lib/index.ts';
 import { withPrefix } from '../domain/keepalived/addresses.ts';
 import { instancesOn } from '../domain/keepalived/instances.ts';
 import { priorities, rankOf } from '../domain/keepalived/priority.ts';
-import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
+import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import type { Site } from './config.ts';
 import { addressOf, interfaceOf, type Network, networkFact } from './network.ts';
 

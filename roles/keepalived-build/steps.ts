@@ -1,12 +1,12 @@
 import type { Step, StepBody, StepContext } from '../../lib/index.ts';
 import { provide } from '../domain/build/provide.ts';
+import { keepalivedNeeds } from '../domain/firewall/proxies.ts';
+import { protectionTasks } from '../domain/firewall/step.ts';
 import { allVips, virtualAddresses } from '../domain/keepalived/instances.ts';
-import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { addressFact, awaitVips, electionSeconds, misplaced } from '../domain/keepalived/vip.ts';
-import { createdOnHost } from '../domain/made/on-host.ts';
-import { keepalivedNeeds } from '../domain/protection/proxies.ts';
-import { protectionTasks } from '../domain/protection/step.ts';
-import { type ProxySteps, proxySteps } from '../domain/rolling/proxy-steps.ts';
+import { createdOnHost } from '../domain/ownership/on-host.ts';
+import { type ProxySteps, proxySteps } from '../domain/rolling/proxies/steps.ts';
+import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { together } from '../domain/together.ts';
 import { checkClientPath } from './client-path.ts';
 import { PID_FILE, UNIT } from './paths.ts';

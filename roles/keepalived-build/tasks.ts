@@ -11,9 +11,9 @@ import {
 import { ownUnitLoaded } from '../domain/build/own-unit.ts';
 import { type Origin, reloadOlder, restartOlder } from '../domain/build/refresh.ts';
 import { checkScriptTask } from '../domain/keepalived/check-script.ts';
-import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { keepForeign } from '../domain/own-files.ts';
 import { passwordProtection } from '../domain/passwords.ts';
+import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { keepalivedAuth, keepalivedConfig, type Site } from './config.ts';
 import {
   ADMIN_UNIT,

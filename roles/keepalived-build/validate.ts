@@ -1,10 +1,10 @@
 import { inputError, type RoleHost, type ValidateContext, validateAll } from '../../lib/index.ts';
 import { validateSource } from '../domain/build/source.ts';
-import { haproxySettings } from '../domain/haproxy/settings.ts';
 import { isVip } from '../domain/keepalived/addresses.ts';
 import { allVips, instancesOf } from '../domain/keepalived/instances.ts';
 import { priorities } from '../domain/keepalived/priority.ts';
-import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
+import { haproxySettings } from '../domain/settings/haproxy.ts';
+import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { globalDefs } from './config.ts';
 import { certainOutages } from './lint.ts';
 import { keepalivedRecipe } from './recipe.ts';

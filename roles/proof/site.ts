@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type HostView, PlayError, type Secret } from '../../lib/index.ts';
-import { haproxySettings } from '../domain/haproxy/settings.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
-import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
+import { haproxySettings } from '../domain/settings/haproxy.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import type { RunParams } from './params.ts';
 
 /** Where the clients connect to, and their login. */

@@ -1,11 +1,11 @@
 import { PlayError } from '../../lib/index.ts';
-import { FAILOVER_FILE } from '../domain/failover.ts';
 import { silentText } from '../domain/rabbitmq/facts/foreign.ts';
 import { type Health, queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { type Cluster, clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { isTooSmall } from '../domain/rabbitmq/rules/queue-members.ts';
+import { FAILOVER_FILE } from '../domain/settings/failover.ts';
 import { chooseAdministrator } from './administrator.ts';
 import { expressEntities } from './entities/express.ts';
 import { connectionOf, hostVars } from './hosts.ts';

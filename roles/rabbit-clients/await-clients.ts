@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { HostView, StepContext } from '../../lib/index.ts';
-import { connectionInfo, connectionLines } from '../domain/clients/connection-info.ts';
-import { findingsOf, tryClients } from '../domain/clients/try-clients.ts';
-import { haproxySettings } from '../domain/haproxy/settings.ts';
-import { configSettings } from '../domain/rabbitmq/settings/config.ts';
+import { connectionInfo, connectionLines } from '../domain/client-test/connection-info.ts';
+import { findingsOf, tryClients } from '../domain/client-test/try-clients.ts';
+import { haproxySettings } from '../domain/settings/haproxy.ts';
+import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 
 /** Milliseconds between two tries. */
 const PAUSE = 2000;

@@ -1,5 +1,5 @@
 import { defineFact, type Gate, type StepContext, sh } from '../../lib/index.ts';
-import { suspicion } from '../domain/clients/suspicion.ts';
+import { suspicion } from '../domain/client-test/suspicion.ts';
 
 /** Exists on the hosts of a run whose clients failed, until those of a later run work. It is empty; 1 is the version of this form. */
 export const FAILED = '/var/lib/ts-play/clients-failed.1';

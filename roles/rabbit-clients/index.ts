@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { action, check, defineRole, file, inputError, sh, step, type Task } from '../../lib/index.ts';
-import { clientsSettings } from '../domain/clients/settings.ts';
+import { clientsSettings } from '../domain/settings/clients.ts';
 import { dueOf, FAILED, lookFirst } from './due.ts';
 
 /** A change that tags have selected is checked too. */

@@ -12,8 +12,8 @@ import {
 } from '../domain/certificates/pair.ts';
 import { type Chain, certificatesIn, isEncrypted, keyIn, readPem } from '../domain/certificates/pem.ts';
 import { refuseWeak } from '../domain/certificates/strength.ts';
-import { clientsSettings } from '../domain/clients/settings.ts';
-import type { Vars } from '../domain/rabbitmq/settings/config.ts';
+import { clientsSettings } from '../domain/settings/clients.ts';
+import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { isAdvancedManaged } from './advanced.ts';
 
 /** The TLS files of one broker. */

@@ -1,7 +1,7 @@
 import { Secret } from '../../lib/index.ts';
 import { rabbitValue } from '../domain/formats.ts';
 import { WRITTEN } from '../domain/rabbitmq/scripts/config-files.ts';
-import type { Vars } from '../domain/rabbitmq/settings/config.ts';
+import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { KEY } from './partition-files.ts';
 import { TLS } from './paths.ts';
 

@@ -1,8 +1,8 @@
 import { defineFact, type Gate, type HostView, sh } from '../../lib/index.ts';
 import { setNode } from '../domain/rabbitmq/scripts/commands.ts';
 import { setFolders } from '../domain/rabbitmq/scripts/data-folder.ts';
-import { lineOf } from '../domain/rabbitmq/settings/partition-handling.ts';
-import { BROKER_CONFIG, mayRun } from '../domain/shared-settings/parts.ts';
+import { BROKER_CONFIG, mayRun } from '../domain/role-parts.ts';
+import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';
 import { CONF } from './paths.ts';
 
 const ABSOLUTE = 'disk_free_limit.absolute';

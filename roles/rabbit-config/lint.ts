@@ -1,7 +1,7 @@
 import type { Finding, LintUse } from '../../lib/index.ts';
-import { hasFastFailover } from '../domain/failover.ts';
-import type { Vars } from '../domain/rabbitmq/settings/config.ts';
-import { partitionHandlingOf } from '../domain/rabbitmq/settings/partition-handling.ts';
+import { hasFastFailover } from '../domain/settings/failover.ts';
+import type { Vars } from '../domain/settings/rabbitmq/config.ts';
+import { partitionHandlingOf } from '../domain/settings/rabbitmq/partition-handling.ts';
 import { MIN_FOR_PAUSE } from './partitions.ts';
 
 const OLD = ['tlsv1.1', 'tlsv1', 'sslv3'];

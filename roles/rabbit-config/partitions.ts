@@ -1,4 +1,4 @@
-import type { Vars } from '../domain/rabbitmq/settings/config.ts';
+import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { isConfWritten } from './emptied.ts';
 import type { PartitionFiles } from './partition-files.ts';
 import { CONF } from './paths.ts';

@@ -1,4 +1,4 @@
-import { FAILOVER_FILE } from '../domain/failover.ts';
+import { FAILOVER_FILE } from '../domain/settings/failover.ts';
 
 /** The broker's configuration folder. */
 export const FOLDER = '/etc/rabbitmq';

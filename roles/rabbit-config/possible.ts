@@ -1,7 +1,7 @@
 import type { Gate } from '../../lib/index.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { configSettings, type Vars } from '../domain/rabbitmq/settings/config.ts';
+import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { isConfWritten } from './emptied.ts';
 import { readEnv, refuseMixture } from './inter-node.ts';

@@ -1,8 +1,8 @@
 import type { Gate, HostView } from '../../lib/index.ts';
-import { haproxySettings, managesHaproxy } from '../domain/haproxy/settings.ts';
-import { proxiesBefore, type Route, routesOf, wantedLink } from '../domain/rabbitmq/rolling/links.ts';
-import { askListeners, type Running, wantedListeners } from '../domain/rabbitmq/rolling/listeners.ts';
-import { configSettings, type Vars } from '../domain/rabbitmq/settings/config.ts';
+import { proxiesBefore, type Route, routesOf, wantedLink } from '../domain/routes/links.ts';
+import { askListeners, type Running, wantedListeners } from '../domain/routes/listeners.ts';
+import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
+import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { isConfWritten } from './emptied.ts';
 import { askPartitionFiles } from './partition-files.ts';

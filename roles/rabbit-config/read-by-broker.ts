@@ -1,5 +1,5 @@
 import type { Gate } from '../../lib/index.ts';
-import { configSettings, type Vars } from '../domain/rabbitmq/settings/config.ts';
+import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { isAdvancedManaged } from './advanced.ts';
 import { isConfManaged } from './conf.ts';

@@ -1,5 +1,5 @@
 import { PlayError } from '../../lib/index.ts';
-import type { Vars } from '../domain/rabbitmq/settings/config.ts';
+import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 
 /** @throws PlayError if the broker is too old for a wanted setting. A broker of unknown version is not checked. */
 export function refuseOld(host: string, own: Vars, version: string | null | undefined): void {

@@ -1,7 +1,7 @@
 import { readPem } from '../domain/certificates/pem.ts';
 import { keepsIntermediates } from '../domain/certificates/renewal.ts';
-import { configSettings } from '../domain/rabbitmq/settings/config.ts';
-import { BROKER_CONFIG } from '../domain/shared-settings/parts.ts';
+import { BROKER_CONFIG } from '../domain/role-parts.ts';
+import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { TLS } from './paths.ts';
 
 /** Rejects a certificate for the brokers that lacks a needed intermediate certificate. A broker completes its chain from ca.pem. */

@@ -2,7 +2,7 @@ import type { GateContext, HostView } from '../../lib/index.ts';
 import { askSections, type Section } from '../domain/haproxy/facts/sections.ts';
 import { serverName } from '../domain/haproxy/names.ts';
 import { serviceLink } from '../domain/haproxy/services.ts';
-import { pluginListeners, portOf } from '../domain/rabbitmq/settings/listeners.ts';
+import { pluginListeners, portOf } from '../domain/settings/rabbitmq/listeners.ts';
 
 /** Why the proxies would lose a plugin of these brokers with their restarts. They change only after the brokers. */
 export async function servicesCutOff(

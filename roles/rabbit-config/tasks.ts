@@ -4,8 +4,8 @@ import { withoutPasswords } from '../domain/passwords.ts';
 import {
   certificatesReloaded,
   keepingCertificates,
-} from '../domain/rabbitmq/rolling/previous-certificates.ts';
-import type { Vars } from '../domain/rabbitmq/settings/config.ts';
+} from '../domain/rabbitmq/rollback/previous-certificates.ts';
+import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { accepted } from './accepted.ts';
 import { conf, HAS_SECRETS } from './conf.ts';
 import { envTasks, interNodeOptions } from './inter-node.ts';

@@ -1,8 +1,8 @@
 import { type RoleHost, type Secret, type ValidateContext, validateAll } from '../../lib/index.ts';
-import { refuseMixedFailover } from '../domain/failover.ts';
 import { rabbitValue } from '../domain/formats.ts';
 import { isSecretName } from '../domain/passwords.ts';
-import type { Vars } from '../domain/rabbitmq/settings/config.ts';
+import { refuseMixedFailover } from '../domain/settings/failover.ts';
+import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { advancedConfig } from './advanced.ts';
 import { validateCertificates } from './certificates.ts';
 import { settings } from './conf.ts';

@@ -8,7 +8,7 @@ import {
   type Task,
 } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
-import { madeEntity } from '../domain/made/in-cluster.ts';
+import { madeEntity } from '../domain/ownership/in-cluster.ts';
 import {
   type ClusterBody,
   clusterOf,
@@ -22,9 +22,9 @@ import { askOccupied, replication } from '../domain/rabbitmq/entities/replicatio
 import { takenByJoin } from '../domain/rabbitmq/entities/taken-by-join.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
 import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
-import { entitiesSettings, type Vars } from '../domain/rabbitmq/settings/entities.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
 import { recordedPlugins } from '../domain/rabbitmq/tasks/plugins.ts';
+import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { lintUsers } from './lint.ts';
 import { lintQueues } from './lint-queues.ts';

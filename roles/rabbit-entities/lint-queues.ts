@@ -1,7 +1,7 @@
 import type { Finding, LintUse } from '../../lib/index.ts';
 import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
 import { MIRRORED, unconfirmedDeadLetters } from '../domain/rabbitmq/rules/promise.ts';
-import type { Vars } from '../domain/rabbitmq/settings/entities.ts';
+import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 
 type Queue = Vars['rabbit_entities_queues'][number];
 

@@ -1,6 +1,6 @@
 import type { Finding, LintUse } from '../../lib/index.ts';
 import { isGuessable } from '../domain/passwords.ts';
-import type { Vars } from '../domain/rabbitmq/settings/entities.ts';
+import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 
 /** Finds passwords that are easy to guess. It names no user, because the name may be the password. */
 export function lintUsers(uses: readonly LintUse<Vars>[]): readonly Finding[] {

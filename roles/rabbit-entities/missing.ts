@@ -1,4 +1,4 @@
-import type { Vars } from '../domain/rabbitmq/settings/entities.ts';
+import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 
 interface Named {
   readonly name: string;

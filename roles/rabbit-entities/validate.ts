@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { RoleHost, ValidateContext } from '../../lib/index.ts';
 import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
-import type { Vars } from '../domain/rabbitmq/settings/entities.ts';
+import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { listedEntities } from './wanted.ts';
 
 /** Checks the variables for contradictions, before any host is contacted. @throws Error */

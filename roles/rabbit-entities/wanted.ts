@@ -12,8 +12,8 @@ import {
 import { permission } from '../domain/rabbitmq/entities/permission.ts';
 import type { IsTaken } from '../domain/rabbitmq/entities/taken-by-join.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
-import type { Vars } from '../domain/rabbitmq/settings/entities.ts';
-import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
+import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { featureFlags } from './feature-flags.ts';
 import { entitiesOfFile } from './files.ts';
 

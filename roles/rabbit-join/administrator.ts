@@ -5,7 +5,7 @@ import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { chooseFounder } from '../domain/rabbitmq/rules/founding-node.ts';
 import { hasPassword, isSetByUs } from '../domain/rabbitmq/rules/password.ts';
 import { judgeStandalone } from '../domain/rabbitmq/rules/standalone.ts';
-import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 
 /** The name and the publicly known password of the user that every new broker has. */
 const GUEST = 'guest';

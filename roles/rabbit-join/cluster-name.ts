@@ -1,5 +1,5 @@
 import { defineTask, type HostView, type Task } from '../../lib/index.ts';
-import { madeInCluster } from '../domain/made/in-cluster.ts';
+import { madeInCluster } from '../domain/ownership/in-cluster.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { liveOf } from '../domain/rabbitmq/tasks/running.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';

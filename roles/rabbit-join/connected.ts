@@ -1,11 +1,11 @@
 import type { Gate } from '../../lib/index.ts';
-import { managesFirewall } from '../domain/protection/step.ts';
+import { managesFirewall } from '../domain/firewall/step.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { askPeers } from '../domain/rabbitmq/facts/peers.ts';
 import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { nameKindFaults, peerFaults, peersOf } from '../domain/rabbitmq/rules/peers.ts';
-import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 
 /**
  * A node that joins and the members find each other's host names and reach each other's ports. Costs nothing if no node joins: then

@@ -1,5 +1,5 @@
 import type { Task } from '../../lib/index.ts';
-import type { Vars } from '../domain/rabbitmq/settings/join.ts';
+import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 import { brokerUser } from './user.ts';
 
 /** The maximum number of connections in the warning. */

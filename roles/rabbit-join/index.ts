@@ -1,13 +1,13 @@
 import { defineRole, step } from '../../lib/index.ts';
-import { brokerNeeds } from '../domain/protection/broker.ts';
-import { openFirewalls } from '../domain/protection/gate.ts';
-import { managesFirewall } from '../domain/protection/step.ts';
+import { brokerNeeds } from '../domain/firewall/broker.ts';
+import { openFirewalls } from '../domain/firewall/gate.ts';
+import { managesFirewall } from '../domain/firewall/step.ts';
 import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { canInstall, isOffered } from '../domain/rabbitmq/install/gate.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
-import { restartSteps } from '../domain/rabbitmq/rolling/restart-steps.ts';
-import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
+import { restartSteps } from '../domain/rolling/brokers/restart-steps.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
 import { sameAdministrator } from './administrator.ts';

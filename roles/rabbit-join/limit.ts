@@ -1,10 +1,10 @@
 import { dirname } from 'node:path';
 import { directory, line, type RoleHost, type StepContext, type Task } from '../../lib/index.ts';
-import { askMade, madeOnHost } from '../domain/made/on-host.ts';
-import { removesLeftovers } from '../domain/made/recording.ts';
-import { keepingPrevious } from '../domain/rabbitmq/rolling/previous-settings.ts';
-import type { Vars } from '../domain/rabbitmq/settings/join.ts';
+import { askMade, madeOnHost } from '../domain/ownership/on-host.ts';
+import { removesLeftovers } from '../domain/ownership/recording.ts';
+import { keepingPrevious } from '../domain/rabbitmq/rollback/previous-settings.ts';
 import { LIMIT_LINE, LIMITS, limitAbsent } from '../domain/rabbitmq/tasks/limit-absent.ts';
+import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 
 type Query = Pick<StepContext<Vars>, 'query'>;
 

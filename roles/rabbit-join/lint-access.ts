@@ -1,7 +1,7 @@
 import type { Finding, LintUse, RoleHost } from '../../lib/index.ts';
 import { isGuessable } from '../domain/passwords.ts';
-import type { Vars } from '../domain/rabbitmq/settings/join.ts';
-import { lineOf } from '../domain/rabbitmq/settings/partition-handling.ts';
+import type { Vars } from '../domain/settings/rabbitmq/join.ts';
+import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';
 
 /** Checks what protects a broker: the administrator's password, and the ports that clients don't need. */
 export function lintAccess(use: LintUse<Vars>, host: RoleHost<Vars>): readonly Finding[] {

@@ -1,7 +1,7 @@
 import type { Finding, LintUse, RoleHost } from '../../lib/index.ts';
 import { endOfLife, type Lifetimes } from '../domain/end-of-life.ts';
 import { wantedBroker } from '../domain/rabbitmq/install/source.ts';
-import type { Vars } from '../domain/rabbitmq/settings/join.ts';
+import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 
 /**
  * The ends of community support, from https://www.rabbitmq.com/release-information. The newest series is left out, because there is

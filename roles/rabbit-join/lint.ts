@@ -1,7 +1,7 @@
 import type { Finding, LintContext, LintUse, RoleHost } from '../../lib/index.ts';
-import { clientTargets } from '../domain/rabbitmq/settings/client-targets.ts';
-import type { Vars } from '../domain/rabbitmq/settings/join.ts';
-import { partitionHandlingOf } from '../domain/rabbitmq/settings/partition-handling.ts';
+import { clientTargets } from '../domain/settings/rabbitmq/client-targets.ts';
+import type { Vars } from '../domain/settings/rabbitmq/join.ts';
+import { partitionHandlingOf } from '../domain/settings/rabbitmq/partition-handling.ts';
 import { lintAccess } from './lint-access.ts';
 import { lintVersion } from './lint-version.ts';
 

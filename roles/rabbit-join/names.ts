@@ -1,8 +1,8 @@
 import { check, line, type Step, sh, type Task } from '../../lib/index.ts';
-import { madeOnHost } from '../domain/made/on-host.ts';
+import { madeOnHost } from '../domain/ownership/on-host.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
-import type { Vars } from '../domain/rabbitmq/settings/join.ts';
+import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 import { askHostsFile, cloudInitWarnings } from './hosts-file.ts';
 
 /** Each broker must find the others by the host names in their node names. */

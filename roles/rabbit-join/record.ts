@@ -3,7 +3,7 @@ import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { hasPassword, isSetByUs } from '../domain/rabbitmq/rules/password.ts';
 import { recordPassword } from '../domain/rabbitmq/scripts/password-record.ts';
-import type { Vars } from '../domain/rabbitmq/settings/join.ts';
+import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 
 interface RecordWant {
   readonly name: string;

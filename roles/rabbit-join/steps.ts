@@ -1,8 +1,8 @@
 import { type Step, type StepBody, service } from '../../lib/index.ts';
+import { brokerNeeds } from '../domain/firewall/broker.ts';
+import { protectionTasks } from '../domain/firewall/step.ts';
 import { servicePlugins } from '../domain/haproxy/services.ts';
-import { madeInCluster } from '../domain/made/in-cluster.ts';
-import { brokerNeeds } from '../domain/protection/broker.ts';
-import { protectionTasks } from '../domain/protection/step.ts';
+import { madeInCluster } from '../domain/ownership/in-cluster.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { clusterStep, firstHostOr } from '../domain/rabbitmq/cluster-step.ts';
 import { foreignText } from '../domain/rabbitmq/facts/foreign.ts';
@@ -16,12 +16,12 @@ import {
   foundingHost,
   preferredHosts,
 } from '../domain/rabbitmq/rules/founding-node.ts';
-import { unknownSeriesWarnings } from '../domain/rabbitmq/rules/versions.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
-import type { Vars } from '../domain/rabbitmq/settings/join.ts';
 import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
 import { recordedPlugins } from '../domain/rabbitmq/tasks/plugins.ts';
+import type { Vars } from '../domain/settings/rabbitmq/join.ts';
+import { unknownSeriesWarnings } from '../domain/versions.ts';
 import { administratorOf, guestConnections } from './administrator.ts';
 import { application } from './application.ts';
 import { recordedName } from './cluster-name.ts';

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { type HostView, type RoleHost, validateAll } from '../../lib/index.ts';
 import { validateInstallation } from '../domain/rabbitmq/install/tasks.ts';
-import type { Vars } from '../domain/rabbitmq/settings/join.ts';
+import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 
 type Hosts = readonly RoleHost<Vars>[];
 

@@ -1,7 +1,6 @@
 import type { Layout, Task } from '../../lib/index.ts';
-import { entriesIn, forgottenInCluster } from '../domain/made/in-cluster.ts';
-import { entryOf } from '../domain/made/recording.ts';
-import type { Vars } from '../domain/made/settings.ts';
+import { entriesIn, forgottenInCluster } from '../domain/ownership/in-cluster.ts';
+import { entryOf } from '../domain/ownership/recording.ts';
 import { type Cluster, clusterOf, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
 import { batched } from '../domain/rabbitmq/entities/combined.ts';
 import { askEntities, type Entity, entityTask } from '../domain/rabbitmq/entities/entity.ts';
@@ -9,8 +8,9 @@ import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/
 import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
 import { MADE_PARAMETER, type Thing } from '../domain/rabbitmq/entities/thing.ts';
 import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
-import { configSettings } from '../domain/rabbitmq/settings/config.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
+import type { Vars } from '../domain/settings/leftovers.ts';
+import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { deletedBefore } from './deleted.ts';
 import { listedBy } from './listed.ts';
 import { type Context, isWhole, narrowed } from './scope.ts';

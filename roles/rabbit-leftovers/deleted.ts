@@ -2,7 +2,7 @@ import type { HostView } from '../../lib/index.ts';
 import { absentKinds } from '../domain/rabbitmq/entities/kinds.ts';
 import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
 import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
-import { entitiesSettings, type Vars } from '../domain/rabbitmq/settings/entities.ts';
+import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import type { Context } from './scope.ts';
 

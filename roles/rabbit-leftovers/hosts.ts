@@ -8,11 +8,11 @@ import {
   sh,
   type Task,
 } from '../../lib/index.ts';
-import { askMade, forgottenOnHost, type HostThing } from '../domain/made/on-host.ts';
-import type { Vars } from '../domain/made/settings.ts';
-import { pluginsFor } from '../domain/rabbitmq/settings/wanted-plugins.ts';
+import { askMade, forgottenOnHost, type HostThing } from '../domain/ownership/on-host.ts';
 import { LIMITS, limitAbsent } from '../domain/rabbitmq/tasks/limit-absent.ts';
 import { needsRestart, timesOf } from '../domain/rabbitmq/tasks/restarted.ts';
+import { pluginsFor } from '../domain/routes/wanted-plugins.ts';
+import type { Vars } from '../domain/settings/leftovers.ts';
 import { withoutEntry } from './hosts-entry.ts';
 import { CONF, isTlsFile, TLS, unlistedOn } from './listed-on-host.ts';
 import { pluginsInUse, withoutPlugins } from './plugins.ts';

@@ -1,7 +1,7 @@
 import { defineRole, type Gate, type StepBody, step } from '../../lib/index.ts';
-import { askMade, HOST_RECORD } from '../domain/made/on-host.ts';
-import { removesLeftovers } from '../domain/made/recording.ts';
-import { leftoversSettings, type Vars } from '../domain/made/settings.ts';
+import { askMade, HOST_RECORD } from '../domain/ownership/on-host.ts';
+import { removesLeftovers } from '../domain/ownership/recording.ts';
+import { leftoversSettings, type Vars } from '../domain/settings/leftovers.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { inCluster } from './cluster.ts';
 import { onHosts } from './hosts.ts';

@@ -1,6 +1,6 @@
 import { defineTask, type HostView, lines } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
-import { noteOnHost } from '../domain/made/on-host.ts';
+import { noteOnHost } from '../domain/ownership/on-host.ts';
 import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { askPlugins, disablePlugins, type Plugins } from '../domain/rabbitmq/tasks/plugins.ts';

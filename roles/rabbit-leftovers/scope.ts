@@ -1,6 +1,6 @@
 import type { HostView, StepContext } from '../../lib/index.ts';
-import type { Vars } from '../domain/made/settings.ts';
-import { BROKER_CONFIG, HAPROXY, isLeftOut, JOIN, KEEPALIVED } from '../domain/shared-settings/parts.ts';
+import { BROKER_CONFIG, HAPROXY, isLeftOut, JOIN, KEEPALIVED } from '../domain/role-parts.ts';
+import type { Vars } from '../domain/settings/leftovers.ts';
 
 export type Context = StepContext<Vars>;
 

@@ -6,7 +6,7 @@ import { askOccupied } from '../domain/rabbitmq/entities/replication.ts';
 import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import type { Entities, Named } from '../domain/rabbitmq/facts/entities.ts';
-import { copyName, policySettings } from '../domain/rabbitmq/settings/policy.ts';
+import { copyName, policySettings } from '../domain/settings/rabbitmq/policy.ts';
 import { bindingsToQueues, bindingsWarning } from './bindings.ts';
 import { usedRoutes } from './routes.ts';
 import type { Context } from './scope.ts';

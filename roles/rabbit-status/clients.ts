@@ -1,6 +1,6 @@
 import type { StepContext } from '../../lib/index.ts';
 import { dateFlaw } from '../domain/certificates/dates.ts';
-import { type Clients, findingsOf, type Scope, tryClients } from '../domain/clients/try-clients.ts';
+import { type Clients, findingsOf, type Scope, tryClients } from '../domain/client-test/try-clients.ts';
 import type { Paths } from './paths.ts';
 import type { Seen } from './seen.ts';
 

@@ -1,5 +1,5 @@
 import { check, defineRole, type HostView, sh, step, type Task } from '../../lib/index.ts';
-import { connectionInfo } from '../domain/clients/connection-info.ts';
+import { connectionInfo } from '../domain/client-test/connection-info.ts';
 import { askStatsPages, statsPageUrl } from '../domain/haproxy/facts/stats.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { underwayOn } from '../domain/migration/progress/unfinished.ts';

@@ -1,5 +1,5 @@
-import type { ConnectionInfo } from '../domain/clients/connection-info.ts';
-import type { Clients } from '../domain/clients/try-clients.ts';
+import type { ConnectionInfo } from '../domain/client-test/connection-info.ts';
+import type { Clients } from '../domain/client-test/try-clients.ts';
 import type { ProxyHost } from '../domain/haproxy/facts/stats.ts';
 import type { Underway } from '../domain/migration/progress/unfinished.ts';
 import type { DeadLetters } from '../domain/rabbitmq/dead-letters/topology.ts';

@@ -1,5 +1,5 @@
-import type { ConnectionInfo } from '../domain/clients/connection-info.ts';
-import type { Verdict } from '../domain/clients/judge.ts';
+import type { ConnectionInfo } from '../domain/client-test/connection-info.ts';
+import type { Verdict } from '../domain/client-test/judge.ts';
 import { few } from '../domain/few.ts';
 import { serverName } from '../domain/haproxy/names.ts';
 import { describeUnderway } from '../domain/migration/progress/unfinished.ts';
@@ -14,8 +14,8 @@ import { checklistNotes } from '../domain/rabbitmq/rules/checklist.ts';
 import { divergence } from '../domain/rabbitmq/rules/divergence.ts';
 import { isTooSmall, targetSize } from '../domain/rabbitmq/rules/queue-members.ts';
 import { clusterProblems, isUnreplicated } from '../domain/rabbitmq/rules/safety.ts';
-import { unknownSeriesWarnings } from '../domain/rabbitmq/rules/versions.ts';
 import { WEAK_COOKIE_NOTE } from '../domain/rabbitmq/rules/weak-cookie.ts';
+import { unknownSeriesWarnings } from '../domain/versions.ts';
 import { refusals } from './admission.ts';
 import { alarmsOf } from './alarms.ts';
 import { clientFindings } from './clients.ts';

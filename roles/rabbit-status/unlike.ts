@@ -1,6 +1,6 @@
 import type { StepContext } from '../../lib/index.ts';
 import type { Checklist } from '../domain/rabbitmq/facts/checklist.ts';
-import { pluginsFor } from '../domain/rabbitmq/settings/wanted-plugins.ts';
+import { pluginsFor } from '../domain/routes/wanted-plugins.ts';
 
 type Checklists = ReadonlyMap<string, Checklist | undefined>;
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { secret } from '../../lib/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
-import type { HaproxyVars } from '../../roles/domain/haproxy/settings.ts';
+import type { HaproxyVars } from '../../roles/domain/settings/haproxy.ts';
 import { haproxyConfig } from '../../roles/haproxy-build/config.ts';
 import { describeClients, describeClientsWithTls } from '../e2e/support/clients.ts';
 import {

@@ -78,25 +78,25 @@ export const GROUPS = {
     ],
   },
   proxies: {
-    code: ['roles/domain/rabbitmq/rolling/last-server.ts', 'roles/haproxy-build/reload.ts'],
+    code: ['roles/domain/rolling/brokers/last-server.ts', 'roles/haproxy-build/reload.ts'],
     specs: [
-      'roles/domain/rabbitmq/rolling/last-server',
-      'roles/domain/rabbitmq/rolling/switching',
+      'roles/domain/rolling/brokers/last-server',
+      'roles/domain/rolling/brokers/switching',
       'roles/haproxy-build/handlers',
     ],
   },
   rolling: {
     code: [
       'roles/domain/rolling/sequence.ts',
-      'roles/domain/rolling/proxy-rollout.ts',
-      'roles/domain/rabbitmq/rolling/turn.ts#brokerPhases,restartComponents,vipsHandedOver,resumeTasks,clientTests,safeToRestart',
+      'roles/domain/rolling/proxies/rollout.ts',
+      'roles/domain/rolling/brokers/turn.ts#brokerPhases,restartComponents,vipsHandedOver,resumeTasks,clientTests,safeToRestart',
       'roles/operations/support/rolling-step.ts',
     ],
     specs: [
       'roles/domain/rolling/sequence',
-      'roles/domain/rabbitmq/rolling/turn',
+      'roles/domain/rolling/brokers/turn',
       'roles/operations/support/rolling-step',
-      'roles/domain/rolling/proxy-rollout',
+      'roles/domain/rolling/proxies/rollout',
     ],
   },
   'shared-settings': {

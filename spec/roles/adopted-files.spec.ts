@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Task } from '../../lib/index.ts';
-import { configSettings, type Vars } from '../../roles/domain/rabbitmq/settings/config.ts';
+import { configSettings, type Vars } from '../../roles/domain/settings/rabbitmq/config.ts';
 import * as haproxyTasks from '../../roles/haproxy-build/tasks.ts';
 import * as keepalivedTasks from '../../roles/keepalived-build/tasks.ts';
 import { configTasks } from '../../roles/rabbit-config/tasks.ts';

@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { defineFact, type Fact, type Gate, type HostView, sh } from '../../../lib/index.ts';
-import { mayRun, type Part } from '../shared-settings/parts.ts';
+import { mayRun, type Part } from '../role-parts.ts';
 import { hasSigned, isSelfSigned, pathOf } from './chain.ts';
 import { type Pem, readableCertificates } from './pem.ts';
 

@@ -1,6 +1,6 @@
 import type { HostView } from '../../../lib/index.ts';
+import { type HaproxyVars, haproxySettings } from '../settings/haproxy.ts';
 import { SERVICES, type Service } from './names.ts';
-import { type HaproxyVars, haproxySettings } from './settings.ts';
 
 type PortVariable = `haproxy_${Service}_${'' | 'tls_'}port` | 'haproxy_front_port' | 'haproxy_tls_port';
 

@@ -1,5 +1,5 @@
 import { currentOf } from '../build/recipe.ts';
-import type { HaproxyVars } from './settings.ts';
+import type { HaproxyVars } from '../settings/haproxy.ts';
 
 export const CONFIG_DIR = '/etc/haproxy';
 export const CONFIG = `${CONFIG_DIR}/haproxy.cfg`;

@@ -1,5 +1,5 @@
 import { type Pem, readPem } from '../certificates/pem.ts';
-import type { HaproxyVars } from './settings.ts';
+import type { HaproxyVars } from '../settings/haproxy.ts';
 
 /** Certificate, chain and key of a proxy; undefined if no variable has them. @throws PlayError `input` */
 export function proxyPem(

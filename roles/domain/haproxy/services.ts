@@ -1,9 +1,9 @@
 import type { HostView } from '../../../lib/index.ts';
-import { configSettings } from '../rabbitmq/settings/config.ts';
-import { isLocal, pluginListeners, portOf } from '../rabbitmq/settings/listeners.ts';
+import { haproxySettings } from '../settings/haproxy.ts';
+import { configSettings } from '../settings/rabbitmq/config.ts';
+import { isLocal, pluginListeners, portOf } from '../settings/rabbitmq/listeners.ts';
 import { frontsOf, servicesOf } from './fronts.ts';
 import type { Service } from './names.ts';
-import { haproxySettings } from './settings.ts';
 
 interface Groups {
   group(name: string): readonly HostView[];

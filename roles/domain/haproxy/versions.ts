@@ -6,9 +6,9 @@ import {
   type StepContext,
   sh,
 } from '../../../lib/index.ts';
-import { compareVersions, plainVersion } from '../rabbitmq/rules/versions.ts';
+import type { HaproxyVars } from '../settings/haproxy.ts';
+import { compareVersions, plainVersion } from '../versions.ts';
 import { program } from './paths.ts';
-import type { HaproxyVars } from './settings.ts';
 
 /** The first version with each, according to its manual and its Makefile. */
 const SINCE = {

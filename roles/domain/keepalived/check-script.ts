@@ -1,8 +1,8 @@
 import { file, type RoleHost, type Task } from '../../../lib/index.ts';
 import { HEALTH_URI, WITHOUT_BROKER } from '../haproxy/paths.ts';
-import { haproxySettings } from '../haproxy/settings.ts';
 import { keepForeign } from '../own-files.ts';
-import type { KeepalivedVars } from './settings.ts';
+import { haproxySettings } from '../settings/haproxy.ts';
+import type { KeepalivedVars } from '../settings/keepalived.ts';
 
 /** The script with which Keepalived checks HAProxy. */
 export const CHECK = '/etc/keepalived/check_haproxy';

@@ -1,5 +1,5 @@
 import type { HostView } from '../../../lib/index.ts';
-import { type KeepalivedVars, keepalivedSettings } from './settings.ts';
+import { type KeepalivedVars, keepalivedSettings } from '../settings/keepalived.ts';
 
 /** The settings of a group of addresses that move together. */
 export interface InstanceSettings {

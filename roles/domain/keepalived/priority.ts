@@ -1,5 +1,5 @@
 import type { HostView } from '../../../lib/index.ts';
-import { keepalivedSettings } from './settings.ts';
+import { keepalivedSettings } from '../settings/keepalived.ts';
 
 /** The highest priority of a backup; 255 is for a host that has the address permanently. */
 const HIGHEST = 254;

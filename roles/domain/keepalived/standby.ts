@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineFact, type HostView, type StepContext, sh } from '../../../lib/index.ts';
 import { fieldsOf } from '../fields.ts';
-import { isDrained } from '../rabbitmq/rolling/drained.ts';
+import { isDrained } from '../markers/drained.ts';
+import { managesKeepalived } from '../settings/keepalived.ts';
 import { virtualAddresses } from './instances.ts';
-import { managesKeepalived } from './settings.ts';
 
 /** What a host shows about its Keepalived. */
 interface Keepalived {

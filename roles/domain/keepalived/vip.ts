@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineFact, type HostView, PlayError, type StepContext, sh } from '../../../lib/index.ts';
+import { keepalivedSettings } from '../settings/keepalived.ts';
 import { type Address, parseAddresses } from './addresses.ts';
-import { keepalivedSettings } from './settings.ts';
 
 /** How long to wait until each virtual address is on one host. Seconds. */
 const TIMEOUT = 20;

@@ -1,4 +1,4 @@
-import { compareVersions } from './rules/versions.ts';
+import { compareVersions } from '../versions.ts';
 
 /** A range of RabbitMQ versions. Includes `since`, excludes `until`; without one it is open on that side. */
 interface Span {

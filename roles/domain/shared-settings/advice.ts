@@ -1,6 +1,6 @@
 import { type HostView, sh } from '../../../lib/index.ts';
+import { statusOf } from '../role-parts.ts';
 import type { Comparison, Conflict, Selection } from './compare.ts';
-import { statusOf } from './parts.ts';
 
 const SITE = 'ts-play site.ts';
 

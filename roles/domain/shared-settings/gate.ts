@@ -1,8 +1,8 @@
 import { defineHandoff, type Gate, type HostView } from '../../../lib/index.ts';
 import { few } from '../few.ts';
+import { statusOf } from '../role-parts.ts';
 import { workingCommand } from './advice.ts';
 import { Comparison, type Conflict, type Selection } from './compare.ts';
-import { statusOf } from './parts.ts';
 import { siteOf, unique } from './relations.ts';
 import { SHARED_SETTINGS } from './table.ts';
 

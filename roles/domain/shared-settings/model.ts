@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Fact, GateContext, HostView } from '../../../lib/index.ts';
-import type { Part } from './parts.ts';
+import type { Part } from '../role-parts.ts';
 
 export type Context = Pick<GateContext, 'query' | 'group'>;
 

@@ -1,10 +1,19 @@
 import type { HostView } from '../../../lib/index.ts';
-import { haproxySettings, managesHaproxy } from '../haproxy/settings.ts';
 import { virtualAddresses } from '../keepalived/instances.ts';
 import { askBroker, knownMembers } from '../rabbitmq/facts/snapshot.ts';
-import { configSettings } from '../rabbitmq/settings/config.ts';
+import {
+  BROKER_CONFIG,
+  COOKIE,
+  ENTITIES,
+  HAPROXY,
+  JOIN,
+  KEEPALIVED,
+  type Part,
+  statusOf,
+} from '../role-parts.ts';
+import { haproxySettings, managesHaproxy } from '../settings/haproxy.ts';
+import { configSettings } from '../settings/rabbitmq/config.ts';
 import { type Context, factOf, type Pair, type Relation, type Site } from './model.ts';
-import { BROKER_CONFIG, COOKIE, ENTITIES, HAPROXY, JOIN, KEEPALIVED, type Part, statusOf } from './parts.ts';
 import { deployedKeepalived } from './sides/keepalived.ts';
 
 /** The brokers and proxies of the playbook, and the other hosts of their groups. */

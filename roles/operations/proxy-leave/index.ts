@@ -13,9 +13,9 @@ import {
 } from '../../../lib/index.ts';
 import { answersFact } from '../../domain/haproxy/facts/answers.ts';
 import { hasWorkingServer } from '../../domain/haproxy/facts/servers.ts';
-import { haproxySettings, managesHaproxy } from '../../domain/haproxy/settings.ts';
 import { virtualAddresses } from '../../domain/keepalived/instances.ts';
 import { awaitVips } from '../../domain/keepalived/vip.ts';
+import { haproxySettings, managesHaproxy } from '../../domain/settings/haproxy.ts';
 import { forgetDrain } from '../support/drain-forgotten.ts';
 import { refuseInPlay } from '../support/leaving.ts';
 import { params } from './params.ts';

@@ -1,5 +1,4 @@
 import type { HostView, Task } from '../../../lib/index.ts';
-import { MIGRATED_PARAMETER, migratedValue } from '../../domain/migration/progress/migrated.ts';
 import type { Judgement } from '../../domain/migration/report/model.ts';
 import type { Survey, SurveyedQueue } from '../../domain/migration/report/survey.ts';
 import type { Term } from '../../domain/migration/terms/terms.ts';
@@ -11,8 +10,9 @@ import { takenByJoin } from '../../domain/rabbitmq/entities/taken-by-join.ts';
 import { user } from '../../domain/rabbitmq/entities/user.ts';
 import { vhost } from '../../domain/rabbitmq/entities/vhost.ts';
 import type { Entities, Parameter } from '../../domain/rabbitmq/facts/entities.ts';
+import { MIGRATED_PARAMETER, migratedValue } from '../../domain/rabbitmq/facts/migrated.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
-import { joinSettings } from '../../domain/rabbitmq/settings/join.ts';
+import { joinSettings } from '../../domain/settings/rabbitmq/join.ts';
 
 /** The login of the shovels. It exists only during a migration. */
 export const MOVER = 'ts-play-mover';

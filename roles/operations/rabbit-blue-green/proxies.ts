@@ -4,7 +4,6 @@ import { askGreetings, type Endpoint, missingGreeting } from '../../domain/hapro
 import { frontsOf, servicesOf } from '../../domain/haproxy/fronts.ts';
 import { serverName } from '../../domain/haproxy/names.ts';
 import { serviceLink } from '../../domain/haproxy/services.ts';
-import { haproxySettings } from '../../domain/haproxy/settings.ts';
 import { askFunction } from '../../domain/haproxy/socket.ts';
 import {
   type Admission,
@@ -12,6 +11,7 @@ import {
   clientsHeld,
   runningBackends,
 } from '../../domain/haproxy/tasks/held.ts';
+import { haproxySettings } from '../../domain/settings/haproxy.ts';
 import { NEW, PROXIES } from './inventory.ts';
 import { CONTINUE_OR_BACK, type Reading } from './stage.ts';
 

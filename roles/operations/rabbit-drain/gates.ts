@@ -4,8 +4,8 @@ import { keepsDeadLetters } from '../../domain/rabbitmq/dead-letters/gate.ts';
 import { brokerWord } from '../../domain/rabbitmq/erlang/writer.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
-import { notTheLastServer } from '../../domain/rabbitmq/rolling/last-server.ts';
 import { risksOfDrain } from '../../domain/rabbitmq/rules/safety.ts';
+import { notTheLastServer } from '../../domain/rolling/brokers/last-server.ts';
 import { proxyGates } from '../support/proxy-gates.ts';
 import { isOnlyProxy } from '../support/rolling-step.ts';
 

@@ -11,29 +11,29 @@ import {
   withResult,
 } from '../../../lib/index.ts';
 import { brokerOf } from '../../domain/haproxy/facts/servers.ts';
-import { managesHaproxy } from '../../domain/haproxy/settings.ts';
 import { virtualAddresses } from '../../domain/keepalived/instances.ts';
 import { keepalivedFaults } from '../../domain/keepalived/standby.ts';
 import { awaitVips, failoverSeconds } from '../../domain/keepalived/vip.ts';
+import { drainStates, lasting } from '../../domain/markers/drained.ts';
+import { putBack, takeOut } from '../../domain/markers/out-of-service.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
-import { keepalived, putBackAll, putBackParts, serverOn } from '../../domain/rabbitmq/rolling/components.ts';
+import { askUnfinished } from '../../domain/rabbitmq/rollback/previous-settings.ts';
+import { keepalived, putBackAll, putBackParts, serverOn } from '../../domain/rolling/brokers/components.ts';
 import {
   drainedBroker,
   drainedKeepalived,
   drainRecord,
-} from '../../domain/rabbitmq/rolling/drain-components.ts';
-import { drainStates, lasting } from '../../domain/rabbitmq/rolling/drained.ts';
-import { putBack, takeOut } from '../../domain/rabbitmq/rolling/out-of-service.ts';
-import { askUnfinished } from '../../domain/rabbitmq/rolling/previous-settings.ts';
-import { controlled, proxyStates } from '../../domain/rabbitmq/rolling/proxies.ts';
-import { type Survey, surveyOf, withCurrentLinks } from '../../domain/rabbitmq/rolling/survey.ts';
-import { brokerPhases, proxyPhases } from '../../domain/rabbitmq/rolling/turn.ts';
+} from '../../domain/rolling/brokers/drain-components.ts';
+import { controlled, proxyStates } from '../../domain/rolling/brokers/proxies.ts';
+import { type Survey, surveyOf, withCurrentLinks } from '../../domain/rolling/brokers/survey.ts';
+import { brokerPhases, proxyPhases } from '../../domain/rolling/brokers/turn.ts';
 import {
   failAfterRollback,
   leaveService,
   type Phases,
   returnToService,
 } from '../../domain/rolling/sequence.ts';
+import { managesHaproxy } from '../../domain/settings/haproxy.ts';
 import { isOnlyProxy, surveyForOperation } from '../support/rolling-step.ts';
 
 type Context = StepContext<NoVars>;

@@ -7,7 +7,6 @@ import {
   type Task,
   until,
 } from '../../../lib/index.ts';
-import { warnAboutOthers } from '../../domain/haproxy/settings.ts';
 import { growthScript, parseGrowth, synchronised } from '../../domain/rabbitmq/facts/growth.ts';
 import type { Health } from '../../domain/rabbitmq/facts/health.ts';
 import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
@@ -15,6 +14,7 @@ import { getsFirstLeader } from '../../domain/rabbitmq/leaders/balance.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { afterJoining } from '../../domain/rabbitmq/rules/queue-members.ts';
 import { type MembersWant, membersComplete } from '../../domain/rabbitmq/tasks/members-complete.ts';
+import { warnAboutOthers } from '../../domain/settings/haproxy.ts';
 import { params } from './params.ts';
 
 export { inventoryPlay } from '../../../lib/index.ts';

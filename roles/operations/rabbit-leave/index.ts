@@ -9,13 +9,11 @@ import {
   type Task,
 } from '../../../lib/index.ts';
 import { brokerNamed } from '../../domain/haproxy/facts/servers.ts';
-import { warnAboutOthers } from '../../domain/haproxy/settings.ts';
 import { serverDrained } from '../../domain/haproxy/tasks/server-drained.ts';
 import { deadLettersHandedOver } from '../../domain/rabbitmq/dead-letters/handover.ts';
 import type { Health } from '../../domain/rabbitmq/facts/health.ts';
 import { isRunning } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
-import { notTheLastServer } from '../../domain/rabbitmq/rolling/last-server.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { hasMaintenance } from '../../domain/rabbitmq/scripts/maintenance.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
@@ -24,7 +22,9 @@ import { forgotten } from '../../domain/rabbitmq/tasks/forgotten.ts';
 import { maintenance } from '../../domain/rabbitmq/tasks/maintenance.ts';
 import { membersReady } from '../../domain/rabbitmq/tasks/members-complete.ts';
 import { withoutMembers } from '../../domain/rabbitmq/tasks/without-members.ts';
+import { notTheLastServer } from '../../domain/rolling/brokers/last-server.ts';
 import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
+import { warnAboutOthers } from '../../domain/settings/haproxy.ts';
 import { forgetDrain } from '../support/drain-forgotten.ts';
 import { refuseInPlay } from '../support/leaving.ts';
 import { leavesDeadLetters, readLeavingNode } from './gates.ts';

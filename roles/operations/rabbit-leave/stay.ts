@@ -1,12 +1,12 @@
 import { check, type NoVars, type StepContext, sh, type Task } from '../../../lib/index.ts';
 import { brokerNamed } from '../../domain/haproxy/facts/servers.ts';
 import { serverReady } from '../../domain/haproxy/tasks/server-drained.ts';
+import { drainStates } from '../../domain/markers/drained.ts';
 import { isRunning } from '../../domain/rabbitmq/facts/snapshot.ts';
-import { drainStates } from '../../domain/rabbitmq/rolling/drained.ts';
-import { proxyStates } from '../../domain/rabbitmq/rolling/proxies.ts';
 import type { Reasons } from '../../domain/rabbitmq/rules/safety.ts';
 import { hasMaintenance } from '../../domain/rabbitmq/scripts/maintenance.ts';
 import { maintenanceEnded } from '../../domain/rabbitmq/tasks/maintenance.ts';
+import { proxyStates } from '../../domain/rolling/brokers/proxies.ts';
 import type { LeavingNode } from './leaver.ts';
 
 /** Puts the node back into service unless drain.ts has drained it, then fails with the reasons why it can't leave. */

@@ -2,7 +2,7 @@ import type { Gate } from '../../../lib/index.ts';
 import { progressOf } from '../../domain/migration/progress/progress.ts';
 import { describeUnderway } from '../../domain/migration/progress/unfinished.ts';
 import { brokersOf } from '../../domain/rabbitmq/brokers.ts';
-import { compareVersions } from '../../domain/rabbitmq/rules/versions.ts';
+import { compareVersions } from '../../domain/versions.ts';
 
 /** The first version with policies for one type of queues, and with a default queue type that can change. */
 const SINCE = '3.12';

@@ -1,5 +1,5 @@
 import { defineFact, type Fact, lines, sh } from '../../../lib/index.ts';
-import { type Component, OUT_FOLDER } from '../../domain/rabbitmq/rolling/out-of-service.ts';
+import { type Component, OUT_FOLDER } from '../../domain/markers/out-of-service.ts';
 import { startUnit, stopUnit } from '../../domain/rabbitmq/scripts/boot.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';

@@ -8,8 +8,8 @@ import {
   packageLists,
   type Task,
 } from '../../../lib/index.ts';
-import { keepalived } from '../../domain/rabbitmq/rolling/components.ts';
-import { putBack } from '../../domain/rabbitmq/rolling/out-of-service.ts';
+import { putBack } from '../../domain/markers/out-of-service.ts';
+import { keepalived } from '../../domain/rolling/brokers/components.ts';
 import { proxyGates } from '../support/proxy-gates.ts';
 import { rollOver } from '../support/roll.ts';
 import { haproxy, turnRecord } from './components.ts';

@@ -14,11 +14,11 @@ import {
   type Task,
   type VarsOf,
 } from '../../../lib/index.ts';
+import { putBack, takeOut } from '../../domain/markers/out-of-service.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
-import { keepalived } from '../../domain/rabbitmq/rolling/components.ts';
-import { putBack, takeOut } from '../../domain/rabbitmq/rolling/out-of-service.ts';
-import { hasSubstitute } from '../../domain/rabbitmq/rolling/proxies.ts';
-import { brokerPhases, proxyPhases } from '../../domain/rabbitmq/rolling/turn.ts';
+import { keepalived } from '../../domain/rolling/brokers/components.ts';
+import { hasSubstitute } from '../../domain/rolling/brokers/proxies.ts';
+import { brokerPhases, proxyPhases } from '../../domain/rolling/brokers/turn.ts';
 import { leaveService, type Phases, returnToService } from '../../domain/rolling/sequence.ts';
 import { isOnlyProxy, surveyForOperation } from '../support/rolling-step.ts';
 import { askIsDone, broker, haproxy, turnRecord } from './components.ts';

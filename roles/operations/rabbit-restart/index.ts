@@ -1,7 +1,7 @@
 import { defineOperation, step } from '../../../lib/index.ts';
+import { putBack, takeOut } from '../../domain/markers/out-of-service.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
-import { whileDown } from '../../domain/rabbitmq/rolling/components.ts';
-import { putBack, takeOut } from '../../domain/rabbitmq/rolling/out-of-service.ts';
+import { whileDown } from '../../domain/rolling/brokers/components.ts';
 import { rollingStep } from '../support/rolling-step.ts';
 import { params } from './params.ts';
 import { rolled, rolledHosts } from './progress.ts';

@@ -1,5 +1,5 @@
 import { defineFact, type StepContext, sh } from '../../../lib/index.ts';
-import { type Component, OUT_FOLDER } from '../../domain/rabbitmq/rolling/out-of-service.ts';
+import { type Component, OUT_FOLDER } from '../../domain/markers/out-of-service.ts';
 
 /** The record on a host that it is done in the current rolling restart, which may take several runs. */
 export const rolled: Component = {

@@ -3,7 +3,7 @@ import { claimOf } from '../../domain/rabbitmq/entities/claim.ts';
 import type { Entity } from '../../domain/rabbitmq/entities/entity.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 import { recordPassword } from '../../domain/rabbitmq/scripts/password-record.ts';
-import { joinSettings } from '../../domain/rabbitmq/settings/join.ts';
+import { joinSettings } from '../../domain/settings/rabbitmq/join.ts';
 
 interface Restore {
   /** The acting host. */

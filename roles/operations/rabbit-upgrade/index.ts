@@ -7,8 +7,8 @@ import {
   type Task,
 } from '../../../lib/index.ts';
 import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
-import { whileDown } from '../../domain/rabbitmq/rolling/components.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { whileDown } from '../../domain/rolling/brokers/components.ts';
 import { rollingStep } from '../support/rolling-step.ts';
 import { warnOfErlangUpdate } from './erlang-update.ts';
 import { params } from './params.ts';

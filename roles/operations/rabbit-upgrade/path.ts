@@ -1,4 +1,4 @@
-import { compareVersions, plainVersion, seriesOf } from '../../domain/rabbitmq/rules/versions.ts';
+import { compareVersions, plainVersion, seriesOf } from '../../domain/versions.ts';
 
 /** For each release series, the versions from which a cluster can be upgraded one node at a time. */
 const PATHS: Readonly<Record<string, readonly string[]>> = {

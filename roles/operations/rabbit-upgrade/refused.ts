@@ -1,6 +1,6 @@
 import { few } from '../../domain/few.ts';
 import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
-import { compareVersions } from '../../domain/rabbitmq/rules/versions.ts';
+import { compareVersions } from '../../domain/versions.ts';
 
 /** What a version of RabbitMQ begins to refuse. With `permit`, the key is the name of a deprecated feature. */
 const REFUSED = {

@@ -1,7 +1,7 @@
 import { defineFact, type NoVars, type Step, sh, step } from '../../../lib/index.ts';
-import { drainedBroker, drainForgotten } from '../../domain/rabbitmq/rolling/drain-components.ts';
-import { isDrained } from '../../domain/rabbitmq/rolling/drained.ts';
-import { markOf } from '../../domain/rabbitmq/rolling/out-of-service.ts';
+import { isDrained } from '../../domain/markers/drained.ts';
+import { markOf } from '../../domain/markers/out-of-service.ts';
+import { drainedBroker, drainForgotten } from '../../domain/rolling/brokers/drain-components.ts';
 
 const askDrainedAs = defineFact<string>({
   name: 'what is drained on the host',

@@ -1,7 +1,7 @@
 import { defineFact, type Gate, sh } from '../../../lib/index.ts';
 import { keepalivedFaults } from '../../domain/keepalived/standby.ts';
-import { drainStates } from '../../domain/rabbitmq/rolling/drained.ts';
-import { proxyStates } from '../../domain/rabbitmq/rolling/proxies.ts';
+import { drainStates } from '../../domain/markers/drained.ts';
+import { proxyStates } from '../../domain/rolling/brokers/proxies.ts';
 
 const askWithoutUnit = defineFact<readonly string[]>({
   name: 'services of the proxy that were started by hand',

@@ -10,9 +10,9 @@ import {
 } from '../../../lib/index.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
 import { balanceSteps } from '../../domain/rabbitmq/leaders/steps.ts';
-import { putBackAll } from '../../domain/rabbitmq/rolling/components.ts';
-import { proxyStates } from '../../domain/rabbitmq/rolling/proxies.ts';
-import { noHalfSwitch } from '../../domain/rabbitmq/rolling/switching.ts';
+import { putBackAll } from '../../domain/rolling/brokers/components.ts';
+import { proxyStates } from '../../domain/rolling/brokers/proxies.ts';
+import { noHalfSwitch } from '../../domain/rolling/brokers/switching.ts';
 import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { rollGates } from './roll-gates.ts';
 

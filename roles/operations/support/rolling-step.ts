@@ -7,14 +7,14 @@ import {
   type Task,
 } from '../../../lib/index.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
-import { askUnread } from '../../domain/rabbitmq/rolling/previous-settings.ts';
+import { askUnread } from '../../domain/rabbitmq/rollback/previous-settings.ts';
 import {
   type Survey,
   surveyOf,
   warnAboutTurns,
   withCurrentLinks,
-} from '../../domain/rabbitmq/rolling/survey.ts';
-import { brokerPhases } from '../../domain/rabbitmq/rolling/turn.ts';
+} from '../../domain/rolling/brokers/survey.ts';
+import { brokerPhases } from '../../domain/rolling/brokers/turn.ts';
 import { rollingSequence } from '../../domain/rolling/sequence.ts';
 
 /** The parts of a rolling operation that differ from one operation to another. */

@@ -1,7 +1,7 @@
 import type { Value } from '../../../lib/index.ts';
 import { shown } from '../../domain/rabbitmq/entities/compare.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
-import { vars } from '../../domain/rabbitmq/settings/entities.ts';
+import { vars } from '../../domain/settings/rabbitmq/entities.ts';
 import { few, type Line } from '../render.ts';
 import { type Candidate, candidatesOf, type Kind } from './candidates.ts';
 import { MAX_ENTITIES, type Topology } from './topology.ts';

@@ -1,4 +1,4 @@
-import { haproxyVars } from '../../domain/haproxy/settings.ts';
+import { haproxyVars } from '../../domain/settings/haproxy.ts';
 import { frontVars, statsVars } from './binds.ts';
 import { extraConfig } from './extra-config.ts';
 import { brokerPair, parseSections, type Section, type ServerLine, serversIn } from './sections.ts';

@@ -1,6 +1,6 @@
-import { FAST } from '../../domain/failover.ts';
-import { haproxyVars } from '../../domain/haproxy/settings.ts';
-import { keepalivedVars } from '../../domain/keepalived/settings.ts';
+import { FAST } from '../../domain/settings/failover.ts';
+import { haproxyVars } from '../../domain/settings/haproxy.ts';
+import { keepalivedVars } from '../../domain/settings/keepalived.ts';
 import { type Group, groupOf, type Line } from '../render.ts';
 import type { Seen } from '../seen.ts';
 import { brokerAt } from './addresses.ts';

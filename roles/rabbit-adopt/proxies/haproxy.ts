@@ -1,5 +1,5 @@
 import { BACKEND, backendOf, SERVICES } from '../../domain/haproxy/names.ts';
-import { haproxyVars } from '../../domain/haproxy/settings.ts';
+import { haproxyVars } from '../../domain/settings/haproxy.ts';
 import type { Line } from '../render.ts';
 import { linesOf, sectionsOf, valuesIn, type Written } from './values.ts';
 

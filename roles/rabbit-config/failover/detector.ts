@@ -1,6 +1,6 @@
 import { file, type RoleHost, type Task } from '../../../lib/index.ts';
-import { FAST, hasFastFailover } from '../../domain/failover.ts';
-import type { Vars } from '../../domain/rabbitmq/settings/config.ts';
+import { FAST, hasFastFailover } from '../../domain/settings/failover.ts';
+import type { Vars } from '../../domain/settings/rabbitmq/config.ts';
 import { advancedConfig, isAdvancedManaged } from '../advanced.ts';
 import { DETECTOR_HEADER, type PartitionFiles } from '../partition-files.ts';
 import { ADVANCED } from '../paths.ts';

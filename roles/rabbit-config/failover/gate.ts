@@ -1,5 +1,5 @@
 import type { Gate, HostView } from '../../../lib/index.ts';
-import { hasFastFailover } from '../../domain/failover.ts';
+import { hasFastFailover } from '../../domain/settings/failover.ts';
 import { askPartitionFiles, type PartitionFiles, TICK_KEY } from '../partition-files.ts';
 import { DROP_INS } from '../paths.ts';
 import { setByOthers, wantedInDropIn } from './wanted.ts';

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { defineTask, file, line, type RoleHost, type Task, type TaskType } from '../../../lib/index.ts';
-import { FAST, hasFastFailover } from '../../domain/failover.ts';
 import { callOf, definitionsOf } from '../../domain/rabbitmq/erlang/program.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/writer.ts';
 import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { configFolder } from '../../domain/rabbitmq/install/tarball.ts';
-import type { Vars } from '../../domain/rabbitmq/settings/config.ts';
 import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';
+import { FAST, hasFastFailover } from '../../domain/settings/failover.ts';
+import type { Vars } from '../../domain/settings/rabbitmq/config.ts';
 import type { PartitionFiles } from '../partition-files.ts';
 import { ENV, REJOIN } from '../paths.ts';
 import { foundInDropIn } from './wanted.ts';

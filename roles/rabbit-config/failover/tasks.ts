@@ -1,6 +1,6 @@
 import { directory, file, type RoleHost, type StepContext, type Task } from '../../../lib/index.ts';
 import type { Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
-import type { Vars } from '../../domain/rabbitmq/settings/config.ts';
+import type { Vars } from '../../domain/settings/rabbitmq/config.ts';
 import { type PartitionFiles, TICK_KEY } from '../partition-files.ts';
 import { DROP_INS, FAILOVER } from '../paths.ts';
 import { detectorAdvice, detectorTasks } from './detector.ts';

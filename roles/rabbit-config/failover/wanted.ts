@@ -1,7 +1,7 @@
 import type { HostView } from '../../../lib/index.ts';
-import { FAST, hasFastFailover } from '../../domain/failover.ts';
-import { configSettings, type Vars } from '../../domain/rabbitmq/settings/config.ts';
-import { lineOf } from '../../domain/rabbitmq/settings/partition-handling.ts';
+import { FAST, hasFastFailover } from '../../domain/settings/failover.ts';
+import { configSettings, type Vars } from '../../domain/settings/rabbitmq/config.ts';
+import { lineOf } from '../../domain/settings/rabbitmq/partition-handling.ts';
 import { varsOf } from '../../domain/vars-of.ts';
 import { isConfManaged } from '../conf.ts';
 import { type PartitionFiles, TICK_KEY, type TickTime } from '../partition-files.ts';

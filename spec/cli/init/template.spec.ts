@@ -8,7 +8,7 @@ import { packageRoot } from '../../../lib/util/package.ts';
 import { quote } from '../../../lib/util/sh.ts';
 import { clusterTemplate } from '../../../roles/cluster-template.ts';
 import type { Upstream } from '../../../roles/domain/build/source.ts';
-import { compareVersions } from '../../../roles/domain/rabbitmq/rules/versions.ts';
+import { compareVersions } from '../../../roles/domain/versions.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
 import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';
 import { Workplace } from '../command.ts';

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { CURRENT } from '../../../roles/domain/build/current.ts';
-import { installVars } from '../../../roles/domain/haproxy/settings/install.ts';
+import { installVars } from '../../../roles/domain/settings/haproxy/install.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
 import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';
 import { makeAwkward, useBashAsSh } from '../../e2e/support/awkward.ts';

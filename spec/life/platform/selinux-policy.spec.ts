@@ -2,7 +2,7 @@
 import { sh } from '../../../lib/index.ts';
 import { type TaskCase, taskContract } from '../../../lib/testing/index.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { selinux } from '../../../roles/domain/protection/selinux.ts';
+import { selinux } from '../../../roles/domain/firewall/selinux.ts';
 import { lab, on } from '../../e2e/support/lab.ts';
 import { openHost } from '../tasks/world.ts';
 

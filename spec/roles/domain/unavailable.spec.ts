@@ -10,8 +10,8 @@ import {
   run,
 } from '../../../lib/index.ts';
 import { packagesAvailable } from '../../../roles/domain/build/available.ts';
-import { keepalivedSettings, managesKeepalived } from '../../../roles/domain/keepalived/settings.ts';
 import { isOffered } from '../../../roles/domain/rabbitmq/install/gate.ts';
+import { keepalivedSettings, managesKeepalived } from '../../../roles/domain/settings/keepalived.ts';
 import { keepalivedOrigin } from '../../../roles/keepalived-build/recipe.ts';
 import { knownHost } from '../../known-host.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { StepContext } from '../../../lib/index.ts';
-import type { Vars } from '../../../roles/domain/rabbitmq/settings/cookie.ts';
+import type { Vars } from '../../../roles/domain/settings/rabbitmq/cookie.ts';
 import { sharedCookie } from '../../../roles/erlang-cookie/shared.ts';
 import { answer, context, known, running } from '../domain/rabbitmq/nodes.ts';
 

@@ -1,4 +1,4 @@
-import { type Vars, vars } from '../../../roles/domain/rabbitmq/settings/policy.ts';
+import { type Vars, vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';
 import { defaultsOf } from '../domain/rabbitmq/nodes.ts';
 
 /** The role's variables: the defaults and the changes of a test case. */

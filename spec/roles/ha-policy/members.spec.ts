@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { RoleHost } from '../../../lib/index.ts';
 import type { Health } from '../../../roles/domain/rabbitmq/facts/health.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
-import type { Vars } from '../../../roles/domain/rabbitmq/settings/policy.ts';
+import type { Vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';
 import { haPolicy } from '../../../roles/ha-policy/index.ts';
 import { context, down, known, running } from '../domain/rabbitmq/nodes.ts';
 import { packed } from '../domain/rabbitmq/packed.ts';

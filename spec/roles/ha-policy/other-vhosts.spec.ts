@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
-import type { Vars } from '../../../roles/domain/rabbitmq/settings/policy.ts';
+import type { Vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';
 import { compile } from '../../../roles/ha-policy/definition.ts';
 import { withExistingLimit } from '../../../roles/ha-policy/delivery-limit.ts';
 import { withOtherVhosts } from '../../../roles/ha-policy/other-vhosts.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { formatError, PlayError } from '../../../lib/index.ts';
-import type { Vars } from '../../../roles/domain/rabbitmq/settings/policy.ts';
+import type { Vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';
 import { refuse } from '../../../roles/ha-policy/refuse.ts';
 import { validate } from '../../../roles/ha-policy/validate.ts';
 import { given } from './given.ts';

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import type { GateContext } from '../../../lib/index.ts';
 import { passableCheck } from '../../../roles/haproxy-build/keeps-brokers.ts';
-import { Sides } from '../domain/rabbitmq/rolling/sides.ts';
+import { Sides } from '../domain/rolling/brokers/sides.ts';
 
 describe("the gate for HAProxy's management check", () => {
   const server = createServer(({ headers, url }, response) => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
 import { serverName } from '../../../roles/domain/haproxy/names.ts';
-import type { HaproxyVars } from '../../../roles/domain/haproxy/settings.ts';
+import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
 import { checkLogin } from '../../../roles/haproxy-build/check.ts';
 import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
 import { haproxyProfile } from '../../../roles/haproxy-build/profile.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { action, type RoleHost, type StepContext, sh } from '../../../lib/index.ts';
-import type { HaproxyVars } from '../../../roles/domain/haproxy/settings.ts';
+import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
 import { onExisting } from '../../../roles/haproxy-build/existing.ts';
 import { knownHost } from '../../known-host.ts';
 

@@ -1,6 +1,6 @@
 import type { HostView, RoleHost, Vars } from '../../../lib/index.ts';
 import { secret } from '../../../lib/index.ts';
-import { type HaproxyVars, haproxyVars } from '../../../roles/domain/haproxy/settings.ts';
+import { type HaproxyVars, haproxyVars } from '../../../roles/domain/settings/haproxy.ts';
 import { knownHost } from '../../known-host.ts';
 
 /** A role's defaults, as the engine fills them in. */

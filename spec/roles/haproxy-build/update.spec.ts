@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { sh } from '../../../lib/index.ts';
-import type { HaproxyVars } from '../../../roles/domain/haproxy/settings.ts';
+import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
 import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
 import { updateFunction } from '../../../roles/haproxy-build/update.ts';
 import { inEveryShell } from '../../support/sandbox.ts';

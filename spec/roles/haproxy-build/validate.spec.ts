@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { type HostView, secret } from '../../../lib/index.ts';
 import { formatError, type PlayError } from '../../../lib/util/errors.ts';
-import type { HaproxyVars } from '../../../roles/domain/haproxy/settings.ts';
+import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
 import { validateHaproxy } from '../../../roles/haproxy-build/validate.ts';
 import { brokers, known, proxy } from './hosts.ts';
 import { pem } from './pem.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
 import { checkScript } from '../../../roles/domain/keepalived/check-script.ts';
-import type { KeepalivedVars } from '../../../roles/domain/keepalived/settings.ts';
+import type { KeepalivedVars } from '../../../roles/domain/settings/keepalived.ts';
 import { keepalivedAuth, keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
 import { parseNetwork } from '../../../roles/keepalived-build/network.ts';
 import { siteOf } from '../../../roles/keepalived-build/site.ts';

@@ -1,5 +1,5 @@
 import { type HostView, type RoleHost, secret, type Vars } from '../../../lib/index.ts';
-import { type KeepalivedVars, keepalivedVars } from '../../../roles/domain/keepalived/settings.ts';
+import { type KeepalivedVars, keepalivedVars } from '../../../roles/domain/settings/keepalived.ts';
 import { knownHost } from '../../known-host.ts';
 import { defaultsOf, known } from '../haproxy-build/hosts.ts';
 

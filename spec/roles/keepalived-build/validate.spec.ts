@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
 import { prioritiesOf } from '../../../roles/domain/keepalived/instances.ts';
 import { priorities } from '../../../roles/domain/keepalived/priority.ts';
-import type { KeepalivedVars } from '../../../roles/domain/keepalived/settings.ts';
+import type { KeepalivedVars } from '../../../roles/domain/settings/keepalived.ts';
 import { keepalivedBuild } from '../../../roles/keepalived-build/index.ts';
 import { validateKeepalived } from '../../../roles/keepalived-build/validate.ts';
 import { knownHost } from '../../known-host.ts';

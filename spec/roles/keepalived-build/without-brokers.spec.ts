@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { promisify } from 'node:util';
 import { type Check, checkOf, checkScript } from '../../../roles/domain/keepalived/check-script.ts';
 import { priorities, rankOf } from '../../../roles/domain/keepalived/priority.ts';
-import type { KeepalivedVars } from '../../../roles/domain/keepalived/settings.ts';
+import type { KeepalivedVars } from '../../../roles/domain/settings/keepalived.ts';
 import { holder, proxies } from './hosts.ts';
 
 const SECONDS = 90;

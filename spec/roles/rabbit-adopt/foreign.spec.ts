@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import type { Script } from '../../../lib/index.ts';
-import { haproxyVars } from '../../../roles/domain/haproxy/settings.ts';
-import { keepalivedVars } from '../../../roles/domain/keepalived/settings.ts';
+import { haproxyVars } from '../../../roles/domain/settings/haproxy.ts';
+import { keepalivedVars } from '../../../roles/domain/settings/keepalived.ts';
 import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
 import { expressHaproxy } from '../../../roles/rabbit-adopt/proxies/foreign-haproxy.ts';
 import { expressKeepalived } from '../../../roles/rabbit-adopt/proxies/keepalived.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
-import type { HaproxyVars } from '../../../roles/domain/haproxy/settings.ts';
-import { type KeepalivedVars, keepalivedVars } from '../../../roles/domain/keepalived/settings.ts';
+import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
+import { type KeepalivedVars, keepalivedVars } from '../../../roles/domain/settings/keepalived.ts';
 import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
 import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
 import { parseNetwork } from '../../../roles/keepalived-build/network.ts';

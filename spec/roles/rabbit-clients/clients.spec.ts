@@ -10,10 +10,10 @@ import {
   type Vars,
   type VarsOf,
 } from '../../../lib/index.ts';
-import { clientsSettings } from '../../../roles/domain/clients/settings.ts';
-import { suspicion } from '../../../roles/domain/clients/suspicion.ts';
-import { findingsOf, tryClients } from '../../../roles/domain/clients/try-clients.ts';
-import type { Tour, Visit, Visits } from '../../../roles/domain/clients/visits.ts';
+import { suspicion } from '../../../roles/domain/client-test/suspicion.ts';
+import { findingsOf, tryClients } from '../../../roles/domain/client-test/try-clients.ts';
+import type { Tour, Visit, Visits } from '../../../roles/domain/client-test/visits.ts';
+import { clientsSettings } from '../../../roles/domain/settings/clients.ts';
 import { varsOf } from '../../../roles/domain/vars-of.ts';
 import { rabbitClients } from '../../../roles/rabbit-clients/index.ts';
 import { knownHost } from '../../known-host.ts';

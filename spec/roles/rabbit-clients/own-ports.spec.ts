@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { erl } from '../domain/rabbitmq/erlang/erl.ts';
 
-const SOURCE = join(packageRoot, 'roles/domain/clients/visits.erl');
+const SOURCE = join(packageRoot, 'roles/domain/client-test/visits.erl');
 
 /** The listener record has the form that RabbitMQ 3.10.8 reports. */
 const addressFor = (options: string) =>

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { erl } from '../domain/rabbitmq/erlang/erl.ts';
 
-const SOURCES = join(packageRoot, 'roles/domain/clients/');
+const SOURCES = join(packageRoot, 'roles/domain/client-test/');
 
 describe("the client check of a proxy's plain port", () => {
   it('sends the password unless the login needs TLS', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type RoleHost, secret } from '../../../lib/index.ts';
-import type { Vars } from '../../../roles/domain/rabbitmq/settings/config.ts';
+import type { Vars } from '../../../roles/domain/settings/rabbitmq/config.ts';
 import { advancedTasks, withoutStrings } from '../../../roles/rabbit-config/advanced.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
 import { defaultsOf, known } from '../domain/rabbitmq/nodes.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type RoleHost, Secret, secret } from '../../../lib/index.ts';
-import type { Vars } from '../../../roles/domain/rabbitmq/settings/config.ts';
+import type { Vars } from '../../../roles/domain/settings/rabbitmq/config.ts';
 import { conf, isConfManaged, shownConf } from '../../../roles/rabbit-config/conf.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
 import { interNodeOptions, refuseMixture } from '../../../roles/rabbit-config/inter-node.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { secret, sh } from '../../../lib/index.ts';
 import { isRescue } from '../../../lib/model/flow/block.ts';
 import { printWritten, writtenIn } from '../../../roles/domain/rabbitmq/scripts/config-files.ts';
-import type { Vars } from '../../../roles/domain/rabbitmq/settings/config.ts';
+import type { Vars } from '../../../roles/domain/settings/rabbitmq/config.ts';
 import { advancedConfig } from '../../../roles/rabbit-config/advanced.ts';
 import { shownConf } from '../../../roles/rabbit-config/conf.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';

@@ -6,7 +6,7 @@ import { formatError, PlayError, type RoleHost, type StepContext } from '../../.
 import { definedEntities, definitions } from '../../../roles/domain/rabbitmq/entities/definitions.ts';
 import { lookupsOf } from '../../../roles/domain/rabbitmq/entities/entity.ts';
 import type { Entities } from '../../../roles/domain/rabbitmq/facts/entities.ts';
-import type { Vars } from '../../../roles/domain/rabbitmq/settings/entities.ts';
+import type { Vars } from '../../../roles/domain/settings/rabbitmq/entities.ts';
 import { rabbitEntities } from '../../../roles/rabbit-entities/index.ts';
 import { entities } from '../domain/rabbitmq/entity-state.ts';
 import { answer, context, defaultsOf, down, known, running } from '../domain/rabbitmq/nodes.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { type Reply, Secret, type Task } from '../../../lib/index.ts';
 import { trafficText } from '../../../lib/tasks/system/firewall/rules.ts';
 import { type Firewall, firewallsFact } from '../../../lib/tasks/system/firewall/state.ts';
-import { askMade, HOST_RECORD } from '../../../roles/domain/made/on-host.ts';
+import { askMade, HOST_RECORD } from '../../../roles/domain/ownership/on-host.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { WRITTEN } from '../../../roles/domain/rabbitmq/scripts/config-files.ts';
 import { DETECTOR_HEADER } from '../../../roles/rabbit-config/partition-files.ts';

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { file } from '../../../lib/index.ts';
-import { askMade, createdOnHost, forgottenOnHost, HOST_RECORD } from '../../../roles/domain/made/on-host.ts';
+import {
+  askMade,
+  createdOnHost,
+  forgottenOnHost,
+  HOST_RECORD,
+} from '../../../roles/domain/ownership/on-host.ts';
 import { rabbitLeftovers } from '../../../roles/rabbit-leftovers/index.ts';
 import { knownHost } from '../../known-host.ts';
 import { converge, HOSTILE, inEveryShell } from '../../support/sandbox.ts';

@@ -1,6 +1,6 @@
 import { defineFact, type Fact, type HostView } from '../../../../lib/index.ts';
+import { haproxySettings, managesHaproxy } from '../../settings/haproxy.ts';
 import { bracketed } from '../names.ts';
-import { haproxySettings, managesHaproxy } from '../settings.ts';
 import { type Attempt, askReach } from './reach.ts';
 
 /** Where clients connect. */

@@ -7,9 +7,9 @@ import {
   type StepContext,
   sh,
 } from '../../../../lib/index.ts';
+import { haproxySettings } from '../../settings/haproxy.ts';
 import { clientAddress } from '../client-address.ts';
 import { BACKEND, serverName } from '../names.ts';
-import { haproxySettings } from '../settings.ts';
 import { answerOf, askFunction } from '../socket.ts';
 
 /** The administrative state of a server: `drain` takes no new connections, `maint` also ends those it has. */

@@ -8,8 +8,8 @@ import {
   secret,
   sh,
 } from '../../../../lib/index.ts';
+import { haproxySettings, managesHaproxy } from '../../settings/haproxy.ts';
 import { BACKEND, bracketed, isServiceBackend } from '../names.ts';
-import { haproxySettings, managesHaproxy } from '../settings.ts';
 import { socketCommand } from '../socket.ts';
 
 /** The state of a proxy: its servers with their status, such as `UP`, and the host's IPv4 addresses. */

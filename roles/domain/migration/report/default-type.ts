@@ -1,6 +1,6 @@
 import type { HostView } from '../../../../lib/index.ts';
-import { entitiesSettings } from '../../rabbitmq/settings/entities.ts';
-import { policySettings } from '../../rabbitmq/settings/policy.ts';
+import { entitiesSettings } from '../../settings/rabbitmq/entities.ts';
+import { policySettings } from '../../settings/rabbitmq/policy.ts';
 import type { Survey } from './survey.ts';
 
 /** The virtual hosts whose default queue type the inventory of this broker does not make `quorum`. */

@@ -1,5 +1,5 @@
 import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
-import { compareVersions } from '../../rabbitmq/rules/versions.ts';
+import { compareVersions } from '../../versions.ts';
 import type { Survey, SurveyedQueue, Table } from './survey.ts';
 
 /** Where the queues go, and what the operator has chosen. In place, the first five values are those of the survey. */

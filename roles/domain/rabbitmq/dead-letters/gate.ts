@@ -1,6 +1,6 @@
 import type { Gate, GateContext, HostView } from '../../../../lib/index.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { askHealth, type QueueHealth } from '../facts/health.ts';
-import { joinSettings } from '../settings/join.ts';
 import { AT_LEAST_ONCE, lostDeadLetters } from './losses.ts';
 import { askDeadLetters } from './topology.ts';
 

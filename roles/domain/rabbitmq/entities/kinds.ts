@@ -1,4 +1,4 @@
-import type { Vars } from '../settings/entities.ts';
+import type { Vars } from '../../settings/rabbitmq/entities.ts';
 import type { Entity } from './entity.ts';
 import {
   definedPolicy,

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { isMigrated } from '../../migration/progress/migrated.ts';
 import type { DefinedPolicy, Entities, GlobalParameter, Named, Parameter } from '../facts/entities.ts';
+import { isMigrated } from '../facts/migrated.ts';
 import { claimOf } from './claim.ts';
 import { partsThatDiffer, same, shown, withSecrets } from './compare.ts';
 import { absent, type Entity } from './entity.ts';

@@ -1,5 +1,5 @@
 import type { HostView } from '../../../../lib/index.ts';
-import { joinSettings } from '../settings/join.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { claimOf } from './claim.ts';
 
 /** Whether something else manages the thing that a claim names. */

@@ -1,5 +1,5 @@
 import type { Change } from '../../../../lib/index.ts';
-import { isMigrated } from '../../migration/progress/migrated.ts';
+import { compareVersions } from '../../versions.ts';
 import {
   type Binding,
   type Ends,
@@ -9,7 +9,7 @@ import {
   type Queue,
   queueType,
 } from '../facts/entities.ts';
-import { compareVersions } from '../rules/versions.ts';
+import { isMigrated } from '../facts/migrated.ts';
 import { claimOf } from './claim.ts';
 import { partsThatDiffer, same } from './compare.ts';
 import { absent, type Entity } from './entity.ts';

@@ -1,5 +1,5 @@
 import type { Gate, GateContext, HostView } from '../../../../lib/index.ts';
-import { drainStates } from '../rolling/drained.ts';
+import { drainStates } from '../../markers/drained.ts';
 
 /** A gate for operations that need all of these hosts in service. */
 export function noDrainedHosts(

@@ -1,8 +1,8 @@
 import { defineFact, type Gate, sh } from '../../../../lib/index.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { foreignIn, foreignText, printForeign } from '../facts/foreign.ts';
 import { askBroker } from '../facts/snapshot.ts';
 import { BROKER_SERVICE, BROKER_USER, findBroker } from '../scripts/process.ts';
-import { joinSettings } from '../settings/join.ts';
 
 /** Any user can start a broker. It gets the cookie of the cluster only if the inventory expects one that was started by hand. */
 export const foreignExpected: Gate = {

@@ -1,4 +1,5 @@
 import type { Gate, GateContext, HostView } from '../../../../lib/index.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { brokersOf } from '../brokers.ts';
 import { isRunning, type Snapshot } from '../facts/snapshot.ts';
 import { classify } from '../rules/classify.ts';
@@ -7,7 +8,6 @@ import { clustersOf, foundingCluster, undecided } from '../rules/clusters.ts';
 import { type Founding, foundingOf } from '../rules/founding.ts';
 import { chooseFounder, founderView } from '../rules/founding-node.ts';
 import { conflictOf, describeConflict, forgottenWithQueues, remediesFor } from '../rules/remedies.ts';
-import { joinSettings } from '../settings/join.ts';
 
 type Nodes = ReadonlyMap<string, Snapshot>;
 

@@ -1,6 +1,6 @@
 import { type Fact, type GateContext, type HostView, packageOf, packagePlan } from '../../../../lib/index.ts';
+import { plainVersion, seriesOf } from '../../versions.ts';
 import { erlangProblem } from '../rules/erlang-versions.ts';
-import { plainVersion, seriesOf } from '../rules/versions.ts';
 import { askInstalled, ERLANG, isErlangRuntime } from './installed.ts';
 import type { Source, Wanted } from './source.ts';
 

@@ -1,10 +1,10 @@
 import { type Gate, type GateContext, type HostView, messageOf, PlayError } from '../../../../lib/index.ts';
+import { cookieSettings } from '../../settings/rabbitmq/cookie.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { unavailable } from '../../unavailable.ts';
+import { compareVersions, plainVersion } from '../../versions.ts';
 import { askBroker } from '../facts/snapshot.ts';
-import { compareVersions, plainVersion } from '../rules/versions.ts';
 import { BROKER_SERVICE } from '../scripts/commands.ts';
-import { cookieSettings } from '../settings/cookie.ts';
-import { joinSettings } from '../settings/join.ts';
 import { erlangAfter, USE_UPSTREAM, unusable } from './erlang.ts';
 import { askInstalled, brokerMissing, type Installed } from './installed.ts';
 import { onHost, type Wanted, wantedBroker } from './source.ts';

@@ -6,9 +6,9 @@ import {
   type PackageRepositoryWant,
   packageOf,
 } from '../../../../lib/index.ts';
-import { plainVersion } from '../rules/versions.ts';
-import { joinSettings } from '../settings/join.ts';
-import type { Upstream } from './settings.ts';
+import type { Upstream } from '../../settings/rabbitmq/install.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
+import { plainVersion } from '../../versions.ts';
 
 /** Where a host gets the broker from. */
 export type Source =

@@ -12,9 +12,9 @@ import {
   user,
 } from '../../../../lib/index.ts';
 import { keepForeign, onlyOwnFiles } from '../../own-files.ts';
+import { configSettings } from '../../settings/rabbitmq/config.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { BROKER_HOME, BROKER_SERVICE, BROKER_USER } from '../scripts/commands.ts';
-import { configSettings } from '../settings/config.ts';
-import { joinSettings } from '../settings/join.ts';
 import { CURRENT, ROOT, versionFolder } from './paths.ts';
 
 /** The folder in which the other roles expect the broker's programs, as with packages. */

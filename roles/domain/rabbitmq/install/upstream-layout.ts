@@ -1,8 +1,8 @@
 // RabbitMQ's own repositories, as rabbitmq.com/docs/install-rpm and install-debian describe them.
 import type { PackageRepositoryWant } from '../../../../lib/index.ts';
 import { isRedHat, type Platform } from '../../build/platform.ts';
+import type { Upstream } from '../../settings/rabbitmq/install.ts';
 import { erlangSeries } from '../rules/erlang-versions.ts';
-import type { Upstream } from './settings.ts';
 
 const KEY_FOLDER = 'https://github.com/rabbitmq/signing-keys/releases/download/3.0';
 

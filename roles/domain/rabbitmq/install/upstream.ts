@@ -7,8 +7,8 @@ import {
   sh,
 } from '../../../../lib/index.ts';
 import { parsePlatform, platformProbe } from '../../build/platform.ts';
+import type { Upstream } from '../../settings/rabbitmq/install.ts';
 import { type Keys, keysIn } from './fingerprints.ts';
-import type { Upstream } from './settings.ts';
 import { type Layout, layoutFor, SERVER_REPOSITORY } from './upstream-layout.ts';
 
 /** The platform, and the keys that an earlier run has installed. */

@@ -1,4 +1,4 @@
-import { compareVersions, plainVersion } from './versions.ts';
+import { compareVersions, plainVersion } from '../../versions.ts';
 
 /**
  * The Erlang versions that each RabbitMQ supports: from this release of RabbitMQ on, the oldest and the newest Erlang. `25.2`

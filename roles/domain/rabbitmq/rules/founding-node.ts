@@ -1,6 +1,6 @@
 import { defineHandoff, type HostView, type StepContext } from '../../../../lib/index.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { isRunning, knownMembers, type Snapshot } from '../facts/snapshot.ts';
-import { joinSettings } from '../settings/join.ts';
 import { clustersOf, foundingCluster } from './clusters.ts';
 import { type Founding, foundingOf } from './founding.ts';
 

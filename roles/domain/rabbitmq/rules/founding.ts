@@ -1,5 +1,5 @@
 import type { HostView } from '../../../../lib/index.ts';
-import { joinSettings } from '../settings/join.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
 
 /** The variables that influence which host founds the cluster. */
 export interface Founding {

@@ -1,8 +1,8 @@
 import type { HostView } from '../../../../lib/index.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { hostOfNode } from '../facts/node-names.ts';
 import type { Peer, PeerView } from '../facts/peers.ts';
 import type { Snapshot } from '../facts/snapshot.ts';
-import { joinSettings } from '../settings/join.ts';
 
 /**
  * The brokers as their peers reach them. A name that the role rabbit-join will write into /etc/hosts is not looked up: the

@@ -1,5 +1,5 @@
 import { defineTask, type HostView, lines, type Script, sh, type Task } from '../../../../lib/index.ts';
-import { madeOnHost } from '../../made/on-host.ts';
+import { madeOnHost } from '../../ownership/on-host.ts';
 import { brokerReader } from '../erlang/reader.ts';
 import { askBroker, isRunning, type Snapshot } from '../facts/snapshot.ts';
 import { writer } from '../writer/writer.ts';

@@ -8,7 +8,7 @@ import {
   type Script,
   sh,
 } from '../../../../lib/index.ts';
-import { forgetSettled, isAsRead, readStart } from '../rolling/previous-settings.ts';
+import { forgetSettled, isAsRead, readStart } from '../rollback/previous-settings.ts';
 import { explainStart, restartUnit } from '../scripts/boot.ts';
 import { underLock } from '../scripts/commands.ts';
 import { writer } from '../writer/writer.ts';

@@ -1,10 +1,10 @@
 import { isIP } from 'node:net';
 import type { HostView } from '../../../../lib/index.ts';
+import { managesFirewall } from '../../firewall/step.ts';
 import { serverName } from '../../haproxy/names.ts';
-import { askMade } from '../../made/on-host.ts';
-import { managesFirewall } from '../../protection/step.ts';
+import { askMade } from '../../ownership/on-host.ts';
+import { HAPROXY_FIREWALL, JOIN, type Part } from '../../role-parts.ts';
 import { type Context, factOf, NOTHING, type Side, type Values } from '../model.ts';
-import { HAPROXY_FIREWALL, JOIN, type Part } from '../parts.ts';
 import { deployedHaproxy } from './haproxy.ts';
 
 /** `needed`: a role has opened every port that the inventory needs. */

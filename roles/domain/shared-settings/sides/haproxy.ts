@@ -8,11 +8,11 @@ import {
 import { frontsOf, servicesOf } from '../../haproxy/fronts.ts';
 import { serverName } from '../../haproxy/names.ts';
 import { serviceLink } from '../../haproxy/services.ts';
-import { haproxySettings, managesHaproxy } from '../../haproxy/settings.ts';
-import { askMade } from '../../made/on-host.ts';
-import { removesLeftovers } from '../../made/recording.ts';
+import { askMade } from '../../ownership/on-host.ts';
+import { removesLeftovers } from '../../ownership/recording.ts';
+import { HAPROXY, LEFTOVERS } from '../../role-parts.ts';
+import { haproxySettings, managesHaproxy } from '../../settings/haproxy.ts';
 import { type Context, factOf, type Side, writtenSide } from '../model.ts';
-import { HAPROXY, LEFTOVERS } from '../parts.ts';
 import type { PluginPort } from './plugins.ts';
 import { type Credentials, credentialsOf } from './users.ts';
 

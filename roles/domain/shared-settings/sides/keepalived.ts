@@ -1,11 +1,11 @@
 import { isIP } from 'node:net';
 import type { HostView } from '../../../../lib/index.ts';
-import { haproxySettings } from '../../haproxy/settings.ts';
 import { askDeployedKeepalived, type DeployedKeepalived, withoutPrefix } from '../../keepalived/deployed.ts';
 import { virtualAddresses } from '../../keepalived/instances.ts';
-import { keepalivedSettings, managesKeepalived } from '../../keepalived/settings.ts';
+import { KEEPALIVED } from '../../role-parts.ts';
+import { haproxySettings } from '../../settings/haproxy.ts';
+import { keepalivedSettings, managesKeepalived } from '../../settings/keepalived.ts';
 import { type Context, digestOf, factOf, type Side, writtenSide } from '../model.ts';
-import { KEEPALIVED } from '../parts.ts';
 
 export function deployedKeepalived(
   host: HostView,

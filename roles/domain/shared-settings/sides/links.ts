@@ -1,5 +1,6 @@
 import type { HostView } from '../../../../lib/index.ts';
 import { linkTitle } from '../../haproxy/facts/reach.ts';
+import { BROKER_CONFIG, HAPROXY } from '../../role-parts.ts';
 import {
   isChanging,
   needsBothSides,
@@ -7,10 +8,9 @@ import {
   routesOf,
   tryRoutes,
   willServe,
-} from '../../rabbitmq/rolling/links.ts';
-import { askListeners } from '../../rabbitmq/rolling/listeners.ts';
+} from '../../routes/links.ts';
+import { askListeners } from '../../routes/listeners.ts';
 import { type Context, factOf, NOTHING, type Side } from '../model.ts';
-import { BROKER_CONFIG, HAPROXY } from '../parts.ts';
 
 async function changingRoute(
   proxy: HostView,

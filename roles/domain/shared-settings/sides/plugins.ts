@@ -1,17 +1,17 @@
 import type { HostView } from '../../../../lib/index.ts';
 import { SERVICES } from '../../haproxy/names.ts';
 import { type ServiceLink, servicePlugins } from '../../haproxy/services.ts';
-import { askMade, type HostThing } from '../../made/on-host.ts';
-import { removesLeftovers } from '../../made/recording.ts';
+import { askMade, type HostThing } from '../../ownership/on-host.ts';
+import { removesLeftovers } from '../../ownership/recording.ts';
 import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
-import { configSettings } from '../../rabbitmq/settings/config.ts';
-import { entitiesSettings } from '../../rabbitmq/settings/entities.ts';
-import { joinSettings } from '../../rabbitmq/settings/join.ts';
-import { isLocal, type Plugin, pluginListeners, portOf } from '../../rabbitmq/settings/listeners.ts';
-import { lineOf } from '../../rabbitmq/settings/partition-handling.ts';
-import { pluginsFor } from '../../rabbitmq/settings/wanted-plugins.ts';
+import { BROKER_CONFIG, ENTITIES, JOIN, LEFTOVERS, type Part } from '../../role-parts.ts';
+import { pluginsFor } from '../../routes/wanted-plugins.ts';
+import { configSettings } from '../../settings/rabbitmq/config.ts';
+import { entitiesSettings } from '../../settings/rabbitmq/entities.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
+import { isLocal, type Plugin, pluginListeners, portOf } from '../../settings/rabbitmq/listeners.ts';
+import { lineOf } from '../../settings/rabbitmq/partition-handling.ts';
 import { type Context, factOf, type Side } from '../model.ts';
-import { BROKER_CONFIG, ENTITIES, JOIN, LEFTOVERS, type Part } from '../parts.ts';
 import { askManagedSettings, LISTENER_KEYS } from './brokers.ts';
 
 /** A plugin's port without TLS. */

@@ -1,15 +1,15 @@
 import { existsSync } from 'node:fs';
 import type { HostView, Secret } from '../../../../lib/index.ts';
-import { entriesIn } from '../../made/in-cluster.ts';
-import { entryOf, removesLeftovers } from '../../made/recording.ts';
+import { entriesIn } from '../../ownership/in-cluster.ts';
+import { entryOf, removesLeftovers } from '../../ownership/recording.ts';
 import { readDefinitions } from '../../rabbitmq/entities/definitions.ts';
 import { hasLogin, type WantedUser } from '../../rabbitmq/entities/user.ts';
 import { askBroker, type BrokerUser, type Live } from '../../rabbitmq/facts/snapshot.ts';
 import { hasPassword } from '../../rabbitmq/rules/password.ts';
-import { entitiesSettings } from '../../rabbitmq/settings/entities.ts';
-import { joinSettings } from '../../rabbitmq/settings/join.ts';
+import { ENTITIES, JOIN, LEFTOVERS, type Part } from '../../role-parts.ts';
+import { entitiesSettings } from '../../settings/rabbitmq/entities.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { type Context, digestOf, factOf, type Side } from '../model.ts';
-import { ENTITIES, JOIN, LEFTOVERS, type Part } from '../parts.ts';
 
 /** A login. Its password is known only if the inventory has it. */
 export interface Credentials {

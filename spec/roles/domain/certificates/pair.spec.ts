@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type PlayError, secret, type Vars } from '../../../../lib/index.ts';
-import { type Vars as Config, configSettings } from '../../../../roles/domain/rabbitmq/settings/config.ts';
+import { type Vars as Config, configSettings } from '../../../../roles/domain/settings/rabbitmq/config.ts';
 import { varsOf } from '../../../../roles/domain/vars-of.ts';
 import { validateCertificate } from '../../../../roles/haproxy-build/certificate.ts';
 import { validate } from '../../../../roles/rabbit-config/validate.ts';

@@ -4,8 +4,8 @@ import { ClaimBook } from '../../../../lib/run/predict/claims.ts';
 import type { Broker } from '../../../../roles/domain/haproxy/facts/servers.ts';
 import { serverDrained } from '../../../../roles/domain/haproxy/tasks/server-drained.ts';
 import { serverState } from '../../../../roles/domain/haproxy/tasks/server-state.ts';
-import { putBack, takeOut } from '../../../../roles/domain/rabbitmq/rolling/out-of-service.ts';
-import { serverBehind } from '../../../../roles/domain/rabbitmq/rolling/server.ts';
+import { putBack, takeOut } from '../../../../roles/domain/markers/out-of-service.ts';
+import { serverBehind } from '../../../../roles/domain/rolling/brokers/server.ts';
 
 const broker = (name: string): Broker => ({ name, address: name, port: 5672 });
 const claim = (...tasks: readonly Task[]) => new ClaimBook().add(tasks);

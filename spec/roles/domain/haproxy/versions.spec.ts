@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { GateContext, StepContext } from '../../../../lib/index.ts';
-import type { HaproxyVars } from '../../../../roles/domain/haproxy/settings.ts';
 import { refuseOld, versionedVars } from '../../../../roles/domain/haproxy/versions.ts';
+import type { HaproxyVars } from '../../../../roles/domain/settings/haproxy.ts';
 import { haproxyConfig } from '../../../../roles/haproxy-build/config.ts';
 import { haproxyRecipe } from '../../../../roles/haproxy-build/recipe.ts';
 import { brokers, haproxyWith, known, proxy } from '../../haproxy-build/hosts.ts';

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { Comparison } from '../../../../roles/domain/shared-settings/compare.ts';
-import type { SharedSetting, Side } from '../../../../roles/domain/shared-settings/model.ts';
 import {
   BROKER_CONFIG,
   ENTITIES,
@@ -8,7 +6,9 @@ import {
   LEFTOVERS,
   type Part,
   type Status,
-} from '../../../../roles/domain/shared-settings/parts.ts';
+} from '../../../../roles/domain/role-parts.ts';
+import { Comparison } from '../../../../roles/domain/shared-settings/compare.ts';
+import type { SharedSetting, Side } from '../../../../roles/domain/shared-settings/model.ts';
 import { knownHost } from '../../../known-host.ts';
 
 const [a, b, c] = [knownHost('a'), knownHost('b'), knownHost('c')];

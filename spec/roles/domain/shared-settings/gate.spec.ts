@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type Playbook, prepare } from '../../../../lib/index.ts';
-import { asDeployed } from '../../../../roles/domain/clients/deployed.ts';
-import { loginOf, waysOf } from '../../../../roles/domain/clients/tours.ts';
+import { asDeployed } from '../../../../roles/domain/client-test/deployed.ts';
+import { loginOf, waysOf } from '../../../../roles/domain/client-test/tours.ts';
 import { inventoryOf, loadSite, type Values } from '../../rabbit-leftovers/site.ts';
 import { BASE, checkedBy } from './inventories.ts';
 import { Preflight } from './preflight.ts';

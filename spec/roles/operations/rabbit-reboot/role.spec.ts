@@ -8,7 +8,7 @@ import {
   type StepContext,
   sh,
 } from '../../../../lib/index.ts';
-import { takeOut } from '../../../../roles/domain/rabbitmq/rolling/out-of-service.ts';
+import { takeOut } from '../../../../roles/domain/markers/out-of-service.ts';
 import { askIsDone, turnRecord } from '../../../../roles/operations/rabbit-reboot/components.ts';
 import {
   type RebootRoll,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { compareVersions, plainVersion } from '../../../../roles/domain/rabbitmq/rules/versions.ts';
+import { compareVersions, plainVersion } from '../../../../roles/domain/versions.ts';
 import type { Flags } from '../../../../roles/operations/rabbit-upgrade/flags.ts';
 import { unready } from '../../../../roles/operations/rabbit-upgrade/gate.ts';
 import { chosen } from '../../../../roles/operations/rabbit-upgrade/offer.ts';

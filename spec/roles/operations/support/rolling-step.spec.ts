@@ -3,7 +3,7 @@ import { debug, type Task } from '../../../../lib/index.ts';
 import { isRescue } from '../../../../lib/model/flow/block.ts';
 import { isOnlyProxy, rollingStep } from '../../../../roles/operations/support/rolling-step.ts';
 import { knownHost } from '../../../known-host.ts';
-import { Sides } from '../../domain/rabbitmq/rolling/sides.ts';
+import { Sides } from '../../domain/rolling/brokers/sides.ts';
 
 describe('the step of a rolling operation', () => {
   let sides: Sides;

@@ -137,13 +137,13 @@ describe('the code that stops a broker', () => {
   /** Files that wait for a boot by other means, can't interrupt one, or only tell a person what to type. */
   const EXCEPTIONS = [
     'roles/domain/rabbitmq/facts/evidence.ts',
-    'roles/domain/rabbitmq/rolling/turn.ts',
     'roles/domain/rabbitmq/rules/cluster-faults.ts',
     'roles/domain/rabbitmq/rules/partition.ts',
     'roles/domain/rabbitmq/scripts/boot.ts',
     'roles/domain/rabbitmq/scripts/data-folder.ts',
     'roles/domain/rabbitmq/scripts/start-application.ts',
     'roles/domain/rabbitmq/tasks/able-to-boot.ts',
+    'roles/domain/rolling/brokers/turn.ts',
     'roles/erlang-cookie/cookie.ts',
     'roles/operations/rabbit-forget/index.ts',
     'roles/operations/rabbit-start/advice.ts',

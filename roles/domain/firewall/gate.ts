@@ -1,0 +1,66 @@
+import { closedPorts, type Gate, type HostView } from '../../../lib/index.ts';
+import { joinSettings } from '../settings/rabbitmq/join.ts';
+import { askOwnAddresses, askProtection, askResolved } from './facts.ts';
+import type { Context, NeedsOf, Opening, Sender } from './needs.ts';
+
+/** No firewall that the roles leave alone blocks what a program needs. It reads rules, so the program need not run yet. */
+export function openFirewalls(
+  program: string,
+  needsOf: NeedsOf,
+  appliesTo: (host: HostView) => boolean = () => true,
+): Gate {
+  return {
+    name: `no firewall blocks ${program}`,
+    at: ['preflight'],
+    async check(context) {
+      const hosts = context.next.filter(
+        (host) => appliesTo(host) && host.setting(joinSettings, 'rabbit_firewall') === 'check',
+      );
+      const found = await context.query(hosts, askProtection);
+      const reasons = hosts
+        .filter(({ name }) => found.get(name)?.hasFirewall)
+        .map(async (host) => {
+          const { openings } = await needsOf(host, context);
+          return Promise.all(
+            openings.filter(({ neededBy }) => neededBy).map((each) => reasonsOf(host, each, context)),
+          );
+        });
+      const all = (await Promise.all(reasons)).flat(2);
+      return all.length === 0
+        ? []
+        : [
+            ...all,
+            'open these, or set rabbit_firewall: manage for the group all; rabbit_firewall: ignore skips this check',
+          ];
+    },
+  };
+}
+
+async function reasonsOf(
+  host: HostView,
+  { port, protocol, senders, networks, neededBy }: Opening,
+  { query }: Context,
+): Promise<readonly string[]> {
+  /** The address that a sender uses is unknown, so one that is let in is enough. */
+  async function closedTo(addresses: readonly (string | undefined)[]): Promise<readonly string[]> {
+    const lists = await Promise.all(
+      addresses.map(
+        async (from) => (await query([host], closedPorts([{ port, protocol, from }]))).get(host.name) ?? [],
+      ),
+    );
+    return lists.sort((a, b) => a.length - b.length)[0] ?? [];
+  }
+  async function closedToSender({ host: name, names }: Sender): Promise<readonly string[]> {
+    if (name === undefined) return [];
+    const known = [...((await query([host], askResolved(names))).get(host.name)?.values() ?? [])].flat();
+    if ((await closedTo(known)).length === 0) return [];
+    return closedTo([...known, ...((await query([{ name }], askOwnAddresses)).get(name) ?? [])]);
+  }
+  const closed =
+    senders && !networks
+      ? (await Promise.all(senders.map(closedToSender))).flat()
+      : await closedTo(networks ?? [undefined]);
+  return closed.length === 0
+    ? []
+    : [`${host.name}: the firewall blocks ${closed.join(', ')}, which ${neededBy} need`];
+}

@@ -1,0 +1,26 @@
+import { type Change, type FirewallWant, firewall, type HostView, type Task } from '../../../lib/index.ts';
+import { type HostThing, madeOnHost } from '../ownership/on-host.ts';
+
+/** The task for an opening, which records the rules that it adds. */
+export function recordedFirewall(host: HostView, want: FirewallWant): Task {
+  return madeOnHost(
+    host,
+    firewall(want),
+    (change) => change.from === 'no rule' && change.to === 'allow' && ruleIn(change),
+    (change) => change.from === 'allow' && change.to === 'no rule' && ruleIn(change),
+  );
+}
+
+/** The rules that an opening needs. */
+export function rulesOf({ port, from }: FirewallWant): readonly HostThing[] {
+  return [port].flat().flatMap((each) => [from].flat().map((sender) => rule(each?.toString(), sender)));
+}
+
+function ruleIn({ what }: Change): HostThing | undefined {
+  const [found, port, from] = /^(?:([\d-]+)\/tcp|vrrp)(?: from (\S+))?(?= in the zone |$)/.exec(what) ?? [];
+  return found === undefined ? undefined : rule(port, from);
+}
+
+function rule(port: string | undefined, from: string | undefined): HostThing {
+  return { what: 'firewall rule', port, from: from?.endsWith('/0') ? undefined : from };
+}

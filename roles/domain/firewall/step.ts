@@ -1,0 +1,72 @@
+import {
+  type FirewallWant,
+  type HostView,
+  PlayError,
+  packages,
+  type StepContext,
+  type Task,
+} from '../../../lib/index.ts';
+import { joinSettings } from '../settings/rabbitmq/join.ts';
+import { askProtection, askResolved } from './facts.ts';
+import type { Context, NeedsOf, Opening } from './needs.ts';
+import { recordedFirewall } from './rules.ts';
+import { selinux } from './selinux.ts';
+
+export function managesFirewall(host: HostView): boolean {
+  return host.setting(joinSettings, 'rabbit_firewall') === 'manage';
+}
+
+/** Returns the tasks for each host's firewall and SELinux. They belong before the program starts. */
+export async function protectionTasks<V>(
+  context: StepContext<V>,
+  needsOf: NeedsOf,
+  hosts: readonly HostView[] = context.hosts,
+): Promise<(host: HostView) => readonly Task[]> {
+  const found = await context.query(hosts, askProtection);
+  async function tasksOf(host: HostView): Promise<readonly Task[]> {
+    const { hasFirewall, isEnforcing, lacks = [] } = found.get(host.name) ?? {};
+    if (hasFirewall === false && managesFirewall(host))
+      context.warn(
+        `${host.name}: rabbit_firewall is manage, but neither firewalld nor ufw is on, so no port is protected`,
+      );
+    const opens = hasFirewall && managesFirewall(host);
+    const labels = isEnforcing && host.setting(joinSettings, 'rabbit_selinux') === 'manage';
+    if (!opens && !labels) return [];
+    const needs = await needsOf(host, context);
+    const wants = opens ? await firewallWants(host, needs.openings, context) : undefined;
+    return [
+      ...(wants ?? []).map((want) => recordedFirewall(host, want)),
+      ...(labels && lacks.length > 0 ? [packages({ names: lacks })] : []),
+      ...(labels ? [selinux(needs.selinux)] : []),
+    ];
+  }
+  const tasks = new Map(
+    await Promise.all(hosts.map(async (host) => [host.name, await tasksOf(host)] as const)),
+  );
+  return ({ name }) => tasks.get(name) ?? [];
+}
+
+/** The openings with the addresses of their senders. Undefined if the host does not answer. */
+export async function firewallWants(
+  host: HostView,
+  openings: readonly Opening[],
+  { query }: Context,
+): Promise<readonly FirewallWant[] | undefined> {
+  const all = openings.flatMap(({ senders = [] }) => senders.flatMap(({ names }) => names));
+  const resolved = (await query([host], askResolved(all))).get(host.name);
+  if (resolved === undefined) return undefined;
+  return openings.flatMap(({ port, protocol, exclusive, senders, networks = [] }) => {
+    const addresses = senders?.flatMap((sender) => {
+      const own = sender.names.flatMap((name) => resolved.get(name) ?? []);
+      if (own.length > 0 || sender.host === undefined) return own;
+      throw new PlayError({
+        kind: 'failed',
+        what: `the firewall of ${host.name} can't be opened to ${sender.host}`,
+        why: `${sender.names[0]} resolves to no address of another machine there`,
+        next: `set ansible_host of ${sender.host} to its IP address`,
+      });
+    });
+    const from = addresses && [...new Set([...addresses, ...networks])].sort();
+    return from?.length === 0 && !exclusive ? [] : [{ port, protocol, from, exclusive }];
+  });
+}

@@ -1,0 +1,55 @@
+import { type Assessment, type HostView, lines, type Script, type Task } from '../../../lib/index.ts';
+import { leftoversSettings } from '../settings/leftovers.ts';
+
+/** The version of both records of what ts-play made: that of a cluster, and that of a host. */
+export const FORMAT = 1;
+
+/** A thing as an entry of a record. Equal things have equal entries. */
+export function entryOf(thing: object): string {
+  return JSON.stringify(thing, (_, value: unknown) =>
+    typeof value === 'object' && value !== null && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : value,
+  );
+}
+
+/** The variables of the shipped roles that describe a state. */
+const STATE =
+  /^(rabbit_(?!allow_|config_proxy_group)|ha_policy_|erlang_|haproxy_|keepalived_(?!vips_in_use))/;
+
+/**
+ * Whether the inventory alone decides about a host. A playbook that gives these roles variables of its own neither records nor removes:
+ * two such playbooks would undo each other's work.
+ */
+function followsInventory({ givenByPlaybook }: HostView): boolean {
+  return !givenByPlaybook?.().some((name) => STATE.test(name));
+}
+
+/** Whether what the record has and the variables don't is removed. */
+export function removesLeftovers(host: HostView): boolean {
+  return followsInventory(host) && !host.setting(leftoversSettings, 'rabbit_leftovers_keep');
+}
+
+/** The changes of a record around a change of a host. What is made is recorded first, so that an interrupted run loses no entry. */
+export interface Around {
+  readonly before: Script | false;
+  readonly after?: Script | false;
+}
+
+/** The same task, which keeps a record up to date when it changes something. Without a change nothing is recorded. */
+export function recording(host: HostView, task: Task, around: (assessment: Assessment) => Around): Task {
+  if (!followsInventory(host)) return task;
+  return {
+    ...task,
+    assess(...args) {
+      const assessment = task.assess(...args);
+      return {
+        ...assessment,
+        apply() {
+          const [made, { before, after = false }] = [assessment.apply(), around(assessment)];
+          return before || after ? { ...made, script: lines(before, made.script, after) } : made;
+        },
+      };
+    },
+  };
+}

@@ -1,0 +1,63 @@
+import { dirname } from 'node:path';
+import { command, lines, newPath, type Script, sh, type Task } from '../../../../lib/index.ts';
+import { DRAINED, isDrained, lasting } from '../../markers/drained.ts';
+import { type Component, markOf } from '../../markers/out-of-service.ts';
+import { startUnit } from '../../rabbitmq/scripts/boot.ts';
+import { BROKER_SERVICE, findBroker } from '../../rabbitmq/scripts/process.ts';
+import { writer } from '../../rabbitmq/writer/writer.ts';
+import { keepalived, maintenance } from './components.ts';
+
+const dropInOf = (service: string): string => `/etc/systemd/system/${service}.service.d/ts-play-drained.conf`;
+
+/** @param rows one shell word for each line of the file */
+function writeDropIn(service: string, rows: Script): Script {
+  const path = dropInOf(service);
+  return sh`(
+umask 022
+${newPath(dirname(path))}
+printf '%s\n' '# Written by ts-play (drain.ts). undrain.ts removes it.' ${rows} >${path}
+)
+systemctl daemon-reload
+sync -f ${path} ${markOf({ id: DRAINED })} 2>/dev/null || :`;
+}
+
+function removeDropIn(service: string): Script {
+  return sh`rm -f ${dropInOf(service)}
+rmdir ${dirname(dropInOf(service))} 2>/dev/null || :
+systemctl daemon-reload`;
+}
+
+export const drainRecord: Component = {
+  id: DRAINED,
+  title: 'record of the drain',
+  probe: sh`if ${isDrained}; then echo out; else echo in; fi`,
+  remove: sh`:`,
+  restore: sh`:`,
+};
+
+/** systemd does not start Keepalived while the host is drained. */
+export const drainedKeepalived: Component = lasting({
+  ...keepalived,
+  persist: writeDropIn('keepalived', sh`'[Unit]' ${`ConditionPathExists=!${markOf(drainRecord)}`}`),
+  restore: lines(removeDropIn('keepalived'), keepalived.restore),
+});
+
+/** RabbitMQ ends maintenance mode when it starts, so systemd enters that mode again after each start. */
+export const drainedBroker: Component = lasting({
+  ...maintenance,
+  persist: lines(
+    findBroker,
+    writeDropIn(
+      BROKER_SERVICE,
+      sh`'[Service]' "ExecStartPost=-$broker_tools/rabbitmqctl -q await_startup" "ExecStartPost=-$broker_tools/rabbitmq-upgrade -q drain"`,
+    ),
+  ),
+  restore: lines(removeDropIn(BROKER_SERVICE), startUnit, writer.awaitStartup(300), maintenance.restore),
+});
+
+/** For a host that has left the cluster: forgets that it was drained, and starts nothing. */
+export function drainForgotten(on: string): Task {
+  const marks = [drainedKeepalived, drainedBroker, drainRecord].map(markOf);
+  const run = lines(removeDropIn('keepalived'), removeDropIn(BROKER_SERVICE), sh`rm -f ${marks}`);
+  return command({ run, removes: markOf(drainRecord) }, { title: 'remove the record of the drain', on });
+}

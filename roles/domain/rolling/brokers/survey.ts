@@ -1,0 +1,88 @@
+import type { HostView, StepContext, Task } from '../../../../lib/index.ts';
+import { virtualAddresses } from '../../keepalived/instances.ts';
+import { drainStates } from '../../markers/drained.ts';
+import { askHealth, queueTitle } from '../../rabbitmq/facts/health.ts';
+import { pausedBy } from '../../rabbitmq/rules/safety.ts';
+import type { Tried } from '../../routes/links.ts';
+import { handover, type ProxyState, proxyStates } from './proxies.ts';
+import { triedRoutes } from './switching.ts';
+
+type Context = Pick<StepContext<unknown>, 'query' | 'group' | 'playHosts' | 'pending' | 'check' | 'warn'>;
+
+/** The state of the cluster before hosts leave service. What works now must work again afterwards. */
+export interface Survey {
+  readonly context: Context;
+  readonly proxyGroup: string;
+  readonly proxies: ReadonlyMap<string, ProxyState>;
+  readonly routes: readonly Tried[];
+  /** By host: a task that waits for a login that works now. */
+  readonly logins: ReadonlyMap<string, Task> | undefined;
+  /** By host: whether drain.ts has taken it out of service. */
+  readonly drained: ReadonlyMap<string, boolean>;
+}
+
+export async function surveyOf(
+  context: Context,
+  proxyGroup: string,
+  brokers: readonly HostView[],
+): Promise<Survey> {
+  const [proxies, routes, logins, drained] = await Promise.all([
+    proxyStates(context, proxyGroup),
+    triedRoutes(context, proxyGroup),
+    context.check
+      ? undefined
+      : import('./kept-logins.ts').then(({ keptLogins }) => keptLogins(context, brokers)),
+    drainStates(context, brokers),
+  ]);
+  return { context, proxyGroup, proxies, routes, logins, drained };
+}
+
+/** For an operation that writes no settings: the proxies keep their links, whatever the variables say. */
+export function withCurrentLinks(survey: Survey, isRequired: (route: Tried) => boolean): Survey {
+  return {
+    ...survey,
+    routes: survey.routes.filter(isRequired).map((route) => ({ ...route, wanted: route.link })),
+  };
+}
+
+/** Warns about what clients will notice while these brokers are out of service. */
+export async function warnAboutTurns(
+  { context, proxyGroup, proxies }: Survey,
+  brokers: readonly HostView[],
+): Promise<void> {
+  if (brokers.length === 0) return;
+  await warnAboutPausedQueues(context, brokers);
+  warnAboutProxies(context, proxyGroup, proxies);
+  for (const host of brokers)
+    if (handover(host.name, virtualAddresses([host]), proxies) === 'no other proxy')
+      context.warn(`no other proxy can take the virtual IP: it stays on ${host.name}`);
+}
+
+function warnAboutProxies(
+  { group, warn }: Pick<Context, 'group' | 'warn'>,
+  proxyGroup: string,
+  seen: ReadonlyMap<string, ProxyState>,
+): void {
+  for (const { name } of group(proxyGroup))
+    if (!seen.has(name)) warn(`${name} does not answer: the state of its HAProxy is not changed`);
+  for (const [name, { uncontrolled }] of seen)
+    if (uncontrolled)
+      warn(
+        `the HAProxy of ${name} can't be told to send no clients to a broker: it has no runtime socket with \`level admin\`. It notices a restart by its own check`,
+      );
+}
+
+/** Warns about queues that are unavailable in the meantime. They come back with their messages. */
+async function warnAboutPausedQueues(
+  { query, playHosts, warn }: Pick<StepContext<unknown>, 'query' | 'playHosts' | 'warn'>,
+  hosts: readonly HostView[],
+): Promise<void> {
+  const health = await query(playHosts, askHealth);
+  for (const { name } of hosts) {
+    const view = health.get(name);
+    if (view === undefined) continue;
+    const paused = pausedBy(view, [view.node]).map(queueTitle);
+    if (paused.length > 0)
+      warn(`queues that are only on ${name} are unavailable while it is down: ${paused.join(', ')}`);
+  }
+}

@@ -1,0 +1,129 @@
+import {
+  defineFact,
+  defineHandoff,
+  type Fact,
+  type Layout,
+  type Step,
+  type StepContext,
+  sh,
+} from '../../../../lib/index.ts';
+import { isDrained } from '../../markers/drained.ts';
+import {
+  backupDirectory,
+  isDue,
+  type ProxyBefore,
+  type ProxyChange,
+  type ServiceName,
+  type ServiceState,
+  withoutStart,
+} from './change.ts';
+import type { Rollout } from './rollout.ts';
+
+interface ProxyService<V> {
+  readonly name: ServiceName;
+  readonly pidFile: string;
+  /** Whether the run may take over a service that has another PID file. */
+  isAdopting?(vars: V): boolean;
+  /** Installs, configures and starts the service. */
+  readonly configure: Step<V>;
+  /** Called only if a running service changes. */
+  changeOf(context: StepContext<V>, proxies: readonly ProxyBefore<V>[]): Promise<ProxyChange<V>>;
+}
+
+interface Progress<V> {
+  readonly rollout?: Rollout<V> | undefined;
+  /** Whether the service was stopped or missing on a host that is not drained. */
+  readonly isStarting?: boolean;
+}
+
+/** The steps of a role that changes a service on the proxies. If no running service changes, only the first step has tasks. */
+export interface ProxySteps<V> {
+  readonly changeStandby: Step<V>;
+  readonly changeActive: Step<V>;
+  readonly resume: Step<V>;
+  readonly commit: Step<V>;
+  progressOf(context: StepContext<V>): Promise<Progress<V>>;
+}
+
+export function proxySteps<V>(service: ProxyService<V>): ProxySteps<V> {
+  const { name } = service;
+  const progress = defineHandoff<Progress<V>>({
+    name: `change of ${name}`,
+    from: `the role ${name}-build`,
+    scope: 'play',
+  });
+  const progressOf = (context: StepContext<V>) => context.received(progress, (): Progress<V> => ({}));
+  const later =
+    (stage: 'changeActive' | 'resume' | 'commit'): Step<V> =>
+    async (context) =>
+      (await progressOf(context)).rollout?.[stage](context) ?? (() => []);
+  return {
+    async changeStandby(context) {
+      const askState = stateFact(
+        service,
+        context.hosts.some(({ vars }) => service.isAdopting?.(vars)),
+      );
+      const [layout, states] = await Promise.all([
+        service.configure(context),
+        context.query(context.hosts, askState),
+      ]);
+      if (context.differing === undefined) return layout;
+      const proxies = await proxiesOf(context, layout, states);
+      const rollout = proxies.some(isDue)
+        ? await (await import('./rollout.ts')).planRollout(
+            context,
+            name,
+            proxies,
+            await service.changeOf(context, proxies),
+          )
+        : undefined;
+      context.handOff(progress, {
+        rollout,
+        isStarting: proxies.some((each) => !each.isRunning && !each.isDrained),
+      });
+      return (
+        rollout?.changeStandby(context) ??
+        ((host) => proxies.find((each) => each.host.name === host.name)?.tasks ?? [])
+      );
+    },
+    changeActive: later('changeActive'),
+    resume: later('resume'),
+    commit: later('commit'),
+    progressOf,
+  };
+}
+
+/** Starts no process, except for a takeover. HAProxy keeps running on a drained host. */
+function stateFact<V>({ name, pidFile }: ProxyService<V>, isAdopting: boolean): Fact<ServiceState> {
+  const isActive = isAdopting ? sh`systemctl is-active -q ${name}` : sh`false`;
+  return defineFact({
+    name: `state of ${name}`,
+    script: sh`if [ -e ${pidFile} ] || ${isActive}; then echo running; fi
+if [ -d ${backupDirectory(name)} ]; then echo unfinished; fi
+if ${isDrained}; then echo drained; fi`,
+    parse: ({ stdout }) => ({
+      isRunning: stdout.includes('running'),
+      isUnfinished: stdout.includes('unfinished'),
+      isDrained: name === 'keepalived' && stdout.includes('drained') && !stdout.includes('running'),
+    }),
+  });
+}
+
+async function proxiesOf<V>(
+  context: StepContext<V>,
+  layout: Layout<V>,
+  states: ReadonlyMap<string, ServiceState>,
+): Promise<readonly ProxyBefore<V>[]> {
+  // The look-ahead has called the same function.
+  const earlier = context.earlierTasks?.();
+  const proxies = context.hosts.map(async (host) => {
+    const state = states.get(host.name);
+    if (state === undefined) return [];
+    const tasks = earlier?.get(host.name)?.given ?? layout(host);
+    const isSetUp = state.isRunning || state.isDrained;
+    const watched = isSetUp ? tasks.filter(({ type, options }) => type === 'file' || options.notify) : [];
+    const differing = (await context.differing?.(host.name, watched)) ?? [];
+    return [{ ...state, host, differing, tasks: state.isDrained ? withoutStart(tasks) : tasks }];
+  });
+  return (await Promise.all(proxies)).flat();
+}

@@ -1,0 +1,41 @@
+import type { HostView, RoleSettings, StepContext, VarsOf, VarsSchema } from '../../../lib/index.ts';
+import { FAST, hasFastFailover } from './failover.ts';
+import { backendVars } from './haproxy/backend.ts';
+import { frontVars } from './haproxy/front.ts';
+import { installVars } from './haproxy/install.ts';
+import { monitorVars } from './haproxy/monitor.ts';
+import { othersVars } from './haproxy/others.ts';
+import { serviceVars } from './haproxy/services.ts';
+
+/** The variables of haproxy-build. */
+export const haproxyVars = {
+  type: 'object',
+  additionalProperties: false,
+  required: ['haproxy_stats_password'],
+  properties: { ...installVars, ...frontVars, ...serviceVars, ...backendVars, ...monitorVars, ...othersVars },
+} as const satisfies VarsSchema;
+
+export type HaproxyVars = VarsOf<typeof haproxyVars>;
+
+export const haproxySettings = {
+  name: 'haproxy-build',
+  prefix: 'haproxy_',
+  vars: haproxyVars,
+  defaults: (host: HostView) => (hasFastFailover(host) ? FAST.haproxy : {}),
+} as const satisfies RoleSettings<typeof haproxyVars>;
+
+/** Whether ts-play installs and configures HAProxy on a host. Otherwise it belongs to others. */
+export function managesHaproxy({ setting }: Pick<HostView, 'setting'>): boolean {
+  return setting(haproxySettings, 'haproxy_install') !== 'keep';
+}
+
+/** Warns about proxies that ts-play does not configure: somebody has to do this there. */
+export function warnAboutOthers(
+  { group, warn }: Pick<StepContext<unknown>, 'group' | 'warn'>,
+  proxyGroup: string,
+  what: string,
+): void {
+  const others = group(proxyGroup).filter((host) => !managesHaproxy(host));
+  if (others.length === 0) return;
+  warn(`ts-play does not configure HAProxy on ${others.map(({ name }) => name).join(', ')}: ${what} there`);
+}
