@@ -36,6 +36,38 @@ const ALLOWED = {
   cli: 'temporal request load saved-plan vault inventory lab connection model host report journal run lint adhoc ansible index undo',
 };
 
+/**
+ * The directories of roles/domain, lowest first. A directory may import only from earlier entries, so the directories of one entry
+ * are independent of each other. `.` stands for the files directly in roles/domain.
+ */
+const DOMAIN_ORDER = [
+  // Shared basics.
+  '.',
+  'settings markers certificates build',
+  // Products.
+  'rabbitmq haproxy keepalived',
+  // What spans the cluster.
+  'ownership routes migration',
+  'firewall',
+  'shared-settings',
+  'client-test',
+  'rolling',
+];
+
+/**
+ * Why a file of roles/domain must not import the target.
+ * @param {string} file
+ * @param {string} target
+ */
+function domainObjection(file, target) {
+  if (roleOf(target) !== 'domain') return 'roles/domain imports only lib/index.ts and itself';
+  const [from = '.', to = '.'] = [file, target].map((path) => dirname(path).split('/')[2]);
+  const rankOf = (/** @type {string} */ name) =>
+    DOMAIN_ORDER.findIndex((entry) => entry.split(' ').includes(name));
+  if (from === to || (rankOf(to) >= 0 && rankOf(to) < rankOf(from))) return undefined;
+  return `"${to}" does not precede "${from}" in DOMAIN_ORDER of lib/dev/layers.mjs`;
+}
+
 /** @param {string} file */
 const layerOf = (file) => /^lib\/([^/.]+)/.exec(file)?.[1];
 /** @param {string} file */
@@ -56,6 +88,7 @@ function objection(file, target) {
   }
   const role = roleOf(file);
   if (role === undefined || role === 'deprecated' || target === 'lib/index.ts') return undefined;
+  if (role === 'domain') return domainObjection(file, target);
   return [role, 'domain', 'deprecated', 'operations/support'].includes(roleOf(target) ?? '')
     ? undefined
     : 'a role imports only lib/index.ts and roles/domain';

@@ -17,16 +17,3 @@ export function compareVersions(a: string, b: string): number {
   }
   return 0;
 }
-
-/** The newest RabbitMQ series whose internal functions the `.erl` modules were checked against. */
-const NEWEST_KNOWN = '4.3';
-
-/** A warning for each RabbitMQ series among these versions that is newer than the known ones. */
-export function unknownSeriesWarnings(versions: readonly string[]): readonly string[] {
-  return [...new Set(versions.map(seriesOf))]
-    .filter((series) => compareVersions(series, NEWEST_KNOWN) > 0)
-    .map(
-      (series) =>
-        `RabbitMQ ${series} is newer than ${NEWEST_KNOWN}, the newest series that this ts-play supports, so checks and changes may fail: update ts-play, or set rabbit_version before you build a cluster`,
-    );
-}

@@ -1,7 +1,7 @@
 import { haproxyWord } from '../domain/formats.ts';
 import { BACKEND } from '../domain/haproxy/names.ts';
-import { HEALTH_URI, WITHOUT_BROKER } from '../domain/haproxy/paths.ts';
 import { hasFeature } from '../domain/haproxy/versions.ts';
+import { HEALTH_URI, WITHOUT_BROKER } from '../domain/settings/haproxy/monitor.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 
 /** The sections for the stats page, the health check and metrics. */

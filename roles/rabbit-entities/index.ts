@@ -9,6 +9,7 @@ import {
 } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
 import { madeEntity } from '../domain/ownership/in-cluster.ts';
+import { recordedPlugins } from '../domain/ownership/plugins.ts';
 import {
   type ClusterBody,
   clusterOf,
@@ -23,7 +24,6 @@ import { takenByJoin } from '../domain/rabbitmq/entities/taken-by-join.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
 import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
-import { recordedPlugins } from '../domain/rabbitmq/tasks/plugins.ts';
 import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { lintUsers } from './lint.ts';

@@ -1,7 +1,7 @@
 import { defineFact, sh } from '../../lib/index.ts';
 import { isDrained } from '../domain/markers/drained.ts';
 import { markOf } from '../domain/markers/out-of-service.ts';
-import { backupDirectory } from '../domain/rolling/proxies/change.ts';
+import { backupDirectory } from '../domain/markers/proxy-backup.ts';
 
 const REASONS = ['drained', 'restart', 'proxy'] as const;
 

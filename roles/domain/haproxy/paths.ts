@@ -21,9 +21,6 @@ export const LOADED = '/run/haproxy/loaded.cfg';
 export const SOCKET = '/run/haproxy/admin.sock';
 /** An empty folder that nobody can write to. */
 export const CHROOT = '/var/lib/haproxy';
-export const HEALTH_URI = '/healthz';
-/** The header of an answer with status 503 on the health port: for how many seconds no broker has been up. */
-export const WITHOUT_BROKER = 'seconds-without-broker';
 
 /** The folder of the version in use. */
 export function homeFolder(root: string): string {

@@ -1,6 +1,6 @@
 import { file, type RoleHost, type Task } from '../../../lib/index.ts';
-import { HEALTH_URI, WITHOUT_BROKER } from '../haproxy/paths.ts';
 import { keepForeign } from '../own-files.ts';
+import { HEALTH_URI, WITHOUT_BROKER } from '../settings/haproxy/monitor.ts';
 import { haproxySettings } from '../settings/haproxy.ts';
 import type { KeepalivedVars } from '../settings/keepalived.ts';
 

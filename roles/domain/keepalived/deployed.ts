@@ -1,6 +1,6 @@
 import { defineFact, sh } from '../../../lib/index.ts';
 import { fieldsOf } from '../fields.ts';
-import { backupDirectory } from '../rolling/proxies/change.ts';
+import { backupDirectory } from '../markers/proxy-backup.ts';
 import { type Instance, readSite } from './model.ts';
 import { parseKeepalived } from './parse.ts';
 

@@ -1,4 +1,4 @@
-import { compareVersions } from '../versions.ts';
+import { compareVersions, seriesOf } from '../versions.ts';
 
 /** A range of RabbitMQ versions. Includes `since`, excludes `until`; without one it is open on that side. */
 interface Span {
@@ -108,4 +108,17 @@ function within(version: string, { since, until }: Span): boolean {
     (since === undefined || compareVersions(version, since) >= 0) &&
     (until === undefined || compareVersions(version, until) < 0)
   );
+}
+
+/** The newest RabbitMQ series whose internal functions the `.erl` modules were checked against. */
+const NEWEST_KNOWN = '4.3';
+
+/** A warning for each RabbitMQ series among these versions that is newer than the known ones. */
+export function unknownSeriesWarnings(versions: readonly string[]): readonly string[] {
+  return [...new Set(versions.map(seriesOf))]
+    .filter((series) => compareVersions(series, NEWEST_KNOWN) > 0)
+    .map(
+      (series) =>
+        `RabbitMQ ${series} is newer than ${NEWEST_KNOWN}, the newest series that this ts-play supports, so checks and changes may fail: update ts-play, or set rabbit_version before you build a cluster`,
+    );
 }

@@ -1,5 +1,6 @@
 import { defineFact, type Fact, PlayError, type Script, sh } from '../../../../lib/index.ts';
-import { HEALTH_URI, PID_FILE } from '../paths.ts';
+import { HEALTH_URI } from '../../settings/haproxy/monitor.ts';
+import { PID_FILE } from '../paths.ts';
 
 /** Waits up to 10 s for an answer on the health port. Any status counts, also that of a proxy without a broker. */
 export function awaitAnswer(port: number): Script {

@@ -1,5 +1,4 @@
-import { defineTask, type HostView, lines, type Script, sh, type Task } from '../../../../lib/index.ts';
-import { madeOnHost } from '../../ownership/on-host.ts';
+import { defineTask, lines, type Script, sh } from '../../../../lib/index.ts';
 import { brokerReader } from '../erlang/reader.ts';
 import { askBroker, isRunning, type Snapshot } from '../facts/snapshot.ts';
 import { writer } from '../writer/writer.ts';
@@ -28,11 +27,6 @@ export const plugins = defineTask<{ readonly names: readonly string[] }, Snapsho
     return isRunning(state) ? sh`( ${writer.enablePlugins(wanted)} ) 2>/dev/null || ${byTool}` : byTool;
   },
 });
-
-/** The same for plugins that variables want. Those that it enables are recorded, so that they go with their variable. */
-export function recordedPlugins(host: HostView, names: readonly string[]): Task {
-  return madeOnHost(host, plugins({ names }), ({ what: name }) => ({ what: 'plugin', name }));
-}
 
 /**
  * Disables plugins on a running node. Falls back to the tool, because RabbitMQ's own packages don't let the broker write to

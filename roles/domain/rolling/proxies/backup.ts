@@ -1,8 +1,8 @@
 // The backup of a service has the list of its paths in `paths`, and the copy of the Nth path in `N`. A path without a copy did not exist.
 import { dirname } from 'node:path';
 import { action, command, type Script, sh, type Task } from '../../../../lib/index.ts';
+import { backupDirectory, type ServiceName } from '../../markers/proxy-backup.ts';
 import { ALWAYS } from '../sequence.ts';
-import { backupDirectory, type ServiceName } from './change.ts';
 
 /** Copies the files. The backup of an unfinished change stays, because it has the last files that are known to work. */
 export function backUp(service: ServiceName, host: string, paths: readonly string[]): Task {

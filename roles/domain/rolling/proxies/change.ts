@@ -1,13 +1,6 @@
 import type { HostView, RoleHost, Script, StepContext, Task } from '../../../../lib/index.ts';
 import type { Phases } from '../sequence.ts';
 
-export type ServiceName = 'haproxy' | 'keepalived';
-
-/** Holds the previous files of a service while its change is unfinished. The name includes the version of the format. */
-export function backupDirectory(service: ServiceName): string {
-  return `/var/lib/ts-play/previous-${service}-v1`;
-}
-
 /** A service on one proxy. */
 export interface ServiceState {
   readonly isRunning: boolean;

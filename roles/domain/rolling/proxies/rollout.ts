@@ -11,9 +11,10 @@ import {
 import { virtualAddresses } from '../../keepalived/instances.ts';
 import { addressFact, awaitVips, failoverSeconds } from '../../keepalived/vip.ts';
 import { askVrrpLines, routerIds } from '../../keepalived/vrrp-lines.ts';
+import { type ServiceName } from '../../markers/proxy-backup.ts';
 import { ALWAYS, failAfterRollback, failing, returnToService, rollingSequence } from '../sequence.ts';
 import { backUp, discardBackup, restoreBackup } from './backup.ts';
-import { isDue, type ProxyBefore, type ProxyChange, type ProxyTurn, type ServiceName } from './change.ts';
+import { isDue, type ProxyBefore, type ProxyChange, type ProxyTurn } from './change.ts';
 
 interface Planned<V> extends ProxyBefore<V> {
   readonly turn: ProxyTurn;

@@ -8,15 +8,8 @@ import {
   sh,
 } from '../../../../lib/index.ts';
 import { isDrained } from '../../markers/drained.ts';
-import {
-  backupDirectory,
-  isDue,
-  type ProxyBefore,
-  type ProxyChange,
-  type ServiceName,
-  type ServiceState,
-  withoutStart,
-} from './change.ts';
+import { backupDirectory, type ServiceName } from '../../markers/proxy-backup.ts';
+import { isDue, type ProxyBefore, type ProxyChange, type ServiceState, withoutStart } from './change.ts';
 import type { Rollout } from './rollout.ts';
 
 interface ProxyService<V> {

@@ -59,3 +59,7 @@ export const monitorVars = {
     description: 'The bind address of the metrics port; `*` means all',
   },
 } as const satisfies VarsSchema['properties'];
+
+export const HEALTH_URI = '/healthz';
+/** The header of an answer with status 503 on the health port: for how many seconds no broker has been up. */
+export const WITHOUT_BROKER = 'seconds-without-broker';
