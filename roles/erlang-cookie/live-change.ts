@@ -1,6 +1,12 @@
 import { type Gate, type GateContext, type Secret, sh } from '../../lib/index.ts';
 import { readCookie } from '../domain/rabbitmq/facts/cookie.ts';
-import { askBroker, isActive, knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import {
+  askBroker,
+  isActive,
+  isAlone,
+  knownMembers,
+  type Snapshot,
+} from '../domain/rabbitmq/facts/snapshot.ts';
 import { WEAK_COOKIE } from '../domain/rabbitmq/rules/weak-cookie.ts';
 import { cookieSettings } from '../domain/settings/rabbitmq/cookie.ts';
 import { candidateCookies, chooseCookie, newCookie } from './choose.ts';
@@ -66,10 +72,6 @@ async function replacement(context: Pick<GateContext, 'playHosts' | 'query'>): P
   );
   const current = host && (await chosenCookie(context, host.setting(cookieSettings, 'erlang_cookie_seed')));
   return current && WEAK_COOKIE.test(current.reveal()) ? newCookie() : undefined;
-}
-
-function isAlone(node: Snapshot): boolean {
-  return knownMembers(node).every((member) => member === node.node);
 }
 
 /** Members that keep the old cookie, because their hosts are unreachable or not in the play. */

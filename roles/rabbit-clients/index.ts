@@ -1,10 +1,8 @@
 import { dirname } from 'node:path';
 import { action, check, defineRole, file, inputError, sh, step, type Task } from '../../lib/index.ts';
+import { ALWAYS } from '../domain/rolling/sequence.ts';
 import { clientsSettings } from '../domain/settings/clients.ts';
 import { dueOf, FAILED, lookFirst } from './due.ts';
-
-/** A change that tags have selected is checked too. */
-const ALWAYS = { tags: ['always'] };
 
 /**
  * After a change, tests a client login on each virtual IP and port. Belongs in the last play, on brokers and proxies.

@@ -2,7 +2,7 @@ import type { HostView } from '../../../lib/index.ts';
 import { POSSIBLE_FRONTS } from '../haproxy/fronts.ts';
 import { virtualAddresses } from '../keepalived/instances.ts';
 import { BROKER_CONFIG, HAPROXY, isLeftOut, KEEPALIVED } from '../role-parts.ts';
-import { haproxySettings, managesHaproxy } from '../settings/haproxy.ts';
+import { backendsOf, managesHaproxy } from '../settings/haproxy.ts';
 import { managesKeepalived } from '../settings/keepalived.ts';
 import type { Context } from '../shared-settings/model.ts';
 import { deployedHaproxy } from '../shared-settings/sides/haproxy.ts';
@@ -28,9 +28,7 @@ export async function asDeployed(
   context: Context,
   { brokers, proxies }: Readonly<Record<'brokers' | 'proxies', readonly HostView[]>>,
 ): Promise<Deployed> {
-  const backends = proxies.flatMap(({ setting }) =>
-    context.group(setting(haproxySettings, 'haproxy_backend_group')),
-  );
+  const backends = proxies.flatMap((proxy) => backendsOf(proxy, context));
   const visitors = [...brokers, ...backends];
   const [omissions, ofProxies] = await Promise.all([
     pendingLogin(context, visitors),

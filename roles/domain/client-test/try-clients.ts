@@ -2,7 +2,7 @@ import type { HostView, StepContext } from '../../../lib/index.ts';
 import { few } from '../few.ts';
 import { askGreetings, endpointTitle } from '../haproxy/facts/greeting.ts';
 import { drainStates } from '../markers/drained.ts';
-import { haproxySettings, managesHaproxy } from '../settings/haproxy.ts';
+import { backendsOf, managesHaproxy } from '../settings/haproxy.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 import { asDeployed } from './deployed.ts';
 import { type Finding, isReached, judge, type Verdict } from './judge.ts';
@@ -47,8 +47,7 @@ async function visitPorts(context: Context, scope: Scope): Promise<Clients> {
   const { brokers, proxies, without = [], configured } = scope;
   const isCurrent = ({ name }: HostView) => configured?.has(name) === true;
   const ways = waysOf(proxies, configured ? proxies.filter(isCurrent) : proxies);
-  const behind = ({ proxies: [proxy] }: Way) =>
-    context.group(proxy.setting(haproxySettings, 'haproxy_backend_group'));
+  const behind = ({ proxies: [proxy] }: Way) => backendsOf(proxy, context);
   const visitors = new Map([...brokers, ...ways.flatMap(behind)].map((host) => [host.name, host]));
   const certificates = certificatesOf([...visitors.values()]);
   for (const { name } of without) visitors.delete(name);

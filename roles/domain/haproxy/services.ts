@@ -1,5 +1,5 @@
 import type { HostView } from '../../../lib/index.ts';
-import { haproxySettings } from '../settings/haproxy.ts';
+import { backendsOf } from '../settings/haproxy.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 import { isLocal, pluginListeners, portOf } from '../settings/rabbitmq/listeners.ts';
 import { frontsOf, servicesOf } from './fronts.ts';
@@ -28,7 +28,7 @@ function offersOf(broker: HostView, { group }: Groups) {
   return group(broker.setting(configSettings, 'rabbit_config_proxy_group')).flatMap((proxy) => {
     const services = servicesOf(frontsOf(proxy));
     if (services.length === 0) return [];
-    const backends = group(proxy.setting(haproxySettings, 'haproxy_backend_group'));
+    const backends = backendsOf(proxy, { group });
     return backends.some(({ name }) => name === broker.name) ? [{ proxy, services }] : [];
   });
 }

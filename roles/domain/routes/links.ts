@@ -5,7 +5,7 @@ import { BACKEND, serverName } from '../haproxy/names.ts';
 import { CONFIG, LOADED, PID_FILE } from '../haproxy/paths.ts';
 import { DRAINED } from '../markers/drained.ts';
 import { OUT_FOLDER } from '../markers/out-of-service.ts';
-import { haproxySettings, managesHaproxy } from '../settings/haproxy.ts';
+import { backendsOf, haproxySettings, managesHaproxy } from '../settings/haproxy.ts';
 import { accepts, askListeners, isBoundTo, type Listeners, wantedListeners } from './listeners.ts';
 
 /** A broker behind a running proxy that ts-play configures. */
@@ -58,15 +58,11 @@ fi`,
 
 type Context = Pick<StepContext<unknown>, 'group' | 'query'>;
 
-function backendsOf({ group }: Context, proxy: HostView): readonly HostView[] {
-  return group(proxy.setting(haproxySettings, 'haproxy_backend_group'));
-}
-
 /** The proxies of a group that send clients to this broker. */
 export function proxiesBefore(context: Context, proxyGroup: string, broker: string): readonly HostView[] {
   return context
     .group(proxyGroup)
-    .filter((proxy) => backendsOf(context, proxy).some(({ name }) => name === broker));
+    .filter((proxy) => backendsOf(proxy, context).some(({ name }) => name === broker));
 }
 
 /** The routes of these proxies. A configuration from before ts-play may have other names for the servers. */
@@ -74,7 +70,7 @@ export async function routesOf(context: Context, proxies: readonly HostView[]): 
   const answers = await context.query(proxies.filter(managesHaproxy), askLinks);
   return proxies.flatMap((proxy) => {
     const { links = [], out = [] } = answers.get(proxy.name) ?? {};
-    return backendsOf(context, proxy).flatMap((broker) => {
+    return backendsOf(proxy, context).flatMap((broker) => {
       const [wanted, own] = [wantedLink(proxy, broker), serverName(broker.name)];
       const [server, link] =
         [...links].find(([name]) => name === own) ??
@@ -98,7 +94,7 @@ export async function routesTo(
   const names = brokers.map(({ name }) => name);
   const proxies = context
     .group(proxyGroup)
-    .filter((proxy) => backendsOf(context, proxy).some(({ name }) => names.includes(name)));
+    .filter((proxy) => backendsOf(proxy, context).some(({ name }) => names.includes(name)));
   return (await routesOf(context, proxies)).filter(({ broker }) => names.includes(broker.name));
 }
 

@@ -39,3 +39,8 @@ export function warnAboutOthers(
   if (others.length === 0) return;
   warn(`ts-play does not configure HAProxy on ${others.map(({ name }) => name).join(', ')}: ${what} there`);
 }
+
+/** The brokers behind a proxy. */
+export function backendsOf(proxy: HostView, { group }: Pick<StepContext<unknown>, 'group'>) {
+  return group(proxy.setting(haproxySettings, 'haproxy_backend_group'));
+}

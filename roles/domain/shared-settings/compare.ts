@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { HostView } from '../../../lib/index.ts';
 import { LEFTOVERS, type Part, type Status } from '../role-parts.ts';
+import { backendsOf } from '../settings/haproxy.ts';
 import type { Context, Pair, SharedSetting, Side, Site, Values } from './model.ts';
-import { backendsOf } from './relations.ts';
 
 /** What a real or a proposed run performs. */
 export type Selection = (host: HostView, part: Part) => Status;

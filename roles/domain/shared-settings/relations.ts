@@ -11,7 +11,7 @@ import {
   type Part,
   statusOf,
 } from '../role-parts.ts';
-import { haproxySettings, managesHaproxy } from '../settings/haproxy.ts';
+import { backendsOf, managesHaproxy } from '../settings/haproxy.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 import { type Context, factOf, type Pair, type Relation, type Site } from './model.ts';
 import { deployedKeepalived } from './sides/keepalived.ts';
@@ -35,10 +35,6 @@ export function siteOf({ group }: Context): Site {
 
 export function unique(hosts: readonly HostView[]): readonly HostView[] {
   return [...new Map(hosts.map((host) => [host.name, host])).values()];
-}
-
-export function backendsOf(proxy: HostView, { group }: Pick<Context, 'group'>): readonly HostView[] {
-  return group(proxy.setting(haproxySettings, 'haproxy_backend_group'));
 }
 
 function pairsOf(hosts: readonly HostView[]): readonly Pair[] {

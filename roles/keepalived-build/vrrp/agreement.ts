@@ -1,5 +1,6 @@
 import type { Finding } from '../../../lib/index.ts';
 import { isVip, sharesNetwork } from '../../domain/keepalived/addresses.ts';
+import { withoutPrefix } from '../../domain/keepalived/deployed.ts';
 import type { Instance, Site } from '../../domain/keepalived/model.ts';
 
 /** The number of password characters that VRRP version 2 transmits. */
@@ -157,8 +158,4 @@ function effectivePassword({ authPass }: Instance): string | undefined {
 
 function vipList({ vips }: Instance): string {
   return vips.map(withoutPrefix).toSorted().join(' ');
-}
-
-function withoutPrefix(vip: string): string {
-  return vip.replace(/\/.*/, '');
 }

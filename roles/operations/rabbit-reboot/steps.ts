@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import {
   action,
   defineHandoff,
-  type Fact,
   type HostView,
   type Layout,
   type NoVars,
@@ -20,6 +19,7 @@ import { keepalived } from '../../domain/rolling/brokers/components.ts';
 import { hasSubstitute } from '../../domain/rolling/brokers/proxies.ts';
 import { brokerPhases, proxyPhases } from '../../domain/rolling/brokers/turn.ts';
 import { leaveService, type Phases, returnToService } from '../../domain/rolling/sequence.ts';
+import { factOf } from '../../domain/shared-settings/model.ts';
 import { isOnlyProxy, surveyForOperation } from '../support/rolling-step.ts';
 import { askIsDone, broker, haproxy, turnRecord } from './components.ts';
 import { askDnfNeedsReboot, askRebootReasons, askUpdates, systemUpdates } from './needs.ts';
@@ -106,18 +106,14 @@ async function eachHost({ hosts }: Context, tasksOf: (host: HostView) => Tasks):
   return ({ name }) => tasks.get(name) ?? [];
 }
 
-async function ask<T>({ query }: Context, host: HostView, fact: Fact<T>): Promise<T | undefined> {
-  return (await query([host], fact)).get(host.name);
-}
-
 /** Undefined for a host that needs nothing. Updates and reasons to reboot are read anew, so only the rest needs a record. */
 async function turnOf(context: Context, host: HostView, job: Job): Promise<Turn | undefined> {
   const isForAll = job.always || job.tasks !== undefined;
-  const isDone = !job.anew && (await ask(context, host, askIsDone(wordFor(job, host))));
+  const isDone = !job.anew && (await factOf(host, context, askIsDone(wordFor(job, host))));
   if (isDone && isForAll)
     context.warn(`${host.name} was already processed by the interrupted run that this one continues`);
   if (isDone) await noteRestarts(context, !isOnlyProxy(host, job.proxy_group));
-  const updates = (job.upgrade && (await ask(context, host, askUpdates()))) || [];
+  const updates = (job.upgrade && (await factOf(host, context, askUpdates()))) || [];
   if (updates.length > 0 && context.check) {
     const text = updates.map(({ what, to }) => `${what}: ${to}`).join('\n');
     context.report({ title: `updates of ${host.name}, by its present package lists`, text, data: updates });
@@ -132,9 +128,9 @@ async function rebootOf(context: Context, host: HostView, turn: Turn, job: Job):
   if (!mayReboot) return undefined;
   if (always && turn.isAsked) return reboot({ when: 'always', within });
   // This one fails if the reason is still there afterwards, as when the old kernel has booted again.
-  if ((await ask(context, host, askRebootReasons(context.pending(host.name))))?.length)
+  if ((await factOf(host, context, askRebootReasons(context.pending(host.name))))?.length)
     return reboot({ within });
-  return (await ask(context, host, askDnfNeedsReboot)) ? reboot({ when: 'always', within }) : undefined;
+  return (await factOf(host, context, askDnfNeedsReboot)) ? reboot({ when: 'always', within }) : undefined;
 }
 
 async function rebootTasks(context: Context, host: HostView, turn: Turn, job: Job): Promise<readonly Task[]> {

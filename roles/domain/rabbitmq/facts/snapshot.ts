@@ -210,3 +210,6 @@ if [ -d "$d" ]; then echo present=yes; fi
 echo "members=$(disk_members)"`,
   parse: parseSnapshot,
 });
+
+/** Whether a node knows no other member. */
+export const isAlone = (node: Snapshot): boolean => knownMembers(node).every((each) => each === node.node);

@@ -7,7 +7,7 @@ import {
   type Task,
   type TaskType,
 } from '../../../../lib/index.ts';
-import { askBroker, isRunning, knownMembers, type Snapshot } from '../facts/snapshot.ts';
+import { askBroker, isAlone, isRunning, type Snapshot } from '../facts/snapshot.ts';
 import { bootOver, defineBootChecks } from '../scripts/boot.ts';
 import { BROKER_SERVICE, underLock } from '../scripts/commands.ts';
 import { asideAt, moveAside } from '../scripts/data-folder.ts';
@@ -17,16 +17,12 @@ import { asideAt, moveAside } from '../scripts/data-folder.ts';
  * node has, or that is unknown, counts as data. Such a node may still be able to boot.
  */
 export function isHalfMade(node: Snapshot): boolean {
-  return !isRunning(node) && node.disk.neverBooted === true && isLone(node);
+  return !isRunning(node) && node.disk.neverBooted === true && isAlone(node);
 }
 
 /** Whether a node fails to boot although it doesn't wait for others: systemd keeps restarting it, or has given up. */
 function isBroken(node: Snapshot): boolean {
-  return node.failing !== undefined && !node.foreign && !isRunning(node) && isLone(node);
-}
-
-function isLone(node: Snapshot): boolean {
-  return knownMembers(node).every((member) => member === node.node);
+  return node.failing !== undefined && !node.foreign && !isRunning(node) && isAlone(node);
 }
 
 interface BootsWant {
