@@ -59,6 +59,16 @@ export const GROUPS = {
     code: ['lib/saved-plan/apply.ts#refusals,guard', 'lib/saved-plan/compare.ts'],
     specs: ['saved-plan/compare', 'saved-plan/apply'],
   },
+  undo: {
+    code: [
+      'lib/undo/restore/rules/clones.ts',
+      'lib/undo/restore/rules/consistent.ts',
+      'lib/undo/restore/rules/feasible.ts',
+      'lib/undo/restore/rules/rule.ts',
+      'lib/undo/restore/rules/secrets.ts',
+    ],
+    specs: ['undo/rules/consistent', 'undo/rules/feasible', 'undo/rules/privacy'],
+  },
   cluster: {
     code: [
       'roles/domain/rabbitmq/rules/classify.ts',
