@@ -32,7 +32,19 @@ function spellingsOf(given: string): readonly string[] {
 
 /** The user's playbook with this name. A slip in its path must not run a shipped playbook on the hosts. */
 function namesake(given: string): string | undefined {
-  return spellingsOf(given).find((path) => isThere(path) && dirname(resolve(path)) !== SHIPPED);
+  return projectDirectories()
+    .flatMap((directory) => spellingsOf(given).map((path) => join(directory, path)))
+    .find((path) => isThere(path) && dirname(resolve(path)) !== SHIPPED);
+}
+
+/** The working directory and its parents, up to the root of the project. A shared directory such as /tmp is not a project. */
+function projectDirectories(directory = '.'): readonly string[] {
+  const parent = join(directory, '..');
+  const isRoot =
+    resolve(directory) === resolve(parent) ||
+    ['.git', 'ts-play.config.ts', 'node_modules/ts-play'].some((name) => isThere(join(directory, name)));
+  const isLast = isRoot || !existsSync(parent) || (statSync(parent).mode & 0o1000) !== 0;
+  return isLast ? [directory] : [directory, ...projectDirectories(parent)];
 }
 
 /** Also true for a broken link. */
@@ -70,7 +82,8 @@ function missing(given: string, path: string): PlayError {
   );
   const close = names.find((each) => each === `${name}.ts`) ?? nearest(name, names);
   const meant =
-    (isName ? spellingsOf(given).find(existsSync) : undefined) ?? (close && join(dirname(given), close));
+    (isName ? [...spellingsOf(given), namesake(given) ?? ''].find(existsSync) : undefined) ??
+    (close && join(dirname(given), close));
   return inputError(`no such playbook: ${given}`, {
     next: meant
       ? `did you mean ${meant}?`

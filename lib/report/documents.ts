@@ -1,8 +1,12 @@
-import { accessSync, constants, statSync } from 'node:fs';
+import { accessSync, constants, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import { inputError, messageOf, type PlayError } from '../util/errors.ts';
 import { writePrivate } from '../util/files/private-file.ts';
+
+const PROJECT_FILE = /\.(?:[cm]?[jt]s|ya?ml|ini|cfg|j2)$|(?:^|\/)(?:package|tsconfig|ts-play\.config)\.json$/;
+/** An empty file, or the beginning of a plan or a report. */
+const OWN_OUTPUT = /^(?:$|\[\{"type":"journal"|<!doctype|<\?xml)/i;
 
 /** A file that describes a whole run. Only its owner can read it: it has output and files of hosts. */
 export interface RunDocument {
@@ -34,6 +38,10 @@ export async function writeDocument({ path, text }: RunDocument, run: RecordedRu
 export function refuseUnwritable({ path }: RunDocument): void {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found?.isDirectory()) throw unwritable(path, new Error('it is a directory'));
+  if (found?.isFile() && PROJECT_FILE.test(path) && !OWN_OUTPUT.test(readFileSync(path, 'utf8')))
+    throw inputError(`can't write ${path}, because it would overwrite a file of the project`, {
+      next: 'name another output file, or delete this file first',
+    });
   try {
     accessSync(found === undefined ? dirname(path) : path, constants.W_OK);
   } catch (thrown) {

@@ -33,6 +33,8 @@ export interface Job extends Project {
   /** Files that describe the run, in addition to those of the request. */
   readonly documents?: readonly RunDocument[];
   readonly appliesPlan?: boolean;
+  /** The plan that the job applies. */
+  readonly planFile?: string;
   /** Identifies the plan, if the job applies it with a limit. */
   readonly partOfPlan?: string | undefined;
   /** The request for an executor, if the checks before the run are done, or are left to it. */

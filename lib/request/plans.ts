@@ -66,7 +66,13 @@ export async function openApplying(file: string, changes: PlanChanges, opening: 
   });
   const isLimited = changes.limit !== undefined;
   const execute = runOfPlan(plan, isLimited, await appliedHosts(plan, job.request.journal));
-  return { ...job, execute, appliesPlan: true, partOfPlan: isLimited ? plan.start.started : undefined };
+  return {
+    ...job,
+    execute,
+    appliesPlan: true,
+    planFile: file,
+    partOfPlan: isLimited ? plan.start.started : undefined,
+  };
 }
 
 function refuseFields(

@@ -13,6 +13,7 @@ import { asPlayError, messageOf } from '../util/errors.ts';
 import { version } from '../util/package.ts';
 import { hider, storedArgs, storedRequest } from './hidden.ts';
 import type { Job } from './job.ts';
+import { rejectOverwrites } from './outputs.ts';
 
 /** What was written about a run. */
 export interface Recorded {
@@ -42,6 +43,7 @@ export function recordsOf(
     ...(report === undefined ? [] : [pageAt(report)]),
     ...(junit === undefined ? [] : [junitAt(junit)]),
   ];
+  rejectOverwrites(documents, job);
   for (const document of documents) refuseUnwritable(document);
   const began = performance.now();
   const started = new Date().toISOString();

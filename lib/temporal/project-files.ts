@@ -1,7 +1,7 @@
 // A project is the working directory. A request names its files by relative paths, so that each checkout has them.
 import { existsSync, realpathSync } from 'node:fs';
 import { isAbsolute, relative, resolve, sep } from 'node:path';
-import { splitTerms } from '../inventory/patterns/terms.ts';
+import { limitParts } from '../inventory/patterns/patterns.ts';
 import { isHostList } from '../inventory/sources/host-list.ts';
 import { shippedPlaybook } from '../load/find-playbook.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
@@ -23,7 +23,7 @@ export function varsFiles({ extraVars = [] }: RunRequest): readonly string[] {
 /** The request with paths that hold in every checkout. @throws PlayError `input` for a file outside the project */
 export function confined(request: RunRequest): RunRequest {
   const { playbook, inventory, extraVars, limit = '' } = request;
-  for (const term of splitTerms(limit)) if (term.startsWith('@')) own('limit file', term.slice(1));
+  for (const term of limitParts(limit)) if (term.startsWith('@')) own('limit file', term.slice(1));
   return {
     ...request,
     playbook: shippedName(playbook) ?? own('playbook', playbook),

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { inputError, messageOf, type PlayError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
@@ -44,7 +44,7 @@ export function limitHosts(
   cwd = process.cwd(),
   warn: Warn = () => {},
 ): string[] {
-  const terms = splitTerms(limit)
+  const terms = limitParts(limit, cwd)
     .flatMap((part) => (part.startsWith('@') ? readLines(part.slice(1), cwd) : [part]))
     .flatMap(parseTerms);
   const isController = ({ role, text }: Term) =>
@@ -63,6 +63,16 @@ export function limitHosts(
   }
   for (const text of unmatched) warn(text);
   return playHosts.filter((host) => chosen.has(host));
+}
+
+/** The parts of a limit. The path of an existing `@file` may contain spaces, brackets, colons and commas. */
+export function limitParts(limit: string, cwd = process.cwd()): readonly string[] {
+  const [, before = '', rest = ''] = /^(|.*?[,:\s])@(.*)$/s.exec(limit) ?? [];
+  const path = [...rest.matchAll(/[,:]|$/g)]
+    .map(({ index }) => rest.slice(0, index))
+    .findLast((each) => each !== '' && existsSync(resolve(cwd, each)));
+  if (path === undefined) return splitTerms(limit);
+  return [...splitTerms(before), `@${path}`, ...limitParts(rest.slice(path.length + 1), cwd)];
 }
 
 /** A similar name for a term that matches nothing. */

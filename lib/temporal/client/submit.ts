@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, extname } from 'node:path';
-import { splitTerms } from '../../inventory/patterns/terms.ts';
+import { limitParts } from '../../inventory/patterns/patterns.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
 import type { RunOptions } from '../../run/options.ts';
@@ -111,7 +111,7 @@ function firstQueue(plays: readonly PlannedPlay[]): string {
 
 /** Workers don't have the file of `--limit @FILE`. */
 function expanded(limit: string): string {
-  const terms = splitTerms(limit);
+  const terms = limitParts(limit);
   if (!terms.some((term) => term.startsWith('@'))) return limit;
   return terms
     .flatMap((term) => (term.startsWith('@') ? readFileSync(term.slice(1), 'utf8').split('\n') : term))

@@ -39,6 +39,12 @@ export function execCommand(context: CommandContext): Command {
         context.exit(failedCommand(thrown, flags.output ?? 'plain'));
       }
     });
+  // In `exec web df -h`, the option belongs to df.
+  command.on('beforeHelp', () => {
+    const [pattern = '-', program = '-'] = command.args;
+    if (!pattern.startsWith('-') && !program.startsWith('-'))
+      throw misplaced('it is unclear which options belong to the command', command.args.slice(1));
+  });
   return withRunOptions(command);
 }
 

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { readRun } from '../../../journal/read.ts';
-import { pageAt, writeDocument } from '../../../report/documents.ts';
+import { pageAt, refuseUnwritable, writeDocument } from '../../../report/documents.ts';
 import { htmlPage } from '../../../report/html/assets.ts';
 import { runsFolder } from '../../../request/runs-folder.ts';
 import { inputError } from '../../../util/errors.ts';
@@ -21,6 +21,7 @@ To write the page at the end of a run: ts-play site.ts -i inventory.yml --report
         throw inputError("a terminal can't show the page", {
           next: `ts-play report ${given ?? ''} -o run.html`.replaceAll('  ', ' '),
         });
+      if (out !== undefined) refuseUnwritable(pageAt(out));
       const run = await readRun(given, await runsFolder());
       if (out === undefined) process.stdout.write(htmlPage(run));
       else await writeDocument(pageAt(out), run);

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { Command } from 'commander';
+import { listRuns } from '../../../journal/list.ts';
 import { readRun } from '../../../journal/read.ts';
 import type { RecordedRun } from '../../../model/results/recorded-run.ts';
 import { openJob } from '../../../request/job.ts';
@@ -15,7 +16,10 @@ import { runCommand } from '../../run-command.ts';
 /** `ts-play resume`. */
 export function resumeCommand({ run, exit }: CommandContext): Command {
   return new Command('resume')
-    .argument('[run]', 'the number of a run or the path of its journal; default: the last run')
+    .argument(
+      '[run]',
+      'the number of a run or the path of its journal; default: the last run in this directory',
+    )
     .addHelpText(
       'after',
       `
@@ -23,7 +27,8 @@ Repeats the run's command line in the same directory, and skips the roles that a
 If you have changed variables or roles, run the playbook again instead: that takes only seconds longer.`,
     )
     .action(async (given: string | undefined) => {
-      const recorded = await readRun(given, await runsFolder());
+      const journals = await runsFolder();
+      const recorded = await readRun(given ?? (await lastRunHere(journals)), journals);
       const resume = resolve(recorded.file);
       const args = resumingArgs(recorded, resume);
       try {
@@ -47,6 +52,18 @@ If you have changed variables or roles, run the playbook again instead: that tak
       writeErr(`ts-play ${args.map(quote).join(' ')}\n`);
       exit(await run(args));
     });
+}
+
+/** The number of the last run in the working directory. @throws PlayError `input` if there are only runs of other directories */
+async function lastRunHere(journals: string): Promise<string | undefined> {
+  const runs = await listRuns(journals);
+  const [last] = runs;
+  const own = runs.find(({ start }) => start.folder === process.cwd());
+  if (own || !last) return own?.id.toString();
+  throw inputError('no run was started in this directory', {
+    why: `the last run, ${last.id}, ran ${last.start.playbook} in ${last.start.folder}`,
+    next: `to resume that run: ts-play resume ${last.id}`,
+  });
 }
 
 /** The command line that resumes a run. @throws PlayError `input` if the run can't be resumed */
