@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
-import { ownFiles, sourceWarnings } from '../model/slips/odd-texts.ts';
+import { ownFiles, playbookFiles, sourceWarnings } from '../model/slips/odd-texts.ts';
 import { defaultCacheDir } from '../run/options.ts';
 import { inputError } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
@@ -42,6 +42,7 @@ export async function loadPlaybook(
   }
   if (!path.startsWith(join(packageRoot, 'playbooks', '/'))) {
     for (const file of files) ownFiles.add(file);
+    playbookFiles.set(exported, files);
     sourceWarnings.set(exported, textSlips(files));
   }
   return { path, playbook: exported, files };

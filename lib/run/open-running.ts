@@ -92,6 +92,7 @@ export function openRunning(
     author,
     stop: (error) => stopping.abort(error),
     pendingChanges: (host) => getOrInsert(pending, host, () => new PendingChanges()),
+    histories: new Map(),
     branch: '',
     loginRisks: new Map(),
     lookedAhead: new Map(),

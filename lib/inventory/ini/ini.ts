@@ -7,7 +7,7 @@ import { atPlace } from '../mistakes.ts';
 import { noBreakSpace } from '../sources/pasted-text.ts';
 import { expandHosts } from '../sources/ranges.ts';
 import { decryptedScalar, mapScalars } from '../vars/decrypted-strings.ts';
-import { isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
+import { isSpecialNumber, markNumber, TRAILING_ZERO } from '../vars/special-numbers.ts';
 import { pythonLiteral } from './python-literal.ts';
 import { type ShellWord, shellWords } from './shell-words.ts';
 
@@ -200,7 +200,8 @@ class IniReader {
     const value = literal === undefined ? text : literal;
     // A float such as `2.0` keeps its fraction in templates.
     const isSpecial = typeof value === 'number' && isSpecialNumber(value, text, false);
-    const template = isSpecial ? markNumber(place) : templateIn(value) ? place : undefined;
+    const source = TRAILING_ZERO.exec(text)?.[0];
+    const template = isSpecial ? markNumber(place, source) : templateIn(value) ? place : undefined;
     if (this.#isSecret) {
       // The templates in a list or a map are found by their text.
       const hidden = mapScalars(value, [name], (item, keys) =>

@@ -6,6 +6,8 @@ const sources = new WeakMap<Place, string>();
 const LEADING_ZERO = /^[-+]?0[\d_]+$/;
 /** `1_000` is a string here. */
 export const GROUPED = /^[-+]?[1-9]\d*(?:_\d+)+$/;
+/** Such as the versions `8.0` and `1.10`. */
+export const TRAILING_ZERO = /^\d+\.\d*0$/;
 /** Such as the hash of a commit, `1234e56`. */
 const EXPONENT = /^[-+]?\d+e\d+$/i;
 
@@ -14,6 +16,7 @@ const EXPONENT = /^[-+]?\d+e\d+$/i;
  * octal number.
  */
 export function isSpecialNumber(value: number, source: string, isFloat: boolean): boolean {
+  if (TRAILING_ZERO.test(source)) return true;
   return (
     Number.isInteger(value) &&
     (isFloat || LEADING_ZERO.test(source) || /^[-+]?(?!0x)[\d_]*[.e]/i.test(source))

@@ -46,7 +46,13 @@ const notTask: Rule = ({ said, given, wanted, code, placeOf }) => {
       where: otherwise,
     };
   const where = at(/(?<=(?:^|[[,]|=>)\s*)[\w$.?]+\s*&&/);
-  return { what: `a list of tasks may contain ${given} here`, next: CONDITION, where };
+  return {
+    what: `a list of tasks may contain ${given} here`,
+    next: /\bvars\.[\w.]+\s*&&/.test(code)
+      ? `${CONDITION}; to give inventory variables their types, run ts-play types`
+      : CONDITION,
+    where,
+  };
 };
 
 const notScript: Rule = ({ wanted, given, key, call, code }) => {

@@ -5,6 +5,8 @@ import { type Literal, positionOf, scan } from './literals.ts';
 
 /** A backslash that a string drops, before a character that it has a meaning for in a pattern. */
 const LOST = /(?<!\\)(?:\\\\)*(\\[sSdDwW.()[\]*+?|^])/;
+/** A number that looks like a version, and loses its last zero in a string. */
+const VERSION = /(?<=[:=] ?)[1-9]\d*\.\d+0(?=\s*[,;}])|(?<=(?:version|release|ref) ?[:=] ?)\d+\.\d*0\b/gi;
 const HOLE = /(?<!\\)\$\{([A-Za-z_]\w*)(?:[.[][^}]*)?\}/g;
 
 /** Warnings about texts in the user's code that are valid, but not what they look like. */
@@ -13,11 +15,12 @@ export function textSlips(files: readonly string[]): readonly string[] {
     .filter((file) => /\.[cm]?[jt]s$/.test(file))
     .flatMap((file) => {
       const source = readFileSync(file, 'utf8');
-      if (!source.includes('\\') && !source.includes('\x24{')) return [];
+      if (!source.includes('\\') && !source.includes('\x24{') && source.search(VERSION) < 0) return [];
       const { code, literals } = scan(source);
       const near = relative(process.cwd(), file);
       return literals
         .flatMap((literal) => [lostBackslash(literal), holeInString(literal, code), uncalled(literal, code)])
+        .concat([...code.matchAll(VERSION)].map(lostZero))
         .filter((slip) => slip !== undefined)
         .map(
           ([at, text]) =>
@@ -27,6 +30,13 @@ export function textSlips(files: readonly string[]): readonly string[] {
 }
 
 type Slip = readonly [at: number, text: string] | undefined;
+
+function lostZero({ 0: text, index }: RegExpExecArray): Slip {
+  return [
+    index,
+    `the number ${text} becomes ${Number(text)} in a string: write '${text}' for a version, or ${Number(text)} for a number`,
+  ];
+}
 
 function lostBackslash({ at, raw, kind }: Literal): Slip {
   const found = kind === 'tagged' ? null : LOST.exec(raw);

@@ -5,11 +5,12 @@ import { ownPlace } from '../../util/stack.ts';
 import { type CheckContext, checkKeys } from '../slips/unknown-keys.ts';
 import { mismatchError } from './argument-error.ts';
 import { convert, noFindings } from './convert.ts';
+import { checkNumericMode } from './numeric-modes.ts';
 import { keysOfShapes, type ObjectShape } from './shape.ts';
 
 export interface Checked<T> {
   readonly value: T;
-  /** About unknown keys, and strings in place of booleans. */
+  /** About unknown keys, ambiguous modes, and strings in place of booleans. */
   readonly warnings: readonly string[];
   /** The secrets that `value` contains as plain values. */
   readonly revealed: readonly Secret[];
@@ -24,8 +25,11 @@ export function checkShape<T>(given: T, shape: ObjectShape, context: CheckContex
   const findings = noFindings();
   const value = convert(given, [shape], '', findings) as T;
   const { mismatches, revealed, looseBooleans, hasUnknownKeys } = findings;
+  const ofModes = findings.modes.flatMap(([path, mode]) =>
+    checkNumericMode(path, mode, () => ownPlace(context.origin ?? new Error())),
+  );
   if (mismatches.length + looseBooleans.length === 0 && !hasUnknownKeys)
-    return { value, warnings: [], revealed };
+    return { value, warnings: ofModes, revealed };
   const { subject, origin = new Error() } = context;
   const warnings = checkKeys(given, { ...context, keys: keysOfShapes(shape), origin });
   // Unset values come first: the search for their variable replaces other unset variables with a placeholder.
@@ -35,5 +39,5 @@ export function checkShape<T>(given: T, shape: ObjectShape, context: CheckContex
     const place = ownPlace(origin);
     return `${path} of ${subject}${place ? ` (${filePlace(place)})` : ''} is ${meaning ? 'a' : 'an empty'} string, which counts as ${meaning}: write true or false`;
   });
-  return { value, warnings: [...warnings, ...loose], revealed };
+  return { value, warnings: [...warnings, ...loose, ...ofModes], revealed };
 }

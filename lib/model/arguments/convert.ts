@@ -22,6 +22,8 @@ export interface Findings {
   readonly revealed: Secret[];
   /** The paths of the strings that count as a boolean only for compatibility, with their meaning. */
   readonly looseBooleans: (readonly [path: string, meaning: boolean])[];
+  /** The file modes that were given as numbers. */
+  readonly modes: [path: string, value: number][];
   hasUnknownKeys: boolean;
 }
 
@@ -34,7 +36,7 @@ const DECIMAL = /^[-+]?(?:\d+(?:_\d+)*(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i;
 const NEEDS_BOOLEAN = /^(?:enabled|hold|masked|become|changedWhen)$/;
 
 export function noFindings(): Findings {
-  return { mismatches: [], revealed: [], looseBooleans: [], hasUnknownKeys: false };
+  return { mismatches: [], revealed: [], looseBooleans: [], modes: [], hasUnknownKeys: false };
 }
 
 /** The result has the shape unless a mismatch was added to `findings`. */
@@ -83,6 +85,7 @@ function convertScalar(given: unknown, shape: Shape, path: string, findings: Fin
   const number = DECIMAL.test(word) ? Number(word.replaceAll('_', '')) : undefined;
   const readings = [text, number, parseBoolean(word), new Secret(text)];
   const reading = readings.find((each) => shape.some((member) => isExactly(each, member)));
+  if (typeof value === 'number' && /mode$/i.test(path)) findings.modes.push([path, value]);
   // Ansible splits a text at commas, and a shell at spaces, so only a single word is unambiguous as a list.
   if (reading !== undefined || shape.length > 1 || /[\s,]/.test(text)) return reading;
   return convertList(text === '' ? [] : [given], shape, path, findings);

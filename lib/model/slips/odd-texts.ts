@@ -5,7 +5,7 @@ import { Script } from '../../util/sh.ts';
 
 /** What values that are no text become. */
 export const NO_TEXT = /\[object [A-Z]\w*\]|\[native code\]|\bNaN\b|Invalid Date/g;
-const ODD = new RegExp(`${NO_TEXT.source}|(?<!/dev/)\\bnull\\b|\\{\\{|\\*{3}`);
+const ODD = new RegExp(`${NO_TEXT.source}|undefined|(?<!/dev/)\\bnull\\b|\\{\\{|\\*{3}`);
 
 /** Texts of a task that may be slips. The stack of `origin` has the call that made the task. */
 export interface OddTexts {
@@ -30,6 +30,7 @@ export function oddTexts(given: readonly unknown[]): OddTexts | undefined {
       if (code.includes('{{')) texts.push(...(code.match(/\{\{.*?\}\}/g) ?? []));
       if (ODD.test(code)) values.add(value.source?.values);
     } else if (value instanceof Secret && value.matches(/\[object Object\]/)) texts.push('[object Object]');
+    else if (value instanceof Secret && value.matches(/undefined/)) texts.push('undefined');
   }
   return texts.length > 0 ? { texts, origin: new Error() } : undefined;
 }
@@ -42,6 +43,7 @@ export const printedAsterisks = perRun(() => new Set<string>());
 
 export function notePrinted({ stdout, stderr }: { readonly stdout: string; readonly stderr: string }): void {
   for (const word of `${stdout}\n${stderr}`.match(NO_TEXT) ?? []) printedWords().add(word);
+  if (stdout.includes('undefined') || stderr.includes('undefined')) printedWords().add('undefined');
   for (const text of [stdout, stderr]) if (text.includes('***')) printedAsterisks().add(text);
 }
 
@@ -50,3 +52,6 @@ export const ownFiles = new Set<string>();
 
 /** For a loaded playbook, warnings about its source. */
 export const sourceWarnings = new WeakMap<object, readonly string[]>();
+
+/** For a playbook of the user, the files that it was loaded from. */
+export const playbookFiles = new WeakMap<object, readonly string[]>();

@@ -46,5 +46,6 @@ async function runEntry(entry: Entry, step: HostStep): Promise<boolean> {
   const outcome = await runTask(entry, step);
   if (!report(entry, outcome, step.list)) return false;
   if (entry.task.type === 'requirement' && outcome.status === 'ok') warnOfEarlyCheck(entry, step);
+  if (outcome.status === 'ok' || outcome.status === 'changed') step.onSuccess?.(entry.task, outcome.changes);
   return entry.isSelected && entry.task.continuation ? insertContinuation(entry, outcome, step) : true;
 }

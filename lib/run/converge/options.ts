@@ -22,6 +22,8 @@ export interface ConvergeOptions {
   pendingChanges(on: string | undefined): PendingChanges;
   /** Whether the tasks are from a self-contained role. */
   readonly isSelfContained?: boolean;
+  /** Called after each task that is `ok` or `changed`. */
+  onSuccess?(task: Task, changes: readonly Change[]): void;
   /** False for a task that the tags exclude, or that is omitted. */
   readonly selected: (task: Task) => boolean;
   /** Why a task is omitted, if it is not because of tags. */

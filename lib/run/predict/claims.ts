@@ -77,7 +77,7 @@ export function isSameValue(a: unknown, b: unknown): boolean {
 }
 
 /** What each of two wishes wants, if both can't hold together. */
-function disagreement(a: Wish, b: Wish): readonly string[] | undefined {
+export function disagreement(a: Wish, b: Wish): readonly string[] | undefined {
   if ((a.isVague || b.isVague) && a.claim !== undefined && b.claim !== undefined)
     return a.claim === b.claim ? undefined : [a.claim, b.claim];
   const property = Object.keys(a.state).find(

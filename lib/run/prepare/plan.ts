@@ -31,6 +31,8 @@ import { refuseUnknownVars, renamedVars, roleVars } from './vars/vars.ts';
 import { refuseMalformed } from './well-formed.ts';
 import { workOf } from './work.ts';
 
+const NAMES_CONTROLLER = /(?:^|[,:\s])(?:localhost|127\.0\.0\.1)(?:$|[,:\s])/;
+
 /** A role in a planned play, with the variables of the hosts that it applies to. */
 export interface PlannedRole {
   readonly use: RoleUse;
@@ -192,6 +194,10 @@ function planPlay(
     .filter((host) => isInLimit(host) && (wanted.length === 0 || selected.get(host.name)?.length))
     .map((host) => withPlayLogin(host, play, warn));
   requireDecrypted(hosts);
+  if (hosts.includes(CONTROLLER) && isOutsideLimit(play, selection))
+    warn(
+      `play "${name}" runs on localhost although --limit does not select it: add localhost to the limit, or skip the play with --skip-tags`,
+    );
   // Not in the order of `order`: with `shuffle`, a role that numbers its hosts would change them in every run.
   const allHosts = matched.map((host) => views.of(host));
   views.add(play.roles ?? [], allHosts);
@@ -210,6 +216,16 @@ function planPlay(
     return vars.size === own?.length ? [{ use, vars, ...(usesFacts && { usesFacts }) }] : [];
   });
   return { name, play, allHosts, hosts, ...paceOf(hosts, play), roles, none, views };
+}
+
+/** Whether a play on the controller runs the user's own tasks, although the limit does not name the controller. */
+function isOutsideLimit(
+  { tasks, roles = [], tags = [] }: Play,
+  { limit, skipTags }: Selection & Pick<RunOptions, 'skipTags'>,
+): boolean {
+  if (limit === undefined || NAMES_CONTROLLER.test(limit)) return false;
+  const isOwn = tasks !== undefined || roles.some(({ selfContained }) => !selfContained);
+  return isOwn && !tags.some((tag) => skipTags?.includes(tag));
 }
 
 function isIdle(play: Play): boolean {

@@ -4,7 +4,7 @@ import { maskLoadedValues } from '../../inventory/vars/decrypted-strings.ts';
 import { type ExtraVars, noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { renewed } from '../../model/flow/renewal.ts';
-import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
+import type { ParametricPlaybook, Play, Playbook } from '../../model/play.ts';
 import { sourceWarnings } from '../../model/slips/odd-texts.ts';
 import { inputError } from '../../util/errors.ts';
 import { interruptible } from '../../util/interrupt.ts';
@@ -96,6 +96,10 @@ export async function prepareRun(
   for (const text of sourceWarnings.get(requested) ?? []) warnings.add(text);
   await loadUsedSecrets(playbook, options);
   const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, isList);
+  if (!isChecked && (sourceWarnings.has(requested) || playbook.plays.some(hasUserCode))) {
+    const { variableWarnings } = await import('./slips/variables.ts');
+    for (const text of variableWarnings(requested, checked)) warn(text);
+  }
   const types = findTypesFile(options.inventory.playbookFolder);
   if (types !== undefined) {
     const { staleTypes, textsInExtraVars } = await import('./vars/types/stale-types.ts');
@@ -120,4 +124,8 @@ export async function prepareRun(
   );
   for (const secret of secretsIn([vars, options.password])) runRedactor().add(secret);
   return { ...checked, extra, warnings };
+}
+
+function hasUserCode({ tasks, roles = [] }: Play): boolean {
+  return tasks !== undefined || roles.some(({ selfContained }) => !selfContained);
 }

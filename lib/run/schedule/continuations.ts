@@ -8,6 +8,7 @@ import type { Task } from '../../model/task.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
 import { type StepCall, taskSlips } from '../prepare/slips/task-slips.ts';
 import type { Reading } from '../prepare/steps/stage.ts';
+import { isWithoutOutput, resultWarnings, watchedResult } from './result-slips.ts';
 
 /** Returns the function that gets the tasks of `withResult` for one host's step. It throws the error of the user's function. */
 export function continuationsOf(
@@ -22,8 +23,11 @@ export function continuationsOf(
   const layouts = new Map<Task, Layout<CheckedVars>>();
   return async (source, result, all) => {
     notePrinted(result);
+    const reads = new Set<string>();
+    const given =
+      source.options.on || isWithoutOutput(source, result) ? watchedResult(result, reads) : result;
     const reading = { ...ofStep, after: { source, tasks: all } };
-    const next = (task: Task | undefined) => task?.continuation?.(result) as readonly Task[];
+    const next = (task: Task | undefined) => task?.continuation?.(given) as readonly Task[];
     const tasks = (await stage.layOutReading(host, () => next(source), first, reading)).map(withUser);
     // The search for unset variables calls the function with another view of the host, which only the outer function takes.
     const outer = layouts.get(source) ?? step.layout;
@@ -33,6 +37,7 @@ export function continuationsOf(
     const call = { stage, layout, first, hosts: [host], tasks: new Map([[host.name, tasks]]) };
     const [slip] = (await taskSlips({ ...call, reading: () => reading }, warn)).values();
     if (slip) throw slip;
+    for (const text of resultWarnings(source, result, reads, tasks)) warn(text);
     for (const task of tasks) layouts.set(task, layout);
     return tasks;
   };

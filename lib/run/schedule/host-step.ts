@@ -2,10 +2,12 @@ import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
 import type { Change, Task } from '../../model/task.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
 import { converge } from '../converge/converge.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
+import { TaskHistory } from '../predict/task-history.ts';
 import { FINISHED } from '../prepare/steps/omissions.ts';
 import { HostSources } from '../sources/host-sources.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
@@ -112,6 +114,7 @@ export async function runHostStep(
       return more;
     },
     onInsert: announce,
+    ...(!stage.isSelfContained && { onSuccess: historyOf(host, selected, batch, warn) }),
     progressOf: (task) => taskEvents(task, shown, running, () => shells.canBecome(host)),
     warn,
     signal: options.signal,
@@ -143,6 +146,23 @@ function sourcesOf(
         .map((task) => ({ task, write: willRun(task) ? writeOnFirst(task) : undefined })),
     writeOf: (task) => writeOf(task, host, inventory),
   });
+}
+
+/** Returns a function that adds a finished task to the host's history, and shows the resulting warning. */
+function historyOf(
+  host: InventoryHost,
+  tasks: readonly Task[],
+  { running, planned }: PlayBatch,
+  warn: (text: string) => void,
+): (task: Task, changes: readonly Change[]) => void {
+  const history = getOrInsert(running.histories, host.name, () => new TaskHistory());
+  const play = running.playbook.plays.indexOf(planned.play);
+  return (task, changes) => {
+    // A play's `undo` tasks and `ts-play undo` revert other tasks on purpose.
+    if (play < 0 || running.options.playbookName === 'undo') return;
+    const warning = history.add(task, changes, play, () => tasks.slice(tasks.indexOf(task) + 1));
+    if (warning !== undefined) warn(warning);
+  };
 }
 
 function noShell(): never {

@@ -8,6 +8,7 @@ import type { Redactor } from '../../util/secrets/redact.ts';
 import type { AroundStep, StepPlace } from '../converge/outcome.ts';
 import type { Turns } from '../converge/turns.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
+import type { TaskHistory } from '../predict/task-history.ts';
 import type { PreparedRun } from '../prepare/prepare.ts';
 import type { Handoffs } from '../prepare/steps/handoffs.ts';
 import type { Omissions } from '../prepare/steps/omissions.ts';
@@ -70,6 +71,8 @@ export interface Running extends PreparedRun {
   readonly ids: { last: number };
   /** The changes that check mode predicted, by host. */
   readonly pendingChanges: (host: string) => PendingChanges;
+  /** The finished tasks, by host. */
+  readonly histories: Map<string, TaskHistory>;
   /** The values that steps and gates handed on. Each play has its own store. */
   readonly handoffs: Handoffs;
   /** Limits how many hosts work at the same time in all plays together, with `--forks`. */

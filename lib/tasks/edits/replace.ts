@@ -5,6 +5,7 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { withGroups } from './edit.ts';
 import { type EditedFile, editType, type FileEdit } from './edited-file.ts';
+import type { HostText } from './host-text.ts';
 
 /**
  * Patterns are JavaScript regular expressions that may span lines; `^` and `$` match the start and end of each line.
@@ -20,7 +21,6 @@ export interface ReplaceWant extends EditedFile {
   readonly with: string | Secret;
   /**
    * Replace only in the text that follows the first match of this pattern. In the pattern, `.` also matches newlines.
-   * If the pattern is not found, nothing is replaced.
    */
   readonly after?: string | RegExp | undefined;
   /**
@@ -30,7 +30,7 @@ export interface ReplaceWant extends EditedFile {
   readonly before?: string | RegExp | undefined;
 }
 
-const replaceType = editType<ReplaceWant>(
+const editingType = editType<ReplaceWant>(
   {
     name: 'replace',
     argumentShape: SHAPES.ReplaceWant,
@@ -54,13 +54,29 @@ const replaceType = editType<ReplaceWant>(
  * @example
  * replace({ path: '/etc/hosts', match: /(\w+)\.old\.example$/, with: '\\1.example.org' })
  */
-export const replace = defineTask(replaceType);
+export const replace = defineTask<ReplaceWant, HostText>({
+  ...editingType,
+  warnings: (state, want) => [...(editingType.warnings?.(state, want) ?? []), ...unmatched(state, want)],
+});
+
+function unmatched({ text }: HostText, want: ReplaceWant): readonly string[] {
+  const [after, before] = boundsOf(want);
+  if (rangeOf(text, after, before)) return [];
+  const name = rangeOf(text, after) ? 'before' : 'after';
+  return [
+    `nothing is replaced in ${want.path}, because the pattern in "${name}" does not match: correct the pattern`,
+  ];
+}
+
+function boundsOf({ after, before }: ReplaceWant): readonly (RegExp | undefined)[] {
+  return [after, before].map((each) => (each ? inLines(each, 's') : undefined));
+}
 
 const ESCAPES: Readonly<Record<string, string>> = { '\\n': '\n', '\\r': '\r', '\\$': '$' };
 
 function fileEdit(want: ReplaceWant): FileEdit {
   const match = inLines(want.match);
-  const [after, before] = [want.after, want.before].map((each) => (each ? inLines(each, 's') : undefined));
+  const [after, before] = boundsOf(want);
   const template = reveal(want.with).replace(/\\./g, (each) => ESCAPES[each] ?? each);
   const replaced = (text: string) => {
     const [start, end] = rangeOf(text, after, before) ?? [];

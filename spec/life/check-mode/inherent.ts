@@ -13,8 +13,7 @@ const apartFromContents = ({ task, changes, diff }: TaskEvent) =>
 interface Inherent {
   readonly title: string;
   readonly reason: string;
-  /** Undefined if random cases don't contain it: their tasks would contradict each other. */
-  is?(predicted: TaskEvent, made: TaskEvent, given: Case): boolean;
+  is(predicted: TaskEvent, made: TaskEvent, given: Case): boolean;
 }
 
 export const inherent: readonly Inherent[] = [
@@ -93,21 +92,9 @@ export const inherent: readonly Inherent[] = [
       return linked.size > 1 && [...linked].some((path) => task.includes(path));
     },
   },
-  {
-    title: 'two conflicting tasks can undo each other on every run',
-    reason: 'ts-play does not detect conflicts between plays, or between overlapping `line` patterns',
-  },
-  {
-    title: 'a file gets its mode only in the second run',
-    reason: 'the task that sets the mode comes before the task that creates the file; swap them',
-  },
-  {
-    title: 'systemd reloads a unit file only in the second run',
-    reason: 'the file is written after the `service` task; write it first, or notify a restart',
-  },
 ];
 
 /** The title of the inherent deviation that explains this one; undefined for a fault. */
 export function explain(predicted: TaskEvent, made: TaskEvent, given: Case): string | undefined {
-  return inherent.find(({ is }) => is?.(predicted, made, given))?.title;
+  return inherent.find(({ is }) => is(predicted, made, given))?.title;
 }

@@ -12,6 +12,7 @@ import { filePlace, inputError, type PlayError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { LIMITS } from '../../../util/limits.ts';
 import { perRun } from '../../../util/run-scope.ts';
+import { runSources } from '../../../util/run-sources.ts';
 import { callerFile, ownPlace } from '../../../util/stack.ts';
 
 const JINJA = /\{\{-?\s*([A-Za-z_]\w*)[^{}]*\}\}/g;
@@ -19,6 +20,9 @@ const MAGIC =
   /^(?:inventory_hostname(?:_short)?|ansible_\w+|hostvars|group_names|groups|item|playbook_dir|role_path)$/;
 /** Code that may get texts from elsewhere. */
 export const READS = /\b(?:readFile|execFile|exec|spawn)(?:Sync)?\(|\bfetch\(|\.json['"]/;
+
+/** The keyword `undefined` in code, as opposed to the word in a string. */
+const KEYWORD = /[=!]==? ?['"]?undefined|(?:\||\?|return) undefined|[:,] undefined(?=[,;)]| \})/g;
 
 const sources = perRun(() => new Map<string, string>());
 const codes = perRun(() => new Map<string, string>());
@@ -56,6 +60,28 @@ export function judgeTexts(
     }
   }
   return undefined;
+}
+
+/**
+ * Warns about the word `undefined` in tasks, unless it comes from the code, a variable, a source file or a host.
+ * @param isEarly before the run, when an earlier play may still assign a variable of the playbook's code
+ */
+export function undefinedWarnings(
+  tasks: readonly Task[],
+  host: InventoryHost,
+  vars: CheckedVars,
+  isEarly: boolean,
+): readonly string[] {
+  const hasWord = (text: string) => text.includes('undefined');
+  return tasks.flatMap(({ odd, type, say }) => {
+    const file = !say && odd?.texts.some(hasWord) && callerFile(odd.origin);
+    if (!odd || !file || printedWords().has('undefined')) return [];
+    const code = codeOf(file).replaceAll(KEYWORD, '');
+    if ((isEarly || READS.test(code)) && !code.includes('process.env')) return [];
+    const files = type === 'template' ? [...runSources()].map(sourceOf) : [];
+    if ([code, valuesOf(vars as Vars, host.vars), ...files].some(hasWord)) return [];
+    return `${filePlace(ownPlace(odd.origin) ?? { file })}: an unset value, such as an environment variable, has become "undefined" in task ${type}: set it, or write a default after it: ?? …`;
+  });
 }
 
 /** The warnings for Jinja in a role's defaults and in the playbook's values, as far as a host gets them unrendered. */

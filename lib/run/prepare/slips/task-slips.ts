@@ -15,7 +15,7 @@ import { UnsetValue } from '../../../util/unset-value.ts';
 import type { Reading, Stage } from '../steps/stage.ts';
 import { comparedSecrets } from './compared-secrets.ts';
 import { conversionWarnings, findMaskedSecret } from './masked-secrets.ts';
-import { judgeTexts } from './odd-texts.ts';
+import { judgeTexts, undefinedWarnings } from './odd-texts.ts';
 import { findOddVar } from './odd-vars.ts';
 import { findUnsetVars } from './unset-vars.ts';
 import { type OnUnset, watchContext, watchHost } from './watch.ts';
@@ -73,6 +73,7 @@ export async function taskSlips(
     const odd = selected.get(host.name)?.filter((task) => task.odd) ?? [];
     if (odd.length === 0 || found.has(host.name)) continue;
     const vars = stage.vars(host);
+    for (const text of undefinedWarnings(odd, host, vars, !reading)) warnOnce(text);
     const error =
       (await findOddVar(odd, (onUnset) => layOutAgain(host, layout, onUnset), [vars as Vars, host.vars])) ??
       judgeTexts(odd, host, vars, warnOnce);

@@ -1,0 +1,50 @@
+import { foreignPlayOf } from '../../../model/foreign.ts';
+import type { ParametricPlaybook, Playbook } from '../../../model/play.ts';
+import { playbookFiles } from '../../../model/slips/odd-texts.ts';
+import type { PlannedRun } from '../plan.ts';
+import { namesInFiles } from '../vars/role-files.ts';
+import { acceptedNames } from '../vars/vars.ts';
+import { sourceOf } from './odd-texts.ts';
+import { isNamedIn, nameWarnings } from './variable-names.ts';
+import { valueWarnings } from './variable-values.ts';
+
+/** The warnings about variable names and values that no schema checks. */
+export function variableWarnings(
+  requested: Playbook | ParametricPlaybook,
+  run: PlannedRun,
+): readonly string[] {
+  const { plays } = run.playbook;
+  const uses = plays.flatMap(({ roles = [] }) => roles);
+  const schemas = [
+    ...uses.map(({ schema }) => schema),
+    ...plays.flatMap(({ vars }) => vars ?? []),
+    ...('params' in requested ? [requested.params] : []),
+  ];
+  const inFiles = uses.flatMap(({ source }) => [...namesInFiles(source)]);
+  const declared = new Set([...schemas.flatMap(acceptedNames), ...inFiles]);
+  const files = playbookFiles.get(requested);
+  const scopes = run.plays
+    .filter(({ play }) => !foreignPlayOf(play))
+    .flatMap(({ hosts, play, views }) => [
+      ...hosts.map(({ vars }) => vars),
+      // The files of roles are the same for most hosts.
+      ...hosts.slice(0, 1).map(
+        (host) =>
+          views.scope(
+            host,
+            play.roles?.filter(({ source }) => source?.files),
+          ).vars,
+      ),
+    ]);
+  const values = valueWarnings([...new Set(scopes)], {
+    isReadByCode: (name) => files?.some((file) => isNamedIn(sourceOf(file), name)) ?? true,
+    isTyped: (name) => declared.has(name),
+  });
+  // Ansible's roles and custom connections read variables that the project does not name.
+  const isOpen =
+    plays.some(foreignPlayOf) ||
+    uses.some(({ foreign }) => foreign) ||
+    run.playbook.connections ||
+    run.options.connections;
+  return files === undefined || isOpen ? values : [...values, ...nameWarnings(run, files, declared)];
+}

@@ -1,0 +1,53 @@
+import type { ScriptResult, Task } from '../../model/task.ts';
+
+/** A copy of the result that adds the name of each property that is read to `reads`. */
+export function watchedResult(result: ScriptResult, reads: Set<string>): ScriptResult {
+  const values: Record<string, unknown> = { ...result };
+  const copy = { ...result };
+  for (const name of Object.keys(values))
+    Object.defineProperty(copy, name, {
+      get() {
+        reads.add(name);
+        return values[name];
+      },
+      set: (value: unknown) => Reflect.set(values, name, value),
+    });
+  return copy;
+}
+
+/** Whether the guard of a command has skipped its script, so that there is no output. */
+export function isWithoutOutput({ type, always }: Task, { changed, failed, stdout }: ScriptResult): boolean {
+  return type === 'command' && !always && !changed && !failed && stdout === '';
+}
+
+/** The warnings about the tasks that a `withResult` function has returned. @param reads see {@link watchedResult} */
+export function resultWarnings(
+  source: Task,
+  result: ScriptResult,
+  reads: ReadonlySet<string>,
+  tasks: readonly Task[],
+): readonly string[] {
+  const changing = tasks.filter(
+    (task) => !task.say && !task.wait && !['requirement', 'flush handlers', 'handler'].includes(task.type),
+  );
+  const usesOutput = ['stdout', 'stderr', 'data'].some((name) => reads.has(name));
+  const { as, on } = source.options;
+  const [first] = changing;
+  const otherUser = changing.find(({ options }) => options.as === undefined && options.on === on);
+  const otherHost = changing.find(({ options }) => options.on === undefined);
+  const warnings: string[] = [];
+  if (first && usesOutput && !reads.has('changed') && isWithoutOutput(source, result))
+    warnings.push(
+      `"${source.title}" had nothing to do, so withResult built "${first.title}" from an empty stdout: write ({ changed, stdout }) => [changed && …]`,
+    );
+  if (otherUser && as !== undefined && as !== 'root')
+    warnings.push(
+      `"${otherUser.title}" does not inherit as: '${as}' from "${source.title}", and runs as the play's user: set its as option`,
+    );
+  // Passing the output from one host to another is the usual purpose of a delegated result.
+  if (otherHost && on !== undefined && !usesOutput)
+    warnings.push(
+      `"${otherHost.title}" does not inherit on: '${on}' from "${source.title}", and runs on the play's host: set its on option`,
+    );
+  return warnings;
+}

@@ -1,0 +1,141 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import {
+  action,
+  command,
+  directory,
+  file,
+  line,
+  parseInventory,
+  replace,
+  run,
+  sh,
+  type Task,
+  type TaskList,
+  withResult,
+} from '../../../lib/index.ts';
+import { flatTasks } from '../../../lib/model/flow/task-list.ts';
+import type { Play } from '../../../lib/model/play.ts';
+import type { RunOptions } from '../../../lib/run/options.ts';
+import { TaskHistory } from '../../../lib/run/predict/task-history.ts';
+import { resultWarnings } from '../../../lib/run/schedule/result-slips.ts';
+import { restart, service } from '../../../lib/tasks/index.ts';
+import { emptyFolder } from '../../support/local-contract.ts';
+
+async function warningsOf(
+  plays: readonly Partial<Play>[],
+  options: Partial<RunOptions> = {},
+): Promise<string> {
+  const warnings: string[] = [];
+  const { errors } = await run(
+    { plays: plays.map((play, index) => ({ name: `play ${index}`, hosts: 'all', ...play })) },
+    {
+      inventory: parseInventory('all: { hosts: { one: { ansible_connection: local } } }', 'hosts.yml'),
+      onEvent: (event) => void (event.type === 'warning' && warnings.push(event.text)),
+      ...options,
+    },
+  );
+  assert.deepEqual(errors, []);
+  return warnings.join('\n');
+}
+
+describe('a playbook that succeeds with an unintended result', function () {
+  this.timeout(60_000);
+  const root = emptyFolder();
+  const path = `${root}/f`;
+  const write = (content: string) => file({ path, content });
+  const plays = (...lists: TaskList[]) => warningsOf(lists.map((list) => ({ tasks: flatTasks(list) })));
+  const script = action({ title: 'script', run: sh`:` });
+
+  it('warns if it stores the output of a command that did not run', async () => {
+    const guarded = command({ run: sh`echo token`, creates: root });
+    assert.match(await plays(withResult(guarded, ({ stdout }) => [write(stdout)])), /from an empty stdout/);
+    assert.equal(
+      await plays([
+        withResult(guarded, ({ changed, stdout }) => [changed && write(stdout), script]),
+        withResult(guarded, ({ stdout }) => [stdout && write(stdout)]),
+      ]),
+      '',
+    );
+  });
+
+  it('warns if a follow-up task loses the host of its source, unless it transfers the output', async () => {
+    const local = action({ title: 'local', run: sh`:` }, { on: 'localhost' });
+    assert.match(await plays(withResult(local, () => [script])), /does not inherit on: 'localhost'/);
+    assert.equal(await plays(withResult(local, ({ stdout }) => [write(stdout)])), '');
+  });
+
+  it('warns if a follow-up task loses the user of its source', () => {
+    const as = (user: string) => action({ title: user, run: sh`:` }, { as: user });
+    const result = { code: 0, stdout: '', stderr: '', changed: true, failed: false };
+    assert.match(resultWarnings(as('app'), result, new Set(), [script]).join(), /does not inherit as: 'app'/);
+    assert.deepEqual(resultWarnings(as('app'), result, new Set(), [as('root')]), []);
+  });
+
+  it('warns if two plays revert each other, but not about a temporary file', async () => {
+    const remove = file({ path, state: 'absent' });
+    assert.match(await plays([write('a')], [write('b')]), /reverts the earlier task/);
+    assert.match(await plays([write('a')], [remove]), /reverts the earlier task/);
+    assert.equal(await plays([write('a'), script], [remove]), '');
+  });
+
+  it('warns if line patterns overlap', async () => {
+    const first = line({ path, line: 'port=1', match: '^port=', create: true });
+    assert.equal(await plays([first, line({ path, line: 'host=a' })]), '');
+    assert.match(
+      await plays([first, line({ path, line: 'port=2', match: '^port' })]),
+      /reverts the earlier task/,
+    );
+  });
+
+  it('warns once if a file is created after the task that sets its mode', async () => {
+    const tasks = [directory({ path: root, mode: 'go=', recurse: true }), write('a')];
+    assert.match(await plays(tasks), /gets its mode from the earlier task/);
+    assert.equal(await plays(tasks), '');
+    const other = `${root}/other`;
+    assert.match(
+      await plays([
+        line({ path: other, line: 'a', state: 'absent', mode: '0600' }),
+        line({ path: other, line: 'b', create: true }),
+      ]),
+      /gets its mode/,
+    );
+  });
+
+  it('warns if a unit file changes after its service task, and nothing reloads systemd', () => {
+    const started = service({ name: 'app', state: 'started' });
+    const unit = { path: '/etc/systemd/system/app.service.d/limits.conf', content: '' };
+    const warning = (first: Task, second: Task, later: Task[] = []) => {
+      const history = new TaskHistory();
+      history.add(first, [], 0, () => []);
+      return history.add(second, [{ what: 'content' }], 0, () => later) ?? '';
+    };
+    assert.match(warning(started, file(unit)), /add notify: restart\('app'\)/);
+    assert.equal(warning(started, file(unit, { notify: restart('app') })), '');
+    assert.equal(warning(started, file(unit), [started]), '');
+    assert.equal(warning(service({ name: 'app', state: 'stopped' }), file(unit)), '');
+  });
+
+  it('warns if a play on localhost runs outside the limit', async () => {
+    const local = [{ hosts: 'localhost', tasks: [script] }];
+    assert.match(await warningsOf(local, { limit: 'one' }), /runs on localhost although --limit/);
+    assert.equal(await warningsOf(local, { limit: 'one,localhost' }), '');
+  });
+
+  it('warns if a boundary of replace does not match', async () => {
+    writeFileSync(path, '[a]\nx=2\n');
+    const edit = (bounds: object) => plays([replace({ path, match: 'x=1', with: 'x=2', ...bounds })]);
+    assert.match(await edit({ after: 'b' }), /"after" does not match/);
+    assert.match(await edit({ after: 'a', before: 'b' }), /"before" does not match/);
+    assert.equal(await edit({ after: 'a' }), '');
+  });
+
+  it('rejects an octal literal as a mode, and accepts the digits of a mode', () => {
+    const withMode = (mode: number) => file({ path, content: '', mode } as never);
+    for (const mode of [0o644, 0o755, 0o640, 0o600, 0o400, 0o664, 0o2775])
+      assert.throws(() => withMode(mode), new RegExp(`mode is the number ${mode}`));
+    for (const mode of [644, 755, 640, 600, 400, 440, 444, 500, 2775, 1777])
+      assert.deepEqual(withMode(mode).warnings, []);
+    assert.match(withMode(0o777).warnings?.join() ?? '', /as a string: '0777'/);
+  });
+});
