@@ -42,7 +42,7 @@ export function withoutLabels(script: Script): Script {
   return makers.get(script) ?? script;
 }
 
-/** Marks code that was added to a released script, and acts only where that script failed. {@link withoutLabels} omits it. */
+/** Marks code that was added to a released script, and does not alter its successful result. {@link withoutLabels} omits it. */
 export function addition(code: Script): Script {
   return labelling(sh``, code);
 }

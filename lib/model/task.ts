@@ -74,6 +74,13 @@ export interface Apply {
   readonly restartSeconds?: number;
   /** @internal After the script, the run logs in to the host again. */
   readonly resetsConnection?: boolean;
+  /**
+   * @internal The same change in two scripts, if only the first can find out what a rollback must record. The first script gets
+   * the uploads, and writes only temporary files. `finish` gets its output.
+   */
+  readonly staged?:
+    | { readonly script: Script; finish(stdout: string): { readonly script: Script; readonly undo: Undo } }
+    | undefined;
   /** @internal Lets one script make this change together with adjacent ones. */
   readonly joint?: JointApply | undefined;
 }

@@ -96,11 +96,15 @@ function describe(property: string, value: unknown): string {
 }
 
 function conflict(first: Held, second: Held, wants: readonly string[]): PlayError {
+  const isRewritten =
+    first.id === second.id && first.state['exists'] === false && second.state['type'] === 'file';
   return new PlayError({
     kind: 'failed',
     what: `two tasks want different states of ${first.name} and would overwrite each other on every run`,
     why: `"${first.task}" wants ${wants[0]}\n"${second.task}" wants ${wants[1]}`,
-    next: 'remove one of the tasks, or give both the same arguments',
+    next: isRewritten
+      ? 'remove one of the tasks; file and template replace a symbolic link if they have follow: false'
+      : 'remove one of the tasks, or give both the same arguments',
     where: { task: second.task },
   });
 }

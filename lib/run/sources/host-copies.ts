@@ -26,5 +26,6 @@ export function sourceFields(task: Task): Partial<Task> {
     isVerifiable,
     hasUndo,
     predicts,
+    ...(task.given && { given: task.given }),
   };
 }

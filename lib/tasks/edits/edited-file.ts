@@ -12,6 +12,7 @@ import {
   setChanged,
   validateAttributes,
 } from '../files/support/attributes.ts';
+import { type BackupLocation, backupWarnings, validateBackup } from '../files/support/backup.ts';
 import { exists } from '../files/support/entry.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import type { Validate } from '../files/support/replace.ts';
@@ -25,7 +26,7 @@ import { type HostText, parseText, shownTexts, textProbe, writeText } from './ho
 import { lostLines } from './lost-lines.ts';
 
 /** The arguments of every task type that changes a part of a file. */
-export interface EditedFile extends Attributes {
+export interface EditedFile extends Attributes, BackupLocation {
   /** Absolute path; a symbolic link is followed. */
   readonly path: string;
   /** Never show the file's content. */
@@ -89,6 +90,20 @@ export function editType<Want>(
       ? { ...edit, file: { ...edit.file, mode: secretMode(edit.file.mode, entry, origin) } }
       : edit;
   };
+  const secretWarnings = ({ entry, text }: HostText, want: Want): readonly string[] => {
+    const edit = editOf(want);
+    const isPublic = exists(entry) && (entry.mode & 0o004) !== 0;
+    const isCreated = !exists(entry) && edit.ifMissing === 'create' && !isHidden(edit);
+    if (edit.file.mode !== undefined || !(isPublic || isCreated)) return [];
+    const added = addedLines(text, edit.edit(text));
+    if (added === '') return [];
+    const origin = originIn(want, added);
+    if (isCreated || !(edit.hasSecret || origin?.isCredential)) return modeWarnings(edit.file, entry, origin);
+    // An edit keeps the mode, because other users may need the rest of the file.
+    return [
+      `all users can read ${edit.file.path}, which gets a secret: set mode, such as '0640', or '0644' to allow it`,
+    ];
+  };
   return {
     ...own,
     validate(want) {
@@ -97,6 +112,7 @@ export function editType<Want>(
       const { file } = editOf(want);
       hostPath(file.path);
       validateAttributes(file);
+      validateBackup(file);
     },
     fact(want) {
       const { path } = editOf(want).file;
@@ -111,20 +127,9 @@ export function editType<Want>(
     },
     accounts: (want) => accountsOf(editOf(want).file),
     diff: (state, want, pending) => diff(state, editOf(want), pending),
-    warnings({ entry, text }, want) {
-      const edit = editOf(want);
-      const isPublic = exists(entry) && (entry.mode & 0o004) !== 0;
-      const isCreated = !exists(entry) && edit.ifMissing === 'create' && !isHidden(edit);
-      if (edit.file.mode !== undefined || !(isPublic || isCreated)) return [];
-      const added = addedLines(text, edit.edit(text));
-      if (added === '') return [];
-      const origin = originIn(want, added);
-      if (isCreated || !(edit.hasSecret || origin?.isCredential))
-        return modeWarnings(edit.file, entry, origin);
-      // An edit keeps the mode, because other users may need the rest of the file.
-      return [
-        `all users can read ${edit.file.path}, which gets a secret: set mode, such as '0640', or '0644' to allow it`,
-      ];
+    warnings(state, want) {
+      const { file } = editOf(want);
+      return [...secretWarnings(state, want), ...backupWarnings(file, [file.path])];
     },
     resources(want) {
       const edit = editOf(want);
@@ -171,7 +176,7 @@ function diff({ entry, text }: HostText, edit: FileEdit, pending: readonly Pendi
 }
 
 function apply(edit: FileEdit, changes: readonly Change[], state: HostText): Script {
-  const { owner, group, mode, validate, backup } = edit.file;
+  const { owner, group, mode, validate, backup, backupDirectory } = edit.file;
   const path = hostPath(edit.file.path);
   if (!changes.some(({ what }) => what === 'file' || what === edit.change.what))
     return setChanged(sh`${path}`, edit.file, changes);
@@ -181,6 +186,7 @@ function apply(edit: FileEdit, changes: readonly Change[], state: HostText): Scr
     attributes,
     validate,
     backup,
+    backupDirectory,
     isSecret: isHidden(edit),
   });
 }

@@ -20,7 +20,11 @@ export interface FileState {
   readonly secretText?: string | undefined;
 }
 
-type Wanted = Attributes & { readonly path: string; readonly state?: 'present' | 'absent' | undefined };
+type Wanted = Attributes & {
+  readonly path: string;
+  readonly follow?: boolean | undefined;
+  readonly state?: 'present' | 'absent' | undefined;
+};
 
 /**
  * The state of a file.
@@ -30,10 +34,13 @@ type Wanted = Attributes & { readonly path: string; readonly state?: 'present' |
 export function fileFact(want: Wanted, content: Content | undefined, readsSecret = false): Fact<FileState> {
   const path = hostPath(want.path);
   const shownSum = content && (readsSecret || content.text !== undefined) ? content.sha256 : '';
+  const probe = content ? presenceProbe(path, content, shownSum !== '') : absenceProbe(path);
+  const replacesLink = content && want.follow === false;
   return withOwnerAliases(want, {
     name: `file ${want.path}`,
-    script: content ? presenceProbe(path, content, shownSum !== '') : absenceProbe(path),
-    joint: content && !isLarge(content) ? jointFile(path, shownSum) : undefined,
+    // A link that is not followed has no content, like a dangling link.
+    script: replacesLink ? lines(sh`if [ -L ${path} ]; then echo dangling; else`, probe, sh`fi`) : probe,
+    joint: content && !replacesLink && !isLarge(content) ? jointFile(path, shownSum) : undefined,
     parse(reply) {
       const state = parse(reply, want);
       // Stored plans have a hash of the state without this text.

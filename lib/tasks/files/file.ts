@@ -21,6 +21,7 @@ import {
   setChanged,
   validateAttributes,
 } from './support/attributes.ts';
+import { type BackupLocation, backupWarnings, validateBackup } from './support/backup.ts';
 import { type Content, DIFF_LIMIT, isLarge, localContent, textContent } from './support/content.ts';
 import { type Entry, exists, isPrivate } from './support/entry.ts';
 import { modeAfter } from './support/mode.ts';
@@ -33,9 +34,11 @@ export type { Attributes } from './support/attributes.ts';
 export type { Backup, Validate } from './support/replace.ts';
 
 /** The arguments that `file` and `template` share. */
-export interface FileOptions extends Attributes {
-  /** Absolute path. A symbolic link is followed, but `absent` removes the link itself. */
+export interface FileOptions extends Attributes, BackupLocation {
+  /** Absolute path. */
   readonly path: string;
+  /** If false, a symbolic link at the path is replaced with a file. `absent` always removes the link itself. Default `true`. */
+  readonly follow?: boolean | undefined;
   /** If false, an existing file keeps its content, owner and mode. Default `true`. */
   readonly update?: boolean | undefined;
   /** Never show the content; not needed if the content is a Secret. */
@@ -102,7 +105,7 @@ export const fileType: TaskType<FileWant, FileState> = {
   fact: (want) => fileFact(want, contentOf(want), showsSettings(want)),
   accounts: accountsOf,
   diff,
-  warnings,
+  warnings: (state, want) => [...warnings(state, want), ...backupWarnings(want, [want.path])],
   apply,
   expects(want) {
     const content = contentOf(want);
@@ -128,7 +131,7 @@ export const file = defineTask(fileType);
 const rendered = new WeakSet<FileWant>();
 
 /** Writes the result of a template, which is a `Secret` if the template has read one. Its text is not searched for secrets. */
-export const renderedFile = defineTask<FileWant, FileState>({
+export const renderedFile: typeof file = defineTask<FileWant, FileState>({
   ...fileType,
   validate(want) {
     rendered.add(want);
@@ -158,6 +161,7 @@ function claim(want: FileWant): string {
 function validate(want: FileWant): void {
   hostPath(want.path);
   validateAttributes(want);
+  validateBackup(want);
   if (want.path.endsWith('/')) throw new Error(`'${want.path}' names a directory, not a file`);
   if (want.state !== 'absent' && (want.content === undefined) === (want.source === undefined)) {
     throw new Error(`file ${want.path} needs either content or source`);
@@ -197,7 +201,9 @@ function diff(
             ...(isPrivate(entry) && !want.shown && { isPrivate: true }),
           },
         };
-  if (!exists(entry)) return [{ what: 'file', from: 'absent', to: 'present', ...shown('') }];
+  const isLink = want.follow === false && entry.kind === 'dangling';
+  if (!exists(entry))
+    return [{ what: 'file', from: isLink ? 'link' : 'absent', to: 'present', ...shown('') }];
   if (entry.kind !== 'file')
     throw new Error(`${want.path} is ${entry.kind === 'directory' ? 'a directory' : 'not a regular file'}`);
   if (want.update === false) return [];
@@ -217,7 +223,7 @@ function apply(want: FileWant, changes: readonly Change[], state: FileState): Sc
   if (!content) {
     return lines(
       want.backup && sh`umask 077`,
-      want.backup && keepOld(want.backup, path),
+      want.backup && keepOld(want.backup, path, want.backupDirectory),
       sh`rm -f -- ${path}`,
     );
   }
@@ -225,9 +231,19 @@ function apply(want: FileWant, changes: readonly Change[], state: FileState): Sc
   if (!changes.some(({ what }) => what === 'file' || what === 'content')) {
     return setChanged(sh`${path}`, wanted, changes);
   }
-  const { validate: check, backup } = want;
-  const script = replaceFile({ path, content, attributes: wanted, validate: check, backup });
-  const isSimple = !check && !backup && !changes.some(({ what }) => what === 'owner' || what === 'group');
+  const { validate: check, backup, backupDirectory } = want;
+  const replacesLink = want.follow === false;
+  const script = replaceFile({
+    path,
+    content,
+    attributes: wanted,
+    validate: check,
+    backup,
+    backupDirectory,
+    replacesLink,
+  });
+  const isSimple =
+    !check && !backup && !replacesLink && !changes.some(({ what }) => what === 'owner' || what === 'group');
   if (content.upload === undefined)
     return { script, ...(isSimple && { joint: jointWrite(path, content, wanted, state) }) };
   if (!isLarge(content)) return { script, uploads: [content.upload] };

@@ -44,9 +44,9 @@ export function fileResource(
   return want.update === false ? pathResource(path, wish) : pathResource(path, { ...wish, content }, want);
 }
 
-/** For the `undo` of a task whose secrets are only credentials: the files that it fetches may be copied. */
+/** For the `undo` of a task that replaces a whole file or directory. */
 export function fetchedResource(path: string, type: 'file' | 'directory'): Resource<'file'> {
-  return { ...pathResource(path, { type, content: 'fetched' }), isSecret: false };
+  return pathResource(path, { type, content: 'fetched' });
 }
 
 /** The resource of a task that changes a part of a file. Such tasks agree with each other, but not with one that writes all of it. */

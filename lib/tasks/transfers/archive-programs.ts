@@ -18,7 +18,7 @@ const FORMATS = [
 /** What the host needs to unpack an archive. The format of a URL is known only by its name. */
 export function archivePrograms(want: Sourced & Unpacking): readonly Program[] {
   const { source } = want;
-  const isFor = forChanges('archive');
+  const isFor = forChanges('archive', 'members');
   const start = 'path' in source ? startOf(sourceFile(source.path, want.decrypt)) : '';
   const formats = FORMATS.filter(({ magic, suffix }) =>
     'url' in source ? suffix.test(sourceName(want)) : 'onHost' in source || start.startsWith(magic),

@@ -21,6 +21,7 @@ import { fingerprint } from '../support/fingerprint.ts';
 import { fetchedResource, fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { forChanges } from '../support/programs.ts';
+import { OTHER_URL, originProbe, recordOrigin } from './download-origin.ts';
 import {
   absoluteSource,
   knownSum,
@@ -37,15 +38,14 @@ import {
 
 /**
  * A new file gets mode 0644, but a copy of an `onHost` file gets the original's mode. Without `sha256`, a URL is
- * downloaded only if the destination file does not exist. To get new versions, put the version number in the file name
- * or set `update: true`.
+ * downloaded if the file does not exist, or if ts-play downloaded it from another URL.
  */
 export interface DownloadWant extends Sourced, Attributes {
   /** Absolute path on the host; missing parents are created. */
   readonly to: string;
   /**
    * If true, a URL without `sha256` is downloaded and compared on every run, even in check mode. If false, an existing
-   * file keeps its content, owner and mode. Default: the file is updated unless its source is a URL without `sha256`.
+   * file keeps its content, owner and mode. Default: the file is updated when its source or URL changes.
    */
   readonly update?: boolean | undefined;
 }
@@ -57,6 +57,8 @@ interface DownloadState {
   readonly source?: SourceState;
   /** The checksum of what the URL returns now, if it was asked. */
   readonly served?: string;
+  /** Set if the file was downloaded from another URL. */
+  readonly isFromOtherUrl?: true;
 }
 
 export const downloadType: TaskType<DownloadWant, DownloadState> = {
@@ -83,10 +85,7 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
     const { entry, sha256 = '' } = pathAfter(pending, to, now);
     return { ...now, entry, sha256 };
   },
-  undo: ({ to, source }) => ({
-    files: [fetchedResource(to, 'file')],
-    copyOf: 'onHost' in source ? source.onHost : undefined,
-  }),
+  undo: ({ to }) => ({ files: [fetchedResource(to, 'file')] }),
   localPaths: absoluteSource,
   validate(want) {
     hostPath(want.to);
@@ -101,7 +100,10 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
         script: lines(
           sourceProbe(want),
           entryProbe(hostPath(want.to)),
-          sh`if [ -f "$p" ]; then sha256sum <"$p"; fi`,
+          sh`if [ -f "$p" ]; then sum=$(sha256sum <"$p"); echo "$sum"; fi`,
+          'url' in want.source &&
+            (want.sha256 ?? want.update) === undefined &&
+            originProbe(hostPath(want.to), want.source.url),
           isAskedAgain(want) && servedProbe(want),
         ),
         parse: (reply) => parse(reply, want.to),
@@ -146,11 +148,12 @@ function parse({ stdout, stderr }: Reply, to: string): DownloadState {
   if (entry.kind === 'other') throw new Error(`${to} is not a regular file`);
   if (entry.kind === 'broken') throw new Error(`${to} is a dangling symbolic link`);
   if (served === 'failed') throw new Error(`can't download the source of ${to}: ${stderr}`);
+  if (served === OTHER_URL) return { entry, sha256: sum.slice(0, 64), isFromOtherUrl: true };
   return { entry, sha256: sum.slice(0, 64), ...source, ...(served && { served: served.slice(0, 64) }) };
 }
 
 function diff(
-  { entry, sha256, source, served }: DownloadState,
+  { entry, sha256, source, served, isFromOtherUrl }: DownloadState,
   want: DownloadWant,
   pending: readonly Pending[],
 ): readonly Change[] {
@@ -160,6 +163,8 @@ function diff(
   const isSecret = localSource(want)?.decrypted !== undefined;
   const to = isSecret || wanted === undefined ? 'present' : wanted.slice(0, 12);
   if (!exists(entry)) return [{ what: 'file', from: 'absent', to }];
+  if (isFromOtherUrl)
+    return [{ what: 'file', from: 'previous URL', to: 'new URL' }, ...attributeChanges(entry, want)];
   const sums = isSecret ? {} : { from: sha256.slice(0, 12), to };
   const content = (wanted ?? sha256) === sha256 ? [] : [{ what: 'file', ...sums }];
   return [...content, ...attributeChanges(entry, want)];
@@ -171,8 +176,9 @@ function apply(want: DownloadWant, changes: readonly Change[], { entry, source }
   const { script, uploads } = obtain(want, sourceSum(want, source, []), sh`"$candidate"`);
   const content = lines(script, sh`[ "$from" = "$candidate" ] || cat <"$from" >"$candidate"`);
   const attributes = exists(entry) ? want : newAttributes(want, source);
+  const write = lines(newPath(posix.dirname(path)), replaceFile({ path, content, attributes }));
   return {
-    script: lines(newPath(posix.dirname(path)), replaceFile({ path, content, attributes })),
+    script: 'url' in want.source ? sh`${write}${recordOrigin(path, want.source.url)}` : write,
     uploads,
     // Some URLs return something else each time.
     ...(isAskedAgain(want) && { probe: downloadType.fact({ ...want, update: undefined }).script }),

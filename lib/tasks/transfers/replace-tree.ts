@@ -10,6 +10,10 @@ import { besideName } from '../support/paths.ts';
 /** A file in an unpacked directory that identifies its archive. */
 export const STAMP = '.ts-play-archive';
 
+/** Defines `remove PATH…`. */
+export const defineRemove = sh`# Only root can empty a read-only directory.
+remove() { rm -rf -- "$@" 2>/dev/null || { find "$@" -type d -exec chmod u+rwx {} + 2>/dev/null || :; rm -rf -- "$@"; }; }`;
+
 interface TreeReplacement {
   readonly path: string;
   /** Fills the directory `"$new"`, with a {@link STAMP}. It may use the empty file `"$file"`, and `remove PATH…`. */
@@ -26,8 +30,7 @@ export function replaceTree({ path, fill, attributes, isMountPoint }: TreeReplac
   return lines(
     sh`(
 umask 022
-# Only root can empty a read-only directory.
-remove() { rm -rf -- "$@" 2>/dev/null || { find "$@" -type d -exec chmod u+rwx {} + 2>/dev/null || :; rm -rf -- "$@"; }; }
+${defineRemove}
 path=${path}
 ${newPath(posix.dirname(path))}
 if [ -L "$path" ]; then path=$(readlink -f -- "$path"); fi

@@ -3,6 +3,7 @@ import { defineTask } from '../../model/define-task.ts';
 import type { TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
+import { backupWarnings, validateBackup } from '../files/support/backup.ts';
 import { exposureWarnings } from '../files/support/source-file.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
@@ -30,10 +31,12 @@ const treeType: TaskType<TreeWant, TreeState> = {
   programs: () => [FIND],
   undo: (want, state) => ({ files: treeTouches(compare(state, want, sourceOf(want)), want) }),
   fact: (want) => treeFact(want, sourceOf(want)),
-  warnings: ({ found }, want) =>
-    sourceOf(want).flatMap(({ name, decrypted }) =>
+  warnings: ({ found }, want) => [
+    ...backupWarnings(want, want.backup ? sourceOf(want).map(({ name }) => posix.join(want.path, name)) : []),
+    ...sourceOf(want).flatMap(({ name, decrypted }) =>
       decrypted ? exposureWarnings(posix.join(want.path, name), found.get(name)?.entry, want.mode) : [],
     ),
+  ],
   diff: (state, want) => changesOf(compare(state, want, sourceOf(want)), want),
   apply: (want, _changes, state) => treeApply(compare(state, want, sourceOf(want)), want, state.hasTar),
 };
@@ -58,6 +61,7 @@ function validate(want: TreeWant): void {
   const path = hostPath(want.path);
   if (!want.source) throw new Error(`tree ${path} needs a source`);
   validateAttributes({ owner: want.owner, group: want.group });
+  validateBackup(want);
   if (want.delete && path === '/') throw new Error('refusing to delete in /');
   for (const name of ['follow', 'backup'] as const)
     if (want.delete && want[name]) throw new Error(`tree ${path} takes either delete or ${name}`);

@@ -66,7 +66,14 @@ function declared({ task, assessment }: TaskChange, secretPaths: ReadonlySet<str
   const all = files.filter(isRecordedFile);
   const recordable = all.filter(({ id }) => /^\/[^\n]+$/.test(id));
   const isSecret = (id: string) => secretPaths.has(id) || hasFlag(assessment.want, 'secret');
-  const paths = widestScopes(recordable.map((file) => pathOf(file, isSecret(file.id))));
+  const replacesLink =
+    task.type === 'file' && Reflect.get(Object([task.given?.()].flat()[0]), 'follow') === false;
+  const paths = widestScopes(
+    recordable.map((file) => ({
+      ...pathOf(file, isSecret(file.id)),
+      ...(replacesLink && { follows: false }),
+    })),
+  );
   const isKernelFile = !task.hasUndo && files.some(({ id }) => /^\/(?:proc|sys)\//.test(id));
   const isOwn = task.options.as === undefined;
   return {

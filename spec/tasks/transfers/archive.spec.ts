@@ -17,6 +17,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { describeChange } from '../../../lib/run/converge/outcome.ts';
 import { directory } from '../../../lib/tasks/files/directory.ts';
 import { localFile } from '../../../lib/tasks/files/support/checksum.ts';
 import { type ArchiveWant, archive } from '../../../lib/tasks/transfers/archive.ts';
@@ -142,15 +143,31 @@ inEveryShell('archive', (box) => {
     spawnSync('tar', ['-cf', `${one.path}.future`, '-C', folder, 'app-1']);
     await converge(box(), archive({ source: { path: `${one.path}.future` }, to, strip: 1 }));
     const next = { source: two, to, strip: 1 };
-    assert.equal((await look(box(), archive(next))).changes.length, 1);
+    assert.equal(
+      (await look(box(), archive(next))).changes.slice(1).map(describeChange).join(),
+      'previous contents bin/run, link → removed',
+    );
     for (const name of ['bin/run', 'moved here']) writeFileSync(join(to, name), '9');
     utimesSync(join(to, 'moved here'), 1, 1);
     await assert.rejects(look(box(), archive(next)), /unpacked: bin\/run, moved here: .*force: true/);
     const { changes } = await converge(box(), archive({ ...next, force: true }));
     assert.deepEqual(
-      changes.slice(1).map(({ from }) => from),
+      changes.slice(1, -1).map(({ from }) => from),
       ['bin/run', 'moved here'],
     );
+  });
+
+  it('merges into a directory with any name, and restores missing members', async () => {
+    const to = box().path(`it's $x * "a"`);
+    for (const version of ['1', '2'])
+      await converge(box(), archive({ source: pack(version), to, strip: 1, merge: true }));
+    const task = archive({ source: pack('2'), to, strip: 1, merge: true, owner: String(process.getuid?.()) });
+    await converge(box(), task);
+    rmSync(join(to, 'bin'), { recursive: true });
+    assert.deepEqual((await converge(box(), task)).changes.map(describeChange), [
+      'members missing: bin → present',
+    ]);
+    assert.equal(readFileSync(join(to, 'link'), 'utf8'), '2');
   });
 
   it('supports the usual compressions', async () => {

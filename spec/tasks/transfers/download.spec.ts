@@ -58,6 +58,25 @@ inEveryShell('download', (box) => {
     await assert.rejects(look(box(), download({ ...want, update: true })), /can't download/);
   });
 
+  it('downloads again after the URL changes, but keeps a file of unknown origin', async () => {
+    const to = box().path('file');
+    const fetch = async (version: string, update?: boolean): Promise<string> => {
+      box().standIn('curl', `while [ "$1" != -o ]; do shift; done; printf ${version} >"$2"`);
+      await converge(box(), download({ source: { url: `http://127.0.0.1/${version}` }, to, update }));
+      return readFileSync(to, 'utf8');
+    };
+    writeFileSync(to, 'manual');
+    assert.deepEqual(
+      [await fetch('1'), await fetch('1', true), await fetch('2'), await fetch('3', false)],
+      ['manual', '1', '2', '2'],
+    );
+    // As after a rollback.
+    writeFileSync(to, '1');
+    assert.equal(await fetch('2'), '2');
+    writeFileSync(to, 'edited');
+    assert.deepEqual([await fetch('2'), await fetch('1')], ['edited', '1']);
+  });
+
   it('keeps the old file if the downloaded one has another checksum', async () => {
     const to = box().path('file');
     writeFileSync(to, 'old');

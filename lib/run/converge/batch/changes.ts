@@ -1,6 +1,8 @@
 // The scripts for a batch of changes.
+
 import { type Member, Series } from '../../../host/series.ts';
 import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
+import type { Apply } from '../../../model/task.ts';
 import type { TaskChange } from '../../../undo/engine.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import type { HostStep } from '../step.ts';
@@ -22,11 +24,40 @@ interface Planned extends Member {
 
 /** Makes a task's change, if possible in a batch with the next ones, unless an earlier task's batch has started it. */
 export async function sendChange(entry: Entry, sent: TaskChange, step: HostStep): Promise<Applied['reply']> {
+  if (sent.apply.staged && step.recorder) return sendStaged(entry, sent, sent.apply.staged, step);
   const batch = entry.batch?.hasReached(entry) ? entry.batch : startBatch(entry, sent, step);
   const reply = await batch.take(entry);
   if (reply) return reply;
   const ended = await batch.ended;
   return entry === batch.members[0] ? ended.reply : (ended.cut ?? 'died');
+}
+
+/** Runs the first script without a record, and then makes the change that its output describes. */
+async function sendStaged(
+  entry: Entry,
+  { task, assessment, apply }: TaskChange,
+  staged: NonNullable<Apply['staged']>,
+  step: HostStep,
+): Promise<Applied['reply']> {
+  const { on, as, timeLimit } = task.options;
+  const { progress } = entry;
+  const options: ApplyOptions = {
+    title: task.title,
+    apply: { ...apply, script: staged.script },
+    as,
+    timeLimit,
+    onTransfer: (transfer) => progress.transfer?.(transfer),
+    onLine: (stream, line) => stream === 'stderr' && progress.line(stream, line),
+  };
+  step.answers.dropAfterChange();
+  const { reply } = await step.shell(on).apply(options, []);
+  if (typeof reply !== 'object' || reply.code !== 0) return reply;
+  const { script, undo } = staged.finish(reply.stdout);
+  return sendChange(
+    entry,
+    { task, assessment: { ...assessment, undo: () => undo }, apply: { script } },
+    step,
+  );
 }
 
 function startBatch(entry: Entry, sent: TaskChange, step: HostStep): Batch {

@@ -66,6 +66,7 @@ function taskWith(task: Task, env: Environment): Task {
       return {
         ...apply,
         script: lines(setup, apply.script),
+        ...(apply.staged && { staged: { ...apply.staged, script: lines(setup, apply.staged.script) } }),
         ...(apply.probe && { probe: lines(probeSetup, apply.probe) }),
       };
     },

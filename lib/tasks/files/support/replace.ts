@@ -1,8 +1,10 @@
+import { posix } from 'node:path';
 import { addition, newPath, relabel } from '../../../model/new-path.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../../util/sh.ts';
 import { besideName } from '../../support/paths.ts';
 import { type Attributes, setAttributes, validateAttributes, withOctalMode } from './attributes.ts';
+import type { BackupLocation } from './backup.ts';
 import { type Content, writeContent } from './content.ts';
 import { isOnKernelFileSystem } from './kernel-files.ts';
 import { chmodWord } from './mode.ts';
@@ -15,7 +17,7 @@ export type Validate = (candidate: Script) => Script;
 /** `'foreign'` keeps only what ts-play did not write, or what somebody has changed since. */
 export type Backup = boolean | 'foreign';
 
-export interface Replacement {
+export interface Replacement extends BackupLocation {
   /** A script is a quoted shell word. */
   readonly path: string | Script;
   /** The content, or a script that writes it to `"$candidate"`. */
@@ -115,7 +117,7 @@ stage="the new content of $path failed its check: the file was not changed"
 ${validate(candidate)}
 ) </dev/null
 stage=`,
-    backup && keepOld(backup, String(path), sh`"$path"`),
+    backup && keepOld(backup, String(path), replacement.backupDirectory, sh`"$path"`),
     sh`sync "$candidate" 2>/dev/null || :
 ${defineOverwrite(beside, attributes)}
 if [ "$links" != 1 ] && (: >>"$path") 2>/dev/null; then overwrite
@@ -183,13 +185,18 @@ rm -f -- "$saved"
 
 /**
  * Copies an existing file to `PATH.YYYYmmdd-HHMMSS~`. With `foreign`, only if its content is not what ts-play wrote.
+ * @param directory where the copy is kept under its full path, instead of next to the file
  * @param file the file itself, if `path` is a symbolic link
  */
-export function keepOld(backup: Backup, path: string, file = sh`${path}`): Script {
+export function keepOld(backup: Backup, path: string, directory?: string, file = sh`${path}`): Script {
+  const target = directory === undefined ? undefined : posix.join(directory, path);
   // A second change within one second must not overwrite the copy of the original.
-  const copy = sh`copy=${file}.$(date +%Y%m%d-%H%M%S)~
+  const write = sh`copy=${target ?? file}.$(date +%Y%m%d-%H%M%S)~
 while [ -e "$copy" ]; do copy=$copy~; done
 ${newPath(sh`"$copy"`, sh`cp -p -- ${file} "$copy"`)}`;
+  // The original's directory may be all that keeps it private.
+  const copy =
+    target === undefined ? write : lines(sh`(umask 077`, newPath(posix.dirname(target)), sh`)`, write);
   if (backup !== 'foreign') return sh`if [ -f ${file} ]; then ${copy}; fi`;
   return sh`if [ -f ${file} ] && ! { ${isAsWritten(path)}; }; then ${copy}; fi`;
 }

@@ -66,7 +66,12 @@ unstage; trap unstage EXIT; trap 'exit 143' HUP INT TERM`,
       want,
     ),
     files.length > MAX_SYNCED ? sync(stages, '-f') : sync(files.map(({ at }) => at)),
-    want.backup && Script.lines(files.flatMap(({ wanted, now }) => (now ? keepOld(true, wanted.name) : []))),
+    want.backup &&
+      Script.lines(
+        files.flatMap(({ wanted, now }) =>
+          now ? keepOld(true, posix.join(path, wanted.name), want.backupDirectory, sh`${wanted.name}`) : [],
+        ),
+      ),
     remove(removals.filter(({ isInTheWay }) => isInTheWay)),
     grouped(
       renamed,

@@ -1,5 +1,6 @@
 import type { Mode } from '../../../model/arguments/scalars.ts';
 import { type Attributes, octal } from '../../files/support/attributes.ts';
+import type { BackupLocation } from '../../files/support/backup.ts';
 import type { Existing } from '../../files/support/entry.ts';
 import type { SourceEntry } from './source.ts';
 
@@ -8,7 +9,7 @@ import type { SourceEntry } from './source.ts';
  * mode 0644, or 0755 if its source is executable. An existing file keeps its owner, mode and ACL, but becomes
  * executable if the source file is executable. `--diff` shows the changes to at most 50 files.
  */
-export interface TreeWant {
+export interface TreeWant extends BackupLocation {
   /** A directory on the controller, relative to the calling file. Its contents are copied. */
   readonly source: string;
   /** If false, a file that is encrypted with Ansible Vault is copied without decryption. Default `true`. */

@@ -1,0 +1,110 @@
+import { defineFact, type Fact, type Reply } from '../../../model/fact.ts';
+import { lines, type Script, sh } from '../../../util/sh.ts';
+import { type Entry, entryProbe, parseEntry } from '../../files/support/entry.ts';
+import { listMounts } from '../../files/support/mounts.ts';
+import { withOwnerAliases } from '../../files/support/owner-aliases.ts';
+import { MOST_NAMED } from '../../support/losses.ts';
+import { besideName, hostPath } from '../../support/paths.ts';
+import { listLocalFiles } from '../local-files.ts';
+import { findRecords } from '../records.ts';
+import { STAMP } from '../replace-tree.ts';
+import { knownSum, parseSource, type SourceState, sourceProbe } from '../source.ts';
+import { listMissing, memberRecord } from './members.ts';
+import { type ArchiveWant, extractionId, isMerged, isSharedDirectory, stampOf } from './want.ts';
+
+export interface ArchiveState {
+  readonly entry: Entry;
+  /** The content of the stamp file; undefined if there is none. */
+  readonly stamp?: string | undefined;
+  /** True if the directory is not empty. */
+  readonly full: boolean;
+  /** The mount points in a directory that has another archive, as in `./data`. */
+  readonly mounts?: readonly string[];
+  readonly source?: SourceState;
+  /** The files that were written after another archive was unpacked, or all if none was. */
+  readonly local?: readonly string[];
+  /** Those of them that other tasks write again. */
+  readonly remade?: readonly string[];
+  /** The members of the wanted archive that no longer exist. */
+  readonly missing?: readonly string[];
+  /** What a replacement deletes: all files if they are few, or else the top-level entries. */
+  readonly contents?: readonly string[];
+}
+
+export function archiveFact(want: ArchiveWant): Fact<ArchiveState> {
+  const isHashedOnHost = 'onHost' in want.source && knownSum(want) === undefined;
+  return withOwnerAliases(
+    want,
+    defineFact({
+      name: `archive in ${want.to}`,
+      script: lines(
+        sh`h=`,
+        sourceProbe(want),
+        isHashedOnHost ? sh`wanted=\${h%% *}${stampOf(want, '')}` : sh`wanted=${stampOf(want)}`,
+        entryProbe(hostPath(want.to)),
+        isMerged(want) ? mergedProbe(want) : directoryProbe(want),
+      ),
+      parse: (reply) => parse(reply, want.to),
+    }),
+  );
+}
+
+/** A shared directory may have the stamp of an earlier release, which replaced the whole directory. */
+function mergedProbe(want: ArchiveWant): Script {
+  return sh`if [ -d "$p" ]; then
+  stamp=; names=$p/${STAMP}.${extractionId(want, sh`"$wanted"`)}
+  ${isSharedDirectory(want.to) ? sh`[ -f "$names" ] || names=$p/${STAMP}` : sh`:`}
+  if [ -f "$names" ] && [ -r "$names" ]; then IFS= read -r stamp <"$names"; fi
+  if [ "$stamp" = "$wanted" ]; then printf 'full\n%s\n' "$stamp"; ${listMissing}; fi
+fi`;
+}
+
+const listContents = sh`(cd "$p" || exit 0
+files() { find . -xdev ! -type d ! -name ${STAMP} 2>/dev/null; }
+if [ -z "$(files | sed -n ${`${MOST_NAMED + 1}{p;q;}`})" ]; then files; else files | sed 's|^\(\./[^/]*/\).*|\1|'; fi |
+  sort -u | sed -n 's|^\./|contains |p')`;
+
+function directoryProbe(want: ArchiveWant): Script {
+  return sh`if [ -d "$p" ]; then
+  stamp=; full=empty
+  if [ -f "$p"/${STAMP} ]; then IFS= read -r stamp <"$p"/${STAMP}; fi
+  for f in "$p"/* "$p"/.[!.]* "$p"/..?*; do
+    case \${f##*/} in ${besideName(hostPath(want.to))}*) continue ;; lost+found) [ -n "$(ls -A -- "$f" 2>/dev/null)" ] || continue ;; esac
+    if [ -e "$f" ] || [ -L "$f" ]; then full=full; break; fi
+  done
+  printf '%s\n%s\n' "$full" "$stamp"
+  if [ "$stamp" != ${stampOf(want)} ]; then
+    ${listMounts(sh`"$p"`)}
+    ${listLocalFiles}
+  fi
+  if [ "$stamp" = "$wanted" ]; then
+    ${findRecords}
+    if [ -n "$records" ]; then names=${memberRecord(want, sh`"$wanted"`)}; ${listMissing}; fi
+  elif [ -n "$stamp" ]; then ${listContents}; fi
+fi`;
+}
+
+function parse({ stdout }: Reply, to: string): ArchiveState {
+  const {
+    rows: [first, full, stamp, ...rest],
+    ...source
+  } = parseSource(stdout);
+  const mounts = rest.filter((row) => row.startsWith('.'));
+  // A mount point keeps the first, and has what an interrupted run left.
+  const spared = mounts.includes('.') ? ['lost+found/', besideName(hostPath(to))] : [];
+  const named = (prefix: string) =>
+    rest
+      .flatMap((row) => (row.startsWith(prefix) ? row.slice(prefix.length) : []))
+      .filter((name) => !spared.some((start) => name.startsWith(start)));
+  const [local, missing, contents] = [named('local '), named('missing '), named('contains ')];
+  return {
+    entry: parseEntry(first, to),
+    full: full === 'full',
+    stamp: stamp || undefined,
+    ...(mounts.length > 0 && { mounts }),
+    ...source,
+    ...(local.length > 0 && { local }),
+    ...(missing.length > 0 && { missing }),
+    ...(contents.length > 0 && { contents }),
+  };
+}

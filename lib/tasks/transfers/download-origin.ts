@@ -1,0 +1,32 @@
+// Remembers the URL of a downloaded file. Each line of its record has the checksums of one version's content and URL.
+import { type Script, sh } from '../../util/sh.ts';
+import { sha256Of } from '../files/support/checksum.ts';
+import { findRecords, recordFile, writeRecord } from './records.ts';
+
+export const OTHER_URL = 'other URL';
+
+/**
+ * Prints {@link OTHER_URL} if the file `$p` with the checksum `$sum` came from another URL. An edited file counts as the latest
+ * download.
+ */
+export function originProbe(path: string, url: string): Script {
+  return sh`${findRecords}
+if [ -f "$p" ] && [ -n "$records" ] && [ -f ${recordFile(path)} ]; then
+  origin= latest=
+  while read -r content url; do
+    latest=$url
+    if [ "$content" = "\${sum%% *}" ] && [ "$origin" != ${sha256Of(url)} ]; then origin=$url; fi
+  done <${recordFile(path)}
+  [ "\${origin:-$latest}" = ${sha256Of(url)} ] || echo ${OTHER_URL}
+fi`;
+}
+
+/** Code to append to the script that has downloaded the file. */
+export function recordOrigin(path: string, url: string): Script {
+  const file = recordFile(path);
+  return writeRecord(
+    path,
+    file,
+    sh`sed 1d ${file} 2>/dev/null | tail -n 20; sum=$(sha256sum <${path}); echo "\${sum%% *}" ${sha256Of(url)}`,
+  );
+}

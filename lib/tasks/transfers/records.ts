@@ -1,0 +1,39 @@
+// What `download` and `archive` remember on a host. Records are looked up by content, so they stay valid after a rollback.
+import { defineOwn } from '../../model/host-state.ts';
+import { addition } from '../../model/new-path.ts';
+import { type Script, sh } from '../../util/sh.ts';
+import { sha256Of } from '../files/support/checksum.ts';
+
+/** The name of the directory has the version of the format. The first line of each record is the path that it describes. */
+const DIRECTORIES = sh`/var/lib/ts-play/transfers.1 "\${HOME-}/.local/state/ts-play/transfers.1"`;
+/** Prefix of the directory of a user without a writable home. */
+const SPARE = '/var/tmp/ts-play-transfers.1-';
+
+/** Sets `$records` to this user's directory, or to nothing. It changes the working directory. */
+export const findRecords = sh`${defineOwn}
+for records in ${DIRECTORIES} ${SPARE}* ''; do if [ -n "$records" ] && own "$records"; then break; fi; done`;
+
+/** The file of a path's record, as a shell word. */
+export function recordFile(path: string): Script {
+  return sh`"$records"/${sha256Of(path).slice(0, 32)}`;
+}
+
+/**
+ * Code to append to a script. It replaces a record with the output of `print`, and deletes the records of paths that no longer
+ * exist. A failure does not fail the change.
+ */
+export function writeRecord(path: string, file: Script, print: Script): Script {
+  return addition(sh`
+(
+${findRecords}
+[ -n "$records" ] || for records in ${DIRECTORIES} ''; do
+  if [ -z "$records" ]; then records=$(mktemp -d ${SPARE}XXXXXXXXXX) || exit
+  elif (umask 022; mkdir -p -- "\${records%/*}" && mkdir -m 700 -- "$records") 2>/dev/null; then break; fi
+done
+for record in "$records"/*; do
+  if [ -f "$record" ] && IFS= read -r subject <"$record" && [ ! -e "$subject" ]; then rm -f -- "$record"; fi
+done
+record=${file}
+{ printf '%s\n' ${path.replaceAll('\n', ' ')}; ${print}; } >"$record.new" && mv -f -- "$record.new" "$record"
+) || :`);
+}

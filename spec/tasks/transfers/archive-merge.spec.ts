@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import { type ArchiveWant, archive, directory, file, type Task } from '../../../lib/index.ts';
+import { isSharedDirectory } from '../../../lib/tasks/transfers/archive/want.ts';
+import { eachWorld } from '../../undo/world.ts';
+
+describe('the members of an archive', function () {
+  this.timeout('2m');
+  const world = eachWorld();
+  const pack = (name: string, files: string, want: Partial<ArchiveWant> = {}): Task => {
+    world().sh(
+      `mkdir -p ../${name}/bin; cd ../${name}; for f in ${files}; do echo ${name} >$f; done; tar -cf ../${name}.tar .`,
+    );
+    return archive({
+      source: { onHost: `${world().top}/${name}.tar` },
+      to: world().at('opt'),
+      merge: true,
+      ...want,
+    });
+  };
+  const statuses = async (tasks: readonly Task[], check = false): Promise<string> => {
+    const { events } = await world().change(tasks, { check });
+    return events.flatMap((event) => (event.type === 'task' ? event.status : [])).join();
+  };
+  const read = (names: string): string => world().sh(`cd opt; cat ${names} | xargs`).trim();
+
+  it('are merged by default only in shared directories', () => {
+    const shared = [
+      '/opt/',
+      '/usr/local',
+      '/usr/local/bin',
+      '/tmp',
+      '/root',
+      '/home/ann',
+      '/home/ann/.local/bin',
+    ];
+    const dedicated = ['/opt/app', '/usr/local/go', '/home/ann/app', '/var/www/shop'];
+    assert.deepEqual([...shared, ...dedicated].filter(isSharedDirectory), shared);
+  });
+
+  it('share a directory with the members of another archive', async () => {
+    const tasks = [
+      directory({ path: world().at('opt') }),
+      pack('go', 'bin/go LICENSE'),
+      pack('jq', 'bin/jq LICENSE'),
+    ];
+    assert.equal(await statuses(tasks, true), 'would change,would change,would change');
+    assert.deepEqual([await statuses(tasks), await statuses(tasks)], ['changed,changed,changed', 'ok,ok,ok']);
+    assert.equal(read('bin/go bin/jq'), 'go jq');
+  });
+
+  it('are upgraded, rolled back and downgraded without touching other files', async () => {
+    world().sh('mkdir -p opt/bin; echo other >opt/bin/other');
+    const [v1, v2] = [pack('v1', 'bin/go'), pack('v2', 'bin/go bin/fmt')];
+    await world().change([v1]);
+    const before = world().state();
+    await world().change([v2]);
+    assert.equal(read('bin/go bin/fmt bin/other'), 'v2 v2 other');
+    assert.equal((await world().undo()).exitCode, 0);
+    assert.equal(world().state(), before);
+    assert.deepEqual(
+      [await statuses([v1]), await statuses([v2]), await statuses([v1])],
+      ['ok', 'changed', 'changed'],
+    );
+    assert.equal(read('bin/go'), 'v1');
+  });
+
+  it('never replace a directory with a file', async () => {
+    world().sh('mkdir -p opt/bin/go');
+    const before = world().state();
+    assert.match((await world().play([pack('v1', 'a bin/go')])).said, /bin\/go has another file type/);
+    assert.equal(world().state(), before);
+  });
+
+  for (const merge of [true, false])
+    it(`are restored if they are missing, unless a task removes them (merge: ${merge})`, async () => {
+      const task = pack('v1', 'bin/go conf example', { merge });
+      const tasks = [task, file({ path: world().at('opt/example'), state: 'absent' })];
+      assert.deepEqual([await statuses(tasks), await statuses(tasks)], ['changed,changed', 'ok,ok']);
+      world().sh('cd opt; rm bin/go; echo edited >conf; echo data >data');
+      assert.deepEqual([await statuses([task], true), await statuses([task])], ['would change', 'changed']);
+      assert.equal(read('bin/go conf data'), 'v1 edited data');
+    });
+});
