@@ -33,7 +33,7 @@ describe('file', () => {
     const old = Buffer.from('bye\n').toString('base64');
     const { changes } = motd.assess(reply(`4:8180:1000:0:ann:root\n${sha256Of('bye\n')}\n${old}`), []);
     assert.deepEqual(changes, [
-      { what: 'content', text: { before: 'bye\n', after: 'hello\n', path: '/etc/motd' } },
+      { what: 'content', text: { before: 'bye\n', after: 'hello\n', path: '/etc/motd', isPrivate: true } },
       { what: 'owner', from: 'ann', to: 'root' },
       { what: 'mode', from: '0600', to: '0644' },
     ]);
@@ -156,7 +156,9 @@ inEveryShell('file', (box) => {
     assert.deepEqual((await converge(box(), task)).changes, []);
     chmodSync(path, 0o750);
     const { changes } = await converge(box(), file({ path, content: 'bye' }));
-    assert.deepEqual(changes, [{ what: 'content', text: { before: 'hello\n', after: 'bye', path } }]);
+    assert.deepEqual(changes, [
+      { what: 'content', text: { before: 'hello\n', after: 'bye', path, isPrivate: true } },
+    ]);
     assert.equal(statSync(path).mode & 0o7777, 0o750, 'the mode has changed');
     assert.deepEqual(readdirSync(box().root), ['.sandbox', 'motd']);
   });
