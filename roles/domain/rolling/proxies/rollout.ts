@@ -11,7 +11,7 @@ import {
 import { virtualAddresses } from '../../keepalived/instances.ts';
 import { addressFact, awaitVips, failoverSeconds } from '../../keepalived/vip.ts';
 import { askVrrpLines, routerIds } from '../../keepalived/vrrp-lines.ts';
-import { type ServiceName } from '../../markers/proxy-backup.ts';
+import type { ServiceName } from '../../markers/proxy-backup.ts';
 import { ALWAYS, failAfterRollback, failing, returnToService, rollingSequence } from '../sequence.ts';
 import { backUp, discardBackup, restoreBackup } from './backup.ts';
 import { isDue, type ProxyBefore, type ProxyChange, type ProxyTurn } from './change.ts';
