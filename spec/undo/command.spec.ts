@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { action, definePlaybook, file, sh } from '../../lib/index.ts';
 import { runRequest, undoRun } from '../../lib/request/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
-import { eachWorld } from './world.ts';
+import { eachWorld, rewriting } from './world.ts';
 
 describe('ts-play undo', () => {
   const world = eachWorld();
@@ -135,6 +135,22 @@ describe('ts-play undo', () => {
     ]);
     assert.match(command('--yes', '-i', inventory()), /\nundo: 1 restored; 1 host failed\n$/);
     assert.match(command('--yes', '-i', inventory()), /0 remaining\n$/);
+  });
+
+  it('does not fail for a build command on the controller', async () => {
+    const { store, top } = world();
+    const plays = [
+      { name: 'build', hosts: 'localhost', tasks: [action({ title: 'build', run: sh`:` })] },
+      { name: 'deploy', hosts: 'here', tasks: [file({ path: world().at('f'), content: 'new' })] },
+    ];
+    const connect = async ({ name }: { readonly name: string }) =>
+      rewriting(world(), [[store, `${top}/${name}`]]);
+    await runRequest(
+      { playbook: 'site', inventory: inventory(), journal: journal(), undo: store },
+      { playbook: { plays }, connect },
+    );
+    const { exitCode } = await undoRun(undefined, { journal: journal() }, { connect });
+    assert.deepEqual([exitCode, world().sh('cat f')], [0, 'old']);
   });
 
   it('needs no journal', async () => {

@@ -50,17 +50,7 @@ function hasFlag(want: unknown, name: string): boolean {
   return Reflect.get(Object(want), name) === true;
 }
 
-export function footprintOf(change: TaskChange, secretPaths: ReadonlySet<string>): Footprint {
-  try {
-    return declared(change, secretPaths);
-  } catch (thrown) {
-    // A record must not fail a run, unless the change depends on it.
-    if (change.task.confirmed) throw thrown;
-    return UNKNOWN;
-  }
-}
-
-function declared({ task, assessment }: TaskChange, secretPaths: ReadonlySet<string>): Footprint {
+export function footprintOf({ task, assessment }: TaskChange, secretPaths: ReadonlySet<string>): Footprint {
   const undo = assessment.undo?.() ?? {};
   const { files = assessment.leaves?.() ?? [], values = [], repeat, unmanaged } = undo;
   const all = files.filter(isRecordedFile);

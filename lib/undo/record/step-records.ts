@@ -89,7 +89,13 @@ export class StepRecords {
     if (isUnreported(task)) return isRepeatable(task) ? asRepeated(change) : UNKNOWN;
     // Only root can read and restore what another user has changed.
     const isReadable = user === 'root' || (task.options.as ?? user) === user;
-    return isReadable ? footprintOf(change, this.#secretPaths) : UNKNOWN;
+    try {
+      return isReadable ? footprintOf(change, this.#secretPaths) : UNKNOWN;
+    } catch (thrown) {
+      // A record must not fail a run, unless the change depends on it.
+      if (task.confirmed) throw thrown;
+      return UNKNOWN;
+    }
   }
 
   #recordingOf(entry: Entry, { user, name }: HostLogin): ApplyOptions['recording'] {

@@ -2,7 +2,7 @@
 import type { Change } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import type { StoredHandler } from '../store/format.ts';
-import { handlerId, inRunOrder } from '../store/handler-order.ts';
+import { handlerId } from '../store/handler-order.ts';
 import { describeNode, hasSameAttributes, typeOf } from '../store/parse-snapshot.ts';
 import { failedCommands } from './commands.ts';
 import type { PathDifference } from './differences.ts';
@@ -24,7 +24,6 @@ export interface Action {
 /** The action for the run's last change comes first. */
 export function actionsOf(plan: Plan): readonly Action[] {
   const { history, restored } = plan;
-  const order = inRunOrder(history.entries.map(({ about }) => about));
   const paths = pathsIn(restored).toSorted((a, b) => (a.path < b.path ? -1 : 1));
   const values = [...history.values].flatMap(([key, edits]) => reversedEdits(key, edits, plan));
   const actions = history.entries.map(({ about: { title, count } }, at): Action => {
@@ -40,7 +39,7 @@ export function actionsOf(plan: Plan): readonly Action[] {
         ...own.filter(({ original }) => original),
       ],
       values: values.filter(({ task }) => task.at === at),
-      handlers: order.filter((each) => due.includes(handlerId(each))),
+      handlers: history.handlers.filter((each) => due.includes(handlerId(each))),
     };
   });
   const needed = actions.filter((each) => each.paths.length + each.values.length > 0).reverse();

@@ -3,15 +3,10 @@
 import { type Script, sh } from '../../util/sh.ts';
 import { keyOf } from '../record/footprint.ts';
 import type { StoredHandler } from '../store/format.ts';
-import { handlerId, inRunOrder } from '../store/handler-order.ts';
+import { handlerId } from '../store/handler-order.ts';
 import type { History } from './history.ts';
 
-/** The commands that a rollback may repeat, in the order in which they run. */
-export function commandsOf({ entries }: History): readonly StoredHandler[] {
-  return inRunOrder(entries.map(({ about }) => about)).filter(({ isCommand }) => isCommand);
-}
-
-export function failureMarker(command: StoredHandler, { store, id }: History): string {
+function failureMarker(command: StoredHandler, { store, id }: History): string {
   return `${store}/${id}/failed-${keyOf(handlerId(command))}`;
 }
 
@@ -35,9 +30,7 @@ export function failedCommands(
   history: History,
   current: { readonly failureMarkers: ReadonlySet<string>; readonly nodes: ReadonlyMap<string, unknown> },
 ): Record<'pending' | 'obsolete', readonly StoredHandler[]> {
-  const failed = commandsOf(history).filter((each) =>
-    current.failureMarkers.has(failureMarker(each, history)),
-  );
+  const failed = history.handlers.filter((each) => current.failureMarkers.has(failureMarker(each, history)));
   const removed = history.paths.filter(({ path, original }) => !original && !current.nodes.has(path));
   const obsolete = failed.filter(({ script = '' }) => {
     const words = new Set(script.replace(/['"\\]/g, '').split(/[\s;&|<>()=]+/));

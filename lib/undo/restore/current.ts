@@ -7,7 +7,6 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { parseSnapshot, type Snapshot, typeOf } from '../store/parse-snapshot.ts';
 import { defineSnapshot, defineValue, LISTS } from '../store/snapshot.ts';
 import { writtenAfter } from '../store/store.ts';
-import { commandsOf, failureMarker } from './commands.ts';
 import type { History } from './history.ts';
 import { linesOf } from './read.ts';
 import { findLaterRefs, findMissingTargets } from './references.ts';
@@ -50,19 +49,12 @@ export function currentFact(history: History): Fact<Current> {
       LISTS,
       defineSnapshot,
       defineValue,
-      ...findFailureMarkers(history),
       ...findLaterRefs(history),
       ...findMissingTargets(history),
       probe(history),
     ),
     parse: (reply) => parse(linesOf(reply)),
   });
-}
-
-function findFailureMarkers(history: History): readonly Script[] {
-  return commandsOf(history).map(
-    (command) => sh`p=${failureMarker(command, history)}; [ ! -e "$p" ] || printf 'failed %s\n' "$p"`,
-  );
 }
 
 function probe(history: History): Script {
@@ -99,6 +91,7 @@ stat -c 'device %d %n' -- / "$store" "$@"; stat -f -c 'free %a:%f:%S %n' -- / "$
 [ ! -f ${progressFile(history)} ] || sed 's/^/interrupted /' ${progressFile(history)}
 for p in $(${writtenAfter(sh`"$store"/${history.id}/index`)}); do stat -c 'later %a %n' -- "$p"; done
 set +f
+for p in "$store"/${history.id}/failed-*; do [ ! -e "$p" ] || printf 'failed %s\n' "$p"; done
 for dir in ${created.map(({ path }) => path)}; do
   [ -L "$dir" ] || for p in "$dir"/* "$dir"/.[!.]* "$dir"/..?*; do
     if [ -e "$p" ] || [ -L "$p" ]; then printf 'child %s\n' "\${p%%"$nl"*}"; fi

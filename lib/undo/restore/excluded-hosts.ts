@@ -3,27 +3,24 @@ import { PlayError } from '../../util/errors.ts';
 import type { StoredRun } from '../store/format.ts';
 import type { Account } from './survey.ts';
 
-/**
- * Describes each host whose rollback would include the changes of an excluded host.
- * @param excluded the hosts of the inventory that are not selected
- */
-export function sharedWithExcluded(
+/** @returns warnings, with `force` @throws PlayError `failed` if the rollback would include the changes of an excluded host */
+export function checkExcludedHosts(
   accounts: readonly Account[],
   runs: readonly StoredRun[],
   excluded: ReadonlySet<string | undefined>,
+  force = false,
 ): readonly string[] {
+  if (excluded.size > 0 && runs.every(({ version }) => version === 1))
+    return ['these records name no hosts, so undo includes all inventory names of each selected machine'];
   const texts = accounts.flatMap(({ host, records }) =>
     runs
       .flatMap(({ id }) => records.get(id)?.entries ?? [])
       .filter(({ about }) => excluded.has(about.host))
       .map(({ about }) => `the rollback of ${host} includes the changes of ${about.host}`),
   );
-  return [...new Set(texts)];
-}
-
-/** @param shared from {@link sharedWithExcluded} */
-export function excludedHostsError(shared: readonly string[]): PlayError {
-  return new PlayError({
+  const shared = [...new Set(texts)];
+  if (force || shared.length === 0) return shared;
+  throw new PlayError({
     kind: 'failed',
     what: 'undo cannot roll back only some inventory names of a machine, and has changed nothing',
     why: shared.join('\n'),

@@ -8,7 +8,7 @@ import { customStore } from '../store/location.ts';
 import { actionsOf, changesOf } from './actions.ts';
 import { type Attempt, idsOf } from './attempts.ts';
 import { currentFact } from './current.ts';
-import { excludedHostsError, sharedWithExcluded } from './excluded-hosts.ts';
+import { checkExcludedHosts } from './excluded-hosts.ts';
 import { isRemovedWithoutCopy } from './history.ts';
 import type { UndoOptions, UndoProposal } from './options.ts';
 import { missedRestarts } from './other-users.ts';
@@ -56,43 +56,31 @@ export class Rollback {
     const owners = accounts.filter(({ aliasOf }) => !aliasOf);
     const plans = await this.#approvedPlans(owners, context);
     if (plans === undefined) return new Map();
-    return new Map(
-      accounts.map((account) => {
-        if (account.aliasOf) return [account.host, aliasTasks(account, context)];
-        const plan = plans.get(account);
-        return [
-          account.host,
-          plan ? this.#tasksOf(account, plan, context) : this.#withoutRecords(account, context),
-        ];
-      }),
-    );
+    const tasksFor = (account: Account) => {
+      const plan = plans.get(account);
+      if (plan) return this.#tasksOf(account, plan, context);
+      return account.aliasOf ? aliasTasks(account, context) : this.#withoutRecords(account, context);
+    };
+    return new Map(accounts.map((account) => [account.host, tasksFor(account)]));
   }
 
-  #selectRuns(context: Context): void {
-    const { warn } = context;
+  #selectRuns({ group, hosts, warn }: Context): void {
     const { id, force } = this.#options;
-    const runs = runsToUndo([...this.#accounts.values()].flat(), this.#attempts, id);
-    this.#rejectExcludedHosts(runs, context);
+    const accounts = [...this.#accounts.values()].flat();
+    const runs = runsToUndo(accounts, this.#attempts, id);
+    const excluded = new Set(group('all').flatMap(({ name }) => (this.#selected.has(name) ? [] : name)));
+    for (const text of checkExcludedHosts(accounts, runs, excluded, force)) warn(text);
     for (const run of runs) {
       if (run.guard !== undefined && !(force && run.isOwnGuard)) throw guardError(run);
       if (run.guard !== undefined) warn(`undo skips ${run.guard} of ${run.playbook}`);
       if (this.#attempts[0]?.places.every((place) => place.id !== run.id))
         warn(`undo includes the earlier run of ${run.playbook} at ${run.since}`);
     }
-    if (context.hosts.length > 1 && runs.some(({ isRolling }) => isRolling))
+    if (hosts.length > 1 && runs.some(({ isRolling }) => isRolling))
       warn(
         'undo ignores serial and restores the files of all hosts at once: use --limit for one host at a time',
       );
     this.#runs = runs;
-  }
-
-  #rejectExcludedHosts(runs: readonly StoredRun[], { group, warn }: Context): void {
-    const excluded = new Set(group('all').flatMap(({ name }) => (this.#selected.has(name) ? [] : name)));
-    const shared = sharedWithExcluded([...this.#accounts.values()].flat(), runs, excluded);
-    if (shared.length > 0 && !this.#options.force) throw excludedHostsError(shared);
-    for (const text of shared) warn(text);
-    if (excluded.size > 0 && runs.some(({ version }) => version === 1))
-      warn('these records name no hosts, so undo includes all inventory names of each selected machine');
   }
 
   /** The accounts of a host that have something to roll back. */
@@ -122,13 +110,8 @@ export class Rollback {
     for (const [{ host }, plan] of plans)
       if (restartsWithMixedFiles(plan))
         context.warn(`${host}: undo repeats a restart with a mix of old and new files`);
-    if (
-      !approve ||
-      !run ||
-      context.check ||
-      [...plans.values()].every((plan) => actionsOf(plan).length === 0)
-    )
-      return plans;
+    const hasActions = [...plans.values()].some((plan) => actionsOf(plan).length > 0);
+    if (!approve || !run || context.check || !hasActions) return plans;
     const isApproved = await approve([...plans].map(([{ host }, plan]) => proposalOf(host, run, plan)));
     // The hosts may have changed while the question was open.
     return isApproved ? planAll() : undefined;
@@ -199,10 +182,8 @@ export class Rollback {
         data,
       });
     // A build on the controller belongs to the deployment on the other hosts.
-    return failureOf(
-      data,
-      host === 'localhost' && this.#selected.size > 1 && data.remaining.length === 0 ? [] : plans,
-    );
+    const isBuild = host === 'localhost' && this.#selected.size > 1;
+    return isBuild && data.remaining.length === 0 ? undefined : failureOf(data, plans);
   }
 }
 

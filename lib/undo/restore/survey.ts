@@ -66,11 +66,7 @@ export function runsToUndo(
   const loaded = new Map(
     accounts.flatMap(({ records }) => [...records].map(([name, { run }]) => [name, run] as const)),
   );
-  if (loaded.size === 0)
-    throw noRecords(
-      accounts.map(({ store }) => store),
-      id,
-    );
+  if (loaded.size === 0) throw noRecords(accounts, id);
   if (attempts.length === 0) return [...loaded.values()];
   const runs: StoredRun[] = [];
   for (const { places, relation } of attempts) {
@@ -88,7 +84,8 @@ export function historyIn({ store, records }: Account, runs: readonly StoredRun[
   );
 }
 
-function noRecords(stores: readonly Store[], id: string | undefined): PlayError {
+function noRecords(accounts: readonly Account[], id: string | undefined): PlayError {
+  const stores = accounts.map(({ store }) => store);
   const known = new Set(
     newestFirst(stores).map((run) => `${run.id}: ${run.playbook} by ${run.who} at ${run.since}`),
   );

@@ -9,7 +9,6 @@ import { flushHandlers } from '../../tasks/commands/flush-handlers.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { randomId } from '../record/entry.ts';
 import type { StoredHandler } from '../store/format.ts';
-import { inRunOrder } from '../store/handler-order.ts';
 import { LISTS } from '../store/snapshot.ts';
 import { type Action, changesOf, pathCalls, valueCall } from './actions.ts';
 import { commandScript } from './commands.ts';
@@ -31,63 +30,49 @@ export interface Execution {
 
 const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => undefined });
 
-export function tasksOf(plan: Plan, actions: readonly Action[], execution: Execution): readonly Task[] {
+const NO_CHANGE = { name: 'undo', fact: () => nothing, diff: () => [], apply: () => sh`:` };
+
+export function tasksOf(
+  { history }: Plan,
+  actions: readonly Action[],
+  execution: Execution,
+): readonly Task[] {
   const { check, confirmation, isRolling } = execution;
-  const trash = `${plan.history.store}/trash-${randomId()}`;
-  const first = prepareTask(plan, isRolling);
+  const trash = `${history.store}/trash-${randomId()}`;
+  const notifying = ({ handlers }: Action | History) => ({
+    notify: handlers.flatMap((each) => handlerOf(each, history, isRolling) ?? []),
+  });
+  // This task sets the order of all handlers, and includes any that an interrupted undo left pending.
+  const first = defineTask({ ...NO_CHANGE, title: () => 'look for pending handlers' })(
+    {},
+    notifying(history),
+  );
   const tasks = actions.map((action) =>
-    actionTask(
-      action,
-      actionScript(action, plan.history, trash),
-      handlersOf(action.handlers, plan.history, isRolling),
-    ),
+    defineTask({
+      ...NO_CHANGE,
+      always: true,
+      title: () => action.title,
+      diff: () => changesOf(action),
+      undo: () => footprintOfAction(action),
+      apply: () => actionScript(action, history, trash),
+    })({}, notifying(action)),
   );
   if (check) return [first, ...tasks];
   return block({
     tasks: [first, ...(confirmation ? withConfirmation(tasks, confirmation) : [...tasks, flushHandlers()])],
-    always: [verifyTask(plan.history, trash, execution)],
+    always: [verifyTask(history, trash, execution)],
   });
 }
 
-function handlersOf(
-  stored: readonly StoredHandler[],
-  history: History,
-  isRolling: boolean,
-): readonly Handler[] {
-  return stored.flatMap((each) => {
-    const { name, script, marker, timeLimit, oneAtATime = isRolling ? name : undefined } = each;
-    if (script === undefined) return [];
-    return {
-      name,
-      script: each.isCommand ? commandScript(each, history) : handlerScript(sh`eval ${script}`, { marker }),
-      ...(timeLimit !== undefined && { timeLimit }),
-      ...(oneAtATime !== undefined && { oneAtATime }),
-    };
-  });
-}
-
-/** Changes nothing. Its `notify` list sets the order of all handlers, and includes any that an interrupted undo left pending. */
-function prepareTask({ history }: Plan, isRolling: boolean): Task {
-  const notify = handlersOf(inRunOrder(history.entries.map(({ about }) => about)), history, isRolling);
-  return defineTask<object, undefined>({
-    name: 'undo',
-    title: () => 'look for pending handlers',
-    fact: () => nothing,
-    diff: () => [],
-    apply: () => sh`:`,
-  })({}, { notify });
-}
-
-function actionTask(action: Action, script: Script, notify: readonly Handler[]): Task {
-  return defineTask<object, undefined>({
-    name: 'undo',
-    always: true,
-    title: () => action.title,
-    fact: () => nothing,
-    diff: () => changesOf(action),
-    undo: () => footprintOfAction(action),
-    apply: () => script,
-  })({}, { notify });
+function handlerOf(stored: StoredHandler, history: History, isRolling: boolean): Handler | undefined {
+  const { name, script, timeLimit, oneAtATime = isRolling ? name : undefined } = stored;
+  if (script === undefined) return undefined;
+  return {
+    name,
+    script: stored.isCommand ? commandScript(stored, history) : handlerScript(sh`eval ${script}`, stored),
+    ...(timeLimit !== undefined && { timeLimit }),
+    ...(oneAtATime !== undefined && { oneAtATime }),
+  };
 }
 
 function actionScript({ paths, values }: Action, history: History, trash: string): Script {
@@ -109,7 +94,7 @@ function actionScript({ paths, values }: Action, history: History, trash: string
 function verifyTask(history: History, trash: string, { verify }: Execution): Task {
   const fact = currentFact(history);
   return defineTask<object, Parameters<typeof verify>>({
-    name: 'undo',
+    ...NO_CHANGE,
     title: () => 'compare with the state before the run',
     fact: () => ({
       ...fact,
@@ -120,6 +105,5 @@ function verifyTask(history: History, trash: string, { verify }: Execution): Tas
       verify(...found);
       return [];
     },
-    apply: () => sh`:`,
   })({});
 }
