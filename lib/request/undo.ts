@@ -36,10 +36,12 @@ export async function openUndoing(
   const journal = isId ? undefined : name === undefined ? await lastOf(changes) : await named(name, changes);
   const attempts = journal ? await attemptsOf(journal, runsBefore(journal), name !== undefined) : [];
   const places = attempts.flatMap((attempt) => attempt.places.toReversed());
+  // The implicit localhost can't be part of a pattern with other hosts.
+  const groups = groupBy(places, ({ become = '', host }) => `${become} ${host === 'localhost'}`);
   const targets: readonly Target[] = journal
-    ? [...groupBy(places, ({ become }) => become ?? '')].map(([become, some]) => ({
+    ? [...groups.values()].map((some) => ({
         hosts: [...new Set(some.map(({ host }) => host))].join(','),
-        become: become || false,
+        become: some[0]?.become ?? false,
       }))
     : [{ hosts: 'all' }];
   const request = journal ? accessOf(journal, changes) : { playbook: 'undo', ...changes };
