@@ -76,10 +76,15 @@ export interface Apply {
   readonly resetsConnection?: boolean;
   /**
    * @internal The same change in two scripts, if only the first can find out what a rollback must record. The first script gets
-   * the uploads, and writes only temporary files. `finish` gets its output.
+   * the uploads, and writes only temporary files. `listing` gets its output, and returns a probe, which may print
+   * more than a change can. `finish` gets the probe's output.
    */
   readonly staged?:
-    | { readonly script: Script; finish(stdout: string): { readonly script: Script; readonly undo: Undo } }
+    | {
+        readonly script: Script;
+        listing(stdout: string): Script;
+        finish(stdout: string): { readonly script: Script; readonly undo: Undo };
+      }
     | undefined;
   /** @internal Lets one script make this change together with adjacent ones. */
   readonly joint?: JointApply | undefined;

@@ -64,6 +64,11 @@ describe('the members of an archive', function () {
     assert.equal(read('bin/go'), 'v1');
   });
 
+  it('can have more names than the output of a change holds', async () => {
+    for (const version of ['v1', 'v2']) await world().change([pack(version, '$(seq -f %0200g 400)')]);
+    assert.equal(world().sh('cat opt/0* | uniq').trim(), 'v2');
+  });
+
   it('never replace a directory with a file', async () => {
     world().sh('mkdir -p opt/bin/go');
     const before = world().state();

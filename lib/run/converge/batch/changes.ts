@@ -52,7 +52,11 @@ async function sendStaged(
   step.answers.dropAfterChange();
   const { reply } = await step.shell(on).apply(options, []);
   if (typeof reply !== 'object' || reply.code !== 0) return reply;
-  const { script, undo } = staged.finish(reply.stdout);
+  const [listed = 'died'] = await step
+    .shell(on)
+    .ask([{ script: staged.listing(reply.stdout), as }], { fresh: true });
+  if (typeof listed !== 'object' || listed.code !== 0) return listed;
+  const { script, undo } = staged.finish(listed.stdout);
   return sendChange(
     entry,
     { task, assessment: { ...assessment, undo: () => undo }, apply: { script } },

@@ -56,7 +56,11 @@ trap 'exit 143' HUP INT TERM`,
   return {
     script: lines(extraction, installation),
     uploads,
-    staged: { script: lines(extraction, sh`base64 <"$stage/plan"; stage=`), finish },
+    staged: {
+      script: lines(extraction, sh`printf %s "$stage/plan" | base64; stage=`),
+      listing: (stdout) => sh`base64 <${Buffer.from(stdout, 'base64').toString()}`,
+      finish,
+    },
   };
 }
 
@@ -160,12 +164,13 @@ function defineStamps(want: ArchiveWant, isRepair: boolean): Script {
     sh`stamps() {
   "$@" "$stamp"
   grep -viE ${COMMON_NAMES} "$stage/names" >"$stage/files" || return 0
+  is_upgrade=
   for other in "$path"/${STAMP}.*; do
-    if [ -f "$other" ] && grep -qsFx -f "$stage/files" "$other"; then "$@" "$other"; fi
+    if [ -f "$other" ] && grep -qsFx -f "$stage/files" "$other"; then is_upgrade=1; "$@" "$other"; fi
   done`,
-    // The stamp of an earlier release has no names, so any existing file may belong to it.
+    // The stamp of an earlier release has no names, so any other existing file may belong to it.
     isSharedDirectory(want.to) &&
-      sh`  [ ! -f "$path"/${STAMP} ] || while IFS= read -r name; do
+      sh`  [ -n "$is_upgrade" ] || [ ! -f "$path"/${STAMP} ] || while IFS= read -r name; do
     if [ -e "$path/$name" ]; then "$@" "$path"/${STAMP}; break; fi
   done <"$stage/files"`,
     sh`}`,
