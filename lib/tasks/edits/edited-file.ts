@@ -29,7 +29,7 @@ import { lostLines } from './lost-lines.ts';
 export interface EditedFile extends Attributes, BackupLocation {
   /** Absolute path; a symbolic link is followed. */
   readonly path: string;
-  /** Never show the file's content. */
+  /** Never show the file's content, and keep no copy for `undo`. */
   readonly secret?: boolean | undefined;
   /** Checks the new file before it is installed; see the `file` task. */
   readonly validate?: Validate | undefined;

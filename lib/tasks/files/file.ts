@@ -41,7 +41,7 @@ export interface FileOptions extends Attributes, BackupLocation {
   readonly follow?: boolean | undefined;
   /** If false, an existing file keeps its content, owner and mode. Default `true`. */
   readonly update?: boolean | undefined;
-  /** Never show the content; not needed if the content is a Secret. */
+  /** Never show the content, and keep no copy for `undo`. A Secret is always hidden. */
   readonly secret?: boolean | undefined;
   /**
    * Filters the old and new content before a diff is shown, for example to mask passwords.

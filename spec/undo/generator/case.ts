@@ -186,7 +186,11 @@ export class Case {
   async #undo(replacements: Replacements) {
     const { events, context } = this.#context(replacements);
     const force = this.#variant.trouble === 'force';
-    const { exitCode } = await undoRun(undefined, { journal: this.#journal, scripts: true }, { ...context, force });
+    const { exitCode } = await undoRun(
+      undefined,
+      { journal: this.#journal, scripts: true },
+      { ...context, force },
+    );
     return { events, isSuccess: exitCode === 0 };
   }
 
