@@ -6,6 +6,7 @@ import { archive, download, file, type Task, template, tree } from '../../lib/in
 import { sha256Of } from '../../lib/tasks/files/support/checksum.ts';
 import { formatError, type PlayError } from '../../lib/util/errors.ts';
 import { seal } from '../../lib/vault/vault.ts';
+import { readPem } from '../../roles/domain/certificates/pem.ts';
 import { TemplateSite } from '../facts/site.ts';
 
 describe('encrypted files on the controller', function () {
@@ -69,6 +70,12 @@ describe('encrypted files on the controller', function () {
     assert.deepEqual(site.contacted, []);
     await deploy(() => tasks);
     for (const name of COPIES) assert.equal(readFileSync(site.path(name), 'utf8'), 'k7-key');
+  });
+
+  it('can be the certificates of a role', async () => {
+    const path = encrypted('tls/key', 'k7-key');
+    await deploy(() => [file({ path: site.path('out'), content: readPem('tls_key', path).text })]);
+    assert.equal(site.output, 'k7-key');
   });
 
   it('can be archives', async () => {

@@ -32,7 +32,7 @@ export async function sendChange(entry: Entry, sent: TaskChange, step: HostStep)
   return entry === batch.members[0] ? ended.reply : (ended.cut ?? 'died');
 }
 
-/** Runs the first script without a record, and then makes the change that its output describes. */
+/** Runs the first script, and then makes the change that its output describes. */
 async function sendStaged(
   entry: Entry,
   { task, assessment, apply }: TaskChange,
@@ -50,7 +50,10 @@ async function sendStaged(
     onLine: (stream, line) => stream === 'stderr' && progress.line(stream, line),
   };
   step.answers.dropAfterChange();
-  const { reply } = await step.shell(on).apply(options, []);
+  // The journal already refers to a record, so one must exist even if this script fails. Attributes are enough for that.
+  const files = task.resources?.map(({ kind, id }) => ({ kind, id, state: {} }));
+  const first = { task, assessment: { ...assessment, undo: () => ({ files }) }, apply: options.apply };
+  const { reply } = await step.shell(on).apply(step.recorder?.around([first], options) ?? options, []);
   if (typeof reply !== 'object' || reply.code !== 0) return reply;
   const [listed = 'died'] = await step
     .shell(on)

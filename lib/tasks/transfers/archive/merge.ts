@@ -116,7 +116,7 @@ sync -f "$new" 2>/dev/null || :
 stamps rm -f --`,
     !isMerged(want) && recordMembers(want, stamp),
     sh`walk ''`,
-    setAttributes(sh`"$path/"`, { mode: directoryMode(mode) }),
+    setAttributes(sh`${hostPath(want.to)}`, { mode: directoryMode(mode) }),
     isMerged(want) &&
       sh`(umask 077; { printf '%s\n' ${stamp} ${FORMAT}; cat -- "$stage/names"; } >"$stage/stamp")
 mv -fT -- "$stage/stamp" "$stamp"`,
