@@ -8,7 +8,7 @@ import { OK, type Outcome, unknown } from '../converge/outcome.ts';
 import type { PendingChanges } from './pending-changes.ts';
 
 /** Advice at the end of an error. It would be wrong if an earlier task creates what is missing. */
-const ADVICE = /: (?:add .* before it|set create: true.*)$/;
+const ADVICE = /: (?:add .* before it|(?:set \w+: true|create it|install|give link|use one of) .*)$/;
 
 /** Predicts the results of one host's tasks in check mode. Call it for each task, in order. */
 export class Prediction {
