@@ -16,6 +16,14 @@ export type { HostKeyChecking } from './connection/ssh/target.ts';
 export { VarReader } from './connection/var-reader.ts';
 export type { Host, KnownHost, Question } from './deprecated/names.ts';
 export { defineTask, type ProbeTaskType, type TaskType } from './deprecated/task-type.ts';
+export {
+  type FileInfo,
+  type FileStat,
+  type FindOptions,
+  find,
+  type StatOptions,
+  stat,
+} from './facts/files.ts';
 export { hostFacts } from './facts/host-facts.ts';
 export {
   defineInventory,
@@ -168,6 +176,7 @@ export { type FileOrigin, fileOrigins } from './tasks/files/support/origins.ts';
 export { atomicWrite } from './tasks/files/support/replace.ts';
 export * from './tasks/index.ts';
 export { packageTransaction } from './tasks/packages/package-transaction.ts';
+export type { ScopedUnit } from './tasks/services/user-manager.ts';
 export { type DownloadOptions, downloadTo } from './tasks/support/download.ts';
 export {
   formatError,

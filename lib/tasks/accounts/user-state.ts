@@ -15,7 +15,7 @@ export interface UserWant {
   readonly onlyGroups?: boolean | undefined;
   /** The home directory, an absolute path. Existing files are not moved. Default: unchanged. */
   readonly home?: string | undefined;
-  /** Create the home directory if it is missing. Default: only for a new user that is not a system user. */
+  /** Create the home directory if it is missing. Default: for a new user or a changed `home`, unless `system` is set. */
   readonly createHome?: boolean | undefined;
   /** The login shell. Default: unchanged. */
   readonly shell?: string | undefined;
@@ -32,6 +32,8 @@ export interface UserWant {
   readonly state?: 'present' | 'absent' | undefined;
   /** With `state: 'absent'`: also remove the home directory. */
   readonly removeHome?: boolean | undefined;
+  /** With `state: 'absent'`: first terminate the user's sessions and processes. */
+  readonly force?: boolean | undefined;
 }
 
 export interface Account {

@@ -11,8 +11,9 @@ import { hostPath } from '../support/paths.ts';
 import { forChanges } from '../support/programs.ts';
 import { accountProgram, makeHome, setPassword, validatePasswordHash } from './account.ts';
 import { groupsOf, userFact } from './user-fact.ts';
+import { removeUser } from './user-removal.ts';
 import { userAfter, userResource } from './user-resource.ts';
-import type { UserState, UserWant } from './user-state.ts';
+import type { Account, UserState, UserWant } from './user-state.ts';
 
 export type { UserWant } from './user-state.ts';
 
@@ -22,7 +23,14 @@ export const userType: TaskType<UserWant, UserState> = {
   title: ({ name, state }) => `user ${name}${state === 'absent' ? ' absent' : ''}`,
   resources: (want) => [{ ...userResource(want), claim: claimOf(want) }],
   leaves: ({ account }, want) =>
-    account ? [] : [userResource({ ...want, createHome: want.createHome ?? !want.system })],
+    account && !isHomeChanged(account, want)
+      ? []
+      : [
+          userResource({
+            ...want,
+            createHome: account ? isHomeWanted(account, want) : (want.createHome ?? !want.system),
+          }),
+        ],
   predict: userAfter,
   validate,
   programs: ({ state, passwordHash }) => [
@@ -92,22 +100,30 @@ function diff(
     const goal = want.onlyGroups ? wanted : [...new Set([...others, ...wanted])];
     compare('groups', others.toSorted().join(','), goal.toSorted().join(','));
   }
-  // usermod drops a final slash, and useradd keeps it.
-  if (account.home.replace(/\/+$/, '') !== want.home?.replace(/\/+$/, ''))
-    compare('home', account.home, want.home);
+  if (isHomeChanged(account, want)) compare('home', account.home, want.home);
   compare('shell', account.shell, want.shell);
   compare('comment', account.comment, want.comment);
   if (hasOtherPassword) changes.push({ what: 'password' });
-  if (want.createHome && !account.hasHome)
+  if (isHomeWanted(account, want) && !account.hasHome)
     changes.push({ what: 'home directory', from: 'absent', to: 'present' });
   return changes;
+}
+
+/** usermod drops a final slash, and useradd keeps it. */
+function isHomeChanged(account: Account, { home = account.home }: UserWant): boolean {
+  return account.home.replace(/\/+$/, '') !== home.replace(/\/+$/, '');
+}
+
+/** Whether a missing home directory of an existing user is created. Some paths conventionally mean that there is none. */
+function isHomeWanted(account: Account, want: UserWant): boolean {
+  const isPlaceholder = want.home === '/nonexistent' || want.home === '/dev/null';
+  return want.createHome ?? (!want.system && !isPlaceholder && isHomeChanged(account, want));
 }
 
 function apply(want: UserWant, changes: readonly Change[], { account }: UserState): Script {
   const { name } = want;
   // Without a home directory, `userdel -r` removes the user and fails.
-  if (want.state === 'absent')
-    return sh`userdel ${[...(want.removeHome && account?.hasHome ? ['-r'] : []), name]}`;
+  if (want.state === 'absent') return removeUser(want, want.removeHome && account?.hasHome ? ['-r'] : []);
   const password = want.passwordHash !== undefined && setPassword(name, want.passwordHash);
   if (!account) return lines(create(want), password);
   const flags: Readonly<Record<string, string>> = {

@@ -19,9 +19,9 @@ interface CommandBase extends ScriptContext, Judged {
 interface Guards {
   /** Skip the command if this read-only script succeeds. The script runs with the command's `cwd` and `env`. */
   readonly unless: Script;
-  /** Skip the command if this path exists. */
+  /** Skip the command if this path exists. A relative path starts from `cwd`. */
   readonly creates: string;
-  /** Skip the command if this path does not exist. */
+  /** Skip the command if this path does not exist. A relative path starts from `cwd`. */
   readonly removes: string;
 }
 
@@ -66,10 +66,12 @@ export const commandType: TaskType<CommandWant, CommandState> = {
         'command needs unless, creates or removes; for a command without a guard, use action() or changedWhen',
       );
     }
-    for (const path of [want.creates, want.removes]) if (path !== undefined) hostPath(path);
+    const { creates, removes } = withAbsoluteGuards(want);
+    for (const path of [creates, removes]) if (path !== undefined) hostPath(path);
   },
-  fact: ({ run, unless, creates, removes, cwd, env }) =>
-    defineFact({
+  fact(want) {
+    const { run, unless, creates, removes, cwd, env } = withAbsoluteGuards(want);
+    return defineFact({
       name: `guard of command ${firstLine(run)}`,
       script: lines(
         creates !== undefined && sh`[ -e ${creates} ] || [ -L ${creates} ] || echo creates`,
@@ -82,14 +84,15 @@ export const commandType: TaskType<CommandWant, CommandState> = {
         if (open.pop() !== 'asked') throw new Error(`the guard failed: ${stderr}`);
         return { open };
       },
-    }),
+    });
+  },
   diff: ({ open }, want, pending): readonly Change[] => {
     const goals: Readonly<Record<string, string>> = {
       creates: `${want.creates} exists`,
       removes: `${want.removes} does not exist`,
       unless: 'its guard holds',
     };
-    return openAfter(open, want, pending).map((guard) => ({
+    return openAfter(open, withAbsoluteGuards(want), pending).map((guard) => ({
       what: guard,
       from: 'not done',
       to: goals[guard] ?? guard,
@@ -110,6 +113,21 @@ const unguarded = defineTask({ ...commandType, always: true, diff: () => [{ what
 export function command(want: CommandWant, options?: WrittenTaskOptions): Task {
   const { value } = checkTaskArguments(want, commandType);
   return (hasGuard(value) ? guarded : unguarded)(want, options);
+}
+
+function withAbsoluteGuards(want: CommandWant): CommandWant {
+  const { cwd, creates, removes } = want;
+  const absolute = (path: string) => {
+    if (path.startsWith('/')) return path;
+    if (cwd === undefined || path.startsWith('~'))
+      throw new Error(`'${path}' is not an absolute path: write the whole path, or a path relative to cwd`);
+    return hostPath(`${cwd}/${path}`);
+  };
+  return {
+    ...want,
+    ...(creates && { creates: absolute(creates) }),
+    ...(removes && { removes: absolute(removes) }),
+  };
 }
 
 function hasGuard({ unless, creates, removes }: Partial<Guards>): boolean {

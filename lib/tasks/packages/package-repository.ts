@@ -3,7 +3,7 @@ import { defineFact, type Reply } from '../../model/fact.ts';
 import { newPath } from '../../model/new-path.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { sha256Of } from '../files/support/checksum.ts';
+import { sha256Of, validateSha256 } from '../files/support/checksum.ts';
 import { textContent } from '../files/support/content.ts';
 import { replaceFile } from '../files/support/replace.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -11,12 +11,15 @@ import { validateUrl } from '../support/download.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { validateName } from '../support/names.ts';
 import { fileResource } from '../support/path-resource.ts';
+import { forChanges } from '../support/programs.ts';
+import { sourcePrograms } from '../transfers/source.ts';
 import { type PinState, parsePin, pinProbe } from './managers/apt-pin.ts';
 import { aptRepository } from './managers/apt-repository.ts';
 import { dnfRepository } from './managers/dnf-repository.ts';
 import type { ManagerName } from './managers/manager.ts';
 import { MANAGERS, PROGRAMS } from './managers/managers.ts';
-import { isKey, keyText, type RepositoryFiles, repositoryOf } from './managers/repository.ts';
+import { isKey, isKeyUrl, keyText, type RepositoryFiles, repositoryOf } from './managers/repository.ts';
+import { downloadKey } from './managers/repository-key.ts';
 
 /** The task manages an apt or RPM repository. */
 export interface PackageRepositoryWant {
@@ -24,8 +27,13 @@ export interface PackageRepositoryWant {
   readonly name: string;
   /** An http(s) URL without credentials. */
   readonly url: string;
-  /** The repository's ASCII-armored public key, as text or as a path on the controller. */
+  /**
+   * The repository's public key: ASCII-armored text, a path on the controller, or a URL. The host downloads a URL with curl or
+   * wget when the key is missing or an argument has changed.
+   */
   readonly key: string;
+  /** The checksum of the file at the key's URL, in hex. */
+  readonly keySha256?: string | undefined;
   /** apt: the suite, such as `bookworm`. Default: a flat repository. */
   readonly suite?: string | undefined;
   /** apt: the components of the suite. Default `main`. */
@@ -61,8 +69,15 @@ export const packageRepositoryType: TaskType<PackageRepositoryWant, PackageRepos
     filesOf(manager, want).files.map(({ path }) =>
       fileResource(path, { state: want.state }, `package repository ${want.name}`),
     ),
-  localPaths: (want, absolute) => (isKey(want.key) ? want : { ...want, key: absolute(want.key) }),
+  localPaths: (want, absolute) =>
+    isKey(want.key) || isKeyUrl(want.key) ? want : { ...want, key: absolute(want.key) },
   validate,
+  programs: ({ key, state }) =>
+    isKeyUrl(key) && state !== 'absent' ? sourcePrograms({ source: { url: key } }, forChanges()) : [],
+  warnings: (_, { key, keySha256, state }) =>
+    key.startsWith('http://') && keySha256 === undefined && state !== 'absent'
+      ? [`the key ${key} is downloaded without verification: use https, or set keySha256`]
+      : [],
   fact: (want) =>
     defineFact({
       name: `package repository ${want.name}`,
@@ -91,6 +106,11 @@ function validate(want: PackageRepositoryWant): void {
   const { name, url, suite, components = [], packages = [] } = want;
   validateName('repository', name, /^[A-Za-z0-9][A-Za-z0-9_-]*$/);
   validateUrl('a repository', url);
+  if (isKeyUrl(want.key)) validateUrl('a key', want.key);
+  if (want.keySha256 !== undefined) {
+    if (!isKeyUrl(want.key)) throw new Error('keySha256 is only for a key with a URL: remove it');
+    validateSha256(want.keySha256);
+  }
   for (const each of [...(suite === undefined ? [] : [suite]), ...components])
     validateName('suite or component', each, /^[A-Za-z0-9./][A-Za-z0-9./_-]*$/);
   for (const each of want.architectures ?? []) validateName('architecture', each, /^[a-z0-9][a-z0-9-]*$/);
@@ -137,7 +157,7 @@ function diff(
     if (want.state === 'absent')
       return sum === undefined ? [] : [{ what: path, from: 'present', to: 'absent' }];
     const right = typeof content === 'string' ? [content] : content.right;
-    if (right.some((text) => sum === sha256Of(text))) return [];
+    if (right === 'any' ? sum !== undefined : right.some((text) => sum === sha256Of(text))) return [];
     return [{ what: path, from: sum === undefined ? 'absent' : 'different', to: 'present' }];
   });
 }
@@ -154,6 +174,7 @@ function apply(
   );
   if (want.state === 'absent') return sh`rm -f -- ${changed.map(({ path }) => path)}`;
   return lines(
+    downloadKey(want),
     check,
     ...changed.flatMap(({ path, content }) => [
       newPath(path.slice(0, path.lastIndexOf('/'))),

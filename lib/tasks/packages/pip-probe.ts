@@ -1,10 +1,11 @@
 /**
  * Python code that prints the requirements that are not met, as JSON: `[requirement, installed version]`. Its argument has the wanted
  * state, the options of pip, and lines as in a requirements file. It uses pip's own parser of requirements. `pip install --dry-run` would download packages,
- * and exists only from pip 22.2.
+ * and exists only from pip 22.2. Two more states are for packages from a path: `refresh` reinstalls the packages whose source has
+ * changed, and `record` stores the checksums of their sources.
  */
 export const PIP_PROBE = String.raw`
-import json, os, re, subprocess, sys, sysconfig
+import hashlib, json, os, re, subprocess, sys, sysconfig
 from importlib import metadata
 from urllib.parse import unquote, urljoin
 try:
@@ -79,17 +80,68 @@ def is_met(need, seen):
     seen.add(key)
     return all(is_met(more, seen) for more in map(Requirement, package.requires or []) if applies(more, need.extras))
 
+STAMP = "ts-play-source.1"
+def local_source(package):
+    origin = json.loads(package.read_text("direct_url.json") or "{}")
+    if origin.get("url", "").startswith("file:") and "vcs_info" not in origin and not origin.get("dir_info", {}).get("editable"):
+        return os.path.exists(location(origin["url"])) and location(origin["url"])
+
+# A project directory may also hold logs and build output, so only code and installed files count.
+def source_files(package):
+    source, shipped = local_source(package), {each.name for each in package.files or []}
+    found = [source] if os.path.isfile(source) else []
+    for root, directories, names in os.walk(source):
+        skipped = r"\..*|__pycache__|node_modules|.*\.egg-info" + ("|build|dist|target" if root == source else "")
+        directories[:] = [each for each in directories if not re.fullmatch(skipped, each) and not os.path.exists(os.path.join(root, each, "pyvenv.cfg"))]
+        found += [os.path.join(root, each) for each in names if each in shipped or re.search(r"\.(py|pyx|c|cpp|h|rs|toml|cfg|in)$", each)]
+    return sorted(filter(os.path.isfile, found))
+
+def checksum(package):
+    total = hashlib.sha256()
+    for path in source_files(package):
+        total.update(os.fsencode(path) + b"\0")
+        with open(path, "rb") as file:
+            for chunk in iter(lambda: file.read(1 << 20), b""):
+                total.update(chunk)
+    return total.hexdigest()
+
+def record_of(package):
+    return next(each for each in package.files if each.match("*.dist-info/RECORD"))
+
+def is_outdated(package):
+    if package.read_text(STAMP):
+        return package.read_text(STAMP) != checksum(package)
+    installed_at = os.path.getctime(record_of(package).locate())
+    return any(os.path.getctime(path) > installed_at for path in source_files(package))
+
+def record(package):
+    listing = record_of(package)
+    if not package.read_text(STAMP):
+        with open(listing.locate(), "a") as file:
+            file.write("%s,,\n" % listing.with_name(STAMP))
+    listing.locate().with_name(STAMP).write_text(checksum(package))
+
 unmet = []
 for text in wanted:
     need = parse(text)
     if need and not applies(need):
         continue
     package = installed.get(canonicalize_name(need.name)) if need else next((p for p in installed.values() if comes_from(p, text)), None)
-    if package if state == "absent" else not package or (need and not is_met(need, set())):
+    is_local = package and (not need or need.url and comes_from(package, need.url)) and local_source(package)
+    if state == "record":
+        if is_local:
+            record(package)
+    elif state == "refresh":
+        if is_local and is_outdated(package):
+            subprocess.run([sys.executable, "-m", "pip", "--no-input", "install", "--force-reinstall", "--no-deps", "--no-cache-dir", *options, text], check=True)
+    elif is_local and state != "absent" and is_outdated(package):
+        unmet.append([text, "an older build of " + package.version])
+    elif package if state == "absent" else not package or (need and not is_met(need, set())):
         unmet.append([re.sub(r"(?<=://)[^/]*@", "***@", text), package.version if package else "absent"])
 if unmet and sys.prefix == sys.base_prefix and os.path.exists(sysconfig.get_path("stdlib") + "/EXTERNALLY-MANAGED"):
     config = subprocess.run([sys.executable, "-m", "pip", "config", "list"], capture_output=True, text=True).stdout
     if "break-system-packages" not in " ".join([config, *options]):
         sys.exit("the system manages the packages of %s: give the task a virtualenv" % sys.executable)
-print(json.dumps(unmet))
+if state not in ("record", "refresh"):
+    print(json.dumps(unmet))
 `;

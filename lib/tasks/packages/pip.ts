@@ -1,4 +1,6 @@
+import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
+import { unexpandedReferences } from '../../model/environment.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { newPath } from '../../model/new-path.ts';
 import { predicted } from '../../model/resources/predicted.ts';
@@ -13,8 +15,8 @@ import { PIP_PROBE } from './pip-probe.ts';
 
 /**
  * The host needs Python 3.8 or later, and `state: 'latest'` needs pip 22.2 or later. With `state: 'latest'`, every run
- * contacts the package index. Otherwise the task contacts the index only to install something. A package from a URL or
- * path is reinstalled when you change that URL or path, but not when the content there changes. The task also checks
+ * contacts the package index. Otherwise the task contacts the index only to install something. A package from a path is
+ * reinstalled when its code changes, and a package from a URL when the URL changes. The task also checks
  * that dependencies are installed, but does not list them in its output.
  */
 export interface PipWant extends Pick<ScriptContext, 'cwd' | 'env'> {
@@ -66,6 +68,7 @@ const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
     { kind: 'python', id: pythonOf(want), state: { exists: true } },
   ],
   validate,
+  warnings: (_, { env }) => unexpandedReferences(env),
   fact: (want) =>
     defineFact({
       name: `packages of ${pythonOf(want)}`,
@@ -78,7 +81,17 @@ const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
     const creator =
       want.creator === 'virtualenv' ? ['virtualenv', '--python', python] : [python, '-m', 'venv'];
     const create = sh`${creator} ${systemPackages ? '--system-site-packages' : []} ${virtualenv}`;
-    const all = lines(sh`umask ${umask}`, !state && create, rowsOf(want).length > 0 && callPip(want));
+    const mayBeLocal =
+      want.state !== 'absent' && rowsOf(want).some((row) => /\/|^\.|\.(?:whl|zip|tar)\b/.test(row));
+    const forPaths = (mode: string) =>
+      mayBeLocal &&
+      sh`${pythonOf(want)} -c ${PIP_PROBE} ${JSON.stringify([mode, want.args ?? [], rowsOf(want)])}`;
+    const all = lines(
+      sh`umask ${umask}`,
+      state ? forPaths('refresh') : create,
+      rowsOf(want).length > 0 && callPip(want),
+      forPaths('record'),
+    );
     return inContext(state ? all : newPath(virtualenv, all), want);
   },
 };
@@ -177,6 +190,8 @@ function diff(
   const { requirements, state = 'present' } = want;
   if (changes) {
     if (requirements) requireUnchanged(pending, requirements);
+    for (const name of changes.length === 0 && state !== 'absent' ? (want.names ?? []) : [])
+      if (/^[./]/.test(name)) requireUnchanged(pending, posix.resolve(want.cwd ?? '/', name));
     return changes;
   }
   if (state === 'absent') return [];

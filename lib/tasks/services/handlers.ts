@@ -1,20 +1,20 @@
 import type { Handler } from '../../model/task.ts';
-import { type Script, sh } from '../../util/sh.ts';
-import { UNIT, validateName } from '../support/names.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
 import { unlessStopped } from '../support/undo/service.ts';
-import { shortName, unitFunctions, unitName } from './unit.ts';
+import { unitFunctions, unitId, unitName } from './unit.ts';
+import { inScope, type ScopedUnit, validateUnit } from './user-manager.ts';
 
 /** A handler that restarts a service, or starts it if it is stopped. Reloads systemd first if the unit file changed. */
-export function restart(name: string): Handler {
+export function restart(name: string | ScopedUnit): Handler {
   const restarted = handler('restart', name, sh`launch restart`);
-  return { ...restarted, claims: { [`restart of ${shortName(name)}`]: 'run' } };
+  return { ...restarted, claims: { [`restart of ${unitId(unitOf(name))}`]: 'run' } };
 }
 
 /**
  * A handler that reloads a running service, or restarts the service if it does not support reloading. Does not start a
  * stopped service.
  */
-export function reload(name: string): Handler {
+export function reload(name: string | ScopedUnit): Handler {
   return handler(
     'reload',
     name,
@@ -32,17 +32,27 @@ export const daemonReload: Handler = {
   script: sh`systemctl daemon-reload </dev/null`,
 };
 
-function handler(verb: string, name: string, script: Script): Handler {
-  validateName('unit', name, UNIT);
+function unitOf(given: string | ScopedUnit): ScopedUnit {
+  const unit: ScopedUnit = typeof given === 'object' ? given : { name: given };
+  validateUnit(unit);
+  if (unit.user !== undefined && unit.scope !== 'user')
+    throw new Error(`the handler of ${unit.name} has a user: add scope: 'user'`);
+  return unit;
+}
+
+function handler(verb: string, name: string | ScopedUnit, script: Script): Handler {
+  const unit = unitOf(name);
   const whole = sh`(
 set -eu
-${unitFunctions(name)}
+${unitFunctions(unit)}
 reload_if_changed
 ${script}
 )`;
+  const afterUndo = unlessStopped(unitName(unit.name), whole);
   return {
-    name: `${verb} ${shortName(name)}`,
-    script: whole,
-    afterUndo: unlessStopped(unitName(name), whole),
+    name: `${verb} ${unitId(unit)}`,
+    script: inScope(unit, whole),
+    // systemd does not notice a restored unit file, which is older. A rollback itself reloads only the system's manager.
+    afterUndo: unit.scope === 'user' ? inScope(unit, lines(daemonReload.script, afterUndo)) : afterUndo,
   };
 }

@@ -1,16 +1,16 @@
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
-import type { Undo } from '../../model/resources/undo.ts';
+import type { Restorable, Undo } from '../../model/resources/undo.ts';
 import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
-import { UNIT, validateName } from '../support/names.ts';
 import { willExist } from '../support/pending.ts';
 import { activity, enablement } from '../support/undo/service.ts';
-import { reload, restart } from './handlers.ts';
-import { installPending, isTemplate, shortName, unitFunctions, unitName, unitPending } from './unit.ts';
+import { daemonReload, reload, restart } from './handlers.ts';
+import { installPending, isTemplate, unitFunctions, unitId, unitName, unitPending } from './unit.ts';
 import { type UnitState, unitFact } from './unit-state.ts';
+import { inScope, type ScopedUnit, scopeSuffix, validateUnit } from './user-manager.ts';
 
 export { type UnitState, unitFact } from './unit-state.ts';
 
@@ -19,9 +19,7 @@ export { type UnitState, unitFact } from './unit-state.ts';
  * until the service reaches the requested state. The task fails if the service exits within 0.3 seconds of starting, or
  * keeps restarting. `enabled` has no effect on a static unit (a unit without an `[Install]` section).
  */
-export interface ServiceWant {
-  /** The unit name. The suffix `.service` is optional. */
-  readonly name: string;
+export interface ServiceWant extends ScopedUnit {
   /** `restarted` and `reloaded` cause a change on every run, so prefer a handler. Default: unchanged. */
   readonly state?: 'started' | 'stopped' | 'restarted' | 'reloaded' | undefined;
   /** Whether the unit starts at boot. Default: unchanged. */
@@ -36,14 +34,14 @@ const FIXED = ['static', 'indirect', 'generated', 'transient', 'alias'];
 export const serviceType: TaskType<ServiceWant, UnitState> = {
   name: 'service',
   argumentShape: SHAPES.ServiceWant,
-  title: ({ name, state }) => `service ${shortName(name)}${state ? ` ${state}` : ''}`,
-  resources({ name, state, enabled, masked }) {
+  title: ({ state, ...unit }) => `service ${unitId(unit)}${state ? ` ${state}` : ''}`,
+  resources({ state, enabled, masked, ...unit }) {
     const running = state && state !== 'stopped';
     const word = (is: boolean | undefined, yes: string, no: string) => is !== undefined && (is ? yes : no);
     return [
       {
         kind: 'service',
-        id: shortName(name),
+        id: unitId(unit),
         state: { running, enabled, masked: running || enabled ? false : masked },
         claim: [state, word(enabled, 'enabled', 'disabled'), word(masked, 'masked', 'unmasked')]
           .filter(Boolean)
@@ -53,8 +51,13 @@ export const serviceType: TaskType<ServiceWant, UnitState> = {
   },
   predict,
   undo,
-  validate({ name, state, enabled, masked }) {
-    validateName('unit', name, UNIT);
+  warnings: (_, { name, scope, user }) =>
+    user !== undefined && scope !== 'user'
+      ? [`user of service ${name} has no effect without scope: 'user'`]
+      : [],
+  validate(want) {
+    const { name, state, enabled, masked } = want;
+    validateUnit(want);
     if (state !== undefined && isTemplate(name))
       throw new Error(
         `${unitName(name)} is a template, which can't be ${state}: name an instance after the @`,
@@ -66,9 +69,9 @@ export const serviceType: TaskType<ServiceWant, UnitState> = {
       throw new Error(`service ${name} needs state, enabled or masked`);
     }
   },
-  fact: ({ name }) => unitFact(name),
+  fact: unitFact,
   diff,
-  apply,
+  apply: (want, changes) => inScope(want, apply(want, changes)),
 };
 
 const lasting = defineTask(serviceType);
@@ -82,25 +85,38 @@ const everyTime = defineTask<ServiceWant, UnitState>({ ...serviceType, always: t
 export function service(want: ServiceWant, options?: WrittenTaskOptions): Task {
   const { value } = checkTaskArguments(want, serviceType);
   const again = value.state === 'restarted' || value.state === 'reloaded';
-  return (again ? everyTime : lasting)(want, options);
+  const user = value.scope === 'user' && value.user === undefined && options?.as;
+  return (again ? everyTime : lasting)(user ? { ...want, user } : want, options);
 }
 
-function undo({ name, state }: ServiceWant): Undo {
-  const [enabled, active] = [enablement(unitName(name)), activity(unitName(name))];
+function undo({ state, ...unit }: ServiceWant): Undo {
+  const { name } = unit;
+  const scoped = (value: Restorable): Restorable => ({
+    ...value,
+    name: value.name + scopeSuffix(unit),
+    read: inScope(unit, value.read),
+    restore: inScope(unit, value.restore),
+  });
+  const [enabled, running] = [scoped(enablement(unitName(name))), activity(unitName(name))];
   if (state === undefined || state === 'started')
-    return { values: isTemplate(name) ? [enabled] : [enabled, active] };
+    return {
+      values: isTemplate(name) ? [enabled] : [enabled, scoped(running)],
+      ...(unit.scope === 'user' && {
+        repeat: { name: daemonReload.name + scopeSuffix(unit), script: inScope(unit, daemonReload.script) },
+      }),
+    };
   // A rollback starts a stopped unit before it restores the files of earlier tasks, so that unit needs a restart too.
-  const handler = (state === 'reloaded' ? reload : restart)(name);
+  const handler = (state === 'reloaded' ? reload : restart)(unit.scope === 'user' ? unit : name);
   // A failed unit can't start before its files are restored. The handler starts it afterwards.
-  const restore = sh`{ ${active.restore}; } || [ "$old" = running ]`;
+  const restore = sh`{ ${running.restore}; } || [ "$old" = running ]`;
   return {
-    values: [enabled, { ...active, restore }],
+    values: [enabled, scoped({ ...running, restore })],
     repeat: { name: handler.name, script: handler.afterUndo ?? handler.script },
   };
 }
 
-function predict(now: UnitState, { name }: ServiceWant, pending: readonly Pending[]): UnitState {
-  const wanted = predicted(pending, 'service', shortName(name));
+function predict(now: UnitState, want: ServiceWant, pending: readonly Pending[]): UnitState {
+  const wanted = predicted(pending, 'service', unitId(want));
   if (wanted === undefined) return now;
   const { running, enabled, masked } = wanted;
   const file = enabled ? 'enabled' : 'disabled';
@@ -119,21 +135,22 @@ function predict(now: UnitState, { name }: ServiceWant, pending: readonly Pendin
 
 function diff(now: UnitState, want: ServiceWant, pending: readonly Pending[]): readonly Change[] {
   const { name, state, enabled, masked } = want;
-  const filePending = unitPending(pending, name, true);
+  const filePending = unitPending(pending, want, true);
   const missing = now.load === 'not-found' && !now.unread;
   const needed = state === 'started' || state === 'restarted' || state === 'reloaded' || enabled === true;
-  if (missing && needed && !filePending) throw new Error(`the host has no unit ${unitName(name)}`);
+  if (missing && needed && !filePending)
+    throw new Error(`the host has no unit ${unitName(name)}${scopeSuffix(want)}`);
   if (now.load === 'masked' && needed && masked !== false) {
     throw new Error(`${unitName(name)} is masked: set masked: false to unmask it`);
   }
-  if (masked && now.load !== 'masked' && hasOwnFile(now, name, pending)) {
+  if (masked && now.load !== 'masked' && want.scope !== 'user' && hasOwnFile(now, name, pending)) {
     throw new Error(
       `${unitName(name)} has its unit file in /etc/systemd/system, so systemd can't mask it: remove the file`,
     );
   }
   const changes: Change[] = [];
   const unread =
-    now.unread || now.needsReload || (isKept(now) && unitPending(pending, name, false, now.path));
+    now.unread || now.needsReload || (isKept(now) && unitPending(pending, want, false, now.path));
   if (unread) changes.push({ what: 'unit file', from: 'not read', to: 'read' });
   const isMasked = now.load === 'masked' || now.file.startsWith('masked');
   if (masked !== undefined && masked !== isMasked) {
@@ -143,15 +160,15 @@ function diff(now: UnitState, want: ServiceWant, pending: readonly Pending[]): r
   }
   return [
     ...changes,
-    ...enabledChanges(now, want, missing, installPending(pending, name, now.path) ?? now.installable),
-    ...stateChanges(isRestarted(pending, name) ? { ...now, active: 'active', sub: 'running' } : now, want),
+    ...enabledChanges(now, want, missing, installPending(pending, want, now.path) ?? now.installable),
+    ...stateChanges(isRestarted(pending, want) ? { ...now, active: 'active', sub: 'running' } : now, want),
   ];
 }
 
 /** Whether a handler that has not run yet restarts the service after all earlier tasks for it. That also starts a stopped one. */
-function isRestarted(pending: readonly Pending[], name: string): boolean {
+function isRestarted(pending: readonly Pending[], unit: ScopedUnit): boolean {
   const last = (kind: string, id: string) => pendingWishes(pending, kind, id).at(-1)?.at ?? -1;
-  return last('restart', `of ${shortName(name)}`) > last('service', shortName(name));
+  return last('restart', `of ${unitId(unit)}`) > last('service', unitId(unit));
 }
 
 /** Whether systemd keeps the unit in memory. It reads the files of all others when it needs them. */
@@ -211,7 +228,7 @@ function stateChanges({ active, sub, type, remains }: UnitState, { name, state }
   }
 }
 
-function apply({ name, enabled, masked }: ServiceWant, changes: readonly Change[]): Script {
+function apply({ name, scope, enabled, masked }: ServiceWant, changes: readonly Change[]): Script {
   const change = (what: string) => changes.some((each) => each.what === what);
   const goal = changes.find(({ what }) => what === 'running')?.to;
   const verb = change('restarted')
@@ -227,7 +244,7 @@ function apply({ name, enabled, masked }: ServiceWant, changes: readonly Change[
   const enables = change('enabled') || (unmasks && enabled === false);
   return lines(
     sh`(
-${unitFunctions(name)}
+${unitFunctions({ name, scope })}
 is() { [ "$(systemctl show -p UnitFileState -- "$unit" </dev/null)" = "UnitFileState=$1" ]; }`,
     change('unit file') && sh`systemctl daemon-reload </dev/null`,
     unmasks && lines(run('unmask'), sh`if is masked-runtime; then ${run('unmask', '--runtime')}; fi`),

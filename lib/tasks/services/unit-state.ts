@@ -9,10 +9,12 @@ import {
   dropInFolders,
   isOverridden,
   isTemplate,
-  shortName,
   unitFiles,
+  unitId,
   unitName,
+  withoutHome,
 } from './unit.ts';
+import { inScope, type ScopedUnit } from './user-manager.ts';
 
 /** The state of a systemd unit, as systemd reports it. */
 export interface UnitState {
@@ -42,12 +44,17 @@ const PROPERTIES =
   'LoadState,ActiveState,SubState,UnitFileState,FragmentPath,DropInPaths,NeedDaemonReload,Type,RemainAfterExit';
 
 /** The state of a systemd unit. One `systemctl` reads the units of all tasks and steps that need one at the same time. */
-export function unitFact(name: string): Fact<UnitState> {
+export function unitFact(given: string | ScopedUnit): Fact<UnitState> {
+  const unit = typeof given === 'object' ? given : { name: given };
+  const { name, scope } = unit;
   return defineFact({
-    name: `service ${shortName(name)}`,
-    script: isTemplate(name) ? showTemplate(name) : lines(showUnits([name]), showFiles(name, 0)),
-    joint: isTemplate(name) ? undefined : { probe: jointUnits, item: [name] },
-    parse: (reply) => parse(reply, name),
+    name: `service ${unitId(unit)}`,
+    script: inScope(
+      unit,
+      isTemplate(name) ? showTemplate(name) : lines(showUnits([name]), showFiles(unit, 0)),
+    ),
+    joint: isTemplate(name) || scope === 'user' ? undefined : { probe: jointUnits, item: [name] },
+    parse: (reply) => parse(reply, unit),
   });
 }
 
@@ -70,12 +77,12 @@ found() { printf 'DropIn=%s\n' "$1"; }`;
 }
 
 /** Prints what the unit's files say. It starts a program only if systemd has not read one of them. */
-function showFiles(name: string, place: number): Script {
+function showFiles(unit: ScopedUnit, place: number): Script {
   return sh`o=no
-if ${isOverridden(name, sh`"$s"`)}; then o=yes; echo Overridden=yes; fi
-case $o$s in yes* | *LoadState=not-found* | *NeedDaemonReload=yes*) installable ${unitFiles(name)} ;; esac
-enablement ${place} ${unitName(name)}
-dropins found ${dropInFolders(name)}`;
+if ${isOverridden(unit, sh`"$s"`)}; then o=yes; echo Overridden=yes; fi
+case $o$s in yes* | *LoadState=not-found* | *NeedDaemonReload=yes*) installable ${unitFiles(unit)} ;; esac
+enablement ${place} ${unitName(unit.name)}
+dropins found ${dropInFolders(unit)}`;
 }
 
 /** Defines the shell function `installable`: it prints whether the first of these files that exists has an `[Install]` section. */
@@ -96,7 +103,7 @@ const jointUnits: JointProbe = {
   script: (items) =>
     lines(
       showUnits(items.flat()),
-      ...items.flat().flatMap((name, i) => [sh`echo ${`files ${i}`}`, showFiles(name, i)]),
+      ...items.flat().flatMap((name, i) => [sh`echo ${`files ${i}`}`, showFiles({ name }, i)]),
     ),
   split({ code, stdout, stderr }, items) {
     const [shown = '', ...files] = stdout.split(/\n?files \d+(?:\n|$)/);
@@ -115,7 +122,9 @@ const jointUnits: JointProbe = {
   },
 };
 
-function parse({ stdout, stderr }: Reply, name: string): UnitState {
+function parse({ stdout, stderr }: Reply, unit: ScopedUnit): UnitState {
+  const { name, scope } = unit;
+  if (scope === 'user' && stdout === '' && stderr !== '') throw new Error(stderr);
   if (notFoundIn(stderr) === 'systemctl') throw new Error(lacking({ name: 'systemctl', from: 'systemd' }));
   const values = new Map(
     stdout.split('\n').map((row) => [row.replace(/=.*/, ''), row.replace(/^[^=]*=?/, '')]),
@@ -133,10 +142,10 @@ function parse({ stdout, stderr }: Reply, name: string): UnitState {
   const isMasked = load === 'masked' && values.get('UnitFileState')?.startsWith('masked');
   const path = values.get('FragmentPath') ?? '';
   // Generated and transient units can have a higher priority than any file.
-  const hasOtherFile = values.has('Overridden') && unitFiles(name).includes(path);
+  const hasOtherFile = values.has('Overridden') && unitFiles(unit).includes(withoutHome(path));
   const install = values.get('Install');
   const enablement =
-    install === undefined || values.get('UnitFileState') === 'indirect'
+    (install === undefined && scope !== 'user') || values.get('UnitFileState') === 'indirect'
       ? enablementOf(stdout, values.get('UnitFileState') ?? '')
       : undefined;
   return {

@@ -2,6 +2,7 @@ import { pendingWishes } from '../../model/resources/predicted.ts';
 import type { Pending } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { pathWishes } from '../support/path-resource.ts';
+import { type ScopedUnit, scopeSuffix } from './user-manager.ts';
 
 /** A unit's full name, with `.service` as the default suffix. */
 export function unitName(name: string): string {
@@ -20,15 +21,29 @@ export function shortName(name: string): string {
   return name.replace(/\.service$/, '');
 }
 
+/** The name of a unit in titles and resources. */
+export function unitId(unit: ScopedUnit): string {
+  return shortName(unit.name) + scopeSuffix(unit);
+}
+
 /** The folders for unit files that are not from packages, the highest priority first. */
 const LOCAL_FOLDERS = ['/etc/systemd/system', '/run/systemd/system', '/usr/local/lib/systemd/system'];
 const FOLDERS = [...LOCAL_FOLDERS, '/usr/lib/systemd/system', '/lib/systemd/system'];
+/** Relative paths start from the user's home directory. */
+const USER_FOLDERS = [
+  '.config/systemd/user',
+  '/etc/systemd/user',
+  '.local/share/systemd/user',
+  '/usr/lib/systemd/user',
+];
 
 /** The paths that may define the unit; a template defines its instances. */
-export function unitFiles(name: string): readonly string[] {
+export function unitFiles({ name, scope }: ScopedUnit): readonly string[] {
   const unit = unitName(name);
   const template = unit.replace(/@[^@]+(\.[a-z]+)$/, '@$1');
-  return FOLDERS.flatMap((folder) => [...new Set([unit, template])].map((file) => `${folder}/${file}`));
+  return (scope === 'user' ? USER_FOLDERS : FOLDERS).flatMap((folder) =>
+    [...new Set([unit, template])].map((file) => `${folder}/${file}`),
+  );
 }
 
 /**
@@ -36,7 +51,8 @@ export function unitFiles(name: string): readonly string[] {
  * notice a new file in a folder with a higher priority. Needs {@link defineOverridden}.
  * @param shown the output of `systemctl show -p FragmentPath`
  */
-export function isOverridden(name: string, shown: Script): Script {
+export function isOverridden({ name, scope }: ScopedUnit, shown: Script): Script {
+  if (scope === 'user') return sh`overridden ${shown} "$PWD"/.config/systemd/user/${unitName(name)}`;
   return sh`overridden ${shown} ${LOCAL_FOLDERS.map((folder) => `${folder}/${unitName(name)}`)}`;
 }
 
@@ -53,8 +69,8 @@ export function defineOverridden(): Script {
 }
 
 /** The folders for drop-ins of the unit. */
-export function dropInFolders(name: string): readonly string[] {
-  return unitFiles(name).map((file) => `${file}.d`);
+export function dropInFolders(unit: ScopedUnit): readonly string[] {
+  return unitFiles(unit).map((file) => `${file}.d`);
 }
 
 /**
@@ -72,18 +88,23 @@ export function defineDropIns(): Script {
  * Whether an earlier task that is not applied yet will create the unit's file (`whole`) or also change its drop-ins.
  * @param path the unit file that systemd uses now
  */
-export function unitPending(pending: readonly Pending[], name: string, whole: boolean, path = ''): boolean {
-  const all = unitFiles(name);
-  const files = readFiles(name, path);
+export function unitPending(
+  pending: readonly Pending[],
+  unit: ScopedUnit,
+  whole: boolean,
+  path = '',
+): boolean {
+  const all = unitFiles(unit);
+  const files = readFiles(unit, path);
   // A service task has made systemd read the files before it.
   const read = whole
     ? -1
-    : (pendingWishes(pending, 'service', shortName(name)).findLast(({ isVague }) => !isVague)?.at ?? -1);
+    : (pendingWishes(pending, 'service', unitId(unit)).findLast(({ isVague }) => !isVague)?.at ?? -1);
   return pendingWishes(pending, 'file').some(
     ({ id, state, at }) =>
       at > read &&
-      ((files.includes(id) && state.exists !== false) ||
-        (!whole && all.some((each) => id.startsWith(`${each}.d/`)))),
+      ((files.includes(withoutHome(id)) && state.exists !== false) ||
+        (!whole && all.some((each) => withoutHome(id).startsWith(`${each}.d/`)))),
   );
 }
 
@@ -92,17 +113,32 @@ export function unitPending(pending: readonly Pending[], name: string, whole: bo
  * change that.
  * @param path the unit file that systemd uses now
  */
-export function installPending(pending: readonly Pending[], name: string, path: string): boolean | undefined {
-  const text = readFiles(name, path)
+export function installPending(
+  pending: readonly Pending[],
+  unit: ScopedUnit,
+  path: string,
+): boolean | undefined {
+  const text = readFiles(unit, path)
+    .flatMap((file) =>
+      file.startsWith('/')
+        ? file
+        : pendingWishes(pending, 'file').flatMap(({ id }) => (withoutHome(id) === file ? id : [])),
+    )
     .map((file) => pathWishes(pending, file).findLast((wish) => wish.text !== undefined)?.text)
     .find((each) => each !== undefined);
   return text === undefined ? undefined : /^\[Install\]/m.test(text);
 }
 
 /** The paths of unit files that systemd would read, given the one that it uses now: it ignores those with a lower priority. */
-function readFiles(name: string, path: string): readonly string[] {
-  const all = unitFiles(name);
-  return all.slice(0, all.indexOf(path) < 0 ? undefined : all.indexOf(path) + 1);
+function readFiles(unit: ScopedUnit, path: string): readonly string[] {
+  const all = unitFiles(unit);
+  const index = all.indexOf(withoutHome(path));
+  return index < 0 ? all : all.slice(0, index + 1);
+}
+
+/** A path in the form of {@link unitFiles}. */
+export function withoutHome(path: string): string {
+  return path.replace(/^.*\/(?=\.(?:config|local\/share)\/systemd\/user\/)/, '');
 }
 
 /**
@@ -110,16 +146,16 @@ function readFiles(name: string, path: string): readonly string[] {
  * `reload_if_changed` makes systemd read changed unit files; `launch VERB` starts, restarts or reloads the unit, and fails
  * unless it keeps running. A simple service is active at once, even if it is about to fail, and `Restart=` hides a failure.
  */
-export function unitFunctions(name: string): Script {
-  return sh`unit=${unitName(name)}
+export function unitFunctions(unit: ScopedUnit): Script {
+  return sh`unit=${unitName(unit.name)}
 show_status() { systemctl status --no-pager --full --lines=15 -- "$unit" >&2 </dev/null || :; }
 ${defineDropIns()}
 ${defineOverridden()}
 reload_if_changed() {
   seen=$(systemctl show -p NeedDaemonReload,DropInPaths,FragmentPath -- "$unit" </dev/null)
   unread() { case "$seen " in *"/\${1##*/}"[!a-zA-Z0-9_.-]*) ;; *) seen="$seen=yes" ;; esac; }
-  dropins unread ${dropInFolders(name)}
-  if ${isOverridden(name, sh`"$seen"`)}; then seen="$seen=yes"; fi
+  dropins unread ${dropInFolders(unit)}
+  if ${isOverridden(unit, sh`"$seen"`)}; then seen="$seen=yes"; fi
   case $seen in *=yes*) systemctl daemon-reload </dev/null ;; esac
 }
 state() { systemctl show -p ActiveState -- "$unit" </dev/null; }

@@ -83,6 +83,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
       system: ['boolean'],
       state: [{ literal: 'present' }, { literal: 'absent' }],
       removeHome: ['boolean'],
+      force: ['boolean'],
     },
     required: ['name'],
   },
@@ -407,6 +408,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
       name: ['string'],
       url: ['string'],
       key: ['string'],
+      keySha256: ['string'],
       suite: ['string'],
       components: [{ items: ['string'] }],
       architectures: [{ items: ['string'] }],
@@ -434,7 +436,6 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
   },
   ServiceWant: {
     fields: {
-      name: ['string'],
       state: [
         { literal: 'started' },
         { literal: 'stopped' },
@@ -443,6 +444,9 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
       ],
       enabled: ['boolean'],
       masked: ['boolean'],
+      name: ['string'],
+      scope: [{ literal: 'system' }, { literal: 'user' }],
+      user: ['string'],
     },
     required: ['name'],
   },

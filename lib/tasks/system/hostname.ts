@@ -1,6 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
-import { predicted } from '../../model/resources/predicted.ts';
+import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
 import type { TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { linesOf, withOnly } from '../edits/edit.ts';
@@ -9,10 +9,7 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { contentId, fileResource, leftText, textAfter } from '../support/path-resource.ts';
 import { printedLines } from '../support/programs.ts';
 
-/**
- * `/etc/hosts` is not changed. If the host uses cloud-init, set `preserve_hostname: true` in cloud-init's
- * configuration, or cloud-init may reset the name at boot.
- */
+/** `/etc/hosts` is not changed. */
 export interface HostnameWant {
   /** The short or fully qualified hostname. */
   readonly name: string;
@@ -22,7 +19,21 @@ const FILE = '/etc/hostname';
 const KERNEL = '/proc/sys/kernel/hostname';
 const isName = (line: string) => /^\s*[^#\s]/.test(line);
 
-const hostnameType: TaskType<HostnameWant, HostText & { readonly running: string }> = {
+const CLOUD_INIT = 'cloud-init may reset the hostname at boot';
+const isCloudConfig = ({ id }: { readonly id: string }) => id.startsWith('/etc/cloud/');
+
+/** Prints {@link CLOUD_INIT} on stderr if it applies. The last setting counts. */
+const cloudInitProbe = sh`if [ -f /etc/cloud/cloud.cfg ] && [ ! -e /etc/cloud/cloud-init.disabled ] && [ ! -e /run/cloud-init/disabled ]; then
+  grep -hs '^preserve_hostname *:' /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg /var/lib/cloud/instance/cloud-config.txt |
+    tail -n 1 | grep -qiE '^[^:]*: *.?(true|yes|on|1)' || echo ${CLOUD_INIT} >&2
+fi`;
+
+interface HostnameState extends HostText {
+  readonly running: string;
+  readonly mayBeReset?: boolean;
+}
+
+const hostnameType: TaskType<HostnameWant, HostnameState> = {
   name: 'hostname',
   argumentShape: SHAPES.HostnameWant,
   title: ({ name }) => `hostname ${name}`,
@@ -36,7 +47,16 @@ const hostnameType: TaskType<HostnameWant, HostText & { readonly running: string
   predict: (now, _want, pending) => ({
     running: String(predicted(pending, 'hostname', 'of the host')?.['name'] ?? now.running),
     ...textAfter(pending, FILE, { entry: now.entry, text: now.text }),
+    ...(now.mayBeReset && { mayBeReset: !pendingWishes(pending, 'file').some(isCloudConfig) }),
   }),
+  beside: (state, _want, step) =>
+    state.mayBeReset && step().some(isCloudConfig) ? { ...state, mayBeReset: false } : state,
+  warnings: ({ mayBeReset }) =>
+    mayBeReset
+      ? [
+          `${CLOUD_INIT}: add file({ path: '/etc/cloud/cloud.cfg.d/99-hostname.cfg', content: 'preserve_hostname: true\\n' })`,
+        ]
+      : [],
   validate({ name = '' }) {
     // systemd would drop other characters at the next boot.
     if (name.length > 64 || !name.split('.').every((label) => /^(?!-)[a-z\d-]+(?<!-)$/i.test(label)))
@@ -47,10 +67,14 @@ const hostnameType: TaskType<HostnameWant, HostText & { readonly running: string
   fact: () =>
     defineFact({
       name: 'hostname',
-      script: lines(sh`cat ${KERNEL}`, textProbe(FILE)),
+      script: lines(cloudInitProbe, sh`cat ${KERNEL}`, textProbe(FILE)),
       parse(reply) {
         const [running = '', ...file] = printedLines(reply);
-        return { running, ...parseText(file, FILE) };
+        return {
+          running,
+          ...parseText(file, FILE),
+          ...(reply.stderr.includes(CLOUD_INIT) && { mayBeReset: true }),
+        };
       },
     }),
   diff: ({ running, text }, { name }) =>

@@ -146,6 +146,13 @@ stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
     changes: [...FILES, 'user zzu'],
   },
   {
+    title: 'user with force is removed with its processes',
+    given: sh`${account}; setsid -f setpriv --reuid=zzu sleep 300 >/dev/null 2>&1; sleep 0.2`,
+    tasks: user({ name: 'zzu', state: 'absent', force: true }),
+    shows: [sh`getent passwd zzu || :`, ''],
+    changes: [...FILES, 'user zzu'],
+  },
+  {
     title: 'user deletes no volume in a home',
     given: sh`${account}; install -d -o zzu ${home} ${home}/share; mount -t tmpfs none ${home}/share; touch ${home}/share/f`,
     tasks: user({ name: 'zzu', state: 'absent', removeHome: true }),

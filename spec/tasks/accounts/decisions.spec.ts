@@ -93,6 +93,19 @@ describe('what user decides', () => {
     ['takes a home with fewer slashes', { home: '/home/ann' }, host('home', '/home/ann//'), ''],
     ['keeps other groups', { groups: ['adm'] }, host(), 'groups sudo,users → adm,sudo,users'],
     ['takes the primary group among the others', { groups: ['ann'] }, host(), ''],
+    [
+      'creates a changed home',
+      { home: '/h' },
+      host('homeless'),
+      'home /home/ann → /h; home directory absent → present',
+    ],
+    [
+      'does not create /nonexistent',
+      { home: '/nonexistent' },
+      host('homeless'),
+      'home /home/ann → /nonexistent',
+    ],
+    ['obeys createHome: false', { home: '/h', createHome: false }, host('homeless'), 'home /home/ann → /h'],
     ['leaves a missing home', {}, host('homeless'), ''],
     ['changes the password', { passwordHash }, host('home\npassword other'), 'password'],
     ['creates a missing home', { createHome: true }, host('homeless'), 'home directory absent → present'],
@@ -100,9 +113,9 @@ describe('what user decides', () => {
 
   const CHPASSWD = String.raw`printf %s:%s\n ann ! | chpasswd -e`;
   const COMMANDS: readonly (readonly [Partial<UserWant>, string, string | RegExp])[] = [
-    [{ state: 'absent' }, host(), 'userdel ann'],
-    [purge, host(), 'userdel -r ann'],
-    [purge, host('homeless'), 'userdel ann'],
+    [{ state: 'absent' }, host(), /^userdel ann \|\|/],
+    [purge, host(), /^userdel -r ann \|\|/],
+    [purge, host('homeless'), /^userdel ann \|\|/],
     [{ group: 'adm' }, 'absent', 'useradd -m -g adm ann'],
     [{ group: 'adm', passwordHash }, 'absent', `useradd -m -g adm ann\n${CHPASSWD}`],
     [

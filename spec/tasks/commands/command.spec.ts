@@ -86,3 +86,14 @@ inEveryShell('action', (box) => {
     assert.throws(() => action({ title: ' ', run: sh`:` }), /needs a title/);
   });
 });
+
+inEveryShell('command with relative guards', (box) => {
+  it('resolves them from cwd', async () => {
+    await converge(box(), command({ run: sh`touch built`, cwd: box().path(), creates: './built' }));
+    const { changes } = await converge(
+      box(),
+      command({ run: sh`rm built`, cwd: box().path(), removes: 'built' }),
+    );
+    assert.equal(changes[0]?.what, 'removes');
+  });
+});

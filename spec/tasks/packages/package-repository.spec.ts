@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sha256Of } from '../../../lib/tasks/files/support/checksum.ts';
 import {
@@ -62,6 +62,28 @@ inEveryShell('package repository with apt', (box) => {
     box().rebase('/etc/apt/');
     mkdirSync(box().path('/etc/apt/sources.list.d'), { recursive: true });
     box().standIn('apt-get', '[ ! -e @ROOT@/refuse ] || { echo "E: not signed" >&2; exit 100; }');
+  });
+
+  it('downloads a key once, converts a binary key, and rejects other content', async () => {
+    box().standIn('curl', 'while [ "$1" != -o ]; do shift; done; cat @ROOT@/served >"$2"');
+    const install = async (served: string | Buffer, more: Partial<PackageRepositoryWant> = {}) => {
+      writeFileSync(box().path('served'), served);
+      return (await applyOnce(box(), packageRepository({ ...want, key: 'https://example.com/key', ...more })))
+        .reply?.stderr;
+    };
+    const installed = () => readFileSync(box().path('/etc/apt/keyrings/rabbit.asc'), 'utf8');
+    assert.match(String(await install('<html>')), /is not an OpenPGP public key/);
+    assert.match(String(await install(key, { keySha256: sha256Of('other') })), /has sha256/);
+    await install(key);
+    assert.equal(installed(), `${key}\n`);
+    await install(Buffer.from([0x99, 1, 2]), { key: 'https://example.com/key.gpg' });
+    assert.equal(installed(), `${key.replace('abc', 'mQEC')}\n`);
+    assert.equal(
+      box()
+        .calls()
+        .filter(([name]) => name === 'curl').length,
+      4,
+    );
   });
 
   it('writes nothing if the lists can’t be verified', async () => {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
-import { hostname, type Task, timezone } from '../../../lib/index.ts';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { file, hostname, type Task, timezone } from '../../../lib/index.ts';
+import { inEveryShell, look } from '../../support/sandbox.ts';
 
 describe('hostname and timezone', () => {
   const changes = (task: Task, stdout: string) =>
@@ -17,5 +19,22 @@ describe('hostname and timezone', () => {
     for (const name of ['', 'a_b', 'a-', 'a..b', 'a'.repeat(65)])
       assert.throws(() => hostname({ name }), /not a valid hostname/);
     assert.throws(() => timezone({ name: '../UTC' }), /name of a time zone/);
+  });
+});
+
+inEveryShell('hostname with cloud-init', (box) => {
+  it('warns until preserve_hostname is set', async () => {
+    const task = hostname({ name: 'a' });
+    box().rebase('/etc/cloud/', '/run/cloud-init/', '/var/lib/cloud/');
+    mkdirSync(box().path('/proc/sys/kernel'), { recursive: true });
+    writeFileSync(box().path('/proc/sys/kernel/hostname'), 'a\n');
+    mkdirSync(box().path('/etc/cloud/cloud.cfg.d'), { recursive: true });
+    assert.deepEqual((await look(box(), task)).warnings, []);
+    writeFileSync(box().path('/etc/cloud/cloud.cfg'), 'preserve_hostname: false\n');
+    assert.match(String((await look(box(), task)).warnings), /cloud-init may reset/);
+    const fix = { path: '/etc/cloud/cloud.cfg.d/99.cfg', content: 'preserve_hostname: true\n' };
+    assert.deepEqual((await look(box(), task, [{ ...file(fix), task: 'fix' }])).warnings, []);
+    writeFileSync(box().path(fix.path), fix.content);
+    assert.deepEqual((await look(box(), task)).warnings, []);
   });
 });

@@ -2,14 +2,15 @@ import { lines, type Script, sh } from '../../../util/sh.ts';
 import { definePatient } from './apt-get.ts';
 import { type PinState, preferencesPath, rightPreferences, writePreferences } from './apt-pin.ts';
 import type { Repository, RepositoryFiles } from './repository.ts';
+import { keyComment, keyFile, stageKey } from './repository-key.ts';
 
 /** A key, a deb822 source that is signed by it, and a preferences file. */
 export function aptRepository(want: Repository, pin: PinState = { isShared: false }): RepositoryFiles {
-  const { name, key } = want;
+  const { name } = want;
   const keyring = `/etc/apt/keyrings/${name}.asc`;
   return {
     files: [
-      { path: keyring, content: key },
+      keyFile(keyring, want),
       {
         path: preferencesPath(name),
         content: {
@@ -17,7 +18,10 @@ export function aptRepository(want: Repository, pin: PinState = { isShared: fals
           write: sh`printf '%s\n' "$preferences" >"$candidate"`,
         },
       },
-      { path: `/etc/apt/sources.list.d/${name}.sources`, content: `${source(want)}Signed-By: ${keyring}\n` },
+      {
+        path: `/etc/apt/sources.list.d/${name}.sources`,
+        content: `${keyComment(want)}${source(want)}Signed-By: ${keyring}\n`,
+      },
     ],
     // apt names downloaded lists after the URL, so it finds them when the source is in its place.
     check: sh`preferences=$(
@@ -49,7 +53,7 @@ export APT_CONFIG="$stage/apt.conf"
   ${settings}
 } >"$APT_CONFIG"`,
     ...repositories.map(
-      (each) => sh`printf %s ${each.key} >"$stage/"${each.name}.asc
+      (each) => sh`${stageKey(each)}
 source=$stage/sources/${each.name}.sources
 printf '%sSigned-By: %s\n' ${source(each)} "$stage/"${each.name}.asc >"$source"
 # Fails if another file has the same repository with another key: apt would refuse all its work.

@@ -1,5 +1,6 @@
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import type { Repository, RepositoryFiles } from './repository.ts';
+import { keyComment, keyFile, stageKey } from './repository-key.ts';
 
 /** Before and after repositories without a priority, which have 99. */
 const PREFERRED = 10;
@@ -12,13 +13,10 @@ export function dnfRepository(manager: 'dnf' | 'yum', want: Repository): Reposit
   if (want.architectures !== undefined)
     throw new Error(`a repository of ${manager} has no architectures: put the architecture into its url`);
   const keyring = `/etc/pki/rpm-gpg/${want.name}.asc`;
-  const content = sections(want, keyring);
+  const content = keyComment(want) + sections(want, keyring);
   const ids = [...content.matchAll(/^\[(.*)\]$/gm)].map(([, id]) => id);
   return {
-    files: [
-      { path: keyring, content: want.key },
-      { path: `/etc/yum.repos.d/${want.name}.repo`, content },
-    ],
+    files: [keyFile(keyring, want), { path: `/etc/yum.repos.d/${want.name}.repo`, content }],
     check: sh`(
 ${stageDnf([want])}
 ${manager} -q --setopt=reposdir="$stage" --disablerepo='*' ${`--enablerepo=${ids.join()}`} --setopt=skip_if_unavailable=False makecache </dev/null
@@ -36,7 +34,7 @@ export function stageDnf(repositories: readonly Repository[]): Script {
 trap 'rm -rf -- "$stage"' EXIT
 cp -R /etc/yum.repos.d/. "$stage/" 2>/dev/null || :`,
     ...repositories.map(
-      (each) => sh`printf %s ${each.key} >"$stage/"${each.name}.asc
+      (each) => sh`${stageKey(each)}
 printf %s ${sections(each, '@KEY@')} | sed "s|@KEY@|$stage/"${each.name}.asc'|' >"$stage/"${each.name}.repo`,
     ),
   );

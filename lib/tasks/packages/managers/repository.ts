@@ -1,11 +1,12 @@
 import type { Script } from '../../../util/sh.ts';
 import { readControllerFile } from '../../../vault/controller-file.ts';
 
-/** The wanted repository. Its key is the armoured public key itself. */
+/** The wanted repository. Its key is the armoured public key itself, or its URL. */
 export interface Repository {
   readonly name: string;
   readonly url: string;
   readonly key: string;
+  readonly keySha256?: string | undefined;
   readonly suite?: string | undefined;
   readonly components?: readonly string[] | undefined;
   readonly architectures?: readonly string[] | undefined;
@@ -16,7 +17,7 @@ export interface Repository {
 /** Content that `check` determines on the host. */
 interface HostContent {
   /** The texts that need no change. */
-  readonly right: readonly string[];
+  readonly right: readonly string[] | 'any';
   /** Writes it to `"$candidate"`. */
   readonly write: Script;
 }
@@ -32,7 +33,12 @@ export interface RepositoryFiles {
   readonly check: Script;
 }
 
-const ARMOUR = '-----BEGIN PGP PUBLIC KEY BLOCK-----';
+export const ARMOUR = '-----BEGIN PGP PUBLIC KEY BLOCK-----';
+
+/** Whether the host must download the key. */
+export function isKeyUrl(key: string): boolean {
+  return /^https?:\/\//.test(key) && !isKey(key);
+}
 
 /** Whether it is a key, and not the path of one. */
 export function isKey(key: string): boolean {
@@ -40,10 +46,11 @@ export function isKey(key: string): boolean {
 }
 
 /**
- * The text of a key that is given as a text or a path on the controller.
+ * The text of a key that is given as a text or a path on the controller. A URL stays as it is.
  * @throws Error if it is not an armoured public key
  */
 export function keyText(key: string): string {
+  if (isKeyUrl(key)) return key;
   const text = isKey(key) ? key : readKey(key);
   if (!isKey(text))
     throw new Error(

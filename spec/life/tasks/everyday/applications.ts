@@ -140,6 +140,13 @@ printf '%s\n' '-r b' '-c c' pip 'zznone; python_version<"3"' >a`,
     shows: [listApps, 'Zz_App-2.0'],
   },
   {
+    title: 'pip reinstalls a rebuilt file with the same version',
+    given: sh`${withApp('1.0')}; ${VENV}/bin/pip -q install --no-index ${WHEELS}/zzmore-*
+python3 -c 'import sys, zipfile; zipfile.ZipFile(sys.argv[1], "a").writestr("zzmore.py", "new")' ${WHEELS}/zzmore-*`,
+    tasks: inVenv({ names: [`${WHEELS}/zzmore-1.0-py3-none-any.whl`] }),
+    shows: [sh`cat ${VENV}/lib/python3*/site-packages/zzmore.py`, 'new'],
+  },
+  {
     title: 'pip installs a file once, and removes a package',
     given: withApp('1.0'),
     tasks: [
