@@ -10,6 +10,7 @@ import type { Reply } from './fact.ts';
 import type { Status } from './results/events.ts';
 import type { RunRequest } from './results/run-request.ts';
 import type { Change, Task } from './task.ts';
+import type { FileChoice } from './vars/role-source.ts';
 
 /** The program of a role. */
 export interface Foreign {
@@ -153,6 +154,7 @@ export interface RolesJob extends ForeignJob {
     readonly strategy?: 'linear' | 'free';
     readonly anyErrorsFatal?: boolean;
   };
+  readonly varsFiles?: readonly FileChoice[] | undefined;
   /** The play's `env`, by host. */
   readonly environments?: ReadonlyMap<string, Environment> | undefined;
   /** The defaults in the play's schema. */

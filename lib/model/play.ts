@@ -10,6 +10,7 @@ import type { RoleUse } from './role.ts';
 import { withOrigin } from './slips/unknown-keys.ts';
 import type { Task } from './task.ts';
 import type { HostFacts } from './vars/fact-types.ts';
+import type { VarsFiles } from './vars/role-source.ts';
 import type { HostVars } from './vars/role-types.ts';
 import type { VarsOf, VarsSchema } from './vars/schema.ts';
 
@@ -44,6 +45,11 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
    * is contacted. {@link definePlay} gives them their types in `tasks`.
    */
   readonly vars?: VarsSchema;
+  /**
+   * YAML files whose variables override the inventory for the play's tasks and roles, like Ansible's `vars_files`. Paths are
+   * relative to the file that defines the play. The files may be encrypted.
+   */
+  readonly varsFiles?: VarsFiles | undefined;
   /** Environment variables for all tasks, roles and handlers of the play, or a function that returns them for a host. */
   readonly env?: Environment | ((host: TaskHost) => Environment | undefined) | undefined;
   /** Tasks that run before the play's roles. The handlers that they notify also run before the roles. */

@@ -115,6 +115,8 @@ export interface PlayOutline {
   readonly undo?: string | undefined;
   /** Whether its tasks are known only with the facts of the hosts. */
   readonly needsFacts: boolean;
+  /** Whether its templates may read `ansible_play_hosts`, so that each slice must know the failed hosts of all slices. */
+  readonly needsFailedHosts?: boolean;
   /** Set for the first play of a span. */
   readonly span?: Span | undefined;
 }
@@ -154,6 +156,8 @@ export interface SliceWork {
   readonly hosts: readonly string[];
   readonly steps?: readonly [number, number] | undefined;
   readonly mayFail?: number | undefined;
+  /** For a play with `needsFailedHosts`. */
+  readonly removed?: readonly string[];
   /** Whether another slice has the first host of the play. */
   readonly isRest?: boolean;
 }

@@ -98,7 +98,7 @@ export async function layOut(use: RoleUse, options: LayOutOptions): Promise<Laid
         host,
         inventory,
         extra: {},
-        layers: () => [play.views.scope(host, [use], use).vars, declaredVars(view.vars)],
+        layers: () => [play.views.scope(host, { roles: [use] }, use).vars, declaredVars(view.vars)],
         selected: () => true,
       };
       const query: HostQuery['query'] = async (fact) => {

@@ -82,6 +82,13 @@ export async function plainText(text: string, file: string): Promise<string> {
   return plain;
 }
 
+/** Decrypts a file like {@link plainText}, for callers that can't wait. */
+export function plainTextNow(text: string, file: string): string {
+  const plain = utf8(currentVault().open(text, 'the file', { file }), 'the file', { file });
+  decryptedTexts.add(hashOf(plain));
+  return plain;
+}
+
 /** Whether {@link plainText} has decrypted this text: no error may quote it. */
 export function wasEncrypted(text: string): boolean {
   return decryptedTexts.size > 0 && decryptedTexts.has(hashOf(text));

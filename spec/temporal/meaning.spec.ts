@@ -19,7 +19,11 @@ describe('a run through workers', function () {
   const fleet = useFleet(UNBUNDLED, ...SHORT_HISTORIES);
   workInProject(fleet);
   before(async () => {
-    fleet().write({ 'random.ts': PLAYBOOK, 'inventory.yml': INVENTORY });
+    fleet().write({
+      'random.ts': PLAYBOOK,
+      'inventory.yml': INVENTORY,
+      'hosts.j2': '{{ ansible_play_hosts | join }}',
+    });
     await Promise.all(['a', 'b'].map((name) => fleet().worker(name)));
   });
 
@@ -131,6 +135,24 @@ describe('a run through workers', function () {
       fixed([{ hosts: 'up', maxFailed: 0, tasks: [item('fail', 'h3')] }], { forks: 1 }),
     );
     assert.deepEqual(failing.same.log, ['p0own h1 fail', 'p0own h2 fail', 'p0own h3 fail']);
+  });
+
+  it('continues without an unreachable host, omits it from ansible_play_hosts, and stops at a failure', async () => {
+    const play = {
+      hosts: 'all',
+      order: 'reverse_inventory',
+      serial: 3,
+      maxFailed: 0,
+      ignoreUnreachable: true,
+    };
+    const { same, unsliced } = await compare(
+      fixed([{ ...play, tasks: [item('hosts'), item('fail', 'h2')] }], { forks: 1 }),
+    );
+    assert.deepEqual(
+      same.files.map((file) => file.replace(/.*\//, '')),
+      [2, 3, 4, 5, 6].map((host) => `h${host}-hosts h6h5h4h3h2h1`),
+    );
+    assert.deepEqual(unsliced, []);
   });
 
   it('predicts in check mode what earlier plays would have made', async () => {

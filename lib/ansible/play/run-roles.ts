@@ -102,7 +102,14 @@ function playOf(job: RolesJob, roles: readonly AnsibleRole[]): Written {
     remote_user: remoteUser,
     environment: job.environments && { template: '{{ ts_play_environment }}' },
     ...becomeKeywords(become),
-    vars_files: { items: roles.flatMap(({ varsFiles }) => varsFiles.map((template) => ({ template }))) },
+    vars_files: {
+      items: [
+        ...(job.varsFiles ?? []).map((choice) => ({
+          items: choice.map((path) => ({ template: path || '/dev/null' })),
+        })),
+        ...roles.flatMap(({ varsFiles }) => varsFiles.map((template) => ({ template }))),
+      ],
+    },
     roles: { items: roles.map((role, index) => entryOf(role, job.roles[index])) },
   });
 }

@@ -68,7 +68,7 @@ export async function playbookValues(
   const seen = (name: string) => {
     const host = inventory.hosts.get(name);
     const uses = plays.findLast((play) => play.hosts.has(name) && play.uses.length > 0)?.uses;
-    return host && uses && views.scope(host, uses, uses.at(-1)).vars;
+    return host && uses && views.scope(host, { roles: uses }, uses.at(-1)).vars;
   };
   return { defaults: collect('defaults'), given: collect('given'), seen };
 }

@@ -58,6 +58,7 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
       hosts: ['unknown'],
       roles: ['unknown'],
       vars: ['unknown'],
+      varsFiles: ['string', { items: ['string', { items: ['string', { literal: false }] }] }],
       env: ['unknown'],
       preTasks: ['unknown'],
       tasks: ['unknown'],

@@ -23,6 +23,8 @@ export interface RoleSource {
   readonly folder: string;
   readonly files?: { readonly defaults: readonly FileChoice[]; readonly vars: readonly FileChoice[] };
   readonly hasPrefix: boolean;
+  /** @internal Set for the `varsFiles` of a play. */
+  readonly kind?: 'play';
 }
 
 /** The folder and the files of a role. Paths are relative to the file that defines it. */
@@ -43,7 +45,7 @@ export function locate(
 }
 
 /** The folder of a file, or its source or output folder if only that has one of the paths. */
-function folderWith(paths: readonly (string | false)[], file: string): string {
+export function folderWith(paths: readonly (string | false)[], file: string): string {
   recordCaller(file);
   // For a path with Jinja, the folder before the first expression is tested.
   const hasOne = (folder: string): boolean =>

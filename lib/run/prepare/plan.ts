@@ -1,3 +1,4 @@
+import { NAMES } from '../../connection/known-vars.ts';
 import { factBook } from '../../inventory/facts/book.ts';
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import type { Warn } from '../../inventory/patterns/patterns.ts';
@@ -27,6 +28,8 @@ import { RunSelection } from './selection.ts';
 import { checkPlaybookOptions } from './slips/playbook-options.ts';
 import { HostViews } from './vars/host-views.ts';
 import { hasLateVars } from './vars/late-vars.ts';
+import { playFiles } from './vars/play-files.ts';
+import { allFiles } from './vars/role-files.ts';
 import { refuseUnknownVars, renamedVars, roleVars } from './vars/vars.ts';
 import { refuseMalformed } from './well-formed.ts';
 import { workOf } from './work.ts';
@@ -77,7 +80,7 @@ export function plan(
   warn: Warn = () => {},
 ): readonly PlannedPlay[] {
   const planning = { inventory, extra, selection, warn, mistakes: new Mistakes() };
-  const { plays } = draftPlan(checkPlaybookOptions(playbook, warn), planning);
+  const { plays } = draftPlan(checkPlaybookOptions(playbook, warn, inventory.playbookFolder), planning);
   planning.mistakes.refuse();
   return plays;
 }
@@ -200,14 +203,25 @@ function planPlay(
     );
   // Not in the order of `order`: with `shuffle`, a role that numbers its hosts would change them in every run.
   const allHosts = matched.map((host) => views.of(host));
-  views.add(play.roles ?? [], allHosts);
+  views.add(play.roles ?? [], allHosts, play);
+  for (const host of play.varsFiles ? hosts : [])
+    mistakes.attempt(() => views.scope(host, play).requirePlayFiles());
+  for (const variable of new Set(allFiles(playFiles(play)).flatMap(({ entries }) => [...entries.keys()])))
+    if (
+      Object.values(NAMES)
+        .flat()
+        .some((each) => each === variable)
+    )
+      warn(
+        `${variable} in varsFiles of play "${name}" has no effect on connections: move it to the inventory`,
+      );
   const roles = (play.roles ?? []).flatMap((use) => {
     const chosen = hosts.filter((host) => selected.get(host.name)?.includes(use));
     if (wanted.length > 0 && chosen.length === 0) return [];
     const own = mistakes.attempt(() => chosen.filter((host) => use.appliesTo?.(views.of(host)) ?? true));
     const vars = new Map<string, CheckedVars>();
     for (const host of own ?? []) {
-      const scope = views.scope(host, play.roles, use);
+      const scope = views.scope(host, play, use);
       mistakes.attempt(() =>
         vars.set(host.name, roleVars({ role: use, host, extra, scope }, use.defaults?.(views.of(host)))),
       );

@@ -88,7 +88,12 @@ export async function prepareRun(
   );
   const warnings = new Warnings();
   const warn = (text: string) => warnings.add(text);
-  const playbook = await withForeignPlays(checkPlaybookOptions(written, warn), given, warn, isList);
+  const playbook = await withForeignPlays(
+    checkPlaybookOptions(written, warn, given.inventory.playbookFolder),
+    given,
+    warn,
+    isList,
+  );
   const extra = given.extraVars ?? noExtraVars;
   const mistakes = new Mistakes();
   mistakes.attempt(() => refuseUnknownExtraVars(requested, playbook, given.inventory, extra));

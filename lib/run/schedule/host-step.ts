@@ -100,7 +100,7 @@ export async function runHostStep(
       return {
         isController: !options.inventory.hosts.has(target.name),
         login: running.connections.route(target).user,
-        variable: (name) => decryptedValue(play.views.scope(target, play.play.roles).vars[name]),
+        variable: (name) => decryptedValue(play.views.scope(target, play.play).vars[name]),
       };
     },
     around,

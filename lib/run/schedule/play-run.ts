@@ -44,7 +44,10 @@ export async function runSteps(batch: PlayBatch): Promise<void> {
   });
   if (!options.steps?.[0]) judgeUnreachable(batch);
   await batch.facts.gather([...(expectedFacts().get(play) ?? [])].filter((name) => hosts.has(name)));
-  const all = stagesOf(planned, running);
+  const all = stagesOf(planned, {
+    ...running,
+    failedHosts: () => [...(running.removed ?? []), ...hosts.failed],
+  });
   const [from = 0, to] = options.steps ?? [];
   for (const stage of all.slice(0, from)) await recall(stage, batch);
   const stages = all.slice(from, to);

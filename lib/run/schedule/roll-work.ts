@@ -35,13 +35,14 @@ export function rollWork(
 
 /** A play's `undo` as a play. It is for all hosts of a batch, also for those that succeeded: they may depend on the failed ones. */
 export function undoPlay(planned: PlannedPlay, batch: readonly InventoryHost[]): PlannedPlay {
-  const { undo: tasks = [], become, remoteUser, vars, env, hosts } = planned.play;
+  const { undo: tasks = [], become, remoteUser, vars, varsFiles, env, hosts } = planned.play;
   const name = undoName(planned.name);
   const play = {
     name,
     hosts,
     tasks,
     env,
+    varsFiles,
     ...(become === undefined ? {} : { become }),
     ...(remoteUser === undefined ? {} : { remoteUser }),
     ...(vars === undefined ? {} : { vars }),

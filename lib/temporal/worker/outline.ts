@@ -61,6 +61,7 @@ function playOutline(
     barriers: ties.barriers,
     undo: play.undo && undoName(name),
     needsFacts: ties.needsFacts,
+    ...(ties.needsFailedHosts && { needsFailedHosts: true }),
   };
 }
 

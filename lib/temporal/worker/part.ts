@@ -5,6 +5,7 @@ import { closeRunning, openRunning, type RunHooks } from '../../run/open-running
 import type { Connect } from '../../run/options.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import { findSecretFiles } from '../../run/prepare/steps/offline-layout.ts';
+import { hasReadActiveHosts } from '../../run/prepare/steps/run-vars.ts';
 import { withLock } from '../../run/schedule/hosts/lock.ts';
 import { PlayBatch } from '../../run/schedule/play-batch.ts';
 import { runBatch, runSteps, selectedTasks } from '../../run/schedule/play-run.ts';
@@ -106,7 +107,12 @@ async function runSlice(plays: readonly PlannedPlay[], work: SliceWork, running:
   const planned = plays[work.play];
   if (planned === undefined) throw new RangeError(`no play ${work.play}`);
   const hosts = among(planned, new Set(work.hosts));
-  const batch = new PlayBatch(planned, hosts, running, { steps, mayFail, isRest });
+  const batch = new PlayBatch(
+    planned,
+    hosts,
+    { ...running, removed: new Set(work.removed) },
+    { steps, mayFail, isRest },
+  );
   if (kind === 'steps') return runBatch(batch);
   const undo = undoBatch(planned, hosts, running);
   if (kind === 'undo') return runBatch(undo);
@@ -114,7 +120,10 @@ async function runSlice(plays: readonly PlannedPlay[], work: SliceWork, running:
     ...(await selectedTasks(batch)),
     ...(running.options.check ? [] : await selectedTasks(undo)),
   ];
-  const ties = tasks.map(tieOf);
+  const ties = [
+    ...tasks.map(tieOf),
+    hasReadActiveHosts(planned) && !work.removed ? 'reads ansible_play_hosts and facts' : undefined,
+  ];
   return { tie: ties.includes(RESULT_TIE) ? RESULT_TIE : ties.find(Boolean) };
 }
 

@@ -9,6 +9,7 @@ import type { Task } from '../../model/task.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
 import { offlineStep, portionsOf } from '../../run/prepare/steps/offline-layout.ts';
+import { hasReadActiveHosts } from '../../run/prepare/steps/run-vars.ts';
 import { joined, type Stage, stagesOf } from '../../run/prepare/steps/stage.ts';
 import { TagBook } from '../../run/prepare/steps/tag-book.ts';
 import { undoPlay } from '../../run/schedule/roll-work.ts';
@@ -28,6 +29,7 @@ export interface Ties {
   /** Whether it has a task with `withResult`. */
   hasResults?: boolean;
   needsFacts: boolean;
+  needsFailedHosts?: boolean;
   /** The hosts that its tasks name in `on`. */
   readonly others: Set<string>;
   readonly barriers: readonly number[];
@@ -95,7 +97,7 @@ export async function tiesOf(planned: PlannedPlay, { options }: PreparedRun): Pr
       for await (const some of portionsOf(stage, hosts))
         for (const host of some) inspect(ties, stage, host, () => stage.layOut(host, layout, host.name));
   }
-  return ties;
+  return { ...ties, needsFailedHosts: hasReadActiveHosts(planned) };
 }
 
 function inspect(

@@ -51,7 +51,11 @@ async function spanOf(
   if (!play.needsFacts) return undefined;
   const { outline, failed } = waves;
   const hosts = all.filter(({ name }) => play.play.always || !failed.has(name));
-  const jobs = slices(waves, hosts, { kind: 'survey', play: index });
+  const jobs = slices(waves, hosts, {
+    kind: 'survey',
+    play: index,
+    ...(play.needsFailedHosts && { removed: [] }),
+  });
   const { tie } = await waves.run(`facts for ${play.name}`, jobs);
   if (tie === undefined) return undefined;
   // Later plays need what check mode predicts for this one.
@@ -109,10 +113,15 @@ function rollWork(waves: Waves, index: number, play: PlayOutline): RollWork<Host
         hosts.flatMap(({ name }) => (names.has(name) ? name : []));
       const left = () => hosts.filter(({ name }) => !failed.has(name));
       const isOne = slices(waves, hosts, { kind: 'steps', play: index }).length === 1;
-      const ranges = isOne ? [undefined] : stepRanges(play, mayFail !== undefined);
+      const ranges = isOne
+        ? [undefined]
+        : stepRanges(play, mayFail !== undefined || play.needsFailedHosts === true);
       hasReached = false;
       for (const [at, steps] of ranges.entries()) {
-        const jobs = slices(waves, left(), { kind: 'steps', play: index, steps, isRest: later });
+        const known = play.needsFailedHosts && {
+          removed: [...(play.play.always ? [] : waves.failed), ...failed],
+        };
+        const jobs = slices(waves, left(), { kind: 'steps', play: index, steps, isRest: later, ...known });
         // As in a local run, all hosts are connected, however many are unreachable.
         const isLimited = mayFail !== undefined && steps?.[1] !== 0;
         const result = await waves.run(play.name, jobs, isLimited ? mayFail - counted() : undefined);

@@ -16,7 +16,7 @@ export const INVENTORY = `all:
 
 /** Each task that runs appends a line to `log`. */
 export const PLAYBOOK = `import { readFileSync } from 'node:fs';
-import { action, block, defineConnection, defineHandoff, defineParametricPlaybook, defineRole, directory, file, flushHandlers, line, parallel, PlayError, sh, withResult, type Play, type Task } from 'ts-play';
+import { action, block, defineConnection, defineHandoff, defineParametricPlaybook, defineRole, directory, file, flushHandlers, line, parallel, PlayError, sh, template, withResult, type Play, type Task } from 'ts-play';
 
 interface Item { kind: string; on: string[] }
 const count = defineHandoff<number>({ name: 'count', from: 'the role', scope: 'run' });
@@ -43,6 +43,7 @@ export default defineParametricPlaybook({
           case 'folder': return [directory({ path: home })];
           case 'line': return [line({ path: home + '/lines', line: 'of ' + on[0], create: true })];
           case 'notify': return [file({ path: home + '-' + step + at, content: title }, { notify: { name: 'handler of ' + home + title, script: log } }), flushHandlers()];
+          case 'hosts': return [template({ source: 'hosts.j2', path: home + '-hosts' })];
           case 'tagged': return [action({ title, run: log }, { tags: ['some'] })];
           case 'once': return [action({ title, run: log }, { once: true })];
           case 'on': return [action({ title, run: log }, { on: 'h2' })];

@@ -7,6 +7,7 @@ import { originOf } from '../../../model/slips/unknown-keys.ts';
 import { asPlayError } from '../../../util/errors.ts';
 import { isMap } from '../../../util/kinds.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
+import { withAbsoluteVarsFiles } from '../vars/play-files.ts';
 
 // The additional keys belong to WorkPlay, InProcessPlay, ForeignPlaybook and PlaybookMade.
 const PLAY: ObjectShape = {
@@ -25,7 +26,11 @@ const PLAYBOOK: ObjectShape = { fields: { ...OPTION_SHAPES.Playbook.fields, inve
  * @param warn receives unknown keys
  * @throws PlayError `input` for wrong values and misspelt keys
  */
-export function checkPlaybookOptions(given: Playbook, warn: (text: string) => void): Playbook {
+export function checkPlaybookOptions(
+  given: Playbook,
+  warn: (text: string) => void,
+  playbookFolder?: string,
+): Playbook {
   const mistakes = new Mistakes();
   const check = <T extends object>(part: T, shape: ObjectShape, subject: string): T => {
     try {
@@ -47,7 +52,12 @@ export function checkPlaybookOptions(given: Playbook, warn: (text: string) => vo
     return isMap(play) ? withBooleanBecome(check(play, PLAY, subject)) : play;
   });
   mistakes.refuse();
-  return plays.every((play, index) => play === written[index]) ? playbook : { ...playbook, plays };
+  const located = plays.map(
+    (play, index) =>
+      play &&
+      withAbsoluteVarsFiles(play, originOf(written[index] ?? play) ?? originOf(given), playbookFolder),
+  );
+  return located.every((play, index) => play === written[index]) ? playbook : { ...playbook, plays: located };
 }
 
 /** `become` also takes a user name, so its shape can't tell that `'yes'` is a boolean. A single letter stays a name. */

@@ -1,4 +1,5 @@
 // Applies `env` and `become` of plays and blocks to their tasks.
+import { containsPlainSecrets } from '../../../model/arguments/plain-secrets.ts';
 import {
   type Environment,
   exportsOf,
@@ -35,14 +36,14 @@ export function probeWithEnvironment<P extends Probe>(probe: P, env: Environment
 
 /** The task that runs a handler, with the secret variables. The handler's own script already has the other variables. */
 export function withSecretEnvironment(task: Task, env: Environment): Task {
-  const secrets = Object.entries(env).filter(([, value]) => value instanceof Secret);
+  const secrets = Object.entries(env).filter(([, value]) => isSecret(value));
   return secrets.length === 0 ? task : taskWith(task, Object.fromEntries(secrets));
 }
 
 /** The host stores the script of a handler for rollbacks, so the script gets no secrets. */
 function handlerWith(handler: Handler, env: Environment): Handler {
   const setup = setupOf(
-    Object.fromEntries(Object.entries(env).filter(([, value]) => !(value instanceof Secret))),
+    Object.fromEntries(Object.entries(env).filter(([, value]) => !isSecret(value))),
   );
   const { script, afterUndo } = handler;
   return {
@@ -65,6 +66,7 @@ function taskWith(task: Task, env: Environment): Task {
       const apply = assessment.apply();
       return {
         ...apply,
+        ...(Object.values(env).some(isPlainSecret) && { hasPlainSecrets: true }),
         script: lines(setup, apply.script),
         ...(apply.staged && { staged: { ...apply.staged, script: lines(setup, apply.staged.script) } }),
         ...(apply.probe && { probe: lines(probeSetup, apply.probe) }),
@@ -106,6 +108,15 @@ function probeWith<P extends Probe>(probe: P, setup: Script): P {
 /** Scripts start with `LC_ALL=C`, which would override `LANG`. */
 function setupOf(env: Environment): Script {
   return lines(Object.keys(env).some((name) => LOCALE.test(name)) && sh`unset LC_ALL`, ...exportsOf(env));
+}
+
+function isSecret(value: unknown): boolean {
+  return value instanceof Secret || isPlainSecret(value);
+}
+
+/** Whether it is an ordinary string that contains a value from an encrypted file. */
+function isPlainSecret(value: unknown): boolean {
+  return containsPlainSecrets({ value, revealed: [], warnings: [] });
 }
 
 function withoutLocale(env: Environment): Environment {

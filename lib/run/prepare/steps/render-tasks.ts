@@ -13,12 +13,9 @@ import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask, type TemplatedTask } from '../../../model/vars/templated-task.ts';
 import { asPlayError, inputError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { findOrigin, hasPlainValues } from '../../../util/secrets/plain-values.ts';
 import { secretsIn } from '../../../util/secrets/secret.ts';
-import type { RunOptions } from '../../options.ts';
-import type { PlannedPlay } from '../plan.ts';
 
 /** What the templates of a step see on one host. */
 export interface Rendering extends HostScope {
@@ -134,25 +131,4 @@ export function originalVar(host: InventoryHost, { schema }: RoleUse, name: stri
   } catch {
     return undefined;
   }
-}
-
-/** The variables by which Ansible describes a play and its run. */
-export function runVars(planned: PlannedPlay, host: InventoryHost, { check = false }: RunOptions): Vars {
-  const { all, batches } = getOrInsert(playVars, planned, () => varsOfPlay(planned));
-  return { ...(batches.get(host) ?? all), ansible_check_mode: check };
-}
-
-/** Once for a play: for each host, the time would grow with the square of the hosts. */
-const playVars = new WeakMap<PlannedPlay, ReturnType<typeof varsOfPlay>>();
-
-function varsOfPlay(planned: PlannedPlay): { all: Vars; batches: ReadonlyMap<InventoryHost, Vars> } {
-  const names = planned.hosts.map(({ name }) => name);
-  const play = { ansible_play_name: planned.name, ansible_play_hosts_all: names, ansible_play_hosts: names };
-  const withBatch = (batch: readonly string[]) => ({ ...play, ansible_play_batch: batch, play_hosts: batch });
-  const batches = new Map<InventoryHost, Vars>();
-  for (const batch of planned.batches) {
-    const vars = withBatch(batch.map(({ name }) => name));
-    for (const host of batch) batches.set(host, vars);
-  }
-  return { all: withBatch(names), batches };
 }

@@ -23,7 +23,8 @@ import { playEnvironment } from '../vars/play-environment.ts';
 import { taskHost, taskVars, withHostFacts, withTaskHosts } from '../vars/play-vars.ts';
 import { asLayout, asTasks } from '../well-formed.ts';
 import { probeWithEnvironment, withInheritedOptions, withSecretEnvironment } from './inherited-options.ts';
-import { originalVar, renderTasks, runVars, withRestoredSecrets } from './render-tasks.ts';
+import { originalVar, renderTasks, withRestoredSecrets } from './render-tasks.ts';
+import { hasReadActiveHosts, runVars } from './run-vars.ts';
 import { recording } from './step-context.ts';
 import { TagBook } from './tag-book.ts';
 import { type CachedStep, type StepTraits, taskCache } from './task-cache.ts';
@@ -73,14 +74,16 @@ export interface Stage extends StepTraits {
 export interface Staging {
   readonly options: RunOptions;
   readonly tags?: TagBook;
+  /** Returns the hosts that have failed or are unreachable. */
+  readonly failedHosts?: (() => readonly string[]) | undefined;
   readonly secretFiles?: SecretFiles | undefined;
 }
 
 /** The play's `preTasks`, all steps of its roles, and then its `tasks`. */
 export function stagesOf(planned: PlannedPlay, staging: Staging): readonly Stage[] {
-  const { options, tags = new TagBook(options), secretFiles } = staging;
+  const { options, tags = new TagBook(options), secretFiles, failedHosts } = staging;
   const { name: playName, play, roles } = planned;
-  const common = { planned, options, secretFiles };
+  const common = { planned, options, secretFiles, failedHosts };
   const stages = roles.flatMap(({ use, vars, usesFacts }) =>
     use.steps.map((step, index) =>
       stageOf({
@@ -94,7 +97,11 @@ export function stagesOf(planned: PlannedPlay, staging: Staging): readonly Stage
         includes: (host) => vars.has(host.name),
         vars: (host) =>
           use.foreign
-            ? taskVars({ name: playName, roles: play.roles ?? [] }, host, planned.views)
+            ? taskVars(
+                { name: playName, roles: play.roles ?? [], varsFiles: play.varsFiles },
+                host,
+                planned.views,
+              )
             : (vars.get(host.name) ?? {}),
         step: use.foreign ? withTaskHosts(step) : withHostFacts(step),
         use,
@@ -155,7 +162,7 @@ interface Source extends Omit<Stage, 'step' | 'layOut' | 'layOutReading'>, Omit<
   step(context: StepContext<CheckedVars>): unknown;
 }
 
-function stageOf({ title, step, secretFiles, ...rest }: Source): Stage {
+function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): Stage {
   const { planned, options, use } = rest;
   const entries = new WeakMap<Layout<CheckedVars>, CachedStep | undefined>();
   const finish = (host: InventoryHost, given: unknown, isFirst: boolean, after?: Reading['after']) => {
@@ -182,11 +189,11 @@ function stageOf({ title, step, secretFiles, ...rest }: Source): Stage {
       inventory: options.inventory,
       extra: planned.views.extra.vars,
       layers: () => [
-        planned.views.scope(host, planned.play.roles, use).vars,
+        planned.views.scope(host, planned.play, use).vars,
         use
           ? withRestoredSecrets(declaredVars(rest.vars(host)), (name) => originalVar(host, use, name))
           : declaredVars(rest.vars(host)),
-        runVars(planned, host, options),
+        runVars(planned, host, options, failedHosts),
       ],
       selected: rest.selected,
     });
@@ -215,7 +222,7 @@ function stageOf({ title, step, secretFiles, ...rest }: Source): Stage {
     if (isPromise(given)) return given.then((list) => () => finish(host, list, isFirst, after));
     const tasks = finish(host, given, isFirst, after);
     const built = { isFirst, given: given as readonly Task[], list: tasks };
-    if (entry) taskCache().store(rest, entry, host.name, built);
+    if (entry && !hasReadActiveHosts(planned)) taskCache().store(rest, entry, host.name, built);
     return tasks;
   };
   return {

@@ -1,6 +1,7 @@
 import type { Inventory, InventoryHost } from '../../../inventory/inventory.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from '../../../model/host-view.ts';
+import type { Play } from '../../../model/play.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import { valueForCode, varsForCode } from '../../../model/vars/decrypted-vars.ts';
 import type { SettingOf, VarsSchema } from '../../../model/vars/schema.ts';
@@ -8,6 +9,7 @@ import type { Place } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { RunSelection } from '../selection.ts';
+import { playFiles } from './play-files.ts';
 import { RoleScope } from './role-scope.ts';
 import { roleVar } from './vars.ts';
 
@@ -18,6 +20,8 @@ export class HostViews {
   readonly extra: ExtraVars;
   /** All roles that the playbook has for a host, in order. */
   readonly #uses = new Map<string, RoleUse[]>();
+  /** By role and host: the `varsFiles` of the role's play. */
+  readonly #varsFiles = new Map<RoleUse, Map<string, Play['varsFiles']>>();
   readonly #known = new Map<InventoryHost, HostView>();
   /** By schema, then by variable and host. Roles read the same settings of all hosts in many steps. */
   readonly #settings = new Map<VarsSchema, Map<string, unknown>>();
@@ -29,7 +33,13 @@ export class HostViews {
   }
 
   /** Adds the roles that a play has for these hosts, also those that `--role` or `--limit` exclude. */
-  add(roles: readonly RoleUse[], hosts: readonly { readonly name: string }[]): void {
+  add(
+    roles: readonly RoleUse[],
+    hosts: readonly { readonly name: string }[],
+    { varsFiles }: Pick<Play, 'varsFiles'> = {},
+  ): void {
+    for (const { name } of varsFiles ? hosts : [])
+      for (const use of roles) getOrInsert(this.#varsFiles, use, () => new Map()).set(name, varsFiles);
     for (const { name } of hosts) this.#uses.set(name, [...(this.#uses.get(name) ?? []), ...roles]);
     this.#settings.clear();
   }
@@ -62,9 +72,16 @@ export class HostViews {
   }
 
   /** What templates see on a host. @param role one of the play's roles; none for the play's own tasks */
-  scope(host: InventoryHost, roles: readonly RoleUse[] = [], role?: RoleUse): RoleScope {
+  scope(host: InventoryHost, play: Pick<Play, 'roles' | 'varsFiles'> = {}, role?: RoleUse): RoleScope {
     return new RoleScope(
-      { host, view: this.of(host), inventory: this.#inventory, extra: this.extra, roles },
+      {
+        host,
+        view: this.of(host),
+        inventory: this.#inventory,
+        extra: this.extra,
+        roles: play.roles ?? [],
+        playFiles: playFiles(play),
+      },
       role,
     );
   }
@@ -100,8 +117,21 @@ export class HostViews {
     const uses = this.#uses.get(host.name) ?? [];
     const own = uses.filter(({ schema }) => schema === of.vars);
     const use = own.findLast(({ given }) => given[name] !== undefined);
-    const role = use ?? { ...of, schema: of.vars, given: {}, tags: [], steps: [], validate: () => {} };
-    const scope = this.scope(host, uses, use ?? own.at(-1) ?? role);
+    const role = use ?? {
+      ...of,
+      schema: of.vars,
+      given: {},
+      tags: [],
+      steps: [],
+      validate: () => {},
+      selfContained: own.every(({ selfContained }) => selfContained),
+    };
+    const reader = use ?? own.at(-1) ?? role;
+    const scope = this.scope(
+      host,
+      { roles: uses, varsFiles: this.#varsFiles.get(reader)?.get(host.name) },
+      reader,
+    );
     return roleVar({ role, host, extra: this.extra, scope }, name, of.defaults?.(this.of(host)));
   }
 }

@@ -12,6 +12,7 @@ import { inputError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import type { HostViews } from './host-views.ts';
+import { playFiles } from './play-files.ts';
 import { namesInFiles } from './role-files.ts';
 import { acceptedNames, roleVars } from './vars.ts';
 
@@ -20,15 +21,15 @@ import { acceptedNames, roleVars } from './vars.ts';
  * @throws PlayError `input` with the place of a value that doesn't match the schema
  */
 export function taskVars(
-  { name, vars: schema, roles = [] }: Pick<Play, 'name' | 'vars' | 'roles'>,
+  { name, vars: schema, roles = [], varsFiles }: Pick<Play, 'name' | 'vars' | 'roles' | 'varsFiles'>,
   host: InventoryHost,
   views: HostViews,
 ): Vars | CheckedVars {
-  const scope = views.scope(host, roles);
+  const scope = views.scope(host, { roles, varsFiles });
   if (schema === undefined)
     return addFacts(
       host.name,
-      roles.length > 0 ? scope.vars : overlay(overridden(host, views.extra.vars), {}),
+      roles.length > 0 || varsFiles ? scope.vars : overlay(overridden(host, views.extra.vars), {}),
     );
   const use = { kind: 'play', name, prefix: '', schema, given: {}, tags: [], steps: [] } as const;
   return roleVars({ role: { ...use, validate: () => {} }, host, extra: views.extra, scope });
@@ -77,6 +78,7 @@ export function refuseUnknownExtraVars(
   const schemas = [...own, ...ofRoles, ...('params' in requested ? [requested.params] : [])];
   const declared = new Set(schemas.flatMap(acceptedNames));
   for (const { source } of uses) for (const name of namesInFiles(source)) declared.add(name);
+  for (const name of plays.map(playFiles).flatMap(namesInFiles)) declared.add(name);
   const hosts = [...inventory.hosts.values()];
   const mistakes = new Mistakes();
   for (const name of Object.keys(extra.vars)) {

@@ -16,6 +16,7 @@ import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
+import { plainTextNow } from '../../../vault/current.ts';
 import { isVaultText } from '../../../vault/envelope.ts';
 
 /** A file of variables, or a folder of such files. */
@@ -62,11 +63,11 @@ export function namesInFiles(source: RoleSource | undefined): readonly string[] 
 }
 
 /** The first of the files that exists. @throws PlayError `input` if there is none, and the choice does not allow that */
-export function firstFile(choice: FileChoice, { name, place }: RoleSource): VarsFile | undefined {
+export function firstFile(choice: FileChoice, { kind, name, place }: RoleSource): VarsFile | undefined {
   const found = choice.find((path) => path === false || existsSync(path));
-  if (found !== undefined) return found === false ? undefined : readFile(found);
+  if (found !== undefined) return found === false ? undefined : readFile(found, kind);
   const last = String(choice.at(-1));
-  throw inputError(`role ${name} has no variables file ${choice.join(' or ')}`, {
+  throw inputError(`${kind ?? 'role'} ${name} has no variables file ${choice.join(' or ')}`, {
     where: place,
     next: didYouMean(basename(last), entriesOf(dirname(last))) ?? 'create the file, or correct the path',
   });
@@ -80,7 +81,7 @@ function layerOf(choice: FileChoice, source: RoleSource): FileLayer {
   if (possible.length === 0) firstFile(choice, source);
   const candidates = possible.flatMap((path) => {
     try {
-      return [readFile(path)];
+      return [readFile(path, source.kind)];
     } catch (thrown) {
       if (thrown instanceof PlayError) return [];
       throw thrown;
@@ -107,23 +108,25 @@ function matching(path: string): readonly string[] {
   );
 }
 
-function readFile(path: string): VarsFile {
-  return getOrInsert(files(), path, () => (statSync(path).isDirectory() ? readFolder(path) : parse(path)));
+function readFile(path: string, kind: RoleSource['kind']): VarsFile {
+  return getOrInsert(files(), path, () =>
+    statSync(path).isDirectory() ? readFolder(path, kind) : parse(path, kind),
+  );
 }
 
-function readFolder(folder: string): VarsFile {
+function readFolder(folder: string, kind: RoleSource['kind']): VarsFile {
   const all = entriesOf(folder)
     .toSorted()
     .filter((name) => YAML.test(name) || !name.includes('.'))
-    .map((name) => readFile(join(folder, name)));
+    .map((name) => readFile(join(folder, name), kind));
   return {
     entries: new Map(all.flatMap(({ entries }) => [...entries])),
     mentioned: all.flatMap(({ mentioned }) => mentioned),
   };
 }
 
-function parse(file: string): VarsFile {
-  const text = textOf(file);
+function parse(file: string, kind: RoleSource['kind']): VarsFile {
+  const text = textOf(file, kind);
   for (const sources of [localSources, runSources]) sources().add(file);
   const entries = isEmpty(text) ? [] : readVars(text, file).map(withModesAsText);
   return {
@@ -132,7 +135,7 @@ function parse(file: string): VarsFile {
   };
 }
 
-function textOf(file: string): string {
+function textOf(file: string, kind: RoleSource['kind']): string {
   const refusal = (what: string, next: string, why?: string) =>
     inputError(`the variables file ${what}`, { where: { file }, why, next });
   let bytes: Buffer;
@@ -144,5 +147,6 @@ function textOf(file: string): string {
   if (!isUtf8(bytes)) throw refusal('is not valid UTF-8', 'convert it with iconv');
   const text = bytes.toString();
   if (!isVaultText(text)) return text;
+  if (kind === 'play') return plainTextNow(text, file);
   throw refusal('of a role is encrypted', 'encrypt single values, or move the file to group_vars');
 }

@@ -5,15 +5,16 @@ import type { Inventory, InventoryHost, Vars } from '../../../inventory/inventor
 import { varsOf } from '../../../inventory/vars/boolean-words.ts';
 import { asRefusal, type Slot, settled, switching } from '../../../inventory/vars/evaluation.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
-import { overridden } from '../../../inventory/vars/merge.ts';
-import { boundVars, isTemplate } from '../../../inventory/vars/templates.ts';
+import { mergeMaps, overridden } from '../../../inventory/vars/merge.ts';
+import { boundVars, isTemplate, writtenVar } from '../../../inventory/vars/templates.ts';
 import type { HostView } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { RoleSource } from '../../../model/vars/role-source.ts';
 import { withSecrets } from '../../../model/vars/values.ts';
 import { PlayError } from '../../../util/errors.ts';
+import { isMap } from '../../../util/kinds.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
-import { type FileLayer, firstFile, roleFiles, type VarsFile } from './role-files.ts';
+import { allFiles, type FileLayer, firstFile, roleFiles, type VarsFile } from './role-files.ts';
 
 type Slots = ReadonlyMap<string, Slot>;
 
@@ -28,13 +29,15 @@ export interface Surroundings {
   readonly extra: ExtraVars;
   /** All roles of the play. */
   readonly roles: readonly RoleUse[];
+  readonly playFiles?: RoleSource | undefined;
 }
 
 const ofFiles = new WeakMap<VarsFile, Slots>();
 const entries = new WeakMap<Slot, Entry>();
+const mergedSlots = new WeakSet<Slot>();
 
 /**
- * Lowest first: the defaults of the play's roles, the inventory, the roles' files of variables, what the playbook gives to this
+ * Lowest first: the defaults of the play's roles, the inventory, the play's and the roles' files of variables, what the playbook gives to this
  * role, and `-e`. Nothing is computed until it is used.
  */
 export class RoleScope {
@@ -58,6 +61,31 @@ export class RoleScope {
     return slot && entries.get(slot);
   }
 
+  /** Whether the value that counts comes from the play's `varsFiles`. */
+  isFromPlayFiles(name: string): boolean {
+    return allFiles(this.#around.playFiles).some(
+      (file) => file.entries.has(name) && file.entries.get(name)?.place === this.entryOf(name)?.place,
+    );
+  }
+
+  /** Whether `hash_behaviour = merge` has combined the maps of several layers. */
+  isMerged(name: string): boolean {
+    return (
+      this.#around.host.hashBehaviour === 'merge' &&
+      mergedSlots.has(settled(this.#all().slots.get(name)) ?? {})
+    );
+  }
+
+  /** @throws PlayError `input` if one of the play's files for this host is missing or invalid, unless its path needs facts */
+  requirePlayFiles(): void {
+    const layers = this.#layers();
+    for (const [index, layer] of layers.entries())
+      if ('file' in layer && layer.source.kind === 'play')
+        factBook().attempt(() =>
+          this.#choose(layer.file, layer.source, visibleToPath(layers, index), 'varsFiles'),
+        );
+  }
+
   #all(): { readonly slots: Slots; readonly vars: Vars } {
     if (this.#made === undefined) {
       const slots = this.#merged(this.#layers());
@@ -67,7 +95,7 @@ export class RoleScope {
   }
 
   #layers(): readonly Layer[] {
-    const { host, extra, roles } = this.#around;
+    const { host, extra, roles, playFiles } = this.#around;
     const role = this.#role;
     const own = role === undefined ? [] : [role];
     const all = [...roles.filter((each) => each !== role), ...own];
@@ -77,10 +105,13 @@ export class RoleScope {
     return [
       ...all.flatMap((each) => [this.#defaultsOf(each), ...fileLayers(each, 'defaults')]),
       inventory,
+      ...fileLayers({ source: playFiles }, 'vars'),
       ...all.flatMap((each) => fileLayers(each, 'vars').slice(0, 1)),
       ...begun.flatMap((each) => fileLayers(each, 'vars').slice(1)),
       ...own.map(givenTo),
-      new Map([...inventory].filter(([name]) => Object.hasOwn(extra.vars, name))),
+      host.hashBehaviour === 'merge'
+        ? slotsOf(extra.vars)
+        : new Map([...inventory].filter(([name]) => Object.hasOwn(extra.vars, name))),
     ];
   }
 
@@ -103,19 +134,22 @@ export class RoleScope {
 
   #merged(layers: readonly Layer[]): Slots {
     const all = new Map<string, Slot>();
+    const isMerging = this.#around.host.hashBehaviour === 'merge';
+    const over = (name: string, below: Slot | undefined, slot: Slot) =>
+      isMerging && below ? merging(name, below, slot) : slot;
     for (const [index, layer] of layers.entries()) {
       if (!('file' in layer)) {
-        for (const [name, slot] of layer) all.set(name, slot);
+        for (const [name, slot] of layer) all.set(name, over(name, all.get(name), slot));
         continue;
       }
-      // Its path can't use its own variables, or those of later files.
-      const others = layers.filter((each, at) => at < index || !('file' in each));
+      const others = visibleToPath(layers, index);
       let chosen: Slots | undefined;
       for (const name of new Set(layer.file.candidates.flatMap((file) => [...file.entries.keys()]))) {
         const below = all.get(name);
         const slot = () => {
           chosen ??= this.#choose(layer.file, layer.source, others, name);
-          return chosen.get(name) ?? below;
+          const own = chosen.get(name);
+          return own ? over(name, below, own) : below;
         };
         all.set(name, switching(slot));
       }
@@ -125,7 +159,7 @@ export class RoleScope {
 
   /** The variables of the file that this host gets. @param name the variable that needs them */
   #choose({ choice }: FileLayer, source: RoleSource, layers: readonly Layer[], name: string): Slots {
-    const label = `path of a file of role ${source.name}`;
+    const label = `path of a file of ${source.kind ?? 'role'} ${source.name}`;
     const slots = this.#merged(layers);
     const evaluated = (path: string | false) => {
       if (path === false || !isTemplate(path)) return path;
@@ -148,7 +182,32 @@ export class RoleScope {
   }
 }
 
-function fileLayers({ source }: RoleUse, kind: 'defaults' | 'vars'): readonly Layer[] {
+/** The path of a file can't use the variables of that file or of later files. */
+function visibleToPath(layers: readonly Layer[], index: number): readonly Layer[] {
+  return layers.filter((each, at) => at < index || !('file' in each));
+}
+
+/** For `hash_behaviour = merge`: the upper definition, merged into the lower definition if both are maps. */
+function merging(name: string, lower: Slot, upper: Slot): Slot {
+  const written = (slot: Slot = {}) => writtenVar(Object.defineProperty({}, name, slot), name);
+  return switching(() => {
+    const top = settled(upper);
+    if (top === undefined) return lower;
+    const later = written(top);
+    const both = isMap(later.value) ? mergeMaps(written(settled(lower)), later) : later;
+    if (both === later) return top;
+    const slot = Object.getOwnPropertyDescriptor(varsOf(new Map([[name, both]])), name) ?? {};
+    const entry = entries.get(top);
+    if (entry) entries.set(slot, Object.assign({}, entry, both));
+    mergedSlots.add(slot);
+    return slot;
+  });
+}
+
+function fileLayers(
+  { source }: { readonly source?: RoleSource | undefined },
+  kind: 'defaults' | 'vars',
+): readonly Layer[] {
   if (source === undefined) return [];
   return roleFiles(source)[kind].map((file) =>
     file.isByHost ? { file, source } : slotsOfFile(file.candidates[0]),

@@ -230,10 +230,12 @@ function firstValue(name: string, schema: Property, { role, host, extra, scope }
   // Only a template needs the variables of the roles.
   const seen = (vars: Vars, written: string) =>
     writtenVar(vars, written).template === undefined ? host : { ...host, vars: scope.vars };
+  // The maps of a self-contained role are complete settings, which replace their defaults.
+  if (!role.selfContained && scope.isMerged(name)) return scope.vars[name];
   const inExtra = writtenName(extra.vars, name, schema);
   if (inExtra !== undefined) return extraVar(extra, name, schema, seen(extra.vars, inExtra));
   if (role.given[name] !== undefined) return role.given[name];
-  if (role.source?.files && scope.entryOf(name)) return scope.vars[name];
+  if (role.source?.files ? scope.entryOf(name) : scope.isFromPlayFiles(name)) return scope.vars[name];
   const own = writtenName(host.vars, name, schema);
   return own === undefined ? undefined : hostVar(seen(host.vars, own), extra, own, schema);
 }
@@ -299,7 +301,7 @@ function placeOf({ name, keys = [] }: ValueProblem, { role, host, extra, scope }
     return (place.line && placeOfPart(writtenVar(extra.vars, written).value, keys)) || place;
   }
   if (role.given[name] !== undefined) return { file: 'the playbook' };
-  const entry = role.source?.files && scope.entryOf(name);
+  const entry = (role.source?.files || scope.isFromPlayFiles(name)) && scope.entryOf(name);
   if (entry) return placeOfPart(entry.value, keys) ?? entry.place;
   const own = writtenName(host.vars, name, schema) ?? name;
   return placeOfPart(writtenVar(host.vars, own).value, keys) ?? host.place(own);

@@ -9,6 +9,7 @@ import { foreignHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
 import { FINISHED } from '../../prepare/steps/omissions.ts';
 import { playEnvironment } from '../../prepare/vars/play-environment.ts';
+import { playFiles } from '../../prepare/vars/play-files.ts';
 import type { Shells } from '../hosts/shells.ts';
 import type { LaidOutStage, PlayBatch } from '../play-batch.ts';
 import { ForeignTasks } from './foreign-tasks.ts';
@@ -69,6 +70,7 @@ function withRoles(
     selected: laidOut.map(({ stage }) => roles.findIndex(({ foreign }) => foreign === stage.use?.foreign)),
     playHosts: planned.hosts.map(({ name }) => name),
     keywords: play,
+    varsFiles: playFiles(play)?.files?.vars,
     environments:
       play.env &&
       new Map(
@@ -88,10 +90,9 @@ function roleDefaults(
   { play, views }: PlannedPlay,
   warn: ForeignJob['warn'],
 ): WrittenVars {
-  const scope = views.scope(
-    host,
-    play.roles?.filter(({ foreign, selfContained }) => !foreign && !selfContained),
-  );
+  const scope = views.scope(host, {
+    roles: play.roles?.filter(({ foreign, selfContained }) => !foreign && !selfContained) ?? [],
+  });
   const defaults = new Map<string, Written>();
   for (const name of Object.keys(scope.vars).filter((each) => !Object.hasOwn(host.vars, each))) {
     const { missing } = factBook().attempt(() => {
