@@ -35,7 +35,10 @@ export function checkTaskOptions(given: WrittenTaskOptions, type: string): Check
     become === false && as !== undefined
       ? [`become: false in ${context.subject} has no effect, because as is set: remove one of them`]
       : [];
-  const value = env === undefined ? checked.value : { ...checked.value, env: checkEnvironment(env, context) };
+  const value =
+    env === undefined
+      ? checked.value
+      : { ...checked.value, env: env ? checkEnvironment(env, context) : undefined };
   return { ...checked, value, warnings: [...checked.warnings, ...ignored] };
 }
 

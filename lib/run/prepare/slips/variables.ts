@@ -2,6 +2,7 @@ import { foreignPlayOf } from '../../../model/foreign.ts';
 import type { ParametricPlaybook, Playbook } from '../../../model/play.ts';
 import { playbookFiles } from '../../../model/slips/odd-texts.ts';
 import type { PlannedRun } from '../plan.ts';
+import { playFiles } from '../vars/play-files.ts';
 import { namesInFiles } from '../vars/role-files.ts';
 import { acceptedNames } from '../vars/vars.ts';
 import { sourceOf } from './odd-texts.ts';
@@ -28,13 +29,13 @@ export function variableWarnings(
     .flatMap(({ hosts, play, views }) => [
       ...hosts.map(({ vars }) => vars),
       // The files of roles are the same for most hosts.
-      ...hosts.slice(0, 1).map(
-        (host) =>
-          views.scope(
-            host,
-            play.roles?.filter(({ source }) => source?.files),
-          ).vars,
-      ),
+      ...hosts
+        .slice(0, 1)
+        .map(
+          (host) =>
+            views.scope(host, { ...play, roles: play.roles?.filter(({ source }) => source?.files) ?? [] })
+              .vars,
+        ),
     ]);
   const values = valueWarnings([...new Set(scopes)], {
     isReadByCode: (name) => files?.some((file) => isNamedIn(sourceOf(file), name)) ?? true,
@@ -46,5 +47,6 @@ export function variableWarnings(
     uses.some(({ foreign }) => foreign) ||
     run.playbook.connections ||
     run.options.connections;
-  return files === undefined || isOpen ? values : [...values, ...nameWarnings(run, files, declared)];
+  const known = new Set([...declared, ...plays.map(playFiles).flatMap(namesInFiles)]);
+  return files === undefined || isOpen ? values : [...values, ...nameWarnings(run, files, known)];
 }

@@ -42,9 +42,7 @@ export function withSecretEnvironment(task: Task, env: Environment): Task {
 
 /** The host stores the script of a handler for rollbacks, so the script gets no secrets. */
 function handlerWith(handler: Handler, env: Environment): Handler {
-  const setup = setupOf(
-    Object.fromEntries(Object.entries(env).filter(([, value]) => !isSecret(value))),
-  );
+  const setup = setupOf(Object.fromEntries(Object.entries(env).filter(([, value]) => !isSecret(value))));
   const { script, afterUndo } = handler;
   return {
     ...handler,

@@ -11,6 +11,7 @@ import type { Target } from '../../predict/basis.ts';
 import { becomeUser, canBecome } from '../../prepare/become.ts';
 import { namedHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
+import { hostCopy } from '../../sources/host-copies.ts';
 import type { Running } from '../running.ts';
 
 /** The shells of the hosts, as one play uses them. */
@@ -58,7 +59,11 @@ export class Shells {
       throw inputError(`"${task.title}" has the option become, so confirmed can't revert it`, {
         next: 'move it outside confirmed()',
       });
-    return { ...task, options: { ...task.options, as: user }, probe: { ...task.probe, as: user } };
+    return hostCopy(task, task.onceTasksBefore ?? 0, (each) => ({
+      ...each,
+      options: { ...each.options, as: user },
+      probe: { ...each.probe, as: user },
+    }));
   }
 
   /** The shells of a host and of the hosts that its tasks name in `on`. */
