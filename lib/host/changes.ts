@@ -138,8 +138,8 @@ export class HostChanges {
     const { boot } = this.#batches;
     try {
       const result = await this.make(parts, seconds, { ...options, restartSeconds: seconds });
-      // A script that a signal has ended was stopped by the shutdown.
-      if (parts.some(({ id }) => isFailure(result.frames.reply(id)?.code))) return result;
+      // A script that a signal has ended was stopped by the shutdown. The probes of other tasks may have any exit code.
+      if (parts.some(({ id, apply }) => apply && isFailure(result.frames.reply(id)?.code))) return result;
     } catch (thrown) {
       if (!isLoss(thrown)) throw thrown;
     }
