@@ -20,7 +20,10 @@ export class ClaimBook {
 
   /** @param tasks those of one step @throws PlayError `failed` that names both tasks */
   add(tasks: readonly Task[]): void {
-    const all = tasks.flatMap((task) => wishesOf(task).map((wish) => ({ ...wish, task: task.title })));
+    const cleanups = tasks.filter(({ blocks }) => blocks?.some(({ part }) => part === 'always'));
+    const all = tasks.flatMap((task) =>
+      lastingWishes(task, cleanups).map((wish) => ({ ...wish, task: task.title })),
+    );
     for (const [at, wish] of all.entries()) {
       const later = wish.yieldsTo && all.slice(at + 1).find(({ name }) => name === wish.name);
       if (!(later && wish.yieldsTo?.(later.state))) this.#add(wish);
@@ -52,6 +55,17 @@ export class ClaimBook {
       if (folder && inside) throw conflict(folder, inside, ['absent', inside.name]);
     }
   }
+}
+
+/** Omits temporary states, such as a maintenance flag that the `always` tasks of the same block remove. */
+function lastingWishes(task: Task, cleanups: readonly Task[]): readonly Wish[] {
+  const enclosing = task.blocks?.filter(({ part }) => part === 'tasks').map(({ block }) => block);
+  const restored = cleanups
+    .filter(({ blocks }) =>
+      blocks?.some(({ block, part }) => part === 'always' && enclosing?.includes(block)),
+    )
+    .flatMap((cleanup) => wishesOf(cleanup));
+  return wishesOf(task).filter(({ name }) => !restored.some((wish) => wish.name === name));
 }
 
 /** The resources of the tasks that change the same host as this one. A rescue may undo what others want. */

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { block } from '../../../lib/model/flow/block.ts';
 import { ClaimBook } from '../../../lib/run/predict/claims.ts';
 import {
   directory,
@@ -32,6 +33,18 @@ describe('ClaimBook', () => {
     const book = new ClaimBook();
     book.add([thing({ name: 'x', value: 'on' })]);
     book.add([thing({ name: 'x', value: 'on' })]);
+  });
+
+  it('allows `always` to reverse a change of its own block only', () => {
+    const [on, off] = [thing({ name: 'x', value: 'on' }), thing({ name: 'x', value: 'off' })];
+    const temporary = block({ tasks: block({ tasks: [off] }), always: [on] });
+    new ClaimBook().add([on, ...temporary]);
+    for (const tasks of [
+      [...temporary, off],
+      [...block({ tasks: [off] }), ...block({ tasks: [], always: [on] })],
+      block({ tasks: [], always: [off, on] }),
+    ])
+      assert.throws(() => new ClaimBook().add(tasks), /different states of thing x/);
   });
 
   const path = '/etc/a';
