@@ -123,7 +123,7 @@ describe('the commands that messages advise, in a project from init', function (
     assert.deepEqual(await invalidIn(lines.join('\n')), []);
   });
 
-  for (const playbook of readdirSync(join(packageRoot, 'playbooks'))) {
+  for (const playbook of readdirSync(join(packageRoot, 'playbooks')).filter((name) => name.endsWith('.ts'))) {
     it(`are valid in the description and examples of ${playbook}`, async () => {
       const help = await helpOf(playbook);
       assert.match(help, /^Usage: .*\n\n(?!Runs the playbook)/, 'the playbook needs a description');

@@ -15,7 +15,8 @@ describe('help', () => {
   it('lists exactly the shipped playbooks', async () => {
     const { stdout } = await place.run('--help');
     const listed = stdout.match(/(?<=^ {2})[\w-]+\.ts(?= )/gm) ?? [];
-    assert.deepEqual([...listed].sort(), readdirSync(join(packageRoot, 'playbooks')).sort());
+    const shipped = readdirSync(join(packageRoot, 'playbooks')).filter((name) => name.endsWith('.ts'));
+    assert.deepEqual([...listed].sort(), shipped.sort());
   });
 
   it("begins with a playbook's description, example and parameters", async () => {

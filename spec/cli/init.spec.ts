@@ -70,7 +70,7 @@ describe('a project that ts-play init creates', function () {
 
   it('runs on this machine', async () => {
     const path = place.path('greeting.txt');
-    const { code, stdout, stderr } = await npm('run', 'play', '--', '-e', `greeting_path=${path}`);
+    const { code, stdout, stderr } = await run('npx', 'ts-play', 'site.ts', '-e', `greeting_path=${path}`);
     assert.equal(code, 0, stdout + stderr);
     assert.equal(readFileSync(path, 'utf8'), 'Welcome to localhost\n');
   });

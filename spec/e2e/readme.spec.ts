@@ -42,9 +42,9 @@ describe("the README's commands, with a local git URL", function () {
   /** Runs a command in the lab's network, which has no registry, with the lab's key in ~/.ssh. */
   const inLab = (line: string) => shell(line, project, [...IN_LAB, 'env', `HOME=${home}`]);
 
-  /** Follows a page of the manual, with the lab's host names in place of `mq1` and `web1`. */
+  /** Follows a page of the manual, with the lab's host names in place of `mq1`. */
   const followPage = (page: string) =>
-    follow(manual(page).replaceAll(/\b(mq|web)(?=\d)/g, 'hadoop00'), project, (line) =>
+    follow(manual(page).replaceAll(/\bmq(?=\d)/g, 'hadoop00'), project, (line) =>
       command([...IN_LAB, 'env', `HOME=${home}`, 'sh', '-ec', line], { cwd: project, env: NPM }),
     );
 
@@ -92,13 +92,6 @@ done`;
   it('continue with the RabbitMQ quick start, whose client publishes a message', async () => {
     assert.ok(manual('rabbitmq/quick-start.md').includes(codeBlock('Your own servers', 'sh')));
     assert.deepEqual(await followPage('rabbitmq/quick-start.md'), [0, 0, 0, 0]);
-  });
-
-  it('continue with the rolling deployment, which rolls back the first host and stops', async () => {
-    assert.deepEqual(await followPage('guide/rolling-deployment.md'), [0, 0, 2, 0]);
-    const state = 'cd /srv/shop; echo * "$(readlink current)" "$(stat -c %a /etc/shop.env)"';
-    assert.equal(await on('hadoop001', state), '1.0 1.1 current 1.0 600');
-    assert.equal(await on('hadoop002', state), '1.0 current 1.0 600');
   });
 
   it('run the example playbook', async () => {

@@ -14,7 +14,8 @@ describe('spec/host-specs.json', () => {
     const covered = Object.values(specs).flatMap(({ part, playbooks = [] }) =>
       part === 'ci' ? playbooks : [],
     );
-    assert.deepEqual([...new Set(covered)].sort(), filesIn('playbooks').sort());
+    const shipped = filesIn('playbooks').filter((file) => !file.startsWith('templates'));
+    assert.deepEqual([...new Set(covered)].sort(), shipped.sort());
   });
 
   it('assigns each spec on real hosts to a part that `ci` or `rest` runs', () => {

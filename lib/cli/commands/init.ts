@@ -5,6 +5,7 @@ import { inputError } from '../../util/errors.ts';
 import { quote } from '../../util/sh.ts';
 import type { CommandContext } from '../context.ts';
 import { answersTo, canAsk } from '../init/answers.ts';
+import { COPIED_TEMPLATES } from '../init/copied-templates.ts';
 import type { Project } from '../init/files.ts';
 import { templateProject } from '../init/from-template.ts';
 import { greetingProject } from '../init/greeting.ts';
@@ -27,9 +28,10 @@ export function initCommand({ shipped, exit }: CommandContext): Command {
   const command = new Command('init')
     .argument('[directory]', 'where to create it; existing files are never overwritten', '.')
     .addOption(
-      new Option('--template <name>', 'a project for shipped playbooks, instead of a small example').choices(
-        templates.map(({ name }) => name),
-      ),
+      new Option('--template <name>', 'a complete project, instead of a small example').choices([
+        ...Object.keys(COPIED_TEMPLATES),
+        ...templates.map(({ name }) => name),
+      ]),
     );
   for (const template of templates)
     for (const { name, value, description } of template.options)
@@ -41,9 +43,9 @@ export function initCommand({ shipped, exit }: CommandContext): Command {
     const { acceptNew, hostKeys, ...answers } = flags;
     if (acceptNew && !hostKeys)
       throw inputError('--accept-new and --no-host-keys contradict each other', { next: 'use one of them' });
-    if (acceptNew && answers['template'] === undefined)
+    if (acceptNew && !templates.some(({ name }) => name === answers['template']))
       throw inputError('--accept-new needs the hosts of a template', {
-        next: 'add --template, or leave it out',
+        next: 'omit it, write your hosts into inventory.yml, and run: ts-play ping all --accept-new',
       });
     const project = await projectFor(answers, templates);
     const files = await writeProject(folder, project, shipped);
@@ -80,6 +82,8 @@ async function projectFor(
         next: `add --template ${name}`,
       });
   }
+  const copy = COPIED_TEMPLATES[wanted ?? ''];
+  if (copy) return copy();
   const template = templates.find(({ name }) => name === wanted);
   if (template === undefined) return greetingProject(process.platform === 'linux');
   const maker = await template.load();

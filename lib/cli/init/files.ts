@@ -6,12 +6,35 @@ export interface Project {
   readonly files: Readonly<Record<string, string>>;
   /** Files that git ignores and only their owner can read. */
   readonly privateFiles?: Readonly<Record<string, string>>;
+  /** More patterns for .gitignore. */
+  readonly ignored?: readonly string[];
   /** The text of its inventory, if the user has named the hosts. */
   readonly inventory?: string;
   /** More scripts for package.json. */
   readonly scripts: Readonly<Record<string, string>>;
   /** What to do after `npm install`, in lines. */
   readonly next: readonly string[];
+}
+
+/** The first commands to run in a project with remote hosts. */
+export const FIRST_COMMANDS = [
+  '  npx ts-play ping all          # tests the logins; --accept-new accepts the keys of new hosts',
+  '  npx ts-play site.ts --check   # what a run would change; without --check it makes the changes',
+];
+
+/** The configuration file of a new project. @param vaultId the file with the vault password */
+export function configFile(vaultId?: string): Project['files'] {
+  const vault = vaultId === undefined ? '' : `  vaultId: '${vaultId}',\n`;
+  const text = `import { defineConfig } from 'ts-play';
+
+/** Defaults for the options of ts-play. */
+export default defineConfig({
+  inventory: 'inventory.yml',
+${vault}  // Turns off the deprecated additions to String.prototype, which only older playbooks need.
+  secretStringMethods: false,
+});
+`;
+  return { 'ts-play.config.ts': text };
 }
 
 /**
@@ -21,12 +44,12 @@ export interface Project {
 export function projectFiles(
   name: string,
   tsPlay: string,
-  { files, privateFiles = {}, scripts }: Project,
+  { files, privateFiles = {}, ignored = [], scripts }: Project,
 ): Readonly<Record<string, string>> {
   return {
     'package.json': `${JSON.stringify(manifest(name, tsPlay, scripts), undefined, 2)}\n`,
     'tsconfig.json': `${JSON.stringify(TSCONFIG, undefined, 2)}\n`,
-    '.gitignore': ['node_modules/', ...Object.keys(privateFiles), ''].join('\n'),
+    '.gitignore': ['node_modules/', ...ignored, ...Object.keys(privateFiles), ''].join('\n'),
     ...files,
     ...privateFiles,
   };
@@ -40,7 +63,6 @@ function manifest(name: string, tsPlay: string, scripts: Project['scripts']): ob
     private: true,
     type: 'module',
     scripts: {
-      play: 'ts-play site.ts',
       check: 'tsc && ts-play site.ts --syntax-check',
       ...scripts,
       types: 'ts-play types',

@@ -1,5 +1,5 @@
 import { modeline } from '../schema/modeline.ts';
-import type { Project } from './files.ts';
+import { configFile, type Project } from './files.ts';
 
 /**
  * A small example: a playbook, and a role with its spec.
@@ -8,7 +8,7 @@ import type { Project } from './files.ts';
 export function greetingProject(isHost: boolean): Project {
   return {
     files: {
-      'ts-play.config.ts': CONFIG,
+      ...configFile(),
       'inventory.yml': isHost ? INVENTORY : REMOTE_INVENTORY,
       'group_vars/web.yml': GROUP_VARS,
       'site.ts': PLAYBOOK,
@@ -19,21 +19,15 @@ export function greetingProject(isHost: boolean): Project {
     // Node.js 20 can't run TypeScript by itself.
     scripts: { test: 'node --import jiti/register --test roles/*/*.spec.ts' },
     next: [
-      '  npm run check            # types, inventory and variables; contacts no host',
-      '  npm test                 # the spec of the role, on this machine',
+      '  npm run check                # types, inventory and variables; contacts no host',
+      '  npm test                     # the spec of the role, on this machine',
       ...(isHost
         ? []
         : ['  # Tasks run only on Linux: write the address of a Linux host into inventory.yml.']),
-      '  npm run play -- --check  # what a run would change; without --check it makes the changes',
+      '  npx ts-play site.ts --check  # what a run would change; without --check it makes the changes',
     ],
   };
 }
-
-const CONFIG = `import { defineConfig } from 'ts-play';
-
-/** Defaults for the options of ts-play. */
-export default defineConfig({ inventory: 'inventory.yml' });
-`;
 
 const INVENTORY = `${modeline('inventory.schema.json')}
 # Hosts and variables, in Ansible's format.

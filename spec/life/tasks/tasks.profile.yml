@@ -22,3 +22,10 @@ offered:
   - policycoreutils-python-utils
   - selinux-policy-default
   - setools
+  # For the projects in playbooks/templates, and for their benchmark against Ansible.
+  - nodejs
+  - postgresql
+  - postgresql-client
+  - unattended-upgrades
+  - python3-psycopg2
+  - rsync

@@ -1,0 +1,2 @@
+CREATE TABLE products (name text NOT NULL);
+INSERT INTO products VALUES ('tea');
