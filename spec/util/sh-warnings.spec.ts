@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { inNewScope } from '../../lib/util/run-scope.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
 import { quote, type Script } from '../../lib/util/sh.ts';
+import { scriptWarnings } from '../../lib/util/shell/warnings.ts';
 import { corpus, SPECIAL, userSh as sh, tagArguments, warningsOf } from './sh-corpus/judge.ts';
 
 describe('the warnings of sh', () => {
@@ -27,6 +29,18 @@ describe('the warnings of sh', () => {
     );
   });
 
+  it('appear for a script file that is written indirectly', () => {
+    for (const command of [
+      'install /dev/stdin a.sh',
+      'sudo dd of=a.sh',
+      'cat >a.sh.tmp',
+      'f=a.sh; cat >"$f"',
+    ]) {
+      const template = `${command} <<E\nA="§"\nE`;
+      assert.deepEqual([warns(template), warns(template.replace('.sh', '.ini'))], [true, false], command);
+    }
+  });
+
   const password = secret('hunter22');
   const CASES: readonly (readonly [() => Script, RegExp])[] = [
     [() => sh`ssh web sudo ${'app hunter22'}`, /looks like shell code/],
@@ -42,6 +56,12 @@ select ${'a b'}
 E`,
       /assumes that \$EXTRA is the host/,
     ],
+    [() => sh`retry ssh web "apt-get install -y ${'curl git'}"`, /looks like shell code/],
+    [() => sh`remote() { ssh web "$@"; }; remote app ${'a b'}`, /an argument of remote/],
+    [() => sh`as() { su "$1" -c "$2"; }; as app "app ${'a b'}"`, /an argument of as/],
+    [() => sh`SSH="ssh -q web"; $SSH "app ${'a b'}"`, /an argument of \$SSH/],
+    [() => sh`printf '%s="%s"' A ${'pa$word'} >env.sh`, /stored in a file/],
+    [() => sh`echo "0 3 * * * root rm ${'*'}" >/etc/cron.d/app`, /stored in a file/],
     [() => sh`mysql -p${password}`, /with ps/],
     [() => sh`a=$(curl ${['-u', password]})`, /with ps/],
     [() => sh`env A=${password} app`, /with ps/],
@@ -57,6 +77,12 @@ E`,
     }
   });
 
+  it('appear only in the next run for a script that was created outside of a run', () => {
+    sh`mysql -p${password}`;
+    assert.match(inNewScope(scriptWarnings).join(), /with ps/);
+    assert.deepEqual(inNewScope(scriptWarnings), []);
+  });
+
   it('do not appear for scripts that follow their advice', () => {
     const scripts = () => [
       sh`ssh web sudo ${sh`app ${'a b'}`}`,
@@ -65,6 +91,9 @@ E`,
       sh`quiet ssh web ${sh`app ${'a b'}`.quoted()}`,
       sh`v=${'a b'}; open_port ssh tcp "for $v"`,
       sh`c=${sh`app ${'a b'}`.quoted()}; eval "$c"`,
+      sh`remote() { ssh web "$@"; }; remote ${sh`app ${'a b'}`.quoted()}`,
+      sh`run() { "$@"; }; run app ${'a b'}`,
+      sh`APP="sudo app"; $APP ${'a b'}`,
       sh`c=${'app start'}; eval "$c"`,
       sh`echo 'A="${'a b'}"' >/etc/default/app`,
       sh`printf %s ${password} | app; A=${password} app; [ "$a" = ${password} ]`,

@@ -1,5 +1,6 @@
 // Finds the values whose quoting may not be what their author means. No message shows a value.
 import { MARK } from './commands.ts';
+import { isCronSyntax } from './cron.ts';
 import { interpretation } from './interpreters.ts';
 import { openedAt } from './place.ts';
 import { embeddedAt, type Hole, holeIn, quotingAt, surroundingsOf, Unquotable } from './quoting.ts';
@@ -16,6 +17,9 @@ const SEVERAL_ARGUMENTS = /^--?\w[\w-]*(?:\s|=\S*\s+-)|\s(?:&&|\|\|)\s/;
 const EXPANSION = /(?:^|[:/])\$[A-Z({]|^~\/|^[\w/.-]*(?:\/\*|\*\.)[\w/.-]*$/;
 const BUILTINS =
   /^(?:echo|printf|test|\[\[?|:|true|false|export|readonly|local|declare|set|unset|read|cd|case|for|eval|trap)$/;
+/** Commands that end with a list of names, which never contain spaces. */
+const TAKES_LIST = /^(?:apt|apt-get|apk|dnf|yum|zypper|pip3?|systemctl)(?: [\w.-]+)+ \0$/;
+const NAMES = /^[\w.@+-]+(?: [\w.@+-]+)+$/;
 const SSH_VARIABLE = /(\bssh\s+(?:-\w+\s+(?:[^\s$-]\S*\s+)?)*)\$\{?(\w+)\}?\s/;
 const HOST_NAME = /host|server|target|remote|node|peer|addr|dest|ip$|^[h\d]$/i;
 const none: Hazard = () => undefined;
@@ -29,7 +33,8 @@ export function hazardAt(hole: Hole): Hazard {
       ? inShell(hole, embedded)
       : inProgram(hole, embedded);
   const host = afterSshVariable(hole);
-  return (value, isFirst) => host(value, isFirst) ?? own(value, isFirst);
+  return (value, isFirst) =>
+    embedded && isCronSyntax(embedded, value) ? undefined : (host(value, isFirst) ?? own(value, isFirst));
 }
 
 function inShell(hole: Hole, embedded: Embedded): Hazard {
@@ -48,12 +53,18 @@ function inShell(hole: Hole, embedded: Embedded): Hazard {
   const nested = hazardAt(inner);
   if (!isBare && !guess) return nested;
   const isWord = placeOf(inner) === 'code';
-  const isCommand = isWord && innermostCommand(wordsAround(inner))[0] === MARK;
+  const words = isWord ? innermostCommand(wordsAround(inner)) : [];
+  const isCommand = words[0] === MARK;
+  const takesList = TAKES_LIST.test(words.join(' '));
   return (value, isFirst) => {
     if (isWord && QUOTED.test(value))
       return `a value is already quoted, and sh quotes it again for the second shell, so the program receives the quotes: remove them, or write ${AS_SCRIPT} to keep them`;
     const hasSeveralWords = isWord && isFirst && (isCommand ? /[\s;|&<>$=]/ : SEVERAL_ARGUMENTS).test(value);
-    if (hasSeveralWords || (EXPANSION.test(value) && isMisread(embedded, value)))
+    if (
+      hasSeveralWords ||
+      (takesList && NAMES.test(value)) ||
+      (EXPANSION.test(value) && isMisread(embedded, value))
+    )
       return `a value looks like shell code, but the second shell receives it as one literal word: write code as sh\`…\` and arguments as a list, or write ${AS_SCRIPT} to keep one word`;
     return nested(value, isFirst);
   };
@@ -78,7 +89,7 @@ function inData(hole: Hole): Hazard {
       ? `write the stored text as ${AS_SCRIPT}`
       : `pass the value as an argument or a variable of ${code.reader}`;
   const warning = `a value is stored in ${code.store} that is executed later, so its special characters become code: ${remedy}`;
-  return (value) => (isMisread(code, value) ? warning : undefined);
+  return (value) => (isMisread(code, value) && !isCronSyntax(code, value) ? warning : undefined);
 }
 
 /** In `ssh $X web app`, the variable may hold the host or options. This matters only if the two readings quote differently. */

@@ -19,6 +19,9 @@ const COMPLETE_PARTS = [
 ];
 /** Code that may run a string, or whose quotes cannot be counted. */
 const UNCLEAR = /system|exec|eval|popen|spawn|getline|program|`|\$\w*\$|\\!|^\s*\.sh|--|\/\*|#/im;
+const SQL = /^(?:psql|mysql|mariadb|sqlite)$/;
+/** A comment line without quotes, and the name of a privilege. */
+const HARMLESS_SQL = /^[ \t]*-- [\w ,.:()-]*$|\bgrant [a-z, ]+ on\b/gim;
 
 /** What a place gives a meaning to. */
 interface Place {
@@ -85,10 +88,11 @@ function firstMatch(patterns: readonly RegExp[], text: string): RegExpExecArray 
 function stringPlace({ reader, text }: Embedded, before: string): Place | undefined {
   const open = /^(?:[^'"]|'(?:\\[^']|[^'\\])*'|"(?:\\.|[^"\\])*")*(['"])(?:\\[^(']|[^'"\\])*$/s.exec(before);
   const delimiter = open?.[1];
-  if (delimiter === undefined || UNCLEAR.test(text)) return undefined;
+  const code = SQL.test(reader) ? text.replaceAll(HARMLESS_SQL, ' ') : text;
+  if (delimiter === undefined || UNCLEAR.test(code)) return undefined;
   if (/^[jy]q$/.test(reader) || (reader.endsWith('awk') && !/(?<!\|)\|(?!\|)/.test(text)))
     return { delimiter, special: /[\\\n]/ };
-  if (/^(?:psql|mysql|mariadb|sqlite)$/.test(reader)) return { delimiter, special: /[\\\n]/ };
+  if (SQL.test(reader)) return { delimiter, special: /[\\\n]/ };
   if (/[\s=;]/.test(text) || /^(?:sed|expect|t?csh|fish|s?ftp|[gm]?awk)$/.test(reader)) return undefined;
   const interpolates =
     /\br?fr?['"]/i.test(before) || (delimiter === '"' && /^(?:perl|ruby|php)$/.test(reader));

@@ -1,6 +1,7 @@
 // How a value is written so that the shell reads exactly that value, wherever it stands in a script.
 import { escapeQuotes } from '../text/escape-quotes.ts';
 import { isAtCommandStart, MARK } from './commands.ts';
+import { isCronSyntax } from './cron.ts';
 import { interpretation } from './interpreters.ts';
 import { isPattern, type Opened, openedAt } from './place.ts';
 import { type Embedded, embeddedInDocument, embeddedInWord } from './reader.ts';
@@ -100,7 +101,7 @@ function directQuoting(opened: readonly Opened[], hole: Hole, embedded: Embedded
     if (embedded?.reader !== 'shell' || embedded.text.startsWith(MARK) || last) return word;
     // After an unlisted command, programs rely on one level of quotes for such a value.
     if (embedded.guess) return word;
-    const nested = quotingAt(holeIn(embedded));
+    const nested = shellQuoting(embedded);
     return (text) => word(nested(text));
   }
   // Quotes in the pattern of an expansion count although the whole is in double quotes.
@@ -115,11 +116,7 @@ function directQuoting(opened: readonly Opened[], hole: Hole, embedded: Embedded
 /** Quotes for a second shell. An interpreter has its own quoting rules, so a value that it would read as code is rejected. */
 function embeddedQuoting(embedded: Embedded): Quoting {
   const { reader, guess } = embedded;
-  const hole = holeIn(embedded);
-  if (reader === 'shell') {
-    const isComment = guess && openedAt(hole.before).at(-1)?.kind === 'a comment';
-    return isComment ? (text) => text.replaceAll('\n', ' ') : quotingAt(hole);
-  }
+  if (reader === 'shell') return shellQuoting(embedded);
   // A guess justifies only a warning.
   if (guess) return same;
   const refuse = refusing(
@@ -127,6 +124,22 @@ function embeddedQuoting(embedded: Embedded): Quoting {
     `pass it as an argument or a variable of ${reader}; if it is already escaped for ${reader}, pass the whole program as one value`,
   );
   return (value) => (interpretation(embedded, value) === 'code' ? refuse(value) : value);
+}
+
+function shellQuoting(embedded: Embedded): Quoting {
+  const hole = holeIn(embedded);
+  const opened = openedAt(hole.before);
+  if (embedded.guess && opened.at(-1)?.kind === 'a comment') return (text) => text.replaceAll('\n', ' ');
+  const quoting = quotingAt(hole);
+  // 0.2.0 added no quotes after a guess. Where none are needed, its files and saved plans must still match.
+  const mayStay = embedded.guess && opened.length === 1 && !/\$\w*$/.test(hole.before);
+  return (text) => {
+    if (isCronSyntax(embedded, text)) return text;
+    const [code, word] = [quoting(text), asWord(text)];
+    const isProtected =
+      (code === `"${word}"` && !/["\\$`]/.test(text)) || (code === `'${word}'` && !text.includes("'"));
+    return mayStay && isProtected ? text : code;
+  };
 }
 
 /** The hole as the reader of the embedded code sees it. */

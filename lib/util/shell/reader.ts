@@ -14,6 +14,8 @@ export interface Embedded {
   readonly words?: readonly string[];
   /** Set if the reader follows an unlisted command, or is inferred from the name of a file. */
   readonly guess?: Guess;
+  /** Whether the lines of the code begin with a schedule. */
+  readonly isCrontab?: boolean;
 }
 
 const PRINTS_ARGUMENTS = new Set(['echo', 'printf']);
@@ -111,7 +113,9 @@ function asInput(text: string, command: Command | undefined): Embedded | undefin
 /** The text as code, if the command runs its standard input. A launcher passes its input to the last pipeline of its script. */
 function asInputOf(text: string, words: readonly string[]): Embedded | undefined {
   const { input, scripts = [], texts = [], commands = [] } = runsOf(words);
-  if (input !== undefined) return { reader: input === 'script' ? 'shell' : programName(words[0]), text };
+  const name = programName(words[0]);
+  if (input !== undefined)
+    return { reader: input === 'script' ? 'shell' : name, text, isCrontab: name === 'crontab' };
   const find = (command: readonly string[]) => asInputOf(text, command);
   if (scripts.length + texts.length + commands.length === 0) return inWrapped(words, find);
   const inner = scripts.flatMap(commandsOf);

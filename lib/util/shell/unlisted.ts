@@ -59,6 +59,14 @@ function guessAt(words: readonly string[], at: number, isFirstOperand: boolean):
   if (!isShell(word) && !LAUNCHER.test(name)) return undefined;
   if (/^(?:-m?s|--shell)$/.test(previous) && isShell(word) && word.startsWith('/')) return undefined;
   if (isWrapper || words.slice(0, at).some((each) => /^(?:--|exec|sudo)$/.test(each))) return 'likely';
+  // As in `--type ssh --name web`: ssh has no long options.
+  if (
+    name === 'ssh' &&
+    !HAS_SSH_SUBCOMMAND.test(wrapperName) &&
+    /^--[\w-]+$/.test(previous) &&
+    /^--\w/.test(next)
+  )
+    return undefined;
   const isLikely =
     name === 'ssh'
       ? HAS_SSH_SUBCOMMAND.test(wrapperName) || /@|^-[iop]$/.test(next)

@@ -28,9 +28,11 @@ export function checkTemplate(place: Traced | undefined, find: () => string | un
   recorded.byRun.set(currentScope(), warnings.add(`${line}: ${warning}`));
 }
 
-/** The warnings that this run has not reported yet. */
+/** The warnings that this run has not reported yet. Warnings from outside of runs belong only to the next run. */
 export function scriptWarnings(): readonly string[] {
   const all = new Set([...recorded.outsideRuns, ...(recorded.byRun.get(currentScope()) ?? [])]);
+  recorded.outsideRuns.clear();
+  recorded.byRun.set(currentScope(), all);
   const fresh = [...all].filter((text) => !reported().has(text));
   for (const text of fresh) reported().add(text);
   return fresh;

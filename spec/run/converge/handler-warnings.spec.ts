@@ -47,5 +47,9 @@ describe('warnings about handlers', function () {
       /"second .*" runs before "first/,
     );
     assert.equal(await warningsOf([write('f', second, first), write('e', first)]), '');
+    assert.equal(
+      await warningsOf([write('e', first), write('f', { name: 'daemon-reload', script: sh`:` }, first)]),
+      '',
+    );
   });
 });
