@@ -122,7 +122,7 @@ describe('task types that share a file', () => {
       given: sh`cd ${root}; mkdir f; touch -d 2020-01-01 packed f/packed; tar -cf a.tar packed
 echo other >f/${STAMP}; touch -d 2021-01-01 f/${STAMP}; touch f/notes`,
       tasks: archive({ source: { onHost: `${root}/a.tar` }, to: path, force: true }),
-      reports: /^archive: .*\nlocal file: notes → removed$/,
+      reports: /^archive: .*\nlocal file: notes → removed\nprevious contents: packed → removed$/,
       changes: [`content ${path}/*`],
     },
   ]);

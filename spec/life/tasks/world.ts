@@ -27,7 +27,7 @@ export async function openHost(name: string) {
 }
 
 export const RESET = sh`for point in $(grep -o ' /srv/c/[^ ]* r[ow]' /proc/self/mountinfo | cut -d' ' -f2 | sort -ru); do umount "$point"; done
-rm -rf ${ROOT}; mkdir ${ROOT}`;
+rm -rf ${ROOT} /var/lib/ts-play/transfers.1; mkdir ${ROOT}`;
 
 /** Gives a path an extended attribute, and an ACL by which the user `daemon` may write and the group may not. */
 export const withAcl = (path: string) => sh`python3 -c '

@@ -27,7 +27,7 @@ export interface ArchiveState {
   readonly remade?: readonly string[];
   /** The members of the wanted archive that no longer exist. */
   readonly missing?: readonly string[];
-  /** What a replacement deletes: all files if they are few, or else the top-level entries. */
+  /** What a replacement deletes besides the local files: all files if they are few, or else the top-level entries. */
   readonly contents?: readonly string[];
 }
 
@@ -96,7 +96,8 @@ function parse({ stdout }: Reply, to: string): ArchiveState {
     rest
       .flatMap((row) => (row.startsWith(prefix) ? row.slice(prefix.length) : []))
       .filter((name) => !spared.some((start) => name.startsWith(start)));
-  const [local, missing, contents] = [named('local '), named('missing '), named('contains ')];
+  const [local, missing] = [named('local '), named('missing ')];
+  const contents = named('contains ').filter((name) => !local.includes(name));
   return {
     entry: parseEntry(first, to),
     full: full === 'full',

@@ -26,7 +26,9 @@ export class Twins {
   }
 
   async play({ reset, shows }: Kind, each: Case, folder: string): Promise<Omit<Difference, 'key'>> {
-    await this.onBoth(lines(reset, sh`rm -rf ${ROOT}; mkdir ${ROOT}; cd ${ROOT}`, each.given));
+    await this.onBoth(
+      lines(reset, sh`rm -rf ${ROOT} /var/lib/ts-play/transfers.1; mkdir ${ROOT}; cd ${ROOT}`, each.given),
+    );
     if (each.sources) {
       const script = lines(sh`umask 022; mkdir -p ${folder}; cd ${folder}`, each.sources);
       execFileSync('sh', ['-ec', script.reveal()]);
