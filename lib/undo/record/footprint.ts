@@ -42,12 +42,12 @@ export function keyOf(text: string): string {
 
 /** The paths of the tasks with `secret: true`, which get no copy. */
 export function secretPathsOf(tasks: readonly Task[]): ReadonlySet<string> {
-  const marked = tasks.filter((task) => hasFlag([task.given?.()].flat()[0], 'secret'));
+  const marked = tasks.filter((task) => givenArgument(task, 'secret') === true);
   return new Set(marked.flatMap(({ resources = [] }) => resources.map(({ id }) => id)));
 }
 
-function hasFlag(want: unknown, name: string): boolean {
-  return Reflect.get(Object(want), name) === true;
+function givenArgument(task: Task, name: string): unknown {
+  return Reflect.get(Object([task.given?.()].flat()[0]), name);
 }
 
 export function footprintOf({ task, assessment }: TaskChange, secretPaths: ReadonlySet<string>): Footprint {
@@ -55,19 +55,16 @@ export function footprintOf({ task, assessment }: TaskChange, secretPaths: Reado
   const { files = assessment.leaves?.() ?? [], values = [], repeat, unmanaged } = undo;
   const all = files.filter(isRecordedFile);
   const recordable = all.filter(({ id }) => /^\/[^\n]+$/.test(id));
-  const isSecret = (id: string) => secretPaths.has(id) || hasFlag(assessment.want, 'secret');
-  const replacesLink =
-    task.type === 'file' && Reflect.get(Object([task.given?.()].flat()[0]), 'follow') === false;
-  const paths = widestScopes(
-    recordable.map((file) => ({
-      ...pathOf(file, isSecret(file.id)),
-      ...(replacesLink && { follows: false }),
-    })),
-  );
+  const { secret, backup }: Record<string, unknown> = Object(assessment.want);
+  const isSecret = (id: string) => secretPaths.has(id) || secret === true;
+  const follows = task.type !== 'file' || givenArgument(task, 'follow') !== false;
+  const paths = widestScopes(recordable.map((file) => pathOf(file, isSecret(file.id), follows)));
+  // A task with the argument `backup` also creates a file next to each file that it replaces.
+  const backups = backup ? paths.map((path): RecordedPath => ({ ...path, scope: 'b' })) : [];
   const isKernelFile = !task.hasUndo && files.some(({ id }) => /^\/(?:proc|sys)\//.test(id));
   const isOwn = task.options.as === undefined;
   return {
-    paths: [...paths, ...backupsOf(paths, assessment.want)],
+    paths: [...paths, ...backups],
     values: (isOwn ? values : []).map((value) => ({ ...value, key: keyOf(`${value.name}\n${value.read}`) })),
     repeat: isOwn ? repeat : undefined,
     unmanaged,
@@ -89,18 +86,13 @@ function widestScopes(paths: readonly RecordedPath[]): readonly RecordedPath[] {
   return [...widest.values()];
 }
 
-/** A task with the argument `backup` also creates a file next to each file that it replaces. */
-function backupsOf(paths: readonly RecordedPath[], want: unknown): readonly RecordedPath[] {
-  return Reflect.get(Object(want), 'backup') ? paths.map((path) => ({ ...path, scope: 'b' })) : [];
-}
-
-function pathOf({ id: path, state, isVague }: Resource, isSecret: boolean): RecordedPath {
+function pathOf({ id: path, state, isVague }: Resource, isSecret: boolean, follows: boolean): RecordedPath {
   const desired: ResourceKinds['file'] = typeof state === 'string' ? { content: state } : state;
   const { exists, type, content, recurse } = desired;
   const isRemoved = exists === false || state === 'absent' || type === 'link';
   const isWritten = isRemoved || isVague || type === 'file' || content !== undefined;
   const isDeep = isRemoved || isVague || (type !== 'file' && content !== undefined) || recurse;
-  if (!isWritten) return { path, scope: isDeep ? 'A' : 'a', follows: true };
+  if (!isWritten) return { path, scope: isDeep ? 'A' : 'a', follows };
   const scope = isSecret ? (isDeep ? 'S' : 's') : isDeep ? 'C' : 'c';
-  return { path, scope, follows: !isRemoved };
+  return { path, scope, follows: follows && !isRemoved };
 }

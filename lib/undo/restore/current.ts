@@ -30,8 +30,10 @@ export interface Current extends Snapshot {
   readonly uid: string;
   readonly gids: readonly string[];
   /** The file system of the store and of each directory, with its free bytes. */
-  readonly disks: ReadonlyMap<string, { readonly device: string; readonly free: number }>;
+  readonly disks: ReadonlyMap<string, Disk>;
 }
+
+export type Disk = { readonly device: string; readonly free: number };
 
 /** The file in which undo lists the paths that it is changing. */
 export function progressFile({ store, id }: History): string {

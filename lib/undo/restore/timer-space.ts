@@ -1,10 +1,9 @@
 // A timer protects a rollback only if the disks also have space for the timer's records, and for reverting the rollback.
 import { groupBy } from '../../util/group-by.ts';
-import { type Node, sizeOf } from '../store/parse-snapshot.ts';
 import { actionsOf } from './actions.ts';
 import { type Plan, type PlanOptions, planOf } from './plan.ts';
 import { timerSeconds } from './protection.ts';
-import { diskOf, OVERHEAD } from './rules/feasible.ts';
+import { diskOf, reserve, spaceFor } from './rules/feasible.ts';
 import { pathsIn } from './rules/rule.ts';
 
 /** Generous estimates for the timer's scripts, lists and directories. */
@@ -29,7 +28,6 @@ export function withSpaceForTimer(plan: Plan, options: PlanOptions): Plan {
 function hasSpace(plan: Plan): boolean {
   const { current, history, restored } = plan;
   const store = current.disks.get(history.store);
-  const bytesOf = (node: Node | undefined) => (node ? sizeOf(node) + OVERHEAD : 0);
   const records = actionsOf(plan).map(({ paths, values, handlers }) => ({
     disk: store,
     bytes:
@@ -39,14 +37,9 @@ function hasSpace(plan: Plan): boolean {
   const copies = pathsIn(restored)
     .filter(({ isReplaced }) => isReplaced)
     .flatMap(({ path, original, now }) => [
-      { disk: store, bytes: bytesOf(original) + 2 * bytesOf(now) },
-      { disk: diskOf(path, current.disks), bytes: bytesOf(original) + bytesOf(now) },
+      { disk: store, bytes: spaceFor(original) + 2 * spaceFor(now) },
+      { disk: diskOf(path, current.disks), bytes: spaceFor(original) + spaceFor(now) },
     ]);
   const used = new Map<string, number>();
-  return [...records, ...copies].every(({ disk, bytes }) => {
-    if (!disk) return true;
-    const total = (used.get(disk.device) ?? 0) + bytes;
-    used.set(disk.device, total);
-    return total <= disk.free;
-  });
+  return [...records, ...copies].every(({ disk, bytes }) => reserve(used, disk, bytes));
 }

@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { parentsOf } from '../../../model/resources/resource.ts';
 import { type Node, sizeOf, typeOf } from '../../store/parse-snapshot.ts';
+import type { Disk } from '../current.ts';
 import type { PathDifference } from '../differences.ts';
 import { type Draft, pathRule } from './rule.ts';
 
@@ -46,29 +47,33 @@ function isPermitted(
 }
 
 /** The file system of the nearest existing directory above a path. */
-export function diskOf<Disk>(path: string, disks: ReadonlyMap<string, Disk>): Disk | undefined {
+export function diskOf(path: string, disks: ReadonlyMap<string, Disk>): Disk | undefined {
   return [...parentsOf(path), '/'].map((each) => disks.get(each)).find(Boolean);
+}
+
+export const spaceFor = (node: Node | undefined): number => (node ? sizeOf(node) + OVERHEAD : 0);
+
+/** Adds bytes to the space that is used on each device. @returns whether they fit; true for an unknown disk */
+export function reserve(used: Map<string, number>, disk: Disk | undefined, bytes: number): boolean {
+  if (!disk) return true;
+  const total = (used.get(disk.device) ?? 0) + bytes;
+  used.set(disk.device, total);
+  return total <= disk.free;
 }
 
 /** The trash needs space for the current file, unless it can be renamed, and the directory needs space for the old file. */
 export const diskHasSpace = pathRule(({ current: { disks }, history }) => {
-  const used = new Map<string, number>();
+  let used = new Map<string, number>();
   const trash = disks.get(history.store);
   return ({ path, original, now, isReplaced }) => {
     const own = diskOf(path, disks);
     if (!isReplaced || !own || !trash) return undefined;
     const isRenamed = !original && now?.links === 1 && own.device === trash.device;
-    const saved = typeOf(now) === 'file' && !isRenamed ? sizeOf(now) + OVERHEAD : 0;
+    const saved = typeOf(now) === 'file' && !isRenamed ? spaceFor(now) : 0;
     const next = new Map(used);
-    for (const [{ device, free }, bytes] of [
-      [trash, saved],
-      [own, original ? sizeOf(original) + OVERHEAD : 0],
-    ] as const) {
-      const total = (next.get(device) ?? 0) + bytes;
-      if (total > free) return 'the disk has no space to save the current file and restore the old file';
-      next.set(device, total);
-    }
-    for (const [device, total] of next) used.set(device, total);
+    if (!reserve(next, trash, saved) || !reserve(next, own, spaceFor(original)))
+      return 'the disk has no space to save the current file and restore the old file';
+    used = next;
     return undefined;
   };
 });
