@@ -5,7 +5,7 @@ import { orInterrupted } from '../interrupt.ts';
 import { Secret } from './secret.ts';
 
 /** Characters that were typed before the next question was asked. */
-let ahead = '';
+const ahead: string[] = [];
 
 /**
  * Asks a question on the terminal, without showing the answer. Standard input and output may be redirected.
@@ -21,24 +21,24 @@ export async function askSecret(
   usual?: Secret,
 ): Promise<Secret> {
   const terminal = openTerminal();
-  if (terminal === undefined) {
-    const line = mayRead ? nextLine() : '';
-    if (line !== '') return new Secret(line);
-    if (usual !== undefined) return usual;
-    throw inputError(`can't ask for a password: there is no terminal`, {
-      why: `the prompt was "${question.trim()}"`,
-      next: advice,
-    });
-  }
+  const piped = terminal === undefined && mayRead ? nextLine() : '';
+  const answer = terminal === undefined ? piped : await prompt(terminal, question);
+  if (answer !== '') return new Secret(answer);
+  if (usual !== undefined) return usual;
+  if (terminal !== undefined) throw inputError('no password was entered', { next: advice });
+  throw inputError(`can't ask for a password: there is no terminal`, {
+    why: `the prompt was "${question.trim()}"`,
+    next: advice,
+  });
+}
+
+async function prompt(terminal: number, question: string): Promise<string> {
   const input = new ReadStream(terminal);
   // The terminal then neither shows what is typed nor handles Ctrl-C itself.
   input.setRawMode(true);
   writeSync(terminal, question.replaceAll(/[^\P{Cc}\n]/gu, '?'));
   try {
-    const answer = await orInterrupted(readAnswer(input));
-    if (answer !== '') return new Secret(answer);
-    if (usual !== undefined) return usual;
-    throw inputError('no password was entered', { next: advice });
+    return await orInterrupted(readAnswer(input));
   } finally {
     input.setRawMode(false);
     writeSync(terminal, '\n');
@@ -70,39 +70,22 @@ function openTerminal(): number | undefined {
 }
 
 function readAnswer(input: ReadStream): Promise<string> {
-  const answer = new Answer();
+  const answer: string[] = [];
   return new Promise((resolve, reject) => {
+    const finish = () => resolve(answer.join(''));
     const take = (text: string) => {
-      try {
-        const rest = answer.type(text);
-        if (rest === undefined) return;
-        ahead = rest;
-        resolve(answer.text);
-      } catch (error) {
-        reject(error);
+      ahead.push(...text);
+      for (let key = ahead.shift(); key !== undefined; key = ahead.shift()) {
+        if (key === '\r' || key === '\n' || key === '\u0004') return finish();
+        if (key === '\u0003') {
+          ahead.length = 0;
+          reject(new PlayError({ kind: 'aborted', what: 'interrupted' }));
+        } else if (key === '\u007f' || key === '\b') answer.pop();
+        else if (key === '\u0015') answer.length = 0;
+        else answer.push(key);
       }
     };
-    input.setEncoding('utf8').on('data', take).on('error', reject);
-    input.on('end', () => resolve(answer.text));
-    const typed = ahead;
-    ahead = '';
-    take(typed);
+    input.setEncoding('utf8').on('data', take).on('error', reject).on('end', finish);
+    take('');
   });
-}
-
-/** A line that is being typed. */
-class Answer {
-  text = '';
-
-  /** Adds typed characters. @returns those after the end of the line; undefined if the line goes on */
-  type(typed: string): string | undefined {
-    for (const [index, key] of [...typed].entries()) {
-      if (key === '\r' || key === '\n' || key === '\u0004') return [...typed].slice(index + 1).join('');
-      if (key === '\u0003') throw new PlayError({ kind: 'aborted', what: 'interrupted' });
-      if (key === '\u007f' || key === '\b') this.text = [...this.text].slice(0, -1).join('');
-      else if (key === '\u0015') this.text = '';
-      else this.text += key;
-    }
-    return undefined;
-  }
 }

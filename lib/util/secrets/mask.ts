@@ -1,11 +1,11 @@
 import { lineAt } from '../text/line-at.ts';
 
-/** Names whose values are probably secret, and the tag of encrypted values. The path of a file is no secret. */
-const SECRET =
-  /(?:pass|secret|token|credential|private|cookie|api_?key|[_-]key)(?![\w.-]*(?:file|path)\b)|!vault/i;
+/** Names whose values are probably secret. The path of a file is no secret. */
+const NAME = /(?:pass|secret|token|credential|private|cookie|api_?key|[_-]key)(?![\w.-]*(?:file|path)\b)/;
+/** Such a name, or the tag of encrypted values. */
+const SECRET = new RegExp(`${NAME.source}|!vault`, 'i');
 /** Such a name with the separator after it: the value begins at the end of the match. */
-const SECRET_VALUE =
-  /(?:pass|secret|token|credential|private|cookie|api_?key|[_-]key)(?![\w.-]*(?:file|path)\b)[\w.-]*["']?(?:\s*[:=]\s*|\s+)(?=\S)/i;
+const SECRET_VALUE = new RegExp(String.raw`${NAME.source}[\w.-]*["']?(?:\s*[:=]\s*|\s+)(?=\S)`, 'i');
 /** Indentation, dashes of a list, and a key with its colon. */
 const KEY = /^\s*(?:-\s+)*(?:["']?[\w.$-]+["']?:(?:\s+|$))?/;
 /** A key whose value continues on the next lines: a block of text, or a quote that is still open. */

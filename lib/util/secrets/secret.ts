@@ -72,24 +72,14 @@ export function secret(
   if (typeof value === 'string') return new Secret(value);
   if (value instanceof Secret) return value;
   if ([value, ...values].some((part) => part === undefined)) throw new UnsetValue('a value in a secret');
-  if (
-    values.some(
-      (part) =>
-        part === null ||
-        (!(part instanceof Secret) && /^\[object \w+\]$/.test(typeof part === 'object' ? String(part) : '')),
-    )
-  )
+  const objects = values.filter((part) => typeof part === 'object' && !(part instanceof Secret));
+  if (objects.some((part) => part === null || /^\[object \w+\]$/.test(String(part))))
     throw new Error(
       'a value in a secret must be a string, a number or a secret: convert it, or write a default with ??',
     );
   const texts = values.map((part) => (part instanceof Secret ? part : String(part)));
   // The secrets in a list or a script have just become masks.
-  if (
-    values.some(
-      (part) => typeof part === 'object' && !(part instanceof Secret) && String(part).includes(MASK),
-    )
-  )
-    recordConversion(secret);
+  if (objects.some((part) => String(part).includes(MASK))) recordConversion(secret);
   return new ComposedSecret(texts, () => {
     const parts = texts.map(reveal);
     return value.map((literal, index) => `${literal}${parts[index] ?? ''}`).join('');
