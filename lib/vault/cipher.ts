@@ -1,6 +1,5 @@
 import {
   createCipheriv,
-  createDecipheriv,
   createHash,
   createHmac,
   pbkdf2,
@@ -9,6 +8,7 @@ import {
   timingSafeEqual,
 } from 'node:crypto';
 import { promisify } from 'node:util';
+import { getOrInsert } from '../util/get-or-insert.ts';
 import type { Envelope } from './envelope.ts';
 
 const ROUNDS = 10_000;
@@ -26,48 +26,38 @@ const deriving = new Map<string, Promise<Buffer>>();
 export async function prepare(password: Buffer, { salt }: Pick<Envelope, 'salt'>): Promise<void> {
   const name = nameOf(password, salt);
   if (keys.has(name)) return;
-  const known = deriving.get(name) ?? derive(password, salt, ROUNDS, DERIVED, 'sha256');
-  deriving.set(name, known);
-  keys.set(name, await known);
+  keys.set(name, await getOrInsert(deriving, name, () => derive(password, salt, ROUNDS, DERIVED, 'sha256')));
   deriving.delete(name);
 }
 
 /** The decrypted bytes; undefined if the password is wrong. */
 export function decrypt(password: Buffer, { salt, hmac, bytes }: Envelope): Buffer | undefined {
-  const { cipherKey, hmacKey, counter } = keysOf(password, salt);
-  const sum = createHmac('sha256', hmacKey).update(bytes).digest();
+  const { crypt, sign } = cipherOf(password, salt);
+  const sum = sign(bytes);
   if (sum.length !== hmac.length || !timingSafeEqual(sum, hmac)) return undefined;
-  const decipher = createDecipheriv('aes-256-ctr', cipherKey, counter);
-  const padded = Buffer.concat([decipher.update(bytes), decipher.final()]);
+  const padded = crypt(bytes);
   return padded.subarray(0, padded.length - (padded.at(-1) ?? 0));
 }
 
 /** Encrypts with a new salt: two texts with the same salt would reveal each other. */
 export function encrypt(password: Buffer, plain: Buffer, id: string | undefined): Envelope {
   const salt = randomBytes(KEY);
-  const { cipherKey, hmacKey, counter } = split(pbkdf2Sync(password, salt, ROUNDS, DERIVED, 'sha256'));
+  const { crypt, sign } = cipherOf(password, salt, new Map());
   const padding = BLOCK - (plain.length % BLOCK);
-  const cipher = createCipheriv('aes-256-ctr', cipherKey, counter);
-  const bytes = Buffer.concat([
-    cipher.update(plain),
-    cipher.update(Buffer.alloc(padding, padding)),
-    cipher.final(),
-  ]);
-  return { id, salt, hmac: createHmac('sha256', hmacKey).update(bytes).digest(), bytes };
+  const bytes = crypt(Buffer.concat([plain, Buffer.alloc(padding, padding)]));
+  return { id, salt, hmac: sign(bytes), bytes };
 }
 
-function keysOf(password: Buffer, salt: Buffer) {
-  const name = nameOf(password, salt);
-  const derived = keys.get(name) ?? pbkdf2Sync(password, salt, ROUNDS, DERIVED, 'sha256');
-  keys.set(name, derived);
-  return split(derived);
-}
-
-function split(derived: Buffer) {
+function cipherOf(password: Buffer, salt: Buffer, cache = keys) {
+  const deriveNow = () => pbkdf2Sync(password, salt, ROUNDS, DERIVED, 'sha256');
+  const derived = getOrInsert(cache, nameOf(password, salt), deriveNow);
+  const cipherKey = derived.subarray(0, KEY);
+  const hmacKey = derived.subarray(KEY, 2 * KEY);
+  const counter = derived.subarray(2 * KEY);
   return {
-    cipherKey: derived.subarray(0, KEY),
-    hmacKey: derived.subarray(KEY, 2 * KEY),
-    counter: derived.subarray(2 * KEY),
+    /** In counter mode, one operation both encrypts and decrypts, and there is no final block. */
+    crypt: (bytes: Buffer) => createCipheriv('aes-256-ctr', cipherKey, counter).update(bytes),
+    sign: (bytes: Buffer) => createHmac('sha256', hmacKey).update(bytes).digest(),
   };
 }
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { inputError, type Place } from '../util/errors.ts';
+import type { Place } from '../util/errors.ts';
 import { perRun } from '../util/run-scope.ts';
 import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
 import { sharedValue } from '../util/shared.ts';
@@ -11,7 +11,7 @@ import {
   vaultOfEnvironment,
   withEnvironment,
 } from './identities.ts';
-import type { Opened, Vault } from './vault.ts';
+import type { Vault } from './vault.ts';
 
 /** Shared, because a JavaScript playbook may import another copy of the library, whose tasks decrypt their sources. */
 const { ofProcess, ofRun } = sharedValue('vault-passwords.1', () => ({
@@ -64,10 +64,9 @@ export class VaultedSecret extends DeferredSecret {
   constructor(text: string, where: Place) {
     const loaded = currentVault();
     const vault = () => ofRun().vault ?? loaded;
-    const subject = 'the value';
     super({
-      read: async () => utf8(await vault().openLater(text, subject, where), subject, where),
-      readNow: () => utf8(vault().open(text, subject, where), subject, where),
+      read: async () => (await vault().openLater(text, 'the value', where)).asText(),
+      readNow: () => vault().open(text, 'the value', where).asText(),
       isSlow: () => vault().identities.some((identity) => identity.isSlow?.()),
     });
     this.vaultText = text;
@@ -77,14 +76,14 @@ export class VaultedSecret extends DeferredSecret {
 /** The text of a file: decrypted if Ansible Vault has encrypted the file. @throws PlayError `input` if no password fits */
 export async function plainText(text: string, file: string): Promise<string> {
   if (!isVaultText(text)) return text;
-  const plain = utf8(await currentVault().openLater(text, 'the file', { file }), 'the file', { file });
+  const plain = (await currentVault().openLater(text, 'the file', { file })).asText();
   decryptedTexts.add(hashOf(plain));
   return plain;
 }
 
 /** Decrypts a file like {@link plainText}, for callers that can't wait. */
 export function plainTextNow(text: string, file: string): string {
-  const plain = utf8(currentVault().open(text, 'the file', { file }), 'the file', { file });
+  const plain = currentVault().open(text, 'the file', { file }).asText();
   decryptedTexts.add(hashOf(plain));
   return plain;
 }
@@ -101,12 +100,4 @@ function hashOf(text: string): string {
 /** The passwords of the current run. */
 export function currentVault(): Vault {
   return ofRun().vault ?? ofProcess.vault ?? ofEnvironment();
-}
-
-export function utf8({ plain }: Opened, subject: string, where: Place): string {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(plain);
-  } catch (cause) {
-    throw inputError(`${subject} is not text: its decrypted bytes are not valid UTF-8`, { where, cause });
-  }
 }

@@ -32,26 +32,14 @@ interface Source {
   readonly option: string;
 }
 
-/** What to ask for passwords: the name of the vault id, if any, replaces `ID`. */
-export interface Questions {
-  readonly first: string;
-  /** For a new password, which must be entered twice. */
-  readonly again?: string;
-}
-
-/** The question for the password of something that is encrypted. */
-export const KNOWN_PASSWORD: Questions = { first: 'Vault password ID: ' };
-/** The questions for a new password. */
-export const NEW_PASSWORD: Questions = {
-  first: 'New vault password ID: ',
-  again: 'Confirm new vault password ID: ',
-};
+/** A new password must be entered twice. */
+export type PasswordKind = 'known' | 'new';
 
 /**
  * The passwords for these options. Questions are asked at once, files are read when they are needed.
  * @throws PlayError `input` for a missing file, or if there is no terminal for a question
  */
-export async function openVault(options: VaultOptions, questions = KNOWN_PASSWORD): Promise<Vault> {
+export async function openVault(options: VaultOptions, kind: PasswordKind = 'known'): Promise<Vault> {
   await loadSecrets(options.passwords ?? []);
   const identities = (options.passwords ?? []).map((password): Identity => {
     const bytes = Buffer.from(reveal(password));
@@ -62,9 +50,7 @@ export async function openVault(options: VaultOptions, questions = KNOWN_PASSWOR
   const missing: Identity[] = [];
   for (const source of sources) {
     try {
-      identities.push(
-        source.from === 'prompt' ? await asked(source, questions) : fromFile(source, [...identities]),
-      );
+      identities.push(source.from === 'prompt' ? await asked(source, kind) : fromFile(source, identities));
     } catch (error) {
       // A project may list the vault ids of all environments, while a user has only some of the files.
       if (source.id === undefined || source.from === 'prompt' || sources.length === 1) throw error;
@@ -107,7 +93,7 @@ export function withEnvironment(options: VaultOptions): VaultOptions {
 export function vaultOfEnvironment(): Vault {
   const identities: Identity[] = [];
   for (const source of sourcesOf(environmentOptions())) {
-    if (source.from !== 'prompt') identities.push(fromFile(source, [...identities]));
+    if (source.from !== 'prompt') identities.push(fromFile(source, identities));
   }
   return new Vault(identities);
 }
@@ -152,11 +138,12 @@ function parseVaultId(word: string): Source {
   return { id: id || undefined, from, option };
 }
 
-async function asked({ id, option }: Source, { first, again }: Questions): Promise<Identity> {
+async function asked({ id, option }: Source, kind: PasswordKind): Promise<Identity> {
   const advice = `put the password in a file that only you can read, and add ${id === undefined ? '--vault-password-file FILE' : `--vault-id ${id}@FILE`}`;
-  const question = (text: string) => text.replace(' ID', id === undefined ? '' : ` (${id})`);
-  const password = await askSecret(question(first), advice);
-  if (again !== undefined && (await askSecret(question(again), advice)).reveal() !== password.reveal()) {
+  const ask = (start: string) =>
+    askSecret(`${start} password${id === undefined ? '' : ` (${id})`}: `, advice);
+  const password = await ask(kind === 'new' ? 'New vault' : 'Vault');
+  if (kind === 'new' && (await ask('Confirm new vault')).reveal() !== password.reveal()) {
     throw inputError('the two passwords differ', { where: { file: option }, next: 'try again' });
   }
   const bytes = Buffer.from(password.reveal().trim());
@@ -166,12 +153,13 @@ async function asked({ id, option }: Source, { first, again }: Questions): Promi
 /** @param before passwords that can decrypt this file */
 function fromFile({ id, from, option }: Source, before: readonly Identity[]): Identity {
   const path = passwordFile(from, option);
+  const others = new Vault([...before]);
   let known: Buffer | undefined;
   // Of each run by itself: the signal of one run must not end the script for another.
   const ofRun = perRun((): { loading?: Promise<void> | undefined } => ({}));
   const load = async () => {
     try {
-      known = readPassword(path, id, new Vault(before), await runPasswordScript(path, id));
+      known = readPassword(path, id, others, await runPasswordScript(path, id));
     } finally {
       ofRun().loading = undefined;
     }
@@ -180,7 +168,7 @@ function fromFile({ id, from, option }: Source, before: readonly Identity[]): Id
     id: id ?? 'default',
     from,
     password: () => {
-      known ??= readPassword(path, id, new Vault(before));
+      known ??= readPassword(path, id, others);
       return known;
     },
     isSlow: () => known === undefined && isExecutable(path),

@@ -1,7 +1,6 @@
 import { inputError } from '../util/errors.ts';
 import { reveal, Secret } from '../util/secrets/secret.ts';
-import { utf8 } from './current.ts';
-import { hasPasswords, NEW_PASSWORD, openVault, type VaultOptions, withEnvironment } from './identities.ts';
+import { hasPasswords, openVault, type VaultOptions, withEnvironment } from './identities.ts';
 import { seal } from './vault.ts';
 
 /**
@@ -10,7 +9,7 @@ import { seal } from './vault.ts';
  */
 export async function encryptVault(plain: string | Secret, options: VaultOptions): Promise<string> {
   const all = withEnvironment(options);
-  const { identities } = await openVault(hasPasswords(options) ? options : all, NEW_PASSWORD);
+  const { identities } = await openVault(hasPasswords(options) ? options : all, 'new');
   const [identity] = identities;
   if (identity === undefined || identities.length > 1)
     throw inputError(`encrypting needs one vault password, but there are ${identities.length}`);
@@ -20,5 +19,5 @@ export async function encryptVault(plain: string | Secret, options: VaultOptions
 /** Decrypts a string in the Ansible Vault format. @throws PlayError `input` if no password fits */
 export async function decryptVault(encrypted: string, options: VaultOptions): Promise<Secret> {
   const vault = await openVault(withEnvironment(options));
-  return new Secret(utf8(await vault.openLater(encrypted, 'the text', {}), 'the text', {}));
+  return new Secret((await vault.openLater(encrypted, 'the text', {})).asText());
 }

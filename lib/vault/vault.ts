@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
 import { decrypt, encrypt, prepare } from './cipher.ts';
 import { type Envelope, formatEnvelope, parseEnvelope } from './envelope.ts';
@@ -22,6 +23,8 @@ export interface Opened {
   readonly identity: Identity;
   /** The vault id in the text; undefined in format 1.1. */
   readonly id: string | undefined;
+  /** @throws PlayError `input` unless the content is valid UTF-8 */
+  asText(): string;
 }
 
 /** Decrypts with any of several passwords. The one with the vault id of the text is tried first, as in Ansible. */
@@ -41,7 +44,12 @@ export class Vault {
     const envelope = read(text, subject, where);
     for (const identity of this.#ordered(envelope)) {
       const plain = decrypt(identity.password(), envelope);
-      if (plain !== undefined) return { plain, identity, id: envelope.id };
+      if (plain === undefined) continue;
+      const asText = () => {
+        if (isUtf8(plain)) return plain.toString();
+        throw inputError(`${subject} is not text: its decrypted bytes are not valid UTF-8`, { where });
+      };
+      return { plain, identity, id: envelope.id, asText };
     }
     throw this.#locked(envelope, subject, where);
   }

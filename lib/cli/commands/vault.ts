@@ -14,15 +14,8 @@ import {
   writeFiles,
 } from '../../vault/actions.ts';
 import { editText } from '../../vault/editor.ts';
-import {
-  hasPasswords,
-  KNOWN_PASSWORD,
-  NEW_PASSWORD,
-  openVault,
-  type Questions,
-  withEnvironment,
-} from '../../vault/identities.ts';
-import { type Identity, seal, type Vault } from '../../vault/vault.ts';
+import { hasPasswords, openVault, type PasswordKind, withEnvironment } from '../../vault/identities.ts';
+import type { Identity, Vault } from '../../vault/vault.ts';
 import { addVaultOptions, several, type VaultFlags, vaultOptions } from '../options/vault-options.ts';
 import { page } from '../process/page.ts';
 import { writeErr } from '../process/terminal.ts';
@@ -63,7 +56,7 @@ export function vaultCommand(): Command {
     .option('--output <file>', 'write the result to this file; - is stdout')
     .action(async (files: string[], flags: Flags) => {
       const contents = readEncrypted(someFiles(files, flags));
-      writeFiles(decrypted(contents, await knownPasswords(flags)), flags.output);
+      writeFiles(decrypted(contents, await passwords(flags)), flags.output);
       done('decrypted', files, flags);
     });
 
@@ -71,7 +64,7 @@ export function vaultCommand(): Command {
     .description('show the content of encrypted files')
     .action(async (files: string[], flags: Flags) => {
       const contents = readEncrypted(files);
-      const plain = decrypted(contents, await knownPasswords(flags));
+      const plain = decrypted(contents, await passwords(flags));
       await page(Buffer.concat(plain.map(({ bytes }) => bytes)));
     });
 
@@ -79,7 +72,7 @@ export function vaultCommand(): Command {
     .description('open encrypted files in $EDITOR and encrypt them again')
     .action(async (files: string[], flags: Flags) => {
       const contents = readEncrypted(files);
-      const opened = await knownPasswords(flags);
+      const opened = await passwords(flags);
       for (const content of contents)
         say(`${(await editFile(content, opened)) ? 'changed' : 'unchanged'}: ${content.file}`);
     });
@@ -91,8 +84,8 @@ export function vaultCommand(): Command {
       if (existsSync(file))
         throw inputError(`${file} already exists`, { next: `ts-play vault edit ${file}` });
       const identity = await newIdentity(flags);
-      const text = await editText(Buffer.alloc(0), file);
-      writeBytes(file, Buffer.from(seal(text, identity, identity.id)));
+      const bytes = await editText(Buffer.alloc(0), file);
+      writeFiles(encrypted([{ file, bytes }], identity));
       say(`encrypted: ${file}`);
     });
 
@@ -103,7 +96,7 @@ export function vaultCommand(): Command {
     .option('--encrypt-vault-id <id>', 'encrypt with this vault id, whose password is known')
     .action(async (files: string[], flags: RekeyFlags) => {
       const contents = readEncrypted(files);
-      const opened = await knownPasswords(flags);
+      const opened = await passwords(flags);
       const plain = decrypted(contents, opened);
       writeFiles(encrypted(plain, await rekeyIdentity(flags, opened)));
       for (const file of files) say(`encrypted with the new password: ${file}`);
@@ -131,36 +124,22 @@ function writing(vault: Command, name: string, argument: string): Command {
     .option('--encrypt-vault-id <id>', 'the vault id to encrypt with, if there are several');
 }
 
-/** Passwords for reading. Without options, variables and settings of the project, the user is asked. */
-function knownPasswords(flags: Flags): Promise<Vault> {
-  return passwords(flags, KNOWN_PASSWORD);
-}
-
-async function passwords(flags: Flags, questions: Questions): Promise<Vault> {
+/** Without options, variables and settings of the project, the user is asked. */
+async function passwords(flags: Flags, kind: PasswordKind = 'known'): Promise<Vault> {
   const ofProject = async () => ({ vaultId: [(await projectSettings('.')).vaultId ?? []].flat() });
   const given = withEnvironment(vaultOptions(hasPasswords(vaultOptions(flags)) ? flags : await ofProject()));
-  const isNone = !given.ask && given.vaultIds?.length === 0 && given.passwordFiles?.length === 0;
-  return openVault(isNone ? { ask: true } : given, questions);
+  return openVault(hasPasswords(given) ? given : { ask: true }, kind);
 }
 
 async function newIdentity(flags: Flags): Promise<Identity> {
-  return chosen(await passwords(flags, NEW_PASSWORD), flags);
+  return chosen(await passwords(flags, 'new'), flags);
 }
 
 async function rekeyIdentity(flags: RekeyFlags, known: Vault): Promise<Identity> {
-  const { newVaultId, newVaultPasswordFile, encryptVaultId } = flags;
-  if (newVaultId === undefined && newVaultPasswordFile === undefined && encryptVaultId !== undefined)
-    return chosen(known, flags);
-  const fresh = await openVault(
-    newVaultId === undefined && newVaultPasswordFile === undefined
-      ? { ask: true }
-      : {
-          vaultIds: newVaultId === undefined ? [] : [newVaultId],
-          passwordFiles: newVaultPasswordFile === undefined ? [] : [newVaultPasswordFile],
-        },
-    NEW_PASSWORD,
-  );
-  return chosen(fresh, flags);
+  const { newVaultId = [], newVaultPasswordFile = [], encryptVaultId } = flags;
+  const given = { vaultIds: [newVaultId].flat(), passwordFiles: [newVaultPasswordFile].flat() };
+  if (hasPasswords(given)) return chosen(await openVault(given, 'new'), flags);
+  return chosen(encryptVaultId === undefined ? await openVault({ ask: true }, 'new') : known, flags);
 }
 
 /** The password to encrypt with. @throws PlayError `input` if that is not clear */

@@ -1,7 +1,7 @@
 import { isScalar, type Node, type Scalar } from 'yaml';
 import { inputError, type Place } from '../../util/errors.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
-import { currentVault, utf8, VaultedSecret } from '../../vault/current.ts';
+import { currentVault, VaultedSecret } from '../../vault/current.ts';
 import { taggedSecret } from '../../vault/tags.ts';
 import { isTemplate } from '../vars/templates.ts';
 
@@ -34,7 +34,7 @@ export function secretValue(node: Node, tag: string, where: Place, isRoot: boole
 export function publicValue(value: Secret): string | Secret {
   if (!(value instanceof VaultedSecret)) return value;
   try {
-    return utf8(currentVault().open(value.vaultText, 'the value', {}), 'the value', {});
+    return currentVault().open(value.vaultText, 'the value', {}).asText();
   } catch {
     return value;
   }
