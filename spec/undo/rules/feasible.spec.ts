@@ -6,6 +6,7 @@ import {
   diskHasSpace,
   OVERHEAD,
   parentExists,
+  reserve,
   userHasPermission,
 } from '../../../lib/undo/restore/rules/feasible.ts';
 import { changed, created, DIRECTORY, excludedBy, FILE, linkTo, removed } from './draft.ts';
@@ -155,5 +156,11 @@ describe('the permissions for a rollback', () => {
       parents.map((parent) => isPermitted({ original: undefined, at: 1 }, READ_ONLY_PARENT, parent)),
       [true, false, false],
     );
+  });
+});
+
+describe('reserve', () => {
+  it('does not block a rollback on a disk whose free space is unknown', () => {
+    assert.equal(reserve(new Map(), undefined, 1), true);
   });
 });
