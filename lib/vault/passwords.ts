@@ -39,7 +39,7 @@ export function readPassword(path: string, id: string | undefined, others: Vault
     ? printed(path, id, output ?? outputNow(scriptAt(path, id)))
     : content(path, others);
   // Ansible removes the same characters.
-  const password = isExecutable(path) ? text.replaceAll(/^[\r\n]+|[\r\n]+$/g, '') : text.trim();
+  const password = text.replaceAll(isExecutable(path) ? /^[\r\n]+|[\r\n]+$/g : /^[ \t-\r]+|[ \t-\r]+$/g, '');
   if (password !== '') return Buffer.from(password, 'latin1');
   throw inputError('the vault password is empty', {
     where: { file: path },

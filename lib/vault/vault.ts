@@ -43,7 +43,11 @@ export class Vault {
   open(text: string, subject: string, where: Place): Opened {
     const envelope = read(text, subject, where);
     for (const identity of this.#ordered(envelope)) {
-      const plain = decrypt(identity.password(), envelope);
+      const password = identity.password();
+      let plain = decrypt(password, envelope);
+      // Earlier versions trimmed the byte A0, as in a final "à", from a password file before they encrypted.
+      if (password.includes(0xa0))
+        plain ??= decrypt(Buffer.from(password.toString('latin1').trim(), 'latin1'), envelope);
       if (plain === undefined) continue;
       const asText = () => {
         if (isUtf8(plain)) return plain.toString();

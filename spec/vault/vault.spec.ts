@@ -142,6 +142,15 @@ describe('openVault', () => {
     ]);
   });
 
+  it('keeps the last byte of a non-ASCII password, and opens data that was encrypted without it', async () => {
+    write('accent', 'voilà\n');
+    const options = { passwordFiles: [path('accent')] };
+    assert.deepEqual(await passwords(options), ['default voilà']);
+    const truncated = { id: 'default', from: 'given', password: () => Buffer.from('voilà').subarray(0, -1) };
+    const stored = seal(Buffer.from('x'), truncated, undefined);
+    assert.equal((await openVault(options)).open(stored, 'it', {}).asText(), 'x');
+  });
+
   it('reads a password file that an earlier password decrypts', async () => {
     write('locked', seal(Buffer.from('inner\n'), identity('default', 'a word'), undefined));
     assert.deepEqual(await passwords({ vaultIds: [path('plain'), `x@${path('locked')}`] }), [
