@@ -29,8 +29,9 @@ export function oddTexts(given: readonly unknown[]): OddTexts | undefined {
       const code = value.toString();
       if (code.includes('{{')) texts.push(...(code.match(/\{\{.*?\}\}/g) ?? []));
       if (ODD.test(code)) values.add(value.source?.values);
-    } else if (value instanceof Secret && value.matches(/\[object Object\]/)) texts.push('[object Object]');
-    else if (value instanceof Secret && value.matches(/undefined/)) texts.push('undefined');
+    } else if (value instanceof Secret && value.matches(/\[object Object\]/, false))
+      texts.push('[object Object]');
+    else if (value instanceof Secret && value.matches(/undefined/, false)) texts.push('undefined');
   }
   return texts.length > 0 ? { texts, origin: new Error() } : undefined;
 }

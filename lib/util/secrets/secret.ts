@@ -36,9 +36,9 @@ export class Secret {
     return createHash('sha256').update(this.reveal()).digest('hex');
   }
 
-  /** Whether the value matches. This does not reveal it. */
-  matches(pattern: RegExp): boolean {
-    return pattern.test(this.#value);
+  /** Whether the value matches. @param mayRead with false, a secret that must first be read or composed counts as empty */
+  matches(pattern: RegExp, mayRead = true): boolean {
+    return pattern.test(this.#value === '' && mayRead ? this.reveal() : this.#value);
   }
 
   /** Always `***`. A run warns about the conversion, and refuses a task that contains its result. */

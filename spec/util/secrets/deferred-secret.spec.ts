@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
 import { DeferredSecret, deferredSecrets } from '../../../lib/util/secrets/deferred-secret.ts';
-import { Secret } from '../../../lib/util/secrets/secret.ts';
+import { Secret, secret } from '../../../lib/util/secrets/secret.ts';
 
 describe('DeferredSecret', () => {
   let reads: string[];
@@ -27,6 +27,15 @@ describe('DeferredSecret', () => {
     assert.equal(made.reveal() + made.reveal(), 'aa');
     await made.load();
     assert.deepEqual(reads, ['now a']);
+  });
+
+  it('matches a pattern against its value, also as part of another secret', () => {
+    const made = new DeferredSecret(source('a'));
+    assert.equal(made.matches(/a/, false), false);
+    assert.deepEqual(reads, []);
+    assert.equal(made.matches(/^a$/), true);
+    assert.equal(made.matches(/^$/), false);
+    assert.equal(secret`key=${made}`.matches(/^key=a$/), true);
   });
 
   it('can be loaded in advance', async () => {

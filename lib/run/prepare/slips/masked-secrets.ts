@@ -96,7 +96,7 @@ function textsWithAsterisks(roots: readonly unknown[]): readonly string[] {
 function partsOf(value: unknown): readonly unknown[] {
   if (value instanceof Script) return value.source?.values ?? [];
   if (value instanceof Secret)
-    return ComposedSecret.partsOf(value) ?? (value.matches(/\*{3}/) ? [value.reveal()] : []);
+    return ComposedSecret.partsOf(value) ?? (value.matches(/\*{3}/, false) ? [value.reveal()] : []);
   if (!Array.isArray(value) && !isPlainObject(value)) return [];
   // The getters of variables would evaluate their templates.
   return Object.entries(Object.getOwnPropertyDescriptors(value)).flatMap(([key, each]) => [key, each.value]);

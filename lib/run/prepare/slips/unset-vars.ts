@@ -87,7 +87,7 @@ function textOf(tasks: readonly Task[]): string {
       seen.add(value);
       return Object.values(value).map(within).join('');
     }
-    const hasText = value instanceof Script || (value instanceof Secret && value.matches(EITHER));
+    const hasText = value instanceof Script || (value instanceof Secret && value.matches(EITHER, false));
     return hasText ? within(value.reveal()) : '';
   };
   return within(
