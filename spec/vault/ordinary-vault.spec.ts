@@ -69,6 +69,7 @@ describe('a vault with words and credentials', function () {
     ['template', 'Welcome to the shop', '', '644', /^$/],
     ['template', '{{ db_user | upper }}', '', '600', NAMED],
     ['template', '{{ db_user }}:{{ db_password | upper }}', '644', '640', /^$/],
+    ['file', 'shop:k7-example', '644', '640', /^$/],
     ['template', 'code {{ pin }}', '644', '640', /^$/],
   ] as const)
     it(`gives ${before ? 'an existing' : 'a new'} file mode ${after} for the ${kind} "${text}"`, async () => {
@@ -105,6 +106,29 @@ describe('a vault with words and credentials', function () {
     const { said, diff } = await deploy({ tasks: render('{{ db_user }} {{ env }}') }, {}, ['db_user', 'env']);
     assert.deepEqual([said, mode()], ['', '644']);
     assert.match(diff, /^\+shop production$/m);
+  });
+
+  for (const [name, tasks] of Object.entries<NonNullable<Play['tasks']>>({
+    template: () => render('{{ secrets.domain }}'),
+    file: ({ vars }) => [file({ path: path(), content: JSON.stringify(vars['secrets']) })],
+  }))
+    it(`warns when ${name} restricts a file for secrets.domain, unless publicVars lists the map`, async () => {
+      write('group_vars/all.yml', await encryptVault('secrets: { domain: www.example.org }', vault));
+      assert.deepEqual([(await deploy({ tasks }, {}, ['secrets'])).said, mode()], ['', '644']);
+      assert.match((await deploy({ tasks })).said, /gets mode 0640 because .* variable secrets.domain:/);
+    });
+
+  it('hides the old password that a line replaces in a world-readable file', async () => {
+    write('f', 'relay old-4711\n');
+    const { diff } = await deploy({
+      tasks: ({ vars }) => [line({ path: path(), match: /^relay/, line: `relay ${vars['db_password']}` })],
+    });
+    assert.match(diff, /^-relay \*{3}$/m);
+  });
+
+  it('hides the first word of a passphrase that is the only line of a template', async () => {
+    write('f', 'correct horse\n');
+    assert.match((await deploy({ tasks: render('{{ db_password }}\n') })).diff, /^-\*{3}$/m);
   });
 
   it('warns when code compares a !vault value with a string', async () => {
@@ -216,6 +240,31 @@ describe('a removed line of a private file', () => {
       const diff = maskedDiff({ path, before: `${before}\n`, after: '', isPrivate: true }, false);
       assert.equal(diff.split('\n').at(-1), `-${shown}`);
     });
+});
+
+describe('the diff of a world-readable file', () => {
+  for (const shown of [
+    'requirepass ***',
+    '  auth_pass ***',
+    'password   ***',
+    'MYSQL_PWD=***',
+    "define( 'DB_PASSWORD', ***",
+    '<password>***',
+    'proxy_set_header Authorization "Bearer ***',
+    'proxy_pass http://app;',
+    'password required pam_unix.so',
+    'password include system-auth',
+  ])
+    it(`shows a removed line as ${shown}`, () => {
+      const diff = maskedDiff({ before: `${shown.replace('***', 'old-4711')}\n`, after: '' }, false);
+      assert.equal(diff.split('\n').at(-1), `-${shown}`);
+    });
+
+  it('hides the old and the new private key', () => {
+    const pem = (data: string) => `-----BEGIN PRIVATE KEY-----\n${data.repeat(16)}\n`;
+    const diff = maskedDiff({ before: pem('Ab+1'), after: pem('Cd/2') }, false);
+    assert.deepEqual(diff.split('\n').slice(-2), ['-***', '+***']);
+  });
 });
 
 describe('secretEnv for Docker', () => {

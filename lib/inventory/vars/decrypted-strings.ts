@@ -24,7 +24,9 @@ export function isPublicVar(keys: readonly string[]): boolean {
 export function decryptedScalar(value: Value, keys: readonly string[]): Value {
   if ((typeof value !== 'string' && typeof value !== 'number') || value === '' || isPublicVar(keys))
     return value;
-  const origin = { name: keys.join('.'), isCredential: keys.some((key) => SECRET_NAME.test(key)) };
+  const name = keys.join('.');
+  const isUncertain = /(?:user|name|host|domain|email|env|public_key)$/i.test(name);
+  const origin = { name, isCredential: keys.some((key) => SECRET_NAME.test(key)), isUncertain };
   register(origin, value);
   return typeof value === 'number' ? value : decryptedSecret(value, origin);
 }

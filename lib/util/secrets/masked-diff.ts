@@ -6,9 +6,9 @@ import { URL_PASSWORD } from './mask.ts';
 import { withoutSecrets } from './redact.ts';
 import { NAME, settingOf, WORD } from './settings.ts';
 
-/** The value of a setting whose name ends like that of a secret, unless it is a switch. */
+/** The value of a setting with the name of a secret, unless it is a switch or a PAM rule. */
 const SECRET_SETTING =
-  /((?:password|passphrase|(?<![a-z])pass|secret|token|(?:api|secret|private|[_-])key)["']?[ \t]*[:=][ \t]*)(?!(?:yes|no|true|false|on|off)\s*$)\S.*/is;
+  /((?:password|passphrase|(?<![a-z])pass|_pwd?|secret|token|(?:api|secret|private|[_-])key)["']?[ \t]*[:=][ \t]*|define\( ?["']\w*(?:password|secret|token|key|salt)["'], *|<\w*password>|\bBearer +|^[-+]?\s*(?:\w*password|requirepass|masterauth|auth_pass)\s+(?!.*\b(?:pam_|include|substack)))(?!(?:yes|no|true|false|on|off)\s*$)\S.*/is;
 
 /**
  * A unified diff with `***` for old text that may be secret. It has as many lines as the plain one.
@@ -22,7 +22,9 @@ export function maskedDiff(text: ChangedText, isSecretFile: boolean): string {
   const isPrivate = text.isPrivate && !/\/sudoers(?:\.d\/|$)/.test(text.path ?? '');
   const hidesRemoved = isSecretFile || isPrivate || withoutSecrets(added) !== added;
   const visible = new Set(withoutSecrets(added).match(WORD));
+  const hasKey = `${text.before}${text.after}`.includes('PRIVATE KEY-----');
   const masked = lines.slice(2).map((line) => {
+    if (hasKey && /^[-+ ]\s*[A-Za-z\d+/]{16,}=*\r?$/.test(line)) return `${line[0]}***`;
     const content = line.slice(1).replace(/\r$/, '');
     if (!/^[-+ ]./s.test(line) || !old.has(content)) return line;
     // The last line is removed and added again if it gets a line break.
@@ -40,12 +42,9 @@ export function changedSettings(before: string, after: string): ChangedText {
     settingOf(line) === line ? line : `${(hasNames && NAME.exec(line)?.[0]) || ''}***`;
   const old = new Map(before.split('\n').map((line) => [line, masked(line)]));
   const masks = new Set(old.values());
-  const changed = (mask: string) => (masks.has(mask) && mask !== '' ? `${mask} (changed)` : mask);
+  const changed = (mask: string) => (masks.has(mask) ? `${mask} (changed)` : mask);
   const shown = (text: string) =>
-    text
-      .split('\n')
-      .map((line) => old.get(line) ?? changed(masked(line)))
-      .join('\n');
+    text.replaceAll(/[^\n]+/g, (line) => old.get(line) ?? changed(masked(line)));
   return { before: shown(before), after: shown(after) };
 }
 
@@ -56,8 +55,7 @@ export function maskedLine(line: string): string {
 
 /** Whether `masked` is `text` with `***` for some parts of its lines. */
 export function isMaskOf(text: string, masked: string): boolean {
-  const lines = text.split('\n');
-  const others = masked.split('\n');
+  const [lines, others] = [text.split('\n'), masked.split('\n')];
   return lines.length === others.length && others.every((line, at) => fits(lines[at] ?? '', line));
 }
 

@@ -6,7 +6,7 @@ export const SECRET_NAME =
 export interface Origin {
   readonly name: string;
   readonly isCredential: boolean;
-  /** Whether the only evidence is that a text contains an ordinary word, which may be a coincidence. */
+  /** Whether the evidence is weak: an ordinary word in a text, or a variable such as `secrets.domain`. */
   readonly isUncertain?: boolean;
 }
 

@@ -33,7 +33,7 @@ export function recordPlainValue(value: string, origin = UNKNOWN_ORIGIN): void {
   values.beforeUse?.();
   // Short lines, such as PEM headers, also occur in unrelated files.
   const line = secretLines(value).reduce((a, b) => (b.length > a.length ? b : a), '');
-  const own = { ...origin, isUncertain: /^\p{L}\p{Ll}{0,15}$/u.test(line) };
+  const own = { ...origin, isUncertain: origin.isUncertain || /^\p{L}\p{Ll}{0,15}$/u.test(line) };
   if (strongerOrigin(values.origins.get(line), own) === own)
     for (const spelling of spellings(line)) values.origins.set(spelling, own);
 }
