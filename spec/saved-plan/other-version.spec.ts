@@ -4,7 +4,7 @@ import { hashOf } from '../../lib/run/predict/basis.ts';
 import { stateHashes } from '../../lib/saved-plan/versions/state.ts';
 import { Workplace } from '../cli/command.ts';
 
-const PLAYBOOK = `import { action, cron, defineFact, definePlaybook, defineTask, file, secret, sh, tree } from 'ts-play';
+const PLAYBOOK = `import { action, cron, defineFact, definePlaybook, defineTask, file, line, secret, sh, tree } from 'ts-play';
 import { readFileSync } from 'node:fs';
 const given = JSON.parse(readFileSync('given.json', 'utf8'));
 const at = (name) => process.cwd() + '/host/' + name;
@@ -16,6 +16,7 @@ const flag = defineTask({
 export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }) => [
   file({ path: at('new'), content: 'new', mode: given.mode }, { notify: { name: 'tell', script: sh\`echo \${given.signal}\` } }),
   file({ path: at('image'), source: 'image' }),
+  line({ path: at('redis'), match: /^require/, state: 'absent' }),
   file({ path: at('token'), content: secret(given.token) }),
   file({ path: at('checked'), content: String(vars.word).slice(0, 1), validate: (path) => sh\`test -s \${path}\` }),
   tree({ source: 'files', path: at('files') }),
@@ -51,6 +52,7 @@ describe('the plan of a ts-play that spells every script in another way', functi
       'files/data': '\0one',
       'host/image': '\0old',
       'host/token': 'old-123456',
+      'host/redis': 'requirepass old-4711\n',
       'host/jobs': '#Ansible: job\n@daily root old\n@daily root other\n',
     });
   };
@@ -70,8 +72,9 @@ describe('the plan of a ts-play that spells every script in another way', functi
     const plan = readFileSync(place.path('plan.json'), 'utf8');
     assert.match(plan, /"from":"@daily root old"/);
     assert.match(plan, /"dependsOn":\["own"\]/);
-    // Earlier versions named no job, and trusted the host after a script.
+    // Earlier versions named no job, masked less, and trusted the host after a script.
     const vague = plan
+      .replaceAll('requirepass ***', 'requirepass old-4711')
       .replaceAll('"from":"@daily root old"', '"from":"present"')
       .replace(',"dependsOn":["own"]', '');
     place.write({ 'plan.json': vague.replaceAll(/"(script|build)":"\w+"/g, '"$1":"other"') });

@@ -174,9 +174,10 @@ function isDoubted({ status, reason = '', dependsOn }: TaskEvent): boolean {
   return status === 'ok' ? dependsOn !== undefined : status === 'unknown' && reason.startsWith('it runs if ');
 }
 
-/** Today's change may name what it replaces, where the plan does not. That follows from the host's state, which is compared. */
+/** Today's change may name what it replaces, where the plan does not, or mask more. That follows from the host's state, which is compared. */
 function asNamedToday(was: Change, is: Change | undefined): Change {
-  const isVague = was.from === undefined || /^(?:present|number \d+)$/.test(was.from);
+  const isVague =
+    was.from === undefined || /^(?:present|number \d+)$/.test(was.from) || isMaskOf(was.from, is?.from ?? '');
   return isVague && is?.what === was.what && is.to === was.to ? { ...was, from: is.from } : was;
 }
 
