@@ -1,7 +1,6 @@
 import {
   block,
   command,
-  defineFact,
   definePlay,
   definePlaybook,
   fail,
@@ -15,6 +14,7 @@ import {
   secretEnv,
   service,
   sh,
+  stat,
   template,
   tree,
   user,
@@ -26,12 +26,6 @@ import { vars } from './vars.ts';
 
 const NGINX_SITE = '/etc/nginx/conf.d/shop.conf';
 const releasePath = `/srv/shop/releases/${release}`;
-
-const activeRelease = defineFact({
-  name: 'active release',
-  script: sh`readlink /srv/shop/current || true`,
-  parse: ({ stdout }) => stdout,
-});
 
 const appEnv = ({ app_port, db_address, db_password }: VarsOf<typeof vars>) => ({
   PORT: app_port,
@@ -80,7 +74,7 @@ const rollout = definePlay({
   serial: 1,
   vars,
   tasks: async ({ address, vars, query }) => {
-    const previous = await query(activeRelease);
+    const { linkTarget: previous } = await query(stat('/srv/shop/current'));
     const notify = restart('shop');
     const server = `server ${address}:${vars.app_port} max_fails=0`;
     const setUpstream = (title: string, entry: string) =>
@@ -101,7 +95,8 @@ const rollout = definePlay({
       file({ source: 'files/shop.service', path: '/etc/systemd/system/shop.service' }, { notify }),
       activate(releasePath),
     ];
-    if (previous === '' || previous === releasePath) return deploy;
+    // Only a switch between two releases takes the host out of the balancer.
+    if (previous === undefined || previous === releasePath) return deploy;
     return block({
       tasks: [setUpstream('leave the balancer', `${server} down`), deploy],
       rescue: [activate(previous), fail(`release ${release} failed, and was rolled back`)],

@@ -106,5 +106,14 @@ export function describeWebapp(workstation: Workstation): void {
       assert.deepEqual(await onWebHosts(script), Array(2).fill('We sell coffee, tea\n1'));
       assert.equal(await on(BALANCER, REQUEST), 'We sell coffee, tea');
     });
+
+    it('prunes old releases, but never the active release', async () => {
+      await onWebHosts(
+        'cd /srv/shop/releases; touch -d @0 *; for n in 1 2 3 4; do mkdir v$n; touch -d @$n v$n; done',
+      );
+      await workstation.tsPlay('prune.ts');
+      for (const names of await onWebHosts('cd /srv/shop/releases; echo *'))
+        assert.match(names, /^\w{12} v2 v3 v4$/);
+    });
   });
 }
