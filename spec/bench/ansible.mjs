@@ -57,8 +57,13 @@ export class Ansible {
     await mkdir(this.#home, { recursive: true });
     const inventory = join(this.#home, 'hosts.yml');
     await writeFile(inventory, hosts(this.#lab.sshConfig));
+    return this.run(['-i', inventory, '-e', JSON.stringify(vars), join(folder, playbook)], more);
+  }
+
+  /** Runs ansible-playbook with these arguments. @param {string[]} args @param {Record<string, string>} more its environment */
+  async run(args, more = {}) {
     const env = { ...this.env, ...more };
-    const argv = ['ansible-playbook', '-i', inventory, '-e', JSON.stringify(vars), join(folder, playbook)];
+    const argv = ['ansible-playbook', ...args];
     const { ms, code, stdout, stderr } = await this.#lab.enter(argv, { env, codes: [0, 1, 2, 4, 8] });
     if (code !== 0) throw new Error(whatFailed(code, stdout, stderr));
     return { ms, changed: sum(stdout, 'changed'), tasks: sum(stdout, 'ok') };

@@ -23,14 +23,15 @@ export function tsPlay(args, options) {
 
 export const names = ['hadoop001', 'hadoop002', 'hadoop003'];
 
-/** A lab of three brokers, or of one host with some packages. */
+/** A lab of three brokers, or of other hosts. */
 export class Lab {
   #up = false;
 
-  #packages;
+  #hosts;
 
-  constructor(name, temp, packages = '') {
-    this.#packages = packages;
+  /** @param {string} name @param {string} temp @param {string[]} [hosts] the options of `lab up` for hosts without brokers */
+  constructor(name, temp, hosts) {
+    this.#hosts = hosts;
     this.name = name;
     this.sshConfig = `/var/lib/ts-play/labs/${name}/ssh_config`;
     this.elapsed = join(temp, `${name}.elapsed`);
@@ -41,13 +42,11 @@ export class Lab {
     // A lab of an earlier benchmark would distort the result.
     await this.down();
     this.#up = true;
-    const hosts = this.#packages
-      ? ['--hosts', '1', '--packages', this.#packages]
-      : ['--profile', 'inventory/lab.profile.yml'];
+    const hosts = this.#hosts ?? ['--profile', 'inventory/lab.profile.yml'];
     await tsPlay(['lab', 'up', '--name', this.name, ...hosts], {
       seconds: 900,
     });
-    if (!this.#packages) await Promise.all(names.map((host) => this.#booted(host)));
+    if (!this.#hosts) await Promise.all(names.map((host) => this.#booted(host)));
   }
 
   /** Calls `setUp` on new hosts, unless this benchmark or one with `--keep` has done so. @returns the result of that call */

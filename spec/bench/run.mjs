@@ -31,6 +31,7 @@ import { latency, rounds as latencyRounds } from './parts/latency.mjs';
 import { manyHosts, rounds as manyHostsRounds, someHosts } from './parts/many-hosts.mjs';
 import { size } from './parts/size.mjs';
 import { loading, loadingRounds, startUp, versionRounds } from './parts/start-up.mjs';
+import { webapp } from './parts/webapp.mjs';
 
 const parts = {
   tree: { measure: smallFiles, rounds: 5, lab: true },
@@ -44,6 +45,7 @@ const parts = {
   floor: { measure: againstFloor, rounds: 9, lab: true, clusters: true },
   'floor-far': { measure: (bench) => againstFloor(bench, 50), rounds: 3, lab: true, clusters: true },
   converged: { measure: converged, rounds: convergedRounds, peer: true, lab: true, clusters: true },
+  webapp: { measure: webapp, rounds: 3, peer: true, lab: true },
   latency: { measure: latency, rounds: latencyRounds, lab: true },
   'ad-hoc': { measure: adHoc, rounds: adHocRounds, lab: true },
   'many-hosts': { measure: manyHosts, rounds: manyHostsRounds, lab: true },
@@ -100,7 +102,8 @@ const labs = {
   lab: new Lab('bench', temp),
   peerLab: new Lab('bench-ansible', temp),
   baselineLab: new Lab('bench-baseline', temp),
-  bareLab: new Lab('bench-bare', temp, 'python3,rsync'),
+  bareLab: new Lab('bench-bare', temp, ['--hosts', '1', '--packages', 'python3,rsync']),
+  webLab: new Lab('bench-web', temp, ['--profile', 'spec/life/tasks/tasks.profile.yml']),
 };
 let exitCode = 0;
 
