@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { API, type Checker, SignatureKind, SymbolFlags, type Type } from 'typescript/unstable/sync';
+import { API, type Checker, SignatureKind, SymbolFlags, type Type } from 'typescript/sync';
 import { packageRoot } from '../../lib/util/package.ts';
 
 /** Names, each with the words that describe it. An addition to the API only adds names and words. */
@@ -23,7 +23,7 @@ export function declared(modules: ReadonlyMap<string, string>): Surface {
   writeFileSync(config, JSON.stringify({ compilerOptions, files: [...modules.values()] }));
   const api = new API({ cwd: folder });
   try {
-    const project = api.updateSnapshot({ openProject: config }).getProject(config);
+    const project = api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config);
     const surface: Surface = {};
     for (const [specifier, file] of modules) {
       const source = project?.program.getSourceFile(file);

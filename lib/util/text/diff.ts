@@ -1,8 +1,8 @@
-import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
+import { createTwoFilesPatch, OMIT_HEADERS } from 'diff';
 
 /** Longer diffs are cut: nobody reads them on a terminal. */
 export const MAX_LINES = 200;
-/** Milliseconds. Without a limit, two large texts without a common line would take minutes. */
+/** Milliseconds. Without a limit, two large texts with reordered lines would take minutes. */
 const TIME_LIMIT = 1000;
 
 /** Whole texts before and after a change; `path` names them in the diff's head. */
@@ -22,18 +22,19 @@ export interface ChangedText {
  */
 export function unifiedDiff({ before, after, path = 'text' }: ChangedText): string {
   if (before === after) return '';
-  const patch = createTwoFilesPatch(path, path, before, after, 'now', 'wanted', {
+  const patch = createTwoFilesPatch(path, path, before, after, '', '', {
     context: 3,
     timeout: TIME_LIMIT,
-    headerOptions: FILE_HEADERS_ONLY,
+    headerOptions: OMIT_HEADERS,
   });
-  if (patch === undefined) return tooDifferent(path, before, after);
-  const lines = patch.trimEnd().split('\n');
+  // The library's header would escape non-ASCII paths, and saved plans contain them unescaped.
+  const header = `--- ${path}\tnow\n+++ ${path}\twanted\n`;
+  const lines = (header + (patch ?? tooDifferent(before, after))).trimEnd().split('\n');
   if (lines.length <= MAX_LINES) return lines.join('\n');
   return [...lines.slice(0, MAX_LINES), `… ${lines.length - MAX_LINES} more lines not shown`].join('\n');
 }
 
-function tooDifferent(path: string, before: string, after: string): string {
+function tooDifferent(before: string, after: string): string {
   const [was, will] = [before, after].map((text) => text.split('\n').length);
-  return `--- ${path}\tnow\n+++ ${path}\twanted\n… too different to compare: ${was} lines become ${will}`;
+  return `… too different to compare: ${was} lines become ${will}`;
 }

@@ -8,6 +8,11 @@ function numbered(count: number, word: string): string {
 }
 
 describe('unifiedDiff', () => {
+  it('does not escape a non-ASCII path', () => {
+    const diff = unifiedDiff({ before: 'a\n', after: 'b\n', path: '/srv/café' });
+    assert.equal(diff, '--- /srv/café\tnow\n+++ /srv/café\twanted\n@@ -1,1 +1,1 @@\n-a\n+b');
+  });
+
   it('shows three lines of context', () => {
     const before = numbered(10, 'line');
     const after = before.replace('line 5\n', 'line five\n');
@@ -47,11 +52,11 @@ describe('unifiedDiff', () => {
     assert.equal(lines.at(-1), '… 303 more lines not shown');
   });
 
-  it('stops after its time limit on huge texts with nothing in common', function () {
+  it('stops after its time limit on huge texts with reordered lines', function () {
     this.timeout(10_000);
     const diff = unifiedDiff({
       before: numbered(30_000, 'old'),
-      after: numbered(30_000, 'new'),
+      after: numbered(30_000, 'old').split('\n').reverse().join('\n'),
       path: 'big',
     });
     assert.match(diff, /^--- big\tnow\n\+\+\+ big\twanted\n…/);
