@@ -3,13 +3,7 @@ import type { Secret } from '../util/secrets/secret.ts';
 
 /** A value from YAML or JSON. Encrypted values and others that are marked as secret are a {@link Secret}. */
 export type Value =
-  | string
-  | number
-  | boolean
-  | null
-  | Secret
-  | readonly Value[]
-  | { readonly [key: string]: Value };
+  string | number | boolean | null | Secret | readonly Value[] | { readonly [key: string]: Value };
 
 /** Variables by name. A template is evaluated when its variable is read. */
 export type Vars = Readonly<Record<string, Value>>;

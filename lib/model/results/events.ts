@@ -20,14 +20,7 @@ export interface EventError {
  * task's `ignoreFailure`, or with the `rescue` of its block.
  */
 export type Status =
-  | 'ok'
-  | 'changed'
-  | 'would change'
-  | 'unknown'
-  | 'failed'
-  | 'ignored'
-  | 'rescued'
-  | 'skipped';
+  'ok' | 'changed' | 'would change' | 'unknown' | 'failed' | 'ignored' | 'rescued' | 'skipped';
 
 /** The reason of a task that is skipped because of a failure. */
 export const AFTER_FAILURE = 'an earlier task failed';
