@@ -2,22 +2,23 @@ import type { Handler } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { unlessStopped } from '../support/undo/service.ts';
 import { unitFunctions, unitId, unitName } from './unit.ts';
-import { inScope, type ScopedUnit, validateUnit } from './user-manager.ts';
+import { inScope, type ScopedUnit, scopedUnit, type UnitScope, validateUnit } from './user-manager.ts';
 
 /** A handler that restarts a service, or starts it if it is stopped. Reloads systemd first if the unit file changed. */
-export function restart(name: string | ScopedUnit): Handler {
-  const restarted = handler('restart', name, sh`launch restart`);
-  return { ...restarted, claims: { [`restart of ${unitId(unitOf(name))}`]: 'run' } };
+export function restart(name: string, scope?: UnitScope | number): Handler {
+  const unit = scopedUnit(name, scope);
+  const restarted = handler('restart', unit, sh`launch restart`);
+  return { ...restarted, claims: { [`restart of ${unitId(unit)}`]: 'run' } };
 }
 
 /**
  * A handler that reloads a running service, or restarts the service if it does not support reloading. Does not start a
  * stopped service.
  */
-export function reload(name: string | ScopedUnit): Handler {
+export function reload(name: string, scope?: UnitScope | number): Handler {
   return handler(
     'reload',
-    name,
+    scopedUnit(name, scope),
     sh`case $(state) in
   ActiveState=inactive | ActiveState=failed)
     systemctl --no-ask-password try-reload-or-restart -- "$unit" </dev/null || { show_status; exit 1; } ;;
@@ -32,16 +33,10 @@ export const daemonReload: Handler = {
   script: sh`systemctl daemon-reload </dev/null`,
 };
 
-function unitOf(given: string | ScopedUnit): ScopedUnit {
-  const unit: ScopedUnit = typeof given === 'object' ? given : { name: given };
+function handler(verb: string, unit: ScopedUnit, script: Script): Handler {
   validateUnit(unit);
   if (unit.user !== undefined && unit.scope !== 'user')
     throw new Error(`the handler of ${unit.name} has a user: add scope: 'user'`);
-  return unit;
-}
-
-function handler(verb: string, name: string | ScopedUnit, script: Script): Handler {
-  const unit = unitOf(name);
   const whole = sh`(
 set -eu
 ${unitFunctions(unit)}

@@ -69,7 +69,7 @@ export const serviceType: TaskType<ServiceWant, UnitState> = {
       throw new Error(`service ${name} needs state, enabled or masked`);
     }
   },
-  fact: unitFact,
+  fact: (want) => unitFact(want.name, want),
   diff,
   apply: (want, changes) => inScope(want, apply(want, changes)),
 };
@@ -106,7 +106,7 @@ function undo({ state, ...unit }: ServiceWant): Undo {
       }),
     };
   // A rollback starts a stopped unit before it restores the files of earlier tasks, so that unit needs a restart too.
-  const handler = (state === 'reloaded' ? reload : restart)(unit.scope === 'user' ? unit : name);
+  const handler = (state === 'reloaded' ? reload : restart)(name, unit.scope === 'user' ? unit : undefined);
   // A failed unit can't start before its files are restored. The handler starts it afterwards.
   const restore = sh`{ ${running.restore}; } || [ "$old" = running ]`;
   return {

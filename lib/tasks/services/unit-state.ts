@@ -14,7 +14,7 @@ import {
   unitName,
   withoutHome,
 } from './unit.ts';
-import { inScope, type ScopedUnit } from './user-manager.ts';
+import { inScope, type ScopedUnit, scopedUnit, type UnitScope } from './user-manager.ts';
 
 /** The state of a systemd unit, as systemd reports it. */
 export interface UnitState {
@@ -44,16 +44,15 @@ const PROPERTIES =
   'LoadState,ActiveState,SubState,UnitFileState,FragmentPath,DropInPaths,NeedDaemonReload,Type,RemainAfterExit';
 
 /** The state of a systemd unit. One `systemctl` reads the units of all tasks and steps that need one at the same time. */
-export function unitFact(given: string | ScopedUnit): Fact<UnitState> {
-  const unit = typeof given === 'object' ? given : { name: given };
-  const { name, scope } = unit;
+export function unitFact(name: string, scope?: UnitScope | number): Fact<UnitState> {
+  const unit = scopedUnit(name, scope);
   return defineFact({
     name: `service ${unitId(unit)}`,
     script: inScope(
       unit,
       isTemplate(name) ? showTemplate(name) : lines(showUnits([name]), showFiles(unit, 0)),
     ),
-    joint: isTemplate(name) || scope === 'user' ? undefined : { probe: jointUnits, item: [name] },
+    joint: isTemplate(name) || unit.scope === 'user' ? undefined : { probe: jointUnits, item: [name] },
     parse: (reply) => parse(reply, unit),
   });
 }

@@ -2,17 +2,26 @@
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { ACCOUNT, UNIT, validateName } from '../support/names.ts';
 
-/** A systemd unit, and the service manager to which it belongs. */
-export interface ScopedUnit {
-  /** The unit name. The suffix `.service` is optional. */
-  readonly name: string;
+/** The service manager to which a systemd unit belongs. */
+export interface UnitScope {
   /**
    * `'user'` selects a user unit, like `systemctl --user`. The user must be logged in or have lingering enabled. The handler for
-   * such a unit is `restart({ name, scope: 'user', user })`. Default `'system'`.
+   * such a unit is `restart(name, { scope: 'user', user })`. Default `'system'`.
    */
   readonly scope?: 'system' | 'user' | undefined;
   /** With `scope: 'user'`: the user who owns the unit. Default: the user who runs the task. */
   readonly user?: string | undefined;
+}
+
+/** A systemd unit and its service manager. */
+export interface ScopedUnit extends UnitScope {
+  /** The unit name. The suffix `.service` is optional. */
+  readonly name: string;
+}
+
+/** @param scope a number is the index that `names.map(restart)` passes */
+export function scopedUnit(name: string, scope: UnitScope | number | undefined): ScopedUnit {
+  return typeof scope === 'object' ? { ...scope, name } : { name };
 }
 
 /** Throws for an invalid name or scope. */

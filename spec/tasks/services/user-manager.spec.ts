@@ -20,7 +20,7 @@ inEveryShell('a systemd user unit', (box) => {
     startManager(`case $* in *' start '*) : >@ROOT@/active ;; *LoadState*) echo LoadState=loaded ;; esac
 if [ -e @ROOT@/active ]; then echo ActiveState=active; else echo ActiveState=inactive; fi`);
     assert.deepEqual(whats((await converge(box(), task)).changes), ['running']);
-    assert.equal((await box().run(restart(unit).script)).code, 0);
+    assert.equal((await box().run(restart('app', { scope: 'user' }).script)).code, 0);
     assert.deepEqual(
       new Set(
         box()
