@@ -86,7 +86,7 @@ export function planOf(
 }
 
 /** Steps that only look, or that compile. */
-const WITHOUT_CONFIGURATION = /^(check |download and compile)/;
+const WITHOUT_CONFIGURATION = /^(check |connect through |restore missing |download and compile)/;
 
 /**
  * Three simulated brokers, of which two are proxies. All have the same variables, so only the first gets tasks. Restarts, joins and
