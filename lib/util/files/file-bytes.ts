@@ -9,6 +9,7 @@ import {
   realpathSync,
   renameSync,
   rmSync,
+  type Stats,
   statSync,
   writeSync,
 } from 'node:fs';
@@ -51,10 +52,7 @@ export function writeBytes(file: string, bytes: Buffer): void {
     } finally {
       closeSync(handle);
     }
-    if (before !== undefined) {
-      chownSync(temporary, before.uid, before.gid);
-      chmodSync(temporary, before.mode & 0o7777);
-    }
+    if (before !== undefined) copyAccess(before, temporary);
     renameSync(temporary, target);
   } catch (error) {
     rmSync(temporary, { force: true });
@@ -65,6 +63,19 @@ export function writeBytes(file: string, bytes: Buffer): void {
       cause: error,
     });
   }
+}
+
+/** An owner outside the file's group cannot keep that group. The new group and other users then get only the permissions that both had. */
+function copyAccess({ uid, gid, mode }: Stats, file: string): void {
+  let permissions = mode & 0o7777;
+  try {
+    chownSync(file, uid, gid);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EPERM' || statSync(file).uid !== uid) throw error;
+    const shared = mode & (mode >> 3) & 0o7;
+    permissions = (mode & 0o700) | (shared << 3) | shared;
+  }
+  chmodSync(file, permissions);
 }
 
 function writeAll(handle: number, bytes: Buffer): void {
