@@ -20,6 +20,7 @@ describe('the text that a program receives from sh', () => {
     ['app --type ssh --name web --title "§"', 'My Shop', '--type ssh --name web --title My Shop'],
     [document('psql', "-- Users\nselect '§'"), 'a!', "-- Users\nselect 'a!'"],
     [document('psql', "GRANT EXECUTE ON f TO a; select '§'"), 'a!', "GRANT EXECUTE ON f TO a; select 'a!'"],
+    [document('psql', "ALTER SYSTEM SET a = '§'"), 'pa$word!', "ALTER SYSTEM SET a = 'pa$word!'"],
   ];
   for (const [template, value, expected] of CASES)
     it(`is ${JSON.stringify(expected)}, without a warning`, () => {
@@ -30,4 +31,9 @@ describe('the text that a program receives from sh', () => {
       const output = execFileSync('sh', ['-c', `${STUBS}\n${script}`], { encoding: 'utf8' });
       assert.deepEqual([output.trimEnd(), warnings], [expected, '']);
     });
+
+  it('is rejected in a server setting that a shell runs', () => {
+    const template = document('psql', "ALTER SYSTEM SET archive_command = 'app §'");
+    assert.throws(() => userSh(...tagArguments(template, 'pa$word!')), /program text of psql/);
+  });
 });

@@ -26,6 +26,8 @@ export class Command {
 
 const TOKEN = /(\d*(?:<<<|<<-?|[<>][&|>]?)|&>>?)|(\|[|&]?|[;&()\n])|[^ \t\n;&|()<>]+/g;
 const OPTIONS_VARIABLE = /^"?\$\{?(?:\w*_|ssh)?(?:opts?|options|flags)(?:\[@\]|:?-)?\}?"?$/i;
+/** A word that looks up the path of a program. The group is the program's name. */
+export const PROGRAM_LOOKUP = /^"?(?:\$\(|`)\s*(?:command -v|which|type -[pP]) ([\w.-]+)\s*[)`]"?$/;
 const OPENS_GROUP = /^(?:[({]|if|do)$/;
 const CLOSES_GROUP = /^(?:[)}]|fi|done)$/;
 const BEFORE_COMMAND = /^(?:!|then|else|elif|while|until)$|^[\w\0]+\+?=/;
@@ -86,9 +88,9 @@ function masked(code: string): string {
   return parts.join('');
 }
 
-/** A word after quote removal. `$name` stays, a variable whose name means options becomes `$OPTIONS`, and any other expansion becomes `_`. */
+/** A word after quote removal. `$name` and a program lookup stay, a variable whose name means options becomes `$OPTIONS`, and any other expansion becomes `_`. */
 export function unquoted(word: string): string {
-  if (!/['"\\$`#]/.test(word)) return word;
+  if (!/['"\\$`#]/.test(word) || PROGRAM_LOOKUP.test(word)) return word;
   if (OPTIONS_VARIABLE.test(word)) return '$OPTIONS';
   const steps = stepsOf(word.replace(/^("?)\$\{SHELL\b[^}\0]*\}/, '$1$$SHELL'));
   const parts = steps.map(({ text, outermost, isDelimiter, depth }) => {

@@ -20,8 +20,9 @@ const COMPLETE_PARTS = [
 /** Code that may run a string, or whose quotes cannot be counted. */
 const UNCLEAR = /system|exec|eval|popen|spawn|getline|program|`|\$\w*\$|\\!|^\s*\.sh|--|\/\*|#/im;
 const SQL = /^(?:psql|mysql|mariadb|sqlite)$/;
-/** A comment line without quotes, and the name of a privilege. */
-const HARMLESS_SQL = /^[ \t]*-- [\w ,.:()-]*$|\bgrant [a-z, ]+ on\b/gim;
+/** A comment line without quotes, the name of a privilege, and a server setting other than a shell command. */
+const HARMLESS_SQL =
+  /^[ \t]*-- [\w ,.:()-]*$|\bgrant [a-z, ]+ on\b|\balter\s+system\b(?!\s+set\s+\S*_command)/gim;
 
 /** What a place gives a meaning to. */
 interface Place {

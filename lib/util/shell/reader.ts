@@ -120,7 +120,28 @@ function asInputOf(text: string, words: readonly string[]): Embedded | undefined
   if (scripts.length + texts.length + commands.length === 0) return inWrapped(words, find);
   const inner = scripts.flatMap(commandsOf);
   const last = inner.findLast((command) => !inner.some(({ pipe }) => pipe === command));
-  return last ? asInput(text, last) : commands.map(find).find(Boolean);
+  if (!last) return commands.map(find).find(Boolean);
+  return asInput(text, last) ?? asInputOfEarlierShell(text, scripts.join('\n'));
+}
+
+/** Finds a shell that reads the input before the last command can, as in `bash -s || exit 1`. */
+function asInputOfEarlierShell(text: string, script: string): Embedded | undefined {
+  const commands = commandsOf(script);
+  for (const command of commands) {
+    const hasOwnInput =
+      script.slice(command.start, command.end).includes('<') || commands.some(({ pipe }) => pipe === command);
+    if (hasOwnInput) continue;
+    const name = programName(innermostCommand(command.words)[0]);
+    if (COPIES_INPUT.has(name) || name === 'read' || name === 'dd') return undefined;
+    const embedded = isShell(name) || /^(?:su|sudo|ssh)$/.test(name) ? asInput(text, command) : undefined;
+    if (embedded) return { guess: 'likely', ...embedded };
+  }
+  return undefined;
+}
+
+/** The scripts that a command passes to a second shell. */
+export function launchedScripts(words: readonly string[]): readonly string[] {
+  return runsOf(innermostCommand(words)).scripts ?? [];
 }
 
 function runsOf([command, ...words]: readonly string[]): Runs {

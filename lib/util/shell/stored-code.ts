@@ -9,6 +9,7 @@ import {
   type Embedded,
   embeddedInWord,
   innermostCommand,
+  launchedScripts,
   printedText,
   writtenFiles,
 } from './reader.ts';
@@ -114,6 +115,7 @@ function inVariable(name: string, text: string, marked: string): StoredCode | un
 function isExecuted(file: string, script: string): boolean {
   const isFile = (word = '') => word.replace(/^\.\//, '') === file.replace(/^\.\//, '');
   return commandsOf(script).some(({ words, start, end }) => {
+    if (launchedScripts(words).some((inner) => isExecuted(file, inner))) return true;
     const [name = '', ...rest] = innermostCommand(words);
     const input = /(?<!<)<\s*["']?([^\s"'<]+)/.exec(script.slice(start, end))?.[1];
     if (isShell(name) || /^(?:\.|source|crontab)$/.test(name))

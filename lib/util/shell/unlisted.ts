@@ -1,4 +1,5 @@
 // Any program, script or function can wrap a launcher, as in `retry ssh web …`. This file finds such launchers among its arguments.
+import { PROGRAM_LOOKUP } from './commands.ts';
 import { isShell, PROGRAMS, programName } from './programs.ts';
 
 /** How certain it is that a text is code, if the table of programs does not say so. */
@@ -24,10 +25,14 @@ const RUNS_ARGUMENTS = names(String.raw`
 const HAS_SSH_SUBCOMMAND = names(
   'tsh gcloud vagrant minikube docker-machine tailscale juju bosh cf fly flyctl',
 );
+/** Subcommands that print code for the named shell. */
+const TAKES_SHELL_NAME = names(String.raw`[\w-]*completions? hook init activate`);
 const LAUNCHER = names('ssh su runuser sg flock');
 
 /** The commands that these words may run, outermost first. */
 export function wrappedCommands(words: readonly string[]): readonly Wrapped[] {
+  const lookedUp = PROGRAM_LOOKUP.exec(words[0] ?? '')?.[1];
+  if (lookedUp) return [{ words: [lookedUp, ...words.slice(1)], guess: 'likely' }];
   const name = programName(words[0]);
   if (TAKES_NAMES.test(name)) return [];
   const firstOperand = words.findIndex((word, at) => at > 0 && !/^[-\d]|^_$/.test(word));
@@ -48,6 +53,8 @@ function guessAt(words: readonly string[], at: number, isFirstOperand: boolean):
   const hasScriptOption = words.slice(at).some((each) => /^-[a-z]*c$/.test(each));
   // These words are more often a subcommand or a name.
   if (/^(?:watch|at|batch)$/.test(name) || (/^(?:sg|script)$/.test(name) && !hasScriptOption))
+    return undefined;
+  if (TAKES_SHELL_NAME.test(previous) && isShell(word) && !hasScriptOption && !words.includes('exec'))
     return undefined;
   if (PROGRAMS.has(name) && isWrapper && isFirstOperand) return 'likely';
   if (name === 'eval' || name === 'trap') {
