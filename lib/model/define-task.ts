@@ -100,7 +100,7 @@ export function defineTask<Want, State>(
           changes,
           ...(type.warnings && { warnings: type.warnings(state, want) }),
           ...(type.dependsOn && {
-            dependsOn: pending.filter((each) => type.dependsOn?.(each, want)).map(({ task }) => task),
+            dependsOn: pending.filter((each) => type.dependsOn?.(each, want, state)).map(({ task }) => task),
           }),
           consequences() {
             const more = type.consequences?.(want, changes, state, pending);

@@ -158,7 +158,7 @@ export interface TaskType<Want, State> {
    */
   predict?(state: State, want: Want, pending: readonly Pending[]): State;
   /** @internal For check mode: whether this earlier task makes the result of `diff` an estimate. */
-  dependsOn?(earlier: Pending, want: Want): boolean;
+  dependsOn?(earlier: Pending, want: Want, state: State): boolean;
   /**
    * The accounts that its changes need, as in `user app` or `group app`. Check mode fails if neither the host nor an earlier
    * task has them.

@@ -73,7 +73,17 @@ export function resourcesBeside(task: Task, tasks: readonly Task[]): readonly Re
   if (isRescue(task)) return [];
   return tasks
     .filter((each) => each.options.on === task.options.on && !isRescue(each))
-    .flatMap(({ resources = [] }) => resources);
+    .flatMap((each) => [
+      ...(each.resources ?? []),
+      ...(task.type === 'archive' ? scriptResources(each) : []),
+    ]);
+}
+
+/** A command declares no resources, but an archive must not restore the members that it removes. */
+function scriptResources({ type, title, given }: Task): readonly Resource[] {
+  if (type !== 'command' && type !== 'action') return [];
+  const [want = {}] = (given?.() ?? []) as readonly Resource['state'][];
+  return [{ kind: 'script', id: title, state: want }];
 }
 
 function refuseRemoved(remover: Held, other: Held): void {

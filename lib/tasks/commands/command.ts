@@ -2,6 +2,7 @@ import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { wishesOf } from '../../model/resources/wishes.ts';
 import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { shortenedTitle } from '../../util/secrets/plain-values.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -97,6 +98,12 @@ export const commandType: TaskType<CommandWant, CommandState> = {
       from: 'not done',
       to: goals[guard] ?? guard,
     }));
+  },
+  // A pending extraction or checkout may create the path that the command removes.
+  dependsOn(earlier, want, { open }) {
+    if (open.length > 0 || (earlier.type !== 'archive' && earlier.type !== 'git')) return false;
+    const { removes } = withAbsoluteGuards(want);
+    return wishesOf(earlier).some(({ kind, id }) => kind === 'file' && removes?.startsWith(`${id}/`));
   },
   after: () => ({ open: [] }),
   apply: (want) => inContext(want.run, want),

@@ -58,7 +58,10 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   leaves: (_state, want) =>
     isMerged(want) ? [pathResource(want.to, { type: 'directory', content: 'archive' })] : [],
   beside(now, { to }, step) {
-    if (now.missing) return { ...now, missing: unintended(now.missing, to, step()) };
+    if (now.missing) {
+      const missing = new Set(unintended(now.missing, to, step()));
+      return { ...now, missing: [...missing], removed: now.missing.filter((name) => !missing.has(name)) };
+    }
     const remade = now.local ? remadeBy(step(), hostPath(to), now.local) : [];
     return remade.length > 0 ? { ...now, remade } : now;
   },
@@ -145,7 +148,7 @@ function diff(
 function apply(
   want: ArchiveWant,
   changes: readonly Change[],
-  { mounts = [], source }: ArchiveState,
+  { mounts = [], source, removed }: ArchiveState,
 ): Script | Apply {
   const { owner, group, mode } = directoryAttributes(want);
   const path = hostPath(want.to);
@@ -157,7 +160,7 @@ function apply(
       setAttributes(whole, { mode: directoryMode(mode) }),
     );
     if (!changes.some(({ what }) => what === 'members')) return attributes;
-    const repair = mergeArchive(want, sourceSum(want, source, []), true);
+    const repair = mergeArchive(want, sourceSum(want, source, []), true, removed);
     // A new owner applies to the whole directory, which is then recorded as a whole.
     const hasNewOwner = changes.some(({ what }) => what === 'owner' || what === 'group');
     return hasNewOwner ? { ...repair, script: lines(repair.script, attributes), staged: undefined } : repair;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type ArchiveWant, archive, directory, file, type Task } from '../../../lib/index.ts';
+import { type ArchiveWant, archive, command, directory, file, sh, type Task } from '../../../lib/index.ts';
 import { isSharedDirectory } from '../../../lib/tasks/transfers/archive/want.ts';
 import { eachWorld } from '../../undo/world.ts';
 
@@ -85,4 +85,33 @@ describe('the members of an archive', function () {
       assert.deepEqual([await statuses([task], true), await statuses([task])], ['would change', 'changed']);
       assert.equal(read('bin/go conf data'), 'v1 edited data');
     });
+
+  it('are not restored if a command moves or deletes them', async () => {
+    const cwd = world().at('opt');
+    const tasks = [
+      pack('v1', 'bin/go conf.sample install.php a.md', { merge: false }),
+      command({ run: sh`mv conf.sample conf`, cwd, removes: 'conf.sample' }),
+      command({ run: sh`rm ${cwd}/install.php *.md; touch installed`, cwd, creates: 'installed' }),
+    ];
+    await world().change(tasks);
+    world().sh('echo edited >opt/conf');
+    assert.equal(await statuses(tasks), 'ok,ok,ok');
+    world().sh('rm opt/bin/go');
+    assert.equal(await statuses(tasks), 'changed,ok,ok');
+    assert.deepEqual(
+      [read('bin/go conf'), world().sh('ls opt | xargs')],
+      ['v1 edited', 'bin conf installed'],
+    );
+  });
+
+  it('make the dry run of a command that removes a member an estimate', async () => {
+    const removals = ['other', 'opt/install.php']
+      .map(world().at, world())
+      .map((path) => command({ run: sh`rm ${path}`, removes: path }));
+    const { events } = await world().change([pack('v1', 'install.php'), ...removals], { check: true });
+    assert.deepEqual(
+      events.flatMap((event) => (event.type === 'task' ? event.dependsOn !== undefined : [])),
+      [false, false, true],
+    );
+  });
 });

@@ -1,4 +1,5 @@
 // The names of an archive's members. They are kept private, because a web server may serve the directory.
+import { basename } from 'node:path/posix';
 import { parentsOf, type Resource } from '../../../model/resources/resource.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 import { hostPath } from '../../support/paths.ts';
@@ -43,11 +44,28 @@ export function unintended(
     typeof state === 'string' ? state === 'absent' : state['exists'] === false;
   const absent = new Set(files.filter(isAbsent).map(({ id }) => id));
   const removers = files.flatMap(({ removes }) => removes ?? []);
+  const removedNames = resources.flatMap((each) => namesRemovedBy(each, to));
   return missing.filter((name) => {
     const path = hostPath(`${to}/${name}`);
     return (
       ![path, ...parentsOf(path)].some((each) => absent.has(each)) &&
+      !removedNames.some((pattern) => pattern.test(basename(name))) &&
       !removers.some((removes) => removes(path, {}))
     );
   });
+}
+
+const REMOVAL = /\b(?:rm|rmdir|mv|unlink|shred|gzip|gunzip)\s|\s-delete\b/;
+
+/** The file names that a script may delete or move. A wildcard counts only if the script or its `cwd` names the directory. */
+function namesRemovedBy({ kind, state }: Resource, directory: string): readonly RegExp[] {
+  if (kind !== 'script' || typeof state === 'string') return [];
+  const { run, cwd = '', removes = '' } = state;
+  const script = REMOVAL.test(String(run)) ? String(run) : '';
+  const namesDirectory = `${cwd} ${script}`.includes(basename(directory));
+  const words = script.match(/(?:'[^'\n]*'|"[^"\n]*"|[^\s;&|()'"])+/g) ?? [];
+  return [String(removes), ...words]
+    .map((word) => basename(word.replaceAll(/['"]/g, '')))
+    .filter((name) => namesDirectory || !name.includes('*'))
+    .map((name) => new RegExp(`^${name.replaceAll(/[^\w*]/g, '\\$&').replaceAll(/\*+/g, '.*')}$`));
 }

@@ -25,8 +25,13 @@ const FORMAT = 'names 1';
 /** Directories, and files that unrelated archives have in common. */
 const COMMON_NAMES = '/((readme|licen[cs]e|copying|notice|change(log|s)|authors)[^/]*)?$';
 
-/** @param isRepair write only the members that are missing */
-export function mergeArchive(want: ArchiveWant, sha256: string | undefined, isRepair: boolean): Apply {
+/** @param isRepair write only the members that are missing, except the `removed` members */
+export function mergeArchive(
+  want: ArchiveWant,
+  sha256: string | undefined,
+  isRepair: boolean,
+  removed: readonly string[] = [],
+): Apply {
   const stamp = stampOf(want, sha256);
   const { script: fetch, uploads } = obtain(want, sha256, sh`"$file"`);
   const setup = lines(
@@ -36,7 +41,7 @@ path=${hostPath(want.to).replace(/\/$/, '')} stage=
 stamp=$path/${STAMP}.${extractionId(want, sh`${stamp}`)}
 trap 'code=$?; [ -z "$stage" ] || remove "$stage"; exit "$code"' EXIT
 trap 'exit 143' HUP INT TERM`,
-    defineWalk(isRepair),
+    defineWalk(isRepair, removed),
     defineStamps(want, isRepair),
   );
   const extraction = lines(setup, extract(want, fetch));
@@ -131,7 +136,7 @@ function hasOwner({ owner, group }: ArchiveWant): boolean {
  * Defines `walk`. It calls `on_directory` for each directory that exists on both sides, and `on_entries` with the entries of
  * `$new$at` that must be renamed. Another user's link is not followed, because it could lead anywhere.
  */
-function defineWalk(isRepair: boolean): Script {
+function defineWalk(isRepair: boolean, removed: readonly string[]): Script {
   const existing = isRepair
     ? sh`if is_directory "$from" && is_directory "$to"; then walk "\${from#"$new"}"; fi`
     : sh`if ! is_directory "$from" && ! is_directory "$to"; then set -- "$@" "$from"
@@ -139,6 +144,7 @@ function defineWalk(isRepair: boolean): Script {
       else printf '%s has another file type in the archive: remove it, or exclude the member\n' "$to" >&2; exit 1; fi`;
   return sh`is_directory() { [ -d "$1" ] && [ ! -L "$1" ]; }
 is_trusted() { [ ! -L "$1" ] || case $(stat -c %u -- "$1") in 0 | "$(id -u)") ;; *) false ;; esac; }
+is_among() { member=$1; shift; for each; do [ "$each" != "$member" ] || return 0; done; false; }
 walk() (
   at=$1; set --
   [ -w "$new$at" ] || chmod u+w "$new$at"
@@ -147,7 +153,7 @@ walk() (
     to=$path\${from#"$new"}
     if [ -e "$to" ] || [ -L "$to" ]; then
       ${existing}
-    else set -- "$@" "$from"; fi
+    elif ! is_among "\${from#"$new"/}" ${removed}; then set -- "$@" "$from"; fi
     if [ $# = 100 ]; then on_entries "$@"; set --; fi
   done
   [ $# = 0 ] || on_entries "$@"

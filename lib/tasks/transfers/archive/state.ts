@@ -27,6 +27,8 @@ export interface ArchiveState {
   readonly remade?: readonly string[];
   /** The members of the wanted archive that no longer exist. */
   readonly missing?: readonly string[];
+  /** Members that other tasks remove on purpose. */
+  readonly removed?: readonly string[];
   /** What a replacement deletes besides the local files: all files if they are few, or else the top-level entries. */
   readonly contents?: readonly string[];
 }
