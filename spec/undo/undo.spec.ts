@@ -163,6 +163,22 @@ describe('undo', () => {
     assert.equal(world().sh('cat f ../log'), 'old\nnew\nold');
   });
 
+  it('lets an archive be deployed again, and still protects a member that was edited since', async () => {
+    world().sh(`mkdir -p s/lib; echo same | tee s/conf 's/lib/a b' >s/lib/c; ln -s conf s/link
+for v in 1 2; do echo $v >s/version; tar --mtime=2020-01-0$v -cf ../$v.tar -C s .; done`);
+    const unpack = (version: number) =>
+      archive({ source: { path: `${world().top}/${version}.tar` }, to: world().at('app') });
+    for (const version of [1, 2]) await world().change([unpack(version)]);
+    assert.equal((await world().undo()).exitCode, 0);
+    await world().change([unpack(2)]);
+    assert.equal(world().sh('cat app/version; echo edit >app/lib/c'), '2');
+    await world().undo();
+    assert.equal(
+      world().sh('cat app/version; find app/lib -type f -newermt "2020-01-01 12:00"'),
+      '1\napp/lib/c',
+    );
+  });
+
   it('brings back hard links, names those that it cannot, and writes through no new one', async () => {
     world().sh(`mkdir d s; echo 1 >d/a; ln d/a d/b; echo 2 >d/c; ln d/c outside
 echo 3 >s/x; echo 44 >s/y; tar -cf ../one.tar -C s .; ln -f s/x s/y; echo 555 >s/x; tar -cf ../two.tar -C s .`);

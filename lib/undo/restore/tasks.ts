@@ -11,6 +11,7 @@ import { randomId } from '../record/entry.ts';
 import type { StoredHandler } from '../store/format.ts';
 import { LISTS } from '../store/snapshot.ts';
 import { type Action, changesOf, pathCalls, valueCall } from './actions.ts';
+import { archiveTimeCalls } from './archive-times.ts';
 import { commandScript } from './commands.ts';
 import { type Current, currentFact, progressFile } from './current.ts';
 import type { History } from './history.ts';
@@ -85,6 +86,7 @@ function actionScript({ paths, values }: Action, history: History, trash: string
     sh`secret_paths=${history.secretPaths.join('\n')}
 [ ! -f "$progress" ] || for p in $(cat "$progress"); do ! enter "$p" 2>/dev/null || rm -rf "$staging"; done`,
     ...pathCalls(paths),
+    ...archiveTimeCalls(paths),
     reloadUnits,
     sh`rm -f "$progress" )`,
     ...values.map(valueCall),
