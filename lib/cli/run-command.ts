@@ -1,5 +1,6 @@
 import { expectedDurations } from '../journal/expected.ts';
 import { isAnsiblePlaybook } from '../load/find-playbook.ts';
+import type { RunEvent } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { Output, Verbosity } from '../report/options.ts';
@@ -31,8 +32,8 @@ export interface RunCommand extends Pick<RequestContext, 'playbook' | 'executor'
   readonly args: readonly string[];
   /** Shows the run on a terminal or in a log, instead of the usual reporter. */
   readonly reporter?: ReportedOptions['reporter'];
-  /** Default: the exit code of the run. */
-  exitCodeOf?(result: RequestResult): number;
+  /** Replaces each event before it is shown or recorded. */
+  mapEvent?(event: RunEvent): RunEvent;
   /** Default: {@link openJob}. */
   open?(request: RunRequest, opening: Opening): Promise<Job>;
 }
@@ -108,7 +109,7 @@ export async function runJob(
   given: Job,
   flags: RunFlags,
   output: Output,
-  { args, reporter, executor, exitCodeOf }: RunCommand,
+  { args, reporter, executor, mapEvent }: RunCommand,
 ): Promise<number> {
   const { request, playbook, options } = given;
   // With questions, hosts take turns: the output of others would be between them.
@@ -126,9 +127,9 @@ export async function runJob(
     expected: expectedDurations(request.journal, request.playbook),
   };
   return reported(shown, async (view, signal) => {
-    const result = await perform(job, { ...passwords, executor, reporters: [view], signal }, args);
+    const result = await perform(job, { ...passwords, executor, reporters: [view], signal }, args, mapEvent);
     printRecords(job, result);
-    return exitCodeOf?.(result) ?? result.exitCode;
+    return result.exitCode;
   });
 }
 

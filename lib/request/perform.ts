@@ -1,5 +1,6 @@
 import { refuseKeyFile } from '../connection/ssh/vars.ts';
 import { hashKey } from '../journal/key.ts';
+import type { RunEvent } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { eventError, lastEvents, redacting } from '../run/emit.ts';
@@ -47,12 +48,14 @@ export async function performOpened(
 /**
  * Runs a job within the current run, and records it.
  * @param args the command line, if the run has one
+ * @param mapEvent replaces each event before it is shown or recorded
  * @throws PlayError `input` for mistakes that are found before any host is contacted
  */
 export async function perform(
   job: Job,
   context: RequestContext,
   args: readonly string[] = [],
+  mapEvent = (event: RunEvent): RunEvent => event,
 ): Promise<RequestResult> {
   // The job has the playbook and the inventory, and the run has the vault passwords.
   const {
@@ -81,7 +84,8 @@ export async function perform(
   let result: RunResult;
   let recorded: Recorded;
   try {
-    result = await resultOf(listeners, context.signal, (onEvent, signal) => {
+    result = await resultOf(listeners, context.signal, (emit, signal) => {
+      const onEvent = (event: RunEvent) => emit(mapEvent(event));
       // Only plans and journals have hashes.
       const hasHashes = job.execute !== undefined || job.request.journal !== false;
       const options = { ...job.options, ...passed, ...(hasHashes && { hashKey }), onEvent, signal };

@@ -37,6 +37,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: [
 
   it('fail drift --strict if they could not be checked', async () => {
     assert.equal((await place.run('drift', ...site)).code, 0);
-    assert.equal((await place.run('drift', ...site, '--strict')).code, 2);
+    const { code, stdout } = await place.run('drift', ...site, '--strict', '--output', 'json');
+    assert.deepEqual([code, JSON.parse(stdout.trim().split('\n').at(-1) ?? '').exitCode], [2, 2]);
   });
 });

@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
+import type { RunEvent } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { driftReporter, isUnchecked } from '../../report/drift.ts';
-import type { RunResult } from '../../run/result.ts';
 import type { CommandContext, RunFlags } from '../context.ts';
 import { withOptionsOfRun } from '../options/run-options.ts';
 import { addTemporalOptions } from '../options/temporal-options.ts';
@@ -32,7 +32,7 @@ export function driftCommand({ args, exit }: CommandContext): Command {
         args,
         usage: `ts-play drift ${given}`,
         reporter: driftReporter,
-        ...(strict && { exitCodeOf: strictExitCode }),
+        ...(strict && { mapEvent: failIfUnchecked() }),
       };
       exit(await runCommand(given, { ...flags, drift: true, journal: false }, how));
     });
@@ -42,6 +42,13 @@ export function driftCommand({ args, exit }: CommandContext): Command {
   );
 }
 
-function strictExitCode({ exitCode, tasks }: RunResult): number {
-  return exitCode === EXIT.ok && tasks.some(isUnchecked) ? EXIT.failed : exitCode;
+/** Sets the exit code in the recap, so that the output, the reports and the process agree. */
+function failIfUnchecked(): (event: RunEvent) => RunEvent {
+  let hasUnchecked = false;
+  return (event) => {
+    hasUnchecked ||= event.type === 'task' && isUnchecked(event);
+    return event.type === 'recap' && event.exitCode === EXIT.ok && hasUnchecked
+      ? { ...event, exitCode: EXIT.failed }
+      : event;
+  };
 }
