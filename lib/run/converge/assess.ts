@@ -39,5 +39,11 @@ export function assessAnswer(answer: Answer, entry: Entry, step: HostStep): Asse
   const reply = step.markers.visible(task, answer);
   if (task.continuation && isCondition(task)) entry.reply = reply;
   const resources = () => resourcesBeside(task, step.list.tasks.filter(step.selected));
-  return task.assess(reply, step.prediction.pending(task), undefined, resources);
+  try {
+    return task.assess(reply, step.prediction.pending(task), undefined, resources);
+  } catch (thrown) {
+    // A missing user explains the failure better than the probe's empty output.
+    refuseWithoutUser(answer, task, false);
+    throw thrown;
+  }
 }

@@ -39,6 +39,10 @@ export class PendingChanges {
    * the most likely; otherwise any package or script may create it.
    */
   providers(task: Task, error: string): readonly string[] {
+    const missingUser = /^the host has no user (\S+):/.exec(error)?.[1];
+    const wish = missingUser === undefined ? undefined : pendingWishes(this.#pending, 'user', missingUser)[0];
+    const creator = wish && this.#pending[wish.at];
+    if (creator) return [creator.task];
     if (wishesOf(task).some(({ kind, id }) => pendingWishes(this.#pending, kind, id).length > 0)) return [];
     const words = new Set(error.split(/\W+/));
     const packages = pendingWishes(this.#pending, 'package').filter(

@@ -6,7 +6,7 @@ import { connectLocal } from '../../../lib/connection/local.ts';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import type { Task } from '../../../lib/model/task.ts';
 import { run } from '../../../lib/run/run.ts';
-import { action, command, directory, file, line } from '../../../lib/tasks/index.ts';
+import { action, command, directory, file, line, user } from '../../../lib/tasks/index.ts';
 import { secret } from '../../../lib/util/secrets/secret.ts';
 import { sh } from '../../../lib/util/sh.ts';
 
@@ -49,6 +49,17 @@ describe('check mode', () => {
       assert.deepEqual(await checked(directory({ path, ...want })), [`failed: ${missing}`]);
     }
     assert.match((await checked(file({ path, content: '', owner: 'nobody' })))[0] ?? '', /^would change/);
+  });
+
+  it('names the task that creates the user of `as`', async function () {
+    if (process.getuid?.() !== 0) this.skip();
+    const name = 'nobody-at-all';
+    const results = await checked(
+      user({ name }),
+      action({ title: 'other', run: sh`:` }),
+      file({ path: join(folder, 'a'), content: '' }, { as: name }),
+    );
+    assert.equal(results.at(-1), `unknown: the host has no user ${name}; it may depend on "user ${name}"`);
   });
 
   it('assumes the account if an earlier task may create it', async () => {
