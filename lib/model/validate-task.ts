@@ -68,7 +68,13 @@ export function validateTask<Want, State>(
     const error = thrown instanceof PlayError ? thrown : new Error(message, { cause });
     Error.captureStackTrace(error, call);
     if (thrown === caught) throw Object.defineProperty(error, INVALID, { value: true });
-    return { want, searches, unread: asInputError(error, earlier?.unread?.where ?? ownPlace(error)) };
+    // Only the missing sources decide whether an earlier task can resolve the error.
+    const missing = new Map([...searches].filter(([path]) => !existsSync(path)));
+    return {
+      want,
+      searches: missing.size > 0 ? missing : searches,
+      unread: asInputError(error, earlier?.unread?.where ?? ownPlace(error)),
+    };
   }
 }
 

@@ -3,10 +3,12 @@ import { existsSync, readFileSync } from 'node:fs';
 import {
   action,
   archive,
+  block,
   download,
   fetchFile,
   file,
   type Play,
+  packageFiles,
   type Script,
   sh,
   type Task,
@@ -15,6 +17,7 @@ import {
   tree,
   withResult,
 } from '../../lib/index.ts';
+import { sha256Of } from '../../lib/tasks/files/support/checksum.ts';
 import { TemplateSite } from '../facts/site.ts';
 import { Site } from './site.ts';
 
@@ -66,6 +69,37 @@ describe('sources that an earlier task builds', function () {
     const { tasks } = await site.play(onBoth(local(sh`exit 1`)));
     assert.match(JSON.stringify(tasks), /its source may be outdated/);
     assert.ok(!existsSync(site.path('b-file')));
+  });
+
+  it('do not prevent a rescue task from copying a file after the build has failed', async () => {
+    const copy = (name: string) => file({ source: import.meta.filename, path: site.path(name) });
+    await site.play({
+      hosts: 'a,b',
+      tasks: ({ name }) =>
+        block({ tasks: [local(sh`exit 1`), copy(`${name}-new`)], rescue: [copy(`${name}-fallback`)] }),
+    });
+    assert.deepEqual(
+      ['b-new', 'b-fallback'].map((name) => existsSync(site.path(name))),
+      [false, true],
+    );
+  });
+
+  it('are read again after a second build', async () => {
+    const copy = file({ source: site.path('dist/v'), path: site.path('copy') });
+    await site.play({ preTasks: [build('1', {})], tasks: [build('2', {}), copy] });
+    assert.equal(read('copy'), '2');
+  });
+
+  it('include package files, whose checksum is verified after the build', async () => {
+    await site.play({ tasks: [local(sh`printf deb >old_1_all.deb`)] });
+    const files = ['old', 'new'].map((name) => ({
+      path: site.path(`${name}_1_all.deb`),
+      sha256: sha256Of('deb'),
+    }));
+    await assert.rejects(site.play({ tasks: [packageFiles({ files })] }), /can't read .*new_1_all/);
+    const tasks = [local(sh`printf other >new_1_all.deb`), packageFiles({ files })];
+    assert.equal((await site.play({ tasks }, '', { check: true })).tasks.at(-1)?.status, 'unknown');
+    assert.match(JSON.stringify((await site.play({ tasks })).tasks), /new_1_all.deb has sha256/);
   });
 
   it('are unknown in check mode and in a drift check while they are missing', async () => {

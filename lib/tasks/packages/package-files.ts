@@ -4,6 +4,7 @@ import { defineFact } from '../../model/fact.ts';
 import { type Apply, type Change, type TaskType, uploadedPath } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
+import { sourceFile } from '../files/support/source-file.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { downloadTo, validateUrl } from '../support/download.ts';
 import { type PackageState, packageEffects } from './managers/manager.ts';
@@ -50,9 +51,10 @@ export const packageFilesType: TaskType<PackageFilesWant, PackageState> = {
     for (const file of files) {
       validateSha256(file.sha256);
       packageOf(file);
-      if (file.path !== undefined) requireSha256(localFile(file.path), file.sha256);
       if (file.url !== undefined) validateUrl('a package', file.url);
     }
+    for (const { path, sha256 } of files)
+      if (path !== undefined) requireSha256(sourceFile(path, false), sha256);
   },
   fact({ files }) {
     const installed = packageType.fact({ names: files.map((file) => packageOf(file).name) });
