@@ -35,6 +35,7 @@ inEveryShell('stat and find', (box) => {
     assert.deepEqual(await names({ patterns: ['*.gz', '*.log'], recurse: true }), [ODD, 'sub/c.log']);
     assert.deepEqual(await names({ hidden: true, excludes: '*.log' }), ['.hidden', 'a.txt']);
     assert.deepEqual(await names({ fileType: 'directory' }), ['sub']);
+    assert.deepEqual(await names({ paths: path('link') }), ['link/c.log']);
     assert.deepEqual(await names({ paths: [] }), []);
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type ArchiveWant, archive, command, directory, file, sh, type Task } from '../../../lib/index.ts';
 import { isSharedDirectory } from '../../../lib/tasks/transfers/archive/want.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld, IS_ROOT } from '../../undo/world.ts';
 
 describe('the members of an archive', function () {
   this.timeout('2m');
@@ -62,6 +62,13 @@ describe('the members of an archive', function () {
       ['ok', 'changed', 'changed'],
     );
     assert.equal(read('bin/go'), 'v1');
+  });
+
+  it('get their owner in an existing directory, unlike other files', async function () {
+    if (!IS_ROOT) this.skip();
+    world().sh('mkdir -p opt/bin; touch opt/bin/other');
+    await world().change([pack('go', 'bin/go', { owner: '65534' })]);
+    assert.equal(world().sh('cd opt; stat -c %u . bin bin/go bin/other | xargs'), '0 65534 65534 0');
   });
 
   it('can have more names than the output of a change holds', async () => {
