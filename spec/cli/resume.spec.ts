@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { encryptVault } from '../../lib/index.ts';
 import { quote } from '../../lib/util/sh.ts';
 import { Workplace } from './command.ts';
 
@@ -50,6 +51,17 @@ describe('a run that failed', function () {
     const again = await place.run('resume');
     assert.deepEqual([again.code, /it finished everything/.test(again.stderr)], [1, true]);
     assert.equal((await place.run('resume', '1')).code, 0, 'also after other runs');
+  });
+
+  it('can be resumed with its vault password file, or with another file', async () => {
+    place.write({ 'vault.yml': await encryptVault('token: k7-example', { passwords: ['example'] }) });
+    writeFileSync(place.path('old'), 'example', { mode: 0o600 });
+    await place.run(...site, '-e', '@vault.yml', '--vault-password-file', 'old');
+    assert.equal((await place.run('resume')).code, 2);
+    renameSync(place.path('old'), place.path('new'));
+    place.write({ repaired: '' });
+    const { code, stderr } = await place.run('resume', '--vault-password-file', 'new');
+    assert.equal(code, 0, stderr);
   });
 
   it('leaves a list of its hosts for --limit', async () => {

@@ -10,12 +10,14 @@ import { requestOf } from '../../../request/stored.ts';
 import { inputError, messageOf } from '../../../util/errors.ts';
 import { quote } from '../../../util/sh.ts';
 import type { CommandContext } from '../../context.ts';
+import { requestFields } from '../../options/request.ts';
+import { addVaultOptions, type VaultFlags, vaultOptions } from '../../options/vault-options.ts';
 import { writeErr } from '../../process/terminal.ts';
 import { runCommand } from '../../run-command.ts';
 
 /** `ts-play resume`. */
 export function resumeCommand({ run, exit }: CommandContext): Command {
-  return new Command('resume')
+  return addVaultOptions(new Command('resume'))
     .argument(
       '[run]',
       'the number of a run or the path of its journal; default: the last run in this directory',
@@ -24,13 +26,14 @@ export function resumeCommand({ run, exit }: CommandContext): Command {
       'after',
       `
 Repeats the run's command line in the same directory, and skips the roles that already succeeded on each host.
+Vault options replace the run's vault options; their paths are relative to the run's directory.
 If you have changed variables or roles, run the playbook again instead: that takes only seconds longer.`,
     )
-    .action(async (given: string | undefined) => {
+    .action(async (given: string | undefined, flags: VaultFlags) => {
       const journals = await runsFolder();
       const recorded = await readRun(given ?? (await lastRunHere(journals)), journals);
       const resume = resolve(recorded.file);
-      const args = resumingArgs(recorded, resume);
+      const args = withVault(resumingArgs(recorded, resume), flags);
       try {
         process.chdir(recorded.start.folder);
       } catch (thrown) {
@@ -40,7 +43,7 @@ If you have changed variables or roles, run the playbook again instead: that tak
       }
       if (recorded.start.args.length === 0) {
         // A program has started the run.
-        const request = requestOf(recorded.start, { resume });
+        const request = requestOf(recorded.start, { ...requestFields(flags), resume });
         return exit(
           await runCommand(
             request.playbook,
@@ -52,6 +55,19 @@ If you have changed variables or roles, run the playbook again instead: that tak
       writeErr(`ts-play ${args.map(quote).join(' ')}\n`);
       exit(await run(args));
     });
+}
+
+/** Replaces the vault options of a command line, if the flags contain any. */
+function withVault(args: readonly string[], flags: VaultFlags): readonly string[] {
+  const { vaultIds = [], passwordFiles = [], ask } = vaultOptions(flags);
+  const given = [
+    ...vaultIds.flatMap((id) => ['--vault-id', id]),
+    ...passwordFiles.flatMap((file) => ['--vault-password-file', file]),
+    ...(ask ? ['--ask-vault-pass'] : []),
+  ];
+  const isKept = (word: string, index: number) =>
+    !/^(?:-J$|--(?:ask-)?vault-)/.test(word) && !/^--vault-[^=]+$/.test(args[index - 1] ?? '');
+  return given.length === 0 ? args : [...args.filter(isKept), ...given];
 }
 
 /** The number of the last run in the working directory. @throws PlayError `input` if there are only runs of other directories */
