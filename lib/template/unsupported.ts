@@ -20,7 +20,7 @@ const REASONS: readonly Reason[] = [
   },
   {
     names: /^password_hash$/,
-    why: 'each run would get a different salt, and change the host again',
+    why: 'it needs the crypt algorithms, which Node.js does not provide',
     next: 'write the hash itself, marked with !secret; "openssl passwd -6" prints one',
   },
   {

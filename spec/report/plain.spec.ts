@@ -266,10 +266,12 @@ describe('plain', () => {
     } as const;
     const lines = await drawLines([
       { ...task, status: 'changed', changes: [{ what: 'owner', from: 'root' }] },
+      { ...task, status: 'changed', changes: [{ what: 'block', from: 'old' }] },
       { ...task, status: 'failed', changes: [], reason: 'not possible' },
       { ...task, status: 'failed', changes: [] },
     ]);
     has(lines, 'changed: h | r | t — owner root → none');
+    has(lines, 'changed: h | r | t — block old → new content');
     has(lines, 'failed: h | r | t — not possible');
     has(lines, 'failed: h | r | t — failed');
   });

@@ -214,7 +214,7 @@ describe('filters of templates', () => {
       /"random" without a seed is not supported[\s\S]*a different value[\s\S]*seed=inventory_hostname/,
     ],
     ['name | ansible.utils.ipaddr', /"ansible\.utils\.ipaddr" is not supported[\s\S]*Python library/],
-    ['name | password_hash("sha512")', /a different salt[\s\S]*openssl passwd -6/],
+    ['name | password_hash("sha512", "salt")', /crypt algorithms[\s\S]*openssl passwd -6/],
     ['now()', /"now" is not supported[\s\S]*a different value/],
     ['lookup("pipe", "id")', /the lookup "pipe" is not supported[\s\S]*!secret-command/],
     ['name is succeeded', /the result of a task/],

@@ -46,7 +46,9 @@ function describeChange({ what, from, to }: Change): string {
   if (guard !== undefined) return `run: ${guard}`;
   const name = oneLine(what);
   if (from === undefined) return to === undefined ? name : `${name} → ${value(to)}`;
-  return `${name} ${value(from)} → ${to === undefined ? 'none' : value(to)}`;
+  // A rewritten text block names only the line that it loses.
+  const missing = name === 'block' ? 'new content' : 'none';
+  return `${name} ${value(from)} → ${to === undefined ? missing : value(to)}`;
 }
 
 /** Why a guard lets a command run. The change itself keeps its words, because plans store them. */
