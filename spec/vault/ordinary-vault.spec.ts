@@ -65,6 +65,7 @@ describe('a vault with words and credentials', function () {
     ['file', 'user=shop', '644', '644', /all users can read .* variable db_user:/],
     ['file', 'mysql -pk7-example shop', '', '600', /^$/],
     ['file', 'p=k7-example', '644', '640', /^$/],
+    ['file', 'user=shop', '600', '600', /^$/],
     ['line', 'user=shop', '', '600', NAMED],
     ['template', 'Welcome to the shop', '', '644', /^$/],
     ['template', '{{ db_user | upper }}', '', '600', NAMED],
@@ -90,6 +91,12 @@ describe('a vault with words and credentials', function () {
       assert.equal(mode(), after);
       assert.equal((await deploy({ tasks })).said, '');
     });
+
+  it('removes access for others from a Secret with a symbolic mode', async () => {
+    world().sh('echo old >f; chmod 644 f');
+    await deploy({ tasks: [file({ path: path(), content: secret('k7-example'), mode: 'u+x' })] });
+    assert.equal(mode(), '740');
+  });
 
   it('does not make a role default secret that equals an encrypted word', async () => {
     const db = defineRole({
@@ -201,21 +208,26 @@ describe('a vault with words and credentials', function () {
   });
 
   it('masks console.log during a run, and leaves no patch behind', async () => {
-    const { log } = console;
+    const { log, warn } = console;
     const logged = new Set<unknown>();
     const own = (text: unknown) => void logged.add(text);
-    console.log = own;
+    Object.assign(console, { log: own, warn: own });
     try {
       const { said } = await deploy({
         tasks({ vars }) {
           console.log(vars['db_password']);
+          console.warn(vars['db_password']);
+          console.dir([vars['db_password']], { depth: null });
           return render((vars['db_user'] as Secret).reveal());
         },
       });
       assert.match(said, /\.reveal\(\) is deprecated/);
-      assert.deepEqual([[...logged], console.log, 'reveal' in String.prototype], [['***'], own, false]);
+      assert.deepEqual(
+        [[...logged], console.log, 'reveal' in String.prototype],
+        [['***', "[ '***' ]"], own, false],
+      );
     } finally {
-      console.log = log;
+      Object.assign(console, { log, warn });
     }
   });
 
@@ -233,6 +245,7 @@ describe('a removed line of a private file', () => {
     ['crontab', '*/5 3 * * * /usr/bin/curl -H "Bearer abc" https://a/b', '*/5 3 * * * /usr/bin/curl -H "***'],
     ['/etc/redis.conf', 'requirepass 4711', 'requirepass ***'],
     ['/etc/app.json', '  "stripe": "abc",', '  "stripe": "***",'],
+    ['/root/.netrc', 'machine db password 4711', 'machine ***'],
     ['/etc/key.pem', 'AbCdEf==', '***'],
     ['/etc/sudoers.d/app', 'deploy ALL=(app) ALL', 'deploy ALL=(app) ALL'],
   ] as const)
@@ -248,6 +261,10 @@ describe('the diff of a world-readable file', () => {
     '  auth_pass ***',
     'password   ***',
     'MYSQL_PWD=***',
+    'Environment="MAIL=***"',
+    'export MAIL=***',
+    'Environment="RAILS_ENV=production" "DB=db1.example.org:5432" "HOME=/srv/app1"',
+    'UUID=0a1b-2c3d / ext4',
     "define( 'DB_PASSWORD', ***",
     '<password>***',
     'proxy_set_header Authorization "Bearer ***',

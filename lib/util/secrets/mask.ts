@@ -56,6 +56,4 @@ function previous(lines: readonly string[], index: number): string | undefined {
   return SECRET.test(line) && /[:=(`]\s*$/.test(line) ? line : undefined;
 }
 
-function depthOf(line: string): number {
-  return line.length - line.trimStart().length;
-}
+const depthOf = (line: string): number => line.length - line.trimStart().length;
