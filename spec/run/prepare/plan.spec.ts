@@ -359,7 +359,10 @@ describe('plan', () => {
     });
 
     it('with a template that can’t be evaluated are found in a play’s own tasks before the run', async () => {
-      const templated = parseInventory('all: { hosts: { h: { a: "{{ x }}", b: 1 }, g: { a: 1 } } }', 'f');
+      const templated = parseInventory(
+        'all: { hosts: { h: { a: "{{ x }}", b: 1 }, g: { a: 1, b: 1 } } }',
+        'f',
+      );
       const use = (tasks: Play['tasks'], extra = noExtra) => {
         const plays = plan(
           { plays: [{ name: 'p', hosts: 'all', tasks: tasks ?? [] }] },
@@ -378,7 +381,7 @@ describe('plan', () => {
         where: { host: 'h', role: 'tasks', file: 'f', line: 1, column: 25 },
       });
       await use(reads('b'));
-      await use(reads('nothing'));
+      await assert.rejects(use(reads('nothing')), { kind: 'input', what: /some other error/ });
       await use(reads('a'), loose({ a: '1' }));
       const undo = plan(
         { plays: [{ name: 'p', hosts: 'all', tasks: [], undo: reads('a') }] },
