@@ -54,21 +54,26 @@ export function describeServices(): void {
 /** Adds the tests with files of two users. */
 export function describeUsers(): void {
   describe('with two users', () => {
-    beforeEach(() => on(HOST, 'rm -rf /srv/zz; install -d -o plain /srv/zz /srv/zz/d'));
+    beforeEach(() => on(HOST, 'rm -rf /srv/zz; install -d -o plain -g plain /srv/zz /srv/zz/d'));
 
     for (const [writer, remover] of [
       ['plain', 'root'],
       ['root', 'plain'],
     ] as const)
       it(`keep a private copy of a secret that ${writer} wrote and ${remover} removed`, async () => {
-        const token = file({ path: `/srv/zz/d/${writer}`, content: secret('hunter-1'), owner: 'plain' });
+        const token = file({
+          path: `/srv/zz/d/${writer}`,
+          content: secret('hunter-1'),
+          owner: 'plain',
+          group: 'plain',
+        });
         await recorded([token], await loginAs(writer));
         await recorded(
           [directory({ path: '/srv/zz/d', state: 'absent', recurse: true })],
           await loginAs(remover),
         );
         assert.equal(await on(HOST, "su ops -c 'grep -rls hunter /var/lib/ts-play ~plain/.local' || :"), '');
-        await undo(await loginAs(remover));
+        assert.deepEqual(await undo(await loginAs(remover)), { exitCode: 0, said: '' });
         assert.equal(await on(HOST, `cat /srv/zz/d/${writer}`), 'hunter-1');
       });
 

@@ -120,11 +120,12 @@ describe('the permissions for a rollback', () => {
     assert.equal(isPermitted({ original: OTHER_OWNER }, { uid: '0' }), true);
   });
 
-  it('allow a group that the user, the directory or the file has', () => {
+  it('allow a group that the user, a setgid directory or the file has', () => {
     const file = { original: OTHER_GROUP, now: undefined };
     assert.equal(isPermitted(file), false);
     assert.equal(isPermitted(file, { gids: ['7'] }), true);
-    assert.equal(isPermitted(file, { nodes: new Map([['/d', OTHER_GROUP]]) }), true);
+    assert.equal(isPermitted(file, { nodes: new Map([['/d', OTHER_GROUP]]) }), false);
+    assert.equal(isPermitted(file, { nodes: new Map([['/d', { ...OTHER_GROUP, mode: '45ed' }]]) }), true);
     assert.equal(isPermitted({ ...file, now: OTHER_GROUP, isReplaced: false }), true);
   });
 

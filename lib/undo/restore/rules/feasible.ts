@@ -8,6 +8,7 @@ import { type Draft, pathRule } from './rule.ts';
 
 /** The bytes that a file is assumed to take beyond its content, for its last block and its directory. */
 export const OVERHEAD = 8192;
+const SETGID = 0o2000;
 
 export const directoryIsEmpty = pathRule(({ current, restored }) => ({ path }) => {
   const child = current.children
@@ -34,8 +35,10 @@ function isPermitted(
 ): boolean {
   const { uid, gids, nodes, unreadable, unwritable } = current;
   const parent = posix.dirname(path);
+  const directory = nodes.get(parent) ?? restored.get(parent)?.original;
+  const inheritedGid = directory && Number.parseInt(directory.mode, 16) & SETGID ? directory.gid : undefined;
   const canOwn = (node: Node) =>
-    uid === '0' || (node.uid === uid && [...gids, now?.gid, nodes.get(parent)?.gid].includes(node.gid));
+    uid === '0' || (node.uid === uid && [...gids, now?.gid, inheritedGid].includes(node.gid));
   if (!isReplaced) return [original, now].every((node) => node && canOwn(node));
   if (typeOf(now) === 'file' && unreadable.has(path)) return false;
   const hasSameOwner = original?.uid === now?.uid && original?.gid === now?.gid;
