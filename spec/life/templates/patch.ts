@@ -53,12 +53,28 @@ export function describePatch(workstation: Workstation): void {
       assert.deepEqual(await haveRebooted(), ['no', 'no']);
     });
 
+    it('installs the next update through plan and apply, without a reboot', async () => {
+      await publish(3, 'true');
+      await workstation.tsPlay('site.ts --tags refresh', UNREACHABLE);
+      await workstation.ok(`ts-play plan site.ts --limit '!${DOWN}' -o plan.json`);
+      await workstation.tsPlay('apply plan.json');
+      assert.deepEqual(await versions(), ['3', '3']);
+      assert.deepEqual(await haveRebooted(), ['no', 'no']);
+    });
+
+    it('fails to undo an upgrade, and names it', async () => {
+      const { code, stdout } = await workstation.shell('ts-play undo --yes 2>&1');
+      assert.equal(code, 2, stdout);
+      assert.match(stdout, /can't roll back .*upgrade/);
+      assert.deepEqual(await versions(), ['3', '3']);
+    });
+
     it('stops at the first host whose upgrade fails', async () => {
-      await publish(3, 'exit 1');
+      await publish(4, 'exit 1');
       const { code, stdout } = await workstation.shell('ts-play site.ts 2>&1');
       assert.notEqual(code, 0);
       assert.match(stdout, /^failed: hadoop001 /m);
-      assert.deepEqual(await versions(), ['3', '2']);
+      assert.deepEqual(await versions(), ['4', '3']);
     });
   });
 }
