@@ -8,10 +8,13 @@ import { NAME, settingOf, WORD } from './settings.ts';
 
 /** The value of a setting with the name of a secret, unless it is a switch or a PAM rule. */
 const SECRET_SETTING =
-  /((?:password|passphrase|(?<![a-z])pass|_pwd?|secret|token|(?:api|secret|private|[_-])key)["']?[ \t]*[:=][ \t]*|define\( ?["']\w*(?:password|secret|token|key|salt)["'], *|<\w*password>|\bBearer +|^[-+]?\s*(?:\w*password|requirepass|masterauth|auth_pass)\s+(?!.*\b(?:pam_|include|substack)))(?!(?:yes|no|true|false|on|off)\s*$)\S.*/is;
+  /((?:password|passphrase|(?<![a-z])pass|_pwd?|secret|token|(?:api|secret|private|[_-])key)["']?[ \t]*[:=][ \t]*|define\( ?["']\w*(?:password|secret|token|key|salt)["'], *|<\w*password>|\bBearer +|^[-+]?\s*(?:\w*password(?!\s*[:=])|requirepass|masterauth|auth_pass)\s+(?!.*\b(?:pam_|include|substack)))(?!(?:yes|no|true|false|on|off)\s*$)\S.*/is;
 /** An environment variable with a long value that is not a word, number, path, option, host name or URL. */
 const ENV_VALUE =
   /((?:^[-+ ]?|Environment=|\b(?:export|env) |- |["'])(?!\w*UUID|LANG|LC_|TZ)[A-Z][A-Z\d_]*=["']?)(?![-/$]|\w+:\/\/|(?:[A-Z]?[a-z]{1,15}|\d+|[a-z\d@-]+[.:=][a-z\d.:@-]+)(?![^\s"']))[^\s"']{8,}/g;
+/** A password in a command's arguments, or the path of a webhook URL. */
+const SECRET_ARGUMENT =
+  /(\b(?:mysql|mariadb)[^|;&]*? -p(?=\S)|\bsshpass -p ?|\bcurl .*?(?:-u|--user) [^\s:]+:|--(?:password|token) |:\/\/hooks\.[^\s/]+\/|\/api\/webhooks\/).+/s;
 
 /**
  * A unified diff with `***` for old text that may be secret. It has as many lines as the plain one.
@@ -53,7 +56,8 @@ export function changedSettings(before: string, after: string): ChangedText {
 
 /** An old line with `***` for what looks like a password. */
 export function maskedLine(line: string): string {
-  return line.replaceAll(URL_PASSWORD, '$1***').replace(ENV_VALUE, '$1***').replace(SECRET_SETTING, '$1***');
+  const patterns = [URL_PASSWORD, ENV_VALUE, SECRET_SETTING, SECRET_ARGUMENT];
+  return patterns.reduce((text, pattern) => text.replace(pattern, '$1***'), line);
 }
 
 /** Whether `masked` is `text` with `***` for some parts of its lines. */

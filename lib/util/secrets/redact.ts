@@ -83,9 +83,8 @@ export class Redactor {
   /** Short values count only where they are a whole word. */
   #pattern(): RegExp {
     if (this.#shortPattern !== undefined) return this.#shortPattern;
-    const words = [...this.#short].sort((a, b) => b.length - a.length);
-    const escaped = words.map(escapeRegex);
-    this.#shortPattern = new RegExp(`(?<![\\p{L}\\p{N}_])(?:${escaped.join('|')})(?![\\p{L}\\p{N}_])`, 'gu');
+    const words = [...this.#short].sort((a, b) => b.length - a.length).map(escapeRegex);
+    this.#shortPattern = new RegExp(`(?<![\\p{L}\\p{N}_])(?:${words.join('|')})(?![\\p{L}\\p{N}_])`, 'gu');
     return this.#shortPattern;
   }
 }

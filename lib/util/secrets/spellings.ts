@@ -8,12 +8,8 @@ const WRAPPED = [76, 64];
 
 /** How a secret can appear in output: each of its lines, unchanged and encoded, and the whole of it encoded. */
 export function spellings(value: string): ReadonlySet<string> {
-  const found = new Set<string>();
-  for (const line of secretLines(value)) {
-    for (const each of [line, ...escaped(line), ...base64(line)]) found.add(each);
-  }
-  if (value.includes('\n') && value.length <= MOST) for (const each of wholeText(value)) found.add(each);
-  return found;
+  const lines = secretLines(value).flatMap((line) => [line, ...escaped(line), ...base64(line)]);
+  return new Set(value.includes('\n') && value.length <= MOST ? [...lines, ...wholeText(value)] : lines);
 }
 
 /** The lines of a secret without their indentation, except for harmless settings such as `port = 80`. */
