@@ -1,6 +1,6 @@
 import type { Inventory } from '../../lib/index.ts';
+import { rabbitMend as mendWith } from '../domain/rolling/brokers/operation-plays.ts';
 import * as operation from '../operations/rabbit-restart/index.ts';
-import { rabbitMend as mendWith } from '../operations/support/roll.ts';
 import { asRole } from './as-role.ts';
 
 export type { Roll } from '../operations/rabbit-restart/index.ts';

@@ -99,13 +99,13 @@ export const GROUPS = {
     code: [
       'roles/domain/rolling/sequence.ts',
       'roles/domain/rolling/proxies/rollout.ts',
-      'roles/domain/rolling/brokers/turn.ts#brokerPhases,restartComponents,vipsHandedOver,resumeTasks,clientTests,safeToRestart',
-      'roles/operations/support/rolling-step.ts',
+      'roles/domain/rolling/brokers/phases.ts#brokerPhases,restartComponents,vipsHandedOver,resumeTasks,clientTests,safeToRestart',
+      'roles/domain/rolling/brokers/operation-step.ts',
     ],
     specs: [
       'roles/domain/rolling/sequence',
-      'roles/domain/rolling/brokers/turn',
-      'roles/operations/support/rolling-step',
+      'roles/domain/rolling/brokers/phases',
+      'roles/domain/rolling/brokers/operation-step',
       'roles/domain/rolling/proxies/rollout',
     ],
   },

@@ -6,8 +6,8 @@ import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
 import { risksOfDrain } from '../../domain/rabbitmq/rules/safety.ts';
 import { notTheLastServer } from '../../domain/rolling/brokers/last-server.ts';
+import { isOnlyProxy } from '../../domain/rolling/brokers/operation-step.ts';
 import { proxyGates } from '../support/proxy-gates.ts';
-import { isOnlyProxy } from '../support/rolling-step.ts';
 
 /** Seconds for mirrors and a standby to become ready, for example directly after undrain.ts for another host. */
 const WITHIN = 15;

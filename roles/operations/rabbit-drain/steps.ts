@@ -24,9 +24,10 @@ import {
   drainedKeepalived,
   drainRecord,
 } from '../../domain/rolling/brokers/drain-components.ts';
+import { isOnlyProxy, surveyForOperation } from '../../domain/rolling/brokers/operation-step.ts';
+import { brokerPhases, proxyPhases } from '../../domain/rolling/brokers/phases.ts';
 import { controlled, proxyStates } from '../../domain/rolling/brokers/proxies.ts';
 import { type Survey, surveyOf, withCurrentLinks } from '../../domain/rolling/brokers/survey.ts';
-import { brokerPhases, proxyPhases } from '../../domain/rolling/brokers/turn.ts';
 import {
   failAfterRollback,
   leaveService,
@@ -34,7 +35,6 @@ import {
   returnToService,
 } from '../../domain/rolling/sequence.ts';
 import { managesHaproxy } from '../../domain/settings/haproxy.ts';
-import { isOnlyProxy, surveyForOperation } from '../support/rolling-step.ts';
 
 type Context = StepContext<NoVars>;
 

@@ -10,8 +10,8 @@ import {
 } from '../../../lib/index.ts';
 import { putBack } from '../../domain/markers/out-of-service.ts';
 import { keepalived } from '../../domain/rolling/brokers/components.ts';
+import { rollOver } from '../../domain/rolling/brokers/operation-plays.ts';
 import { proxyGates } from '../support/proxy-gates.ts';
-import { rollOver } from '../support/roll.ts';
 import { haproxy, turnRecord } from './components.ts';
 import { params } from './params.ts';
 import { type Job, rebootSteps } from './steps.ts';

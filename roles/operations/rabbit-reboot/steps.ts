@@ -16,11 +16,11 @@ import {
 import { putBack, takeOut } from '../../domain/markers/out-of-service.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { keepalived } from '../../domain/rolling/brokers/components.ts';
+import { isOnlyProxy, surveyForOperation } from '../../domain/rolling/brokers/operation-step.ts';
+import { brokerPhases, proxyPhases } from '../../domain/rolling/brokers/phases.ts';
 import { hasSubstitute } from '../../domain/rolling/brokers/proxies.ts';
-import { brokerPhases, proxyPhases } from '../../domain/rolling/brokers/turn.ts';
 import { leaveService, type Phases, returnToService } from '../../domain/rolling/sequence.ts';
 import { factOf } from '../../domain/shared-settings/model.ts';
-import { isOnlyProxy, surveyForOperation } from '../support/rolling-step.ts';
 import { askIsDone, broker, haproxy, turnRecord } from './components.ts';
 import { askDnfNeedsReboot, askRebootReasons, askUpdates, systemUpdates } from './needs.ts';
 import type { params } from './params.ts';

@@ -2,11 +2,11 @@ import { defineOperation, step } from '../../../lib/index.ts';
 import { putBack, takeOut } from '../../domain/markers/out-of-service.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { whileDown } from '../../domain/rolling/brokers/components.ts';
-import { rollingStep } from '../support/rolling-step.ts';
+import { rollingStep } from '../../domain/rolling/brokers/operation-step.ts';
 import { params } from './params.ts';
 import { rolled, rolledHosts } from './progress.ts';
 
-export { type Roll, rollOver } from '../support/roll.ts';
+export { type Roll, rollOver } from '../../domain/rolling/brokers/operation-plays.ts';
 
 /** Drains and restarts one broker at a time. For a play with `serial: 1`, see {@link rollOver}. */
 export const rabbitRestart = defineOperation({

@@ -9,7 +9,7 @@ import {
 import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { whileDown } from '../../domain/rolling/brokers/components.ts';
-import { rollingStep } from '../support/rolling-step.ts';
+import { rollingStep } from '../../domain/rolling/brokers/operation-step.ts';
 import { warnOfErlangUpdate } from './erlang-update.ts';
 import { params } from './params.ts';
 import { type Target, targetsOf } from './target.ts';

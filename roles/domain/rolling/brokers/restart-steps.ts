@@ -19,11 +19,11 @@ import { namesOn } from '../../routes/links.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';
 import { rollingSequence } from '../sequence.ts';
 import { afterProxies, type Wants } from './both-sides.ts';
-import { repairTasks } from './repair.ts';
+import { brokerPhases, deadLetterRefusal, runOn, standalonePhases } from './phases.ts';
+import { repairTasks } from './recovery.ts';
 import { type Survey, surveyOf, warnAboutTurns } from './survey.ts';
 import { beforeProxies, currentAddresses, isLagging } from './switching.ts';
 import { ownAlarms } from './trial.ts';
-import { brokerPhases, deadLetterRefusal, runOn, standalonePhases } from './turn.ts';
 
 /** The files of members that can't restart before a later role has completed the cluster, by host. */
 const postponed = defineHandoff<Wants>({

@@ -10,7 +10,7 @@ import type {
   Source,
 } from '../../../../roles/domain/rabbitmq/dead-letters/topology.ts';
 import type { QueueHealth } from '../../../../roles/domain/rabbitmq/facts/health.ts';
-import { deadLetterRefusal } from '../../../../roles/domain/rolling/brokers/turn.ts';
+import { deadLetterRefusal } from '../../../../roles/domain/rolling/brokers/phases.ts';
 import { leavesDeadLetters } from '../../../../roles/operations/rabbit-leave/gates.ts';
 import { context, known } from './nodes.ts';
 import { packed } from './packed.ts';

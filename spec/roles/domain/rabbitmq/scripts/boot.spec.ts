@@ -143,7 +143,7 @@ describe('the code that stops a broker', () => {
     'roles/domain/rabbitmq/scripts/data-folder.ts',
     'roles/domain/rabbitmq/scripts/start-application.ts',
     'roles/domain/rabbitmq/tasks/able-to-boot.ts',
-    'roles/domain/rolling/brokers/turn.ts',
+    'roles/domain/rolling/brokers/phases.ts',
     'roles/erlang-cookie/cookie.ts',
     'roles/operations/rabbit-forget/index.ts',
     'roles/operations/rabbit-start/advice.ts',

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { debug, type Task } from '../../../../lib/index.ts';
-import { isRescue } from '../../../../lib/model/flow/block.ts';
-import { isOnlyProxy, rollingStep } from '../../../../roles/operations/support/rolling-step.ts';
-import { knownHost } from '../../../known-host.ts';
-import { Sides } from '../../domain/rolling/brokers/sides.ts';
+import { debug, type Task } from '../../../../../lib/index.ts';
+import { isRescue } from '../../../../../lib/model/flow/block.ts';
+import { isOnlyProxy, rollingStep } from '../../../../../roles/domain/rolling/brokers/operation-step.ts';
+import { knownHost } from '../../../../known-host.ts';
+import { Sides } from './sides.ts';
 
 describe('the step of a rolling operation', () => {
   let sides: Sides;

@@ -5,17 +5,12 @@ import {
   type StepContext,
   step,
   type Task,
-} from '../../../lib/index.ts';
-import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
-import { askUnread } from '../../domain/rabbitmq/rollback/previous-settings.ts';
-import {
-  type Survey,
-  surveyOf,
-  warnAboutTurns,
-  withCurrentLinks,
-} from '../../domain/rolling/brokers/survey.ts';
-import { brokerPhases } from '../../domain/rolling/brokers/turn.ts';
-import { rollingSequence } from '../../domain/rolling/sequence.ts';
+} from '../../../../lib/index.ts';
+import { noteRestarts } from '../../rabbitmq/leaders/steps.ts';
+import { askUnread } from '../../rabbitmq/rollback/previous-settings.ts';
+import { rollingSequence } from '../sequence.ts';
+import { brokerPhases } from './phases.ts';
+import { type Survey, surveyOf, warnAboutTurns, withCurrentLinks } from './survey.ts';
 
 /** The parts of a rolling operation that differ from one operation to another. */
 interface Rolling<T> {

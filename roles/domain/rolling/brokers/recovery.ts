@@ -6,10 +6,10 @@ import { namesOn } from '../../routes/links.ts';
 import { returnToService } from '../sequence.ts';
 import type { Wants } from './both-sides.ts';
 import { putBackAll, putBackParts } from './components.ts';
+import { runOn } from './phases.ts';
 import { controlled, proxyStates } from './proxies.ts';
 import { triedRoutes } from './switching.ts';
 import { ownAlarms, settingsRollback, startedAgain, withoutAlarm } from './trial.ts';
-import { runOn } from './turn.ts';
 
 /**
  * Puts back into service what an earlier run or step left out of it. A broker with untried settings keeps its record, so that it

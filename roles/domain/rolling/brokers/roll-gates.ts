@@ -1,6 +1,6 @@
-import type { Gate } from '../../../lib/index.ts';
-import { keepsDeadLetters } from '../../domain/rabbitmq/dead-letters/gate.ts';
-import { healthy, healthyNow, survives } from '../../domain/rabbitmq/gates/cluster.ts';
+import type { Gate } from '../../../../lib/index.ts';
+import { keepsDeadLetters } from '../../rabbitmq/dead-letters/gate.ts';
+import { healthy, healthyNow, survives } from '../../rabbitmq/gates/cluster.ts';
 
 /**
  * The conditions before the first host and between two hosts. Between two hosts, mirrors have some minutes to catch up,

@@ -7,14 +7,14 @@ import {
   type RoleUse,
   step,
   type Task,
-} from '../../../lib/index.ts';
-import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
-import { balanceSteps } from '../../domain/rabbitmq/leaders/steps.ts';
-import { putBackAll } from '../../domain/rolling/brokers/components.ts';
-import { proxyStates } from '../../domain/rolling/brokers/proxies.ts';
-import { noHalfSwitch } from '../../domain/rolling/brokers/switching.ts';
-import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
+} from '../../../../lib/index.ts';
+import { restartable } from '../../rabbitmq/gates/foreign.ts';
+import { balanceSteps } from '../../rabbitmq/leaders/steps.ts';
+import { selfContainedSteps } from '../../self-contained-steps.ts';
+import { putBackAll } from './components.ts';
+import { proxyStates } from './proxies.ts';
 import { rollGates } from './roll-gates.ts';
+import { noHalfSwitch } from './switching.ts';
 
 /** The specific parts of one rolling operation, such as a restart or an upgrade. */
 export interface Roll {

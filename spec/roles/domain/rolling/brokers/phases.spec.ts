@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { debug, type ScriptResult, type Task } from '../../../../../lib/index.ts';
+import { brokerPhases } from '../../../../../roles/domain/rolling/brokers/phases.ts';
 import type { Survey } from '../../../../../roles/domain/rolling/brokers/survey.ts';
-import { brokerPhases } from '../../../../../roles/domain/rolling/brokers/turn.ts';
 import type { Tried } from '../../../../../roles/domain/routes/links.ts';
 import { context, known } from '../../rabbitmq/nodes.ts';
 import { packed } from '../../rabbitmq/packed.ts';
