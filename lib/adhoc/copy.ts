@@ -1,10 +1,11 @@
 import { statSync } from 'node:fs';
-import { basename, posix, resolve } from 'node:path';
+import { basename, posix } from 'node:path';
 import type { Playbook } from '../model/play.ts';
 import type { Task } from '../model/task.ts';
 import { type Attributes, file } from '../tasks/files/file.ts';
 import { tree } from '../tasks/transfers/tree.ts';
 import { inputError, messageOf } from '../util/errors.ts';
+import { absolutePath } from '../util/working-directory.ts';
 
 /** What to copy to each host. */
 export interface Copy extends Attributes {
@@ -32,7 +33,7 @@ function copyTasks({ from, to, backup, ...attributes }: Copy): readonly Task[] {
       next: `ts-play copy PATTERN ${from} /tmp/`,
     });
   }
-  const source = resolve(from);
+  const source = absolutePath(from);
   const stats = statSync(source, { throwIfNoEntry: false });
   if (stats === undefined) {
     throw inputError(`there is no file ${from} on this machine`, {

@@ -4,6 +4,7 @@ import { join, posix, relative } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { HostWork } from '../run/prepare/work.ts';
 import { inputError, messageOf, PlayError } from '../util/errors.ts';
+import { processPath } from '../util/working-directory.ts';
 
 /**
  * Copies a file of each host to the controller, as `FOLDER/HOST/PATH`. As in Ansible, so that the files of the hosts don't
@@ -56,7 +57,7 @@ function localPath(folder: string, host: string, file: string): string {
   if (host === '.' || host === '..' || host.includes('/')) {
     throw inputError(`the host name is not a valid directory name: ${JSON.stringify(host)}`);
   }
-  return join(folder, host, file);
+  return processPath(join(folder, host, file));
 }
 
 async function sha256(path: string): Promise<string> {

@@ -1,5 +1,4 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import type { InventoryEdit } from '../inventory/edit/move-host.ts';
 import type { InProcessPlay, InProcessTask } from '../model/in-process.ts';
 import { playSteps } from '../model/operation.ts';
@@ -8,6 +7,7 @@ import type { RoleUse } from '../model/role.ts';
 import { file } from '../tasks/files/file.ts';
 import { PlayError } from '../util/errors.ts';
 import { writeBytes } from '../util/files/file-bytes.ts';
+import { absolutePath } from '../util/working-directory.ts';
 
 /**
  * A play that writes an edited inventory file on the controller. It needs no shell. With `write: false` it only shows
@@ -43,7 +43,7 @@ function unwritten({ file: path, patch, byHand }: InventoryEdit, write: boolean)
 }
 
 function written({ file: given, text: after }: InventoryEdit): InProcessTask {
-  const path = resolve(given);
+  const path = absolutePath(given);
   const read = () => (existsSync(path) ? readFileSync(path, 'utf8') : '');
   const before = read();
   const diff = () => {

@@ -1,5 +1,5 @@
-import type { Executor } from '../request/check-request.ts';
-import type { Job } from '../request/job.ts';
+import type { Executor } from '../job/check-request.ts';
+import type { Job } from '../job/job.ts';
 import { openForWorkers } from '../temporal/client/open.ts';
 import { detach, executorOn } from '../temporal/client/runs.ts';
 import { refuseLocal } from '../temporal/client/submit.ts';

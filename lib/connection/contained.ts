@@ -1,5 +1,6 @@
 import { PlayError } from '../util/errors.ts';
 import { quote } from '../util/sh.ts';
+import { workingDirectory } from '../util/working-directory.ts';
 import type { CommandOptions, Connection, Exit } from './connection.ts';
 import { exitOf, shellArgv } from './remote-shell.ts';
 import { type Argv, connectSpawned } from './spawned.ts';
@@ -28,7 +29,7 @@ export async function connectContained(
   const spawned = connectSpawned({
     name: `the connection to ${host}`,
     argv: (command) => [...exec, ...shellArgv(command).map(escaped)],
-    cwd: process.cwd(),
+    cwd: workingDirectory(),
   });
   try {
     const { trouble, uid, name } = await identify(spawned, target, signal);

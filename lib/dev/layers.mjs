@@ -26,14 +26,15 @@ const ALLOWED = {
   run: 'deprecated template facts vault inventory connection model host journal undo',
   lint: 'inventory model report run',
   adhoc: 'facts inventory model host tasks run undo',
-  index: 'facts vault inventory connection model deprecated host tasks run lint adhoc',
+  job: 'vault inventory connection model host report journal run undo',
+  index: 'job facts vault inventory connection model deprecated host tasks run lint adhoc',
   ansible: 'template vault inventory connection model host tasks run',
   testing: 'inventory connection model host run index',
   load: 'vault inventory model tasks run ansible index',
   'saved-plan': 'model report journal run load',
-  request: 'vault inventory connection model host report journal run load saved-plan adhoc undo',
-  temporal: 'vault inventory connection model host journal run load request',
-  cli: 'temporal request load saved-plan vault inventory lab connection model host report journal run lint adhoc ansible index undo',
+  request: 'job vault inventory connection model host report journal run load saved-plan adhoc undo',
+  temporal: 'job vault inventory connection model host journal run load request',
+  cli: 'job temporal request load saved-plan vault inventory lab connection model host report journal run lint adhoc ansible index undo',
 };
 
 /**

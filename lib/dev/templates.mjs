@@ -196,7 +196,7 @@ import { connectLocal } from '../../lib/connection/local.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
 import { makePlaybook } from '../../lib/run/prepare/make.ts';
 import { defaultCacheDir } from '../../lib/run/options.ts';
-import { run } from '../../lib/run/run.ts';
+import { run } from '../../lib/job/run.ts';
 import { shipped } from '../../roles/program.ts';
 
 describe('playbooks/${name}.ts', function () {

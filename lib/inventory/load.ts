@@ -1,11 +1,12 @@
 import { stat } from 'node:fs/promises';
-import { extname, resolve } from 'node:path';
+import { extname } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { isRegularPath } from '../util/files/folders.ts';
 import { interruptible, runSignal } from '../util/interrupt.ts';
 import { isMap } from '../util/kinds.ts';
 import { readAll } from '../util/mistakes.ts';
 import { inNewScope } from '../util/run-scope.ts';
+import { absolutePath, processPath } from '../util/working-directory.ts';
 import { keepPasswords, useRunPasswords } from '../vault/current.ts';
 import type { VaultOptions } from '../vault/identities.ts';
 import type { AnsibleConfig } from './ansible-cfg/config.ts';
@@ -13,7 +14,7 @@ import type { InventoryData, InventoryFunction } from './define-inventory.ts';
 import type { HashBehaviour, Inventory } from './inventory.ts';
 import { draftOf, inventoryOf } from './parts.ts';
 import { dataPart, type Part, refuse, textPart } from './sources/formats.ts';
-import { hostListPart } from './sources/host-list.ts';
+import { hostListPart, isHostList } from './sources/host-list.ts';
 import { callInventory, callModule, type LoadModule } from './sources/module.ts';
 import { plainFile, toData } from './sources/plain-data.ts';
 import { readInput } from './sources/read-input.ts';
@@ -83,7 +84,9 @@ async function readInventory(given: readonly InventorySource[], options: LoadOpt
   const { ansible, hashBehaviour = ansible?.settings.hashBehaviour } = options;
   const found = await readAll(
     given.map(async (each) =>
-      typeof each === 'string' ? findSource(each, ansible?.ignoredSuffixes) : { data: each },
+      typeof each === 'string'
+        ? findSource(isHostList(each) ? each : processPath(each), ansible?.ignoredSuffixes)
+        : { data: each },
     ),
   );
   const reading = found.map((each) =>
@@ -101,8 +104,12 @@ async function readInventory(given: readonly InventorySource[], options: LoadOpt
   const inventory = inventoryOf(draft, {
     parts,
     sources: paths,
-    ansibleSources: isForAnsible ? sources.map(({ given, files }) => (files ? resolve(given) : given)) : [],
-    folderPaths: [...new Set(near.concat(options.playbookFolder ?? []).map((folder) => resolve(folder)))],
+    ansibleSources: isForAnsible
+      ? sources.map(({ given, files }) => (files ? absolutePath(given) : given))
+      : [],
+    folderPaths: [
+      ...new Set(near.concat(options.playbookFolder ?? []).map((folder) => absolutePath(folder))),
+    ],
     folders: { ...folders, defaults: ansible?.vars, hashBehaviour },
   });
   const hosts = [...inventory.hosts.values()];

@@ -1,6 +1,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
 import { LIMITS } from '../util/limits.ts';
+import { processPath } from '../util/working-directory.ts';
 import { runFile } from './folder.ts';
 import { readEventLine } from './format.ts';
 import { readStart, runIds } from './read.ts';
@@ -19,7 +20,9 @@ export interface RunSummary {
 /** All runs, the newest first. Files that are not readable journals are left out. @throws PlayError `input` */
 export async function listRuns(folder: string): Promise<readonly RunSummary[]> {
   const ids = await runIds(folder);
-  const found = await Promise.all(ids.map((id) => summaryOf(id, runFile(folder, id)).catch(() => undefined)));
+  const found = await Promise.all(
+    ids.map((id) => summaryOf(id, runFile(processPath(folder), id)).catch(() => undefined)),
+  );
   return found.filter((run) => run !== undefined).reverse();
 }
 

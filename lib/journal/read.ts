@@ -2,6 +2,7 @@ import { readdir, stat } from 'node:fs/promises';
 import type { RecordedEvent, RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import { inputError, messageOf } from '../util/errors.ts';
 import { LIMITS } from '../util/limits.ts';
+import { processPath } from '../util/working-directory.ts';
 import { idsIn, runFile } from './folder.ts';
 import { FORMAT, type JournalHead, readEventLine } from './format.ts';
 import { eachLine } from './lines.ts';
@@ -18,7 +19,8 @@ export async function readRun(
   run: string | undefined,
   folder: string,
 ): Promise<RecordedRun & { readonly file: string }> {
-  const file = run === undefined || /^\d+$/.test(run) ? await knownFile(run, folder) : run;
+  const file =
+    run === undefined || /^\d+$/.test(run) ? await knownFile(run, processPath(folder)) : processPath(run);
   const events: RecordedEvent[] = [];
   // Earlier versions recorded all output.
   const isHuge = await stat(file).then(
@@ -38,7 +40,7 @@ export async function readRun(
 
 /** The numbers of all runs, oldest first; empty if there is no such folder. @throws PlayError `input` */
 export async function runIds(folder: string): Promise<readonly number[]> {
-  const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
+  const names = await readdir(processPath(folder)).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
     throw inputError(`can't read the journal directory: ${folder}`, { why: error.message });
   });

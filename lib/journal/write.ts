@@ -1,10 +1,9 @@
-import { createWriteStream, mkdirSync, openSync, readdirSync, statSync, type WriteStream } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { createWriteStream, mkdirSync, openSync, readdirSync, type WriteStream } from 'node:fs';
 import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
 import { isError } from '../util/errors.ts';
-import { LIMITS } from '../util/limits.ts';
-import { idsIn, retryFile, runFile } from './folder.ts';
+import { idsIn, runFile } from './folder.ts';
 import { eventLine, headLine } from './format.ts';
+import { prune } from './prune.ts';
 
 /** Lines are written together when they have this many characters, or when the run waits for something. */
 const BLOCK = 64 * 1024;
@@ -13,6 +12,8 @@ const BLOCK = 64 * 1024;
 export interface JournalWriter {
   /** The number of the run; undefined before the first event, and if the journal can't be written. */
   readonly id: number | undefined;
+  /** Why the journal cannot be written, as far as that is known yet. */
+  readonly failure: Error | undefined;
   take(event: RecordedEvent): void;
   /** Resolves when everything is written. @returns why the journal is incomplete or missing, if it is */
   end(): Promise<Error | undefined>;
@@ -44,8 +45,9 @@ export function journalWriter(folder: string, start: () => RunStart): JournalWri
       const file = createFile(folder, (ids.at(-1) ?? 0) + 1);
       id = file.id;
       stream = createWriteStream('', { fd: file.fd }).on('error', fail);
-      stream.write(`${headLine(start())}\n`);
-      pruned = prune(folder, ids).catch(fail);
+      const head = start();
+      stream.write(`${headLine(head)}\n`);
+      pruned = prune(folder, ids, head.check).catch(fail);
     } catch (thrown) {
       fail(isError(thrown) ? thrown : new Error(String(thrown)));
     }
@@ -54,6 +56,9 @@ export function journalWriter(folder: string, start: () => RunStart): JournalWri
   return {
     get id() {
       return failure === undefined ? id : undefined;
+    },
+    get failure() {
+      return failure;
     },
     take(event) {
       if (stream === undefined && failure === undefined) open();
@@ -79,28 +84,6 @@ function createFile(folder: string, id: number): { readonly id: number; readonly
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return createFile(folder, id + 1);
     throw error;
   }
-}
-
-/**
- * Removes the oldest journals. For their size, only those go that take more than their share, and never the last one, which
- * `resume` may need. Another run may remove the same ones at the same time.
- */
-async function prune(folder: string, ids: readonly number[]): Promise<void> {
-  const newest = ids.toReversed();
-  const sizes = newest.map((id) => statSync(runFile(folder, id), { throwIfNoEntry: false })?.size ?? 0);
-  const share = LIMITS.journalsSize / LIMITS.journals;
-  const small = sizes.slice(1, LIMITS.journals - 1).filter((size) => size <= share);
-  let bytes = small.reduce((sum, size) => sum + size, 0);
-  const old = newest.filter((_, index) => {
-    const size = sizes[index] ?? 0;
-    if (index >= LIMITS.journals - 1) return true;
-    if (index === 0 || size <= share) return false;
-    if (bytes + size > LIMITS.journalsSize) return true;
-    bytes += size;
-    return false;
-  });
-  const files = old.flatMap((id) => [runFile(folder, id), retryFile(folder, id)]);
-  await Promise.all(files.map((file) => rm(file, { force: true })));
 }
 
 function closed(stream: WriteStream): Promise<void> {

@@ -9,6 +9,7 @@ import type { ProjectConfig } from '../model/config.ts';
 import { inputError } from '../util/errors.ts';
 import { isForeign } from '../util/files/foreign.ts';
 import { expandHome } from '../util/files/home.ts';
+import { absolutePath } from '../util/working-directory.ts';
 import { loadCode } from './load-code.ts';
 import { checkedSettings, settingsIn } from './settings.ts';
 
@@ -22,7 +23,7 @@ export async function projectSettings(
 }
 
 async function fileSettings(start: string): Promise<ProjectConfig> {
-  const file = findConfig(resolve(start));
+  const file = findConfig(absolutePath(start));
   if (file === undefined) return {};
   refuseForeign(file);
   const settings =

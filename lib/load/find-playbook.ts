@@ -1,8 +1,9 @@
 import { existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
-import { basename, dirname, extname, join, resolve } from 'node:path';
+import { basename, dirname, extname, join } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
 import { nearest } from '../util/text/nearest.ts';
+import { absolutePath, processPath } from '../util/working-directory.ts';
 
 const CODE = /\.[cm]?[jt]sx?$/;
 /** How many files of a folder an error lists. */
@@ -23,7 +24,7 @@ export function shippedPlaybook(given: string): string | undefined {
 
 /** Where the settings, variables and files for a playbook are. A shipped one has those of the current folder. */
 export function playbookFolder(given: string): string {
-  return shippedPlaybook(given) === undefined ? dirname(given) : '.';
+  return processPath(shippedPlaybook(given) === undefined ? dirname(given) : '.');
 }
 
 function spellingsOf(given: string): readonly string[] {
@@ -34,14 +35,14 @@ function spellingsOf(given: string): readonly string[] {
 function namesake(given: string): string | undefined {
   return projectDirectories()
     .flatMap((directory) => spellingsOf(given).map((path) => join(directory, path)))
-    .find((path) => isThere(path) && dirname(resolve(path)) !== SHIPPED);
+    .find((path) => isThere(path) && dirname(absolutePath(path)) !== SHIPPED);
 }
 
 /** The working directory and its parents, up to the root of the project. A shared directory such as /tmp is not a project. */
-function projectDirectories(directory = '.'): readonly string[] {
+function projectDirectories(directory = processPath('.')): readonly string[] {
   const parent = join(directory, '..');
   const isRoot =
-    resolve(directory) === resolve(parent) ||
+    absolutePath(directory) === absolutePath(parent) ||
     ['.git', 'ts-play.config.ts', 'node_modules/ts-play'].some((name) => isThere(join(directory, name)));
   const isLast = isRoot || !existsSync(parent) || (statSync(parent).mode & 0o1000) !== 0;
   return isLast ? [directory] : [directory, ...projectDirectories(parent)];
@@ -50,7 +51,7 @@ function projectDirectories(directory = '.'): readonly string[] {
 /** Also true for a broken link. */
 function isThere(path: string): boolean {
   try {
-    lstatSync(path);
+    lstatSync(processPath(path));
     return true;
   } catch {
     return false;
@@ -64,7 +65,7 @@ function isThere(path: string): boolean {
 export function findPlaybook(given: string): string {
   if (given === '')
     throw inputError('the path of the playbook is empty', { next: 'give the path of a .ts file' });
-  const path = shippedPlaybook(given) ?? resolve(given);
+  const path = shippedPlaybook(given) ?? absolutePath(given);
   if (!existsSync(path)) throw missing(given, path);
   const found = statSync(path);
   if (found.isDirectory()) throw isFolder(given, path);

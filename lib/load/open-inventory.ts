@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { readAnsibleConfig } from '../inventory/ansible-cfg/config.ts';
+import { readAnsibleConfig, withLoginUser } from '../inventory/ansible-cfg/config.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import { type InventorySource, loadInventory } from '../inventory/load.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
@@ -39,11 +39,8 @@ export async function openInventory(
   );
   const ansible = readAnsibleConfig(undefined, isAnsiblePlaybook(playbook));
   if (ansible.summary !== undefined) loader().notice(ansible.summary);
-  const vars = new Map(ansible.vars);
-  if (user !== undefined && vars.has('ansible_user'))
-    vars.set('ansible_user', { value: user, place: { file: '--user' } });
   return loadInventory(given, {
-    ansible: { ...ansible, vars },
+    ansible: withLoginUser(ansible, user),
     playbookFolder: playbookFolder(playbook),
     loadModule: (file) => loadCode(resolve(file), 'inventory'),
     seconds: loadSeconds(),

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { counterpartOf } from '../util/files/build-folders.ts';
 import { sharedValue } from '../util/shared.ts';
+import { absolutePath } from '../util/working-directory.ts';
 
 /** Shared by all copies of the library. */
 const roleFolder = sharedValue('role-folder.1', () => new AsyncLocalStorage<string>());
@@ -35,7 +36,7 @@ export function searchPaths(
   path: string,
   subfolder?: 'templates' | 'files',
 ): readonly string[] {
-  const usual = [resolve(folder, path), resolve(path)];
+  const usual = [resolve(folder, path), absolutePath(path)];
   if (subfolder === undefined) return usual;
   const role = roleFolder.getStore();
   const ofRole = role === undefined ? [] : [resolve(role, subfolder, path), resolve(role, path)];

@@ -1,4 +1,8 @@
-import { resolve } from 'node:path';
+import type { RequestContext } from '../job/check-request.ts';
+import { checkContext } from '../job/check-request.ts';
+import type { Job, Project } from '../job/job.ts';
+import type { RequestResult } from '../job/perform.ts';
+import { performOpened } from '../job/perform.ts';
 import type { RunSummary } from '../journal/list.ts';
 import { listRuns as listJournals } from '../journal/list.ts';
 import { readRun as readJournal } from '../journal/read.ts';
@@ -10,19 +14,15 @@ import { asRun } from '../run/as-run.ts';
 import type { UndoOptions } from '../undo/restore/options.ts';
 import { inputError } from '../util/errors.ts';
 import { interruptible } from '../util/interrupt.ts';
-import type { RequestContext } from './check-request.ts';
-import { checkContext } from './check-request.ts';
-import type { Job, Project } from './job.ts';
+import { absolutePath, useWorkingDirectory, workingDirectory } from '../util/working-directory.ts';
 import { openJob } from './job.ts';
-import type { RequestResult } from './perform.ts';
-import { performOpened } from './perform.ts';
 import type { PlanChanges } from './plans.ts';
 import { openApplying, openPlanning } from './plans.ts';
 import { refuseResume } from './resume.ts';
 import { runsFolder } from './runs-folder.ts';
 import { requestOf } from './stored.ts';
 
-export type { Executor } from './check-request.ts';
+export type { Executor } from '../job/check-request.ts';
 export type { PlanChanges, Project, RecordedRun, RequestContext, RequestResult, RunRequest, RunSummary };
 
 /**
@@ -63,14 +63,17 @@ export function resumeRun(
   context: RequestContext = {},
 ): Promise<RequestResult> {
   return performed(`run ${run}`, context, async () => {
-    const recorded = await readRun(run, changes.journal || undefined);
+    const recorded = await readJournal(
+      String(run),
+      /\D/.test(String(run)) ? '' : changes.journal || (await runsFolder()),
+    );
     refuseResume(recorded, String(run));
     const { start, file } = recorded;
-    if (start.folder !== process.cwd())
+    if (start.folder !== workingDirectory())
       throw inputError(`can't resume run ${run} here: its paths are relative to ${start.folder}`, {
-        next: 'start the program in that directory',
+        next: 'pass that directory as cwd, or start the program there',
       });
-    return openJob(requestOf(start, { ...changes, resume: resolve(file) }), {
+    return openJob(requestOf(start, { ...changes, resume: absolutePath(file) }), {
       ...context,
       origin: 'the journal',
     });
@@ -96,10 +99,11 @@ export function undoRun(
 /** Loads the configuration, the playbook, the inventory and the variables of a request. @throws PlayError `input` */
 export function loadProject(
   asked: RunRequest,
-  context: Pick<RequestContext, 'playbook' | 'inventory' | 'vault' | 'signal'> = {},
+  context: Pick<RequestContext, 'playbook' | 'inventory' | 'vault' | 'signal' | 'cwd'> = {},
 ): Promise<Project> {
   return asRun(async () => {
     checkContext(context);
+    useWorkingDirectory(context.cwd);
     const { request, playbook, options } = await interruptible(context.signal, () => openJob(asked, context));
     return { request, playbook, options };
   });
@@ -132,6 +136,7 @@ export async function listRuns(folder?: string): Promise<readonly RunSummary[]> 
 function performed(name: string, context: RequestContext, open: () => Promise<Job>): Promise<RequestResult> {
   return asRun(async () => {
     checkContext(context);
+    useWorkingDirectory(context.cwd);
     return performOpened(name, open, context);
   });
 }

@@ -1,3 +1,5 @@
+import { checkRequest } from '../job/check-request.ts';
+import type { Job } from '../job/job.ts';
 import { openPlaybook } from '../load/load-playbook.ts';
 import { useTypeCheck } from '../load/type-check-switch.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
@@ -5,8 +7,8 @@ import { appliedHosts } from '../saved-plan/applied-hosts.ts';
 import { runOfPlan } from '../saved-plan/apply.ts';
 import { planAt, readPlan, refuseOtherSources } from '../saved-plan/file.ts';
 import { inputError } from '../util/errors.ts';
-import { checkRequest } from './check-request.ts';
-import type { Job, Opening } from './job.ts';
+import { processPath } from '../util/working-directory.ts';
+import type { Opening } from './job.ts';
 import { openJob } from './job.ts';
 import { requestOf } from './stored.ts';
 
@@ -36,7 +38,7 @@ export async function openPlanning(request: RunRequest, file: string, opening: O
     { ...request, check: true, write: false },
     { ...opening, playbook: loaded.playbook },
   );
-  const { execute, document } = planAt(file, loaded);
+  const { execute, document } = planAt(processPath(file), loaded);
   return { ...job, execute, documents: [document] };
 }
 

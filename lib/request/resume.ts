@@ -6,6 +6,7 @@ import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { OmitOptions } from '../run/options.ts';
 import { inputError } from '../util/errors.ts';
+import { absolutePath } from '../util/working-directory.ts';
 
 /**
  * What an earlier run finished, for the option `--resume`.
@@ -20,7 +21,7 @@ export async function finishedBy(
   const recorded = await readRun(run, journal || defaultRunsFolder());
   refuseResume(recorded, run);
   const { start, events } = recorded;
-  if (resolve(start.folder, start.playbook) !== resolve(playbook)) {
+  if (resolve(start.folder, start.playbook) !== absolutePath(playbook)) {
     throw inputError(`can't resume run ${run}: it was a run of another playbook, ${start.playbook}`, {
       next: 'ts-play runs lists the runs',
     });

@@ -3,21 +3,21 @@ import type { Inventory, Vars } from '../inventory/inventory.ts';
 import { publicVars } from '../inventory/vars/decrypted-strings.ts';
 import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
 import { parseExtraVars } from '../inventory/vars/extra-vars.ts';
-import { overlay } from '../inventory/vars/templates.ts';
 import { duplicateKeys } from '../inventory/yaml/duplicate-keys.ts';
+import type { RequestContext } from '../job/check-request.ts';
+import { isHidden } from '../job/hidden.ts';
+import { isLoaded, vaultOf, withSettings } from '../job/options.ts';
 import { projectSettings } from '../load/configuration.ts';
 import { isAnsiblePlaybook, playbookFolder } from '../load/find-playbook.ts';
 import { warnOnce } from '../load/loader.ts';
 import { noInventory, openInventory } from '../load/open-inventory.ts';
 import { useTypeCheck } from '../load/type-check-switch.ts';
-import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { inputError } from '../util/errors.ts';
 import { readAll } from '../util/mistakes.ts';
+import { workingDirectory } from '../util/working-directory.ts';
 import { useRunPasswords } from '../vault/current.ts';
 import type { VaultOptions } from '../vault/identities.ts';
-import { fieldsIn, type RequestContext } from './check-request.ts';
-import { isHidden } from './hidden.ts';
 
 const ANSIBLE_HOSTS = '/etc/ansible/hosts';
 
@@ -33,11 +33,6 @@ export interface Sources {
   readonly extra: ExtraVars;
 }
 
-/** Whether a request says where vault passwords come from. */
-export function namesPasswords({ vaultId, vaultPasswordFile, askVaultPass }: Partial<RunRequest>): boolean {
-  return Boolean(vaultId ?? vaultPasswordFile ?? askVaultPass);
-}
-
 /**
  * Completes a request with the settings of its project, and gives the current run its vault passwords.
  * @param vault replaces those of the request
@@ -47,16 +42,8 @@ export async function settle(asked: RunRequest, vault?: VaultOptions): Promise<S
   useTypeCheck(asked.typeCheck);
   const settings = await projectSettings(playbookFolder(asked.playbook));
   for (const name of settings.publicVars ?? []) publicVars().add(name);
-  const defaults = fieldsIn({
-    ...settings,
-    ...(namesPasswords(asked) && { vaultId: undefined }),
-    ...(asked.ownInventory && { inventory: undefined }),
-  });
-  const request = { playbook: asked.playbook, ...defaults, ...fieldsIn(asked) };
-  const { vaultId = [], vaultPasswordFile = [], askVaultPass: ask = false } = request;
-  await useRunPasswords(
-    vault ?? { vaultIds: [vaultId].flat(), passwordFiles: [vaultPasswordFile].flat(), ask },
-  );
+  const request = withSettings(asked, settings);
+  await useRunPasswords(vault ?? vaultOf(request));
   return { request, settings };
 }
 
@@ -74,7 +61,7 @@ export async function readSources(
   duplicateKeys().areAllowed = isAnsiblePlaybook(request.playbook);
   const [inventory, extra] = await readAll([
     isLoaded(source) ? source : openInventory(source, request.playbook, request.user),
-    parseExtraVars(request.extraVars ?? [], process.cwd(), settings),
+    parseExtraVars(request.extraVars ?? [], workingDirectory(), settings),
   ]);
   return { inventory, extra };
 }
@@ -85,23 +72,6 @@ function emptyInventory(playbook: string, usage: string): readonly string[] {
   if (existsSync(ANSIBLE_HOSTS)) throw noInventory(`${usage} -i ${ANSIBLE_HOSTS}`);
   warnOnce(`no inventory given, so only localhost is available; for other hosts: ${usage} -i inventory.yml`);
   return [];
-}
-
-function isLoaded(source: object | string): source is Inventory {
-  return typeof source === 'object' && 'hosts' in source && source.hosts instanceof Map;
-}
-
-/** The variables of `-e`, overridden by literal ones. Errors name a parameter by its option. */
-export function withVars(extra: ExtraVars, vars: Vars, playbook: Playbook | ParametricPlaybook): ExtraVars {
-  const names = Object.keys(vars);
-  if (names.length === 0) return extra;
-  const isParam = (name: string) => 'make' in playbook && Object.hasOwn(playbook.params.properties, name);
-  return {
-    ...extra,
-    vars: overlay(extra.vars, vars),
-    loose: new Set([...extra.loose].filter((name) => !names.includes(name))),
-    flags: new Map(names.map((name) => [name, isParam(name) ? `--${name.replaceAll('_', '-')}` : 'vars'])),
-  };
 }
 
 /**

@@ -1,9 +1,9 @@
 import { parseArgs } from 'node:util';
+import { checkRequest, fieldsIn } from '../job/check-request.ts';
+import { namesPasswords } from '../job/options.ts';
 import type { RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { inputError, messageOf } from '../util/errors.ts';
-import { checkRequest, fieldsIn } from './check-request.ts';
-import { namesPasswords } from './sources.ts';
 
 /** The options of the releases that stored only their command line. `=` marks those with a value. This list never changes. */
 const RELEASED = `i,inventory= l,limit= role= t,tags= skip-tags= C,check start-at-task= resume= D,diff e,extra-vars= f,forks= u,user=

@@ -1,4 +1,7 @@
 import { dirname } from 'node:path';
+import { fieldsIn } from '../job/check-request.ts';
+import { isHidden } from '../job/hidden.ts';
+import type { Job } from '../job/job.ts';
 import { listRuns } from '../journal/list.ts';
 import { readRun } from '../journal/read.ts';
 import { projectSettings } from '../load/configuration.ts';
@@ -10,9 +13,8 @@ import { type Target, undoPlays } from '../undo/restore/playbook.ts';
 import { inputError } from '../util/errors.ts';
 import { groupBy } from '../util/group-by.ts';
 import { quote } from '../util/sh.ts';
-import { fieldsIn } from './check-request.ts';
-import { isHidden } from './hidden.ts';
-import { type Job, type Opening, openJob } from './job.ts';
+import { workingDirectory } from '../util/working-directory.ts';
+import { type Opening, openJob } from './job.ts';
 import { runsFolder } from './runs-folder.ts';
 import { requestOf } from './stored.ts';
 
@@ -72,7 +74,7 @@ async function named(run: string, { journal }: Partial<RunRequest>): Promise<Jou
       why: check ? 'it ran in check mode' : 'it changed nothing, or undo records were disabled',
       next: 'ts-play runs lists the other runs',
     });
-  if (folder === process.cwd()) return found;
+  if (folder === workingDirectory()) return found;
   throw inputError(`can't undo run ${run} here: its paths are relative to ${folder}`, {
     next: `cd ${quote(folder)}`,
   });
@@ -84,7 +86,7 @@ async function lastOf({ journal, inventory }: Partial<RunRequest>): Promise<Jour
   const folder = journal || (await runsFolder());
   for (const { id, start } of await listRuns(folder)) {
     const isOther = inventory !== undefined && String(inventory) !== String(start.inventory);
-    if (start.check || start.folder !== process.cwd() || isOther) continue;
+    if (start.check || start.folder !== workingDirectory() || isOther) continue;
     const found = await readRun(String(id), folder);
     if (placesOf(found).length > 0) return found;
     // An older run is not the one that the user means.

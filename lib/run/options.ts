@@ -1,5 +1,3 @@
-import { homedir } from 'node:os';
-import { join } from 'node:path';
 import type { Connection } from '../connection/connection.ts';
 import type { AskSecret, ConnectionType } from '../connection/definition.ts';
 import type { Inventory, InventoryHost } from '../inventory/inventory.ts';
@@ -7,6 +5,7 @@ import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
 import type { Basis, Listener, TaskRef } from '../model/results/events.ts';
 import type { Change } from '../model/task.ts';
 import type { PlayError } from '../util/errors.ts';
+import { userCacheDirectory } from '../util/files/cache-directory.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { VaultOptions } from '../vault/identities.ts';
 import type { PredictedChange } from './predict/basis.ts';
@@ -113,10 +112,7 @@ export interface RunOptions extends Selection, OmitOptions {
 
 /** The default directory for files that are kept between runs. */
 export function defaultCacheDir(): string {
-  return (
-    process.env['TS_PLAY_CACHE'] ??
-    join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'ts-play')
-  );
+  return process.env['TS_PLAY_CACHE'] ?? userCacheDirectory();
 }
 
 /** Which part of a playbook to run. */

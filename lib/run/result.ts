@@ -4,6 +4,7 @@ import { EXIT } from '../model/results/exit-code.ts';
 import { asPlayError, messageOf, PlayError } from '../util/errors.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { eventError } from './emit.ts';
+import { PendingListeners } from './pending-listeners.ts';
 import { type TaskResult, TaskResults } from './task-results.ts';
 
 /** One reason why a run failed: plain data without secrets. */
@@ -42,6 +43,7 @@ export async function resultOf(
   work: (emit: Listener, signal: AbortSignal) => Promise<unknown>,
 ): Promise<RunResult> {
   const stopping = new AbortController();
+  const pending = new PendingListeners();
   const tasks = new TaskResults();
   const errors: RunError[] = [];
   let recap: Extract<RunEvent, { type: 'recap' }> | undefined;
@@ -66,13 +68,14 @@ export async function resultOf(
     for (const listener of listeners) {
       try {
         const returned: unknown = listener?.(event);
-        if (isPromise(returned)) returned.catch((thrown: unknown) => onThrown(thrown, event));
+        if (isPromise(returned)) pending.add(returned, (thrown) => onThrown(thrown, event));
       } catch (thrown) {
         onThrown(thrown, event);
       }
     }
   };
   await work(emit, AbortSignal.any([stopping.signal, ...(given ? [given] : [])]));
+  await pending.settle(given);
   if (recap === undefined) throw new PlayError({ kind: 'failed', what: 'the run ended without a recap' });
   const { durationMs, hosts, interrupted = [] } = recap;
   const exitCode = thrownByListener ? EXIT.unexpected : recap.exitCode;

@@ -6,7 +6,6 @@ import { asPlayError } from '../util/errors.ts';
 import { unlessAborted } from '../util/interrupt.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
 import { repeatScriptWarnings, scriptWarnings } from '../util/shell/warnings.ts';
-import { asRun } from './as-run.ts';
 import { checkOptions } from './check-options.ts';
 import { conclude } from './conclude.ts';
 import { temporaryStates } from './converge/temporary-states.ts';
@@ -26,16 +25,7 @@ import { Tally } from './tally.ts';
 
 export type { RunResult };
 
-/**
- * Runs a playbook on the hosts of an inventory. Both can be used again, also by runs at the same time.
- * @throws PlayError `input` for mistakes that are found before any host is contacted; later errors are in the result and in
- * the events
- */
-export function run(requested: Playbook | ParametricPlaybook, givenOptions: RunOptions): Promise<RunResult> {
-  return asRun(() => execute(requested, givenOptions));
-}
-
-/** Like {@link run}, with the secrets and caches of the current run, which has loaded the playbook. */
+/** Runs a playbook with the secrets and caches of the current run. @throws PlayError `input` */
 export async function execute(
   requested: Playbook | ParametricPlaybook,
   given: RunOptions,

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { dirname, relative, resolve } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { runAsJson } from '../journal/format.ts';
 import { readRun } from '../journal/read.ts';
 import type { LoadedPlaybook } from '../load/load-playbook.ts';
@@ -10,6 +10,7 @@ import type { RunDocument } from '../report/documents.ts';
 import type { RunOptions } from '../run/options.ts';
 import { execute } from '../run/run.ts';
 import { inputError } from '../util/errors.ts';
+import { absolutePath } from '../util/working-directory.ts';
 import { buildHash, variablesHash } from './versions/origin.ts';
 import { wantOf } from './versions/want.ts';
 
@@ -42,7 +43,7 @@ export function planAt(
 
 /** Reads a plan that can be applied. @throws PlayError `input` */
 export async function readPlan(path: string): Promise<RecordedRun> {
-  const plan = await readRun(resolve(path), '');
+  const plan = await readRun(absolutePath(path), '');
   const { program, sources, basisVersion = 1 } = plan.start;
   const next = 'make a new plan: ts-play plan PLAYBOOK -i INVENTORY -o plan.json';
   if (sources === undefined) throw inputError(`not a plan, but the journal of a run: ${path}`, { next });
@@ -68,10 +69,10 @@ export function refuseOtherSources({ start }: RecordedRun, playbook: LoadedPlayb
 }
 
 function sourcesOf({ path, files }: LoadedPlaybook): Readonly<Record<string, string>> {
-  const folder = dirname(resolve(path));
+  const folder = dirname(absolutePath(path));
   return Object.fromEntries(
     files.map((file) => [
-      relative(folder, resolve(file)),
+      relative(folder, absolutePath(file)),
       createHash('sha256').update(readFileSync(file)).digest('hex'),
     ]),
   );

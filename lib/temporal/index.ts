@@ -1,7 +1,7 @@
+import type { RequestContext } from '../job/check-request.ts';
+import { checkContext } from '../job/check-request.ts';
+import { perform, performOpened, type RequestResult } from '../job/perform.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import type { RequestContext } from '../request/check-request.ts';
-import { checkContext } from '../request/check-request.ts';
-import { perform, performOpened, type RequestResult } from '../request/perform.ts';
 import { asRun } from '../run/as-run.ts';
 import { inputError } from '../util/errors.ts';
 import { interruptible } from '../util/interrupt.ts';

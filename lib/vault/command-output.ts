@@ -1,5 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { endingWithRun } from '../util/interrupt.ts';
+import { workingDirectory } from '../util/working-directory.ts';
 
 /** A program that prints a secret. It can ask questions on the terminal. */
 export interface SecretCommand {
@@ -22,7 +23,13 @@ export interface Output {
 }
 
 /** Runs the program while this process waits. */
-export function outputNow({ program, args, cwd, encoding, stderr }: SecretCommand): Output {
+export function outputNow({
+  program,
+  args,
+  cwd = workingDirectory(),
+  encoding,
+  stderr,
+}: SecretCommand): Output {
   const ended = spawnSync(program, args, { cwd, encoding, stdio: ['inherit', 'pipe', stderr] });
   const { status, signal, error } = ended;
   return { end: status ?? signal, stdout: ended.stdout ?? '', stderr: ended.stderr ?? '', error };
@@ -30,7 +37,7 @@ export function outputNow({ program, args, cwd, encoding, stderr }: SecretComman
 
 /** Runs the program until it ends, or the signal aborts. */
 export function outputOf(
-  { program, args, cwd, encoding, stderr }: SecretCommand,
+  { program, args, cwd = workingDirectory(), encoding, stderr }: SecretCommand,
   signal: AbortSignal | undefined,
 ): Promise<Output> {
   return new Promise((resolve) => {

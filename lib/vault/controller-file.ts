@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { getOrInsert } from '../util/get-or-insert.ts';
 import { perRun } from '../util/run-scope.ts';
+import { processPath } from '../util/working-directory.ts';
 import { currentVault } from './current.ts';
 
 const HEADER = '$ANSIBLE_VAULT;';
@@ -21,7 +22,8 @@ const decrypted = perRun(() => new Map<string, Buffer>());
  * passwords of the current run.
  * @throws the error of the file system, or PlayError `input` if no password decrypts the file
  */
-export function readControllerFile(path: string): ControllerFile {
+export function readControllerFile(file: string): ControllerFile {
+  const path = processPath(file);
   const bytes = readFileSync(path);
   if (!hasVaultHeader(bytes)) return { bytes, isEncrypted: false };
   const text = bytes.toString();

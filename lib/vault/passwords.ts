@@ -1,8 +1,9 @@
 import { readFileSync, statSync } from 'node:fs';
-import { basename, extname, resolve } from 'node:path';
+import { basename, extname } from 'node:path';
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
 import { expandHome } from '../util/files/home.ts';
 import { orInterrupted, runSignal } from '../util/interrupt.ts';
+import { absolutePath } from '../util/working-directory.ts';
 import { type Output, outputNow, outputOf, type SecretCommand } from './command-output.ts';
 import { isVaultText } from './envelope.ts';
 import type { Vault } from './vault.ts';
@@ -12,7 +13,7 @@ const UNKNOWN_ID = 2;
 
 /** The absolute path of a password file. @throws PlayError `input` if it does not exist */
 export function passwordFile(given: string, option: string): string {
-  const path = resolve(expandHome(given));
+  const path = absolutePath(expandHome(given));
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats !== undefined && !stats.isDirectory()) return path;
   throw inputError(

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { inputError, type Place } from '../util/errors.ts';
 import { type Secret, secret } from '../util/secrets/secret.ts';
+import { workingDirectory } from '../util/working-directory.ts';
 import { VaultedSecret } from './current.ts';
 import { isVaultText } from './envelope.ts';
 import { fromCommand, fromEnvironment, fromFile } from './homes.ts';
@@ -41,5 +42,5 @@ export function taggedSecret(tag: string, text: unknown, where: Place): Secret {
 
 /** Commands and relative paths start in the folder of the file that names them. */
 function folderOf({ file }: Place): string {
-  return file === undefined || file.startsWith('-e') ? process.cwd() : dirname(file);
+  return file === undefined || file.startsWith('-e') ? workingDirectory() : dirname(file);
 }

@@ -1,10 +1,9 @@
-import { existsSync } from 'node:fs';
 import type { HostView, RoleHost, StepContext, Task } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
 import { madeEntity } from '../domain/ownership/in-cluster.ts';
 import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
 import { batched } from '../domain/rabbitmq/entities/combined.ts';
-import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
+import { hasDefinitionsFile, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import { askEntities, type Entity } from '../domain/rabbitmq/entities/entity.ts';
 import { definedPolicy } from '../domain/rabbitmq/entities/parameter.ts';
 import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
@@ -58,7 +57,9 @@ export async function withOtherVhosts(
 function declared({ setting }: HostView): readonly Entity[] {
   return [
     ...setting(entitiesSettings, 'rabbit_entities_vhosts').map(vhost),
-    ...setting(entitiesSettings, 'rabbit_entities_definitions').filter(existsSync).flatMap(readDefinitions),
+    ...setting(entitiesSettings, 'rabbit_entities_definitions')
+      .filter(hasDefinitionsFile)
+      .flatMap(readDefinitions),
   ];
 }
 

@@ -1,7 +1,6 @@
-import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import type { RoleHost, ValidateContext } from '../../lib/index.ts';
-import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
+import { hasDefinitionsFile, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { listedEntities } from './wanted.ts';
@@ -16,7 +15,9 @@ export function validate(
     if (isDeepStrictEqual(vars, hosts[index - 1]?.vars)) continue;
     refuseTwice(listedEntities(vars));
     // The linter may run where the definitions files are missing.
-    const missing = vars.rabbit_entities_definitions.filter((path) => designOnly && !existsSync(path));
+    const missing = vars.rabbit_entities_definitions.filter(
+      (path) => designOnly && !hasDefinitionsFile(path),
+    );
     for (const path of missing)
       warn?.(`${path} of rabbit_entities_definitions is missing here, so it was not checked`);
     refuseTwice(

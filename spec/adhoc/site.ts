@@ -2,10 +2,11 @@ import { connectLocal } from '../../lib/connection/local.ts';
 import { HostSession } from '../../lib/host/session.ts';
 import type { Inventory } from '../../lib/inventory/inventory.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
+import { run } from '../../lib/job/run.ts';
 import type { RunEvent } from '../../lib/model/results/events.ts';
 import type { RunOptions } from '../../lib/run/options.ts';
 import type { HostWork, WorkPlay } from '../../lib/run/prepare/work.ts';
-import { type RunResult, run } from '../../lib/run/run.ts';
+import type { RunResult } from '../../lib/run/run.ts';
 import { Redactor } from '../../lib/util/secrets/redact.ts';
 
 /** An inventory with these hosts in the group `web`. */

@@ -4,8 +4,8 @@ import { Command, Option } from 'commander';
 import { addParams, paramsIn } from '../../lib/cli/options/params.ts';
 import { usePlaybookHelp } from '../../lib/cli/options/playbook-help.ts';
 import type { ExtraVars } from '../../lib/inventory/vars/extra-vars.ts';
+import { withVars } from '../../lib/job/options.ts';
 import { defineParametricPlaybook } from '../../lib/model/play.ts';
-import { withVars } from '../../lib/request/sources.ts';
 import { Workplace } from './command.ts';
 
 const INVENTORY = `all:

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { storedArgs } from '../../lib/request/hidden.ts';
+import { storedArgs } from '../../lib/job/hidden.ts';
 
 describe('the command line in a journal', () => {
   it('masks variables, but not the paths and names that resume needs', () => {

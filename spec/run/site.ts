@@ -1,11 +1,12 @@
 import type { Connection } from '../../lib/connection/connection.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
+import { run } from '../../lib/job/run.ts';
 import type { Play } from '../../lib/model/play.ts';
 import type { RunEvent } from '../../lib/model/results/events.ts';
 import { defineRole } from '../../lib/model/role.ts';
 import type { Step } from '../../lib/model/step.ts';
 import type { RunOptions } from '../../lib/run/options.ts';
-import { type RunResult, run } from '../../lib/run/run.ts';
+import type { RunResult } from '../../lib/run/run.ts';
 import type { ScriptAnswer } from '../../lib/testing/scripted-host.ts';
 import type { SentPart } from '../../lib/testing/sent-batch.ts';
 import { PlayError } from '../../lib/util/errors.ts';

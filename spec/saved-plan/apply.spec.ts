@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { parseInventory } from '../../lib/inventory/load.ts';
+import { run } from '../../lib/job/run.ts';
 import { block } from '../../lib/model/flow/block.ts';
 import type { Play } from '../../lib/model/play.ts';
 import type { RunEvent } from '../../lib/model/results/events.ts';
 import type { Connect } from '../../lib/run/options.ts';
-import { run } from '../../lib/run/run.ts';
 import { runOfPlan } from '../../lib/saved-plan/apply.ts';
 import { buildHash } from '../../lib/saved-plan/versions/origin.ts';
 import { PlayError } from '../../lib/util/errors.ts';

@@ -18,7 +18,7 @@ import {
   tree,
   withResult,
 } from '../../lib/index.ts';
-import { hider } from '../../lib/request/hidden.ts';
+import { hider } from '../../lib/job/hidden.ts';
 import { maskedDiff } from '../../lib/util/secrets/masked-diff.ts';
 import { eachWorld } from '../undo/world.ts';
 

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { entriesOf } from '../../util/files/folders.ts';
+import { workingDirectory } from '../../util/working-directory.ts';
 
 /** What Ansible looks for beside a playbook or in a role. */
 const SUBFOLDERS = ['library', 'collections', 'module_utils', 'action_plugins'];
@@ -10,7 +11,7 @@ const SUBFOLDERS = ['library', 'collections', 'module_utils', 'action_plugins'];
  * it up to the top of its project, and the working directory.
  */
 export function projectFolders(callerFile: string | undefined): readonly string[] {
-  const cwd = process.cwd();
+  const cwd = workingDirectory();
   const own = callerFile === undefined ? [] : upToProject(dirname(callerFile), cwd);
   return [...new Set([...own, cwd])].filter(hasModules);
 }

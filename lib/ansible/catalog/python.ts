@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { findFile } from '../../inventory/ansible-cfg/file.ts';
 import { ansibleEnvironment } from '../../util/ansible-program.ts';
 import { inputError } from '../../util/errors.ts';
+import { workingDirectory } from '../../util/working-directory.ts';
 import { findAnsible } from '../installation.ts';
 
 /** Sets up Ansible's loaders as `ansible-playbook` does. Whatever Ansible prints goes to stderr. */
@@ -54,7 +55,7 @@ export function askAnsible(script: string, given: unknown, folders: readonly str
 /** Everything besides files of modules that decides what Ansible answers, for the keys of the cache. */
 export function surroundings(folders: readonly string[]): unknown {
   const { env } = process;
-  const cwd = process.cwd();
+  const cwd = workingDirectory();
   const variables = Object.entries(env).filter(([name]) => /^(?:ANSIBLE_|HOME$|PYTHONPATH$)/.test(name));
   return [findAnsible(), folders, cwd, variables.sort(), findFile({ cwd, env }, () => {})];
 }

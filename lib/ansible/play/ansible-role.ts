@@ -9,6 +9,7 @@ import { ansibleProgram } from '../../util/ansible-program.ts';
 import { callerPlace } from '../../util/caller.ts';
 import { inputError, type Place } from '../../util/errors.ts';
 import { Secret, secretsIn } from '../../util/secrets/secret.ts';
+import { workingDirectory } from '../../util/working-directory.ts';
 import { projectFolders } from '../catalog/folders.ts';
 import { missingHandlers, outlineOf } from './role-outline.ts';
 import type { AnsibleRole } from './run-roles.ts';
@@ -62,11 +63,11 @@ export function ansibleRole(name: string, options: AnsibleRoleOptions = {}): Rol
           `vars.${key} of the role ${name} contains Jinja, which stays literal text; to evaluate the template, move it into a file of varsFiles`,
       ),
   ];
-  const here = place.file === undefined ? process.cwd() : dirname(place.file);
+  const here = place.file === undefined ? workingDirectory() : dirname(place.file);
   const role: AnsibleRole = {
     program: 'Ansible',
     name: name.includes('/') ? resolve(here, name) : name,
-    folders: [...new Set([here, ...projectFolders(place.file), process.cwd()])],
+    folders: [...new Set([here, ...projectFolders(place.file), workingDirectory()])],
     place,
     vars: asWritten(vars),
     gatherFacts,

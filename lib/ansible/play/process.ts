@@ -7,6 +7,7 @@ import { onAbort } from '../../util/abort.ts';
 import { ansibleEnvironment, ansibleProgram } from '../../util/ansible-program.ts';
 import { killTree } from '../../util/kill-tree.ts';
 import { packageRoot, refuseBundled } from '../../util/package.ts';
+import { workingDirectory } from '../../util/working-directory.ts';
 import { findAnsible } from '../installation.ts';
 import { type Answer, serve } from './socket.ts';
 
@@ -52,6 +53,7 @@ async function runPython(main: string, { options, playbook, onStderr, signal }: 
   const args = [main, dirname(folder), ansibleProgram('ansible-playbook'), ...options, playbook ?? main];
   // In its own session it gets no Ctrl-C, and can't use the terminal.
   const child = spawn(python, args, {
+    cwd: workingDirectory(),
     env: ansibleEnvironment(),
     detached: true,
     stdio: ['ignore', 'ignore', 'pipe'],

@@ -1,5 +1,5 @@
+import { fieldsIn } from '../../job/check-request.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
-import { fieldsIn } from '../../request/check-request.ts';
 import type { RunFlags } from '../context.ts';
 import { vaultOptions } from './vault-options.ts';
 

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import PQueue from 'p-queue';
+import { workingDirectory } from '../../util/working-directory.ts';
 import { orAborted } from '../abort.ts';
 import type { Connection, Exit } from '../connection.ts';
 import { exitOf, shellLine } from '../remote-shell.ts';
@@ -91,7 +92,7 @@ async function logIn(
   const client = connectSpawned({
     name: `the connection to ${host}`,
     argv: (command) => [target.program, ...options, '--', target.address, command],
-    cwd: process.cwd(),
+    cwd: workingDirectory(),
     env,
   });
   let output = '';
@@ -160,7 +161,7 @@ function sharing(
   const commands = connectSpawned({
     name: `the connection to ${target.host}`,
     argv: (command) => [target.program, ...options, '--', target.address, shellLine(command)],
-    cwd: process.cwd(),
+    cwd: workingDirectory(),
     env,
   });
   const queue = new PQueue({ concurrency: MAX_COMMANDS });

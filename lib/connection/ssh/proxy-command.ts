@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { Duplex } from 'node:stream';
 import { PlayError } from '../../util/errors.ts';
+import { workingDirectory } from '../../util/working-directory.ts';
 import { killGroup } from '../spawned.ts';
 
 /** How many characters of the command's standard error an error shows. */
@@ -12,6 +13,7 @@ const DROPPED = /kex_exchange_identification|Connection (?:reset|closed) by/;
 /** Starts a ProxyCommand. Its stdin and stdout are the stream; destroying the stream ends the command. */
 export async function dialCommand(command: string): Promise<Duplex> {
   const child = spawn('/bin/sh', ['-c', /^exec\s/.test(command) ? command : `exec ${command}`], {
+    cwd: workingDirectory(),
     stdio: 'pipe',
     detached: true,
   });

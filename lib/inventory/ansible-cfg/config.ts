@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { workingDirectory } from '../../util/working-directory.ts';
 import type { Definition } from '../draft.ts';
 import type { HashBehaviour, Value } from '../inventory.ts';
 import { isTemplate } from '../vars/templates.ts';
@@ -36,7 +37,7 @@ export interface AnsibleConfig {
  * @throws PlayError `input` for a malformed line or value
  */
 export function readAnsibleConfig(
-  around: Surroundings = { cwd: process.cwd(), env: process.env },
+  around: Surroundings = { cwd: workingDirectory(), env: process.env },
   isRunByAnsible = false,
 ): AnsibleConfig {
   const warnings: string[] = [];
@@ -54,6 +55,14 @@ export function readAnsibleConfig(
   const ours = [...written].filter(([key]) => !isRunByAnsible || /connection|become/.test(key));
   warnings.push(...unsupportedSettings(new Map(ours), reader.known));
   return { settings, vars, ignoredSuffixes, summary: summaryOf([...reader.used], file), warnings };
+}
+
+/** Replaces `remote_user` with the login user of a run's options, so that templates see that user. */
+export function withLoginUser(ansible: AnsibleConfig, user: string | undefined): AnsibleConfig {
+  const vars = new Map(ansible.vars);
+  if (user !== undefined && vars.has('ansible_user'))
+    vars.set('ansible_user', { value: user, place: { file: '--user' } });
+  return { ...ansible, vars };
 }
 
 function settingsOf(reader: SettingReader): AnsibleSettings {

@@ -1,5 +1,6 @@
-import { dirname, relative, resolve } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { inputError, type PlayError } from '../../util/errors.ts';
+import { absolutePath, processPath, workingDirectory } from '../../util/working-directory.ts';
 import { expandPath, type Surroundings, type Written } from './file.ts';
 
 /** Finds settings in the file and in the environment, and remembers which were asked for. */
@@ -34,14 +35,14 @@ export class SettingReader {
   path(setting: Written, given = text(setting)): string {
     const { cwd } = this.#around;
     const { file = '', line } = setting.place;
-    return shortPath(expandPath(given, line === undefined ? cwd : dirname(resolve(file)), this.#around));
+    return shortPath(expandPath(given, line === undefined ? cwd : dirname(absolutePath(file)), this.#around));
   }
 }
 
 /** Relative to the working directory, if it is below it. */
 export function shortPath(path: string): string {
-  const near = relative('', path);
-  return near === '' || near.startsWith('..') ? path : near;
+  const near = relative(workingDirectory(), path);
+  return near === '' || near.startsWith('..') ? path : processPath(near);
 }
 
 /** The value without its quotes. */

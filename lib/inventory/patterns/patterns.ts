@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { inputError, messageOf, type PlayError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { plural } from '../../util/text/plural.ts';
+import { workingDirectory } from '../../util/working-directory.ts';
 import type { Inventory } from '../inventory.ts';
 import { isTemplate } from '../vars/templates.ts';
 import { isWild, nameTest } from './names.ts';
@@ -41,7 +42,7 @@ export function limitHosts(
   playHosts: readonly string[],
   limit: string,
   inventory: Inventory,
-  cwd = process.cwd(),
+  cwd = workingDirectory(),
   warn: Warn = () => {},
 ): string[] {
   const terms = limitParts(limit, cwd)
@@ -66,7 +67,7 @@ export function limitHosts(
 }
 
 /** The parts of a limit. The path of an existing `@file` may contain spaces, brackets, colons and commas. */
-export function limitParts(limit: string, cwd = process.cwd()): readonly string[] {
+export function limitParts(limit: string, cwd = workingDirectory()): readonly string[] {
   const [, before = '', rest = ''] = /^(|.*?[,:\s])@(.*)$/s.exec(limit) ?? [];
   const path = [...rest.matchAll(/[,:]|$/g)]
     .map(({ index }) => rest.slice(0, index))

@@ -4,6 +4,7 @@ import { inputError, PlayError } from '../../util/errors.ts';
 import { endingWithRun } from '../../util/interrupt.ts';
 import { killTree } from '../../util/kill-tree.ts';
 import { refuseDeepData } from '../../util/limits.ts';
+import { workingDirectory } from '../../util/working-directory.ts';
 import { hostVarsIn } from './script-groups.ts';
 
 /** How many lines of a failed script's output an error shows. */
@@ -116,7 +117,9 @@ function output(
     const chunks = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
     const text = (of: keyof typeof chunks) => Buffer.concat(chunks[of]).toString();
     const where = { file };
-    const child = endingWithRun(spawn(program, args, { env, stdio: ['ignore', 'pipe', 'pipe'] }));
+    const child = endingWithRun(
+      spawn(program, args, { env, cwd: workingDirectory(), stdio: ['ignore', 'pipe', 'pipe'] }),
+    );
     const timer = setTimeout(() => {
       killTree(child);
       failed(

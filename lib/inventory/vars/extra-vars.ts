@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { inputError, type Place } from '../../util/errors.ts';
 import { isMap } from '../../util/kinds.ts';
 import { readAll } from '../../util/mistakes.ts';
+import { workingDirectory } from '../../util/working-directory.ts';
 import type { Entry } from '../entry.ts';
 import type { HashBehaviour, Inventory, InventoryHost, VarDefinition, Vars } from '../inventory.ts';
 import { combineMistakes } from '../mistakes.ts';
@@ -42,7 +43,7 @@ export const noExtraVars: ExtraVars = { vars: {}, loose: new Set() };
  */
 export async function parseExtraVars(
   args: readonly string[],
-  cwd: string = process.cwd(),
+  cwd: string = workingDirectory(),
   { hashBehaviour }: { readonly hashBehaviour?: HashBehaviour | undefined } = {},
 ): Promise<ExtraVars> {
   const vars = new Map<string, Assignment>();

@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { isUndefinedError } from '../../template/errors.ts';
 import type { Scope } from '../../template/scope.ts';
 import { LazyMap, Undefined } from '../../template/values.ts';
 import type { Place } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
+import { absolutePath, processPath } from '../../util/working-directory.ts';
 import { factBook } from '../facts/book.ts';
 import { canBeFact, FACT_VARS, factVar } from '../facts/variables.ts';
 import type { Inventory, InventoryHost, Vars } from '../inventory.ts';
@@ -39,7 +40,7 @@ const MAGIC: Readonly<Record<string, (scope: HostScope, vars: Vars, read: ReadVa
       },
     ),
   vars: (scope, vars, read) => allVars(vars, scope, read),
-  playbook_dir: ({ inventory: { playbookFolder } }) => playbookFolder && resolve(playbookFolder),
+  playbook_dir: ({ inventory: { playbookFolder } }) => playbookFolder && absolutePath(playbookFolder),
   inventory_file: ({ host }) => inventoryFile(host),
   inventory_dir: ({ host }) => {
     const file = inventoryFile(host);
@@ -58,7 +59,11 @@ export function scopeOf(
 ): (where: Place) => Scope {
   return ({ file = '' }) => {
     // As for Ansible, the folder of the playbook comes before that of the file with the template.
-    const folders = () => [...(scope?.folders ?? []), scope?.inventory.playbookFolder ?? '.', dirname(file)];
+    const folders = () => [
+      ...(scope?.folders ?? []),
+      scope?.inventory.playbookFolder ?? processPath('.'),
+      dirname(file),
+    ];
     return {
       read(name) {
         const value = readName(name, vars, scope, readVariable);
@@ -114,7 +119,7 @@ function allVars(vars: Vars, scope: HostScope, readVariable: ReadVariable): Lazy
 /** The file that names the host first. Hosts that were given with `-i web1,web2` have none. */
 export function inventoryFile(host: InventoryHost): string | undefined {
   const { file } = host.place('');
-  return file !== undefined && existsSync(file) ? resolve(file) : undefined;
+  return file !== undefined && existsSync(file) ? absolutePath(file) : undefined;
 }
 
 /** A variable that uses an undefined one is undefined, too: the filter `default` and the test `defined` accept it. */

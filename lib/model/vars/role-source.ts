@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { counterpartOf, recordCaller } from '../../util/files/build-folders.ts';
 import { sharedValue } from '../../util/shared.ts';
+import { workingDirectory } from '../../util/working-directory.ts';
 
 /**
  * YAML files of variables, in order: a later one overrides an earlier one. A path may contain Jinja. Of an inner list only the
@@ -33,7 +34,8 @@ export function locate(
   defaults: VarsFiles | undefined,
   vars: VarsFiles | undefined,
 ): Pick<RoleSource, 'folder' | 'files'> {
-  const own = file === undefined ? process.cwd() : folderWith([defaults ?? [], vars ?? []].flat(2), file);
+  const own =
+    file === undefined ? workingDirectory() : folderWith([defaults ?? [], vars ?? []].flat(2), file);
   if (defaults === undefined && vars === undefined) return { folder: own };
   const choices = (files: VarsFiles = []) =>
     [files].flat().map((each) => [each].flat().map((path) => path && resolve(own, path)));

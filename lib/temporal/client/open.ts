@@ -1,11 +1,13 @@
 import type { Inventory } from '../../inventory/inventory.ts';
 import { parseExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { hider, storedRequest } from '../../job/hidden.ts';
+import type { Job } from '../../job/job.ts';
+import { withVars } from '../../job/options.ts';
+import { checkedRequest } from '../../job/perform.ts';
 import { openPlaybook } from '../../load/load-playbook.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
-import { hider, storedRequest } from '../../request/hidden.ts';
-import { type Job, type Opening, openJob } from '../../request/job.ts';
-import { checkedRequest } from '../../request/perform.ts';
-import { settle, withVars } from '../../request/sources.ts';
+import { type Opening, openJob } from '../../request/job.ts';
+import { settle } from '../../request/sources.ts';
 import { errorsIn, PlayError } from '../../util/errors.ts';
 
 /** Stands for an inventory that only the workers read. */

@@ -1,8 +1,9 @@
 // What the command line and the library do with runs on Temporal, within the current run.
+
+import type { Executor } from '../../job/check-request.ts';
+import type { Job } from '../../job/job.ts';
+import { checkedRequest } from '../../job/perform.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
-import type { Executor } from '../../request/check-request.ts';
-import type { Job } from '../../request/job.ts';
-import { checkedRequest } from '../../request/perform.ts';
 import { resultOf } from '../../run/result.ts';
 import { inputError } from '../../util/errors.ts';
 import type { FleetOptions, TemporalOptions } from '../options.ts';

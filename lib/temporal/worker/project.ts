@@ -1,8 +1,9 @@
 import { existsSync, statSync } from 'node:fs';
 import PQueue from 'p-queue';
+import { checkRequest } from '../../job/check-request.ts';
+import type { Job } from '../../job/job.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
-import { checkRequest } from '../../request/check-request.ts';
-import { type Job, openJob } from '../../request/job.ts';
+import { openJob } from '../../request/job.ts';
 import type { OmitOptions } from '../../run/options.ts';
 import { type PreparedRun, prepareRun } from '../../run/prepare/prepare.ts';
 import { FORKS } from '../../run/schedule/play-hosts.ts';

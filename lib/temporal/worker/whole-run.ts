@@ -1,8 +1,8 @@
 // The activity `runPlaybook`, in the process of its run.
 import PQueue from 'p-queue';
+import { perform, type RequestResult } from '../../job/perform.ts';
 import type { Listener, RunEvent } from '../../model/results/events.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
-import { perform, type RequestResult } from '../../request/perform.ts';
 import { conclude } from '../../run/conclude.ts';
 import { redacting } from '../../run/emit.ts';
 import { runEvent } from '../../run/open-running.ts';

@@ -1,14 +1,20 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { inputError, messageOf, PlayError, type ValidateContext } from '../../../lib/index.ts';
+import {
+  inputError,
+  messageOf,
+  PlayError,
+  type ValidateContext,
+  workingDirectory,
+} from '../../../lib/index.ts';
 
 /** Where a source archive comes from: a file on the controller, or a URL that the building host downloads. */
 export type Source = { readonly path: string } | { readonly url: string; readonly isUpstream?: true };
 
 /** Parses the value of a source variable. */
 export function sourceOf(text: string): Source {
-  return /^[a-z]+:\/\//i.test(text) ? { url: text } : { path: resolve(text) };
+  return /^[a-z]+:\/\//i.test(text) ? { url: text } : { path: resolve(workingDirectory(), text) };
 }
 
 /** Where the makers of a program publish its source. */

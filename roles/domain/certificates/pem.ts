@@ -1,6 +1,13 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
-import { inputError, messageOf, PlayError, readControllerFile, type Secret } from '../../../lib/index.ts';
+import {
+  inputError,
+  messageOf,
+  PlayError,
+  readControllerFile,
+  type Secret,
+  workingDirectory,
+} from '../../../lib/index.ts';
 
 /** Text in PEM format. It may contain a key, so no message quotes it. */
 export interface Pem {
@@ -18,10 +25,12 @@ const KEY = /-----BEGIN ([A-Z ]*PRIVATE KEY)-----[\s\S]+?-----END \1-----/;
 /** @throws PlayError `input` */
 export function readPem(variable: string, path: string): Pem {
   try {
-    return { origin: `${variable} ${path}`, text: readControllerFile(resolve(path)).bytes.toString() };
+    return { origin: `${variable} ${path}`, text: readControllerFile(path).bytes.toString() };
   } catch (cause) {
     if (cause instanceof PlayError) throw cause;
-    throw inputError(`can't read ${variable} on the controller: ${resolve(path)}`, { why: messageOf(cause) });
+    throw inputError(`can't read ${variable} on the controller: ${resolve(workingDirectory(), path)}`, {
+      why: messageOf(cause),
+    });
   }
 }
 

@@ -1,6 +1,14 @@
 import { resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { defineFact, defineOperation, messageOf, PlayError, sh, step } from '../../../lib/index.ts';
+import {
+  defineFact,
+  defineOperation,
+  messageOf,
+  PlayError,
+  sh,
+  step,
+  workingDirectory,
+} from '../../../lib/index.ts';
 import { clusterOf } from '../../domain/rabbitmq/cluster-step.ts';
 import { printDefinitions } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { backupsIn, saveBackup, tagOf } from '../support/backups.ts';
@@ -52,7 +60,7 @@ export const rabbitBackup = defineOperation({
       const listed = Object.entries(counts).map(([kind, count]) => `${kind}: ${count}`);
       report({
         title: `definitions of ${host}`,
-        text: `${path ? `saved as ${path}` : `would be saved in ${resolve(to)}`}\n${listed.join(', ')}; no messages\nverified: restore.ts can read it`,
+        text: `${path ? `saved as ${path}` : `would be saved in ${resolve(workingDirectory(), to)}`}\n${listed.join(', ')}; no messages\nverified: restore.ts can read it`,
         data: { host, path: path ?? null, counts },
       });
     }),
@@ -92,11 +100,11 @@ function sectionsOf(document: string): Readonly<Record<string, unknown>> {
 
 function inFolder<T>(to: string, kind: 'input' | 'failed', work: (folder: string) => T): T {
   try {
-    return work(resolve(to));
+    return work(resolve(workingDirectory(), to));
   } catch (error) {
     throw new PlayError({
       kind,
-      what: `can't save a backup in ${resolve(to)}`,
+      what: `can't save a backup in ${resolve(workingDirectory(), to)}`,
       why: messageOf(error),
       next: 'specify a writable directory with --to',
     });

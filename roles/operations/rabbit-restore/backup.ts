@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { inputError, messageOf } from '../../../lib/index.ts';
+import { inputError, messageOf, workingDirectory } from '../../../lib/index.ts';
 import { listed } from '../../domain/rabbitmq/facts/growth.ts';
 import { type QueueHealth, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
 import { readRestorable } from '../support/backup-reader.ts';
@@ -16,7 +16,7 @@ export interface Chosen {
 
 /** The newest backup in a folder, or the named file. @throws PlayError `input` if there is none, or it is damaged */
 export function readBackup(from: string, file: string | undefined): Chosen {
-  const given = resolve(from, file ?? '');
+  const given = resolve(workingDirectory(), from, file ?? '');
   const isFolder = readable(given, () => statSync(given).isDirectory());
   const all = isFolder ? readable(given, () => backupsIn(given)) : [];
   const [newest, earlier] = [all.at(-1), all.at(-2)];

@@ -1,10 +1,11 @@
 import type { Connection } from '../../../lib/connection/connection.ts';
 import { connectSpawned } from '../../../lib/connection/spawned.ts';
 import { parseInventory } from '../../../lib/inventory/load.ts';
+import { run } from '../../../lib/job/run.ts';
 import { hostCommand } from '../../../lib/lab/inside.ts';
 import type { Playbook } from '../../../lib/model/play.ts';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
-import { type RunResult, run } from '../../../lib/run/run.ts';
+import type { RunResult } from '../../../lib/run/run.ts';
 import { LAB } from '../../e2e/support/lab.ts';
 import type { Case } from './case.ts';
 import { playbookOf } from './playbook.ts';

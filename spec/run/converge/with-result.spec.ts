@@ -27,6 +27,7 @@ import {
   withResult,
 } from '../../../lib/index.ts';
 import { resultOf } from '../../../lib/run/converge/continuation.ts';
+import type { execute } from '../../../lib/run/run.ts';
 import { runOfPlan } from '../../../lib/saved-plan/apply.ts';
 import { buildHash } from '../../../lib/saved-plan/versions/origin.ts';
 
@@ -44,7 +45,11 @@ const handler = (name: string, word = name) => ({ name, script: log(word) });
 const contentOf = (name: string) =>
   defineFact({ name, script: sh`cat ${at(name)}`, parse: ({ stdout }) => stdout });
 
-async function play(given: Partial<WrittenPlay>, options: Partial<RunOptions> = {}, runner = run) {
+async function play(
+  given: Partial<WrittenPlay>,
+  options: Partial<RunOptions> = {},
+  runner: typeof execute = run,
+) {
   events = [];
   const playbook = definePlaybook({ plays: [{ name: 'p', hosts: 'all', ...given }] });
   const result = await runner(playbook, { inventory, onEvent: (event) => events.push(event), ...options });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { parseExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
+import { run } from '../../../lib/job/run.ts';
 import { defineParametricPlaybook } from '../../../lib/model/play.ts';
 import { makePlaybook } from '../../../lib/run/prepare/make.ts';
-import { run } from '../../../lib/run/run.ts';
 import { Site } from '../site.ts';
 import { thing } from '../things.ts';
 

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
+import { fieldsIn } from '../../../job/check-request.ts';
 import { projectSettings } from '../../../load/configuration.ts';
 import { driftReporter } from '../../../report/drift.ts';
-import { fieldsIn } from '../../../request/check-request.ts';
 import { argsFor } from '../../../temporal/client/known-runs.ts';
 import { attachedJob } from '../../../temporal/client/runs.ts';
 import type { CommandContext, RunFlags } from '../../context.ts';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { homedir, hostname, userInfo } from 'node:os';
-import { resolve } from 'node:path';
+import { absolutePath } from '../../../util/working-directory.ts';
 
 /** The values of OpenSSH's tokens, such as `%h`. */
 export interface Tokens {
@@ -34,7 +34,7 @@ const VALUES: Readonly<Record<string, (tokens: Tokens) => string>> = {
 
 /** Makes a path absolute: `~` is the home folder, and a relative path starts in the current folder. */
 export function absolute(path: string): string {
-  return resolve(path.replace(/^(?:~|%d)(?=\/|$)/, homedir()));
+  return absolutePath(path.replace(/^(?:~|%d)(?=\/|$)/, homedir()));
 }
 
 /** Replaces OpenSSH's tokens. @throws Error with one sentence for an unknown one */

@@ -1,10 +1,12 @@
 // Without a schema, a misspelled variable is simply unset. These checks compare the names in the project's files.
+
 import { readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { extraVarPlace, noExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { writtenVar } from '../../../inventory/vars/templates.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
+import { processPath } from '../../../util/working-directory.ts';
 import type { PlannedRun } from '../plan.ts';
 import { isNear } from '../vars/typos.ts';
 import { sourceOf } from './odd-texts.ts';
@@ -32,7 +34,7 @@ export function nameWarnings(
   let otherWords: ReadonlySet<string> | undefined;
   const isUsedElsewhere = (name: string): boolean => {
     otherWords ??= wordsIn([
-      ...[...runSources(), ...templatesAndVars(inventory.playbookFolder ?? '.')].map(sourceOf),
+      ...[...runSources(), ...templatesAndVars(inventory.playbookFolder ?? processPath('.'))].map(sourceOf),
       ...hosts
         .flatMap(({ vars }) => Object.keys(vars).map((each) => writtenVar(vars, each)))
         .flatMap(({ value, template }) => (template ? stringsIn(value) : [])),

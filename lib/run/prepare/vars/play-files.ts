@@ -1,8 +1,10 @@
 // The `varsFiles` of a play. They are read like the files of a role.
+
 import { resolve } from 'node:path';
 import type { Play } from '../../../model/play.ts';
 import { folderWith, type RoleSource } from '../../../model/vars/role-source.ts';
 import { callerFile, ownPlace } from '../../../util/stack.ts';
+import { absolutePath, processPath } from '../../../util/working-directory.ts';
 
 /** By the list of absolute paths, which all copies of a play share. */
 const sources = new WeakMap<object, RoleSource>();
@@ -12,11 +14,11 @@ export function withAbsoluteVarsFiles(play: Play, origin: Error | undefined, pla
   if (play.varsFiles === undefined) return play;
   const choices = [play.varsFiles].flat().map((each) => [each].flat());
   const file = origin && callerFile(origin);
-  const folder = file ? folderWith(choices.flat(), file) : (playbookFolder ?? '.');
+  const folder = file ? folderWith(choices.flat(), file) : (playbookFolder ?? processPath('.'));
   const absolute = (path: string) =>
     resolve(
       folder,
-      path.replace(/^\{\{ *playbook_dir *\}\}/, () => resolve(playbookFolder ?? folder)),
+      path.replace(/^\{\{ *playbook_dir *\}\}/, () => absolutePath(playbookFolder ?? folder)),
     );
   const varsFiles = choices.map((choice) => choice.map((path) => path && absolute(path)));
   sources.set(varsFiles, {

@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import { NAMES } from '../../../connection/known-vars.ts';
 import type { HostSession } from '../../../host/session.ts';
 import type { Value } from '../../../inventory/inventory.ts';
@@ -6,6 +5,7 @@ import { overlay } from '../../../inventory/vars/templates.ts';
 import type { Login } from '../../../model/flow/confirmation.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
 import { sh } from '../../../util/sh.ts';
+import { absolutePath } from '../../../util/working-directory.ts';
 import { becomeUser } from '../../prepare/become.ts';
 import type { LoginTarget, Running } from '../running.ts';
 
@@ -19,7 +19,7 @@ export function withLogin(target: LoginTarget, login: Login | undefined, running
   if (login === undefined) return target;
   const { user, address, port, password, becomePassword, privateKeyFile } = login;
   const keyFile =
-    privateKeyFile && (privateKeyFile.startsWith('~') ? privateKeyFile : resolve(privateKeyFile));
+    privateKeyFile && (privateKeyFile.startsWith('~') ? privateKeyFile : absolutePath(privateKeyFile));
   const given: Record<string, Value | undefined> = { user, address, port, keyFile, password, becomePassword };
   const vars: Record<string, Value> = {};
   for (const [setting, names] of Object.entries(NAMES))

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { absolutePath } from '../../../util/working-directory.ts';
 import { hasVaultHeader } from '../../../vault/controller-file.ts';
 
 /** A file on the controller at the time it was read. */
@@ -31,7 +31,7 @@ export function localFile(path: string): LocalFile {
 
 /** Like {@link localFile}, and also detects encryption. */
 export function inspectFile(path: string, stats?: Stats): LocalFile & Digest {
-  const whole = resolve(path);
+  const whole = absolutePath(path);
   try {
     const { size, ctimeMs, ino } = stats ?? statSync(whole);
     const key = `${whole}\0${size}\0${ctimeMs}\0${ino}`;

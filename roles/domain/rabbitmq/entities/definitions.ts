@@ -1,4 +1,6 @@
-import { messageOf, PlayError, readControllerFile, secret } from '../../../../lib/index.ts';
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { messageOf, PlayError, readControllerFile, secret, workingDirectory } from '../../../../lib/index.ts';
 import { combined } from './combined.ts';
 import { decoded, parsedJson } from './definitions-text.ts';
 import { type Entity, leftOut } from './entity.ts';
@@ -209,4 +211,8 @@ function flag(item: Item, key: string, byDefault: boolean): boolean {
 
 function texts<K extends string>(item: Item, ...keys: readonly K[]): Readonly<Record<K, string>> {
   return Object.fromEntries(keys.map((key) => [key, text(item, key)])) as Record<K, string>;
+}
+
+export function hasDefinitionsFile(path: string): boolean {
+  return existsSync(resolve(workingDirectory(), path));
 }

@@ -5,6 +5,7 @@ import {
   type PackageFileWant,
   type PackageRepositoryWant,
   packageOf,
+  workingDirectory,
 } from '../../../../lib/index.ts';
 import type { Upstream } from '../../settings/rabbitmq/install.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
@@ -89,11 +90,13 @@ export async function onHost(
 
 /** Tasks resolve relative paths from their own file; those in variables are relative to the current folder. */
 function localFile(file: PackageFileWant): PackageFileWant {
-  return file.path === undefined ? file : { ...file, path: resolve(file.path) };
+  return file.path === undefined ? file : { ...file, path: resolve(workingDirectory(), file.path) };
 }
 
 function local(repository: PackageRepositoryWant): PackageRepositoryWant {
-  return repository.key.includes('\n') ? repository : { ...repository, key: resolve(repository.key) };
+  return repository.key.includes('\n')
+    ? repository
+    : { ...repository, key: resolve(workingDirectory(), repository.key) };
 }
 
 /** As in rabbitmq-server-generic-unix-4.1.2.tar.xz. */

@@ -1,8 +1,7 @@
-import { existsSync } from 'node:fs';
 import type { HostView, Secret } from '../../../../lib/index.ts';
 import { entriesIn } from '../../ownership/in-cluster.ts';
 import { entryOf, removesLeftovers } from '../../ownership/recording.ts';
-import { readDefinitions } from '../../rabbitmq/entities/definitions.ts';
+import { hasDefinitionsFile, readDefinitions } from '../../rabbitmq/entities/definitions.ts';
 import { hasLogin, type WantedUser } from '../../rabbitmq/entities/user.ts';
 import { askBroker, type BrokerUser, type Live } from '../../rabbitmq/facts/snapshot.ts';
 import { hasPassword } from '../../rabbitmq/rules/password.ts';
@@ -121,7 +120,7 @@ function removeUnlistedTags(all: Map<string, Account>, host: HostView, live: Liv
 /** The users of rabbit-entities. Variables take precedence over definitions files. */
 function listedUsers({ setting }: HostView): ReadonlyMap<string, WantedUser> {
   const inFiles = setting(entitiesSettings, 'rabbit_entities_definitions')
-    .filter(existsSync)
+    .filter(hasDefinitionsFile)
     .flatMap(readDefinitions)
     .flatMap(({ user }) => user?.() ?? [])
     .filter(({ name }) => name !== setting(joinSettings, 'rabbit_admin_user'));

@@ -15,6 +15,7 @@ import { allEnded } from '../util/all-ended.ts';
 import { asPlayError, inputError } from '../util/errors.ts';
 import { unlessAborted } from '../util/interrupt.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
+import { processPath } from '../util/working-directory.ts';
 import type { Executor, RequestContext } from './check-request.ts';
 import { hider, storedRequest } from './hidden.ts';
 import type { Job } from './job.ts';
@@ -64,6 +65,7 @@ export async function perform(
     playbook: _playbook,
     inventory: _inventory,
     vault: _vault,
+    cwd: _cwd,
     ...passed
   } = context;
   if (executor && job.execute)
@@ -85,7 +87,12 @@ export async function perform(
   let recorded: Recorded;
   try {
     result = await resultOf(listeners, context.signal, (emit, signal) => {
-      const onEvent = (event: RunEvent) => emit(mapEvent(event));
+      const onEvent = (event: RunEvent) => {
+        // The command line prints this warning after the recap.
+        const text = event.type === 'recap' && args.length === 0 && records.warning();
+        if (text) emit({ type: 'warning', text });
+        emit(mapEvent(event));
+      };
       // Only plans and journals have hashes.
       const hasHashes = job.execute !== undefined || job.request.journal !== false;
       const options = { ...job.options, ...passed, ...(hasHashes && { hashKey }), onEvent, signal };
@@ -127,7 +134,7 @@ export async function checkedRequest({ playbook, request }: Job, options: RunOpt
 }
 
 function refuseLogin({ request, asked }: Job, { password, becomePassword }: RequestContext): void {
-  if (request.privateKey !== undefined) refuseKeyFile(request.privateKey);
+  if (request.privateKey !== undefined) refuseKeyFile(processPath(request.privateKey));
   const missing =
     asked.askPass && !password ? 'password' : asked.askBecomePass && !becomePassword && 'becomePassword';
   if (missing)

@@ -49,6 +49,8 @@ export type Executor = (
 
 /** What a run needs beside its request. None of it is stored. */
 export interface RequestContext extends Pick<RunOptions, (typeof PASSED)[number]> {
+  /** The directory in which relative paths start, and in which `ansible.cfg` is found. Default: the directory of the process. */
+  readonly cwd?: string | undefined;
   /** They get all events, and are ended with the run. */
   readonly reporters?: readonly Reporter[] | undefined;
   /** A playbook that the program has made. The `playbook` of the request is then only its name. */
@@ -59,7 +61,7 @@ export interface RequestContext extends Pick<RunOptions, (typeof PASSED)[number]
   readonly executor?: Executor | undefined;
 }
 
-const FIELDS: Kinds<RunRequest> = {
+export const FIELDS: Kinds<RunRequest> = {
   version: [(value) => value === 1, '1, the only version that this ts-play reads'],
   becomeMethod: oneOf(BECOME_METHODS),
   journal: either(filled, [(value) => value === false, 'false']),
@@ -102,6 +104,15 @@ const FIELDS: Kinds<RunRequest> = {
   askVaultPass: flag,
 };
 
+export const CONTEXT = {
+  ...Object.fromEntries(PASSED.map((key) => [key, RUN_OPTIONS[key]])),
+  cwd: filled,
+  reporters: listOf(having('a reporter', 'onEvent', 'end')),
+  playbook: object,
+  inventory: either(object, callback),
+  executor: callback,
+};
+
 /** @throws PlayError `input` for unknown fields and wrong values */
 export function checkRequest(request: RunRequest): void {
   checkKinds(request, 'a request', FIELDS, 'playbook');
@@ -109,13 +120,7 @@ export function checkRequest(request: RunRequest): void {
 
 /** @throws PlayError `input` for unknown fields and wrong values */
 export function checkContext(context: RequestContext): void {
-  checkKinds(context, "a request's context", {
-    ...Object.fromEntries(PASSED.map((key) => [key, RUN_OPTIONS[key]])),
-    reporters: listOf(having('a reporter', 'onEvent', 'end')),
-    playbook: object,
-    inventory: either(object, callback),
-    executor: callback,
-  });
+  checkKinds(context, "a request's context", CONTEXT);
 }
 
 /** The values of flags or settings that are fields of a request, without those that are not set. */

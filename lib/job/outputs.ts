@@ -1,9 +1,9 @@
 import { statSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { ownFiles } from '../model/slips/odd-texts.ts';
 import type { RunDocument } from '../report/documents.ts';
 import { inputError } from '../util/errors.ts';
 import { runSources } from '../util/run-sources.ts';
+import { absolutePath, processPath } from '../util/working-directory.ts';
 import type { Job } from './job.ts';
 
 /** Rejects a plan or a report that would overwrite an input or another output of the run. @throws PlayError `input` */
@@ -41,9 +41,9 @@ function inputsOf({ request, options, planFile }: Job): readonly string[] {
 /** The same for all paths of a file. Undefined for a device such as /dev/null. */
 function identityOf(path: string): string | undefined {
   try {
-    const stats = statSync(path, { bigint: true });
+    const stats = statSync(processPath(path), { bigint: true });
     return stats.isFile() ? `${stats.dev}:${stats.ino}` : undefined;
   } catch {
-    return resolve(path);
+    return absolutePath(path);
   }
 }

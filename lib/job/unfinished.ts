@@ -6,6 +6,7 @@ import type { RecordPlace } from '../model/resources/undo.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { hasFailed, numberOf, placesOf, RETRY_MS } from '../undo/restore/attempts.ts';
+import { absolutePath } from '../util/working-directory.ts';
 
 /** Limits the cost for a scheduled playbook that fails every time. */
 const MAX_JOURNALS = 20;
@@ -22,7 +23,7 @@ export async function findUnfinished(request: RunRequest, started: number): Prom
   let later = { started, resume: String(request.resume) };
   for (const { id, start, last } of await listRuns(folder).catch(() => [])) {
     const since = Date.parse(start.started);
-    if (since >= later.started || resolve(start.folder, start.playbook) !== resolve(request.playbook))
+    if (since >= later.started || resolve(start.folder, start.playbook) !== absolutePath(request.playbook))
       continue;
     if (start.check || (last?.event.type === 'recap' && last.event.exitCode === EXIT.ok)) continue;
     const isResumed = numberOf(later.resume) === id;

@@ -11,6 +11,7 @@ import { junitAt, pageAt, refuseUnwritable, writeDocument } from '../report/docu
 import type { PlayError } from '../util/errors.ts';
 import { asPlayError, messageOf } from '../util/errors.ts';
 import { version } from '../util/package.ts';
+import { processPath, workingDirectory } from '../util/working-directory.ts';
 import { hider, storedArgs, storedRequest } from './hidden.ts';
 import type { Job } from './job.ts';
 import { rejectOverwrites } from './outputs.ts';
@@ -35,13 +36,13 @@ export interface Recorded {
 export function recordsOf(
   job: Job,
   args: readonly string[],
-): { onEvent: Listener; end(): Promise<Recorded> } {
+): { onEvent: Listener; warning(): string | undefined; end(): Promise<Recorded> } {
   const { playbook, journal, report, junit, inventory = [], limit } = job.request;
   const { check = false, extraVars = noExtraVars } = job.options;
   const documents = [
     ...(job.documents ?? []),
-    ...(report === undefined ? [] : [pageAt(report)]),
-    ...(junit === undefined ? [] : [junitAt(junit)]),
+    ...(report === undefined ? [] : [pageAt(processPath(report))]),
+    ...(junit === undefined ? [] : [junitAt(processPath(junit))]),
   ];
   rejectOverwrites(documents, job);
   for (const document of documents) refuseUnwritable(document);
@@ -52,7 +53,7 @@ export function recordsOf(
     return {
       program: version(),
       started,
-      folder: process.cwd(),
+      folder: workingDirectory(),
       args: storedArgs(args, job.asked, hide),
       request: storedRequest(job.asked, hide),
       appliesPlan: job.appliesPlan,
@@ -63,7 +64,7 @@ export function recordsOf(
       check,
     };
   };
-  const folder = journal === false ? undefined : (journal ?? defaultRunsFolder());
+  const folder = journal === false ? undefined : processPath(journal ?? defaultRunsFolder());
   const writer = folder === undefined ? undefined : journalWriter(folder, start);
   const progress = new Progress();
   const events: RecordedEvent[] = [];
@@ -76,11 +77,7 @@ export function recordsOf(
 
   async function endJournal(): Promise<Omit<Recorded, 'unwritten'>> {
     const failure = await writer?.end();
-    if (failure !== undefined) {
-      const advice =
-        'TS_PLAY_JOURNAL=DIRECTORY selects another directory, TS_PLAY_JOURNAL=false disables journals';
-      return { warning: `can't write the journal of this run: ${failure.message}\n  next: ${advice}` };
-    }
+    if (failure !== undefined) return { warning: journalWarning(failure) };
     if (folder === undefined || writer?.id === undefined) return {};
     const written = { journal: { id: writer.id, file: runFile(folder, writer.id) } };
     const hosts = progress.unfinishedHosts;
@@ -101,6 +98,7 @@ export function recordsOf(
       progress.take(event);
       if (event.type === 'recap') exitCode = event.exitCode;
     },
+    warning: () => writer?.failure && journalWarning(writer.failure),
     async end() {
       cap.end();
       const ofJournal = await endJournal();
@@ -113,4 +111,10 @@ export function recordsOf(
       return { ...ofJournal, unwritten };
     },
   };
+}
+
+function journalWarning({ message }: Error): string {
+  const advice =
+    'TS_PLAY_JOURNAL=DIRECTORY selects another directory, TS_PLAY_JOURNAL=false disables journals';
+  return `can't write the journal of this run: ${message}\n  next: ${advice}`;
 }

@@ -1,0 +1,131 @@
+import { isPromise } from 'node:util/types';
+import { readAnsibleConfig, withLoginUser } from '../inventory/ansible-cfg/config.ts';
+import type { Inventory } from '../inventory/inventory.ts';
+import { type InventorySource, loadInventory } from '../inventory/load.ts';
+import { type ExtraVars, noExtraVars, parseExtraVars } from '../inventory/vars/extra-vars.ts';
+import { inPlaybook } from '../inventory/vars/templates.ts';
+import type { ParametricPlaybook, Playbook } from '../model/play.ts';
+import type { RunRequest } from '../model/results/run-request.ts';
+import { asRun } from '../run/as-run.ts';
+import { RUN_OPTIONS } from '../run/check-options.ts';
+import type { RunOptions } from '../run/options.ts';
+import { execute, type RunResult } from '../run/run.ts';
+import { inputError } from '../util/errors.ts';
+import { callback, checkKinds, either, type Kinds, object, someFilled, texts } from '../util/kinds.ts';
+import { useWorkingDirectory, workingDirectory } from '../util/working-directory.ts';
+import { useRunPasswords } from '../vault/current.ts';
+import { CONTEXT, FIELDS, fieldsIn, type RequestContext } from './check-request.ts';
+import type { Job } from './job.ts';
+import { isLoaded, namesPasswords, optionsOf, vaultOf, withSettings, withVars } from './options.ts';
+import { performOpened } from './perform.ts';
+import type { Recorded } from './records.ts';
+
+/** The fields of a request that the engine has no option for. */
+const REQUEST_FIELDS = [
+  'vars',
+  'privateKey',
+  'becomeUser',
+  'vaultId',
+  'vaultPasswordFile',
+  'askVaultPass',
+  'journal',
+  'report',
+  'junit',
+] as const;
+
+/** What `run` accepts: the options of a run, and the options of `runRequest` that do not concern a playbook file. */
+export interface RunInput
+  extends Omit<RunOptions, 'inventory' | 'extraVars'>,
+    Pick<RunRequest, (typeof REQUEST_FIELDS)[number]>,
+    Pick<RequestContext, 'cwd' | 'reporters' | 'executor'> {
+  /** A loaded inventory is used unchanged. Paths and data get the `group_vars` and the `ansible.cfg` of the working directory. */
+  readonly inventory: Inventory | InventorySource | readonly string[];
+  /** The arguments of `-e`, or the result of `parseExtraVars`. Pass untrusted input in `vars` instead. */
+  readonly extraVars?: ExtraVars | readonly string[];
+}
+
+const [isInventory] = either(someFilled, either(object, callback));
+const INPUT: Kinds<RunOptions> = {
+  ...RUN_OPTIONS,
+  ...Object.fromEntries(REQUEST_FIELDS.map((name) => [name, FIELDS[name]])),
+  ...{ cwd: CONTEXT.cwd, reporters: CONTEXT.reporters, executor: CONTEXT.executor },
+  inventory: [
+    (value) => isInventory(value) && !isPromise(value),
+    'the result of await loadInventory(…), a path, or inventory data',
+  ],
+  extraVars: either(RUN_OPTIONS.extraVars, FIELDS.extraVars),
+};
+
+/**
+ * Runs a playbook on the hosts of an inventory. Both can be used again, also by runs at the same time.
+ * @throws PlayError `input` for mistakes that are found before any host is contacted; later errors are in the result and in
+ * the events
+ */
+export function run(
+  playbook: Playbook | ParametricPlaybook,
+  options: RunInput,
+): Promise<RunResult & Partial<Recorded>>;
+export function run(playbook: Playbook | ParametricPlaybook, options: RunOptions): Promise<RunResult>;
+export function run(playbook: Playbook | ParametricPlaybook, input: RunInput): Promise<RunResult> {
+  return asRun(async () => {
+    checkKinds(input, 'a run', INPUT, 'inventory');
+    useWorkingDirectory(input.cwd);
+    if (needsNoJob(input)) return execute(playbook, input);
+    const name = input.playbookName ?? playbook?.name ?? 'playbook';
+    return performOpened(name, () => jobOf(name, playbook, input), pick(input, CONTEXT));
+  });
+}
+
+function needsNoJob(input: RunInput): input is RunOptions {
+  const hasOnlyOptions = Object.keys(input).every((name) => name in RUN_OPTIONS);
+  return hasOnlyOptions && RUN_OPTIONS.inventory[0](input.inventory) && !Array.isArray(input.extraVars);
+}
+
+function isTextList(value: unknown): value is readonly string[] {
+  return texts[0](value);
+}
+
+function pick(input: object, kinds: object): object {
+  return Object.fromEntries(
+    Object.entries(input).filter(([name, value]) => name in kinds && value !== undefined),
+  );
+}
+
+async function jobOf(name: string, playbook: Playbook | ParametricPlaybook, input: RunInput): Promise<Job> {
+  const { inventory: source, extraVars = noExtraVars, become, becomeUser, vault, ...others } = input;
+  if (becomeUser !== undefined && become !== true)
+    throw inputError('becomeUser needs become: true', { next: `write become: '${becomeUser}' instead` });
+  const asked: RunRequest = {
+    playbook: name,
+    journal: false,
+    ...fieldsIn({
+      privateKey: input.privateKeyFile,
+      ...others,
+      ...(isTextList([source].flat()) ? { inventory: source } : { ownInventory: true }),
+      ...(isTextList(extraVars) && { extraVars }),
+      ...(typeof become === 'string' ? { become: true, becomeUser: become } : { become, becomeUser }),
+    }),
+  };
+  const ansible = isLoaded(source) ? undefined : readAnsibleConfig();
+  const request = withSettings(asked, ansible?.settings);
+  // A loaded inventory brings its own passwords.
+  if (vault || ansible || namesPasswords(request)) await useRunPasswords(vault ?? vaultOf(request));
+  const cwd = workingDirectory();
+  const inventory = isLoaded(source)
+    ? source
+    : inPlaybook(
+        await loadInventory(source, {
+          ansible: ansible && withLoginUser(ansible, request.user),
+          playbookFolder: cwd,
+        }),
+        cwd,
+      );
+  const extra = isTextList(extraVars) ? await parseExtraVars(extraVars, cwd, ansible?.settings) : extraVars;
+  const options: RunOptions = {
+    ...optionsOf(request),
+    ...pick(others, RUN_OPTIONS),
+    inventory,
+    extraVars: withVars(extra, request.vars ?? {}, playbook),
+  };
+  return { asked, request, playbook, options };
+}
