@@ -7,6 +7,7 @@ definePlay({ ...web, tasks: [file({ path: '/a', content: 'x' })] });
 definePlay({ ...web, tasks: () => [file({ path: '/a', content: 'x' })] });
 definePlay({ ...web, tasks: (host) => [file({ path: '/a', content: host.name })] });
 definePlay({ ...web, tasks: ({ vars }) => [file({ path: '/a', content: String(vars['port']) })] });
+definePlay({ ...web, env: ({ vars }) => ({ https_proxy: vars['proxy'] }) });
 // @ts-expect-error a variable without a schema may be a number or missing
 definePlay({ ...web, tasks: ({ vars }) => [file({ path: '/a', content: vars['port'] })] });
 

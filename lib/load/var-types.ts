@@ -22,9 +22,9 @@ export async function varTypes(
 ): Promise<readonly string[]> {
   const written = findTypesFile(dirname(playbook));
   if (roles.length === 0 && written === undefined) return [];
-  const { inventoryPartOf, typesText } = await import('../run/prepare/vars/types/type-text.ts');
+  const { hostVarsPartOf, typesText } = await import('../run/prepare/vars/types/type-text.ts');
   const { readTypes } = await import('../run/prepare/vars/types/stale-types.ts');
-  const text = typesText(roles, written === undefined ? '' : inventoryPartOf(readTypes(written)));
+  const text = typesText(roles, written === undefined ? '' : hostVarsPartOf(readTypes(written)));
   const file = join(cacheDir, 'types', `vars-${createHash('sha256').update(text).digest('hex')}.d.ts`);
   privateFolder(dirname(file));
   if (!existsSync(file)) writePrivate(file, text);

@@ -15,7 +15,7 @@ const SHAPE: ObjectShape = {
 };
 /** An entry of `PATH` that stands for the previous value. */
 const PATH_REFERENCE = /(?<=^|:)\$(?:PATH|\{PATH\})(?=:|$)/g;
-const HOME_REFERENCE = /^\$(?:HOME|\{HOME\})(?=\/)/;
+const HOME_REFERENCE = /^(?:~|\$HOME|\$\{HOME\})(?=\/)/;
 
 /**
  * Validates an `env` option, and removes its unset variables. Proxy variables also get their lower-case name, because apt, curl
@@ -46,11 +46,11 @@ export function mergeEnvironments(outer: Environment, inner: Environment | undef
   return { ...outer, ...inner, PATH: path.replaceAll(PATH_REFERENCE, () => previous) };
 }
 
-/** One `export` for each variable. Values are literal, except for `$PATH` and `$HOME` in `PATH`. */
+/** One `export` for each variable. Values are literal, except for `$PATH`, `$HOME` and `~` in `PATH`. */
 export function exportsOf(env: Environment): readonly Script[] {
   return Object.entries(env).map(([name, given]) => {
     const value = typeof given === 'boolean' ? String(given) : (given ?? '');
-    const isExpanded = name === 'PATH' && typeof value === 'string' && value.includes('$');
+    const isExpanded = name === 'PATH' && typeof value === 'string' && /[$~]/.test(value);
     return sh`export ${name}=${isExpanded ? expandedPath(value) : value}`;
   });
 }

@@ -1,5 +1,5 @@
 import type { ConnectionType } from '../connection/definition.ts';
-import type { Inventory } from '../inventory/inventory.ts';
+import type { Inventory, Vars } from '../inventory/inventory.ts';
 import type { PositiveInteger } from './arguments/scalars.ts';
 import type { Environment } from './environment.ts';
 import type { BranchPart } from './flow/branch.ts';
@@ -51,7 +51,7 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
    */
   readonly varsFiles?: VarsFiles | undefined;
   /** Environment variables for all tasks, roles and handlers of the play, or a function that returns them for a host. */
-  readonly env?: Environment | ((host: TaskHost) => Environment | undefined) | undefined;
+  readonly env?: Environment | ((host: TaskHost) => Environment | Partial<Vars> | undefined) | undefined;
   /** Tasks that run before the play's roles. The handlers that they notify also run before the roles. */
   readonly preTasks?: T;
   /** The play's own tasks. They run after its roles. */
@@ -181,7 +181,10 @@ type TasksOf<S> = TaskList | TaskFunction<TaskHost<PlayVars<S>>>;
 export function definePlay<const S extends VarsSchema | undefined = undefined>(
   play: Omit<Play, 'vars' | 'env' | 'preTasks' | 'tasks' | 'undo'> & {
     readonly vars?: S;
-    readonly env?: Environment | ((host: TaskHost<PlayVars<S>>) => Environment | undefined) | undefined;
+    readonly env?:
+      | Environment
+      | ((host: TaskHost<PlayVars<S>>) => Environment | Partial<Vars> | undefined)
+      | undefined;
     readonly preTasks?: TasksOf<S>;
     readonly tasks?: TasksOf<S>;
     readonly undo?: TasksOf<S>;

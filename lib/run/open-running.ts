@@ -13,7 +13,7 @@ import { sudoPassword } from './prepare/become.ts';
 import type { PreparedRun } from './prepare/prepare.ts';
 import { Handoffs } from './prepare/steps/handoffs.ts';
 import { Omissions } from './prepare/steps/omissions.ts';
-import { TagBook } from './prepare/steps/tag-book.ts';
+import { runTags } from './prepare/steps/unknown-tags.ts';
 import { Pool, type PoolOptions } from './schedule/hosts/pool.ts';
 import { SecretFiles } from './schedule/hosts/secret-files.ts';
 import type { Running } from './schedule/running.ts';
@@ -87,7 +87,7 @@ export function openRunning(
     emit,
     pool,
     redactor,
-    tags: new TagBook(options),
+    tags: runTags(playbook, options),
     omissions: new Omissions(options),
     author,
     stop: (error) => stopping.abort(error),

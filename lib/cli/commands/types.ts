@@ -1,19 +1,23 @@
 import { existsSync, writeFileSync } from 'node:fs';
-import { relative, resolve } from 'node:path';
+import { dirname, relative, resolve } from 'node:path';
 import { Command } from 'commander';
 import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
 import { findPlaybook } from '../../load/find-playbook.ts';
-import { loadPlaybook } from '../../load/load-playbook.ts';
+import { type LoadedPlaybook, loadPlaybook } from '../../load/load-playbook.ts';
 import { rolesDefinedIn } from '../../load/var-types.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
+import { originOf } from '../../model/slips/unknown-keys.ts';
+import type { RoleSource } from '../../model/vars/role-source.ts';
 import { readSources, settle } from '../../request/sources.ts';
 import { defaultCacheDir } from '../../run/options.ts';
+import { playFiles, withAbsoluteVarsFiles } from '../../run/prepare/vars/play-files.ts';
 import { readTypes, sourcesFor, staleTypes } from '../../run/prepare/vars/types/stale-types.ts';
 import {
   inventoryPartOf,
   inventoryText,
   SECRET_STRING_TYPES,
   typesText,
+  withPlayFiles,
 } from '../../run/prepare/vars/types/type-text.ts';
 import { TYPES_FILE } from '../../run/prepare/vars/types/types-file.ts';
 import { inputError } from '../../util/errors.ts';
@@ -37,10 +41,10 @@ export function typesCommand({ shipped, exit }: CommandContext): Command {
           throw inputError('there is no playbook in this directory or in playbooks/, and no inventory', {
             next: 'name them: ts-play types site.ts -i inventory.yml',
           });
-        const modules: string[] = [];
+        const loaded: LoadedPlaybook[] = [];
         for (const path of paths)
-          modules.push(...(await loadPlaybook(findPlaybook(path), defaultCacheDir(), shipped)).files);
-        const roles = rolesDefinedIn(modules);
+          loaded.push(await loadPlaybook(findPlaybook(path), defaultCacheDir(), shipped));
+        const roles = rolesDefinedIn(loaded.flatMap(({ files }) => files));
         const inventory =
           settled.request.inventory === undefined ? undefined : (await readSources(settled, '')).inventory;
         requireDecrypted(inventory?.hosts.values() ?? []);
@@ -49,7 +53,10 @@ export function typesCommand({ shipped, exit }: CommandContext): Command {
         // Without an inventory, the types of the last one stay.
         const text = typesText(
           roles,
-          inventory ? inventoryText(inventory, sourcesFor(file, inventory)) : inventoryPartOf(before ?? ''),
+          withPlayFiles(
+            loaded.flatMap(varsFilesOf),
+            inventory ? inventoryText(inventory, sourcesFor(file, inventory)) : inventoryPartOf(before ?? ''),
+          ),
         );
         const name = relative('.', file);
         const hasMethods =
@@ -68,4 +75,14 @@ export function typesCommand({ shipped, exit }: CommandContext): Command {
       },
     );
   return addSourceOptions(command, ['--inventory']);
+}
+
+/** The plays of a parametric playbook are unknown without its parameters. */
+function varsFilesOf({ path, playbook }: LoadedPlaybook): readonly RoleSource[] {
+  return ('plays' in playbook ? playbook.plays : [])
+    .filter(Boolean)
+    .flatMap(
+      (play) =>
+        playFiles(withAbsoluteVarsFiles(play, originOf(play) ?? originOf(playbook), dirname(path))) ?? [],
+    );
 }

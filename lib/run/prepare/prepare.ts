@@ -131,6 +131,9 @@ export async function prepareRun(
   return { ...checked, extra, warnings };
 }
 
+/** Operations, such as undo, have parameters instead of variables. */
 function hasUserCode({ tasks, roles = [] }: Play): boolean {
-  return tasks !== undefined || roles.some(({ selfContained }) => !selfContained);
+  return (
+    tasks !== undefined || roles.some(({ kind, selfContained }) => kind !== 'operation' && !selfContained)
+  );
 }

@@ -34,16 +34,27 @@ export async function refuseUnknownTags({ playbook, plays, options }: PlannedRun
 export function declaredTags({ plays }: Playbook, options?: TagOptions): TagBook {
   const tags = new TagBook(options);
   for (const play of plays) tags.add(foreignPlayOf(play)?.tags ?? []);
-  for (const { tags: own = [], roles = [], tasks } of plays) {
+  for (const { tags: own = [], roles = [], preTasks, tasks } of plays) {
     tags.add(own);
     for (const role of roles) tags.add(role.tags);
-    if (Array.isArray(tasks)) for (const task of flatTasks(tasks)) tags.add(task.options.tags ?? []);
+    for (const list of [preTasks, tasks])
+      if (Array.isArray(list)) for (const task of flatTasks(list)) tags.add(task.options.tags ?? []);
   }
   return tags;
 }
 
-function canAddTags({ roles = [], tasks = [] }: Play): boolean {
+/** The tags at the start of a run. A skipped tag is valid even if `--limit` excludes the only play that has it. */
+export function runTags(playbook: Playbook, options: TagOptions): TagBook {
+  const tags = new TagBook(options);
+  tags.add((options.skipTags ?? []).filter((tag) => declaredTags(playbook).known.includes(tag)));
+  return tags;
+}
+
+function canAddTags({ roles = [], preTasks = [], tasks = [] }: Play): boolean {
   return (
-    roles.length > 0 || typeof tasks === 'function' || flatTasks(tasks).some((task) => task.continuation)
+    roles.length > 0 ||
+    [preTasks, tasks].some(
+      (list) => typeof list === 'function' || flatTasks(list).some((task) => task.continuation),
+    )
   );
 }

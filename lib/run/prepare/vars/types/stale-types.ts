@@ -4,7 +4,7 @@ import type { Inventory } from '../../../../inventory/inventory.ts';
 import type { ExtraVars } from '../../../../inventory/vars/extra-vars.ts';
 import type { RoleSource } from '../../../../model/vars/role-source.ts';
 import { someOf } from '../../../../util/text/some-of.ts';
-import { inventoryHead, inventoryPartOf, inventoryText, roleText } from './type-text.ts';
+import { hostVarsPartOf, inventoryHead, inventoryPartOf, inventoryText, roleText } from './type-text.ts';
 
 /** The text of a file of types, with the line ends that it was written with. */
 export function readTypes(file: string): string {
@@ -46,7 +46,7 @@ export function textsInExtraVars(
   { loose }: ExtraVars,
   declared: readonly string[],
 ): readonly string[] {
-  const members = inventoryPartOf(readTypes(file)).matchAll(/^ {2}readonly (\w+): (boolean|number);$/gm);
+  const members = hostVarsPartOf(readTypes(file)).matchAll(/^ {2}readonly (\w+): (boolean|number);$/gm);
   return [...members].flatMap(([, name = '', type]) =>
     loose.has(name) && !declared.includes(name)
       ? `-e ${name}=… gives a string, but tasks expect a ${type}: write -e '{"${name}": ${type === 'number' ? 1 : false}}'`

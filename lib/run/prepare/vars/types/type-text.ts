@@ -6,9 +6,11 @@ import type { RoleSource } from '../../../../model/vars/role-source.ts';
 import type { Schema } from '../../../../model/vars/schema.ts';
 import { membersOf } from '../../../../model/vars/schema-parts.ts';
 import { typesInFiles, typesOf } from '../file-types.ts';
+import { allFiles } from '../role-files.ts';
 
 const HEAD = `// Written by "ts-play types" (format 1). Run it again after a change of variables; don't edit this file.\n`;
 const INVENTORY = '// The inventory: ';
+const PLAYS = '// The varsFiles of plays\n';
 const NUMBER_FACT = /_mb$|^processor_|_[ug]id$|_(?:user|group)_id$|_seconds$/;
 const OTHER_FACT =
   /^(?:all_|default_|system_capabilities$|(?:apparmor|date_time|dns|env|fips|interfaces|local|lsb|memory_mb|mounts|selinux)$)/;
@@ -26,8 +28,8 @@ interface String {
 }
 `;
 
-/** The whole file. @param inventory from {@link inventoryText} or {@link inventoryPartOf} */
-export function typesText(roles: readonly RoleSource[], inventory: string): string {
+/** The whole file. @param hostVars from {@link withPlayFiles} or {@link hostVarsPartOf} */
+export function typesText(roles: readonly RoleSource[], hostVars: string): string {
   const own = [...new Map(roles.map((role) => [role.name, role])).values()].map(roleText).sort();
   const facts = FACTS.map((name) => [name, factType(name)] as const);
   return [
@@ -37,7 +39,7 @@ export function typesText(roles: readonly RoleSource[], inventory: string): stri
     `  readonly ansible_facts: { ${facts.map(([name, type]) => `readonly ${name}: ${type}; `).join('')}${REST} };`,
     ...facts.map(([name, type]) => `  readonly ansible_${name}: ${type};`),
     '}\n',
-    inventory,
+    hostVars,
   ].join('\n');
 }
 
@@ -67,6 +69,24 @@ export function inventoryPartOf(text: string): string {
   return start < 0 ? '' : text.slice(start);
 }
 
+/** Prepends the variables in the `varsFiles` of plays to the inventory's part. An interface can declare each name only once. */
+export function withPlayFiles(plays: readonly RoleSource[], inventory: string): string {
+  const written = plays
+    .flatMap(allFiles)
+    .flatMap(({ entries }) => [...entries].map(([name, { value }]) => [name, value] as const));
+  const types = [...typesOf(written)].filter(
+    ([name]) => !name.startsWith('ansible_') && !inventory.includes(`\n  ${memberHead(name)}`),
+  );
+  if (types.length === 0) return inventory;
+  return `${PLAYS}interface TsPlayVars {\n${membersText(new Map(types), '  ')}}\n${inventory}`;
+}
+
+/** The parts of a file for plays and for the inventory. */
+export function hostVarsPartOf(text: string): string {
+  const start = text.indexOf(PLAYS);
+  return start < 0 ? inventoryPartOf(text) : text.slice(start);
+}
+
 function factType(name: string): string {
   if (OTHER_FACT.test(name)) return UNKNOWN;
   return NUMBER_FACT.test(name) ? 'number' : 'string';
@@ -84,7 +104,11 @@ function membersText(types: ReadonlyMap<string, Schema>, indent: string): string
 }
 
 function memberText(name: string, schema: Schema): string {
-  return `readonly ${/^[A-Za-z_]\w*$/.test(name) ? name : JSON.stringify(name)}: ${typeText(schema)}`;
+  return memberHead(name) + typeText(schema);
+}
+
+function memberHead(name: string): string {
+  return `readonly ${/^[A-Za-z_]\w*$/.test(name) ? name : JSON.stringify(name)}: `;
 }
 
 function typeText(schema: Schema): string {
