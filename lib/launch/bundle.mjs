@@ -4,6 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { bundleErlang } from './erlang.mjs';
+import { withLazyConstants } from './lazy-constants.mjs';
 import { notices } from './notices.mjs';
 
 /**
@@ -21,6 +22,8 @@ const ADVISE_ESM_BUNDLE = `if (typeof require === "function") try { require("nod
 const BUNDLED_URL = "const bundledUrl = require('node:url').pathToFileURL(__filename).href;";
 /** Dependencies that are, or that import, ES modules only. */
 const ESM_ONLY = ['listr2', 'p-queue'];
+/** The modules whose constants the command line evaluates on first use. The exceptions save Node.js functions before patching them. */
+const LAZY_MODULES = /^dist\/(?!lib\/(cli\/process|temporal)\/)/;
 
 /**
  * Writes `dist/bundle` of the checkout at `root`: the programs in `roles/programs.json` and the exports of
@@ -64,21 +67,24 @@ async function commandLine(source, common) {
     minifyWhitespace: true,
     minifySyntax: true,
     charset: 'ascii',
+    // The code is rewritten below.
+    sourcemap: false,
     define: { 'import.meta.url': 'bundledUrl' },
     banner: { js: BUNDLED_URL },
   });
   const file = join(common.outdir, 'cli.cjs');
-  writeFileSync(file, withSharedModuleKey(readFileSync(file, 'utf8')));
+  const code = withLazyConstants(readFileSync(file, 'utf8'), (path) => LAZY_MODULES.test(path));
+  writeFileSync(file, withSharedModuleKey(code));
   return result;
 }
 
 /**
  * esbuild wraps each module in an object whose only key is the module's path. V8 shares at most 1536 hidden classes among
- * object literals with one key, so the wrappers would slow down all later literals. The padding keeps the source map valid.
+ * object literals with one key, so the wrappers would slow down all later literals.
  * @param {string} code
  */
 function withSharedModuleKey(code) {
-  return code.replace(/(?<==__(?:esm|commonJS)\(\{)"[^"]+"(?=\()/g, (key) => 'load'.padEnd(key.length));
+  return code.replace(/(?<==__(?:esm|commonJS)\(\{)"[^"]+"(?=\()/g, 'load');
 }
 
 /**
