@@ -1,5 +1,4 @@
 import {
-  defineFact,
   flushHandlers,
   lines,
   type RoleHost,
@@ -22,6 +21,7 @@ import {
   USERS,
 } from '../domain/haproxy/paths.ts';
 import { CHECK, checkScriptTask } from '../domain/keepalived/check-script.ts';
+import { askDeployedKeepalived } from '../domain/keepalived/deployed.ts';
 import { priorities, rankOf } from '../domain/keepalived/priority.ts';
 import { serverBehind } from '../domain/rolling/brokers/server.ts';
 import type { ProxyChange } from '../domain/rolling/proxies/change.ts';
@@ -35,36 +35,22 @@ import { requireSafeRollback } from './keepalived-rollback.ts';
 import { verifiedReload } from './reload.ts';
 
 const FILES = [CONFIG, USERS, PEM, CHECK_LOGIN, UNIT, ADMIN_UNIT, PROFILE];
-const CHECKED_ADDRESS = '/dev/tcp/127.0.0.1/';
-
-const askCheckedPort = defineFact<number | undefined>({
-  name: 'port that Keepalived checks',
-  script: sh`grep -sF ${CHECKED_ADDRESS} ${CHECK} || :`,
-  parse: ({ stdout }) => Number(/\/(\d+) /.exec(stdout)?.[1]) || undefined,
-});
 
 /** How running proxies get a new configuration. A reload keeps their connections, so no virtual IP has to move. */
 export async function haproxyChange(context: StepContext<HaproxyVars>): Promise<ProxyChange<HaproxyVars>> {
-  const [routes, checkedPorts] = await Promise.all([
+  const [routes, keepaliveds] = await Promise.all([
     routesOf(context, context.hosts),
-    context.query(context.hosts.filter(managesKeepalived), askCheckedPort),
+    context.query(context.hosts.filter(managesKeepalived), askDeployedKeepalived),
     requireSafeRollback(context),
   ]);
   const hasBroker = !context.check && (await isAnyBrokerServing(context, routes));
   return {
     isSimultaneous: false,
     turnOf({ host, tasks }, heldVips) {
-      const following = checkFollows(
-        host,
-        checkedPorts.get(host.name),
-        rankOf(host.name, priorities(context.playHosts)),
-      );
+      const checkPort = keepaliveds.get(host.name)?.checkPort;
+      const following = checkFollows(host, checkPort, rankOf(host.name, priorities(context.playHosts)));
       return {
-        paths: [
-          ...FILES,
-          homeFolder(host.vars.haproxy_root),
-          ...(checkedPorts.get(host.name) ? [CHECK] : []),
-        ],
+        paths: [...FILES, homeFolder(host.vars.haproxy_root), ...(checkPort ? [CHECK] : [])],
         change: [...tasks, flushHandlers(ALWAYS), ...following],
         verify: [...listensForVips(host), ...(hasBroker ? reachesBroker(host, heldVips) : [])],
         activate: activate(

@@ -2,6 +2,7 @@ import { defineFact, type HostView, sh, type Task, until } from '../../lib/index
 import { askGreetings, endpointsAt, listensOn } from '../domain/haproxy/facts/greeting.ts';
 import { frontsOf } from '../domain/haproxy/fronts.ts';
 import { BACKEND } from '../domain/haproxy/names.ts';
+import { parseStat } from '../domain/haproxy/parse.ts';
 import { socketCommand } from '../domain/haproxy/socket.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
@@ -13,16 +14,12 @@ export const askCheckedBroker = defineFact<true | string>({
   fresh: true,
   script: socketCommand(sh`show stat ${BACKEND} 4 -1`),
   parse({ stdout }) {
-    const [head = [], ...rows] = stdout
-      .trim()
-      .split('\n')
-      .map((line) => line.split(','));
-    const servers = rows.map((row) =>
-      ['svname', 'status', 'check_status'].map((name) => row[head.indexOf(name)] ?? ''),
-    );
+    const servers = parseStat(stdout);
     return (
-      servers.some(([, status, result]) => status?.startsWith('UP') && result?.endsWith('OK')) ||
-      servers.map(([name, status, result]) => `${name} is ${status} (${result})`).join(', ') ||
+      servers.some(({ status, check_status }) => status?.startsWith('UP') && check_status?.endsWith('OK')) ||
+      servers
+        .map(({ svname, status, check_status }) => `${svname} is ${status} (${check_status})`)
+        .join(', ') ||
       'HAProxy reports no servers'
     );
   },

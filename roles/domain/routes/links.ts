@@ -2,6 +2,7 @@ import { defineFact, type HostView, type StepContext, sh } from '../../../lib/in
 import { clientAddress } from '../haproxy/client-address.ts';
 import { askReach, type Link, linkTitle } from '../haproxy/facts/reach.ts';
 import { BACKEND, serverName } from '../haproxy/names.ts';
+import { serversIn } from '../haproxy/parse.ts';
 import { CONFIG, LOADED, PID_FILE } from '../haproxy/paths.ts';
 import { DRAINED } from '../markers/drained.ts';
 import { OUT_FOLDER } from '../markers/out-of-service.ts';
@@ -45,11 +46,8 @@ const askLinks = defineFact<{ links: ReadonlyMap<string, Link>; out: readonly st
 fi`,
   parse: ({ stdout }) => ({
     links: new Map(
-      [...stdout.matchAll(/^ *server (\S+) \[?(\S+?)\]?:(\d+)( .*)?$/gm)].map(
-        ([, name = '', address = '', port, options = '']) => [
-          name,
-          { address, port: Number(port), proxyProtocol: options.includes(' send-proxy') },
-        ],
+      serversIn(stdout.split('\n')).flatMap(({ name, address, port, proxyProtocol }) =>
+        port ? [[name, { address, port, proxyProtocol }]] : [],
       ),
     ),
     out: stdout.match(/(?<=^out ).+$/gm) ?? [],

@@ -1,15 +1,5 @@
 import { isIP } from 'node:net';
-import type { Section } from './sections.ts';
-
-/** One target of a `bind` line. */
-interface Bind {
-  /** `*` for all of IPv4. */
-  readonly address: string;
-  /** Undefined for anything but one TCP port, such as a socket or a range. */
-  readonly port: number | undefined;
-  readonly isTls: boolean;
-  readonly line: string;
-}
+import { type Bind, bindsIn, type Section } from '../../domain/haproxy/parse.ts';
 
 /** The `bind` lines of the clients' section as variables; a third port, a socket, or TLS on other addresses is in `rest`. */
 export function frontVars(section: Section) {
@@ -70,21 +60,12 @@ function hasOptions(line: string): boolean {
   return line.replace(/ crt \S+/, '').replaceAll(/^bind \S+| ssl(?= |$)/g, '') !== '';
 }
 
-/** One line can have several targets. */
+/** The address is `*` for all of IPv4. A target that no variable can express has no port. */
 function bindsOf({ lines }: Section): readonly Bind[] {
-  return lines.flatMap((line) => {
-    const [keyword, targets = '', ...options] = line.split(' ');
-    if (keyword !== 'bind') return [];
-    return targets.split(',').map((target) => {
-      const [, family, host = '', port] =
-        /^(?:(?:ipv|tcp)([46]?)@)?\[?([\w.:*-]*)\]?:(\d+)$/.exec(target) ?? [];
-      const any = family === '6' ? '::' : '*';
-      return {
-        address: ['', '*', '0.0.0.0'].includes(host) ? any : host,
-        port: port === undefined ? undefined : Number(port),
-        isTls: options.includes('ssl'),
-        line,
-      };
-    });
+  return bindsIn(lines).map((bind) => {
+    const [, family, host] = /^(?:(?:ipv|tcp)([46]?)@)?([\w.:*-]*)$/.exec(bind.address) ?? [];
+    if (host === undefined) return { ...bind, port: undefined };
+    const any = family === '6' ? '::' : '*';
+    return { ...bind, address: ['', '*', '0.0.0.0'].includes(host) ? any : host };
   });
 }

@@ -1,5 +1,5 @@
 import { BACKEND } from '../../domain/haproxy/names.ts';
-import type { Section } from './sections.ts';
+import type { Section } from '../../domain/haproxy/parse.ts';
 import { HIDDEN } from './shown.ts';
 
 /** The names of sections that haproxy-build writes itself. */

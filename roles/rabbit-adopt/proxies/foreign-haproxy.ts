@@ -1,7 +1,8 @@
+import { parseSections, type Section, type ServerLine, serversIn } from '../../domain/haproxy/parse.ts';
 import { haproxyVars } from '../../domain/settings/haproxy.ts';
 import { frontVars, statsVars } from './binds.ts';
 import { extraConfig } from './extra-config.ts';
-import { brokerPair, parseSections, type Section, type ServerLine, serversIn } from './sections.ts';
+import { brokerPair } from './sections.ts';
 import { serverVars } from './servers.ts';
 import { fits } from './values.ts';
 
@@ -56,7 +57,7 @@ export function expressHaproxy(text: string, isBroker: (address: string) => bool
   );
   const global = sections.find(({ kind }) => kind === 'global');
   const parts = { global, front, back, stats };
-  const servers = serversIn(back);
+  const servers = serversIn(back.lines);
   const page = stats ? statsVars(stats) : { vars: {}, rest: [] };
   const lines = lineVars(parts);
   const binds = frontVars(front);

@@ -1,4 +1,5 @@
 import { BACKEND, backendOf, SERVICES } from '../../domain/haproxy/names.ts';
+import { bindsIn, sectionLines, serversIn } from '../../domain/haproxy/parse.ts';
 import { haproxyVars } from '../../domain/settings/haproxy.ts';
 import type { Line } from '../render.ts';
 import { linesOf, sectionsOf, valuesIn, type Written } from './values.ts';
@@ -20,7 +21,6 @@ const WRITTEN: readonly Written[] = [
   ['haproxy_maxconn', LISTEN, /^ +maxconn (\d+)$/m],
   ['haproxy_balance', LISTEN, /^ +balance (.+)$/m],
   ['haproxy_keepalive_idle', LISTEN, /clitcpka-idle (.+)$/m],
-  ['haproxy_backend_port', LISTEN, /^ +server \S+ \S+:(\d+) /m],
   ['haproxy_check_inter', LISTEN, / check inter (\d+) /],
   ['haproxy_check_rise', LISTEN, / rise (\d+) /],
   ['haproxy_check_fall', LISTEN, / fall (\d+) /],
@@ -42,9 +42,7 @@ const WRITTEN: readonly Written[] = [
 
 /** A broker's address in HAProxy, by the name of its server. */
 export function serverAddresses(config: string): ReadonlyMap<string, string> {
-  const listen = sectionsOf(config).get(LISTEN) ?? '';
-  const servers = [...listen.matchAll(/^ +server (\S+) (\S+):\d+ /gm)];
-  return new Map(servers.map(([, name = '', address = '']) => [name, withoutBrackets(address)]));
+  return new Map(serversIn(sectionLines(config, LISTEN)).map(({ name, address }) => [name, address]));
 }
 
 /** The variables of haproxy-build that write this configuration. */
@@ -57,14 +55,13 @@ export function haproxyLines(
   const [main = '', extra] = config.split('\n# From haproxy_extra_config.\n');
   const sections = sectionsOf(main);
   const listen = sections.get(LISTEN) ?? '';
-  const binds = [...listen.matchAll(/^ +bind (\S+):\d+/gm)].map(([, address = '']) =>
-    withoutBrackets(address),
-  );
-  const addresses = [...new Set(binds)];
+  const lines = sectionLines(main, LISTEN);
+  const addresses = [...new Set(bindsIn(lines).map(({ address }) => address))];
   const hasTls = / ssl crt /.test(listen);
   const check = /"GET /.test(listen) ? 'management' : /send-binary/.test(listen) ? 'amqp' : 'connect';
   const values = {
     ...valuesIn(sections, WRITTEN),
+    haproxy_backend_port: serversIn(lines)[0]?.port,
     ...(addresses.length === 1
       ? { haproxy_front_bind: addresses[0] }
       : { haproxy_front_addresses: addresses }),
@@ -84,8 +81,4 @@ export function haproxyLines(
       ? [fill('haproxy_check_user', 'the user of the check'), fill('haproxy_check_password', 'its password')]
       : []),
   ];
-}
-
-function withoutBrackets(address: string): string {
-  return address.replace(/^\[(.*)\]$/, '$1');
 }

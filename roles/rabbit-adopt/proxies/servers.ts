@@ -1,4 +1,4 @@
-import type { Section, ServerLine } from './sections.ts';
+import type { Section, ServerLine } from '../../domain/haproxy/parse.ts';
 import { milliseconds } from './values.ts';
 
 /** The options of `server` behind each variable, with HAProxy's own default. */

@@ -2,6 +2,7 @@ import { defineFact, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
 import { type Front, POSSIBLE_FRONTS } from '../fronts.ts';
 import { BACKEND, backendOf } from '../names.ts';
+import { bindsIn, boundPorts, sectionLines, serversIn } from '../parse.ts';
 import { CHECK_LOGIN, CONFIG, LOADED, PID_FILE } from '../paths.ts';
 import { type Section, sectionsIn } from './sections.ts';
 
@@ -45,35 +46,26 @@ grep -sE '^(# (Written by ts-play|From haproxy_extra_config)|listen |frontend |[
 
 function parse(output: string): DeployedHaproxy {
   const [own = '', extra = ''] = output.split('\n# From haproxy_extra_config.');
-  const section = (name: string) =>
-    own.split(/^(?:listen|frontend) /m).find((each) => each.startsWith(`${name}\n`)) ?? '';
+  const section = (name: string) => sectionLines(own, `listen ${name}`);
   const fields = fieldsOf(own);
   const [user, digest] = [fields.get('user'), fields.get('login')];
-  const [, checkPort] =
-    section(BACKEND)
-      .match(/(?<=tcp-check connect port )\d+/g)
-      ?.map(Number) ?? [];
+  const [, checkPort] = section(BACKEND).flatMap(
+    (line) => line.match(/(?<=^tcp-check connect port )\d+/)?.map(Number) ?? [],
+  );
   return {
     isRunning: fields.has('running'),
     fronts: POSSIBLE_FRONTS.flatMap((front) => {
       const binds = bindsIn(section(front.protocol === 'amqp' ? BACKEND : backendOf(front.protocol)));
-      const port = binds.find(({ tls }) => tls === front.tls)?.port;
+      const port = binds.find(({ isTls }) => isTls === front.tls)?.port;
       return port === undefined ? [] : { ...front, port };
     }),
     addresses: [...new Set(bindsIn(section(BACKEND)).map(({ address }) => address))],
-    healthPorts: bindsIn(`${section('health')}\n${extra}`).map(({ port }) => port),
-    destinations: [...own.matchAll(/^ +server (\S+) \S+:(\d+) /gm)].flatMap(([, server = '', used]) =>
-      [Number(used), ...(checkPort ? [checkPort] : [])].map((port) => ({ server, port })),
+    healthPorts: boundPorts([...sectionLines(own, 'frontend health'), ...extra.split('\n')]),
+    destinations: serversIn(own.split('\n')).flatMap(({ name, port: used }) =>
+      [used, checkPort].flatMap((port) => (port ? { server: name, port } : [])),
     ),
     sections: sectionsIn(own),
     checkPort,
     checkLogin: checkPort && user && digest ? { user, digest } : undefined,
   };
-}
-
-/** The `bind` lines in a part of haproxy.cfg. */
-export function bindsIn(config: string): readonly { address: string; port: number; tls: boolean }[] {
-  return [...config.matchAll(/^\s*bind\s+\[?(\S*?)\]?:(\d+)(?!\S)( ssl)?/gm)].map(
-    ([, address = '', port, ssl]) => ({ address, port: Number(port), tls: ssl !== undefined }),
-  );
 }

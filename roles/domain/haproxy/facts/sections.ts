@@ -1,5 +1,6 @@
 import { defineFact, sh } from '../../../../lib/index.ts';
 import { BACKEND, backendOf, SERVICES, type Service } from '../names.ts';
+import { boundPorts, sectionLines, serversIn } from '../parse.ts';
 import { CONFIG } from '../paths.ts';
 import type { ServiceLink } from '../services.ts';
 
@@ -22,15 +23,11 @@ export const askSections = defineFact<readonly Section[]>({
 /** Parses these sections from haproxy.cfg. */
 export function sectionsIn(config: string): readonly Section[] {
   return SERVICES.flatMap((service) => {
-    const text = config
-      .split(/^(?:listen|frontend) /m)
-      .find((each) => each.startsWith(`${backendOf(service)}\n`));
-    if (text === undefined) return [];
-    const ports = [...text.matchAll(/^ +bind \S+:(\d+)/gm)].map(([, port]) => Number(port));
-    const links = [...text.matchAll(/^ +server (\S+) \S+:(\d+) .*/gm)].map(
-      ([line, name, port]) =>
-        [String(name), { port: Number(port), proxyProtocol: line.includes(' send-proxy') }] as const,
+    const lines = sectionLines(config, `listen ${backendOf(service)}`);
+    if (lines.length === 0) return [];
+    const links = serversIn(lines).flatMap(({ name, port, proxyProtocol }) =>
+      port ? [[name, { port, proxyProtocol }] as const] : [],
     );
-    return { service, ports: [...new Set(ports)], links: new Map(links) };
+    return { service, ports: [...new Set(boundPorts(lines))], links: new Map(links) };
   });
 }

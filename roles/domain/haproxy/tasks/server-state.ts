@@ -1,6 +1,7 @@
 import { type Change, defineFact, defineTask, type Fact, sh, type TaskType } from '../../../../lib/index.ts';
 import { type AdminState, askServers, serverClaim, serversOf, setServer } from '../facts/servers.ts';
 import { BACKEND, serverName } from '../names.ts';
+import { parseStat } from '../parse.ts';
 import { answerOf, socketCommand } from '../socket.ts';
 
 /** One server's state in the running HAProxy. */
@@ -42,19 +43,10 @@ export function sessionsFact(backend: string = BACKEND): Fact<ReadonlyMap<string
     name: `connections through HAProxy to ${backend}`,
     fresh: true,
     script: socketCommand(sh`show stat ${backend} 4 -1`),
-    parse(reply) {
-      const [head = [], ...rows] = answerOf(reply)
-        .split('\n')
-        .filter((row) => row !== '')
-        .map((row) => row.replace(/^# /, '').split(','));
-      const [name, current] = [head.indexOf('svname'), head.indexOf('scur')];
-      return new Map(
-        rows.flatMap((row) => {
-          const server = row[name];
-          return server === undefined ? [] : [[server, Number(row[current])] as const];
-        }),
-      );
-    },
+    parse: (reply) =>
+      new Map(
+        parseStat(answerOf(reply)).flatMap(({ svname, scur }) => (svname ? [[svname, Number(scur)]] : [])),
+      ),
   });
 }
 

@@ -1,12 +1,8 @@
 import type { HostView } from '../../../../lib/index.ts';
-import {
-  askDeployedHaproxy,
-  bindsIn,
-  type DeployedHaproxy,
-  type Destination,
-} from '../../haproxy/facts/deployed.ts';
+import { askDeployedHaproxy, type DeployedHaproxy, type Destination } from '../../haproxy/facts/deployed.ts';
 import { frontsOf, servicesOf } from '../../haproxy/fronts.ts';
 import { serverName } from '../../haproxy/names.ts';
+import { boundPorts } from '../../haproxy/parse.ts';
 import { serviceLink } from '../../haproxy/services.ts';
 import { askMade } from '../../ownership/on-host.ts';
 import { removesLeftovers } from '../../ownership/recording.ts';
@@ -36,8 +32,8 @@ function side<V>(
 
 /** The ports that Keepalived may check: the health port, and the ports of custom sections. */
 export function wantedHealthPorts({ setting }: HostView): readonly number[] {
-  const custom = bindsIn(setting(haproxySettings, 'haproxy_extra_config') ?? '');
-  return [setting(haproxySettings, 'haproxy_health_port'), ...custom.map(({ port }) => port)];
+  const custom = setting(haproxySettings, 'haproxy_extra_config')?.split('\n') ?? [];
+  return [setting(haproxySettings, 'haproxy_health_port'), ...boundPorts(custom)];
 }
 
 export const healthPorts = side((found) => found.healthPorts, wantedHealthPorts);
