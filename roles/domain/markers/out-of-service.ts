@@ -47,6 +47,12 @@ interface ServiceState {
 export const markOf = ({ id }: Pick<Component, 'id'>): string => `${OUT_FOLDER}/${id}`;
 const claimOf = ({ id }: Component) => `out of service: ${id}`;
 
+/** A component that consists only of its mark. @param onChange runs when the mark is written or removed */
+export function recordOf(id: string, title: string, onChange: Script = sh`:`): Component {
+  const probe = sh`if [ -e ${markOf({ id })} ]; then echo out; else echo in; fi`;
+  return { id, title, probe, remove: onChange, restore: onChange };
+}
+
 function serviceState(component: Component): Fact<ServiceState> {
   return defineFact({
     name: component.title,

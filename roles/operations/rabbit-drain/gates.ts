@@ -6,7 +6,7 @@ import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
 import { risksOfDrain } from '../../domain/rabbitmq/rules/safety.ts';
 import { notTheLastServer } from '../../domain/rolling/brokers/last-server.ts';
-import { isOnlyProxy } from '../../domain/rolling/brokers/operation-step.ts';
+import { isOnlyProxy } from '../../domain/rolling/brokers/proxies.ts';
 import { proxyGates } from '../support/proxy-gates.ts';
 
 /** Seconds for mirrors and a standby to become ready, for example directly after undrain.ts for another host. */

@@ -1,4 +1,5 @@
 import type { VarsSchema } from '../../../lib/index.ts';
+import { proxyGroupParam } from '../support/proxy-group.ts';
 
 export const params = {
   type: 'object',
@@ -6,10 +7,6 @@ export const params = {
   required: ['node'],
   properties: {
     node: { type: 'string', minLength: 1, description: 'The broker or proxy, by its name in the inventory.' },
-    proxy_group: {
-      type: 'string',
-      default: 'proxies',
-      description: 'The inventory group of the proxies. It may be empty.',
-    },
+    proxy_group: proxyGroupParam,
   },
 } as const satisfies VarsSchema;

@@ -4,7 +4,6 @@ import {
   type NoVars,
   PlayError,
   type Step,
-  type StepContext,
   service,
   step,
   type Task,
@@ -17,17 +16,21 @@ import { awaitVips, failoverSeconds } from '../../domain/keepalived/vip.ts';
 import { drainStates, lasting } from '../../domain/markers/drained.ts';
 import { putBack, takeOut } from '../../domain/markers/out-of-service.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
-import { askUnfinished } from '../../domain/rabbitmq/rollback/previous-settings.ts';
-import { keepalived, putBackAll, putBackParts, serverOn } from '../../domain/rolling/brokers/components.ts';
+import { serverOn } from '../../domain/rolling/brokers/components.ts';
 import {
   drainedBroker,
   drainedKeepalived,
   drainRecord,
 } from '../../domain/rolling/brokers/drain-components.ts';
-import { isOnlyProxy, surveyForOperation } from '../../domain/rolling/brokers/operation-step.ts';
 import { brokerPhases, proxyPhases } from '../../domain/rolling/brokers/phases.ts';
-import { controlled, proxyStates } from '../../domain/rolling/brokers/proxies.ts';
-import { type Survey, surveyOf, withCurrentLinks } from '../../domain/rolling/brokers/survey.ts';
+import { isOnlyProxy } from '../../domain/rolling/brokers/proxies.ts';
+import { recoverForOperation } from '../../domain/rolling/brokers/recovery.ts';
+import {
+  type Survey,
+  surveyForOperation,
+  surveyOf,
+  withCurrentLinks,
+} from '../../domain/rolling/brokers/survey.ts';
 import {
   failAfterRollback,
   leaveService,
@@ -35,8 +38,6 @@ import {
   returnToService,
 } from '../../domain/rolling/sequence.ts';
 import { managesHaproxy } from '../../domain/settings/haproxy.ts';
-
-type Context = StepContext<NoVars>;
 
 /** The first half of the rolling sequence. */
 export function drainSteps(proxyGroup: string): readonly Step<NoVars>[] {
@@ -55,7 +56,7 @@ export function drainSteps(proxyGroup: string): readonly Step<NoVars>[] {
 /** The second half of the rolling sequence. A host that fails its tests is drained again. */
 export function undrainSteps(proxyGroup: string): readonly Step<NoVars>[] {
   return [
-    step('finish an interrupted restart', (context) => leftoverTasks(context, proxyGroup)),
+    step('finish an interrupted restart', recoverForOperation(proxyGroup, { restarts: false })),
     step('return the host to service', async (context) => {
       const [host] = context.hosts;
       if (host === undefined || !(await drainStates(context, [host])).get(host.name)) return;
@@ -112,24 +113,6 @@ function standbyWatched(host: HostView, { context, proxyGroup }: Survey): readon
     if (what !== undefined) throw new PlayError({ kind: 'failed', what, next });
     return [];
   });
-}
-
-/** Returns to service what an interrupted rolling change has left out. Untested settings keep their record, so that site.ts tests them. */
-async function leftoverTasks(
-  context: Context,
-  proxyGroup: string,
-): Promise<(host: HostView) => readonly Task[]> {
-  const [proxies, unfinished] = await Promise.all([
-    proxyStates(context, proxyGroup),
-    context.query(context.hosts, askUnfinished),
-  ]);
-  const untested = [...unfinished].flatMap(([name, state]) => (state && state !== 'begun' ? name : []));
-  for (const name of untested)
-    context.warn(`${name} has untested settings from an interrupted run: run ts-play site.ts`);
-  return (host) => {
-    if (isOnlyProxy(host, proxyGroup)) return [putBack(keepalived)];
-    return (untested.includes(host.name) ? putBackParts : putBackAll)(host, controlled(proxies));
-  };
 }
 
 /** A run that stops between the first change and the end of the tasks, or of their rollback, shows the warning. */

@@ -1,4 +1,5 @@
 import type { VarsSchema } from '../../../lib/index.ts';
+import { proxyGroupParam } from '../support/proxy-group.ts';
 
 export const params = {
   type: 'object',
@@ -25,10 +26,6 @@ export const params = {
       default: false,
       description: 'Start again with the first host, even if an interrupted run could be continued.',
     },
-    proxy_group: {
-      type: 'string',
-      default: 'proxies',
-      description: 'The inventory group of the proxies. It may be empty.',
-    },
+    proxy_group: proxyGroupParam,
   },
 } as const satisfies VarsSchema;

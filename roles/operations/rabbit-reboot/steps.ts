@@ -14,11 +14,12 @@ import {
   type VarsOf,
 } from '../../../lib/index.ts';
 import { putBack, takeOut } from '../../domain/markers/out-of-service.ts';
+import { byHost } from '../../domain/per-host.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { keepalived } from '../../domain/rolling/brokers/components.ts';
-import { isOnlyProxy, surveyForOperation } from '../../domain/rolling/brokers/operation-step.ts';
 import { brokerPhases, proxyPhases } from '../../domain/rolling/brokers/phases.ts';
-import { hasSubstitute } from '../../domain/rolling/brokers/proxies.ts';
+import { hasSubstitute, isOnlyProxy } from '../../domain/rolling/brokers/proxies.ts';
+import { surveyForOperation } from '../../domain/rolling/brokers/survey.ts';
 import { leaveService, type Phases, returnToService } from '../../domain/rolling/sequence.ts';
 import { factOf } from '../../domain/shared-settings/model.ts';
 import { askIsDone, broker, haproxy, turnRecord } from './components.ts';
@@ -100,9 +101,7 @@ async function phasesOf(context: Context, host: HostView, proxyGroup: string): P
 type Tasks = readonly Task[] | Promise<readonly Task[]>;
 
 async function eachHost({ hosts }: Context, tasksOf: (host: HostView) => Tasks): Promise<Layout<NoVars>> {
-  const tasks = new Map(
-    await Promise.all(hosts.map(async (host) => [host.name, await tasksOf(host)] as const)),
-  );
+  const tasks = await byHost(hosts, tasksOf);
   return ({ name }) => tasks.get(name) ?? [];
 }
 

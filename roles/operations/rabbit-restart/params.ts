@@ -1,14 +1,11 @@
 import type { VarsSchema } from '../../../lib/index.ts';
 import { replacing } from '../../domain/formerly.ts';
+import { proxyGroupParam } from '../support/proxy-group.ts';
 
 export const params = {
   type: 'object',
   additionalProperties: false,
   properties: replacing(['rabbit_restart_', 'restart_'], {
-    proxy_group: {
-      type: 'string',
-      default: 'proxies',
-      description: 'The inventory group of the proxies. It may be empty.',
-    },
+    proxy_group: proxyGroupParam,
   }),
 } as const satisfies VarsSchema;

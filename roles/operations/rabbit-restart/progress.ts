@@ -1,14 +1,8 @@
 import { defineFact, type StepContext, sh } from '../../../lib/index.ts';
-import { type Component, OUT_FOLDER } from '../../domain/markers/out-of-service.ts';
+import { OUT_FOLDER, recordOf } from '../../domain/markers/out-of-service.ts';
 
 /** The record on a host that it is done in the current rolling restart, which may take several runs. */
-export const rolled: Component = {
-  id: 'rolled',
-  title: 'record of the rolling restart',
-  probe: sh`if [ -e ${`${OUT_FOLDER}/rolled`} ]; then echo out; else echo in; fi`,
-  remove: sh`:`,
-  restore: sh`:`,
-};
+export const rolled = recordOf('rolled', 'record of the rolling restart');
 
 /** Records expire after a day (1440 minutes): a later run restarts all hosts again. */
 const askRolled = defineFact<boolean>({

@@ -1,5 +1,6 @@
 import type { VarsSchema } from '../../../lib/index.ts';
 import { replacing } from '../../domain/formerly.ts';
+import { proxyGroupParam } from '../support/proxy-group.ts';
 
 export const params = {
   type: 'object',
@@ -19,10 +20,6 @@ export const params = {
       description:
         'The packages to upgrade. List RabbitMQ first. The other packages, such as Erlang, get their newest version.',
     },
-    proxy_group: {
-      type: 'string',
-      default: 'proxies',
-      description: 'The inventory group of the proxies. It may be empty.',
-    },
+    proxy_group: proxyGroupParam,
   }),
 } as const satisfies VarsSchema;

@@ -8,6 +8,7 @@ import {
   secret,
   sh,
 } from '../../../../lib/index.ts';
+import { byHost } from '../../per-host.ts';
 import { haproxySettings, managesHaproxy } from '../../settings/haproxy.ts';
 import { BACKEND, bracketed, isServiceBackend } from '../names.ts';
 import { socketCommand } from '../socket.ts';
@@ -122,12 +123,9 @@ export function statsPageUrl(host: HostView): string | undefined {
 }
 
 /** Queries the state of each proxy. Proxies that don't answer are missing from the result. */
-export async function askStatsPages(
+export function askStatsPages(
   { query }: Pick<StepContext<unknown>, 'query'>,
   proxies: readonly HostView[],
 ): Promise<ReadonlyMap<string, ProxyHost>> {
-  const answers = await Promise.all(
-    proxies.map(async (proxy) => [...(await query([proxy], askProxy(proxy)))]),
-  );
-  return new Map(answers.flat());
+  return byHost(proxies, async (proxy) => (await query([proxy], askProxy(proxy))).get(proxy.name));
 }

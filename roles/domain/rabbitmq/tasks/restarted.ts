@@ -61,7 +61,7 @@ export function needsRestart(
 
 /**
  * A broker that started after the last change of its files. Both times are read from the host, so if a run ends before
- * the restart, the next run restarts the broker. For members of a cluster, see `rolling/restart-steps.ts`.
+ * the restart, the next run restarts the broker. For members of a cluster, see `rolling/brokers/restart-steps.ts`.
  */
 const task = defineTask<RestartedWant, Times>({
   name: 'rabbit-restarted',

@@ -8,8 +8,8 @@ import {
   type Task,
   type TaskType,
 } from '../../../../lib/index.ts';
-import { type Broker, brokerOf } from '../../haproxy/facts/servers.ts';
-import { type Component, OUT_FOLDER, putBack, takeOut } from '../../markers/out-of-service.ts';
+import type { Broker } from '../../haproxy/facts/servers.ts';
+import { type Component, OUT_FOLDER, putBack, recordOf, takeOut } from '../../markers/out-of-service.ts';
 import { isRunning, parseSnapshot, type Snapshot, snapshotScript } from '../../rabbitmq/facts/snapshot.ts';
 import { forgetOutdated } from '../../rabbitmq/rollback/previous-settings.ts';
 import { restartUnit, startUnit, stopUnit } from '../../rabbitmq/scripts/boot.ts';
@@ -47,13 +47,7 @@ echo "$state"`,
 }
 
 /** The record on a broker's host that a role restarts it, so that the next run can put back what this one took out. */
-export const restarting: Component = {
-  id: 'restarting',
-  title: 'record of the restart',
-  probe: sh`if [ -e ${`${OUT_FOLDER}/restarting`} ]; then echo out; else echo in; fi`,
-  remove: forgetOutdated,
-  restore: forgetOutdated,
-};
+export const restarting = recordOf('restarting', 'record of the restart', forgetOutdated);
 
 export function restartRecorded(host: string): Task {
   const warning = `${host} is left out of service: its broker may be drained or stopped, and any Keepalived on it stopped. Run the same command again, or: ts-play undrain.ts --node ${host}`;
@@ -129,27 +123,8 @@ const brokerBackType: TaskType<Record<never, never>, Stopped> = {
     ),
 };
 
-const brokerBack = defineTask(brokerBackType);
-
-type Host = Parameters<typeof brokerOf>[0];
-
-/**
- * Puts back everything that an earlier run took out of service and left there. Tasks that can't fail because of a
- * broken broker come first: HAProxy sends no clients to a broker that doesn't answer.
- */
-export function putBackAll(host: Host, proxies: readonly string[]): readonly Task[] {
-  return [...putBackParts(host, proxies), recordRemoved(host.name)];
-}
-
-/** The same, but the record of the restart stays. */
-export function putBackParts(host: Host, proxies: readonly string[]): readonly Task[] {
-  return [
-    ...proxies.map((on) => putBack(serverOn(brokerOf(host), on), { on })),
-    putBack(keepalived),
-    brokerBack({}, { timeLimit: 900 }),
-    putBack(maintenance),
-  ];
-}
+/** Starts a broker that a run has stopped. */
+export const brokerBack = defineTask(brokerBackType);
 
 export function serverOn(broker: Broker, on: string): Component {
   return { ...serverBehind(broker), title: `${broker.name} behind the HAProxy of ${on}` };

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { command, lines, newPath, type Script, sh, type Task } from '../../../../lib/index.ts';
-import { DRAINED, isDrained, lasting } from '../../markers/drained.ts';
-import { type Component, markOf } from '../../markers/out-of-service.ts';
+import { DRAINED, lasting } from '../../markers/drained.ts';
+import { type Component, markOf, recordOf } from '../../markers/out-of-service.ts';
 import { startUnit } from '../../rabbitmq/scripts/boot.ts';
 import { BROKER_SERVICE, findBroker } from '../../rabbitmq/scripts/process.ts';
 import { writer } from '../../rabbitmq/writer/writer.ts';
@@ -27,13 +27,7 @@ rmdir ${dirname(dropInOf(service))} 2>/dev/null || :
 systemctl daemon-reload`;
 }
 
-export const drainRecord: Component = {
-  id: DRAINED,
-  title: 'record of the drain',
-  probe: sh`if ${isDrained}; then echo out; else echo in; fi`,
-  remove: sh`:`,
-  restore: sh`:`,
-};
+export const drainRecord = recordOf(DRAINED, 'record of the drain');
 
 /** systemd does not start Keepalived while the host is drained. */
 export const drainedKeepalived: Component = lasting({

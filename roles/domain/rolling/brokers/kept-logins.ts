@@ -1,24 +1,24 @@
 import { type Fact, type HostView, type StepContext, type Task, until } from '../../../../lib/index.ts';
 import { loginOf } from '../../client-test/tours.ts';
 import { askVisits, type Visits } from '../../client-test/visits.ts';
+import { byHost } from '../../per-host.ts';
 import type { Answer } from '../../rabbitmq/erlang/reader.ts';
 
 type Logins = Fact<Answer<Visits | null>>;
 
 /** For each broker at which a login works now, by host: a task that waits until it works again after a restart. */
-export async function keptLogins(
+export function keptLogins(
   { query }: Pick<StepContext<unknown>, 'query'>,
   hosts: readonly HostView[],
 ): Promise<ReadonlyMap<string, Task>> {
-  const found = hosts.map(async (host) => {
+  return byHost(hosts, async (host) => {
     const login = loginOf(host);
-    if (typeof login !== 'object') return [];
+    if (typeof login !== 'object') return undefined;
     const logins = askVisits({ fronts: [], withOwn: true, certificates: [], ...login });
     const before = (await query([host], logins)).get(host.name)?.value;
     const works = amqpOf(before).some(({ isLoggedIn }) => isLoggedIn);
-    return works ? [[host.name, logsIn(host.name, login.user, logins)] as const] : [];
+    return works ? logsIn(host.name, login.user, logins) : undefined;
   });
-  return new Map((await Promise.all(found)).flat());
 }
 
 function logsIn(host: string, user: string, logins: Logins): Task {

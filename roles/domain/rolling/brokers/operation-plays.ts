@@ -6,15 +6,27 @@ import {
   type PlayHost,
   type RoleUse,
   step,
-  type Task,
 } from '../../../../lib/index.ts';
+import { keepsDeadLetters } from '../../rabbitmq/dead-letters/gate.ts';
+import { healthy, healthyNow, survives } from '../../rabbitmq/gates/cluster.ts';
 import { restartable } from '../../rabbitmq/gates/foreign.ts';
 import { balanceSteps } from '../../rabbitmq/leaders/steps.ts';
 import { selfContainedSteps } from '../../self-contained-steps.ts';
-import { putBackAll } from './components.ts';
-import { proxyStates } from './proxies.ts';
-import { rollGates } from './roll-gates.ts';
+import { recoverBroker, recoverForOperation } from './recovery.ts';
 import { noHalfSwitch } from './switching.ts';
+
+/**
+ * The conditions before the first host and between two hosts. Between two hosts, mirrors have some minutes to catch up,
+ * because the restarts make them fall behind. Before the first host they have one minute: a mirror that is missing then
+ * is probably missing for good.
+ */
+const rollGates: readonly Gate[] = [
+  keepsDeadLetters,
+  healthyNow,
+  healthy,
+  { ...survives, at: ['before'], within: 60 },
+  { ...survives, at: ['between'] },
+];
 
 /** The specific parts of one rolling operation, such as a restart or an upgrade. */
 export interface Roll {
@@ -57,7 +69,7 @@ export function rollOver(
         serial: 1,
         gates: [...gates, restartable(), noHalfSwitch(proxyGroup), ...rollGates],
         roles,
-        undo: (host: PlayHost): readonly Task[] => putBackAll(host, proxies),
+        undo: (host: PlayHost) => recoverBroker(host, proxies),
       },
       {
         name: 'end',
@@ -72,9 +84,6 @@ export function rollOver(
 /** Puts back into service what an interrupted run left out of it. */
 export function rabbitMend(proxyGroup: string): RoleUse {
   return selfContainedSteps('rabbit-mend', [
-    step('put back into service', async (context) => {
-      const seen = await proxyStates(context, proxyGroup);
-      return (host) => putBackAll(host, [...seen.keys()]);
-    }),
+    step('put back into service', recoverForOperation(proxyGroup, { restarts: true })),
   ]);
 }

@@ -1,16 +1,9 @@
-import {
-  type HostView,
-  type NoVars,
-  type Step,
-  type StepContext,
-  step,
-  type Task,
-} from '../../../../lib/index.ts';
+import { type NoVars, type Step, type StepContext, step, type Task } from '../../../../lib/index.ts';
 import { noteRestarts } from '../../rabbitmq/leaders/steps.ts';
 import { askUnread } from '../../rabbitmq/rollback/previous-settings.ts';
 import { rollingSequence } from '../sequence.ts';
 import { brokerPhases } from './phases.ts';
-import { type Survey, surveyOf, warnAboutTurns, withCurrentLinks } from './survey.ts';
+import { surveyForOperation } from './survey.ts';
 
 /** The parts of a rolling operation that differ from one operation to another. */
 interface Rolling<T> {
@@ -44,20 +37,4 @@ export function rollingStep<T>({ proxyGroup, due, action, after = [] }: Rolling<
       return [...rollingSequence(brokerPhases(host, survey, { change: action(target), settings })), ...after];
     };
   });
-}
-
-/** Reads the cluster, and warns about what clients will notice. Only the routes that work now must work afterwards. */
-export async function surveyForOperation(
-  context: StepContext<NoVars>,
-  proxyGroup: string,
-  brokers: readonly HostView[],
-): Promise<Survey> {
-  const survey = await surveyOf(context, proxyGroup, brokers);
-  await warnAboutTurns(survey, brokers);
-  return withCurrentLinks(survey, ({ fault }) => fault === undefined);
-}
-
-/** Whether a host is a proxy without a broker. */
-export function isOnlyProxy({ groups }: HostView, proxyGroup: string): boolean {
-  return groups.includes(proxyGroup) && !groups.includes('brokers');
 }

@@ -1,4 +1,4 @@
-import { defineFact, type StepContext, sh } from '../../../../lib/index.ts';
+import { defineFact, type HostView, type StepContext, sh } from '../../../../lib/index.ts';
 import { askFunction } from '../../haproxy/socket.ts';
 
 /** The state of a proxy. */
@@ -38,20 +38,6 @@ export function proxyStates<V>(
   return query(group(name), askProxy);
 }
 
-/** What happens to the virtual addresses when a host goes out of service. */
-export type Handover = 'nothing to do' | 'hand over' | 'no other proxy';
-
-/** Only a host that has the addresses can hand them over, and only to a proxy that works. */
-export function handover(
-  host: string,
-  vips: readonly string[],
-  proxies: ReadonlyMap<string, ProxyState>,
-): Handover {
-  const own = proxies.get(host);
-  if (!own?.keepalived || !vips.some((vip) => own.addresses.includes(vip))) return 'nothing to do';
-  return hasSubstitute(host, proxies) ? 'hand over' : 'no other proxy';
-}
-
 /** Whether another proxy works and can take the virtual addresses of this one. */
 export function hasSubstitute(host: string, proxies: ReadonlyMap<string, ProxyState>): boolean {
   return [...proxies].some(([name, { haproxy, keepalived }]) => name !== host && haproxy && keepalived);
@@ -60,4 +46,9 @@ export function hasSubstitute(host: string, proxies: ReadonlyMap<string, ProxySt
 /** The proxies whose servers can be changed while they run. */
 export function controlled(proxies: ReadonlyMap<string, ProxyState>): readonly string[] {
   return [...proxies].flatMap(([name, { uncontrolled }]) => (uncontrolled ? [] : [name]));
+}
+
+/** Whether a host is a proxy without a broker. */
+export function isOnlyProxy({ groups }: HostView, proxyGroup: string): boolean {
+  return groups.includes(proxyGroup) && !groups.includes('brokers');
 }

@@ -10,19 +10,19 @@ import {
   step,
   type Task,
 } from '../../../../lib/index.ts';
+import { byHost } from '../../per-host.ts';
 import { askHealth } from '../../rabbitmq/facts/health.ts';
-import { askBroker, isRunning, knownMembers, type Snapshot } from '../../rabbitmq/facts/snapshot.ts';
 import { noteRestarts } from '../../rabbitmq/leaders/steps.ts';
-import { askUnfinished } from '../../rabbitmq/rollback/previous-settings.ts';
-import { needsRestart, type RestartedWant, restarted, timesOf } from '../../rabbitmq/tasks/restarted.ts';
+import { type RestartedWant, restarted } from '../../rabbitmq/tasks/restarted.ts';
 import { namesOn } from '../../routes/links.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';
 import { rollingSequence } from '../sequence.ts';
 import { afterProxies, type Wants } from './both-sides.ts';
+import { type Due, dueOf, orderOf } from './order.ts';
 import { brokerPhases, deadLetterRefusal, runOn, standalonePhases } from './phases.ts';
-import { repairTasks } from './recovery.ts';
+import { recoverForRole } from './recovery.ts';
 import { type Survey, surveyOf, warnAboutTurns } from './survey.ts';
-import { beforeProxies, currentAddresses, isLagging } from './switching.ts';
+import { currentAddresses, isLagging } from './switching.ts';
 import { ownAlarms } from './trial.ts';
 
 /** The files of members that can't restart before a later role has completed the cluster, by host. */
@@ -46,15 +46,7 @@ export function restartSteps<V>(
     context: StepContext<V>,
   ) => Promise<RestartedWant | undefined> | RestartedWant | undefined,
 ): readonly Step<V>[] {
-  return stepsFor(async (context) => {
-    const wants = await Promise.all(
-      context.hosts.map(async (host) => {
-        const want = await wanted(host, context);
-        return want === undefined ? [] : [[host.name, want] as const];
-      }),
-    );
-    return new Map(wants.flat());
-  }, true);
+  return stepsFor((context) => byHost(context.hosts, (host) => wanted(host, context)), true);
 }
 
 /** Steps for the restarts that {@link restartSteps} left out, after all members are back. */
@@ -86,7 +78,7 @@ function stepsFor<V>(
       if (context.check) return;
       const wants = await wantsOf(context);
       if (wants.size === 0 && !(isFirst && mayPostpone)) return;
-      return tasksOfFirst(context, await repairTasks(context, proxyGroupOf(context), wants, isFirst));
+      return tasksOfFirst(context, await recoverForRole(context, proxyGroupOf(context), wants, isFirst));
     };
   const restart: StepBody<V> = async (context) => {
     const wants = await wantsOf(context);
@@ -107,38 +99,6 @@ function stepsFor<V>(
     step('restart outdated brokers', restart),
     step('recover from a failed restart', repair(false)),
   ];
-}
-
-/** The brokers that need a restart, in their order. */
-interface Due {
-  readonly wants: Wants;
-  readonly members: readonly HostView[];
-  readonly singles: readonly HostView[];
-  /** The brokers that an interrupted run has restarted, but not tested. */
-  readonly untried: ReadonlySet<string>;
-  /** The members that a later role brings back. */
-  readonly missing: readonly string[];
-}
-
-async function dueOf<V>(context: StepContext<V>, wants: Wants, mayPostpone: boolean): Promise<Due> {
-  const { hosts } = context;
-  const [nodes, outdated, unfinished] = await Promise.all([
-    context.query(hosts, askBroker),
-    outdatedOf(context, wants),
-    context.query(hosts, askUnfinished),
-  ]);
-  const missing = mayPostpone ? missingMembers(nodes) : [];
-  // No further broker gets the settings before the one that has them has served clients.
-  const untried = hosts.filter(
-    ({ name }) =>
-      wants.has(name) &&
-      unfinished.get(name) === 'untried' &&
-      (nodes.get(name)?.live?.running === true || missing.includes(name)),
-  );
-  const all = [...new Set([...untried, ...hosts.filter(({ name }) => outdated.has(name))])];
-  const members = all.filter(({ name }) => !isStandalone(nodes.get(name)));
-  const singles = all.filter((host) => !members.includes(host));
-  return { wants, members, singles, untried: new Set(untried.map(({ name }) => name)), missing };
 }
 
 function restartOf({ wants }: Due, host: string): readonly Task[] {
@@ -187,41 +147,6 @@ async function memberTurns<V>(context: StepContext<V>, due: Due, survey: Survey)
   return [...refusals, ...addresses, ...turns];
 }
 
-/**
- * The members that restart before and after the proxies change. Brokers that a proxy cannot use restart before the brokers that it
- * depends on. Drained brokers come last: no client can test their settings.
- */
-function orderOf(
-  { members, untried }: Due,
-  { routes, drained }: Survey,
-): Record<'now' | 'later', readonly HostView[]> {
-  const unusable = namesOn(
-    'broker',
-    routes.filter(({ fault }) => fault !== undefined),
-  );
-  const rank = ({ name }: HostView): number => {
-    if (drained.get(name)) return 2;
-    return untried.has(name) || unusable.includes(name) ? 0 : 1;
-  };
-  const ordered = members.toSorted((a, b) => rank(a) - rank(b));
-  const first = beforeProxies(routes, ordered);
-  const now = ordered.filter((host) => untried.has(host.name) || first.includes(host));
-  return { now, later: ordered.filter((host) => !now.includes(host)) };
-}
-
-/**
- * The hosts of this run whose brokers are missing in their cluster: they are stopped, or have lost their disk. The role
- * rabbit-join brings them back, so to wait for them before that would be in vain.
- */
-function missingMembers(nodes: ReadonlyMap<string, Snapshot>): readonly string[] {
-  const missing = new Set(
-    [...nodes.values()].flatMap(({ live }) =>
-      live?.running ? (live.members ?? []).filter((node) => !live.up?.includes(node)) : [],
-    ),
-  );
-  return [...nodes].flatMap(([host, { node }]) => (missing.has(node) ? [host] : []));
-}
-
 async function postpone<V>(
   { handOff, received, warn }: StepContext<V>,
   handoff: Handoff<Wants>,
@@ -246,24 +171,6 @@ async function postpone<V>(
 function tasksOfFirst<V>({ hosts }: StepContext<V>, tasks: readonly Task[]): Layout<V> {
   const first = hosts[0]?.name;
   return ({ name }) => (name === first ? tasks : []);
-}
-
-/** Whether no other node depends on this one. A broker that does not answer may be a member of a cluster. */
-export function isStandalone(node: Snapshot | undefined): boolean {
-  if (node === undefined) return false;
-  const members = knownMembers(node);
-  return members.every((member) => member === node.node) && (isRunning(node) || members.length > 0);
-}
-
-/** The hosts whose brokers need a restart. In check mode their files are not written yet. */
-async function outdatedOf<V>({ query, pending }: StepContext<V>, wants: Wants): Promise<ReadonlySet<string>> {
-  const answers = await Promise.all(
-    [...wants].map(async ([name, want]) => {
-      const times = (await query([{ name }], timesOf(want.files))).get(name);
-      return times !== undefined && needsRestart(times, want, pending(name)) ? [name] : [];
-    }),
-  );
-  return new Set(answers.flat());
 }
 
 function proxyGroupOf<V>({ hosts }: StepContext<V>): string {

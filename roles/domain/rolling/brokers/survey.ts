@@ -4,7 +4,7 @@ import { drainStates } from '../../markers/drained.ts';
 import { askHealth, queueTitle } from '../../rabbitmq/facts/health.ts';
 import { pausedBy } from '../../rabbitmq/rules/safety.ts';
 import type { Tried } from '../../routes/links.ts';
-import { handover, type ProxyState, proxyStates } from './proxies.ts';
+import { hasSubstitute, type ProxyState, proxyStates } from './proxies.ts';
 import { triedRoutes } from './switching.ts';
 
 type Context = Pick<StepContext<unknown>, 'query' | 'group' | 'playHosts' | 'pending' | 'check' | 'warn'>;
@@ -37,6 +37,17 @@ export async function surveyOf(
   return { context, proxyGroup, proxies, routes, logins, drained };
 }
 
+/** Reads the cluster, and warns about what clients will notice. Only the routes that work now must work afterwards. */
+export async function surveyForOperation(
+  context: Context,
+  proxyGroup: string,
+  brokers: readonly HostView[],
+): Promise<Survey> {
+  const survey = await surveyOf(context, proxyGroup, brokers);
+  await warnAboutTurns(survey, brokers);
+  return withCurrentLinks(survey, ({ fault }) => fault === undefined);
+}
+
 /** For an operation that writes no settings: the proxies keep their links, whatever the variables say. */
 export function withCurrentLinks(survey: Survey, isRequired: (route: Tried) => boolean): Survey {
   return {
@@ -52,24 +63,20 @@ export async function warnAboutTurns(
 ): Promise<void> {
   if (brokers.length === 0) return;
   await warnAboutPausedQueues(context, brokers);
-  warnAboutProxies(context, proxyGroup, proxies);
-  for (const host of brokers)
-    if (handover(host.name, virtualAddresses([host]), proxies) === 'no other proxy')
-      context.warn(`no other proxy can take the virtual IP: it stays on ${host.name}`);
-}
-
-function warnAboutProxies(
-  { group, warn }: Pick<Context, 'group' | 'warn'>,
-  proxyGroup: string,
-  seen: ReadonlyMap<string, ProxyState>,
-): void {
+  const { group, warn } = context;
   for (const { name } of group(proxyGroup))
-    if (!seen.has(name)) warn(`${name} does not answer: the state of its HAProxy is not changed`);
-  for (const [name, { uncontrolled }] of seen)
+    if (!proxies.has(name)) warn(`${name} does not answer: the state of its HAProxy is not changed`);
+  for (const [name, { uncontrolled }] of proxies)
     if (uncontrolled)
       warn(
         `the HAProxy of ${name} can't be told to send no clients to a broker: it has no runtime socket with \`level admin\`. It notices a restart by its own check`,
       );
+  for (const host of brokers) {
+    const own = proxies.get(host.name);
+    const hasVip = own?.keepalived && virtualAddresses([host]).some((vip) => own.addresses.includes(vip));
+    if (hasVip && !hasSubstitute(host.name, proxies))
+      warn(`no other proxy can take the virtual IP: it stays on ${host.name}`);
+  }
 }
 
 /** Warns about queues that are unavailable in the meantime. They come back with their messages. */

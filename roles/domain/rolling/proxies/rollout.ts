@@ -4,6 +4,7 @@ import {
   flushHandlers,
   type Layout,
   PlayError,
+  type Step,
   type StepContext,
   sh,
   type Task,
@@ -16,8 +17,16 @@ import { ALWAYS, failAfterRollback, failing, returnToService, rollingSequence } 
 import { backUp, discardBackup, restoreBackup } from './backup.ts';
 import { isDue, type ProxyBefore, type ProxyChange, type ProxyTurn } from './change.ts';
 
-interface Planned<V> extends ProxyBefore<V> {
-  readonly turn: ProxyTurn;
+/** A change of one service on all proxies: the tasks of the first step, and the later steps. */
+export interface Rollout<V> extends Record<'changeActive' | 'resume' | 'commit', Step<V>> {
+  readonly changeStandby: Layout<V>;
+}
+
+type ProxyTasks = Record<'sequence' | 'resume' | 'rollback' | 'commit', readonly Task[]>;
+type TasksOf = (proxy: Planned) => readonly Task[];
+
+interface Planned extends ProxyTasks {
+  readonly name: string;
   /** Whether it changes only after the other proxies have passed their tests. */
   readonly isLast: boolean;
 }
@@ -33,20 +42,46 @@ export async function planRollout<V>(
   const heldBy = ({ host }: ProxyBefore<V>) => held.get(host.name) ?? [];
   const due = proxies.filter(isDue);
   const active = due.filter((proxy) => heldBy(proxy).length > 0);
-  const isAllAlike = due.length > 1 && (active.length === 0 || active.length === due.length);
-  const last = isAllAlike && !change.isSimultaneous ? due.slice(1) : active;
+  const needsCanary = due.length > 1 && (active.length === 0 || active.length === due.length);
+  const last = needsCanary && !change.isSimultaneous ? due.slice(1) : active;
   const planned = proxies.map((proxy) => ({
-    ...proxy,
-    turn: change.turnOf(proxy, heldBy(proxy)),
+    ...phasesOf(service, proxy, change.turnOf(proxy, heldBy(proxy)), context.check),
+    name: proxy.host.name,
     isLast: last.includes(proxy),
   }));
   const all = [...held.values()].flat();
-  return new Rollout(
-    service,
-    planned,
-    change,
-    all.filter((vip) => all.indexOf(vip) === all.lastIndexOf(vip)),
-  );
+  // Only the virtual IPs that have exactly one holder now are watched.
+  const vips = all.filter((vip) => all.indexOf(vip) === all.lastIndexOf(vip));
+  const changedFirst = due.filter((each) => !last.includes(each) && !each.isDrained).map(({ host }) => host);
+  return {
+    changeStandby: layoutOf(planned, (proxy) => (proxy.isLast ? [] : proxy.sequence)),
+    changeActive: nextStep(
+      ({ isLast, sequence }) => (isLast ? sequence : []),
+      (now) => (changedFirst.length > 0 ? change.observe?.(now, changedFirst, vips) : undefined),
+    ),
+    resume: nextStep(({ resume, rollback }) =>
+      resume.length > 0 ? returnToService({ resume, rollback }) : [],
+    ),
+    commit: nextStep(
+      ({ commit }) => commit,
+      (now) => awaitVips(now, change.vips ?? vips, failoverSeconds(now.playHosts)),
+    ),
+  };
+
+  /** A step with the next tasks, or with the rollback of all proxies if a proxy or the test has failed. */
+  function nextStep(tasksOf: TasksOf, test?: (now: StepContext<V>) => Promise<void> | undefined): Step<V> {
+    return async (now) => {
+      try {
+        requireAll(service, planned, now);
+        if (!now.check) await test?.(now);
+        return layoutOf(planned, tasksOf);
+      } catch (error) {
+        if (!(error instanceof PlayError) || error.kind !== 'failed') throw error;
+        const verify = [failing('check that all proxies work', () => error)];
+        return layoutOf(planned, ({ rollback }) => returnToService({ verify, rollback }));
+      }
+    };
+  }
 }
 
 /** The virtual IPs that each proxy has now, including the ones that have left the inventory. */
@@ -66,129 +101,50 @@ async function heldVips<V>({
   );
 }
 
-/** A change of one service on all proxies, with one method for each step. If any proxy fails, all of them roll back. */
-export class Rollout<V> {
-  readonly #service: ServiceName;
-  readonly #proxies: readonly Planned<V>[];
-  readonly #change: ProxyChange<V>;
-  /** The virtual IPs that had exactly one holder before the change. */
-  readonly #vips: readonly string[];
-
-  constructor(
-    service: ServiceName,
-    proxies: readonly Planned<V>[],
-    change: ProxyChange<V>,
-    vips: readonly string[],
-  ) {
-    this.#service = service;
-    this.#proxies = proxies;
-    this.#change = change;
-    this.#vips = vips;
+function phasesOf<V>(
+  service: ServiceName,
+  proxy: ProxyBefore<V>,
+  turn: ProxyTurn,
+  check: boolean,
+): ProxyTasks {
+  const { name } = proxy.host;
+  const { paths, activate, drain = [], change = [], verify = [], resume = [] } = turn;
+  if (check || !isDue(proxy)) {
+    const test = check || proxy.isRunning || proxy.isDrained ? [] : testAfterStart(service, name, verify);
+    return { sequence: [...drain, ...change, ...test], resume, rollback: [], commit: [] };
   }
+  const rollback = [
+    restoreBackup(service, name, activate),
+    // A reload that has failed would stay pending for the next run.
+    ...block({
+      tasks: [flushHandlers(ALWAYS)],
+      always: [failAfterRollback(`${name} keeps its previous configuration of ${service}`)],
+    }),
+  ];
+  const backup = backUp(service, name, paths);
+  const sequence = rollingSequence({ drain: [backup, ...drain], change, verify, rollback });
+  return { sequence, resume, rollback, commit: [discardBackup(service, name)] };
+}
 
-  changeStandby({ check }: StepContext<V>): Layout<V> {
-    return this.#layout((proxy) => (proxy.isLast ? [] : this.#turn(proxy, check)));
-  }
+/** A service that was stopped has no files that are known to work. If it fails its test, it stops again, so that it gets no clients. */
+function testAfterStart(service: ServiceName, host: string, verify: readonly Task[]): readonly Task[] {
+  const rollback = [
+    action({ title: `stop ${service} again`, run: sh`systemctl stop ${service}` }, ALWAYS),
+    failAfterRollback(`${service} stays stopped on ${host}, with the new configuration`),
+  ];
+  return verify.length === 0 ? [] : returnToService({ verify, rollback });
+}
 
-  changeActive(context: StepContext<V>): Promise<Layout<V>> {
-    const changed = this.#proxies
-      .filter((proxy) => isDue(proxy) && !proxy.isLast && !proxy.isDrained)
-      .map(({ host }) => host);
-    return this.#continue(
-      context,
-      (proxy) => (proxy.isLast ? this.#turn(proxy, context.check) : []),
-      () => (changed.length > 0 ? this.#change.observe?.(context, changed, this.#vips) : undefined),
-    );
-  }
+function requireAll<V>(service: ServiceName, planned: readonly Planned[], { hosts }: StepContext<V>): void {
+  const failed = planned.map(({ name }) => name).filter((name) => !hosts.some((host) => host.name === name));
+  if (failed.length === 0) return;
+  throw new PlayError({
+    kind: 'failed',
+    what: `the change of ${service} failed on ${failed.join(', ')}`,
+    next: `correct the error of ${failed.join(', ')}, and run this again`,
+  });
+}
 
-  resume(context: StepContext<V>): Promise<Layout<V>> {
-    return this.#continue(context, (proxy) => {
-      const { resume = [] } = proxy.turn;
-      return resume.length === 0
-        ? []
-        : returnToService({ resume, rollback: this.#rollback(proxy, context.check) });
-    });
-  }
-
-  /** Watches the virtual IPs for as long as a failover takes, and then discards the backups. */
-  commit(context: StepContext<V>): Promise<Layout<V>> {
-    return this.#continue(
-      context,
-      (proxy) => (isDue(proxy) && !context.check ? [discardBackup(this.#service, proxy.host.name)] : []),
-      () => awaitVips(context, this.#change.vips ?? this.#vips, failoverSeconds(context.playHosts)),
-    );
-  }
-
-  #turn(proxy: Planned<V>, check: boolean): readonly Task[] {
-    const { paths, drain = [], change = [], verify = [] } = proxy.turn;
-    if (check) return [...drain, ...change];
-    if (!isDue(proxy)) return [...drain, ...change, ...this.#testAfterStart(proxy)];
-    const backup = backUp(this.#service, proxy.host.name, paths);
-    return rollingSequence({
-      drain: [backup, ...drain],
-      change,
-      verify,
-      rollback: this.#rollback(proxy, check),
-    });
-  }
-
-  /** A service that was stopped has no files that are known to work. If it fails its test, it stops again, so that it gets no clients. */
-  #testAfterStart({ host, isRunning, isDrained, turn: { verify = [] } }: Planned<V>): readonly Task[] {
-    if (isRunning || isDrained || verify.length === 0) return [];
-    return returnToService({
-      verify,
-      rollback: [
-        action({ title: `stop ${this.#service} again`, run: sh`systemctl stop ${this.#service}` }, ALWAYS),
-        failAfterRollback(`${this.#service} stays stopped on ${host.name}, with the new configuration`),
-      ],
-    });
-  }
-
-  #rollback(proxy: Planned<V>, check: boolean): readonly Task[] {
-    if (check || !isDue(proxy)) return [];
-    const { name } = proxy.host;
-    return [
-      restoreBackup(this.#service, name, proxy.turn.activate),
-      // A reload that has failed would stay pending for the next run.
-      ...block({
-        tasks: [flushHandlers(ALWAYS)],
-        always: [failAfterRollback(`${name} keeps its previous configuration of ${this.#service}`)],
-      }),
-    ];
-  }
-
-  /** The next tasks, or the rollback if a proxy or the test has failed. */
-  async #continue(
-    context: StepContext<V>,
-    tasksOf: (proxy: Planned<V>) => readonly Task[],
-    test?: () => Promise<void> | undefined,
-  ): Promise<Layout<V>> {
-    try {
-      this.#requireAll(context);
-      if (!context.check) await test?.();
-      return this.#layout(tasksOf);
-    } catch (error) {
-      if (!(error instanceof PlayError) || error.kind !== 'failed') throw error;
-      const verify = [failing('check that all proxies work', () => error)];
-      return this.#layout((proxy) =>
-        returnToService({ verify, rollback: this.#rollback(proxy, context.check) }),
-      );
-    }
-  }
-
-  #requireAll({ hosts }: StepContext<V>): void {
-    const failed = this.#proxies
-      .map(({ host }) => host.name)
-      .filter((name) => !hosts.some((host) => host.name === name));
-    if (failed.length === 0) return;
-    throw new PlayError({
-      kind: 'failed',
-      what: `the change of ${this.#service} failed on ${failed.join(', ')}`,
-      next: `correct the error of ${failed.join(', ')}, and run this again`,
-    });
-  }
-
-  #layout(tasksOf: (proxy: Planned<V>) => readonly Task[]): Layout<V> {
-    return ({ name }) => this.#proxies.filter(({ host }) => host.name === name).flatMap(tasksOf);
-  }
+function layoutOf<V>(planned: readonly Planned[], tasksOf: TasksOf): Layout<V> {
+  return (host) => planned.filter(({ name }) => name === host.name).flatMap(tasksOf);
 }

@@ -75,7 +75,7 @@ export function proxySteps<V>(service: ProxyService<V>): ProxySteps<V> {
         isStarting: proxies.some((each) => !each.isRunning && !each.isDrained),
       });
       return (
-        rollout?.changeStandby(context) ??
+        rollout?.changeStandby ??
         ((host) => proxies.find((each) => each.host.name === host.name)?.tasks ?? [])
       );
     },

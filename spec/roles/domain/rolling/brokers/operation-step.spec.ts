@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { debug, type Task } from '../../../../../lib/index.ts';
 import { isRescue } from '../../../../../lib/model/flow/block.ts';
-import { isOnlyProxy, rollingStep } from '../../../../../roles/domain/rolling/brokers/operation-step.ts';
+import { rollingStep } from '../../../../../roles/domain/rolling/brokers/operation-step.ts';
+import { isOnlyProxy } from '../../../../../roles/domain/rolling/brokers/proxies.ts';
 import { knownHost } from '../../../../known-host.ts';
 import { Sides } from './sides.ts';
 

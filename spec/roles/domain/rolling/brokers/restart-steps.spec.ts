@@ -11,8 +11,8 @@ import type {
 import { isRescue } from '../../../../../lib/model/flow/block.ts';
 import { Handoffs, handoffContext } from '../../../../../lib/run/prepare/steps/handoffs.ts';
 import type { Snapshot } from '../../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { isStandalone } from '../../../../../roles/domain/rolling/brokers/order.ts';
 import {
-  isStandalone,
   postponedRestarts,
   restartSteps,
 } from '../../../../../roles/domain/rolling/brokers/restart-steps.ts';
