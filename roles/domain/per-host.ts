@@ -1,4 +1,4 @@
-import type { HostView } from '../../lib/index.ts';
+import type { HostView, Task } from '../../lib/index.ts';
 
 /** Computes a value for all hosts concurrently, by host name. Hosts without a value are missing. */
 export async function byHost<H extends Pick<HostView, 'name'>, T>(
@@ -7,4 +7,13 @@ export async function byHost<H extends Pick<HostView, 'name'>, T>(
 ): Promise<ReadonlyMap<string, T>> {
   const entries = await Promise.all(hosts.map(async (host) => [host.name, await compute(host)] as const));
   return new Map(entries.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
+}
+
+/** The layout of a step that queries each host to find its tasks. */
+export async function layoutByHost<H extends Pick<HostView, 'name'>>(
+  hosts: readonly H[],
+  tasksOf: (host: H) => Promise<readonly Task[]> | readonly Task[],
+): Promise<(host: Pick<HostView, 'name'>) => readonly Task[]> {
+  const tasks = await byHost(hosts, tasksOf);
+  return ({ name }) => tasks.get(name) ?? [];
 }

@@ -1,8 +1,12 @@
 import { dirname } from 'node:path';
-import { action, check, defineRole, file, inputError, sh, step, type Task } from '../../lib/index.ts';
+import { action, defineRole, file, inputError, sh, step, type Task } from '../../lib/index.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
 import { clientsSettings } from '../domain/settings/clients.ts';
+import { verdict } from '../domain/verdict.ts';
 import { dueOf, FAILED, lookFirst } from './due.ts';
+
+const NEXT =
+  "correct the inventory, or clear a broker's alarm, and run this again; status.ts and the brokers' logs have details. To log in as another user, set rabbit_clients_user and rabbit_clients_password";
 
 /**
  * After a change, tests a client login on each virtual IP and port. Belongs in the last play, on brokers and proxies.
@@ -34,7 +38,7 @@ export const rabbitClients = defineRole({
       const judge = context.hosts[0]?.name;
       return ({ name }) => [
         ...record(marked.includes(name), broken.length > 0),
-        ...(name === judge ? [verdict(broken)] : []),
+        ...(name === judge ? [verdict({ that: 'clients work', next: NEXT }, broken, ALWAYS)] : []),
       ];
     }),
   ],
@@ -45,17 +49,4 @@ function record(hadFailed: boolean, hasFailed: boolean): readonly Task[] {
   if (hadFailed) return [file({ path: FAILED, state: 'absent' }, ALWAYS)];
   const run = sh`umask 077; mkdir -p ${dirname(FAILED)}; : >${FAILED}`;
   return [action({ title: 'note that clients fail', run }, ALWAYS)];
-}
-
-function verdict(broken: readonly string[]): Task {
-  return check(
-    {
-      that: 'clients work',
-      // All facts were read before.
-      probe: sh`:`,
-      holds: () => broken.length === 0 || broken.join('\n'),
-      next: "correct the inventory, or clear a broker's alarm, and run this again; status.ts and the brokers' logs have details. To log in as another user, set rabbit_clients_user and rabbit_clients_password",
-    },
-    ALWAYS,
-  );
 }

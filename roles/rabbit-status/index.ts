@@ -1,4 +1,4 @@
-import { check, defineRole, type HostView, sh, step, type Task } from '../../lib/index.ts';
+import { defineRole, type HostView, step, type Task } from '../../lib/index.ts';
 import { connectionInfo } from '../domain/client-test/connection-info.ts';
 import { askStatsPages, statsPageUrl } from '../domain/haproxy/facts/stats.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
@@ -19,6 +19,7 @@ import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.t
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { chooseFounder, founderView, ordered } from '../domain/rabbitmq/rules/founding-node.ts';
 import { peersOf } from '../domain/rabbitmq/rules/peers.ts';
+import { verdict } from '../domain/verdict.ts';
 import { askAdmission } from './admission.ts';
 import { adviceFor } from './advice.ts';
 import { askUnready } from './boot.ts';
@@ -133,13 +134,7 @@ export const rabbitStatus = defineRole({
 
 /** Fails if the cluster has problems, so that the exit code shows it. */
 function healthCheck({ wrong }: Status, next: string): Task {
-  return check({
-    that: 'the cluster is healthy',
-    // All facts were read before.
-    probe: sh`:`,
-    holds: () => wrong.length === 0 || wrong.join('\n'),
-    ...(next && { next }),
-  });
+  return verdict({ that: 'the cluster is healthy', ...(next && { next }) }, wrong);
 }
 
 /** The state of the first cluster's members. Standalone brokers have other metadata and are left out. */

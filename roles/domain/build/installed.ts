@@ -1,12 +1,6 @@
-import {
-  check,
-  link,
-  type RoleHost,
-  type StepContext,
-  sh,
-  type Task,
-  type TaskOptions,
-} from '../../../lib/index.ts';
+import { link, type RoleHost, type StepContext, type Task, type TaskOptions } from '../../../lib/index.ts';
+import { byHost } from '../per-host.ts';
+import { verdict } from '../verdict.ts';
 import { currentOf, homeOf, type Recipe } from './recipe.ts';
 import { surveyFact } from './survey.ts';
 
@@ -14,19 +8,14 @@ import { surveyFact } from './survey.ts';
 type Program = Pick<Recipe, 'root' | 'name'>;
 
 /** Lists the folders of installed builds, by host. Hosts without a program are skipped. */
-export async function listInstalled<V>(
+export function listInstalled<V>(
   context: StepContext<V>,
   programOf: (host: RoleHost<V>) => Program | undefined,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  const found = await Promise.all(
-    context.hosts.map(async (host) => {
-      const program = programOf(host);
-      if (program === undefined) return [];
-      const answer = (await context.query([host], surveyFact(program))).get(host.name);
-      return answer ? [[host.name, answer.folders] as const] : [];
-    }),
-  );
-  return new Map(found.flat());
+  return byHost(context.hosts, async (host) => {
+    const program = programOf(host);
+    return program && (await context.query([host], surveyFact(program))).get(host.name)?.folders;
+  });
 }
 
 /** Links an installed build as the current one. Fails if no build matches, or several do. */
@@ -45,10 +34,6 @@ export function installedTasks(
     matching.length > 1
       ? `several builds match: ${matching.join(', ')}`
       : `${homeOf(program)} has ${folders.length === 0 ? 'no builds' : `only ${folders.join(', ')}`}`;
-  return [
-    check(
-      { that: `one build ${folder} of ${program.name} is installed`, probe: sh`:`, holds: () => why },
-      { tags: options.tags ?? [] },
-    ),
-  ];
+  const that = `one build ${folder} of ${program.name} is installed`;
+  return [verdict({ that }, [why], { tags: options.tags ?? [] })];
 }

@@ -6,6 +6,7 @@ import {
   type StepContext,
   type Task,
 } from '../../../lib/index.ts';
+import { layoutByHost } from '../per-host.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { askProtection, askResolved } from './facts.ts';
 import type { Context, NeedsOf, Opening } from './needs.ts';
@@ -40,10 +41,7 @@ export async function protectionTasks<V>(
       ...(labels ? [selinux(needs.selinux)] : []),
     ];
   }
-  const tasks = new Map(
-    await Promise.all(hosts.map(async (host) => [host.name, await tasksOf(host)] as const)),
-  );
-  return ({ name }) => tasks.get(name) ?? [];
+  return layoutByHost(hosts, tasksOf);
 }
 
 /** The openings with the addresses of their senders. Undefined if the host does not answer. */

@@ -1,4 +1,4 @@
-import { check, type NoVars, type StepContext, sh, type Task } from '../../../lib/index.ts';
+import type { NoVars, StepContext, Task } from '../../../lib/index.ts';
 import { brokerNamed } from '../../domain/haproxy/facts/servers.ts';
 import { serverReady } from '../../domain/haproxy/tasks/server-drained.ts';
 import { drainStates } from '../../domain/markers/drained.ts';
@@ -7,6 +7,7 @@ import type { Reasons } from '../../domain/rabbitmq/rules/safety.ts';
 import { hasMaintenance } from '../../domain/rabbitmq/scripts/maintenance.ts';
 import { maintenanceEnded } from '../../domain/rabbitmq/tasks/maintenance.ts';
 import { proxyStates } from '../../domain/rolling/brokers/proxies.ts';
+import { verdict } from '../../domain/verdict.ts';
 import type { LeavingNode } from './leaver.ts';
 
 /** Puts the node back into service unless drain.ts has drained it, then fails with the reasons why it can't leave. */
@@ -29,11 +30,6 @@ export async function stay(
 }
 
 function rejection(host: string, reasons: Reasons, state: string): Task {
-  return check({
-    that: `${host} can still leave the cluster without a loss`,
-    // All facts were read before.
-    probe: sh`:`,
-    holds: () => reasons.join('\n') || true,
-    next: `${host} ${state}: fix the problem, then run this again`,
-  });
+  const next = `${host} ${state}: fix the problem, then run this again`;
+  return verdict({ that: `${host} can still leave the cluster without a loss`, next }, reasons);
 }

@@ -3,7 +3,6 @@ import {
   action,
   defineHandoff,
   type HostView,
-  type Layout,
   type NoVars,
   reboot,
   type Step,
@@ -14,7 +13,7 @@ import {
   type VarsOf,
 } from '../../../lib/index.ts';
 import { putBack, takeOut } from '../../domain/markers/out-of-service.ts';
-import { byHost } from '../../domain/per-host.ts';
+import { layoutByHost } from '../../domain/per-host.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { keepalived } from '../../domain/rolling/brokers/components.ts';
 import { brokerPhases, proxyPhases } from '../../domain/rolling/brokers/phases.ts';
@@ -55,7 +54,7 @@ export function rebootSteps(job: Job): readonly Step<NoVars>[] {
   const forDue = (name: string, tasksOf: (context: Context, host: HostView, turn: PlannedTurn) => Tasks) =>
     step<NoVars>(name, async (context) => {
       const due = await context.received(turns);
-      return eachHost(context, (host) => {
+      return layoutByHost(context.hosts, (host) => {
         const turn = due.get(host.name);
         return turn ? tasksOf(context, host, turn) : [];
       });
@@ -63,7 +62,7 @@ export function rebootSteps(job: Job): readonly Step<NoVars>[] {
   return [
     step('see what the host needs', async (context) => {
       const due = new Map<string, PlannedTurn>();
-      const layout = await eachHost(context, async (host) => {
+      const layout = await layoutByHost(context.hosts, async (host) => {
         const turn = await turnOf(context, host, job);
         await noteRestarts(context, turn !== undefined && !isOnlyProxy(host, proxyGroup));
         if (turn) due.set(host.name, { ...turn, phases: await phasesOf(context, host, proxyGroup) });
@@ -99,11 +98,6 @@ async function phasesOf(context: Context, host: HostView, proxyGroup: string): P
 }
 
 type Tasks = readonly Task[] | Promise<readonly Task[]>;
-
-async function eachHost({ hosts }: Context, tasksOf: (host: HostView) => Tasks): Promise<Layout<NoVars>> {
-  const tasks = await byHost(hosts, tasksOf);
-  return ({ name }) => tasks.get(name) ?? [];
-}
 
 /** Undefined for a host that needs nothing. Updates and reasons to reboot are read anew, so only the rest needs a record. */
 async function turnOf(context: Context, host: HostView, job: Job): Promise<Turn | undefined> {

@@ -2,42 +2,44 @@ import { BACKEND, backendOf, SERVICES } from '../../domain/haproxy/names.ts';
 import { bindsIn, sectionLines, serversIn } from '../../domain/haproxy/parse.ts';
 import { haproxyVars } from '../../domain/settings/haproxy.ts';
 import type { Line } from '../render.ts';
-import { linesOf, sectionsOf, valuesIn, type Written } from './values.ts';
+import { linesOf } from './values.ts';
 
 const LISTEN = `listen ${BACKEND}`;
 
+type Written = readonly [variable: string, section: string, pattern: RegExp];
+
 /** Where haproxy-build writes its variables. */
 const WRITTEN: readonly Written[] = [
-  ['haproxy_user', 'global', /^ +user (.+)$/m],
-  ['haproxy_group', 'global', /^ +group (.+)$/m],
+  ['haproxy_user', 'global', /^user (.+)$/m],
+  ['haproxy_group', 'global', /^group (.+)$/m],
   ['haproxy_hard_stop_after', 'global', /(?:haproxy_hard_stop_after:|hard-stop-after) (.+)$/m],
   ['haproxy_timeout_connect', 'defaults', /timeout connect (.+)$/m],
   ['haproxy_timeout_client', 'defaults', /timeout client (.+)$/m],
   ['haproxy_timeout_server', 'defaults', /timeout server (.+)$/m],
   ['haproxy_check_timeout', 'defaults', /timeout check (.+)$/m],
-  ['haproxy_front_port', LISTEN, /^ +bind \S+:(\d+)$/m],
-  ['haproxy_tls_port', LISTEN, /^ +bind \S+:(\d+) ssl/m],
+  ['haproxy_front_port', LISTEN, /^bind \S+:(\d+)$/m],
+  ['haproxy_tls_port', LISTEN, /^bind \S+:(\d+) ssl/m],
   ['haproxy_tls_min_version', LISTEN, /ssl-min-ver (\S+)/],
-  ['haproxy_maxconn', LISTEN, /^ +maxconn (\d+)$/m],
-  ['haproxy_balance', LISTEN, /^ +balance (.+)$/m],
+  ['haproxy_maxconn', LISTEN, /^maxconn (\d+)$/m],
+  ['haproxy_balance', LISTEN, /^balance (.+)$/m],
   ['haproxy_keepalive_idle', LISTEN, /clitcpka-idle (.+)$/m],
   ['haproxy_check_inter', LISTEN, / check inter (\d+) /],
   ['haproxy_check_rise', LISTEN, / rise (\d+) /],
   ['haproxy_check_fall', LISTEN, / fall (\d+) /],
   ['haproxy_weight', LISTEN, / weight (\d+) /],
-  ['haproxy_check_port', LISTEN, /tcp-check connect port \d+\n +tcp-check connect port (\d+)$/m],
+  ['haproxy_check_port', LISTEN, /tcp-check connect port \d+\ntcp-check connect port (\d+)$/m],
   ['haproxy_check_uri', LISTEN, /"GET (\S+) HTTP/],
   ...SERVICES.flatMap((service): readonly Written[] => [
-    [`haproxy_${service}_port`, `listen ${backendOf(service)}`, /^ +bind \S+:(\d+)$/m],
-    [`haproxy_${service}_tls_port`, `listen ${backendOf(service)}`, /^ +bind \S+:(\d+) ssl/m],
+    [`haproxy_${service}_port`, `listen ${backendOf(service)}`, /^bind \S+:(\d+)$/m],
+    [`haproxy_${service}_tls_port`, `listen ${backendOf(service)}`, /^bind \S+:(\d+) ssl/m],
   ]),
-  ['haproxy_stats_bind', 'listen monitor', /^ +bind (\S+):\d+$/m],
-  ['haproxy_stats_port', 'listen monitor', /^ +bind \S+:(\d+)$/m],
+  ['haproxy_stats_bind', 'listen monitor', /^bind (\S+):\d+$/m],
+  ['haproxy_stats_port', 'listen monitor', /^bind \S+:(\d+)$/m],
   ['haproxy_stats_uri', 'listen monitor', /stats uri (.+)$/m],
-  ['haproxy_health_port', 'frontend health', /^ +bind \S+:(\d+)$/m],
+  ['haproxy_health_port', 'frontend health', /^bind \S+:(\d+)$/m],
   ['haproxy_health_grace', 'frontend health', / int ge (\d+) /],
-  ['haproxy_metrics_bind', 'frontend metrics', /^ +bind (\S+):\d+$/m],
-  ['haproxy_metrics_port', 'frontend metrics', /^ +bind \S+:(\d+)$/m],
+  ['haproxy_metrics_bind', 'frontend metrics', /^bind (\S+):\d+$/m],
+  ['haproxy_metrics_port', 'frontend metrics', /^bind \S+:(\d+)$/m],
 ];
 
 /** A broker's address in HAProxy, by the name of its server. */
@@ -53,19 +55,19 @@ export function haproxyLines(
   defaults?: Readonly<Record<string, unknown>>,
 ): readonly Line[] {
   const [main = '', extra] = config.split('\n# From haproxy_extra_config.\n');
-  const sections = sectionsOf(main);
-  const listen = sections.get(LISTEN) ?? '';
+  const textOf = (title: string) => sectionLines(main, title).join('\n');
+  const listen = textOf(LISTEN);
   const lines = sectionLines(main, LISTEN);
   const addresses = [...new Set(bindsIn(lines).map(({ address }) => address))];
   const hasTls = / ssl crt /.test(listen);
   const check = /"GET /.test(listen) ? 'management' : /send-binary/.test(listen) ? 'amqp' : 'connect';
   const values = {
-    ...valuesIn(sections, WRITTEN),
+    ...Object.fromEntries(WRITTEN.map(([name, title, pattern]) => [name, pattern.exec(textOf(title))?.[1]])),
     haproxy_backend_port: serversIn(lines)[0]?.port,
     ...(addresses.length === 1
       ? { haproxy_front_bind: addresses[0] }
       : { haproxy_front_addresses: addresses }),
-    haproxy_tls_only: hasTls && !/^ +bind \S+$/m.test(listen),
+    haproxy_tls_only: hasTls && !/^bind \S+$/m.test(listen),
     haproxy_proxy_protocol: / send-proxy-v2/.test(listen),
     haproxy_service_maxconn: new RegExp(`^listen ${BACKEND}-[^]*?maxconn (\\d+)`, 'm').exec(main)?.[1],
     haproxy_check: check,

@@ -1,26 +1,6 @@
 import type { VarsSchema } from '../../../lib/index.ts';
 import type { Line } from '../render.ts';
 
-/** A variable, and the expression that finds it in a part of a configuration file. */
-export type Written = readonly [variable: string, part: string, pattern: RegExp];
-
-/** The sections of a file, by their first lines. A section ends where the next line without indentation begins. */
-export function sectionsOf(text: string): ReadonlyMap<string, string> {
-  return new Map(
-    text.split(/^(?=[a-z])/m).map((section) => [section.split(/\s*[{\n]/, 1)[0] ?? '', section] as const),
-  );
-}
-
-/** The values in the sections of a file, by variable. */
-export function valuesIn(
-  sections: ReadonlyMap<string, string>,
-  written: readonly Written[],
-): Readonly<Record<string, string | undefined>> {
-  return Object.fromEntries(
-    written.map(([name, part, pattern]) => [name, pattern.exec(sections.get(part) ?? '')?.[1]]),
-  );
-}
-
 /** The variables that differ from their defaults, with the types of their schema. */
 export function linesOf(
   values: Readonly<Record<string, unknown>>,

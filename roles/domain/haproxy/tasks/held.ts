@@ -8,6 +8,7 @@ import {
 } from '../../../../lib/index.ts';
 import { askServers, parseServers } from '../facts/servers.ts';
 import { BACKEND, isServiceBackend, OWN_BACKENDS, serverName } from '../names.ts';
+import { parseStat } from '../parse.ts';
 import { CONFIG } from '../paths.ts';
 import { answerOf, askFunction } from '../socket.ts';
 
@@ -34,11 +35,11 @@ export const askAdmission = defineFact<Admission>({
 ask show stat -1 1 -1`,
   parse(reply) {
     const [servers = '', stats = ''] = answerOf(reply).split(/^(?=# pxname)/m);
-    const [head = [], ...rows] = stats.split('\n').map((line) => line.split(','));
-    if (!rows.some(([name]) => name === BACKEND)) throw new Error(`HAProxy has no frontend ${BACKEND}`);
+    const rows = parseStat(stats);
+    if (!rows.some(({ pxname }) => pxname === BACKEND)) throw new Error(`HAProxy has no frontend ${BACKEND}`);
     const limits = rows
-      .filter(([name = '']) => name === BACKEND || isServiceBackend(name))
-      .map((row) => Number(row[head.indexOf('slim')]));
+      .filter(({ pxname = '' }) => pxname === BACKEND || isServiceBackend(pxname))
+      .map(({ slim }) => Number(slim));
     const held = limits.includes(0);
     const ready = parseServers({ ...reply, stdout: servers }).filter(({ state }) => state === 'ready');
     const isPartial = held && limits.some((limit) => limit !== 0);

@@ -7,6 +7,7 @@ import {
   type StepContext,
   type Task,
 } from '../../../../lib/index.ts';
+import { layoutByHost } from '../../per-host.ts';
 import { askInstalled, ERLANG, type Installed } from './installed.ts';
 import { CURRENT, versionFolder } from './paths.ts';
 import { onHost, type Wanted, wantedBroker } from './source.ts';
@@ -26,25 +27,21 @@ const NEEDED = {
  * @param namesOf the broker's packages, its own first
  * @param installs false for a host that is asked nothing, because its tasks are not used
  */
-export async function installation<V>(
+export function installation<V>(
   { hosts, query }: StepContext<V>,
   namesOf: (host: StepContext<V>['hosts'][number]) => readonly string[],
   installs: (host: StepContext<V>['hosts'][number]) => boolean,
 ): Promise<(host: StepContext<V>['hosts'][number]) => readonly Task[]> {
-  const found = await Promise.all(
-    hosts.map(async (host) => {
-      const names = namesOf(host);
-      const [name = ''] = names;
-      const given = installs(host) ? wantedBroker(host, name) : undefined;
-      const [wanted, answers] = given
-        ? await Promise.all([onHost({ query }, host, given), query([host], askInstalled(name))])
-        : [];
-      const now = answers?.get(host.name);
-      return [host.name, wanted && now ? installTasks(wanted, names, now) : [packages({ names })]] as const;
-    }),
-  );
-  const tasks = new Map(found);
-  return ({ name }) => tasks.get(name) ?? [];
+  return layoutByHost(hosts, async (host) => {
+    const names = namesOf(host);
+    const [name = ''] = names;
+    const given = installs(host) ? wantedBroker(host, name) : undefined;
+    const [wanted, answers] = given
+      ? await Promise.all([onHost({ query }, host, given), query([host], askInstalled(name))])
+      : [];
+    const now = answers?.get(host.name);
+    return wanted && now ? installTasks(wanted, names, now) : [packages({ names })];
+  });
 }
 
 /**

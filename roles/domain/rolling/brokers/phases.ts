@@ -1,12 +1,4 @@
-import {
-  check,
-  type HostView,
-  type StepContext,
-  sh,
-  type Task,
-  until,
-  withResult,
-} from '../../../../lib/index.ts';
+import { type HostView, type StepContext, type Task, until, withResult } from '../../../../lib/index.ts';
 import { brokerOf } from '../../haproxy/facts/servers.ts';
 import { virtualAddresses } from '../../keepalived/instances.ts';
 import { awaitVips } from '../../keepalived/vip.ts';
@@ -19,6 +11,7 @@ import { risksOfRestart } from '../../rabbitmq/rules/safety.ts';
 import { BROKER_SERVICE } from '../../rabbitmq/scripts/commands.ts';
 import { namesOn, needsBothSides, type Tried } from '../../routes/links.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';
+import { verdict } from '../../verdict.ts';
 import type { Phases } from '../sequence.ts';
 import {
   keepalived,
@@ -215,9 +208,7 @@ export async function deadLetterRefusal(
   const reasons = await deadLettersAtRisk(query, hosts);
   if (reasons.length === 0) return [];
   const next = `the restart is still pending; ${KEEP_DEAD_LETTERS}`;
-  return [
-    check({ that: 'the restart loses no dead letters', probe: sh`:`, holds: () => reasons.join('\n'), next }),
-  ];
+  return [verdict({ that: 'the restart loses no dead letters', next }, reasons)];
 }
 
 /** The same tasks for another host than the one that runs them. Those with a host of their own keep it. */

@@ -33,6 +33,6 @@ describe('the warning about a virtual IP that cannot move', () => {
 
   it('is omitted for a host without a virtual IP', async () => {
     for (const proxies of [{ a: standby }, { p: holder }]) assert.deepEqual(await warningsFor(proxies), []);
-    assert.deepEqual(await warningsFor({ a: holder }, []), []);
+    assert.deepEqual(await warningsFor({ a: holder }, ['192.0.2.201']), []);
   });
 });
