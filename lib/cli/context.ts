@@ -23,7 +23,7 @@ export interface RunFlags extends Omit<RunRequest, 'playbook' | keyof VaultFlags
   readonly role?: readonly string[];
   readonly step?: boolean;
   readonly verbose?: number;
-  readonly output?: Output;
+  readonly output?: Output | 'ansible';
   readonly listHosts?: boolean;
   readonly listTasks?: boolean;
   readonly listTags?: boolean;

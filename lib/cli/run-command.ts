@@ -12,7 +12,8 @@ import type { Opening } from '../request/job.ts';
 import { openJob } from '../request/job.ts';
 import { prepareRun } from '../run/prepare/prepare.ts';
 import { listPlays } from '../run/prepare/steps/listing.ts';
-import { ansibleVerbosity } from '../util/ansible-program.ts';
+import { ansibleTerminal, ansibleVerbosity } from '../util/ansible-program.ts';
+import { inputError } from '../util/errors.ts';
 import { askSecret } from '../util/secrets/ask-secret.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { quote } from '../util/sh.ts';
@@ -21,6 +22,7 @@ import type { RunFlags } from './context.ts';
 import { hostLines, listedTags, taskLines } from './list.ts';
 import { rejectParamsTakenByNpm } from './options/npm-options.ts';
 import { requestFields } from './options/request.ts';
+import { terminalForAnsible, warningsReporter } from './process/ansible-terminal.ts';
 import { failedCommand, printError } from './process/failed.ts';
 import { writeErr, writeOut } from './process/terminal.ts';
 import type { ReportedOptions } from './reported.ts';
@@ -69,6 +71,7 @@ export async function runCommand(playbook: string, flags: RunFlags, command: Run
 
 /** The live view has no room for scripts. Without a terminal it is the same as plain. */
 export function outputOf({ output: given, verbose = 0, step }: RunFlags, setting?: Output): Output {
+  if (given === 'ansible') return 'plain';
   const output = given ?? setting;
   // It would draw over the questions.
   if (step && output !== 'json') return 'plain';
@@ -117,6 +120,10 @@ export async function runJob(
   const job = flags.step
     ? { ...given, options: { ...options, confirm: confirmer(options.check), forks: 1 } }
     : given;
+  const showsAnsible = flags.output === 'ansible';
+  if (showsAnsible && !isAnsiblePlaybook(request.playbook))
+    throw inputError('--output ansible needs a YAML playbook', { next: 'use --output plain' });
+  ansibleTerminal().current = terminalForAnsible(showsAnsible);
   const passwords = await askPasswords(request);
   ansibleVerbosity().level = flags.verbose ?? 0;
   const shown = {
@@ -124,7 +131,7 @@ export async function runJob(
     verbosity: Math.min(flags.verbose ?? 0, 3) as Verbosity,
     diff: request.diff ?? false,
     printsReports: playbook.printsReports,
-    reporter,
+    reporter: showsAnsible ? warningsReporter : reporter,
     expected: expectedDurations(request.journal, request.playbook),
   };
   return reported(shown, async (view, signal) => {

@@ -97,6 +97,11 @@ const UNSUPPORTED: Readonly<Record<string, Unsupported>> = {
   ansible_shell_type: { is: 'warning', next: 'tasks always run in sh', same: ['sh'] },
 };
 
+/** The login variables that Ansible supports and ts-play rejects. */
+export const rejectedVars = Object.keys(UNSUPPORTED).filter(
+  (name) => UNSUPPORTED[name]?.is === 'error' && /paramiko|private_key/.test(name),
+);
+
 const SUPPORTED: readonly string[] = Object.values(NAMES).flat();
 /** The names that a misspelt variable may mean: those that change the host that is reached, or the user. */
 const CANDIDATES: ReadonlySet<string> = new Set([

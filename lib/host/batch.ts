@@ -22,12 +22,18 @@ export interface Part {
   readonly aside?: 'now' | 'exit' | 'notices';
   /** Its script and its output may have secrets that the run does not know, so no listener gets them. */
   readonly isPrivate?: boolean;
+  /** Whether it runs with the `PATH` and the umask of the host's login, instead of the fixed values. */
+  readonly hasHostSettings?: boolean;
   /** Called when all output of the earlier parts has arrived. */
   readonly onBegin?: (frames: FrameReader) => void;
 }
 
 /** For how many seconds a batch begins further changes. So each of them has its whole time limit. */
 export const SERIES_SECONDS = 30;
+
+/** Defines `with_host_settings COMMAND`. It must precede the prelude, which replaces these settings. */
+const saveHostSettings = sh`host_path=$PATH; host_umask=$(umask)
+with_host_settings() { PATH=$host_path; umask "$host_umask"; "$@"; }`;
 
 /** Defines `answer ID CODE`: it is like `frame`, sets `$answer` to the output, and fails if the batch must end. */
 const defineAnswer = sh`clock() { { read -r clock </proc/uptime; } 2>/dev/null || clock=0; clock=\${clock%%.*}; }
@@ -47,10 +53,12 @@ export function batchScript(
   parts: readonly Part[],
   { record, isFirst, isNew, needs, password, log }: BatchScriptOptions = {},
 ): Script {
+  const hasHostSettings = parts.some((part) => part.hasHostSettings);
   return lines(
+    hasHostSettings && saveHostSettings,
     log !== undefined && claimBatch(log, mark),
     prelude(mark),
-    parts.some(({ as }) => as !== undefined) && defineAs(mark),
+    parts.some(({ as }) => as !== undefined) && defineAs(mark, hasHostSettings),
     isNew ? lines(defineBoot(), sh`boot; group; unset first`) : sh`boot=; group`,
     record && lines(sh`owner=$1`, markShell()),
     record && isFirst && guard(record, log),
@@ -121,7 +129,10 @@ ${end}`;
   return isFirst && log !== undefined ? relayed(line, log, record?.terms?.graceSeconds) : line;
 }
 
-function partScript({ id, script, as, apply, mustPrint, aside }: Part, password: Secret | undefined): Script {
+function partScript(
+  { id, script, as, apply, mustPrint, aside, hasHostSettings }: Part,
+  password: Secret | undefined,
+): Script {
   if (aside === 'notices') return script;
   if (aside === 'now') return sh`( here ${script.quoted()} ) </dev/null >/dev/null 2>&1`;
   if (aside === 'exit')
@@ -131,6 +142,7 @@ trap aside EXIT`;
     return sh`answer ${id} ${script.quoted()} || exit 0; case $answer in (${mustPrint}) ;; *) exit 0 ;; esac`;
   const code = apply ? lines(sh`set -eu`, script) : script;
   const run = as === undefined ? sh`here ${code.quoted()}` : callAs(as, code.quoted(), password);
+  if (hasHostSettings) return sh`frame ${id} with_host_settings ${run}`;
   return apply ? sh`frame ${id} ${run}; [ "$code" = 0 ] || exit 0` : sh`frame ${id} ${run}`;
 }
 

@@ -62,7 +62,12 @@ export interface ChangesOptions {
   readonly beforeChange?: (() => Promise<void>) | undefined;
 }
 
-export interface ChangeOptions extends BatchOptions {
+interface WaitOptions extends BatchOptions {
+  /** Until when to wait for other runs without `--wait`, as a value of `performance.now()`. */
+  readonly waitsUntil?: number | undefined;
+}
+
+export interface ChangeOptions extends WaitOptions {
   readonly record: ApplyRecord;
   /** The identity that this change would have in another run. The play's user is the same: only that user's logs are read. */
   identify(run: string): string;
@@ -158,20 +163,27 @@ export class HostChanges {
    * case: its connection may just be closing. So is the end of a lease whose run may still connect again.
    * @returns false if the user must decide
    */
-  async outlast(found: readonly Underway[], { signal }: BatchOptions = {}): Promise<boolean> {
+  async outlast(found: readonly Underway[], { signal, waitsUntil = 0 }: WaitOptions = {}): Promise<boolean> {
     const { patience, onWait } = this.#options;
     if (found.length === 0) return sleep(Math.random() * JITTER_MS, true);
-    const waits = patience !== 'refuse';
+    const secondsLeft = () =>
+      patience === 'refuse' ? Math.ceil((waitsUntil - performance.now()) / 1000) : Infinity;
+    const waits = secondsLeft() > 0;
+    const limit = waits && patience === 'refuse' ? ` up to ${secondsLeft()} s` : '';
     if (!waits && found.some(({ task }) => task !== undefined)) return false;
     const isLost = found.every(({ isAbandoned }) => isAbandoned);
     if (waits || (isLost && !found.every(isDead)))
-      onWait(`waiting for the end of ${summarizeUnderway(found)}`);
-    const seconds = waits ? WAIT_SECONDS : isLost ? LOST_SECONDS : CLOSING_SECONDS;
+      onWait(`waiting${limit} for the end of ${summarizeUnderway(found)}`);
+    const seconds = waits
+      ? Math.min(WAIT_SECONDS, Math.max(1, secondsLeft()))
+      : isLost
+        ? LOST_SECONDS
+        : CLOSING_SECONDS;
     for (;;) {
       const part = { id: 'wait', script: waitScript(found, seconds) };
       const { frames } = await this.#batches.run([part], 2 * seconds, { signal });
       if (frames.reply(part.id)?.code === 0) return sleep(Math.random() * JITTER_MS, true);
-      if (!waits) return false;
+      if (secondsLeft() <= 0) return false;
     }
   }
 

@@ -60,6 +60,8 @@ export interface RelayOptions extends Pick<ApplyOptions, 'title' | 'as'> {
   readonly script: Script;
   /** Whether it needs the lease. */
   readonly isChange: boolean;
+  /** Until when it waits for another run's lease without `--wait`, as a value of `performance.now()`. */
+  readonly waitsUntil?: number | undefined;
   /** Ends it on the host, in place of the session's signal. */
   readonly signal: AbortSignal;
 }

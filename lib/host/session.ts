@@ -268,18 +268,19 @@ export class HostSession {
   }
 
   /** Runs a command of another program, and keeps all its output. As a change, it runs once, also if the connection is lost. */
-  async relay({ title, script, as, isChange, signal }: RelayOptions): Promise<Reply | Cut> {
-    const parts = [{ id: 'relay', script, as, isPrivate: true }];
+  async relay(options: RelayOptions): Promise<Reply | Cut> {
+    const { title, script, as, isChange, signal, waitsUntil } = options;
+    const parts = [{ id: 'relay', script, as, isPrivate: true, hasHostSettings: true }];
     // No other run can take its result.
     const record = makeRecord(this.#author, this.#redactor.clean(title), 'relay');
     this.#countChange();
     try {
       const result = await (isChange
-        ? this.#changes.make(parts, RELAY_SECONDS, { record, identify: () => '', signal })
+        ? this.#changes.make(parts, RELAY_SECONDS, { record, identify: () => '', signal, waitsUntil })
         : this.#batches.run(parts, RELAY_SECONDS, { signal }));
       return result.frames.reply('relay') ?? cutIn(result);
     } catch (thrown) {
-      if (thrown instanceof Waited) return await this.relay({ title, script, as, isChange, signal });
+      if (thrown instanceof Waited) return await this.relay(options);
       throw thrown;
     } finally {
       this.#countChange();

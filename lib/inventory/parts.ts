@@ -16,6 +16,8 @@ export interface Parts {
   readonly ansibleSources?: readonly string[];
   /** The absolute paths of `folders`. */
   readonly folderPaths?: readonly string[];
+  /** Set if the inventory is empty because Ansible reads its sources. Reads them with ts-play's parsers. */
+  readonly read?: () => Promise<Inventory>;
 }
 
 /** By the groups of an inventory: they stay the same object when its hosts get extra variables. */

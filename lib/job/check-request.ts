@@ -84,6 +84,7 @@ export const FIELDS: Kinds<RunRequest> = {
   ownInventory: flag,
   vaultId: someFilled,
   vaultPasswordFile: someFilled,
+  ansibleArgs: texts,
   roles: texts,
   tags: texts,
   skipTags: texts,

@@ -12,7 +12,12 @@ const SHIPPED = join(packageRoot, 'playbooks');
 
 /** Whether Ansible runs the playbook. */
 export function isAnsiblePlaybook(path: string): boolean {
-  return /\.ya?ml$/.test(path);
+  return /\.ya?ml$/.test(path) || isCollectionPlaybook(path);
+}
+
+/** Whether the name has the form `namespace.collection.playbook`. Only Ansible can find such a playbook. */
+export function isCollectionPlaybook(name: string): boolean {
+  return /^\w+\.\w+(?:\.[\w-]+)+$/.test(name) && !CODE.test(name) && !isThere(name) && !isThere(`${name}.ts`);
 }
 
 /** The path of the shipped playbook that `NAME.ts` or `playbooks/NAME.ts` means; undefined if a file of the user has that name. */

@@ -2,9 +2,10 @@ import { join } from 'node:path';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import { ownFiles, playbookFiles, sourceWarnings } from '../model/slips/odd-texts.ts';
 import { defaultCacheDir } from '../run/options.ts';
+import type { AnsibleCommand } from '../util/ansible-program.ts';
 import { inputError } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
-import { findPlaybook, isAnsiblePlaybook, shippedPlaybook } from './find-playbook.ts';
+import { findPlaybook, isAnsiblePlaybook, isCollectionPlaybook, shippedPlaybook } from './find-playbook.ts';
 import { importCode } from './import-code.ts';
 import { withTypes } from './load-code.ts';
 import type { ShippedModules } from './loader.ts';
@@ -28,10 +29,8 @@ export async function loadPlaybook(
   cacheDir: string,
   shipped: ShippedModules,
 ): Promise<LoadedPlaybook> {
-  if (isAnsiblePlaybook(path)) {
-    const { ansiblePlaybook } = await import('../ansible/play/ansible-playbook.ts');
-    return { path, playbook: { plays: ansiblePlaybook(path) }, files: [] };
-  }
+  if (isAnsiblePlaybook(path))
+    return { path, playbook: await wholeYamlPlaybook(path, { args: [] }), files: [] };
   const modules = [await shipped.modules(), (await shipped.deprecatedModules?.()) ?? {}];
   const { exported, files } = await importCode(path, 'playbook', cacheDir, modules);
   if (!isPlaybook(exported)) {
@@ -64,4 +63,10 @@ function isPlaybook(value: unknown): value is Playbook | ParametricPlaybook {
   return (
     ('plays' in value && Array.isArray(value.plays)) || ('make' in value && typeof value.make === 'function')
   );
+}
+
+/** A playbook that consists of one `ansible-playbook` command. @throws PlayError `input` */
+export async function wholeYamlPlaybook(given: string, command: AnsibleCommand): Promise<Playbook> {
+  const { placeholderOf } = await import('../ansible/play/ansible-playbook.ts');
+  return { plays: [placeholderOf(isCollectionPlaybook(given) ? given : findPlaybook(given), command)] };
 }

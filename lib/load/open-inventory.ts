@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { readAnsibleConfig, withLoginUser } from '../inventory/ansible-cfg/config.ts';
+import { type AnsibleConfig, readAnsibleConfig, withLoginUser } from '../inventory/ansible-cfg/config.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import { type InventorySource, loadInventory } from '../inventory/load.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
@@ -37,14 +37,19 @@ export async function openInventory(
       .filter((each) => typeof each === 'string')
       .map(announceLarge),
   );
-  const ansible = readAnsibleConfig(undefined, isAnsiblePlaybook(playbook));
-  if (ansible.summary !== undefined) loader().notice(ansible.summary);
   return loadInventory(given, {
-    ansible: withLoginUser(ansible, user),
+    ansible: ansibleConfig(playbook, user),
     playbookFolder: playbookFolder(playbook),
     loadModule: (file) => loadCode(resolve(file), 'inventory'),
     seconds: loadSeconds(),
   });
+}
+
+/** Reads `ansible.cfg`, and reports which settings apply. The arguments are the same as for {@link openInventory}. */
+export function ansibleConfig(playbook: string, user: string | undefined): AnsibleConfig {
+  const ansible = readAnsibleConfig(undefined, isAnsiblePlaybook(playbook));
+  if (ansible.summary !== undefined) loader().notice(ansible.summary);
+  return withLoginUser(ansible, user);
 }
 
 /** The parser blocks the process, so no timer could show that it is still working. */

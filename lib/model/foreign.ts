@@ -7,7 +7,7 @@ import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
 import type { Environment } from './environment.ts';
 import type { Reply } from './fact.ts';
-import type { Status } from './results/events.ts';
+import type { HostRecap, Status } from './results/events.ts';
 import type { RunRequest } from './results/run-request.ts';
 import type { Change, Task } from './task.ts';
 import type { FileChoice } from './vars/role-source.ts';
@@ -30,8 +30,8 @@ export interface ForeignPlaybook {
 
 export interface OpenPlaybook {
   readonly plays: readonly ForeignPlay[];
-  /** Why it can be listed, but not run. */
-  readonly error: PlayError | undefined;
+  /** The connection variables of the plays' hosts, if only the program has read the inventory. */
+  readonly logins: Readonly<Record<string, LoginVars>> | undefined;
   readonly warnings: readonly string[];
   close(): Promise<void>;
 }
@@ -52,7 +52,15 @@ export interface ForeignPlay {
   /** Whether a run may find further tasks and tags. */
   readonly hasIncludes: boolean;
   readonly standIn: Task;
+  /** Set if the run has no other plays. The program then validates the options, and decides the result. */
+  readonly wholeRun?: { result?: ForeignResult } | undefined;
   run(job: PlayJob): Promise<PlayResult>;
+}
+
+/** The result of a whole run, according to the program. */
+export interface ForeignResult {
+  readonly isSuccess: boolean;
+  readonly hosts: ReadonlyMap<string, Omit<HostRecap, 'roundTrips'>>;
 }
 
 export interface PlayResult {
@@ -67,11 +75,22 @@ export function foreignPlayOf(play: object): ForeignPlay | undefined {
   return (play as { readonly foreignPlay?: ForeignPlay }).foreignPlay;
 }
 
+/** Defined if another program runs the whole playbook. */
+export function wholeRunOf({
+  plays: [first],
+}: {
+  readonly plays: readonly object[];
+}): ForeignPlay['wholeRun'] {
+  return first && foreignPlayOf(first)?.wholeRun;
+}
+
 /** The input of a run. */
 export interface ForeignContext {
   readonly inventory: {
     /** Absolute paths and lists of hosts. Empty if only ts-play can read one of them. */
     readonly sources: readonly string[];
+    /** Whether ts-play has left the sources to the program. */
+    readonly isUnread: boolean;
     /** The directories whose `group_vars` and `host_vars` apply. */
     readonly varsFolders: readonly string[];
     readonly playbookFolder: string | undefined;
@@ -80,10 +99,11 @@ export interface ForeignContext {
     /** The hosts that the run reaches with the connection `local`. */
     readonly localHosts: readonly string[];
     /** The variables that are not in `varsFolders`. `common` has the variables of the group `all`. */
-    translate(): {
+    translate(): Promise<{
+      readonly groups: ReadonlyMap<string, readonly string[]>;
       readonly hosts: ReadonlyMap<string, { readonly vars: WrittenVars; readonly file?: string }>;
       readonly common: WrittenVars;
-    };
+    }>;
   };
   readonly extraVars: WrittenVars;
   /** The extra variables that the program can read from the user's files. */
@@ -95,6 +115,8 @@ export interface ForeignContext {
     readonly privateKeyFile?: string;
     readonly become?: boolean | string;
     readonly becomeMethod?: string;
+    readonly password?: Secret;
+    readonly cacheDir?: string;
     readonly becomePassword?: Secret;
     readonly signal?: AbortSignal;
   };
@@ -173,6 +195,8 @@ export interface ForeignHost {
     readonly script: Script;
     /** Default: the login user. */
     readonly user?: string | undefined;
+    /** Until when it waits for another run's lock without `--wait`, as a value of `performance.now()`. */
+    readonly waitsUntil?: number | undefined;
     /** Ends it on the host. */
     readonly signal: AbortSignal;
   }): Promise<Reply>;

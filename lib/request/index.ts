@@ -104,7 +104,9 @@ export function loadProject(
   return asRun(async () => {
     checkContext(context);
     useWorkingDirectory(context.cwd);
-    const { request, playbook, options } = await interruptible(context.signal, () => openJob(asked, context));
+    const { request, playbook, options } = await interruptible(context.signal, () =>
+      openJob(asked, { ...context, needsInventory: true }),
+    );
     return { request, playbook, options };
   });
 }

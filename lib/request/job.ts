@@ -3,18 +3,22 @@ import type { RequestContext } from '../job/check-request.ts';
 import { checkRequest } from '../job/check-request.ts';
 import type { Job } from '../job/job.ts';
 import { optionsOf, withVars } from '../job/options.ts';
-import { findPlaybook, playbookFolder } from '../load/find-playbook.ts';
+import { findPlaybook, isAnsiblePlaybook, playbookFolder } from '../load/find-playbook.ts';
 import { openPlaybook } from '../load/load-playbook.ts';
+import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { RunOptions } from '../run/options.ts';
 import { inputError } from '../util/errors.ts';
 import { readAll } from '../util/mistakes.ts';
 import { finishedBy } from './resume.ts';
-import type { Settled } from './sources.ts';
+import type { Settled, Sources } from './sources.ts';
 import { readSources, restoredVars, settle } from './sources.ts';
 
 /** How to open a request. */
-export interface Opening extends Pick<RequestContext, 'playbook' | 'inventory' | 'vault'> {
+export interface Opening
+  extends Pick<RequestContext, 'playbook' | 'inventory' | 'vault' | 'connect' | 'connections'> {
+  /** Whether the caller uses the inventory of a YAML playbook. Otherwise only Ansible reads it. */
+  readonly needsInventory?: boolean;
   /** For errors: what the user typed, without options. */
   readonly usage?: string;
   /** For errors: where the request was stored. */
@@ -33,16 +37,9 @@ export async function openJob(wanted: RunRequest, opening: Opening): Promise<Job
   const settled = await settle(asked, opening.vault);
   opening.onSettled?.(settled);
   const { request } = settled;
-  if (opening.playbook === undefined) findPlaybook(given);
-  if (request.becomeUser !== undefined && !request.become) {
-    throw inputError('--become-user has no effect without -b', {
-      next: `${usage} -b --become-user ${request.becomeUser} …`,
-    });
-  }
-  const [playbook, { inventory, extra }] = await readAll([
-    opening.playbook ?? openPlaybook(given).then((loaded) => loaded.playbook),
-    readSources(settled, usage, opening.inventory),
-  ]);
+  const isYaml = opening.playbook === undefined && isAnsiblePlaybook(given);
+  const open = isYaml ? (await import('./yaml-playbook.ts')).openYamlPlaybook : openTypedPlaybook;
+  const [playbook, { inventory, extra }] = await open(settled, usage, opening);
   const options: RunOptions = {
     ...optionsOf(request),
     ...(settled.settings.secretStringMethods === false && { secretStringMethods: false }),
@@ -51,4 +48,26 @@ export async function openJob(wanted: RunRequest, opening: Opening): Promise<Job
     ...(request.resume !== undefined && (await finishedBy(request.resume, given, request.journal))),
   };
   return { asked, request, playbook, options };
+}
+
+function openTypedPlaybook(
+  settled: Settled,
+  usage: string,
+  opening: Opening,
+): Promise<readonly [Playbook | ParametricPlaybook, Sources]> {
+  const { playbook, become, becomeUser, ansibleArgs } = settled.request;
+  if (opening.playbook === undefined) findPlaybook(playbook);
+  // The request of a rollback repeats the options of the YAML playbook's run.
+  if (!isAnsiblePlaybook(playbook)) {
+    if (ansibleArgs)
+      throw inputError('ansibleArgs needs a YAML playbook', { next: 'remove it from the request' });
+    if (becomeUser !== undefined && !become)
+      throw inputError('--become-user has no effect without -b', {
+        next: `${usage} -b --become-user ${becomeUser} …`,
+      });
+  }
+  return readAll([
+    opening.playbook ?? openPlaybook(playbook).then((loaded) => loaded.playbook),
+    readSources(settled, usage, opening.inventory),
+  ]);
 }

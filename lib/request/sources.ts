@@ -43,7 +43,7 @@ export async function settle(asked: RunRequest, vault?: VaultOptions): Promise<S
   const settings = await projectSettings(playbookFolder(asked.playbook));
   for (const name of settings.publicVars ?? []) publicVars().add(name);
   const request = withSettings(asked, settings);
-  await useRunPasswords(vault ?? vaultOf(request));
+  await useRunPasswords(vault ?? vaultOf(request), isAnsiblePlaybook(request.playbook));
   return { request, settings };
 }
 

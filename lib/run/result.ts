@@ -86,7 +86,14 @@ export async function resultOf(
   if (errors.length === 0 && exitCode === EXIT.input) errors.push({ kind: 'input', what: lastWarning });
   if (errors.length === 0 && exitCode === EXIT.failed)
     errors.push({ kind: 'failed', what: 'hosts are not in their wanted state' });
-  return { exitCode, errors, durationMs, hosts, tasks: tasks.all, interrupted };
+  return {
+    exitCode,
+    errors: exitCode === EXIT.ok ? [] : errors,
+    durationMs,
+    hosts,
+    tasks: tasks.all,
+    interrupted,
+  };
 }
 
 function errorIn(event: RunEvent): RunError | undefined {

@@ -1,4 +1,5 @@
 import { secretStringWarnings } from '../deprecated/secret-strings.ts';
+import { wholeRunOf } from '../model/foreign.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { Listener } from '../model/results/events.ts';
 import { EXIT, exitCodeOf } from '../model/results/exit-code.ts';
@@ -87,12 +88,13 @@ async function runPrepared(
   for (const text of temporaryStates().values()) emit({ type: 'warning', text });
   const stop = stopOf(options.signal);
   if (stop) emit({ type: 'error', error: eventError(stop) });
-  const found = { exitCode: tally.exitCode, hasDrift: options.drift === true && tally.hasDrift };
+  const foreign = wholeRunOf(prepared.playbook)?.result;
+  const found = { foreign, exitCode: tally.exitCode, hasDrift: options.drift === true && tally.hasDrift };
   const exitCode = aborted ? EXIT.aborted : conclude({ ...found, tags, mistake: omissions.mistake }, emit);
   const result = {
     exitCode: stop ? exitCodeOf(stop) : exitCode,
     durationMs: Math.round(performance.now() - started),
-    hosts: tally.recap((host) => pool.roundTrips(host)),
+    hosts: tally.recap((host) => pool.roundTrips(host), foreign?.hosts),
   };
   const interrupted = tally.inProgress;
   emit({ type: 'recap', ...result, ...(aborted || interrupted.length > 0 ? { interrupted } : {}) });

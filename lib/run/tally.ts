@@ -44,9 +44,16 @@ export class Tally {
     return [...this.#inProgress.values()];
   }
 
-  recap(roundTrips: (host: string) => number): Record<string, HostRecap> {
+  /** @param reported the counts of another program, which replace the counts of the events */
+  recap(
+    roundTrips: (host: string) => number,
+    reported: Iterable<readonly [string, Counts]> = [],
+  ): Record<string, HostRecap> {
     return Object.fromEntries(
-      [...this.#hosts].map(([host, counts]) => [host, { ...counts, roundTrips: roundTrips(host) }]),
+      [...this.#hosts, ...reported].map(([host, counts]) => [
+        host,
+        { ...counts, roundTrips: roundTrips(host) },
+      ]),
     );
   }
 

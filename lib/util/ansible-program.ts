@@ -39,3 +39,26 @@ function isExecutable(path: string): boolean {
     return false;
   }
 }
+
+/** How the command line shows Ansible's output and prompts. */
+export interface AnsibleTerminal {
+  /** Whether all of Ansible's output is shown. Otherwise only additional callbacks and the debugger are. */
+  readonly showsOutput: boolean;
+  readonly hasColour: boolean;
+  write(stream: 'stdout' | 'stderr', text: string): void;
+  /** Undefined if nobody can answer. */
+  readonly prompt: ((question: string, isPrivate: boolean) => Promise<string>) | undefined;
+}
+
+/** The terminal of the current run. A run that a program has started has none. */
+export const ansibleTerminal = sharedValue('ansible-terminal.1', () =>
+  perRun((): { current?: AnsibleTerminal } => ({})),
+);
+
+/** The part of a YAML playbook's command line that Ansible parses. */
+export interface AnsibleCommand {
+  /** Further playbooks, followed by options. */
+  readonly args: readonly string[];
+  /** The run's extra variables that `args` already contains. */
+  readonly parsedVars?: readonly string[];
+}

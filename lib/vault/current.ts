@@ -41,9 +41,10 @@ export function defaultVaultOptions(): VaultOptions | undefined {
 }
 
 /** Sets the passwords of the current run. Without any, it has the default ones. @throws PlayError `input` */
-export async function useRunPasswords(options: VaultOptions): Promise<void> {
+export async function useRunPasswords(options: VaultOptions, readsStdin = false): Promise<void> {
   const all = withEnvironment(options);
-  if (hasPasswords(ofProcess.vault === undefined ? all : options)) ofRun().vault = await openVault(all);
+  if (hasPasswords(ofProcess.vault === undefined ? all : options))
+    ofRun().vault = await openVault(all, 'known', readsStdin);
 }
 
 /** Lets later runs that use this object have the passwords of the current one: see {@link inheritPasswords}. */

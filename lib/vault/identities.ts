@@ -37,9 +37,14 @@ export type PasswordKind = 'known' | 'new';
 
 /**
  * The passwords for these options. Questions are asked at once, files are read when they are needed.
+ * @param readsStdin without a terminal, each answer is a line of standard input
  * @throws PlayError `input` for a missing file, or if there is no terminal for a question
  */
-export async function openVault(options: VaultOptions, kind: PasswordKind = 'known'): Promise<Vault> {
+export async function openVault(
+  options: VaultOptions,
+  kind: PasswordKind = 'known',
+  readsStdin = false,
+): Promise<Vault> {
   await loadSecrets(options.passwords ?? []);
   const identities = (options.passwords ?? []).map((password): Identity => {
     const bytes = Buffer.from(reveal(password));
@@ -50,7 +55,9 @@ export async function openVault(options: VaultOptions, kind: PasswordKind = 'kno
   const missing: Identity[] = [];
   for (const source of sources) {
     try {
-      identities.push(source.from === 'prompt' ? await asked(source, kind) : fromFile(source, identities));
+      identities.push(
+        source.from === 'prompt' ? await asked(source, kind, readsStdin) : fromFile(source, identities),
+      );
     } catch (error) {
       // A project may list the vault ids of all environments, while a user has only some of the files.
       if (source.id === undefined || source.from === 'prompt' || sources.length === 1) throw error;
@@ -138,10 +145,10 @@ function parseVaultId(word: string): Source {
   return { id: id || undefined, from, option };
 }
 
-async function asked({ id, option }: Source, kind: PasswordKind): Promise<Identity> {
+async function asked({ id, option }: Source, kind: PasswordKind, readsStdin: boolean): Promise<Identity> {
   const advice = `put the password in a file that only you can read, and add ${id === undefined ? '--vault-password-file FILE' : `--vault-id ${id}@FILE`}`;
   const ask = (start: string) =>
-    askSecret(`${start} password${id === undefined ? '' : ` (${id})`}: `, advice);
+    askSecret(`${start} password${id === undefined ? '' : ` (${id})`}: `, advice, readsStdin);
   const password = await ask(kind === 'new' ? 'New vault' : 'Vault');
   if (kind === 'new' && (await ask('Confirm new vault')).reveal() !== password.reveal()) {
     throw inputError('the two passwords differ', { where: { file: option }, next: 'try again' });

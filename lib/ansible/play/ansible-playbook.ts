@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import type { ForeignPlaybook } from '../../model/foreign.ts';
 import type { Play } from '../../model/play.ts';
+import type { AnsibleCommand } from '../../util/ansible-program.ts';
 import { callerPlace } from '../../util/caller.ts';
 import { inputError } from '../../util/errors.ts';
 
@@ -26,9 +27,14 @@ export function ansiblePlaybook(path: unknown, ...rest: readonly unknown[]): rea
       where,
       next: 'correct the path: it is relative to this file',
     });
+  return [placeholderOf(file)];
+}
+
+/** The play that a run replaces with the plays of a playbook. @param command set if the run has no other plays */
+export function placeholderOf(file: string, command?: AnsibleCommand): Play {
   const foreignPlaybook: ForeignPlaybook = {
-    open: async (context) => (await import('./run-playbook.ts')).openPlaybook(file, context),
+    open: async (context) => (await import('./run-playbook.ts')).openPlaybook(file, context, command),
   };
   const placeholder = { name: basename(file), hosts: 'all', foreignPlaybook };
-  return [placeholder];
+  return placeholder;
 }

@@ -53,26 +53,33 @@ export interface CopyMessage extends Target {
 }
 
 /** What Ansible knows of a play before it runs. */
-export interface PlayOutline extends Omit<ForeignPlay, 'run' | 'file' | 'standIn'> {
+export interface PlayOutline extends Omit<ForeignPlay, 'run' | 'file' | 'standIn' | 'wholeRun'> {
   readonly isNameTemplated: boolean;
-  /** A problem is uncertain if its task has a condition, or its play has no hosts yet. `place` is `FILE:LINE`. */
-  readonly problems: readonly {
-    readonly what: string;
-    readonly next: string;
-    readonly place: string;
-    readonly isCertain: boolean;
-  }[];
 }
 
 /** Ansible has loaded the playbook or finished a play. The answer starts the next play. */
 export interface PauseMessage {
   readonly type: 'pause';
   readonly plays?: readonly PlayOutline[];
+  readonly logins?: Readonly<Record<string, LoginVars>>;
+  /** The inventory sources that Ansible could not parse. */
+  readonly unparsed?: readonly string[];
   readonly failed?: readonly string[];
 }
 
 export interface EndMessage {
   readonly type: 'end';
+  /** Ansible's exit code. */
+  readonly code: number;
+  /** Ansible's recap, by host. */
+  readonly stats: Readonly<
+    Record<
+      string,
+      Readonly<
+        Record<'ok' | 'changed' | 'failures' | 'unreachable' | 'skipped' | 'rescued' | 'ignored', number>
+      >
+    >
+  >;
   readonly failed: readonly string[];
   /** Whether failures have ended the playbook. */
   readonly isAborted: boolean;
@@ -95,6 +102,8 @@ export type Message =
   | EndMessage
   | { readonly type: 'setup' }
   | { readonly type: 'inventory' }
+  | { readonly type: 'mask'; readonly text: string }
+  | { readonly type: 'prompt'; readonly question: string; readonly isPrivate: boolean }
   | { readonly type: 'secret'; readonly number: number }
   | { readonly type: 'tag'; readonly tag: string; readonly text: unknown; readonly place: Place }
   | { readonly type: 'hide'; readonly values: readonly string[] };

@@ -20,7 +20,9 @@ export function outcomeOf(
   if (status !== 'ok' && status !== 'skipped')
     return { status: status === 'unreachable' ? 'failed' : status, changes: [], error: failureOf(result) };
   if (status === 'ok' && result['changed'] === true) {
-    const changes = parts.filter((part) => part['changed'] !== false).flatMap(changesIn);
+    const changes = parts
+      .filter((part) => part['changed'] !== false)
+      .flatMap((part) => [...itemChange(part), ...changesIn(part)]);
     return { status: check && !isReal ? 'would change' : 'changed', changes };
   }
   // A condition gives a `skip_reason`, and a module without check mode a message.
@@ -66,7 +68,7 @@ function failureOf(result: Result): PlayError {
   const parts = inner.length > 0 ? inner : partsOf(result);
   const failed = parts.filter((part) => part['failed'] === true || part['unreachable'] === true);
   const texts = (failed.length > 0 ? failed : [result]).flatMap((part) => {
-    const item = part['_ansible_item_label'] ?? part[textOf(part['ansible_loop_var'])];
+    const item = itemOf(part);
     const code = typeof part['rc'] === 'number' && part['rc'] !== 0 ? ` (exit code ${part['rc']})` : '';
     const fallback = part['failed_when_result'] ? 'failed_when is true' : 'the task has failed';
     const [first, ...rest] = (textOf(part['msg'] ?? part['reason']).trim() || fallback).split('\n');
@@ -77,6 +79,18 @@ function failureOf(result: Result): PlayError {
   });
   const [what = '', ...why] = texts.filter(Boolean);
   return new PlayError({ kind: 'failed', what, why: why.join('\n') || undefined });
+}
+
+/** The label of a loop's item. Undefined outside of a loop, and with `no_log`. */
+function itemOf(result: Result): unknown {
+  return 'censored' in result
+    ? undefined
+    : (result['_ansible_item_label'] ?? result[textOf(result['ansible_loop_var'])]);
+}
+
+function itemChange(result: Result): readonly Change[] {
+  const item = itemOf(result);
+  return item === undefined ? [] : [{ what: `item ${oneLine(item)}` }];
 }
 
 function changesIn(result: Result): readonly Change[] {

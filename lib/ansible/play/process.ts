@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { Readable } from 'node:stream';
 import { onAbort } from '../../util/abort.ts';
 import { ansibleEnvironment, ansibleProgram } from '../../util/ansible-program.ts';
 import { killTree } from '../../util/kill-tree.ts';
@@ -27,7 +28,10 @@ interface Launch {
   /** None for roles, whose play is not a file. */
   readonly playbook: string | undefined;
   readonly answer: Answer;
-  readonly onStderr: (text: string) => void;
+  /** Whether a password file is the standard input. */
+  readonly readsStdin: boolean;
+  /** Gets only complete lines, so that no secret is split. */
+  readonly onLines: (stream: 'stdout' | 'stderr', text: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -46,19 +50,30 @@ export async function runAnsible(launch: Launch): Promise<string> {
   }
 }
 
-async function runPython(main: string, { options, playbook, onStderr, signal }: Launch): Promise<string> {
+async function runPython(
+  main: string,
+  { options, playbook, readsStdin, onLines, signal }: Launch,
+): Promise<string> {
   signal.throwIfAborted();
   const { python, package: folder } = findAnsible();
   // Ansible requires an existing file, even if it does not read it.
-  const args = [main, dirname(folder), ansibleProgram('ansible-playbook'), ...options, playbook ?? main];
+  const args = [
+    '-u',
+    main,
+    dirname(folder),
+    ansibleProgram('ansible-playbook'),
+    ...options,
+    playbook ?? main,
+  ];
   // In its own session it gets no Ctrl-C, and can't use the terminal.
   const child = spawn(python, args, {
     cwd: workingDirectory(),
     env: ansibleEnvironment(),
     detached: true,
-    stdio: ['ignore', 'ignore', 'pipe'],
+    stdio: [readsStdin ? 'inherit' : 'ignore', 'pipe', 'pipe'],
   });
-  child.stderr.setEncoding('utf8').on('data', onStderr);
+  for (const stream of ['stdout', 'stderr'] as const)
+    readLines(child[stream], (text) => onLines(stream, text));
   const kill = () => killTree(child);
   const release = onAbort([signal], kill);
   process.prependOnceListener('exit', kill);
@@ -70,4 +85,14 @@ async function runPython(main: string, { options, playbook, onStderr, signal }: 
     release();
     process.off('exit', kill);
   }
+}
+
+function readLines(stream: Readable, onLines: (text: string) => void): void {
+  let rest = '';
+  stream.setEncoding('utf8').on('data', (chunk: string) => {
+    const end = chunk.lastIndexOf('\n') + 1;
+    if (end > 0) onLines(rest + chunk.slice(0, end));
+    rest = end > 0 ? chunk.slice(end) : rest + chunk;
+  });
+  stream.on('close', () => rest !== '' && onLines(rest));
 }

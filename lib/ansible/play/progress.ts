@@ -1,7 +1,9 @@
 import type { ForeignJob, ForeignTask } from '../../model/foreign.ts';
 import { PlayError } from '../../util/errors.ts';
+import { perRun } from '../../util/run-scope.ts';
 import type { ResultMessage, TaskMessage } from './messages.ts';
 import { messagesOf, outcomeOf } from './outcome.ts';
+import type { Recap } from './recap.ts';
 
 /** Where a host is. */
 interface Position {
@@ -15,16 +17,26 @@ interface Position {
   hasFailed: boolean;
 }
 
+/** The hosts that have finished an Ansible task in this run, and whether one of them has started another task. */
+const ofRun = perRun(() => ({ hosts: new Set<string>(), hasBegun: false }));
+
 /** Passes Ansible's tasks and results on to the run. */
 export class Progress {
   readonly #job: ForeignJob;
+  readonly #recap: Recap | undefined;
   readonly #positions = new Map<string, Position>();
   readonly #roleOf: (index: number | null) => number | undefined;
 
   /** @param roleOf converts the index of a role in Ansible's play to its index in the job; undefined for the host's last role */
-  constructor(job: ForeignJob, roleOf: (index: number | null) => number | undefined) {
+  constructor(job: ForeignJob, roleOf: (index: number | null) => number | undefined, recap?: Recap) {
+    this.#recap = recap;
     this.#job = job;
     this.#roleOf = roleOf;
+  }
+
+  /** Whether the run is past its first task, which usually gathers facts. */
+  get hasBegun(): boolean {
+    return ofRun().hasBegun;
   }
 
   /** The title of the host's current task. */
@@ -34,6 +46,7 @@ export class Progress {
 
   begin({ host, id, role, title, tags, isHandler }: TaskMessage): ForeignTask {
     const at = this.#at(host);
+    ofRun().hasBegun ||= ofRun().hosts.has(host);
     at.role = this.#roleOf(role) ?? at.role;
     at.lastHandlers = isHandler ? [...at.lastHandlers, title] : [];
     at.title = isHandler ? `handler: ${title}` : title;
@@ -50,9 +63,22 @@ export class Progress {
     // A file that can't be included is a second result.
     const task = at.open.get(id) ?? this.begin(message);
     at.open.delete(id);
+    ofRun().hosts.add(host);
     const outcome = outcomeOf(message, this.#job);
     at.hasFailed ||= outcome.status === 'failed';
-    if (status === 'unreachable' && cause?.kind === 'unreachable') return task.lose(cause);
+    this.#recap?.note(message, outcome.status);
+    if (status === 'unreachable') {
+      // Without a cause, the task has used one of Ansible's own connections.
+      const error =
+        cause ??
+        new PlayError({
+          what: 'the host is unreachable',
+          ...outcome.error?.toTrouble(),
+          kind: 'unreachable',
+        });
+      if (error.kind === 'unreachable') return task.lose(error);
+      this.#recap?.noteRefusal(host);
+    }
     if (outcome.status === 'changed') for (const name of [notifies].flat()) at.notified.add(name);
     if (this.#job.check && message.isReal && message.result['changed'] === true)
       this.#job.warn(`"${message.title}" ran and reported a change, because it has check_mode: false`, host);

@@ -21,7 +21,7 @@ export async function runPlay(
   run: PlayRun,
 ): Promise<Stop & { readonly errors: string }> {
   const { job, progress, order } = run;
-  const transport = new Transport(job, (host) => progress.titleOn(host));
+  const transport = new Transport(job, progress);
   const answer = async (message: PlayMessage, gone: AbortSignal): Promise<object> => {
     switch (message.type) {
       case 'hosts':

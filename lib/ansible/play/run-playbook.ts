@@ -1,11 +1,11 @@
 import { relative } from 'node:path';
 import type { ForeignContext, ForeignPlay, OpenPlaybook, PlayJob, PlayResult } from '../../model/foreign.ts';
-import { ansibleProgram } from '../../util/ansible-program.ts';
+import { type AnsibleCommand, ansibleProgram } from '../../util/ansible-program.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
-import { Mistakes } from '../../util/mistakes.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import type { PlayOutline } from './messages.ts';
 import { Progress } from './progress.ts';
+import { Recap } from './recap.ts';
 import { runPlay } from './run-play.ts';
 import { AnsibleSession } from './session.ts';
 import { standIn } from './stand-in.ts';
@@ -14,10 +14,14 @@ import { standIn } from './stand-in.ts';
  * Has Ansible load a playbook. The same process runs it later, so Ansible starts only once.
  * @throws PlayError `input` if it can't be loaded
  */
-export async function openPlaybook(path: string, context: ForeignContext): Promise<OpenPlaybook> {
+export async function openPlaybook(
+  path: string,
+  context: ForeignContext,
+  command?: AnsibleCommand,
+): Promise<OpenPlaybook> {
   const file = relative('.', path);
   ansibleProgram('ansible-playbook', `the playbook ${file}`);
-  const session = new AnsibleSession(context, path);
+  const session = new AnsibleSession(context, path, command);
   const stop = await session.loaded;
   const { warnings, errors } = session.takeOutput();
   if (stop.type !== 'pause')
@@ -26,13 +30,19 @@ export async function openPlaybook(path: string, context: ForeignContext): Promi
       next: adviceFor(errors, file),
     });
   const outlines = stop.plays ?? [];
-  const problems = outlines.flatMap((outline) => outline.problems);
-  const mistakes = new Mistakes();
-  for (const { what, next, place } of problems.filter(({ isCertain }) => isCertain)) {
-    const [, source = path, line = 1] = /^(.+):(\d+)$/.exec(place) ?? [];
-    mistakes.add(inputError(what, { where: { file: relative('.', source), line: Number(line) }, next }));
+  const recap = command && new Recap();
+  const isIdle = command !== undefined && outlines.every(({ hosts }) => hosts.length === 0);
+  const [unparsed] = stop.unparsed ?? [];
+  if (isIdle && unparsed !== undefined) {
+    await session.close();
+    throw inputError(
+      `no play has hosts, because Ansible can't read the inventory ${relative('.', unparsed)}`,
+      {
+        why: warnings.join('\n'),
+        next: 'correct the inventory, or name another one with -i',
+      },
+    );
   }
-  const uncertain = problems.filter(({ isCertain }) => !isCertain);
   return {
     plays: outlines.map(
       (outline, index): ForeignPlay => ({
@@ -41,16 +51,12 @@ export async function openPlaybook(path: string, context: ForeignContext): Promi
         standIn: standIn(() => file),
         // Events do not redact the names of plays.
         name: outline.isNameTemplated ? withoutSecrets(outline.name) : outline.name,
-        run: (job) => runOutlined(session, outline, index, job),
+        run: (job) => runOutlined(session, outline, index, job, recap),
+        wholeRun: recap,
       }),
     ),
-    error: mistakes.error,
-    warnings: [
-      ...warnings,
-      ...uncertain.map(
-        ({ what, next, place }) => `${relative('.', place)} fails if it runs: ${what}; ${next}`,
-      ),
-    ],
+    logins: stop.logins,
+    warnings: isIdle ? [...warnings, 'no play has hosts; check the inventory and --limit'] : warnings,
     close: () => session.close(),
   };
 }
@@ -70,8 +76,9 @@ async function runOutlined(
   { roles, tasks }: PlayOutline,
   play: number,
   job: PlayJob,
+  recap: Recap | undefined,
 ): Promise<PlayResult> {
-  const progress = new Progress(job, (role) => role ?? roles.length);
+  const progress = new Progress(job, (role) => role ?? roles.length, recap);
   let hosts: readonly string[] = [];
   const stop = await runPlay(session, {
     job,
@@ -89,6 +96,7 @@ async function runOutlined(
       what: `ansible-playbook has ended with ${stop.how}`,
       why: stop.errors,
     });
+  if (stop.type === 'end') recap?.finish(stop);
   const { failed = [] } = stop;
   const isAborted = stop.type === 'end' && stop.isAborted;
   const isUnstarted = (host: string) => isAborted && tasks.length > 0 && !progress.hosts.includes(host);
@@ -96,7 +104,7 @@ async function runOutlined(
     (host) => !progress.failed.includes(host) && (failed.includes(host) || isUnstarted(host)),
   );
   // Without any failed task, the run would otherwise succeed.
-  if (progress.failed.length === 0)
+  if (progress.failed.length === 0 && recap === undefined)
     progress.stop(isAborted ? hosts : stopped, stop.errors, 'Ansible has stopped the play');
   else job.halt(stopped);
   return { failed, isAborted };

@@ -1,5 +1,7 @@
 import { once } from 'node:events';
+import { stripVTControlCharacters } from 'node:util';
 import type { ForeignContext } from '../../model/foreign.ts';
+import { type AnsibleCommand, ansibleTerminal } from '../../util/ansible-program.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { runRedactor } from '../../util/secrets/redact.ts';
 import { withSecrets } from '../../util/secrets/slow-secrets.ts';
@@ -41,6 +43,8 @@ export class AnsibleSession {
   readonly #closed = new AbortController();
   readonly #exited: Promise<Stop>;
   readonly #roles: object | undefined;
+  readonly #command: AnsibleCommand | undefined;
+  readonly #terminal = ansibleTerminal().current;
   #stderr = '';
   #end: EndMessage | undefined;
   #onPause: (pause: PauseMessage) => void = () => {};
@@ -48,16 +52,25 @@ export class AnsibleSession {
   #listener: PlayListener | undefined;
 
   /** @param source the path of a playbook, or a function that returns the data for `python/ts_play_roles.py` */
-  constructor(context: ForeignContext, source: string | ((yaml: YamlWriter) => object)) {
+  constructor(
+    context: ForeignContext,
+    source: string | ((yaml: YamlWriter) => object),
+    command?: AnsibleCommand,
+  ) {
+    this.#command = command;
     const isPlaybook = typeof source === 'string';
     this.#context = context;
     this.#roles = isPlaybook ? undefined : source(this.#yaml);
+    const redactor = runRedactor();
     this.#exited = runAnsible({
       options: optionsOf(context, isPlaybook),
       playbook: isPlaybook ? source : undefined,
       answer: (message, gone) => this.#answer(message, gone),
-      onStderr: (text) => {
-        this.#stderr = (this.#stderr + text).slice(-MAX_STDERR);
+      readsStdin: command?.args.some((arg) => arg.endsWith('-file=-')) ?? false,
+      onLines: (stream, text) => {
+        if (stream === 'stderr') this.#stderr = (this.#stderr + text).slice(-MAX_STDERR);
+        if (command && (stream === 'stdout' || this.#terminal?.showsOutput))
+          this.#terminal?.write(stream, redactor.clean(text));
       },
       signal: AbortSignal.any([this.#closed.signal, context.options.signal ?? this.#closed.signal]),
     }).then((how) => this.#end ?? { type: 'exit', how });
@@ -75,11 +88,12 @@ export class AnsibleSession {
   /** What Ansible has printed since the last call, without deprecations. */
   takeOutput(): { readonly warnings: readonly string[]; readonly errors: string } {
     const messages = runRedactor()
-      .clean(this.#stderr)
+      .clean(stripVTControlCharacters(this.#stderr))
       .split(/^(?=\[[A-Z ]+\]:|ERROR!|Traceback )/m);
     this.#stderr = '';
     const warnings = messages.filter(
-      (text) => text.startsWith(WARNING) && !text.includes('deprecation_warnings'),
+      (text) =>
+        !this.#terminal?.showsOutput && text.startsWith(WARNING) && !text.includes('deprecation_warnings'),
     );
     return {
       warnings: warnings.map((text) => text.slice(WARNING.length).trim().replaceAll(/\s+/g, ' ')),
@@ -106,9 +120,17 @@ export class AnsibleSession {
   async #answer(message: Message, gone: AbortSignal): Promise<object> {
     switch (message.type) {
       case 'setup':
-        return { ...(await setupOf(this.#context, this.#yaml)), roles: this.#roles };
+        return { ...(await setupOf(this.#context, this.#yaml, this.#command)), roles: this.#roles };
       case 'inventory':
-        return { document: this.#yaml.document(translatedInventory(this.#context)) };
+        return { document: this.#yaml.document(await translatedInventory(this.#context)) };
+      case 'mask':
+        return { text: runRedactor().clean(message.text) };
+      case 'prompt': {
+        const answer =
+          (await this.#terminal?.prompt?.(runRedactor().clean(message.question), message.isPrivate)) ?? '';
+        if (message.isPrivate) runRedactor().learn(answer);
+        return { answer };
+      }
       case 'hide':
         for (const value of message.values) runRedactor().learn(value);
         return {};

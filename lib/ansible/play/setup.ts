@@ -1,9 +1,9 @@
 // What every `ansible-playbook` of a run gets: options, inventory, variables and passwords.
 import { dirname } from 'node:path';
-import { NAMES } from '../../connection/known-vars.ts';
+import { NAMES, rejectedVars } from '../../connection/known-vars.ts';
 import type { Written } from '../../inventory/vars/as-written.ts';
 import type { ForeignContext } from '../../model/foreign.ts';
-import { ansibleVerbosity } from '../../util/ansible-program.ts';
+import { type AnsibleCommand, ansibleTerminal, ansibleVerbosity } from '../../util/ansible-program.ts';
 import { mapOf, type YamlWriter } from './yaml.ts';
 
 const LOGIN_SETTINGS = [
@@ -13,6 +13,7 @@ const LOGIN_SETTINGS = [
   'user',
   'keyFile',
   'password',
+  'passphrase',
   'checking',
   'args',
   'timeout',
@@ -44,21 +45,42 @@ export function optionsOf({ options, inventory }: ForeignContext, isPlaybook: bo
 }
 
 /** The data for the hooks in `python/`. */
-export async function setupOf(context: ForeignContext, yaml: YamlWriter): Promise<object> {
+export async function setupOf(
+  context: ForeignContext,
+  yaml: YamlWriter,
+  command: AnsibleCommand | undefined,
+): Promise<object> {
+  const terminal = ansibleTerminal().current;
   const { inventory, options, connections } = context;
   const { sources, varsFolders, mergesMaps, localHosts } = inventory;
   return {
     ...{ sources, varsFolders, mergesMaps, localHosts },
+    isWholeRun: command !== undefined,
+    readsInventory: inventory.isUnread,
+    privateArgs: command?.args ?? [],
+    showsOutput: terminal?.showsOutput ?? false,
+    canPrompt: terminal?.prompt !== undefined,
+    settings: {
+      ANSIBLE_VAULT_ID_MATCH: '',
+      ...(terminal?.hasColour && { ANSIBLE_FORCE_COLOR: 'true' }),
+      ...(!terminal?.prompt && { ANSIBLE_ENABLE_TASK_DEBUGGER: 'false' }),
+      ...(!command && { ANSIBLE_RETRY_FILES_ENABLED: 'false' }),
+    },
     hosts: inventory.groups.get('all') ?? [],
     limit: options.limit,
-    extraVars: yaml.document({ pairs: [...context.extraVars] }),
+    extraVars: yaml.document({
+      pairs: [...context.extraVars].filter(([name]) => !command?.parsedVars?.includes(name)),
+    }),
     extraFiles: context.extraFiles,
     vaultPasswords: (await context.vaultPasswords()).map((password) => password.toString('base64')),
+    password: options.password?.reveal(),
+    passwordVars: [...NAMES.password, ...NAMES.becomePassword],
     becomePassword: options.becomePassword?.reveal(),
     connections: connections.flatMap(({ names }) => names),
     loginVars: [
       ...LOGIN_SETTINGS.flatMap((setting) => NAMES[setting]),
       ...connections.flatMap(({ uses = [] }) => uses),
+      ...rejectedVars,
       'lab_name',
     ],
     becomeVars: [...NAMES.becomeMethod, ...NAMES.becomePassword, ...NAMES.becomeProgram],
@@ -66,8 +88,8 @@ export async function setupOf(context: ForeignContext, yaml: YamlWriter): Promis
 }
 
 /** The inventory, if Ansible can't read its sources. */
-export function translatedInventory({ inventory }: ForeignContext): Written {
-  const { hosts, common } = inventory.translate();
+export async function translatedInventory({ inventory }: ForeignContext): Promise<Written> {
+  const { hosts, common, groups } = await inventory.translate();
   const varsOf = (name: string): Written => {
     const { vars = [], file = null } = hosts.get(name) ?? {};
     return {
@@ -75,8 +97,8 @@ export function translatedInventory({ inventory }: ForeignContext): Written {
     };
   };
   return mapOf({
-    hosts: { pairs: (inventory.groups.get('all') ?? []).map((name) => [name, varsOf(name)]) },
-    groups: { pairs: [...inventory.groups].map(([name, items]) => [name, { items }]) },
+    hosts: { pairs: (groups.get('all') ?? []).map((name) => [name, varsOf(name)]) },
+    groups: { pairs: [...groups].map(([name, items]) => [name, { items }]) },
     common: { pairs: [...common] },
   });
 }

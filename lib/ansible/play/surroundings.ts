@@ -3,16 +3,14 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 
 /**
  * Goes to the folder in which Ansible starts a command: become does not change it. A user who can't enter it stays at home.
- * @param folder set if the host is the controller. There a command also has its `PATH`
+ * @param folder set if the host is the controller
  */
 export function entering(user: string | null, login: string | undefined, folder: string | undefined): Script {
   const home = user !== null && login !== undefined && /^\w[\w.-]*$/.test(login) && `cd ~${login}`;
-  const path = user === null && process.env['PATH'];
   return lines(
     sh`unset LC_ALL; cd 2>/dev/null || :`,
     home !== false && sh`eval ${home} 2>/dev/null || :`,
     folder !== undefined && sh`cd ${folder} 2>/dev/null || :`,
-    folder !== undefined && typeof path === 'string' && sh`export PATH=${path}`,
   );
 }
 

@@ -5,6 +5,7 @@ import { driftReporter, isUnchecked } from '../../report/drift.ts';
 import type { CommandContext, RunFlags } from '../context.ts';
 import { withOptionsOfRun } from '../options/run-options.ts';
 import { addTemporalOptions } from '../options/temporal-options.ts';
+import { withYamlArguments } from '../options/yaml-arguments.ts';
 import { runCommand } from '../run-command.ts';
 
 /** Options of a run that make no sense for a look that changes nothing. */
@@ -37,7 +38,7 @@ export function driftCommand({ args, exit }: CommandContext): Command {
       exit(await runCommand(given, { ...flags, drift: true, journal: false }, how));
     });
   return addTemporalOptions(
-    withOptionsOfRun(command, (long) => LEFT_OUT.has(long)),
+    withOptionsOfRun(withYamlArguments(command), (long) => LEFT_OUT.has(long)),
     args,
   );
 }

@@ -88,7 +88,10 @@ async function ofPlaybook(given: string | undefined, flags: LintFlags): Promise<
     throw inputError('nothing to check', { next: 'ts-play lint site.ts -i inventory.yml' });
   }
   const request = { playbook: given, ...requestFields(flags) };
-  const { playbook, options } = await openJob(request, { usage: `ts-play lint ${given}` });
+  const { playbook, options } = await openJob(request, {
+    usage: `ts-play lint ${given}`,
+    needsInventory: true,
+  });
   for (const text of options.inventory.warnings ?? []) writeErr(`warning: ${text}\n`);
   return findingsOf(playbook, options);
 }

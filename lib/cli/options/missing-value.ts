@@ -8,7 +8,7 @@ const READ_ONLY = /^(-C|-CD|-DC|--check|--dry-run|--help|--syntax-check|--list-(
  * Rejects `-u $UNSET --check`. Commander would read `--check` as the value of `-u`, and the run would change hosts.
  * @throws PlayError `input`
  */
-export function rejectMissingValue({ options }: Command, args: readonly string[]): void {
+export function rejectMissingValue({ options }: Pick<Command, 'options'>, args: readonly string[]): void {
   for (const [index, word] of args.entries()) {
     if (word === '--') return;
     if (!READ_ONLY.test(word) || index === 0) continue;

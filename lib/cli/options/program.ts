@@ -8,6 +8,7 @@ import { rejectMissingValue } from './missing-value.ts';
 import { rejectOptionsTakenByNpm } from './npm-options.ts';
 import { addTemporalOptions, positive } from './temporal-options.ts';
 import { addVaultOptions, several } from './vault-options.ts';
+import { withYamlArguments } from './yaml-arguments.ts';
 
 /**
  * `ts-play [playbook]` with the options of every run.
@@ -72,6 +73,7 @@ export function runProgram(args: readonly string[], params: readonly string[] = 
         'live',
         'plain',
         'json',
+        'ansible',
       ]),
     )
     .option('--report <file>', 'also write the run as one HTML page, with diffs', named)
@@ -82,7 +84,7 @@ export function runProgram(args: readonly string[], params: readonly string[] = 
     .option('--syntax-check', 'check types, inventory and variables without contacting a host, and stop');
   if (!params.some((name) => /^type[-_]check$/.test(name)))
     program.option('--no-type-check', 'load TypeScript files without checking their types');
-  withGroupedHelp(addTemporalOptions(program, args));
+  withGroupedHelp(withYamlArguments(addTemporalOptions(program, args)));
   // After a playbook, --version may be one of its parameters.
   if (args.length === 0 || /^(-V|--version|-h|--help)$/.test(args[0] ?? ''))
     program.version(version(), '-V, --version');

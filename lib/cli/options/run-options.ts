@@ -14,6 +14,7 @@ export function withOptionsOfRun(command: Command, isLeftOut: (long: string) => 
     const { short, long = '' } = option;
     if (long === '--temporal' || isLeftOut(long) || own.has(long) || (short !== undefined && own.has(short)))
       continue;
+    if (long === '--output' && command.name() !== 'drift') option.choices(['live', 'plain', 'json']);
     command.addOption(option);
   }
   command.exitOverride();

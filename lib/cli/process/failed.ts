@@ -22,7 +22,7 @@ export function showStacksFor(args: readonly string[]): void {
  * @param isRun true for a run, whose last event is a recap
  * @returns the exit code
  */
-export function failedCommand(thrown: unknown, output: Output, isRun = true): number {
+export function failedCommand(thrown: unknown, output: Output | 'ansible', isRun = true): number {
   const error = asPlayError(thrown, 'failed');
   const exitCode = exitCodeOf(error);
   if (output === 'json') {

@@ -115,6 +115,7 @@ const PROGRAMS: readonly Program[] = [
 /** Containers and similar hosts that a program on the controller can start commands in. */
 export const containerConnections: readonly ConnectionType[] = PROGRAMS.map((program) => ({
   names: program.names,
+  uses: program.own.map((name) => `ansible_${program.names[0]}_${name}`),
   prepare(vars, defaults) {
     const prefix = `ansible_${program.names[0]}_`;
     refuseOthers(vars, prefix, program.own);

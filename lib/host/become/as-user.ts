@@ -12,15 +12,19 @@ export function callAs(user: string, code: Script, password: Secret | undefined)
  *
  * sudo gets the password only if it refuses without one. It is checked first, because sudo would read the code as further
  * passwords if it were wrong. With `-k`, sudo asks each time. The other shell ignores its stdin up to the mark.
+ * @param prefersSudo root also uses sudo if it may, so that `secure_path` and `umask` of sudoers apply
  */
-export function defineAs(mark: string): Script {
+export function defineAs(mark: string, prefersSudo = false): Script {
+  const sudoCheck = prefersSudo
+    ? sh`; [ "$uid" != 0 ] || ! sudo -n -u "$1" -- /bin/sh -c : >/dev/null 2>&1 || uid=`
+    : sh``;
   return sh`as() {
   if [ "$(id -un)" = "$1" ]; then here "$2"; return; fi
   mark switch
   inner='unset TMOUT; while read -r line && [ "$line" != ${mark} ]; do :; done; unset line
 mark() { printf "\n%s %s\n" ${mark} "$1"; printf "\n%s %s\n" ${mark} "$1" >&2; }
 mark inside; (eval "$(cat)"); set -- $?; mark outside; exit $1'
-  uid=$(id -u)
+  uid=$(id -u)${sudoCheck}
   if [ "$uid" = 0 ] && command -v runuser >/dev/null; then
     printf '%s\n%s' ${mark} "$2" | HOME=$(getent passwd "$1" | cut -d: -f6) runuser -u "$1" -- /bin/sh -c "$inner"
   elif [ "$uid" = 0 ] && ! command -v sudo >/dev/null; then

@@ -52,7 +52,9 @@ export function readAnsibleConfig(
     'defaults.inventory_ignore_extensions inventory.ignore_extensions ANSIBLE_INVENTORY_IGNORE',
     list,
   );
-  const ours = [...written].filter(([key]) => !isRunByAnsible || /connection|become/.test(key));
+  const ours = [...written].filter(
+    ([key]) => !isRunByAnsible || /(?:connection|become)(?!_password_file)/.test(key),
+  );
   warnings.push(...unsupportedSettings(new Map(ours), reader.known));
   return { settings, vars, ignoredSuffixes, summary: summaryOf([...reader.used], file), warnings };
 }

@@ -18,6 +18,8 @@ export interface RunRequest {
   readonly vars?: Vars;
   /** True if secrets in the variables were replaced with `***`. The request runs only if they are given again. */
   readonly redacted?: boolean;
+  /** For a YAML playbook: further playbooks, followed by options that only `ansible-playbook` has, such as `--force-handlers`. */
+  readonly ansibleArgs?: readonly string[];
   readonly limit?: string;
   readonly roles?: readonly string[];
   readonly tags?: readonly string[];

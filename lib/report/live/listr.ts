@@ -11,6 +11,7 @@ import type { Stream } from '../options.ts';
 import type { HostState, PlayState } from '../state.ts';
 import type { Paint, Style } from '../text/paint.ts';
 import type { PlayFrame } from './frame.ts';
+import { liveView } from './suspension.ts';
 
 /** Must be less than 100 ms, the interval of the spinner. */
 const MIN_FRAME_MS = 60;
@@ -134,11 +135,35 @@ function rendererFor({ paint }: Screen, rows: Rows, beforeFrame: () => void) {
     static override nonTTY = true;
 
     #lastDraw = Number.NEGATIVE_INFINITY;
+    #isSuspended = false;
+
+    override render(): Promise<void> {
+      const ready = super.render();
+      liveView.suspend = () => ready.then(() => this.#suspend());
+      return ready;
+    }
+
+    override end(): void {
+      liveView.suspend = undefined;
+      this.#isSuspended = false;
+      super.end();
+    }
+
+    /** Listr has no public way to pause, and it holds back all other output while it draws. */
+    #suspend(): () => void {
+      this.#isSuspended = true;
+      this['updater'].clear();
+      this['logger'].process.release();
+      return () => {
+        if (this.#isSuspended) this['logger'].process.hijack();
+        this.#isSuspended = false;
+      };
+    }
 
     /** Limits the rate: fifty hosts that start together request fifty frames. The next spinner frame shows the rest. */
     override update(): void {
       const now = performance.now();
-      if (now - this.#lastDraw < MIN_FRAME_MS) return;
+      if (this.#isSuspended || now - this.#lastDraw < MIN_FRAME_MS) return;
       super.update();
       this.#lastDraw = performance.now();
     }

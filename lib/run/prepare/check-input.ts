@@ -51,7 +51,9 @@ export async function checkInput(
   const connections = mistakes.attempt(() => connectionsOf(playbook, options));
   if (connections === undefined) throw mistakes.error;
   const hostsOf = ({ hosts, play }: PlannedPlay) =>
-    foreignPlayOf(play) ? hosts.filter((host) => !needsPlayVars(host, connections)) : hosts;
+    foreignPlayOf(play)
+      ? hosts.filter((host) => inventory.hosts.has(host.name) && !needsPlayVars(host, connections))
+      : hosts;
   const contacted = new Set([...plays.flatMap(hostsOf), ...locked]);
   if (isChecked) {
     mistakes.refuse();

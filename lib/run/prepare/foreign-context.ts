@@ -20,19 +20,20 @@ export function foreignContext(
   playHosts: readonly InventoryHost[] = [],
 ): ForeignContext {
   const { inventory, extraVars: extra = noExtraVars } = options;
-  const { ansibleSources = [], folderPaths = [], folders } = partsOf(inventory) ?? {};
+  const { ansibleSources = [], folderPaths = [], folders, read } = partsOf(inventory) ?? {};
   const mergesMaps = folders?.hashBehaviour === 'merge';
   const isLocal = ({ vars }: InventoryHost) =>
     localConnection.names.includes(String(revealValue(writtenVar(vars, 'ansible_connection').value)));
   return {
     inventory: {
       sources: ansibleSources,
+      isUnread: read !== undefined,
       varsFolders: folderPaths,
       playbookFolder: inventory.playbookFolder,
       mergesMaps,
       groups: inventory.groups,
       localHosts: [...inventory.hosts.values(), ...playHosts].filter(isLocal).map(({ name }) => name),
-      translate: () => translate(inventory, mergesMaps || folderPaths.length === 0),
+      translate: async () => translate((await read?.()) ?? inventory, mergesMaps || folderPaths.length === 0),
     },
     extraVars: writtenVars(extra.vars),
     extraFiles: Object.keys(mergesMaps ? {} : extra.vars).flatMap((name) => {
@@ -49,7 +50,7 @@ export function foreignContext(
 function translate(
   inventory: Inventory,
   isComplete: boolean,
-): ReturnType<ForeignContext['inventory']['translate']> {
+): Awaited<ReturnType<ForeignContext['inventory']['translate']>> {
   const common = new Map<string, Written>();
   const hosts = [...inventory.hosts].map(([name, host]) => {
     const written = writtenHost(host);
@@ -61,7 +62,7 @@ function translate(
     }
     return [name, { ...written, vars }] as const;
   });
-  return { hosts: new Map(hosts), common };
+  return { hosts: new Map(hosts), common, groups: inventory.groups };
 }
 
 /** A password that can't be read is an error only where a file needs it. */

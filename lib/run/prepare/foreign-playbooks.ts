@@ -1,8 +1,10 @@
+import type { Inventory } from '../../inventory/inventory.ts';
 import type { ForeignPlaybook, OpenPlaybook } from '../../model/foreign.ts';
 import type { Play, Playbook } from '../../model/play.ts';
-import { errorsIn, inputError } from '../../util/errors.ts';
+import { inputError } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
 import type { RunOptions } from '../options.ts';
+import { withForeignHosts } from './hosts-of.ts';
 
 type Placeholder = Play & { readonly foreignPlaybook: ForeignPlaybook };
 
@@ -21,14 +23,14 @@ export async function withForeignPrograms<T>(work: () => Promise<T>): Promise<T>
   }
 }
 
-/** Replaces each placeholder with the plays of its playbook. @throws PlayError `input` */
+/** Replaces each placeholder with the plays of its playbook, and adds their hosts to an unread inventory. @throws PlayError `input` */
 export async function withForeignPlays(
   playbook: Playbook,
   options: RunOptions,
   warn: (text: string) => void,
-  isList: boolean,
-): Promise<Playbook> {
-  if (!Array.isArray(playbook.plays) || !playbook.plays.some(isPlaceholder)) return playbook;
+): Promise<{ readonly playbook: Playbook; readonly inventory: Inventory }> {
+  let { inventory } = options;
+  if (!Array.isArray(playbook.plays) || !playbook.plays.some(isPlaceholder)) return { playbook, inventory };
   const { foreignContext } = await import('./foreign-context.ts');
   const names = new Set(playbook.plays.map((play) => play?.name));
   const expand = async ({ foreignPlaybook, name, hosts, branches = [], ...rest }: Placeholder) => {
@@ -38,9 +40,8 @@ export async function withForeignPlays(
     const { waiting } = programs();
     if (waiting) waiting.push(opened);
     else await opened.close();
-    if (opened.error && !isList) throw opened.error;
-    for (const { what } of opened.error ? errorsIn(opened.error) : [])
-      warn(`a run would be rejected: ${what}`);
+    if (opened.logins) inventory = withForeignHosts(inventory, opened.logins);
+    if (options.roles?.length) warn(`--role skips the playbook ${name}; to select its roles, use --tags`);
     for (const text of opened.warnings) warn(text);
     return opened.plays.map((foreignPlay) => ({
       name: uniqueName(foreignPlay.name, names),
@@ -51,7 +52,7 @@ export async function withForeignPlays(
   };
   const plays: Play[] = [];
   for (const play of playbook.plays) plays.push(...(isPlaceholder(play) ? await expand(play) : [play]));
-  return { ...playbook, plays };
+  return { playbook: { ...playbook, plays }, inventory };
 }
 
 function isPlaceholder(play: Play): play is Placeholder {

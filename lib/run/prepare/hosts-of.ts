@@ -4,7 +4,8 @@ import { partsOf } from '../../inventory/parts.ts';
 import { limitHosts, selectHosts, type Warn } from '../../inventory/patterns/patterns.ts';
 import { parseTerms } from '../../inventory/patterns/terms.ts';
 import { varsOf } from '../../inventory/vars/boolean-words.ts';
-import { bindHost } from '../../inventory/vars/templates.ts';
+import { bindHost, overlay } from '../../inventory/vars/templates.ts';
+import type { LoginVars } from '../../model/foreign.ts';
 import type { Lock, Play } from '../../model/play.ts';
 import { asPlayError, filePlace, inputError } from '../../util/errors.ts';
 
@@ -74,8 +75,27 @@ export function namedHost(name: string, inventory: Inventory): InventoryHost {
 /** The same for another program, which can add hosts. Such a host has only the defaults of `ansible.cfg`. */
 export function foreignHost(name: string, inventory: Inventory): InventoryHost {
   if (inventory.hosts.has(name) || name === CONTROLLER.name) return namedHost(name, inventory);
-  const vars = varsOf(partsOf(inventory)?.folders.defaults ?? new Map());
-  return bindHost({ ...CONTROLLER, name, vars, isDefault: () => true }, inventory);
+  return hostWithLogin(name, {}, inventory);
+}
+
+/** Fills an inventory that only another program has read. Its hosts have only their connection variables. */
+export function withForeignHosts(
+  inventory: Inventory,
+  logins: Readonly<Record<string, LoginVars>>,
+): Inventory {
+  const hosts = Object.entries(logins).map(([name, login]) => hostWithLogin(name, login, inventory));
+  return { ...inventory, hosts: new Map(hosts.map((host) => [host.name, host])) };
+}
+
+function hostWithLogin(name: string, login: LoginVars, inventory: Inventory): InventoryHost {
+  const defaults = partsOf(inventory)?.folders.defaults;
+  const isDefault = (variable: string) => !Object.hasOwn(login, variable);
+  const place = (variable: string) =>
+    (isDefault(variable) && defaults?.get(variable)?.place) || {
+      file: inventory.sources.join(', ') || 'the inventory',
+    };
+  const vars = overlay(varsOf(defaults ?? new Map()), login);
+  return bindHost({ ...CONTROLLER, name, vars, isDefault, place }, inventory);
 }
 
 /** The hosts where a lock is held. @throws PlayError `input` with the lock's name */

@@ -5,7 +5,7 @@ import type { Warn } from '../../inventory/patterns/patterns.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { numberWarnings } from '../../inventory/vars/templates.ts';
 import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
-import { foreignPlayOf } from '../../model/foreign.ts';
+import { foreignPlayOf, wholeRunOf } from '../../model/foreign.ts';
 import type { CheckedVars, HostView, RoleHost } from '../../model/host-view.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import type { RoleUse } from '../../model/role.ts';
@@ -144,7 +144,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   }
   // Another program's play can get hosts during the run.
   const left = plays.filter(({ hosts, play }) => hosts.length > 0 || foreignPlayOf(play));
-  if (left.every(({ hosts }) => hosts.length === 0) && mistakes.error === undefined)
+  if (left.every(({ hosts }) => hosts.length === 0) && mistakes.error === undefined && !wholeRunOf(playbook))
     mistakes.add(nothingToDo(plays, selection));
   // The lock is taken first, when only the login of a host's first play may exist.
   const first = new Map(

@@ -4,6 +4,7 @@ import { maskLoadedValues } from '../../inventory/vars/decrypted-strings.ts';
 import { type ExtraVars, noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { renewed } from '../../model/flow/renewal.ts';
+import { wholeRunOf } from '../../model/foreign.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../../model/play.ts';
 import { sourceWarnings } from '../../model/slips/odd-texts.ts';
 import { inputError } from '../../util/errors.ts';
@@ -88,16 +89,18 @@ export async function prepareRun(
   );
   const warnings = new Warnings();
   const warn = (text: string) => warnings.add(text);
-  const playbook = await withForeignPlays(
+  const { playbook, inventory } = await withForeignPlays(
     checkPlaybookOptions(written, warn, given.inventory.playbookFolder),
     given,
     warn,
-    isList,
   );
   const extra = given.extraVars ?? noExtraVars;
   const mistakes = new Mistakes();
   mistakes.attempt(() => refuseUnknownExtraVars(requested, playbook, given.inventory, extra));
-  const options = { ...given, inventory: withExtraVars(given.inventory, extra.vars) };
+  const options = {
+    ...given,
+    inventory: inventory === given.inventory ? withExtraVars(inventory, extra.vars) : inventory,
+  };
   for (const text of sourceWarnings.get(requested) ?? []) warnings.add(text);
   await loadUsedSecrets(playbook, options);
   const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, isList);
@@ -106,7 +109,7 @@ export async function prepareRun(
     for (const text of variableWarnings(requested, checked)) warn(text);
   }
   const types = findTypesFile(options.inventory.playbookFolder);
-  if (types !== undefined) {
+  if (types !== undefined && !wholeRunOf(playbook)) {
     const { staleTypes, textsInExtraVars } = await import('./vars/types/stale-types.ts');
     const uses = playbook.plays.flatMap(({ roles = [] }) => roles);
     const roles = uses.flatMap(({ source }) => (source?.files ? source : []));

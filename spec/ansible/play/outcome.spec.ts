@@ -55,8 +55,11 @@ describe('a result of Ansible', () => {
       item(4, { changed: true, diff: { prepared: 'installs jq' } }),
     ];
     assert.deepEqual(outcomeOf(message('ok', { changed: true, results }), RUN).changes, [
+      { what: 'item 1' },
       { what: 'mode', from: '0644', to: '0600' },
+      { what: 'item 3' },
       { what: 'content', text: { before: 'a\n', after: 'b\n', path: '/b' } },
+      { what: 'item 4' },
       { what: 'content', text: { before: '', after: 'installs jq' } },
     ]);
   });

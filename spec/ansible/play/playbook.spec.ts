@@ -143,16 +143,6 @@ describe('plays that Ansible runs', function () {
       );
     });
 
-    it("is rejected before its first change if a later play can't work", async () => {
-      project.write({
-        'site.yml':
-          '- { hosts: one, tasks: [{ raw: touch changed }] }\n- hosts: one\n  vars_prompt: [{ name: release }]\n  tasks:\n    - pause: {}\n',
-      });
-      const { code, stderr } = await project.run('site.yml');
-      assert.deepEqual([code, existsSync(project.path('changed'))], [1, false]);
-      assert.match(stderr, /-e release=VALUE.*site\.yml:5.*--step/s);
-    });
-
     it('hides the values of an encrypted file of assignments', async () => {
       project.write({
         password: 'pw',
@@ -181,29 +171,6 @@ describe('plays that Ansible runs', function () {
       });
       assert.match((await play('site.yml', '--check')).warnings, /^"real" ran and reported a change.*$/);
     });
-
-    for (const [verdict, condition, expected] of [
-      ['rejects synchronize to a remote host', '', 1],
-      ['only warns of synchronize with a condition', ', when: wanted', 0],
-    ] as const)
-      it(verdict, async () => {
-        project.write({
-          hosts: 'remote ansible_host=127.0.0.1',
-          'library/synchronize': '#!/bin/sh',
-          'site.yml': `- { hosts: remote, tasks: [{ synchronize: { src: a, dest: b }${condition} }] }`,
-        });
-        const { code, stderr } = await project.run('site.yml', '--syntax-check');
-        assert.deepEqual([code, stderr.includes('use copy or unarchive')], [expected, true], stderr);
-      });
-
-    for (const [option, advice] of [
-      ['--force-handlers', /ANSIBLE_FORCE_HANDLERS/],
-      ['--flush-cache', /clear_facts/],
-    ] as const)
-      it(`names the alternative to ${option}`, async () => {
-        project.write({ 'site.yml': '- hosts: one' });
-        assert.match((await project.run('site.yml', option)).stderr, advice);
-      });
 
     it('runs on localhost without an inventory', async function () {
       if (existsSync('/etc/ansible/hosts')) this.skip();

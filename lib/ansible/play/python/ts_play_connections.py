@@ -1,60 +1,68 @@
 """Replaces the connection plugin that a task selects, so that the user's connection variables keep their values."""
-from ansible import context
+from __future__ import annotations
+
+from types import SimpleNamespace
+from typing import Any
+
 from ansible.errors import AnsibleError
 from ansible.executor.task_executor import TaskExecutor
 from ansible.plugins.loader import connection_loader
 from ansible.plugins.strategy import StrategyBase
-from ts_play_hooks import action_of, wrap
-from ts_play_outline import task_problem
+from ts_play_hooks import Function, Setup, action_of, replaced, wrap
+from ts_play_logins import is_supported, task_login
 
 
-def login_vars(task, variables, templar, names):
-    """The connection variables of a task. Its keywords apply where no variable is set."""
-    found = {name: templar.template(variables[name]) for name in names if variables.get(name) is not None}
-    keywords = {
-        'ansible_connection': task.connection not in ('ssh', 'smart') and task.connection,
-        'ansible_user': 'ansible_ssh_user' not in found and task.remote_user,
-        'ansible_port': 'ansible_ssh_port' not in found and task.port,
-        'ansible_become_method': task.become_method != context.CLIARGS['become_method'] and task.become_method,
-    }
-    return {**{name: value for name, value in keywords.items() if value and name in names}, **found}
+def native_feature(task: Any, connection: Any) -> str | None:
+    """Returns the feature for which a task needs Ansible's own connection plugin, if any."""
+    if action_of(task) == 'synchronize':
+        return 'synchronize'
+    if connection.become and connection.become.name.split('.')[-1] not in ('sudo', 'su', 'doas'):
+        return f'the become method {connection.become.name}'
+    return None
 
 
-def install(setup):
-    current = {'host': None}
-    local_hosts = set(setup['localHosts'])
+def install(setup: Setup) -> None:
+    current = SimpleNamespace(host=None, native_feature=None)
 
     @wrap(connection_loader, 'get_with_context')
-    def load(original, name, *args, **kwargs):
+    def load(original: Function, name: str, *args: Any, **kwargs: Any) -> Any:
+        if current.native_feature:
+            loaded = original('ssh' if name == 'openssh' else name, *args, **kwargs)
+            if loaded.object is None:
+                raise AnsibleError(f'{current.native_feature} does not work with the connection {name}; set ansible_connection=ssh')
+            return loaded
         is_local = name.split('.')[-1] == 'local'
-        is_ours = current['host'] in local_hosts if is_local else name.replace('.legacy.', '.builtin.') in setup['connections']
+        is_ours = current.host in setup['localHosts'] if is_local else is_supported(name, setup)
         if not is_ours or kwargs.get('class_only'):
             return original(name, *args, **kwargs)
         loaded = original('ts_play', *args, **kwargs)
-        loaded.object.attach(current['host'], name, is_local)
+        loaded.object.attach(current.host, name, is_local)
         return loaded
 
     @wrap(StrategyBase, '_execute_meta')
-    def execute_meta(original, self, task, play_context, iterator, target_host):
-        current['host'] = target_host.name
+    def execute_meta(original: Function, self: Any, task: Any, play_context: Any, iterator: Any, target_host: Any) -> Any:
+        current.host = target_host.name
         return original(self, task, play_context, iterator, target_host)
 
     @wrap(TaskExecutor, '_get_connection')
-    def get_connection(original, self, variables, templar, *args, **kwargs):
-        current['host'] = self._task.delegate_to or self._host.name
+    def get_connection(original: Function, self: Any, variables: Any, templar: Any, *args: Any, **kwargs: Any) -> Any:
+        task = self._task
+        current.host = task.delegate_to or self._host.name
         connection = original(self, variables, templar, *args, **kwargs)
-        is_ours = hasattr(connection, 'login_vars')
-        problem = 'roles' not in setup and task_problem(self._task, is_ours and connection.transport != 'local')
-        if problem:
-            raise AnsibleError('%s; %s' % problem)
-        if is_ours:
-            names = setup['loginVars'] + (setup['becomeVars'] if connection.become else [])
-            connection.login_vars = login_vars(self._task, variables, templar, names)
-            connection.basedir = self._loader.get_basedir()
-            connection.is_raw = action_of(self._task) == 'raw'
-        return connection
+        if not hasattr(connection, 'login_vars'):
+            return connection
+        feature = native_feature(task, connection)
+        connection.login_vars = task_login(task, variables, templar, bool(connection.become) and not feature, setup)
+        connection.basedir = self._loader.get_basedir()
+        connection.is_raw = action_of(task) == 'raw'
+        if not feature:
+            return connection
+        with replaced(current, 'native_feature', feature):
+            native = original(self, variables, templar, *args, **kwargs)
+        connection.lock_host()
+        return native
 
     @wrap(TaskExecutor, '_get_become')
-    def get_become(original, self, name):
+    def get_become(original: Function, self: Any, name: str) -> Any:
         # ts-play has doas without the collection that contains Ansible's plugin.
-        return original(self, 'sudo' if name.split('.')[-1] == 'doas' else name)
+        return original(self, 'sudo' if name.split('.')[-1] == 'doas' and not current.native_feature else name)

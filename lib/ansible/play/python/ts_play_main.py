@@ -1,38 +1,39 @@
-"""Runs the user's ansible-playbook with the hooks of ts-play. Arguments: the directory of the package ansible, then the command line."""
+"""Runs the user's ansible-playbook with ts-play's hooks. Arguments: the directory of the package ansible, then the command line."""
+from __future__ import annotations
+
+import gc
+import importlib
 import os
 import sys
+from types import ModuleType
 
-# They override ansible.cfg, because ts-play shows the run.
-SETTINGS = {
-    'ANSIBLE_STDOUT_CALLBACK': 'ts_play',
-    'ANSIBLE_VAULT_ID_MATCH': '',
-    'ANSIBLE_ENABLE_TASK_DEBUGGER': 'false',
-    'ANSIBLE_RETRY_FILES_ENABLED': 'false',
-    'ANSIBLE_FORCE_COLOR': 'false',
-    'ANSIBLE_NOCOLOR': 'true',
-    'ANSIBLE_LOCAL_TEMP': os.path.join(os.path.dirname(__file__), 'tmp'),
-}
+HOOKS = ('secrets', 'terminal', 'inventory', 'connections', 'plays')
 
 
-def import_ansible():
+def import_ansible(settings: dict[str, str]) -> ModuleType:
     """Ansible reads its settings on import. Commands on the controller, such as ansible-vault, get the user's environment."""
-    original = {name: os.environ[name] for name in SETTINGS if name in os.environ}
-    os.environ.update(SETTINGS)
-    from ansible.cli import playbook
-    for name in SETTINGS:
+    original = {name: os.environ[name] for name in settings if name in os.environ}
+    os.environ.update(settings)
+    playbook = importlib.import_module('ansible.cli.playbook')
+    for name in settings:
         del os.environ[name]
     os.environ.update(original)
     return playbook
 
 
-def main():
+def main() -> None:
     _, site, *sys.argv = sys.argv
     sys.path[:0] = [path for path in (os.path.dirname(__file__), site) if path not in sys.path]
-    playbook = import_ansible()
-    import ts_play_connections, ts_play_inventory, ts_play_plays, ts_play_secrets, ts_play_socket
-    setup = ts_play_socket.require(type='setup')
-    for hooks in (ts_play_secrets, ts_play_inventory, ts_play_connections, ts_play_plays):
-        hooks.install(setup)
+    from ts_play_socket import WORKSPACE, require
+    # Imports create no garbage, and a collection in a forked worker would copy their memory pages.
+    gc.disable()
+    setup = require(type='setup')
+    sys.argv += setup['privateArgs']
+    playbook = import_ansible({**setup['settings'], 'ANSIBLE_LOCAL_TEMP': os.path.join(WORKSPACE, 'tmp')})
+    for name in HOOKS:
+        importlib.import_module('ts_play_' + name).install(setup)
+    gc.freeze()
+    gc.enable()
     playbook.main()
 
 

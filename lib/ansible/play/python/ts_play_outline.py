@@ -1,4 +1,4 @@
-"""Describes the plays of a playbook before any host is contacted, and finds what can't work under ts-play."""
+"""Describes the plays of a playbook before any host is contacted."""
 import re
 
 from ansible import constants
@@ -34,28 +34,6 @@ def locate(task, play, name=None):
     return top and ids.index(top), title
 
 
-def task_problem(task, is_remote):
-    """Returns why a task can't work, and the alternative."""
-    action = action_of(task)
-    if action == 'synchronize' and is_remote:
-        return "synchronize needs Ansible's own SSH connection", 'use copy or unarchive, or tree() in a typed play'
-    if action == 'pause' and not {'seconds', 'minutes'} & set(task.args):
-        return "pause can't wait for input", 'set seconds, pass the answer with -e, or confirm each play with --step'
-    if task.debugger not in (None, 'never'):
-        return "the debugger can't read input", 'remove the keyword debugger, or debug with ansible-playbook'
-    if is_remote and task.become and not re.search(r'(^|\.)(sudo|su|doas)$|\{', task.become_method):
-        return 'become_method %s is not supported' % task.become_method, 'use sudo, su or doas'
-    return None
-
-
-def play_problems(play, extra_vars):
-    for prompt in play.vars_prompt or []:
-        if prompt['name'] not in extra_vars:
-            yield "vars_prompt can't ask for %s" % prompt['name'], 'pass the value with -e %s=VALUE or -e @FILE' % prompt['name']
-    if play.strategy.split('.')[-1] == 'debug':
-        yield "the strategy debug can't read input", 'use linear, or debug with ansible-playbook'
-
-
 def play_vars(play):
     try:
         return play.get_variable_manager().get_vars(play=play)
@@ -85,16 +63,12 @@ def attempt(evaluate, fallback):
         return fallback
 
 
-def describe(play, local_hosts):
+def describe(play):
     variables = play_vars(play)
     templar = Templar(loader=play.get_loader(), variables=variables or {})
-    hosts = hosts_of(play, templar, variables is not None)
+    hosts = hosts_of(play, templar, variables is not None and not play.vars_prompt)
     tasks = list(tasks_in(play.compile()))
     selected = [task for task in tasks if attempt(lambda: task.evaluate_tags(play.only_tags, play.skip_tags, variables or {}), True)]
-    is_remote = play.connection != 'local' and not (hosts and set(hosts) <= {'localhost', *local_hosts})
-    problems = [(play, each, True) for each in play_problems(play, play.get_variable_manager().extra_vars)]
-    for task in selected + list(tasks_in(play.compile_roles_handlers() + play.handlers)):
-        problems.append((task, task_problem(task, is_remote), not task.when))
     return {
         'name': str(attempt(lambda: templar.template(play.get_name()), play.get_name())),
         'isNameTemplated': '{' in play.get_name(),
@@ -105,21 +79,17 @@ def describe(play, local_hosts):
         'startNames': [name for task in selected for name in (task.name, task.get_name()) if name],
         'tags': sorted({str(tag) for task in tasks for tag in task.tags}),
         'hasIncludes': any(action_of(task) in ('include', 'include_tasks', 'include_role') for task in tasks),
-        'problems': [
-            {'what': problem[0], 'next': problem[1], 'place': part.get_path(), 'isCertain': is_certain and bool(hosts)}
-            for part, problem, is_certain in problems if problem
-        ],
     }
 
 
-def outline(plays, basedir, loader, local_hosts):
+def outline(plays, basedir, loader):
     """Leaves no cached files behind, because an earlier play may change the files that a later one reads."""
     cached, mismatch = dict(loader._FILE_CACHE), constants.HOST_PATTERN_MISMATCH
     constants.HOST_PATTERN_MISMATCH = 'ignore'
     described = []
     for play in plays:
         loader.set_basedir(play._included_path or basedir)
-        described.append(describe(play, local_hosts))
+        described.append(describe(play))
         play.get_variable_manager()._inventory.clear_caches()
     loader._FILE_CACHE, constants.HOST_PATTERN_MISMATCH = cached, mismatch
     return described

@@ -1,79 +1,134 @@
 """Lets ts-play decide when each play starts, and on which of its hosts."""
-from ansible.executor.playbook_executor import PlaybookExecutor
+from __future__ import annotations
+
+from typing import Any, Iterator, List
+
+from ansible import context
+from ansible.executor import playbook_executor
 from ansible.playbook import Playbook
 from ansible.plugins.loader import add_all_plugin_dirs
-from ts_play_hooks import wrap
+from ansible.utils.collection_loader import AnsibleCollectionConfig
+from ts_play_hooks import Function, Setup, replaced, wrap
+from ts_play_logins import host_logins
 from ts_play_memory import Memory
 from ts_play_outline import outline
 from ts_play_roles import load_roles
 from ts_play_socket import WORKSPACE, require
 
 
-class Schedule(list):
-    """The plays for Ansible's executor. The iterator waits for ts-play before each play."""
+def locate_playbook(name: str) -> tuple[str, str | None]:
+    """Returns the path and the collection of a playbook on the command line."""
+    resource = playbook_executor._get_collection_playbook_path(name)
+    return (resource[1], resource[2]) if resource else (name, playbook_executor._get_collection_name_from_path(name))
 
-    def __init__(self, executor, setup):
-        super().__init__()
+
+class Schedule:
+    """The plays of all playbooks on the command line."""
+
+    def __init__(self, queue: Any, setup: Setup) -> None:
         self._setup = setup
-        self._queue = executor._tqm
-        self._variables = executor._variable_manager
-        self._memory = None
-        self._play = None
-        self._outline = []
-        self._is_complete = False
-        self.hosts = []
+        self._queue = queue
+        self._memory: Memory | None = None
+        self._playbooks: list[Any] = []
+        self._plays: list[Any] = []
+        self._play: Any = None
+        self._outline: dict[str, Any] = {'plays': []}
+        self._next = 0
+        self.hosts: list[str] = []
+        self.stats: Any = None
 
-    def load(self, original, path, variable_manager, loader):
-        roles = self._setup.get('roles')
-        playbook = load_roles(roles, variable_manager, loader) if roles else original(path, variable_manager, loader)
-        plays = playbook.get_plays()
-        for play in plays:
+    def load(self, original: Function, path: str, variable_manager: Any, loader: Any) -> Any:
+        """The first call loads all playbooks, so that an error in any of them precedes the first change."""
+        if 'roles' in self._setup:
+            self._add(load_roles(self._setup['roles'], variable_manager, loader))
+        elif not self._plays:
+            first = path, AnsibleCollectionConfig.default_collection
+            for file, collection in [first, *map(locate_playbook, context.CLIARGS['args'][1:])]:
+                with replaced(AnsibleCollectionConfig, 'default_collection', collection):
+                    playbook = original(file, variable_manager, loader)
+                    self._add(playbook)
+                    self._outline['plays'] += outline(playbook.get_plays(), playbook._basedir, loader)
+            if self._setup['readsInventory']:
+                self._describe_inventory(variable_manager, loader)
+        return self._playbooks.pop(0)
+
+    def _describe_inventory(self, variables: Any, loader: Any) -> None:
+        names = {name for play in self._outline['plays'] for name in play['hosts']}
+        hosts = [host for name, host in self._queue.get_inventory().hosts.items() if name in names]
+        loader.set_basedir(self._playbooks[0]._basedir)
+        self._outline.update(logins=host_logins(hosts, variables, loader, self._setup), unparsed=self._setup['unparsed'])
+
+    def _add(self, playbook: Any) -> None:
+        self._playbooks.append(playbook)
+        for play in playbook.get_plays():
             # Mitogen would open its own connections.
             play.strategy = play.strategy.split('mitogen_')[-1] if 'mitogen_' in play.strategy else play.strategy
-        if not roles:
-            self._outline = outline(plays, playbook._basedir, loader, self._setup['localHosts'])
-        self.extend(plays)
-        return playbook
+            self._plays.append(play)
 
-    def __iter__(self):
-        order = require(type='pause', plays=self._outline)
-        self._memory = Memory(self._variables, order['memory'])
-        self._queue._unreachable_hosts.update(dict.fromkeys(order['removed'], True))
-        while True:
-            self._play = self[order['play']]
-            self._memory.restore_completed_roles(self._play, order['continuing'])
-            self._queue._start_at_done = not order['hasStartTask']
+    def take(self, count: int) -> Iterator[Any]:
+        """Yields the plays of the next playbook, and waits for ts-play before each play."""
+        end = self._next + count
+        while self._next < end:
+            order = require(type='pause', failed=self._failed(), **(self._outline if self._play is None else {}))
+            self._play = self._plays[order['play']]
+            if not self._setup['isWholeRun']:
+                self._continue_run(order)
             yield self._play
-            if order['play'] == len(self) - 1:
-                break
-            order = require(type='pause', failed=self._failed())
-        self._is_complete = True
+            self._next = order['play'] + 1
 
-    def end(self):
-        memory = self._memory.changes(self._play, self.hosts)
-        require(type='end', failed=self._failed(), isAborted=not self._is_complete, memory=memory)
+    def _continue_run(self, order: dict[str, Any]) -> None:
+        """Applies the results of the typed plays and the other Ansible processes of the run."""
+        if self._memory is None:
+            self._memory = Memory(self._queue.get_variable_manager(), self._queue.get_inventory(), order['memory'])
+            self._queue._unreachable_hosts.update(dict.fromkeys(order['removed'], True))
+        self._memory.restore_completed_roles(self._play, order['continuing'])
+        self._queue._start_at_done = not order['hasStartTask']
 
-    def _failed(self):
+    def end(self, code: int) -> None:
+        require(
+            type='end',
+            code=int(code),
+            stats={host: self.stats.summarize(host) for host in self.stats.processed},
+            failed=self._failed(),
+            isAborted=self._next < len(self._plays),
+            memory=self._memory.changes(self._play, self.hosts) if self._memory else [],
+        )
+
+    def _failed(self) -> list[str]:
         return [*self._queue._failed_hosts, *self._queue._unreachable_hosts]
 
 
-def install(setup):
-    @wrap(PlaybookExecutor, 'run')
-    def run(original, executor):
+class ScheduledPlays(List[Any]):
+    """Replaces the plays of a playbook for the next caller, which is the executor. Callbacks must get the ordinary list."""
+
+    def __init__(self, playbook: Any, schedule: Schedule) -> None:
+        super().__init__(playbook.get_plays())
+        self._playbook = playbook
+        self._schedule = schedule
+
+    def __iter__(self) -> Iterator[Any]:
+        del self._playbook.get_plays
+        return self._schedule.take(len(self))
+
+
+def install(setup: Setup) -> None:
+    @wrap(playbook_executor.PlaybookExecutor, 'run')
+    def run(original: Function, executor: Any) -> Any:
         add_all_plugin_dirs(WORKSPACE)
-        schedule = Schedule(executor, setup)
+        schedule = Schedule(executor._tqm, setup)
         wrap(Playbook, 'load')(schedule.load)
 
         @wrap(executor._tqm, 'send_callback')
-        def send_callback(send, name, *args, **kwargs):
+        def send_callback(send: Function, name: str, *args: Any, **kwargs: Any) -> None:
             send(name, *args, **kwargs)
             if name == 'v2_playbook_on_start':
-                # The next caller is the executor. Callbacks must get the ordinary list.
-                playbook = args[0]
-                playbook.get_plays = lambda: delattr(playbook, 'get_plays') or schedule
+                plays = ScheduledPlays(args[0], schedule)
+                args[0].get_plays = lambda: plays
+            elif name == 'v2_playbook_on_stats':
+                schedule.stats = args[0]
 
         @wrap(executor, '_get_serialized_batches')
-        def get_batches(get, play):
+        def get_batches(get: Function, play: Any) -> list[list[Any]]:
             batches = get(play)
             names = [host.name for batch in batches for host in batch]
             excluded = set(require(type='hosts', hosts=names)['excluded'])
@@ -81,5 +136,5 @@ def install(setup):
             return list(filter(None, ([host for host in batch if host.name not in excluded] for batch in batches)))
 
         code = original(executor)
-        schedule.end()
+        schedule.end(code)
         return code

@@ -4,9 +4,10 @@ import re
 from contextlib import suppress
 
 import yaml
+from ansible import context
 from ansible.cli import CLI
+from ansible.module_utils.common.text.converters import to_text
 from ansible.parsing import vault
-from ansible.utils.display import Display
 from ts_play_hooks import HAS_DATA_TAGS, trusted, wrap
 from ts_play_socket import require
 
@@ -77,7 +78,20 @@ def use_passwords(setup):
     if HAS_DATA_TAGS:
         vault.VaultSecretsContext.initialize(vault.VaultSecretsContext(secrets))
     CLI.setup_vault_secrets = staticmethod(lambda *args, **kwargs: secrets)
-    CLI.ask_passwords = staticmethod(lambda: (None, setup.get('becomePassword')))
+    CLI.ask_passwords = staticmethod(lambda: login_passwords(setup))
+
+
+def login_passwords(setup: dict) -> tuple:
+    """ts-play has asked for the passwords of -k and -K. Ansible reads the password files."""
+    setup['filePasswords'] = {}
+    for key, option, variable in (
+        ('password', 'connection_password_file', 'ansible_password'),
+        ('becomePassword', 'become_password_file', 'ansible_become_password'),
+    ):
+        if key not in setup and context.CLIARGS[option]:
+            setup[key] = setup['filePasswords'][variable] = to_text(CLI.get_password_from_file(context.CLIARGS[option]))
+            require(type='hide', values=[setup[key]])
+    return setup.get('password'), setup.get('becomePassword')
 
 
 def accept_secret_tags():
@@ -101,5 +115,3 @@ def install(setup):
     use_passwords(setup)
     report_decryptions()
     accept_secret_tags()
-    # A secret that is wrapped over two lines would not be recognized.
-    Display().columns = 10000

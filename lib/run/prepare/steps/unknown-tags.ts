@@ -1,5 +1,5 @@
 import { flatTasks } from '../../../model/flow/task-list.ts';
-import { foreignPlayOf } from '../../../model/foreign.ts';
+import { foreignPlayOf, wholeRunOf } from '../../../model/foreign.ts';
 import type { Play, Playbook } from '../../../model/play.ts';
 import { inputError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
@@ -14,7 +14,7 @@ import { TagBook, type TagOptions } from './tag-book.ts';
  */
 export async function refuseUnknownTags({ playbook, plays, options }: PlannedRun): Promise<void> {
   const tags = declaredTags(playbook, options);
-  if (tags.unknownTags.length === 0) return;
+  if (tags.unknownTags.length === 0 || wholeRunOf(playbook)) return;
   // Excluded roles and plays may have these tags.
   if ((options.roles ?? []).length > 0) return;
   if (playbook.plays.some((play) => foreignPlayOf(play)?.hasIncludes)) return;

@@ -47,7 +47,8 @@ export async function runForeignPlay(
   const start = async (matched: readonly string[]) =>
     (await tasks.confirm(begin(matched), play).catch(fail)) ?? [];
   running.tags.merge({ known: foreign.tags, hasSeenTasks: !foreign.hasIncludes });
-  const isOmitted = position === 'before' || isFinished(foreign, running);
+  const isOmitted =
+    (position === 'before' && !foreign.wholeRun) || isFinished(foreign, running, tasks.job.warn);
   if (isOmitted) begin(foreign.hosts);
   const job = { ...tasks.job, start, removedHosts: [...removed], hasStartTask: position === 'at' };
   const result = isOmitted ? undefined : await foreign.run(job).catch(fail);
@@ -64,10 +65,21 @@ export async function runForeignPlay(
 }
 
 /** For `resume`. Later plays may need the facts of earlier ones, so a playbook is skipped only if all its plays have finished. */
-function isFinished({ file }: ForeignPlay, { playbook, options: { finished } }: Running): boolean {
-  return playbook.plays.every((play) => {
+function isFinished(
+  { file }: ForeignPlay,
+  { playbook, options: { finished } }: Running,
+  warn: (text: string) => void,
+): boolean {
+  if (finished === undefined) return false;
+  const plays = playbook.plays.flatMap((play) => {
     const other = foreignPlayOf(play);
-    if (other?.file !== file) return true;
-    return other.hosts.length > 0 && other.hosts.every((host) => finished?.(play.name, host, 'tasks'));
+    return other?.file === file ? { name: play.name, hosts: other.hosts } : [];
   });
+  if (!plays.every(({ name, hosts }) => hosts.every((host) => finished(name, host, 'tasks')))) return false;
+  const empty = plays.find(({ hosts }) => hosts.length === 0);
+  if (empty)
+    warn(
+      `${file} runs again even if it has finished, because the hosts of its play "${empty.name}" are known only during a run`,
+    );
+  return empty === undefined;
 }

@@ -22,7 +22,7 @@ def queue_manager():
 
 class CallbackModule(CallbackBase):
     CALLBACK_VERSION = 2.0
-    CALLBACK_TYPE = 'stdout'
+    CALLBACK_TYPE = 'aggregate'
     CALLBACK_NAME = 'ts_play'
 
     def __init__(self, *args, **kwargs):

@@ -96,6 +96,10 @@ class Connection(ConnectionBase):
         )
         return answer['code'], answer['stdout'].encode(), answer['stderr'].encode()
 
+    def lock_host(self) -> None:
+        """For a task that uses Ansible's own connection. Any command takes the lock."""
+        self._ask(type='exec', command=':', stdin='', user=None, flags=None)
+
     def put_file(self, in_path, out_path):
         if not os.path.exists(in_path):
             raise AnsibleFileNotFound('file or module does not exist: %s' % in_path)
@@ -122,4 +126,6 @@ class Connection(ConnectionBase):
         answer = ask(host=self._host_name, login=self.login_vars, folder=folder, **question)
         if 'error' in answer:
             raise AnsibleConnectionFailure(answer['error'])
+        if 'failure' in answer:
+            raise AnsibleError(answer['failure'])
         return answer

@@ -1,0 +1,94 @@
+"""Ansible has no terminal of its own: ts-play shows its output and its prompts, and masks the secrets in its log."""
+from __future__ import annotations
+
+import builtins
+import logging
+import os
+import sys
+from contextlib import redirect_stdout
+from types import SimpleNamespace
+from typing import Any
+
+from ansible.executor.task_queue_manager import TaskQueueManager
+from ansible.plugins.loader import action_loader
+from ansible.plugins.strategy import Debugger
+from ansible.utils import display
+from ts_play_hooks import Function, Setup, replaced, wrap
+from ts_play_socket import require
+
+
+def prompt(msg: str = '', private: bool = False) -> str:
+    return str(require(type='prompt', question=msg, isPrivate=private)['answer'])
+
+
+def with_stdout(original: Function, *args: Any, **kwargs: Any) -> Any:
+    with redirect_stdout(sys.__stdout__):
+        return original(*args, **kwargs)
+
+
+def hide_stdout_callback() -> None:
+    """The stdout callback still writes the log. Additional callbacks, such as profile_tasks, and the debugger stay visible."""
+    sys.stdout = open(os.devnull, 'w', errors='replace')
+    wrap(Debugger, 'cmdloop')(with_stdout)
+
+    @wrap(TaskQueueManager, 'load_callbacks')
+    def load_callbacks(original: Function, queue: Any) -> None:
+        loaded = len(queue._callback_plugins)
+        original(queue)
+        for plugin in queue._callback_plugins[loaded:]:
+            if getattr(plugin, 'CALLBACK_TYPE', None) != 'stdout' and getattr(plugin, 'CALLBACK_NAME', None) != 'ts_play':
+                for name in dir(plugin):
+                    if name.startswith('v2_'):
+                        wrap(plugin, name)(with_stdout)
+
+
+def relay_pause(action: Any, task: Any) -> None:
+    @wrap(action, 'run')
+    def run(original: Function, *args: Any, **kwargs: Any) -> Any:
+        # Ansible validates the arguments, and would warn that it has no terminal.
+        with replaced(display.Display(), 'warning', lambda *args, **kwargs: None):
+            result = original(*args, **kwargs)
+        if not result.get('failed') and task.args.get('seconds') is None and task.args.get('minutes') is None:
+            question = task.args.get('prompt') or 'Press enter to continue, Ctrl+C to interrupt'
+            result['user_input'] = prompt(f'[{task.get_name()}]\n{question}: ', not result['echo'])
+        return result
+
+
+def relay_prompts() -> None:
+    display.Display.prompt = staticmethod(prompt)
+    wrap(builtins, 'input')(lambda _, question='': prompt(question))
+
+    @wrap(display.Display, 'do_var_prompt')
+    def do_var_prompt(original: Function, *args: Any, **kwargs: Any) -> Any:
+        with replaced(sys, '__stdin__', SimpleNamespace(isatty=lambda: True)):
+            return with_stdout(original, *args, **kwargs)
+
+    @wrap(action_loader, 'get')
+    def get_action(original: Function, name: str, *args: Any, **kwargs: Any) -> Any:
+        action = original(name, *args, **kwargs)
+        if name in ('pause', 'ansible.builtin.pause', 'ansible.legacy.pause') and 'task' in kwargs:
+            relay_pause(action, kwargs['task'])
+        return action
+
+
+def mask(record: logging.LogRecord) -> bool:
+    record.msg, record.args = require(type='mask', text=record.getMessage())['text'], ()
+    return True
+
+
+def install(setup: Setup) -> None:
+    screen = display.Display()
+    # A secret in a warning would not be recognized if it were wrapped over two lines.
+    columns, screen.columns = screen.columns, 10000
+
+    @wrap(screen, 'banner')
+    def banner(original: Function, *args: Any, **kwargs: Any) -> None:
+        with replaced(screen, 'columns', columns):
+            original(*args, **kwargs)
+
+    if display.logger:
+        display.logger.addFilter(mask)
+    if not setup['showsOutput']:
+        hide_stdout_callback()
+    if setup['canPrompt']:
+        relay_prompts()

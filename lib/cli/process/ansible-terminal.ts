@@ -1,0 +1,44 @@
+import { isatty } from 'node:tty';
+import { withoutLiveView } from '../../report/live/suspension.ts';
+import { hasColour, type Reporter } from '../../report/reporter.ts';
+import type { AnsibleTerminal } from '../../util/ansible-program.ts';
+import { askSecret } from '../../util/secrets/ask-secret.ts';
+import { Secret } from '../../util/secrets/secret.ts';
+import { ask } from './ask.ts';
+import { writeErr } from './terminal.ts';
+
+/** @param showsOutput for `--output ansible`. Otherwise stdout belongs to the reporter, and callbacks print on stderr */
+export function terminalForAnsible(showsOutput: boolean): AnsibleTerminal {
+  return {
+    showsOutput,
+    hasColour: showsOutput && hasColour(process.stdout),
+    write(stream, text) {
+      if (showsOutput) process[stream].write(text);
+      else writeErr(text);
+    },
+    prompt: isatty(0)
+      ? (question, isPrivate) => withoutLiveView(() => (isPrivate ? askPrivately(question) : ask(question)))
+      : undefined,
+  };
+}
+
+async function askPrivately(question: string): Promise<string> {
+  try {
+    return (await askSecret(question, 'pass the value with -e', true, new Secret(''))).reveal();
+  } catch (thrown) {
+    // The terminal sends no signal for Ctrl-C during a prompt.
+    process.kill(process.pid, 'SIGINT');
+    throw thrown;
+  }
+}
+
+/** Accompanies Ansible's own output, which lacks the warnings of ts-play. */
+export function warningsReporter(): Reporter {
+  return {
+    onEvent(event) {
+      if (event.type === 'warning')
+        writeErr(`warning: ${event.host ? `${event.host}: ` : ''}${event.text}\n`);
+    },
+    async end() {},
+  };
+}

@@ -1,0 +1,166 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, existsSync, readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { quote } from '../../../lib/util/sh.ts';
+import { encrypt } from '../../../lib/vault/cipher.ts';
+import { formatEnvelope } from '../../../lib/vault/envelope.ts';
+import { missingAnsible } from '../../oracle/ansible.ts';
+import { AnsibleProject, COLLECTION } from '../project.ts';
+
+const CONFIG = '[defaults]\ninventory = hosts\ngathering = explicit\ninterpreter_python = /usr/bin/python3\n';
+const sealed = (password: string, text: string) =>
+  formatEnvelope(encrypt(Buffer.from(password), Buffer.from(text), undefined));
+const play = (...tasks: readonly string[]) =>
+  `- hosts: one\n  tasks:\n${tasks.map((task) => `    - ${task}\n`).join('')}`;
+
+describe('the command line with a YAML playbook', function () {
+  this.timeout(600_000);
+  let project: AnsibleProject;
+  before(function () {
+    if (missingAnsible()) this.skip();
+  });
+  beforeEach(() => {
+    project = new AnsibleProject();
+    project.write({
+      'ansible.cfg': CONFIG,
+      hosts: 'one ansible_connection=local\ntwo ansible_connection=local\n',
+    });
+  });
+  afterEach(() => project?.dispose());
+
+  const read = (name: string) => readFileSync(project.path(name), 'utf8');
+
+  /** Runs a shell script without a terminal. It types each answer when the output contains its prompt. */
+  async function shell(script: (tsPlay: string) => string, answers: [prompt: string, answer: string][] = []) {
+    const { argv, options } = project.commandLine();
+    const child = spawn('sh', ['-c', `exec 2>&1; ${script(argv.map(quote).join(' '))}`], {
+      ...options,
+      detached: true,
+      timeout: 300_000,
+    });
+    let output = '';
+    child.stdout.on('data', (chunk) => {
+      output += chunk;
+      if (answers[0] && output.includes(answers[0][0])) child.stdin.write(`${answers.shift()?.[1]}\r`);
+    });
+    const [code] = await once(child, 'close');
+    return { code, output };
+  }
+
+  it("accepts several playbooks, Ansible's options and unused tags", async () => {
+    project.write({
+      'ansible.cfg': `${CONFIG}collections_path = collections\n`,
+      hosts: 'one ansible_host=127.0.0.1 ansible_port=1',
+      'modules/greet': '#!/bin/sh\necho \'{"word": "hello"}\'',
+      'site.yml': play('{ greet: {}, register: greeting }'),
+      [`${COLLECTION}/playbooks/last.yml`]: `${play('{ debug: {}, changed_when: true, notify: say }', 'fail: {}')}  handlers: [{ name: say, debug: { msg: "{{ greeting.word }} {{ who }}" } }]`,
+    });
+    const args =
+      '-c local site.yml shop.tools.last -vT30 -M modules --force-h --flush-cache --become-user root --skip-tags slow --extra-var who=ann';
+    const { code, stdout, stderr } = await project.run(...args.split(' '));
+    assert.deepEqual([code, /^hello ann$/m.test(stdout)], [2, true], stdout + stderr);
+  });
+
+  it('takes its result and counts from Ansible, and names changed loop items', async () => {
+    project.write({
+      'included.yml': '- { debug: {}, loop: [kept, removed], changed_when: "item == \'removed\'" }',
+      'site.yml': `- hosts: all
+  tasks:
+    - include_tasks: included.yml
+    - { fail: {}, changed_when: true, ignore_errors: true }
+    - { fail: {}, when: "inventory_hostname == 'two'" }
+    - meta: clear_host_errors
+`,
+    });
+    const { code, stdout } = await project.run('site.yml', '--output', 'json');
+    const { ok, changed, ignored, failed } = JSON.parse(stdout.trim().split('\n').at(-1) ?? '').hosts.two;
+    assert.deepEqual(
+      { code, ok, changed, ignored, failed },
+      { code: 0, ok: 1, changed: 2, ignored: 1, failed: 1 },
+    );
+    assert.match(stdout, /"changes":\[\{"what":"item removed"\}\]/);
+  });
+
+  it("masks Ansible's output and log, and decrypts only the files that the run needs", async () => {
+    project.write({
+      'ansible.cfg': `${CONFIG}log_path = audit\n`,
+      'host_vars/one.yml': sealed('pw', 'token: sesame'),
+      'host_vars/two.yml': sealed('unknown', 'token: other'),
+      'site.yml': play('{ name: show, debug: { msg: "a {{ token }} b" } }'),
+    });
+    const { output } = await shell(
+      (tsPlay) => `echo pw | ${tsPlay} site.yml --ask-vault-pass --output ansible`,
+    );
+    for (const text of [output, read('audit')])
+      assert.match(text, /TASK \[show\] \*{9,99}\n.*"a \*\*\* b".*ok=1 /s);
+  });
+
+  it('reads the inventory once, shows additional callbacks, and uses the defaults of prompts without a terminal', async () => {
+    project.write({
+      hosts: `#!/bin/sh\necho read >>reads; echo '{"all": ["one"], "_meta": {"hostvars": {"one": {"ansible_connection": "local"}}}}'`,
+      'callback_plugins/bye.py':
+        "from ansible.plugins.callback import CallbackBase\nclass CallbackModule(CallbackBase):\n  def v2_playbook_on_stats(self, stats): self._display.display('goodbye')",
+      'site.yml': `${play('pause: {}', 'raw: echo {{ release }} >seen')}  vars_prompt: [{ name: release, default: stable }]`,
+    });
+    chmodSync(project.path('hosts'), 0o755);
+    const { stdout, stderr } = await project.run('site.yml');
+    assert.match(stderr, /^goodbye$/m);
+    assert.doesNotMatch(stdout + stderr, /TASK \[/);
+    assert.deepEqual([read('reads'), read('seen')], ['read\n', 'stable\n']);
+  });
+
+  it('prompts on a terminal, and masks private answers', async () => {
+    project.write({
+      'site.yml': `${play('{ ansible.builtin.pause: { prompt: Colour }, register: asked }', 'raw: echo {{ word }} {{ asked.user_input }} >seen', 'debug: var=word')}  vars_prompt: [{ name: word, prompt: Word }]`,
+    });
+    const { code, output } = await shell(
+      (tsPlay) =>
+        `TERM=xterm exec script -qec ${quote(`stty cols 80 rows 24; ${tsPlay} site.yml`)} /dev/null`,
+      [
+        ['Word: ', 'sesame'],
+        ['Colour: ', 'red'],
+      ],
+    );
+    assert.deepEqual([code, output.includes('sesame')], [0, false], output);
+    assert.equal(read('seen'), 'sesame red\n');
+  });
+
+  it('succeeds with an empty group, but not with a missing inventory', async () => {
+    project.write({ hosts: '[web]', 'site.yml': '- hosts: web' });
+    const [empty, missing] = await Promise.all([
+      project.run('site.yml'),
+      project.run('site.yml', '-i', 'typo'),
+    ]);
+    assert.deepEqual([empty.code, missing.code], [0, 1]);
+    assert.match(missing.stderr, /can't read the inventory typo/);
+  });
+
+  it("runs commands with the login's umask and PATH", async () => {
+    project.write({ 'site.yml': play('raw: echo "$(umask) $PATH" >seen') });
+    await shell((tsPlay) => `umask 027; PATH=/snap/bin:$PATH ${tsPlay} site.yml`);
+    assert.match(read('seen'), /^0027 \/snap\/bin:/);
+  });
+
+  it("waits for another run's lock once the play has begun", async () => {
+    const hold = 'touch held; for i in $(seq 3000); do [ -e held ] || break; sleep 0.1; done';
+    project.write({
+      hosts: 'one ansible_connection=docker',
+      // Unlike a local host, a container does not wait by default.
+      'bin/docker': '#!/bin/sh\nwhile [ "$1" != one ]; do shift; done; shift; exec "$@"',
+      'other.yml': play(`raw: ${JSON.stringify(`cd ${project.folder}; ${hold}`)}`),
+      'site.yml': play('debug: {}', `raw: touch ${project.path('done')}`),
+    });
+    chmodSync(project.path('bin/docker'), 0o755);
+    const run = (rest: string) => shell((tsPlay) => `PATH=$PWD/bin:$PATH ${tsPlay} ${rest}`);
+    const other = run('other.yml');
+    for (let tries = 0; tries < 1200 && !existsSync(project.path('held')); tries += 1) await sleep(100);
+    const { output } = await run(
+      `site.yml 2>&1 | while read -r line; do echo "$line"; case $line in *waiting*) rm -f held ;; esac; done; rm -f held`,
+    );
+    await other;
+    assert.match(output, /waiting up to \d+ s for the end of .*other\.yml/);
+    assert.ok(existsSync(project.path('done')), output);
+  });
+});
