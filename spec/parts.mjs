@@ -18,7 +18,7 @@ export const HOST_SPECS = JSON.parse(readFileSync(new URL('./host-specs.json', i
 
 /** What plain `npm test` runs. It must fit into ten minutes on a new machine with two cores. */
 const DEFAULT = ['lint', 'types', 'core', 'site'];
-const CI = [...DEFAULT, 'scripts', 'package', 'api', 'coverage', 'ci'];
+const CI = [...DEFAULT, 'scripts', 'newest-ansible', 'package', 'api', 'coverage', 'ci'];
 /** The words that stand for several parts. @type {Readonly<Record<string, readonly string[]>>} */
 const GROUPS = { ci: CI, all: [...CI, 'rare'], rest: ['rest', 'rare', 'long', 'node'] };
 const OTHERS = ['all', 'specs', 'quick', 'e2e', 'life'];

@@ -16,6 +16,7 @@ export interface Installation {
 }
 
 const OLDEST_MINOR = 14;
+const NEWEST_TESTED_MINOR = 20;
 /** With these, one program on PATH can stand for several installations. */
 const SELECTING_VARIABLES = ['PYTHONPATH', 'PYENV_VERSION', 'ASDF_PYTHON_VERSION', 'VIRTUAL_ENV'];
 const SELECTING_FILES = ['.python-version', '.tool-versions'];
@@ -26,6 +27,15 @@ export const findAnsible: () => Installation = perRun(() => {
   const key = ['installation', program, process.cwd(), SELECTING_VARIABLES.map((name) => process.env[name])];
   return cached(key, () => ask(program));
 });
+
+/** A warning if Ansible is newer than the tested versions. Playbooks and roles depend on some of its internals. */
+export function versionWarning(
+  { version }: Pick<Installation, 'version'> = findAnsible(),
+): string | undefined {
+  const [major, minor = 0] = version.split('.').map(Number);
+  if (major === 2 && minor <= NEWEST_TESTED_MINOR) return undefined;
+  return `ansible-core ${version} is newer than the versions that ts-play is tested with; if the run fails, use ansible-core 2.${NEWEST_TESTED_MINOR}`;
+}
 
 function ask(program: string): Computed<Installation> {
   const { stdout, stderr, error } = spawnSync(program, ['--version'], {

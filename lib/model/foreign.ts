@@ -18,6 +18,8 @@ export interface Foreign {
   readonly program: string;
   /** Checks all its roles of one play, before any host is contacted. @returns warnings @throws PlayError `input` */
   check(roles: readonly Foreign[], playbookFolder: string | undefined): readonly string[];
+  /** The names of the variables that the role sets. Call it after `check`. */
+  variables?(): readonly string[];
   /** Never called on trial. If it throws, all its hosts fail. */
   run(job: RolesJob): Promise<void>;
 }
@@ -179,6 +181,8 @@ export interface RolesJob extends ForeignJob {
   readonly varsFiles?: readonly FileChoice[] | undefined;
   /** The play's `env`, by host. */
   readonly environments?: ReadonlyMap<string, Environment> | undefined;
+  /** Ends the play without a failure for some hosts, or for the batch if `hosts` is null. `endsPlay` also skips later batches. */
+  leave(hosts: readonly string[] | null, endsPlay: boolean): void;
   /** The defaults in the play's schema. */
   readonly playDefaults: WrittenVars;
   /** The variables that the play's typed roles define on a host. */

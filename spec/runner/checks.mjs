@@ -46,6 +46,7 @@ export const CHECKS = {
     tool('types of code for browsers', TSC, '-p', 'lib/report/html/client'),
   ],
   scripts: () => [check('Python, shell scripts and workflows', process.execPath, 'spec/checks/scripts.mjs')],
+  'newest-ansible': () => [check('the newest Ansible', process.execPath, 'spec/checks/newest-ansible.mjs')],
   package: checkPackage,
   api: () => [check('API reference', 'npm', 'run', '--silent', 'api')],
 };

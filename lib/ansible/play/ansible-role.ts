@@ -29,7 +29,7 @@ export interface AnsibleRoleOptions {
   readonly as?: string;
   /** The tags of all its tasks. */
   readonly tags?: readonly string[];
-  /** As `gather_facts`, for this role and those next to it. Default: what `ansible.cfg` says, or true. */
+  /** As `gather_facts`: whether this role needs facts. Default: what `ansible.cfg` says, or true. */
   readonly gatherFacts?: boolean;
 }
 
@@ -75,6 +75,7 @@ export function ansibleRole(name: string, options: AnsibleRoleOptions = {}): Rol
     condition: typeof when === 'string' ? when : when !== true,
     become: options.as ?? options.become,
     check: (all, playbookFolder) => checkRoles(all as readonly AnsibleRole[], playbookFolder),
+    variables: () => [...Object.keys(vars), ...(outlineOf(role).variables ?? [])],
     run: async (job) => (await import('./run-roles.ts')).runRoles(job),
   };
   return asRoleUse({

@@ -94,6 +94,7 @@ export type PlayMessage =
   | ({ readonly type: 'task' } & TaskMessage)
   | ({ readonly type: 'result' } & ResultMessage)
   | { readonly type: 'hosts'; readonly hosts: readonly string[] }
+  | { readonly type: 'leave'; readonly hosts: readonly string[] | null; readonly endsPlay: boolean }
   | { readonly type: 'reset'; readonly host: string };
 
 export type Message =

@@ -42,6 +42,7 @@ export async function runAnsible(launch: Launch): Promise<string> {
   process.once('exit', remove);
   try {
     cpSync(pythonFolder(), workspace, { recursive: true });
+    cpSync(join(packageRoot, 'lib/ansible/module/host/cache.py'), join(workspace, 'host_cache.py'));
     const close = await serve(join(workspace, 'socket'), launch.answer);
     return await runPython(join(workspace, 'ts_play_main.py'), launch).finally(close);
   } finally {

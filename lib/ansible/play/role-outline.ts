@@ -11,6 +11,8 @@ export interface Outline {
   readonly tasks: readonly { readonly title: string; readonly tags: readonly string[] }[];
   /** Whether a run may find further tasks. */
   readonly hasIncludes: boolean;
+  /** The names in its `defaults`, `vars` and `set_fact` tasks. */
+  readonly variables?: readonly string[];
   readonly notifies?: readonly string[];
   /** All names by which its handlers can be notified. Undefined if they are unknown. */
   readonly handlers?: readonly string[];
@@ -57,7 +59,7 @@ export function missingHandlers(roles: readonly RoleSearch[]): readonly string[]
 }
 
 function read({ name, folders, place }: RoleSearch, basedir: string): Outline {
-  const key = ['role', 2, name, basedir, surroundings(folders)];
+  const key = ['role', 3, name, basedir, surroundings(folders)];
   const stored = recall<Outline>(key);
   if (stored) return stored;
   const script = readFileSync(join(pythonFolder(), 'role_outline.py'), 'utf8');

@@ -1,5 +1,6 @@
 import type { ForeignJob } from '../../model/foreign.ts';
 import { onAbort } from '../../util/abort.ts';
+import { versionWarning } from '../installation.ts';
 import type { PlayMessage } from './messages.ts';
 import type { Progress } from './progress.ts';
 import type { AnsibleSession, PlayOrder, Stop } from './session.ts';
@@ -13,6 +14,8 @@ interface PlayRun {
   exclude(hosts: readonly string[]): Promise<readonly string[]>;
   /** Called for a host that has become unreachable. @returns the play's new `max_fail_percentage`, if it has one */
   onUnreachable?(): number | undefined;
+  /** Called for `meta: end_host`, `end_batch` and `end_play` in a role. Null stands for the whole batch. */
+  onLeave?(hosts: readonly string[] | null, endsPlay: boolean): void;
 }
 
 /** Runs one play of a playbook or of roles over the run's connections, and reports its tasks. @returns also Ansible's error output */
@@ -21,6 +24,8 @@ export async function runPlay(
   run: PlayRun,
 ): Promise<Stop & { readonly errors: string }> {
   const { job, progress, order } = run;
+  const untested = versionWarning();
+  if (untested) job.warn(untested);
   const transport = new Transport(job, progress);
   const answer = async (message: PlayMessage, gone: AbortSignal): Promise<object> => {
     switch (message.type) {
@@ -37,6 +42,9 @@ export async function runPlay(
         );
         return isLost ? { maxFailPercentage: run.onUnreachable?.() } : {};
       }
+      case 'leave':
+        run.onLeave?.(message.hosts, message.endsPlay);
+        return {};
       case 'reset':
         job.resetConnection(message.host);
         return {};

@@ -36,6 +36,7 @@ export async function runRoles(job: RolesJob): Promise<void> {
       hasStartTask: job.hasStartTask,
     },
     exclude: async (all) => all.filter((host) => !hosts.includes(host)),
+    onLeave: job.leave,
     onUnreachable: () => maxFailPercentage(job, ++unreachable),
   }).finally(() => session.close());
   if (stop.type === 'exit')
@@ -74,7 +75,11 @@ function rolesSetup(job: RolesJob, yaml: YamlWriter): object {
     },
   });
   const basedir = resolve(job.context.inventory.playbookFolder ?? folders[0] ?? '.');
-  return { folders, basedir, selected: job.selected, document: yaml.document(document) };
+  const wants = (index = 0) => roles[index]?.gatherFacts;
+  // A first role without facts may install Python, so facts are gathered only before the role that needs them.
+  const late = wants(job.selected[0]) === false ? job.selected.filter((index) => wants(index) !== false) : [];
+  const lateFacts = late.map((index) => ({ index, isExplicit: wants(index) === true }));
+  return { lateFacts, folders, basedir, selected: job.selected, document: yaml.document(document) };
 }
 
 /** The variable that holds the play's `env`. Ansible quotes its values, so `$PATH` is replaced here. */
@@ -98,7 +103,7 @@ function playOf(job: RolesJob, roles: readonly AnsibleRole[]): Written {
     strategy: limit !== undefined || anyErrorsFatal ? 'linear' : strategy,
     max_fail_percentage: limit,
     any_errors_fatal: anyErrorsFatal,
-    gather_facts: gathering.includes(false) ? false : gathering.find(Boolean),
+    gather_facts: gathering[0] === false ? false : gathering.find(Boolean),
     remote_user: remoteUser,
     environment: job.environments && { template: '{{ ts_play_environment }}' },
     ...becomeKeywords(become),

@@ -1,9 +1,12 @@
 // What every `ansible-playbook` of a run gets: options, inventory, variables and passwords.
-import { dirname } from 'node:path';
+
+import { dirname, join } from 'node:path';
 import { NAMES, rejectedVars } from '../../connection/known-vars.ts';
 import type { Written } from '../../inventory/vars/as-written.ts';
 import type { ForeignContext } from '../../model/foreign.ts';
+import { defaultCacheDir } from '../../run/options.ts';
 import { type AnsibleCommand, ansibleTerminal, ansibleVerbosity } from '../../util/ansible-program.ts';
+import { versionWarning } from '../installation.ts';
 import { mapOf, type YamlWriter } from './yaml.ts';
 
 const LOGIN_SETTINGS = [
@@ -57,6 +60,9 @@ export async function setupOf(
     ...{ sources, varsFolders, mergesMaps, localHosts },
     isWholeRun: command !== undefined,
     readsInventory: inventory.isUnread,
+    importsCache: versionWarning()
+      ? undefined
+      : join(options.cacheDir ?? defaultCacheDir(), 'ansible-imports-1'),
     privateArgs: command?.args ?? [],
     showsOutput: terminal?.showsOutput ?? false,
     canPrompt: terminal?.prompt !== undefined,

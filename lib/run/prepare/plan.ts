@@ -13,6 +13,7 @@ import { asInputError, inputError, type PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { RunOptions, Selection } from '../options.ts';
+import { checkForeignRoles } from './foreign-roles.ts';
 import {
   CONTROLLER,
   foreignHost,
@@ -132,8 +133,9 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       warn,
       placeOf: (host: string, variable: string) => views.place(host, variable, 'the playbook'),
     };
-    const foreign = play.roles.flatMap(({ use, vars }) => (vars.size > 0 && use.foreign) || []);
-    for (const text of mistakes.attempt(() => foreign[0]?.check(foreign, inventory.playbookFolder)) ?? [])
+    const selected = play.roles.flatMap(({ use, vars }) => (vars.size > 0 ? use : []));
+    for (const text of mistakes.attempt(() => checkForeignRoles(selected, inventory.playbookFolder, isSet)) ??
+      [])
       warn(text);
     for (const { use, vars, usesFacts } of play.roles)
       try {

@@ -64,6 +64,8 @@ export class PlayBatch {
   readonly unfinished = new Set<string>();
   /** The unreachable hosts that `ignoreUnreachable` keeps from counting as failures. */
   readonly ignored: string[] = [];
+  /** Whether a role has ended the play, so that no later batch starts. */
+  endsPlay = false;
   readonly #claims = new Map<string, ClaimBook>();
 
   constructor(play: PlannedPlay, hosts: readonly InventoryHost[], running: Running, how: BatchOptions = {}) {

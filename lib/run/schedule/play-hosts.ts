@@ -105,6 +105,11 @@ export class PlayHosts {
       this.drop(name, (failedHost ?? name) === name ? error.at({ host: name }) : ofOthers);
   }
 
+  /** Ends the play for a host that has not failed. */
+  finish(name: string): void {
+    this.#left.delete(name);
+  }
+
   /** Removes a host from the play. The reason was already reported. */
   leave(name: string): void {
     if (this.#left.delete(name)) this.failed.push(name);

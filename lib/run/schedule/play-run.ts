@@ -27,6 +27,7 @@ export async function runBatch(batch: PlayBatch): Promise<BatchResult> {
     failed: hosts.failed,
     unfinished: [...batch.unfinished],
     ...(ignored.length > 0 && { ignored }),
+    ...(batch.endsPlay && { endsPlay: true }),
   };
   return hosts.around?.ended(result) ?? result;
 }

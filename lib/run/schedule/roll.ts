@@ -104,6 +104,7 @@ export class Roll<Host extends { readonly name: string }> {
         }
       }
       moment = 'between';
+      if (result.endsPlay) break;
     }
     const holds = moment === 'before' || (await gates('after', [], !hasFailed));
     emit({ type: 'play-end', play: name });

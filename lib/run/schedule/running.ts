@@ -30,6 +30,8 @@ export interface BatchResult {
   readonly ignored?: readonly string[] | undefined;
   /** The hosts that have not failed, but did not run all steps because too many others failed. */
   readonly unfinished: readonly string[];
+  /** Whether a role has ended the play, so that no later batch starts. */
+  readonly endsPlay?: boolean;
 }
 
 /** What an executor does around a batch. A phase is some work on all its hosts, or the time between two of these. */

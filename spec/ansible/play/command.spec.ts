@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { versionWarning } from '../../../lib/ansible/installation.ts';
 import { quote } from '../../../lib/util/sh.ts';
 import { encrypt } from '../../../lib/vault/cipher.ts';
 import { formatEnvelope } from '../../../lib/vault/envelope.ts';
@@ -141,6 +142,37 @@ describe('the command line with a YAML playbook', function () {
     project.write({ 'site.yml': play('raw: echo "$(umask) $PATH" >seen') });
     await shell((tsPlay) => `umask 027; PATH=/snap/bin:$PATH ${tsPlay} site.yml`);
     assert.match(read('seen'), /^0027 \/snap\/bin:/);
+  });
+
+  it("runs the current version of a module from the host's cache, and other payloads unchanged", async () => {
+    project.write({
+      'library/where.py': `from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.release import RELEASE
+try:
+    import ansible.module_utils.optional
+except ImportError:
+    pass
+module = AnsibleModule({'text': {}})
+with open('seen', 'a') as file:
+    print(RELEASE, ascii(module.params['text']), '/host-cache/' in __file__, file=file)
+module.exit_json()
+`,
+      'site.yml': play(
+        'where: { text: "é%s" }',
+        '{ where: {}, vars: { ansible_python_module_rlimit_nofile: 500 } }',
+      ),
+    });
+    for (const release of [1, 2]) {
+      project.write({ 'module_utils/release.py': `RELEASE = ${release}` });
+      const { code, output } = await shell((tsPlay) => `XDG_CACHE_HOME=$PWD/host-cache ${tsPlay} site.yml`);
+      assert.equal(code, 0, output);
+    }
+    assert.equal(read('seen'), "1 '\\xe9%s' True\n1 None False\n2 '\\xe9%s' True\n2 None False\n");
+  });
+
+  it('warns only of a version that is newer than the tested versions', () => {
+    assert.equal(versionWarning({ version: '2.14.18' }), undefined);
+    assert.match(versionWarning({ version: '2.99.0b1' }) ?? '', /2\.99\.0b1 is newer/);
   });
 
   it("waits for another run's lock once the play has begun", async () => {

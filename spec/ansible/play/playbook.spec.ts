@@ -249,6 +249,17 @@ describe('plays that Ansible runs', function () {
       assert.deepEqual((await play('site.mjs', '-vv')).said, ['a']);
     });
 
+    it('warns when --role skips it, and when resume repeats it', async () => {
+      project.write({
+        'db.yml': '- hosts: added',
+        'site.mjs': typed(
+          "...ansiblePlaybook('db.yml'), { name: 'typed', hosts: 'one', roles: [t.defineRole({ name: 'm', tasks: () => [t.fail('stop')] })()] }",
+        ),
+      });
+      assert.match((await play('site.mjs', '--role', 'm')).warnings, /--role skips the playbook db\.yml/);
+      assert.match((await play('site.mjs', '--resume', '1')).warnings, /db\.yml runs again/);
+    });
+
     it('is not repeated by resume after it has finished', async () => {
       project.write({
         'db.yml': '- { hosts: one, tasks: [{ raw: "echo ran >>log" }] }',
@@ -303,6 +314,33 @@ describe('plays that Ansible runs', function () {
       });
       const { said, output } = await play('site.mjs');
       assert.deepEqual(said, ['one', 'one+two', 'one+two'], output);
+    });
+
+    it('ends the typed play with end_host and end_play', async () => {
+      project.write({
+        hosts: `zero\nthree\n${COMMON.hosts}`,
+        'roles/a/tasks/main.yml': `- { meta: end_host, when: "inventory_hostname == 'zero'" }
+- { meta: end_play, when: "inventory_hostname == 'one'" }`,
+        'site.mjs':
+          typed(`{ name: 'p', hosts: 'all', serial: [2, 1], roles: [role('a')], tasks: ({ name }) => [t.debug(name)] },
+          { name: 'q', hosts: 'one', tasks: [t.debug('next play')] }`),
+      });
+      const { code, said, output } = await play('site.mjs');
+      assert.deepEqual([code, said], [0, ['three', 'next play']], output);
+    });
+
+    it("gathers facts before the first role that needs them, and warns of a typed role's equal variable", async () => {
+      project.write({
+        'roles/a/tasks/main.yml': `- ${say("{{ ansible_facts.system | default('none') }}")}`,
+        'roles/a/vars/main.yml': 'm_port: 1',
+        'm.yml': 'm_port: 2\nm_other: 3',
+        'site.mjs':
+          typed(`{ name: 'p', hosts: 'one', roles: [role('a', { gatherFacts: false }), role('a', { gatherFacts: true, vars: { turn: 2 } }),
+          t.defineRole({ name: 'm', defaults: 'm.yml', tasks: () => [] })()] }`),
+      });
+      const { said, warnings, output } = await play('site.mjs');
+      assert.deepEqual(said, ['none', 'Linux'], output);
+      assert.match(warnings, /the role m does not see .* role a sets for m_port;/);
     });
 
     it('takes conditions and files of variables', async () => {

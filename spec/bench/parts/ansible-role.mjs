@@ -1,61 +1,91 @@
 // @ts-check
 import { join } from 'node:path';
 import { throughAnsible, throughTsPlay } from '../../life/ansible-roles/sides.mjs';
+import { MITOGEN } from '../changes/file-tasks.mjs';
 import { root } from '../lab.mjs';
 import { alternate, ratio } from '../measure.mjs';
 import { row, times } from '../table.mjs';
 
+/** @import { Trial } from '../../life/ansible-roles/sides.mjs' */
 /** @typedef {{ bareLab: import('../lab.mjs').Lab, temp: string, rounds: number }} Bench */
 
+const PIPELINING = 'ansible-playbook with pipelining';
+
 /** A role of Ansible on a converged host, through `ansibleRole`. @param {Bench} bench */
-export function ansibleRole(bench) {
-  return againstAnsible(
-    bench,
-    { what: 'Converged Ansible role through `ansibleRole`', target: 1.2 },
-    { vars: {} },
+export async function ansibleRole(bench) {
+  const trial = await converge(bench, { vars: {} });
+  return compare(
+    trial,
+    'Converged Ansible role through `ansibleRole`',
+    [{ name: PIPELINING, target: 1 }],
+    bench.rounds,
   );
 }
 
 /** A playbook with that role and shorter loops, through `ts-play site.yml`. @param {Bench} bench */
-export function ansiblePlaybook(bench) {
-  return againstAnsible(
-    bench,
-    { what: 'Converged Ansible playbook through `ts-play site.yml`', target: 1.1 },
-    { vars: { converged_sites: ['shop'] }, isYaml: true },
-  );
+export async function ansiblePlaybook(bench) {
+  const trial = await converge(bench, { vars: { converged_sites: ['shop'] }, isYaml: true });
+  const rows = [];
+  try {
+    for (const latency of [0, 50]) {
+      await trial.lab.delay(latency);
+      const peers = [
+        { name: PIPELINING, target: latency === 0 ? 1.5 : 1 },
+        { name: 'Mitogen', target: 0, env: MITOGEN },
+      ];
+      rows.push(
+        ...(await compare(
+          trial,
+          `Converged Ansible playbook through \`ts-play site.yml\`, ${latency} ms latency`,
+          peers,
+          bench.rounds,
+        )),
+      );
+    }
+  } finally {
+    await trial.lab.delay(0).catch(() => {});
+  }
+  return rows;
 }
 
-/**
- * @param {Bench} bench
- * @param {{ what: string, target: number }} goal
- * @param {{ vars: Record<string, unknown>, isYaml?: boolean }} variant
- */
-async function againstAnsible({ bareLab: lab, temp: folder, rounds }, goal, variant) {
+/** Converges the host, and fills the caches. @param {Bench} bench @param {Pick<Trial, 'vars' | 'isYaml'>} variant */
+async function converge({ bareLab: lab, temp: folder }, variant) {
   await lab.up();
   const roles = join(root, 'spec', 'bench', 'ansible', 'roles');
   const trial = { lab, folder, roles, name: 'converged', host: 'hadoop001', user: 'root', ...variant };
-  /** @param {typeof throughTsPlay} side */
-  const timed = (side) => async () => {
-    const { ms, code, changed, output } = await side(trial);
-    if (code !== 0 || changed.length > 0)
-      throw new Error(`the role has failed, or changed ${changed}:\n${output}`);
-    return ms;
-  };
-  // It converges the host, and fills the caches.
   await throughTsPlay(trial);
-  const { tsPlay = [], ansible = [] } = await alternate(
-    { tsPlay: timed(throughTsPlay), ansible: timed(throughAnsible) },
-    rounds,
-  );
-  return [
+  return trial;
+}
+
+/**
+ * @param {Trial} trial
+ * @param {string} what
+ * @param {{ name: string, target: number, env?: Record<string, string> }[]} peers
+ * @param {number} rounds
+ */
+async function compare(trial, what, peers, rounds) {
+  /** @param {typeof throughTsPlay} side */
+  const timed =
+    (side, env = {}) =>
+    async () => {
+      const { ms, code, changed, output } = await side({ ...trial, env });
+      if (code !== 0 || changed.length > 0)
+        throw new Error(`the role has failed, or changed ${changed}:\n${output}`);
+      return ms;
+    };
+  const sides = Object.fromEntries(peers.map(({ name, env }) => [name, timed(throughAnsible, env)]));
+  /** @type {Record<string, number[]>} */
+  const { tsPlay = [], ...others } = await alternate({ tsPlay: timed(throughTsPlay), ...sides }, rounds);
+  return peers.map(({ name, target }) =>
     row({
-      ...goal,
+      what,
+      target,
       measured: times(tsPlay),
-      against: `ansible-playbook with pipelining: ${times(ansible)}`,
-      figure: ratio(tsPlay, ansible),
-      bound: 'most',
-      unit: "× Ansible's time",
+      against: `${name}: ${times(others[name] ?? [])}`,
+      figure: ratio(others[name] ?? [], tsPlay),
+      bound: 'least',
+      unit: '× faster',
       rounds,
     }),
-  ];
+  );
 }

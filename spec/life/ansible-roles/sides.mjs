@@ -13,6 +13,7 @@ import { tsPlay } from '../../bench/lab.mjs';
  * @property {Record<string, unknown>} vars
  * @property {string} host
  * @property {string} user who logs in, and then becomes root
+ * @property {Record<string, string>} [env] additional settings of Ansible
  * @property {boolean} [check]
  * @property {boolean} [isYaml] whether ts-play runs Ansible's playbook instead of `ansibleRole`
  */
@@ -80,7 +81,7 @@ export async function throughAnsible(trial) {
   const sockets = { ANSIBLE_SSH_CONTROL_PATH_DIR: own, ANSIBLE_SSH_CONTROL_PATH: '%(directory)s/s' };
   const { ms, code, stdout, stderr } = await lab.enter(['ansible-playbook', ...args], {
     ...options,
-    env: { ...options.env, ...sockets },
+    env: { ...options.env, ...sockets, ...trial.env },
   });
   await lab.enter(['ssh', '-O', 'exit', '-S', join(own, 's'), 'any'], { codes: [0, 255] });
   const tasks = stdout.split(/^(?:TASK|RUNNING HANDLER) \[/m).filter((text) => /^changed: /m.test(text));

@@ -51,6 +51,10 @@ def answer(given):
     return {
         'tasks': [{'title': title(task), 'tags': [str(tag) for tag in task.tags]} for task in tasks],
         'hasIncludes': any(task.action.split('.')[-1].startswith(('include_t', 'include_r')) for task in tasks),
+        'variables': [
+            *(str(name) for role in roles for name in (*role.get_default_vars(), *role.get_vars())),
+            *(str(name) for task in tasks if task.action.split('.')[-1] == 'set_fact' for name in task.args),
+        ],
         'notifies': [name for task in tasks + handlers for name in as_list(task.notify)],
         'handlers': [name for each in handlers for name in (each.name or '', each.get_name(), *as_list(getattr(each, 'listen', None)))],
         'watched': [

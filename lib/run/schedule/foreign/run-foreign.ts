@@ -34,7 +34,12 @@ export async function runForeign(
   const tasks = new ForeignTasks({ planned, roles, standIn, hosts, shells, running });
   const confirmed = await tasks.confirm(chosen, roles.join(', '));
   const removedHosts = [...(running.removed ?? []), ...hosts.failed];
-  const job = { ...tasks.job, hosts: confirmed, removedHosts, mayFail, hasStartTask };
+  const ended: string[] = [];
+  const leave: RolesJob['leave'] = (names, endsPlay) => {
+    ended.push(...(names ?? hosts.left.map(({ name }) => name)));
+    batch.endsPlay ||= endsPlay;
+  };
+  const job = { ...tasks.job, leave, hosts: confirmed, removedHosts, mayFail, hasStartTask };
   try {
     if (confirmed.length > 0) await laidOut[0]?.stage.use?.foreign?.run(withRoles(job, laidOut, batch));
   } catch (thrown) {
@@ -45,11 +50,12 @@ export async function runForeign(
   signal?.throwIfAborted();
   for (const name of chosen) tasks.finish(name);
   for (const name of tasks.halted) batch.unfinished.add(name);
+  for (const name of ended) hosts.finish(name);
   return new Set(chosen);
 }
 
 function withRoles(
-  job: ForeignJob & Pick<RolesJob, 'hosts' | 'mayFail'>,
+  job: ForeignJob & Pick<RolesJob, 'hosts' | 'mayFail' | 'leave'>,
   laidOut: readonly LaidOutStage[],
   { planned, running, hosts: { forks } }: PlayBatch,
 ): RolesJob {

@@ -38,6 +38,7 @@ import shlex
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError, AnsibleFileNotFound
 from ansible.plugins.connection import ConnectionBase
+from ts_play_payloads import run_payload
 from ts_play_socket import ask
 
 USUAL_FLAGS = (None, '', '-H -S -n')
@@ -84,13 +85,18 @@ class Connection(ConnectionBase):
         return self
 
     def exec_command(self, cmd, in_data=None, sudoable=True):
+        payload = in_data.encode() if isinstance(in_data, str) else in_data or b''
+        user = self.become.get_option('become_user') if sudoable and self.become else ''
+        return run_payload(lambda stdin: self._execute(cmd, stdin, sudoable), payload, '%s@%s' % (user, self._host_name))
+
+    def _execute(self, cmd: str, stdin: bytes, sudoable: bool) -> tuple:
         become = self.become if sudoable and self.become and not self._needs_own_become() else None
         flags = become and become.get_option('become_flags')
         user = become and (become.get_option('become_user') or 'root')
         answer = self._ask(
             type='exec',
             command='"${SHELL:-/bin/sh}" -c ' + shlex.quote(cmd) if self._needs_login_shell(user) else cmd,
-            stdin=base64.b64encode(in_data.encode() if isinstance(in_data, str) else in_data or b''),
+            stdin=base64.b64encode(stdin),
             user=user,
             flags=None if flags in USUAL_FLAGS else flags,
         )

@@ -1,0 +1,41 @@
+"""Runs on a host, in a new Python for each module. It starts a module as Ansible's wrapper does, but from the cache."""
+import gc
+import os
+import runpy
+import sys
+
+
+def find_package(cache_source: str, key: str, packed: 'str | None') -> 'str | None':
+    """Returns the directory of a module's files, which stays locked until the process ends."""
+    # Imports create no garbage.
+    gc.disable()
+    library = type(sys)('cache')
+    exec(cache_source, vars(library))
+    if not os.path.isdir(os.path.join(library.home(), '.cache')):
+        # A later task may need an empty home directory, for example to clone into it.
+        vars(library)['home'] = lambda: ''
+    cache = library.Cache()
+    try:
+        if packed:
+            cache.add(key, packed)
+            cache.tidy(True)
+        return str(cache.path(key)) if cache.use(key) else None
+    finally:
+        cache.close()
+
+
+def run_module(path: str, name: str, params: str, profile: 'str | None') -> None:
+    """Only Ansible 2.19 and later has a serialization profile."""
+    sys.path.insert(0, path)
+    from ansible.module_utils import basic
+    if hasattr(gc, 'freeze'):
+        gc.freeze()
+    gc.enable()
+    if profile:
+        from ansible.module_utils._internal._ansiballz import _loader
+        _loader.run_module(json_params=params.encode(), profile=profile, module_fqn=name, modlib_path=path, extensions={})
+        return
+    basic._ANSIBLE_ARGS = params.encode()
+    runpy.run_module(name, {'_module_fqn': name, '_modlib_path': path}, '__main__', alter_sys=True)
+    print('{"msg": "New-style module did not handle its own exit", "failed": true}')
+    sys.exit(1)

@@ -1,0 +1,32 @@
+import type { RoleUse } from '../../model/role.ts';
+import { namesOf } from './vars/vars.ts';
+
+/**
+ * Checks the roles of one play that another program runs.
+ * @param isSet whether the inventory or `-e` sets a variable
+ * @returns warnings
+ * @throws PlayError `input`
+ */
+export function checkForeignRoles(
+  uses: readonly RoleUse[],
+  playbookFolder: string | undefined,
+  isSet: (name: string) => boolean,
+): readonly string[] {
+  const all = uses.flatMap(({ foreign }) => foreign ?? []);
+  const warnings = [...(all[0]?.check(all, playbookFolder) ?? [])];
+  for (const { name, foreign } of uses) {
+    if (foreign === undefined) continue;
+    const variables = [...new Set(foreign.variables?.())];
+    for (const use of uses) {
+      const declared = namesOf(use);
+      const shared = variables.filter(
+        (each) => declared.includes(each) && !Object.hasOwn(use.given, each) && !isSet(each),
+      );
+      if (shared.length > 0)
+        warnings.push(
+          `the role ${use.name} does not see the values that the ${foreign.program} role ${name} sets for ${shared.join(', ')}; set them in the inventory, or pass them to ${use.name}`,
+        );
+    }
+  }
+  return warnings;
+}
