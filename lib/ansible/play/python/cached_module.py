@@ -14,6 +14,8 @@ def find_package(cache_source: str, key: str, packed: 'str | None') -> 'str | No
     if not os.path.isdir(os.path.join(library.home(), '.cache')):
         # A later task may need an empty home directory, for example to clone into it.
         vars(library)['home'] = lambda: ''
+    # Other users need access to the parent directory of the cache. The module gets the host's umask.
+    umask = os.umask(0o022)
     cache = library.Cache()
     try:
         if packed:
@@ -22,6 +24,7 @@ def find_package(cache_source: str, key: str, packed: 'str | None') -> 'str | No
         return str(cache.path(key)) if cache.use(key) else None
     finally:
         cache.close()
+        os.umask(umask)
 
 
 def run_module(path: str, name: str, params: str, profile: 'str | None') -> None:
