@@ -24,6 +24,7 @@ export interface RollWork<Host> {
     readonly failed: readonly string[];
     readonly unfinished: readonly string[];
     readonly ignored?: readonly string[] | undefined;
+    readonly endsPlay?: boolean;
   }>;
   undo(hosts: readonly Host[]): Promise<void>;
   wasReached(host: string): boolean;
