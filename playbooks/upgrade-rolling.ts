@@ -3,6 +3,7 @@ import { rollOver } from 'ts-play/operations/rabbit-restart';
 import {
   canUpgrade,
   featureFlags,
+  onlyErlang,
   rabbitUpgrade,
   repositoryTasks,
   updateLists,
@@ -17,18 +18,24 @@ export default defineParametricPlaybook({
   examples: [
     '-i inventory.yml --check',
     '-i inventory.yml --version 4.1.8',
-    `-i inventory.yml --refresh -e '{"packages":["rabbitmq-server","erlang-base"]}'`,
+    '-i inventory.yml --erlang --refresh',
   ],
   params: {
     type: 'object',
     additionalProperties: false,
     properties: {
       ...rabbitUpgrade.params.properties,
+      erlang: {
+        type: 'boolean',
+        default: false,
+        description: 'Update only Erlang, and keep the installed RabbitMQ.',
+      },
       refresh: { type: 'boolean', default: false, description: 'Update the package lists first.' },
     },
   },
-  make: ({ params: { refresh, ...params }, inventory }) =>
-    rollOver(inventory, {
+  make({ params: { refresh, erlang, ...given }, inventory }) {
+    const params = erlang ? { ...given, ...onlyErlang(given) } : given;
+    return rollOver(inventory, {
       first: {
         roles: [upstreamRepositories(params.version)],
         tasks: (host) => [
@@ -40,5 +47,6 @@ export default defineParametricPlaybook({
       roles: [rabbitUpgrade(params)],
       last: { tasks: [featureFlags({}, { once: true })] },
       proxyGroup: params.proxy_group,
-    }),
+    });
+  },
 });

@@ -39,10 +39,11 @@ function copiedLine(name: string, value: string | number | boolean): Line {
 }
 
 /** The variables of a broker that differ from host to host. */
-export function hostVars(host: string, { brokers, installations, software }: Seen): readonly Line[] {
+export function hostVars(host: string, { brokers, installations, software, pins }: Seen): readonly Line[] {
   const node = brokers.get(host);
   const installation = installations.get(host);
   const { cookieAccess, isEnabled } = installation ?? {};
+  const pin = pins?.get(host);
   const foreign = node?.foreign;
   // A plugin that is in the file but does not run would be started by site.ts.
   const active = node && isRunning(node) ? node.live?.applications : undefined;
@@ -56,6 +57,15 @@ export function hostVars(host: string, { brokers, installations, software }: See
           value: false,
           from: foreign ? `the broker ${foreignText(foreign)}` : 'there is no package rabbitmq-server',
         }))),
+    ...(!foreign && pin?.broker !== undefined && pin.content === ''
+      ? [
+          {
+            name: 'rabbit_pin_series',
+            value: false,
+            from: 'apt has no pin; delete this line to protect RabbitMQ from a release upgrade',
+          },
+        ]
+      : []),
     ...(cookieAccess === undefined || cookieAccess === privateAccess(cookieAccess, foreign)
       ? []
       : [{ name: 'erlang_cookie_access', value: 'keep', from: `the Erlang cookie has ${cookieAccess}` }]),

@@ -3,6 +3,7 @@ import { askEntities } from '../domain/rabbitmq/entities/entity.ts';
 import { askHealth } from '../domain/rabbitmq/facts/health.ts';
 import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
 import { askInstalled } from '../domain/rabbitmq/install/installed.ts';
+import { askPin } from '../domain/rabbitmq/install/series-pin.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import { adopt, sourceOf } from './adopt.ts';
 import { askTopology, lookupsFor } from './entities/topology.ts';
@@ -20,18 +21,19 @@ export const rabbitAdopt = defineRole({
   steps: [
     step('read the cluster', async ({ hosts, query, report }) => {
       // At once, so that all facts arrive in one round trip.
-      const [brokers, health, installations, software, fronts] = await Promise.all([
+      const [brokers, health, installations, software, fronts, pins] = await Promise.all([
         query(hosts, askBroker),
         query(hosts, askHealth),
         query(hosts, askInstallation),
         query(hosts, askInstalled(BROKER_SERVICE)),
         query(hosts, askFronts),
+        query(hosts, askPin),
       ]);
       const source = hosts.filter(({ name }) => name === sourceOf({ brokers }).source);
       const [topology] = (await query(source, askTopology)).values();
       const [state] = topology ? (await query(source, askEntities([lookupsFor(topology)]))).values() : [];
       const contents = topology && state && { topology, state };
-      const adopted = adopt({ hosts, brokers, health, installations, software, fronts, contents });
+      const adopted = adopt({ hosts, brokers, health, installations, software, fronts, pins, contents });
       report({ title: 'INVENTORY', text: render(adopted), data: adopted });
     }),
   ],

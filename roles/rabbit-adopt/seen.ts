@@ -2,6 +2,7 @@ import type { HostView } from '../../lib/index.ts';
 import type { Health } from '../domain/rabbitmq/facts/health.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Installed } from '../domain/rabbitmq/install/installed.ts';
+import type { PinState } from '../domain/rabbitmq/install/series-pin.ts';
 import type { Contents } from './entities/express.ts';
 import type { Installation } from './installation.ts';
 import type { Fronts } from './proxies/facts.ts';
@@ -14,6 +15,7 @@ export interface Seen {
   readonly health: ReadonlyMap<string, Health | undefined>;
   readonly installations: ReadonlyMap<string, Installation>;
   readonly software: ReadonlyMap<string, Installed>;
+  readonly pins?: ReadonlyMap<string, PinState>;
   /** What the cluster contains; undefined if no broker could list it. */
   readonly contents?: Contents | undefined;
   readonly fronts: ReadonlyMap<string, Fronts>;

@@ -4,7 +4,7 @@ import { openFirewalls } from '../domain/firewall/gate.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
 import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
-import { canInstall, isOffered } from '../domain/rabbitmq/install/gate.ts';
+import { canInstall, compatibleVersions, isOffered } from '../domain/rabbitmq/install/gate.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { restartSteps } from '../domain/rolling/brokers/restart-steps.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
@@ -31,6 +31,7 @@ export const rabbitJoin = defineRole({
     foreignExpected,
     canInstall,
     isOffered,
+    compatibleVersions,
     ownUnit,
     ...oneCluster,
     canConnect,

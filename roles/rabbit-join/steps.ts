@@ -9,6 +9,7 @@ import { unknownSeriesWarnings } from '../domain/rabbitmq/capabilities.ts';
 import { clusterStep, firstHostOr } from '../domain/rabbitmq/cluster-step.ts';
 import { foreignText } from '../domain/rabbitmq/facts/foreign.ts';
 import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { seriesPin } from '../domain/rabbitmq/install/series-pin.ts';
 import { installation } from '../domain/rabbitmq/install/tasks.ts';
 import { classify, startsLast } from '../domain/rabbitmq/rules/classify.ts';
 import { type Founding, foundingOf } from '../domain/rabbitmq/rules/founding.ts';
@@ -53,10 +54,17 @@ export const install: Step<Vars> = async (context) => {
     Promise.all(context.hosts.map(async (host) => [host.name, await limitOf(host, context)] as const)),
   ]);
   return (host) => [
-    ...(host.vars.rabbit_install && !nodes.get(host.name)?.foreign ? packages(host) : []),
+    ...(host.vars.rabbit_install && !nodes.get(host.name)?.foreign
+      ? [...packages(host), seriesPin({ isPinned: isPinned(host.vars) })]
+      : []),
     ...(new Map(limits).get(host.name) ?? []),
   ];
 };
+
+/** A version or source in the inventory puts the packages on hold, which is stricter than the pin. */
+function isPinned({ rabbit_pin_series, rabbit_version, rabbit_source }: Vars): boolean {
+  return rabbit_pin_series && rabbit_version === undefined && rabbit_source === undefined;
+}
 
 /** Starts the brokers. One that can only start after the others is left to {@link join}. */
 export const start: Step<Vars> = async (context) => {

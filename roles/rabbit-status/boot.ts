@@ -1,6 +1,7 @@
 import { defineFact, sh } from '../../lib/index.ts';
 import { fieldsOf } from '../domain/fields.ts';
 import { brokerWord } from '../domain/rabbitmq/erlang/writer.ts';
+import { defineBootChecks } from '../domain/rabbitmq/scripts/boot.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import { findBroker } from '../domain/rabbitmq/scripts/process.ts';
 
@@ -21,7 +22,11 @@ ${findBroker}
 pid=\${broker_pid:-\${show##*MainPID=}} pid=\${pid%%[!0-9]*}
 if grep -qs '^State:.T' "/proc/$pid/status"; then echo "frozen=$pid"
 else case $show in
-  *ActiveState=activating*) ;;
+  *ActiveState=activating*) case $show in *NRestarts=[1-9]* | *MainPID=0*)
+    ${defineBootChecks}
+    find_boot_log
+    if tail -n 100 "$log" 2>/dev/null | grep -q 'BOOT FAILED'; then echo "failure=$log says: $(last_words | head -n 2 | tr '\n' ' ')"; fi ;;
+  esac ;;
   *) ${brokerWord<[]>('cluster:state')()}
     echo "application=$answer" ;;
 esac fi`,
@@ -31,6 +36,8 @@ esac fi`,
     if (pid) return { state: 'frozen', text: `is frozen: kill -CONT ${pid} continues it` };
     if (fields.get('application') === 'booting') return { state: 'starting', text: 'is starting' };
     if (fields.get('ActiveState') !== 'activating') return undefined;
+    const failure = fields.get('failure')?.trim();
+    if (failure) return { state: 'starting', text: `can't boot: ${failure}` };
     const restarts = Number(fields.get('NRestarts'));
     const again = restarts > 0 ? ` (attempt ${restarts + 1}: see journalctl -u ${BROKER_SERVICE})` : '';
     return { state: 'starting', text: `is starting since ${fields.get('InactiveExitTimestamp')}${again}` };

@@ -13,7 +13,7 @@ function versionProblems(versions: readonly string[]): readonly string[] {
   if (oldest === undefined) return ['no broker runs: ts-play start-cluster.ts -i INVENTORY'];
   if (compareVersions(oldest, SINCE) < 0) {
     return [
-      `RabbitMQ ${oldest} can't migrate in place, which needs ${SINCE} or later: its clients could not declare their queues any more. Move to a new cluster with blue-green.ts, or upgrade first`,
+      `RabbitMQ ${oldest} can't migrate in place, which needs ${SINCE} or later: its clients could not declare their queues any more. Move to a new cluster with blue-green.ts`,
     ];
   }
   return others.length === 0

@@ -15,6 +15,7 @@ import { askEntities, entityTask } from '../../domain/rabbitmq/entities/entity.t
 import { completeCluster } from '../../domain/rabbitmq/gates/one-cluster.ts';
 import { BEFORE_RESTORE, definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { readRestorable } from '../support/backup-reader.ts';
+import { adaptDefinitions, askRuntime } from './adapt.ts';
 import { recordAdministrator } from './administrator.ts';
 import { readBackup } from './backup.ts';
 import { clusterIdOf, compare, describe, otherCluster } from './lost.ts';
@@ -42,7 +43,13 @@ export const rabbitRestore = defineOperation({
         from === undefined ? await onHosts(context, file) : onController(context, acting, from, file);
       if (source === undefined) return;
       const { host, path, document } = source;
-      const { entities, exclusiveQueues } = readRestorable(document);
+      const saved = readRestorable(document);
+      const runtime = (await query([cluster.host], askRuntime.certain())).get(acting);
+      if (runtime === undefined) throw noneRuns();
+      const adapted = adaptDefinitions(document, runtime);
+      for (const text of adapted.warnings) context.warn(text);
+      const { entities, exclusiveQueues } =
+        adapted.document === document ? saved : readRestorable(adapted.document);
       if (exclusiveQueues.length > 0)
         context.warn(
           `the bindings of ${few(exclusiveQueues)} are not restored: the file lacks these queues, as exports omit exclusive queues`,

@@ -59,6 +59,7 @@ tail -n 400 "$log" 2>/dev/null | grep -E 'Waiting for|timeout_waiting|rror' | ta
   holds(reply) {
     const state = parseSnapshot(reply);
     if (isRunning(state)) return true;
+    if (state.failing) return `${state.node} can't boot. Its log says: ${state.failing}`;
     const last = /^last: (.*)$/m.exec(reply.stdout)?.[1];
     return `${state.node} is ${state.unit}${last === undefined ? '' : `, last log entry: ${last}`}`;
   },

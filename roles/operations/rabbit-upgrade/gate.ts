@@ -2,12 +2,14 @@ import { type Gate, type HostView, sh } from '../../../lib/index.ts';
 import { answersOf } from '../../domain/migration/answer.ts';
 import { noMigrationInPlace } from '../../domain/migration/progress/unfinished.ts';
 import { noDrainedPlayHosts } from '../../domain/rabbitmq/gates/drained.ts';
+import { isErlangRuntime } from '../../domain/rabbitmq/install/installed.ts';
+import { isRejected, type Runtime } from '../../domain/rabbitmq/rules/rejections.ts';
+import { pathProblem } from '../../domain/rabbitmq/rules/upgrade-path.ts';
 import { joinSettings } from '../../domain/settings/rabbitmq/join.ts';
 import { compareVersions, plainVersion } from '../../domain/versions.ts';
 import { askFlags, type Flags } from './flags.ts';
 import { choose } from './offer.ts';
 import { brokerPackage } from './packages.ts';
-import { pathProblem } from './path.ts';
 import { type PlanContext, planUpgrade } from './plan.ts';
 import { askUsage, refusedBy } from './refused.ts';
 
@@ -33,7 +35,8 @@ export function canUpgrade(packageName: string | readonly string[], version: str
         noMigrationInPlace.check(context),
       ]);
       const reasons = [...migrating, ...checked.flatMap(({ problem }) => problem ?? [])];
-      const next = checked.findLast(({ target }) => target !== undefined)?.target;
+      const upgraded = checked.findLast(({ isNewBroker }) => isNewBroker);
+      const next = (upgraded ?? checked.findLast(({ target }) => target !== undefined))?.target;
       if (next === undefined || known === undefined) return reasons;
       const refused = refusedBy(
         next,
@@ -44,35 +47,40 @@ export function canUpgrade(packageName: string | readonly string[], version: str
           ? `the clients of ${host} could not be checked (${answer.why}). To upgrade anyway: -e rabbit_allow_refused_clients=true`
           : [],
       );
-      return [...new Set([...reasons, ...unready(known, next), ...refused, ...unchecked])];
+      return [
+        ...new Set([...reasons, ...(upgraded ? unready(known, next.version) : []), ...refused, ...unchecked]),
+      ];
     },
   };
 }
 
-/** The version that a host gets, unless it has it already; and why it can't. */
+/** The versions that a host gets, unless it has them already; and why it can't. */
 async function checkHost(
   context: PlanContext,
   host: HostView,
   names: readonly string[],
   given: string | undefined,
-): Promise<{ readonly target?: string; readonly problem?: string }> {
+): Promise<{ readonly target?: Runtime; readonly isNewBroker?: boolean; readonly problem?: string }> {
   const { name } = host;
   const choice = await choose(context, host, brokerPackage(names), given);
   if (choice === undefined) return {};
   const { wanted, version, next: target } = choice;
   const { installed, available } = choice.offer;
+  const isFile = wanted !== undefined && wanted.source.kind !== 'repositories';
   if (target === undefined) {
-    const isFile = wanted !== undefined && wanted.source.kind !== 'repositories';
     const problem = isFile
       ? `version ${version} is not available on ${name}: ${installed} is installed, and its rabbit_source has ${available.join()}; change rabbit_source`
       : `version ${version} is not available on ${name}: ${installed} is installed, and its package lists have ${available.join(', ') || 'nothing'}; add the repository that has it to rabbit_source, or update the lists with -e refresh=true`;
     return { problem };
   }
-  const problem =
-    pathProblem(installed, target) ??
-    (await planUpgrade(context, host, names, { ...choice, next: target })).problem;
+  const noPath = pathProblem(installed, target, isFile ? undefined : available);
+  // Advice on how to prepare for an unreachable version would mislead.
+  if (noPath !== undefined) return { problem: `${name}: ${noPath}` };
+  const { problem, versions } = await planUpgrade(context, host, names, { ...choice, next: target });
+  const [, erlang] = [...versions].find(([each]) => isErlangRuntime(each)) ?? [];
+  const isNewBroker = target !== installed;
   return {
-    ...(target === installed ? {} : { target: plainVersion(target) }),
+    ...(isNewBroker || erlang ? { target: { version: plainVersion(target), erlang }, isNewBroker } : {}),
     ...(problem === undefined ? {} : { problem: `${name}: ${problem}` }),
   };
 }
@@ -83,7 +91,8 @@ export function unready(
   to: string,
 ): readonly string[] {
   const from = versions[0] ?? to;
-  const into4 = compareVersions(to, '4') >= 0 && compareVersions(from, '4') < 0;
+  const hasMirrors = (version: string) => !isRejected('classic_queue_mirroring', { version });
+  const into4 = hasMirrors(from) && !hasMirrors(to);
   const needsKhepri = compareVersions(to, '4.3') >= 0 && compareVersions(from, '4.3') < 0;
   return [
     ...(unknown.length > 0

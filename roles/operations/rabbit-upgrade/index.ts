@@ -7,6 +7,7 @@ import {
   type Task,
 } from '../../../lib/index.ts';
 import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
+import { askPin, seriesPin } from '../../domain/rabbitmq/install/series-pin.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { whileDown } from '../../domain/rolling/brokers/components.ts';
 import { rollingStep } from '../../domain/rolling/brokers/operation-step.ts';
@@ -14,6 +15,7 @@ import { warnOfErlangUpdate } from './erlang-update.ts';
 import { params } from './params.ts';
 import { type Target, targetsOf } from './target.ts';
 
+export { onlyErlang } from './erlang-update.ts';
 export { featureFlags } from './flags.ts';
 export { canUpgrade } from './gate.ts';
 export { brokerPackage, updateLists } from './packages.ts';
@@ -47,6 +49,10 @@ export const rabbitUpgrade = defineOperation({
         proxyGroup: proxy_group,
         due,
         action: (target) => [whileDown(target.title, target.install)],
+      }),
+      step('pin the new release series', async ({ hosts, query }) => {
+        const pins = await query(hosts, askPin);
+        return ({ name }) => (pins.get(name)?.content ? [seriesPin({ isPinned: true })] : []);
       }),
     ];
   },

@@ -2,6 +2,9 @@ import { defineFact, type Fact, type GateContext, type HostView, packageOf, sh }
 import { askInstalled } from '../../domain/rabbitmq/install/installed.ts';
 import { type Wanted, wantedBroker } from '../../domain/rabbitmq/install/source.ts';
 
+/** As a requested version, keeps the RabbitMQ that each host has. */
+export const INSTALLED = 'installed';
+
 /** The installed and available versions of the broker, as the package manager writes them. */
 export interface Offer {
   readonly installed: string;
@@ -32,8 +35,8 @@ export async function choose(
   given: string | undefined,
 ): Promise<Choice | undefined> {
   const wanted = wantedBroker(host, name);
-  const version = given ?? wanted?.version;
   const offer = (await query([host], askOffer(name, wanted))).get(host.name);
+  const version = given === INSTALLED ? offer?.installed : (given ?? wanted?.version);
   return offer && { offer, wanted, version, next: chosen(offer, version) };
 }
 

@@ -1,5 +1,6 @@
 import { atomicWrite, lines, packageTransaction, type Script, sh } from '../../../lib/index.ts';
 import { BROKER_HOME, BROKER_USER } from '../../domain/rabbitmq/scripts/commands.ts';
+import { unpinned } from './unpinned.ts';
 
 /**
  * Returns the first package in a list, and assumes that it is the RabbitMQ package.
@@ -42,7 +43,7 @@ ${script}
 fi`;
   return lines(
     onDebian(holdCookie),
-    packageTransaction.install(packages),
+    unpinned(packageTransaction.install(packages)),
     onDebian(restoreCookie),
     // The package may have changed the unit file.
     sh`systemctl daemon-reload`,

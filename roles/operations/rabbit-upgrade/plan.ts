@@ -1,4 +1,5 @@
 // What an upgrade installs on one host. The gate and the operation use the same plan.
+
 import {
   defineFact,
   type Fact,
@@ -6,6 +7,7 @@ import {
   type HostView,
   lines,
   type PackageFileWant,
+  PlayError,
   packageOf,
   packageTransaction,
   sh,
@@ -22,6 +24,7 @@ import { erlangProblem } from '../../domain/rabbitmq/rules/erlang-versions.ts';
 import { seriesOf } from '../../domain/versions.ts';
 import type { Choice } from './offer.ts';
 import { brokerPackage } from './packages.ts';
+import { unpinned } from './unpinned.ts';
 
 export type PlanContext = Pick<GateContext, 'query'> & { readonly check?: boolean };
 
@@ -49,13 +52,14 @@ export async function planUpgrade(
   const ask = async <T>(fact: Fact<T>) => (await context.query([host], fact)).get(host.name);
   const broker = brokerPackage(names);
   const given = choice.wanted?.source.kind === 'packages' ? choice.wanted.source.files : [];
-  const packages = fromRepositories(names, given, choice);
+  const packages = fromRepositories(await withErlang(context, host, names), given, choice);
   const repositories = await pendingRepositories(context, host, choice);
+  const transaction = packageTransaction.plan(packages, repositories);
   const [installed, files, planned] = await Promise.all([
     ask(askInstalled(broker)),
     given.length > 0 ? ask(askNewerFiles(given)) : [],
     packages.length > 0
-      ? ask(orProblem(packageTransaction.plan(packages, repositories)))
+      ? ask(orProblem({ ...transaction, script: unpinned(transaction.script) }))
       : new Map<string, string>(),
   ]);
   if (!installed || !files || !planned) return rejected('its packages could not be read');
@@ -71,6 +75,25 @@ export async function planUpgrade(
   const problem =
     unwantedBroker(planned.get(broker), choice) ?? unsupportedErlang(broker, versions, installed, choice);
   return { packages: isDue ? packages : [], files, versions, problem };
+}
+
+/** In a list of packages, stands for the Erlang runtime of each host. It is not a valid package name. */
+export const HOST_ERLANG = '@erlang';
+
+async function withErlang(
+  { query }: PlanContext,
+  host: HostView,
+  names: readonly string[],
+): Promise<readonly string[]> {
+  if (!names.includes(HOST_ERLANG)) return names;
+  const installed = (await query([host], askInstalled(brokerPackage(names)))).get(host.name);
+  if (installed?.isErlangPackaged === false)
+    throw new PlayError({
+      kind: 'failed',
+      what: `the Erlang of ${host.name} is not from the package ${ERLANG[installed.manager ?? 'apt']}`,
+      next: `name its package, as in --erlang ${packagesOption([brokerPackage(names), 'esl-erlang'])}`,
+    });
+  return names.map((name) => (name === HOST_ERLANG ? ERLANG[installed?.manager ?? 'apt'] : name));
 }
 
 function rejected(problem: string): UpgradePlan {
@@ -140,6 +163,6 @@ function unsupportedErlang(
 }
 
 /** The command-line option that upgrades these packages. */
-export function packagesOption(packages: readonly string[]): string {
+function packagesOption(packages: readonly string[]): string {
   return `-e '${JSON.stringify({ packages })}'`;
 }

@@ -16,13 +16,15 @@ import {
   type Task,
 } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
+import { isErlangRuntime } from '../../domain/rabbitmq/install/installed.ts';
 import { CURRENT, versionFolder } from '../../domain/rabbitmq/install/paths.ts';
 import { onHost, wantedBroker } from '../../domain/rabbitmq/install/source.ts';
 import { unpackTasks } from '../../domain/rabbitmq/install/tarball.ts';
 import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
-import { choose } from './offer.ts';
+import { choose, INSTALLED } from './offer.ts';
 import { brokerPackage, install } from './packages.ts';
 import { type PlanContext, planUpgrade } from './plan.ts';
+import { unpinned } from './unpinned.ts';
 
 /** What to install on a host. */
 export interface Target {
@@ -69,7 +71,7 @@ async function targetOf(
   if (problem !== undefined)
     throw new PlayError({ kind: 'failed', what: `${host.name} can't be upgraded`, why: problem });
   const isNew = version !== offer.installed;
-  const listed = [...versions].filter(([name]) => names.includes(name));
+  const listed = [...versions].filter(([name]) => names.includes(name) || isErlangRuntime(name));
   const updates = few((listed.length > 0 ? listed : [...versions]).map((each) => each.join(' ')));
   const parts = [
     ...(packages.length > 0 ? [fromRepositories(packages, isNew ? version : updates)] : []),
@@ -88,7 +90,7 @@ async function targetOf(
 type Part = Pick<Target, 'prepare' | 'install'>;
 
 function fromRepositories(packages: readonly string[], label: string): Part {
-  const run = packageTransaction.download(packages);
+  const run = unpinned(packageTransaction.download(packages));
   return {
     prepare: [action({ title: `download ${label}`, run }, { timeLimit: 1800 })],
     install: install(packages),
@@ -127,8 +129,12 @@ export function upstreamRepositories(version?: string): RoleUse {
     step("add RabbitMQ's repositories", async (context) => {
       const all = context.hosts.map(async (host) => {
         const wanted = wantedBroker(host, 'rabbitmq-server');
+        const next =
+          wanted && version === INSTALLED
+            ? (await choose(context, host, 'rabbitmq-server', version))?.version
+            : version;
         const { source } = wanted
-          ? await onHost(context, host, { ...wanted, version: version ?? wanted.version })
+          ? await onHost(context, host, { ...wanted, version: next ?? wanted.version })
           : {};
         return [
           host.name,

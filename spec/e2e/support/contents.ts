@@ -137,7 +137,10 @@ export function describeContents(): void {
         stdout: await on('hadoop001', askUsage.script().reveal()),
         stderr: '',
       });
-      assert.match(refusedBy('4.3.0', usage ? [usage] : []).join(), /nor exclusive: passing on shop;/);
+      assert.match(
+        refusedBy({ version: '4.3.0' }, usage ? [usage] : []).join(),
+        /nor exclusive: passing on shop;/,
+      );
     });
   });
 }

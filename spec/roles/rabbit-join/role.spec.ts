@@ -108,6 +108,7 @@ describe('the first step of rabbit-join', () => {
     const { titles } = await step(0, three, fresh);
     assert.deepEqual(titles['c'], [
       'package rabbitmq-server',
+      'release series of RabbitMQ and Erlang',
       'check that a resolves',
       'check that b resolves',
       'check that c resolves',
@@ -119,7 +120,7 @@ describe('the first step of rabbit-join', () => {
   it('writes host names and then checks those of the other hosts', async () => {
     const hosts = [host('a', { rabbit_hosts_entries: true }), host('b', {}, '192.0.2.12')];
     const { titles } = await step(0, hosts, fresh, { playHosts: hosts });
-    assert.deepEqual(titles['a']?.slice(1, 4), [
+    assert.deepEqual(titles['a']?.slice(2, 5), [
       'line in /etc/hosts: 192.0.2.11 a',
       'line in /etc/hosts: 192.0.2.12 b',
       'check that b resolves',
@@ -130,7 +131,7 @@ describe('the first step of rabbit-join', () => {
     const hosts = [host('mq-a'), host('mq-b')];
     const nodes = { 'mq-a': running('a.example.org'), 'mq-b': running('b') };
     const { titles } = await step(0, hosts, nodes, { playHosts: hosts });
-    assert.equal(titles['mq-b']?.[1], 'check that a.example.org resolves');
+    assert.equal(titles['mq-b']?.[2], 'check that a.example.org resolves');
   });
 
   it('leaves the start of forgotten nodes and ram nodes to the next step', async () => {

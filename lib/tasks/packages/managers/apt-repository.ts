@@ -45,7 +45,9 @@ trap 'rm -rf -- "$stage"' EXIT
 chmod 0755 "$stage"
 mkdir -p "$stage/sources" "$stage/preferences"
 cp -R /etc/apt/sources.list.d/. "$stage/sources/" 2>/dev/null || :
-cp -R /etc/apt/preferences.d/. "$stage/preferences/" 2>/dev/null || :
+parts=/etc/apt/preferences.d
+[ -z "\${APT_CONFIG-}" ] || eval "$(apt-config shell parts Dir::Etc::preferencesparts/d)"
+cp -R "$parts/." "$stage/preferences/" 2>/dev/null || :
 export APT_CONFIG="$stage/apt.conf"
 {
   printf 'Dir::Etc::sourceparts "%s/sources";\n' "$stage"

@@ -1,4 +1,5 @@
 import { few } from '../../few.ts';
+import { isRejected, REJECTIONS, rejectionOf, remedyOf } from '../../rabbitmq/rules/rejections.ts';
 import { KNOWN, remarksOf } from './known.ts';
 import {
   blocker,
@@ -8,7 +9,6 @@ import {
   keyOf,
   type PlannedQueue,
   type Remark,
-  since,
   type Target,
 } from './model.ts';
 import { isOffered } from './rules/clients.ts';
@@ -76,12 +76,12 @@ function isOfLink({ protocol, label }: SurveyedClient, links: Survey['links']): 
 }
 
 function ofConsumers(consumers: readonly Consumer[], target: Target): readonly Remark[] {
-  const hasGlobalQos = target.permitted['global_qos'] ?? !since(target, '4.3');
+  const hasGlobalQos = !isRejected('global_qos', target);
   const queuesOf = (chosen: (consumer: Consumer) => boolean) =>
     distinct(consumers.filter(chosen).map(({ queue }) => queue));
   const global = queuesOf(({ globalQos, converts }) => globalQos && (converts || !hasGlobalQos));
   const exclusive = queuesOf((each) => each.exclusive && each.converts);
-  const perConsumer = 'set the prefetch count for each consumer (global=false)';
+  const perConsumer = REJECTIONS.global_qos.remedy;
   const qos = hasGlobalQos
     ? blocker(
         'global-qos',
@@ -121,15 +121,21 @@ function ofConnections(own: readonly SurveyedClient[], target: Target): readonly
   const direct = own
     .flatMap(({ peer, protocol = AMQP }) => (isOffered(protocol, target.services) ? peer : []))
     .filter((peer) => !(target.proxies?.includes(peer) ?? true));
-  const frames = since(target, '4.1') ? blocker : difference;
+  const frames = isRejected('frame_max', target) ? blocker : difference;
+  const addresses = 'amqp_address_v1';
+  const losesAddresses =
+    target.way === 'blue-green' &&
+    isRejected(addresses, target) &&
+    own.some(({ protocol }) => protocol === 'AMQP 1.0');
   return [
+    ...(losesAddresses ? [blocker(addresses, rejectionOf(addresses, target), remedyOf(addresses))] : []),
     ...(small === undefined
       ? []
       : [
           frames(
             'frame-max',
             `it has a frame_max of ${small.frameMax}${small.product ? ` (${small.product})` : ''}; from 4.1 on, RabbitMQ rejects less than ${FRAME_MIN}`,
-            'raise it in the client (amqplib: update to 0.10.7)',
+            remedyOf('frame_max'),
           ),
         ]),
     ...(direct.length === 0

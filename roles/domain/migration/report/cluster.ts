@@ -1,5 +1,6 @@
 import { formatSize } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
+import { isRejected, rejectionOf, remedyOf } from '../../rabbitmq/rules/rejections.ts';
 import {
   blocker,
   difference,
@@ -174,16 +175,22 @@ function ofNewCluster(survey: Survey, target: Target): readonly Judged[] {
           ),
         ]
       : []),
-    ...survey.links.map(({ vhost, component, name }) => ({
-      ...matter(
-        name,
-        blocker(
-          'link',
-          `this ${component} runs inside the old cluster, and its addresses may refer to that cluster`,
-          'remove it now and set it again afterwards; if you accept this, it runs there until the switch, and then on the new cluster',
-        ),
-      ),
-      vhost,
-    })),
+    ...survey.links.map((link) => ofLink(link, survey, target)),
   ];
+}
+
+function ofLink(
+  { vhost, component, name, isUnverified }: Survey['links'][number],
+  survey: Survey,
+  target: Target,
+): Judged {
+  const link = blocker(
+    'link',
+    `this ${component} runs inside the old cluster, and its addresses may refer to that cluster`,
+    'remove it now and set it again afterwards; if you accept this, it runs there until the switch, and then on the new cluster',
+  );
+  const tls = 'unverified_tls';
+  const mayFail = isUnverified && isRejected(tls, target) && !isRejected(tls, survey);
+  const remarks = mayFail ? [link, blocker(tls, rejectionOf(tls, target), remedyOf(tls))] : [link];
+  return { kind: 'cluster', vhost, name, remarks };
 }

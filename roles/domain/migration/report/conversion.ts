@@ -1,6 +1,7 @@
 import { few } from '../../few.ts';
+import { rejectedArgument } from '../../rabbitmq/rules/rejections.ts';
 import { MAX_NAME } from '../move/names.ts';
-import { blocker, idOfQueue, type PlannedQueue, type Remark, since, type Target } from './model.ts';
+import { blocker, idOfQueue, type PlannedQueue, type Remark, type Target } from './model.ts';
 import { settingOf } from './settings.ts';
 import type { Survey, SurveyedQueue } from './survey.ts';
 
@@ -59,9 +60,7 @@ function plan(
   target: Target,
 ): Decided {
   const isRefused = (key: string) =>
-    converts
-      ? CLASSIC_ONLY.test(key)
-      : key === 'x-queue-version' && queue.arguments[key] === 1 && since(target, '4.3');
+    converts ? CLASSIC_ONLY.test(key) : rejectedArgument(key, queue.arguments[key], target) !== undefined;
   const dropped = Object.keys(queue.arguments).filter(isRefused);
   const kept = Object.entries(queue.arguments).filter(([key]) => !dropped.includes(key));
   const table = { ...Object.fromEntries(kept), 'x-queue-type': converts ? 'quorum' : queue.type };

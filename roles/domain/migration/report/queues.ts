@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
+import { type Feature, isRejected, REJECTIONS, remedyOf } from '../../rabbitmq/rules/rejections.ts';
 import { ofBacklog } from './backlog.ts';
 import { whyClassic } from './conversion.ts';
 import { KNOWN, remarksOf } from './known.ts';
-import { blocker, difference, type PlannedQueue, type Remark, since, type Target } from './model.ts';
+import { blocker, difference, type PlannedQueue, type Remark, type Target } from './model.ts';
 import { effectiveAfter, type Policies } from './policies.ts';
 import { BEHAVIOUR, settingOf } from './settings.ts';
 import type { Survey, SurveyedQueue } from './survey.ts';
@@ -57,13 +58,13 @@ function ofDropped({ dropped }: PlannedQueue): readonly Remark[] {
 function ofRemaining(queue: SurveyedQueue, target: Target): readonly Remark[] {
   if (queue.type !== 'classic') return [];
   const why = whyClassic(queue);
-  const refused = (feature: string, what: string) =>
-    target.way === 'blue-green' && !(target.permitted[feature] ?? !since(target, '4.3'))
+  const refused = (feature: Feature) =>
+    target.way === 'blue-green' && isRejected(feature, target)
       ? [
           blocker(
             feature,
-            `the new cluster rejects ${what}`,
-            `change the declaration, or add deprecated_features.permit.${feature}: "true" to rabbit_config_settings of the new brokers`,
+            `the new cluster rejects ${REJECTIONS[feature].what}`,
+            `${remedyOf(feature)} of the new brokers`,
           ),
         ]
       : [];
@@ -80,12 +81,8 @@ function ofRemaining(queue: SurveyedQueue, target: Target): readonly Remark[] {
           `${why}${copies}`,
           'for replication, declare a durable queue with a fixed name',
         ),
-    ...(!queue.durable && !queue.exclusive
-      ? refused('transient_nonexcl_queues', 'queues that are neither durable nor exclusive')
-      : []),
-    ...('x-queue-master-locator' in queue.arguments
-      ? refused('queue_master_locator', 'x-queue-master-locator')
-      : []),
+    ...(!queue.durable && !queue.exclusive ? refused('transient_nonexcl_queues') : []),
+    ...('x-queue-master-locator' in queue.arguments ? refused('queue_master_locator') : []),
   ];
 }
 

@@ -1,6 +1,6 @@
 %% What a cluster holds and who uses it, from RabbitMQ 3.10 on. It reads no message.
 -module(survey).
--export([full/0, topology/0, said/2]).
+-export([full/0, topology/0, said/2, protocol/1, channel_infos/1]).
 -import(prelude, [attempt/2, field/2, has_prefix/2]).
 
 full() -> survey(true).
@@ -56,7 +56,8 @@ bindings(Vhost) ->
 is_users(Exchange) -> Exchange =/= <<>> andalso not has_prefix(Exchange, <<"ts-play.moved.">>).
 
 links(Vhost) ->
-    [#{vhost => Vhost, component => Component, name => field(name, One)}
+    [#{vhost => Vhost, component => Component, name => field(name, One),
+       isUnverified => rejections:is_unverified(One)}
      || One <- rabbit_runtime_parameters:list(Vhost), Component <- [<<"shovel">>, <<"federation-upstream">>],
         field(component, One) =:= Component, not has_prefix(field(name, One), <<"ts-play">>)].
 

@@ -104,7 +104,13 @@ export interface Survey {
   readonly policies: readonly Policy[];
   readonly operatorPolicies: readonly Policy[];
   /** Dynamic shovels and federation upstreams. */
-  readonly links: readonly { readonly vhost: string; readonly component: string; readonly name: string }[];
+  readonly links: readonly {
+    readonly vhost: string;
+    readonly component: string;
+    readonly name: string;
+    /** It connects with TLS, and leaves peer verification to Erlang's default. */
+    readonly isUnverified?: boolean;
+  }[];
   readonly clients: readonly SurveyedClient[];
 }
 

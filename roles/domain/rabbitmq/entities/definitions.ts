@@ -45,8 +45,11 @@ const KINDS: Readonly<
   },
   permissions: permissionOf,
   topic_permissions: (item) => topicPermission(texts(item, 'user', 'vhost', 'exchange', 'write', 'read')),
+  // RabbitMQ sets this lock while it deletes an exchange. Restored, it would prevent the declaration of that exchange.
   parameters: (item) =>
-    definedParameter({ ...texts(item, 'vhost', 'component', 'name'), value: item['value'] }),
+    item['component'] === 'exchange-delete-in-progress'
+      ? undefined
+      : definedParameter({ ...texts(item, 'vhost', 'component', 'name'), value: item['value'] }),
   // The id of the exported cluster, and its record of what ts-play made, must not be copied to this one.
   global_parameters: (item, _version, hasPairs) =>
     item['name'] === 'internal_cluster_id' || item['name'] === MADE_PARAMETER

@@ -96,7 +96,7 @@ export function definedParameter(given: Parameter): Entity {
 }
 
 /** A list of pairs as an object; any other value as it is. */
-function fromPairs(value: unknown): unknown {
+export function fromPairs(value: unknown): unknown {
   const isPair = (each: unknown) => Array.isArray(each) && each.length === 2 && typeof each[0] === 'string';
   return Array.isArray(value) && value.length > 0 && value.every(isPair) ? Object.fromEntries(value) : value;
 }

@@ -7,6 +7,7 @@ import { askBroker } from '../facts/snapshot.ts';
 import { BROKER_SERVICE } from '../scripts/commands.ts';
 import { erlangAfter, USE_UPSTREAM, unusable } from './erlang.ts';
 import { askInstalled, brokerMissing, type Installed } from './installed.ts';
+import { askPin, PIN_FILE } from './series-pin.ts';
 import { onHost, type Wanted, wantedBroker } from './source.ts';
 
 /**
@@ -62,6 +63,19 @@ async function versionsToMatch(
   return [...answers.values()].flatMap(({ broker }) => (broker ? plainVersion(broker.version) : []));
 }
 
+/** No node is installed, forgotten or joined unless its version can run in the cluster. */
+export const compatibleVersions: Gate = {
+  name: 'the versions of RabbitMQ can run in one cluster',
+  at: ['preflight'],
+  async check(context) {
+    const nodes = await context.query(context.playHosts, askBroker);
+    const versions = [...nodes.values()].map(({ live }) => live?.version);
+    if (versions.every((version) => version && version === versions[0])) return [];
+    const { incompatibleData, incompatibleVersions } = await import('./joining-versions.ts');
+    return [...incompatibleData(context.next, nodes), ...(await incompatibleVersions(context, nodes))];
+  },
+};
+
 /** A host that leaves the broker to the distribution has it, or can get it. The Red Hat family has none. */
 export const isOffered: Gate = {
   name: 'the repositories have RabbitMQ',
@@ -75,7 +89,9 @@ export const isOffered: Gate = {
       if (wantedBroker(host, names[0] ?? '') || (await query([host], askBroker)).get(host.name)?.foreign)
         return [];
       const problem = await unavailable(context, host, names);
-      return problem === undefined ? [] : `${host.name}: ${problem}; ${USE_UPSTREAM}`;
+      if (problem === undefined) return [];
+      const isPinned = (await query([host], askPin)).get(host.name)?.content;
+      return `${host.name}: ${problem}; ${isPinned ? `delete ${PIN_FILE}, which allows only the series of an earlier installation` : USE_UPSTREAM}`;
     });
     return (await Promise.all(reasons)).flat();
   },

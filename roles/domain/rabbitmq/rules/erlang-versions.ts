@@ -53,3 +53,8 @@ export function erlangProblem(rabbit: string, erlang: string): string | undefine
   if (compareVersions(erlang, oldest) >= 0 && compareVersions(series, newest) <= 0) return undefined;
   return `RabbitMQ ${plainVersion(rabbit)} needs Erlang ${oldest} to ${newest}.x, not ${plainVersion(erlang)}`;
 }
+
+/** The oldest Erlang that a RabbitMQ supports; `0` if that is unknown. */
+export function oldestErlang(rabbit: string): string {
+  return SUPPORTED.find(([from]) => compareVersions(rabbit, from) >= 0)?.[1] ?? '0';
+}

@@ -39,7 +39,8 @@ export const defineNeverBooted: Script = sh`never_booted() {
 }`;
 
 /**
- * Sets `$node`. Defines the functions of {@link defineLone} and {@link defineNeverBooted}, and three more.
+ * Sets `$node`. Defines the functions of {@link defineLone} and {@link defineNeverBooted}, and four more.
+ * `find_boot_log` sets `$log` to the log of the last boot attempt.
  * `last_words` prints why `$node` doesn't boot, in at most 8 lines of its log. `cannot_boot`
  * prints an error with these lines and what to do. `stuck` is true when an incomplete store waits for itself, which
  * Mnesia does for five minutes.
@@ -48,17 +49,28 @@ export const defineBootChecks: Script = sh`${setNode}
 ${defineLone}
 ${defineNeverBooted}
 ${defineFindLog}
-last_words() {
+find_boot_log() {
   find_log
+  # A boot that fails early writes only to standard output, which Debian's unit appends to this file.
+  early=/var/log/rabbitmq/rabbitmq-server.log
+  if [ -e "$early" ] && { [ ! -e "$log" ] || [ -n "$(find "$early" -newer "$log")" ]; } &&
+    tail -n 100 "$early" | grep -E 'BOOT FAILED|Starting broker' | tail -n 1 | grep -q BOOT; then log=$early; fi
+}
+last_words() {
+  find_boot_log
   words=$(tail -n 400 "$log" 2>/dev/null | sed 's/^[0-9][-0-9]* [0-9:.+ Z]*\[\([a-z]*\)\] <[0-9.]*> */\1: /; s/   */ /g')
   case $words in
-    *'BOOT FAILED'*) printf '%s\n' "\${words##*BOOT FAILED}" | sed -n 's/^error: *//p' | grep -v '^=*$' | head -n 8 ;;
+    *'BOOT FAILED'*) {
+      # This cause precedes the heading.
+      printf '%s\n' "\${words%BOOT FAILED*}" | tail -n 8 | grep 'Feature flags: ' || :
+      printf '%s\n' "\${words##*BOOT FAILED}" | sed '/^error: *crasher:/,$d'
+    } | sed -n 's/^error: *//p' | grep -v '^=*$' | head -n 8 ;;
     *'Error while waiting'*) printf '%s\n' "Error while waiting\${words##*Error while waiting}" | sed 's/^[a-z]*: *//' | head -n 3 ;;
     *) printf '%s\n' "$words" | sed '/^ *$/d' | tail -n 8 ;;
   esac
 }
 cannot_boot() {
-  find_log
+  find_boot_log
   echo "$node can't boot. Its log, $log, says:" >&2
   last_words >&2
   if [ -d "$d" ] && ! never_booted; then
@@ -94,7 +106,7 @@ if booting; then
     if [ "$(date +%s)" -ge "$end" ]; then
       # Without a data folder in the usual place it is unknown whether the node waits for others.
       if [ ! -d "$d" ]; then break; fi
-      find_log
+      find_boot_log
       echo "$node is still booting after ${sh`${BOOT_SECONDS}`} s. It was not stopped, because a broker that is stopped while it boots may never boot again. Run this again when it is up. The last lines of $log:" >&2
       last_words >&2
       exit 1
@@ -113,7 +125,7 @@ fi`;
 export const explainStart: Script = sh`{
   set +e
   ${defineBootChecks}
-  find_log
+  find_boot_log
   echo "$node did not start. From $log:" >&2
   last_words >&2
   exit 1

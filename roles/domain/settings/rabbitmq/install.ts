@@ -23,6 +23,12 @@ export const installVars = {
     description:
       'The version to install, as in `4.1.2`. To change an installed version, use `upgrade-rolling.ts`. Default: the newest available version.',
   },
+  rabbit_pin_series: {
+    type: 'boolean',
+    default: true,
+    description:
+      'Keep apt from removing RabbitMQ, and from installing another release series of RabbitMQ or Erlang. With `rabbit_version` or `rabbit_source`, the packages are held instead.',
+  },
   rabbit_source: {
     type: 'object',
     additionalProperties: false,

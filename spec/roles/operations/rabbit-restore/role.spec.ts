@@ -46,6 +46,7 @@ async function restore(
       const reply = (host: string) => {
         if (fact.name === 'saved definitions') return { code: 0, stdout: saved[host] ?? '', stderr: '' };
         if (fact.name === 'entities of the cluster') return packed(entities(state));
+        if (fact.name === 'versions and deprecated features') return packed({ version: '3.10.8' });
         if (fact.name === 'what the plugins provide')
           return packed({ exchanges: host === 'a' ? ['x-random'] : [], parameters: [], policies: ['a'] });
         if (fact.name !== 'content of the saved definitions') return answer(brokers[host] ?? down(host));

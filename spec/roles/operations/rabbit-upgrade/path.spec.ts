@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { pathProblem } from '../../../../roles/domain/rabbitmq/rules/upgrade-path.ts';
 import { compareVersions, plainVersion } from '../../../../roles/domain/versions.ts';
 import type { Flags } from '../../../../roles/operations/rabbit-upgrade/flags.ts';
 import { unready } from '../../../../roles/operations/rabbit-upgrade/gate.ts';
 import { chosen } from '../../../../roles/operations/rabbit-upgrade/offer.ts';
-import { pathProblem } from '../../../../roles/operations/rabbit-upgrade/path.ts';
 
 describe('the upgrade path', () => {
   const open = [
@@ -104,5 +104,17 @@ describe('the conditions for an upgrade', () => {
     assert.match(unready(mnesia, '4.3.0').join(), /4\.3\.0.*Khepri.*enable_feature_flag khepri_db/);
     assert.deepEqual(unready({ ...mnesia, khepri: true }, '4.3.0'), []);
     assert.deepEqual(unready(mnesia, '4.2.6'), []);
+  });
+});
+
+describe('the upgrade path with the versions of a repository', () => {
+  it('advises only versions that the repository offers', () => {
+    assert.match(
+      String(pathProblem('3.12.1', '4.0.5', ['4.0.5-1', '3.13.7-1'])),
+      /upgrade to 3\.13\.7 first/,
+    );
+    const problem = String(pathProblem('3.10.8', '4.0.5', ['4.0.5-6', '3.13.7-1']));
+    assert.match(problem, /lack the releases in between: .*blue-green\.ts/);
+    assert.doesNotMatch(problem, /3\.1[123]/);
   });
 });

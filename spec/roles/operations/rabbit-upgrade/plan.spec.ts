@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { GateContext, Vars } from '../../../../lib/index.ts';
-import { warnOfErlangUpdate } from '../../../../roles/operations/rabbit-upgrade/erlang-update.ts';
+import { onlyErlang, warnOfErlangUpdate } from '../../../../roles/operations/rabbit-upgrade/erlang-update.ts';
 import { canUpgrade } from '../../../../roles/operations/rabbit-upgrade/gate.ts';
 import { targetsOf } from '../../../../roles/operations/rabbit-upgrade/target.ts';
 import { context, known } from '../../domain/rabbitmq/nodes.ts';
@@ -37,6 +37,16 @@ function hostWith(offered: string, withErlang: string, vars: Vars = {}) {
 const erlang = (version: string) => `Inst erlang-base [1:26.2.5-1] (1:${version}-1 RabbitMQ [amd64])`;
 
 describe('the plan of an upgrade', () => {
+  it('keeps RabbitMQ with --erlang, although a newer version is available', async () => {
+    const { packages, version } = onlyErlang({ packages: ['rabbitmq-server'] });
+    const targets = await targetsOf(hostWith('4.2.9-1', erlang('26.2.5.9')).context, packages, version);
+    assert.deepEqual(
+      [targets.get('b1')?.title, targets.get('b1')?.version],
+      ['install erlang-base 1:26.2.5.9-1', '4.2.8-1'],
+    );
+    assert.throws(() => onlyErlang({ packages, version: '4.2.9' }), /cannot be combined with --version/);
+  });
+
   it('includes a host on which only Erlang has an update', async () => {
     assert.equal(
       (await hostWith('4.2.8-1', erlang('26.2.5.9')).target(BOTH))?.title,

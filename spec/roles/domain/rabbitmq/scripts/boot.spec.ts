@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { restartUnit, stopUnit } from '../../../../../roles/domain/rabbitmq/scripts/boot.ts';
+import { explainStart, restartUnit, stopUnit } from '../../../../../roles/domain/rabbitmq/scripts/boot.ts';
 import { inEveryShell } from '../../../../support/sandbox.ts';
 
 inEveryShell('a script that stops a broker', (box) => {
@@ -44,6 +44,24 @@ fi`,
     box().rebase('/var/lib/rabbitmq', '/var/log/rabbitmq');
     box().standIn('hostname', 'echo broker1');
     box().standIn('sleep');
+  });
+
+  it('quotes the standard output of an early boot failure, unless the log of the node is newer', async () => {
+    const [own, early] = ['var/log/rabbitmq/rabbit@broker1.log', 'var/log/rabbitmq/rabbitmq-server.log'];
+    const errors = [
+      'Feature flags: `x`: required feature flag not enabled!',
+      'BOOT FAILED',
+      'Error during startup',
+    ];
+    put(own, 'shutting down\n');
+    put(early, errors.map((text) => `2026-01-01 13:01:15.9+00:00 [error] <0.216.0> ${text}\n`).join(''));
+    utimesSync(box().path(own), 2, 2);
+    assert.match(
+      (await box().run(explainStart)).stderr,
+      /rabbitmq-server\.log:\n.*not enabled!\nError during startup/,
+    );
+    utimesSync(box().path(early), 1, 1);
+    assert.match((await box().run(explainStart)).stderr, /rabbit@broker1\.log:\nshutting down/);
   });
 
   it('first stops a broker that somebody started without systemd', async () => {
