@@ -1,5 +1,5 @@
 # Downloads the packages of HAProxy and Keepalived for hosts of a release, with what they need in addition to the installed
-# packages. On the controller: fetch.sh RELEASE STATUS FOLDER [OTHER PACKAGES].
+# packages. On the controller: fetch.sh RELEASE STATUS FOLDER [OTHER PACKAGES [APT COMMAND]].
 # STATUS is a copy of a host's /var/lib/dpkg/status.
 set -eu
 release=$1 status=$2 folder=$3
@@ -12,6 +12,6 @@ own() {
     -o APT::Sandbox::User=root -o Acquire::Languages=none "$@"
 }
 own update
-own install --yes --no-install-recommends --download-only ${4:-haproxy keepalived}
+own "${5:-install}" --yes --no-install-recommends --download-only ${4:-haproxy keepalived}
 mv "$folder"/cache/archives/*.deb "$folder"
 rm -rf "$folder/lists" "$folder/cache" "$folder/parts" "$folder/sources.list"
