@@ -79,7 +79,7 @@ describe('from Debian 12 to 13 on the same hosts', function () {
       reports(await run('status')),
       /rabbitmq-server\.log says: .*required feature flag not enabled/,
     );
-    assert.match(troubles(await run('site')), /4\.0\.5 can't run in one cluster with RabbitMQ 3\.10\.8/);
+    assert.match(troubles(await run('site')), /The log says: .*required feature flag not enabled/);
   });
 
   it('rebuilds the cluster with the commands of the runbook', async () => {

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Fact } from '../../../lib/index.ts';
 import { FEATURES, REJECTIONS } from '../../../roles/domain/rabbitmq/rules/rejections.ts';
+import { askRuntime } from '../../../roles/operations/rabbit-restore/adapt.ts';
 import { askUsage, refusedBy } from '../../../roles/operations/rabbit-upgrade/refused.ts';
 import { rabbit } from '../../e2e/support/cluster.ts';
 import { lab, on, tasksWith } from '../../e2e/support/lab.ts';
@@ -19,12 +21,13 @@ spawn(fun() ->
 end),
 receive {amqp10_event, {connection, _, opened}} -> ok after 60000 -> timeout end.`;
 
-async function usageOf(host: string) {
-  const fact = askUsage.certain();
-  const usage = fact.parse({ code: 0, stdout: await on(host, String(fact.script)), stderr: '' });
-  assert.ok(usage);
-  return usage;
+async function ask<T>(host: string, fact: Fact<T | undefined>): Promise<T> {
+  const answer = fact.parse({ code: 0, stdout: await on(host, String(fact.script)), stderr: '' });
+  assert.ok(answer);
+  return answer;
 }
+
+const usageOf = (host: string) => ask(host, askUsage.certain());
 
 describe('the table of rejected features, on RabbitMQ 3.10 and 4.3', function () {
   this.timeout('15m');
@@ -45,6 +48,9 @@ describe('the table of rejected features, on RabbitMQ 3.10 and 4.3', function ()
       'list_deprecated_features',
     );
     const phases = new Map(reported.map(({ name, deprecation_phase }) => [name, deprecation_phase]));
+    const { permitted } = await ask(NEW, askRuntime.certain());
+    for (const [name, phase] of phases)
+      assert.equal(permitted?.[name], phase === 'permitted_by_default', name);
     // Debian's package has a patch that permits this feature. RabbitMQ's own packages deny it.
     if (phases.get('transient_nonexcl_queues') === 'permitted_by_default')
       phases.set('transient_nonexcl_queues', 'denied_by_default');

@@ -4,10 +4,9 @@
 
 %% The actual state of deprecated features, because distributions change their defaults. An enabled flag denies the feature.
 runtime() ->
-    Flags = maps:to_list(rabbit_feature_flags:list(all)),
+    Flags = prelude:attempt(fun() -> maps:keys(rabbit_deprecated_features:list(all)) end, []),
     #{version => prelude:text(rabbit_misc:version()), erlang => prelude:text(erlang:system_info(otp_release)),
-      permitted => maps:from_list([{Name, not rabbit_feature_flags:is_enabled(Name)}
-                                   || {Name, #{deprecation_phase := _}} <- Flags])}.
+      permitted => maps:from_list([{Name, not rabbit_feature_flags:is_enabled(Name)} || Name <- Flags])}.
 
 %% Whether a shovel or federation upstream has a TLS URI that leaves peer verification to Erlang's default.
 is_unverified(Parameter) ->
