@@ -7,6 +7,7 @@ import { type ApplyRecord, markShell, recordedShell } from './lease/apply-record
 import { guard, nameChange } from './lease/guard.ts';
 import type { FrameReader } from './shell/frame.ts';
 import { checkNeeds } from './shell/needs.ts';
+import type { Repetition } from './shell/repetition.ts';
 import { END_AS_USER, limited } from './shell/time-limit.ts';
 
 /** One script of a batch, and the user to run it as, if that differs from the batch's user. */
@@ -26,6 +27,8 @@ export interface Part {
   readonly hasHostSettings?: boolean;
   /** Called when all output of the earlier parts has arrived. */
   readonly onBegin?: (frames: FrameReader) => void;
+  /** Repeats the script. It must be the only part of its batch. */
+  readonly repetition?: Repetition;
 }
 
 /** For how many seconds a batch begins further changes. So each of them has its whole time limit. */
@@ -130,7 +133,7 @@ ${end}`;
 }
 
 function partScript(
-  { id, script, as, apply, mustPrint, aside, hasHostSettings }: Part,
+  { id, script, as, apply, mustPrint, aside, hasHostSettings, repetition }: Part,
   password: Secret | undefined,
 ): Script {
   if (aside === 'notices') return script;
@@ -143,6 +146,7 @@ trap aside EXIT`;
   const code = apply ? lines(sh`set -eu`, script) : script;
   const run = as === undefined ? sh`here ${code.quoted()}` : callAs(as, code.quoted(), password);
   if (hasHostSettings) return sh`frame ${id} with_host_settings ${run}`;
+  if (repetition) return repetition.script(run);
   return apply ? sh`frame ${id} ${run}; [ "$code" = 0 ] || exit 0` : sh`frame ${id} ${run}`;
 }
 

@@ -124,6 +124,13 @@ export class HostBatches {
     return this.#turns.add(work);
   }
 
+  /** Calls the listener when other work waits for its turn. @returns a function that removes the listener */
+  onWaiting(listener: () => void): () => void {
+    if (this.#turns.size > 0) listener();
+    this.#turns.on('add', listener);
+    return () => this.#turns.off('add', listener);
+  }
+
   /** Sends a batch in its turn. */
   run(parts: readonly Part[], limitSeconds: number, options?: BatchOptions): Promise<BatchResult> {
     return this.inTurn(() => this.send(parts, limitSeconds, options));

@@ -12,6 +12,7 @@ import { type ChangeOptions, HostChanges, newShared, Waited } from './changes.ts
 import { type Held, HostCommands } from './commands.ts';
 import { type Author, makeAuthor, makeRecord, type Underway } from './lease/apply-record.ts';
 import { type Answer, type Cut, cutIn, Look } from './look.ts';
+import { type PollOptions, poll } from './poll.ts';
 import type { Applied, ApplyOptions, ExecOptions, RelayOptions, SessionOptions } from './session-options.ts';
 import type { OnLine } from './shell/frame.ts';
 import { claimFolder, type Delivery, type UploadFolder } from './upload-folder.ts';
@@ -25,7 +26,7 @@ const RELAY_SECONDS = 7 * 24 * 3600;
 const MAX_UPLOADS = 10;
 
 /** What steps and tasks use of a host's session. */
-export type Shell = Pick<HostSession, 'ask' | 'apply' | 'outdate' | 'download' | 'lookSeconds'>;
+export type Shell = Pick<HostSession, 'ask' | 'poll' | 'apply' | 'outdate' | 'download' | 'lookSeconds'>;
 
 /** A call of {@link HostSession.ask} that waits for its turn. */
 interface Request {
@@ -51,6 +52,7 @@ export class HostSession {
   /** The callers that wait for their turn. */
   readonly #waiting = new Set<Request>();
   readonly #renew: SessionOptions['renew'];
+  readonly #onScript: SessionOptions['onScript'];
   readonly #resetConnection: () => void;
   #changeCount = 0;
   /** The commands that were sent together with the request for the shell, and so cost no round trip. */
@@ -104,6 +106,7 @@ export class HostSession {
     });
     this.#changes = new HostChanges(this.#batches, { host: name, patience, onWait, shared, beforeChange });
     this.#renew = renew;
+    this.#onScript = onScript;
     this.#resetConnection = resetConnection;
   }
 
@@ -177,6 +180,15 @@ export class HostSession {
     for (const request of speculative) request.isSpeculative = false;
     const look = new Look([...needed, ...speculative.flatMap(({ probes }) => probes)], cached);
     await store(async () => look.read(await this.#batches.send(look.parts, first.seconds)));
+  }
+
+  /** See {@link poll}. */
+  poll(probe: Probe, options: PollOptions): AsyncIterable<Answer> {
+    return poll(
+      { batches: this.#batches, lookSeconds: this.lookSeconds, onScript: this.#onScript },
+      probe,
+      options,
+    );
   }
 
   /** Invalidates all answers, because something may have changed by itself. */

@@ -13,6 +13,7 @@ import { type ApplyRecord, type Author, leaseShell } from '../lease/apply-record
 import { shellEnded } from './channel.ts';
 import { endGroup, GRACE_SECONDS } from './end-group.ts';
 import { FrameReader, type OnLine } from './frame.ts';
+import { Repetition } from './repetition.ts';
 
 /** The most bytes of output of one batch; more means that a script prints endlessly. */
 export const MAX_OUTPUT = 64 * 1024 * 1024;
@@ -167,7 +168,11 @@ export class HostShell {
     const mark = randomBytes(9).toString('hex');
     const applies = parts.filter(({ apply }) => apply).map(({ id }) => id);
     const listeners = new Map(parts.map(({ id, onBegin }) => [id, onBegin]));
-    const frames: FrameReader = new FrameReader(mark, onLine, applies, (id) => listeners.get(id)?.(frames));
+    const repetition = parts[0]?.repetition;
+    const frames: FrameReader = new FrameReader(mark, onLine, applies, (id) => {
+      listeners.get(id)?.(frames);
+      repetition?.onBegin(id, frames, () => frames.over || this.#stdin.write('\n'));
+    });
     this.#frames = frames;
     this.#maxOutput = parts[0]?.id === 'relay' ? MAX_RELAYED : MAX_OUTPUT;
     const interrupt = () => this.#wake();
@@ -190,7 +195,7 @@ export class HostShell {
       const users = [...new Set(parts.flatMap(({ as }) => as ?? []))];
       const batch = batchScript(mark, parts, { record, isFirst, isNew, needs, password, log });
       const line = batchLine(mark, batch, { limitSeconds, record, log, isFirst, needs, users, password });
-      this.#stdin.write(line.reveal());
+      this.#stdin.write((repetition ? Repetition.withStdin(line) : line).reveal());
       // The `timeout` on the host ends first; this deadline is for a host that doesn't answer any more.
       const deadline = started + (limitSeconds + 30) * 1000;
       while (!frames.over) {

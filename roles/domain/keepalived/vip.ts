@@ -1,5 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineFact, type HostView, PlayError, type StepContext, sh } from '../../../lib/index.ts';
+import {
+  defineFact,
+  type Fact,
+  type HostView,
+  lines,
+  PlayError,
+  type StepContext,
+  sh,
+} from '../../../lib/index.ts';
 import { keepalivedSettings } from '../settings/keepalived.ts';
 import { type Address, parseAddresses } from './addresses.ts';
 
@@ -7,6 +15,8 @@ import { type Address, parseAddresses } from './addresses.ts';
 const TIMEOUT = 20;
 /** Milliseconds between two samples. */
 const INTERVAL = 500;
+/** For how many milliseconds a host takes samples in one round trip. */
+const MAX_SPAN = 10_000;
 
 /** Addresses by host. Hosts that did not answer are missing. */
 export type Seen = ReadonlyMap<string, readonly Address[]>;
@@ -61,10 +71,19 @@ export async function watchVips(
   const deadline = performance.now() + within * 1000;
   let rightSince: number | undefined;
   for (let fresh = stableFor > 0; ; fresh = true) {
-    const now = performance.now();
-    const seen = await query(playHosts, { ...addressFact, fresh });
-    const wrong = misplaced(vips, seen);
-    rightSince = wrong.length === 0 ? (rightSince ?? now) : undefined;
+    const start = performance.now();
+    // No sample can end the watch during this time, so the hosts take these samples in one round trip.
+    const span = Math.min(stableFor * 1000 - (start - (rightSince ?? start)), deadline - start, MAX_SPAN);
+    const seen = await query(playHosts, { ...addressSamples(Math.ceil(span / INTERVAL)), fresh });
+    const count = Math.max(1, ...[...seen.values()].map(({ length }) => length));
+    const now = start + (count - 1) * INTERVAL;
+    let wrong: readonly Misplaced[] = [];
+    for (let at = 0; at < count; at += 1) {
+      wrong = misplaced(vips, new Map([...seen].map(([host, samples]) => [host, samples[at] ?? []])));
+      rightSince = wrong.length === 0 ? (rightSince ?? start + at * INTERVAL) : undefined;
+    }
+    // The samples themselves take time, which must not count as stable.
+    if (count > 1 && rightSince !== undefined && rightSince > start) rightSince += performance.now() - now;
     if (now >= (rightSince === undefined ? deadline : rightSince + stableFor * 1000))
       return { wrong, unreachable: playHosts.filter(({ name }) => !seen.has(name)) };
     await sleep(INTERVAL);
@@ -96,6 +115,17 @@ export const addressFact = defineFact<readonly Address[]>({
   script: sh`ip -o -4 addr show`,
   parse: ({ stdout }) => parseAddresses(stdout),
 });
+
+/** The addresses now, and after each of a number of pauses. */
+function addressSamples(pauses: number): Fact<readonly (readonly Address[])[]> {
+  const { name, script } = addressFact;
+  const next = sh`sleep ${INTERVAL / 1000}; echo ---; ${script}`;
+  return defineFact({
+    name,
+    script: lines(script, ...Array.from({ length: pauses }, () => next)),
+    parse: ({ stdout }) => stdout.split(/^---$/m).map((text) => parseAddresses(text)),
+  });
+}
 
 const stateFact = defineFact<string>({
   name: 'state of Keepalived',

@@ -25,13 +25,20 @@ export const wait: Runner<'wait'> = {
     await runDeferredHandlers(entry, step);
     entry.progress.applying();
     const { within, every } = entry.kind.wait;
-    const signals = [step.signal, step.around?.endsWaits];
+    const { probe, options } = entry.task;
+    const signal = step.around?.endsWaits;
+    const signals = [step.signal, signal];
+    const deadline = performance.now() + within * 1000;
+    // The host polls. This loop starts it again if it has ended early.
     for await (const _ of attempts({ within, pause: every, pausesFirst: true, signals })) {
-      changes = assessAnswer(await step.answers.alone(entry), entry, step).changes;
-      if (changes.length > 0) continue;
-      // While it waited, others may have changed anything.
-      step.answers.outdate(entry);
-      return OK;
+      const left = Math.max(0, deadline - performance.now()) / 1000;
+      for await (const answer of step.shell(options.on).poll(probe, { every, within: left, signal })) {
+        changes = assessAnswer(answer, entry, step).changes;
+        if (changes.length > 0) continue;
+        // While it waited, others may have changed anything.
+        step.answers.outdate(entry);
+        return OK;
+      }
     }
     throw await timeout(entry.kind.wait, changes, step);
   },

@@ -14,6 +14,7 @@ export function withLoginShell(play: Shell, login: Shell, user: string): Shell {
     lookSeconds: play.lookSeconds,
     download: (...given) => play.download(...given),
     outdate: () => play.outdate(),
+    poll: (probe, options) => (isLogin(probe) ? login : play).poll(direct(probe), options),
     async ask(probes, options) {
       const [own, others] = [probes.filter(isLogin), probes.filter((probe) => !isLogin(probe))];
       const answers = (

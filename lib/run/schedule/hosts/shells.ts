@@ -172,6 +172,9 @@ function branchShell(common: HostSession, own: () => Promise<HostSession>): Shel
   return {
     lookSeconds: common.lookSeconds,
     ask: async (...given) => (common.changes > 0 ? await own() : common).ask(...given),
+    async *poll(...given) {
+      yield* (common.changes > 0 ? await own() : common).poll(...given);
+    },
     apply: async (...given) => (await own()).apply(...given),
     download: async (...given) => (await own()).download(...given),
     outdate: () => common.outdate(),

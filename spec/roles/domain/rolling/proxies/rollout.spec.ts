@@ -330,6 +330,14 @@ describe('a rolling change of the proxies', () => {
 });
 
 describe('the watch of the virtual IPs', () => {
+  it('takes the samples of the stable period in one query, and starts again after a gap', async () => {
+    const [right, gap] = [addresses(VIPS), addresses([])];
+    const replies = [[right, gap, right], [right, right, right], [gap]];
+    const run = contextOf(['a'], () => replies.shift()?.join('\n---\n') ?? gap);
+    assert.deepEqual((await watchVips(run, VIPS, { within: 60, stableFor: 1 })).wrong, []);
+    assert.equal(replies.length, 1);
+  });
+
   it('does not trust its first sample', async () => {
     const samples = [addresses(VIPS)];
     const run = contextOf(['a'], () => samples.shift() ?? addresses(VIPS.slice(1)));

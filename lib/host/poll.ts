@@ -1,0 +1,61 @@
+import { PassThrough } from 'node:stream';
+import type { Probe } from '../model/fact.ts';
+import { onAbort } from '../util/abort.ts';
+import type { HostBatches, OnScript } from './batches.ts';
+import { type Answer, cutIn } from './look.ts';
+import { FIRST_ATTEMPT, Repetition } from './shell/repetition.ts';
+
+/** When a host repeats a probe. Times are in seconds. */
+export interface PollOptions {
+  /** The pause between two attempts. */
+  readonly every: number;
+  /** No attempt begins after this time. */
+  readonly within: number;
+  /** Ends the polling after the current attempt. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Repeats a probe on the host in one batch, and yields each answer as it arrives. It yields at least one answer. It ends early when
+ * another batch needs the shell, because that batch may bring about the awaited state.
+ */
+export async function* poll(
+  {
+    batches,
+    lookSeconds,
+    onScript,
+  }: { batches: HostBatches; lookSeconds: number; onScript: OnScript | undefined },
+  { script, as }: Probe,
+  { every, within, signal }: PollOptions,
+): AsyncGenerator<Answer> {
+  // The batch's time limit must still end a probe that hangs.
+  const seconds = Math.min(within, lookSeconds);
+  const answers = new PassThrough({ objectMode: true });
+  const repetition = new Repetition(every, seconds, (answer) => answers.write({ answer }));
+  const stop = () => repetition.stop();
+  const sent = batches
+    .inTurn(async () => {
+      const releases = [onAbort([signal], stop), batches.onWaiting(stop)];
+      try {
+        const part = { id: FIRST_ATTEMPT, script, as, repetition, isPrivate: true };
+        const result = await batches.send([part], Math.ceil(seconds + lookSeconds));
+        if (result.ending !== 'done') answers.write({ answer: cutIn(result) });
+        else if (!repetition.hasAnswered) answers.write({ answer: result.frames.reply(FIRST_ATTEMPT) });
+      } finally {
+        for (const release of releases) release();
+      }
+    })
+    .finally(() => answers.end());
+  const settled = sent.catch(() => {});
+  try {
+    const received: AsyncIterable<{ answer: Answer }> = answers.iterator({ destroyOnReturn: false });
+    for await (const { answer } of received) {
+      onScript?.({ script, as }, typeof answer === 'object' ? answer : undefined);
+      yield answer;
+    }
+    await sent;
+  } finally {
+    stop();
+    await settled;
+  }
+}
