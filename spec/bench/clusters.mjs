@@ -4,13 +4,16 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Ansible } from './ansible.mjs';
+import { execute } from './execute.mjs';
 import { root } from './lab.mjs';
+import { median } from './measure.mjs';
 import { play } from './site.mjs';
 import { assertComplete } from './standing.mjs';
+import { time, times } from './table.mjs';
 
 /**
  * @typedef {import('./lab.mjs').Lab} Lab
- * @typedef {{ lab: Lab, peerLab: Lab, baselineLab: Lab, baseline?: string, temp: string, rounds: number,
+ * @typedef {{ lab: Lab, peerLab: Lab, baselineLab: Lab, queueLab: Lab, baseline?: string, temp: string, rounds: number,
  *   say: (text: string) => void }} Bench
  * @typedef {{ ms: number, cpuMs: number, roundTrips: number, phases: Record<string, number> }} Rerun
  */
@@ -21,9 +24,9 @@ const PHASES = ['--import', pathToFileURL(join(root, 'spec/bench/phases.mjs')).h
 const roundTripsOf = ({ hosts }) => Math.max(...Object.values(hosts).map(({ roundTrips }) => roundTrips));
 
 /** Builds the cluster with a clone of ts-play, unless the lab has it. @param {Bench} bench */
-export async function tsPlayCluster(bench, lab = bench.lab, clone = root) {
+export async function tsPlayCluster(bench, lab = bench.lab, clone = root, args = /** @type {string[]} */ ([])) {
   const cache = process.env['TS_PLAY_CACHE'] ?? join(bench.temp, 'cache');
-  const site = () => play(lab, cache, 'playbooks/site.ts', [], { clone, nodeOptions: PHASES });
+  const site = () => play(lab, cache, 'playbooks/site.ts', args, { clone, nodeOptions: PHASES });
   /** @type {{ roundTrips: number, hasCompiled: boolean }} */
   const firstRun = await lab.setUpOnce(async () => {
     bench.say(`building the cluster in lab ${lab.name}`);
@@ -45,6 +48,19 @@ export async function tsPlayCluster(bench, lab = bench.lab, clone = root) {
 /** The same with the clone of `--baseline`, if there is one. @param {Bench} bench */
 export async function baselineCluster(bench) {
   return bench.baseline === undefined ? undefined : tsPlayCluster(bench, bench.baselineLab, bench.baseline);
+}
+
+/** The commit of `--baseline`. @param {Bench} bench */
+export async function baselineName({ baseline }) {
+  return (await execute('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: baseline })).stdout.trim();
+}
+
+/** The times of these runs, and the median of each phase. @param {Rerun[]} runs */
+export function timesWithPhases(runs) {
+  const phases = Object.keys(runs[0]?.phases ?? {}).map(
+    (name) => `${name} ${time(median(runs.map((run) => run.phases[name])))}`,
+  );
+  return `${times(runs.map(({ ms }) => ms))}: ${phases.join('; ')}`;
 }
 
 /** Builds the cluster with Ansible, unless the lab has it. It takes the compiled programs from ts-play's cluster. @param {Bench} bench */

@@ -1,9 +1,9 @@
 // `npm run bench`: compares ts-play with Ansible, with the floor and with its own targets, in one run.
 //   --only NAME   one of the parts below (repeatable)
 //   --pairs N     rounds of each comparison; each part has its own default
-//   --baseline DIRECTORY   a built clone of another version, which floor and floor-far measure in the same rounds
-//   --prepare     only builds the clusters for floor, floor-far and converged, and keeps them; the machine need not be idle
-//   --keep        leaves the labs running, so that the next benchmark reuses these clusters
+//   --baseline DIRECTORY   a built clone of another version, which queues, floor, floor-far and converged measure too
+//   --prepare     only builds the clusters for queues, floor, floor-far and converged, and keeps them; the machine need not be idle
+//   --keep        leaves the labs running, so that the next benchmark reuses these clusters; queues always removes its lab
 //   --save        stores each part's rows in results.json, from which `npm run generate` writes the tables
 import { mkdtemp, rm } from 'node:fs/promises';
 import os from 'node:os';
@@ -29,6 +29,7 @@ import { firstRun, rounds as firstRunRounds } from './parts/first-run.mjs';
 import { growth, rounds as growthRounds } from './parts/growth.mjs';
 import { latency, rounds as latencyRounds } from './parts/latency.mjs';
 import { manyHosts, rounds as manyHostsRounds, someHosts } from './parts/many-hosts.mjs';
+import { queueCluster, queues } from './parts/queues.mjs';
 import { size } from './parts/size.mjs';
 import { loading, loadingRounds, startUp, versionRounds } from './parts/start-up.mjs';
 import { webapp } from './parts/webapp.mjs';
@@ -42,6 +43,7 @@ const parts = {
   'ansible-role': { measure: ansibleRole, rounds: 5, peer: true, lab: true },
   'ansible-playbook': { measure: ansiblePlaybook, rounds: 3, peer: true, lab: true },
   'first-run': { measure: firstRun, rounds: firstRunRounds, peer: true, lab: true },
+  queues: { measure: queues, rounds: 5, lab: true, clusters: true },
   floor: { measure: againstFloor, rounds: 9, lab: true, clusters: true },
   'floor-far': { measure: (bench) => againstFloor(bench, 50), rounds: 3, lab: true, clusters: true },
   converged: { measure: converged, rounds: convergedRounds, peer: true, lab: true, clusters: true },
@@ -102,6 +104,7 @@ const labs = {
   lab: new Lab('bench', temp),
   peerLab: new Lab('bench-ansible', temp),
   baselineLab: new Lab('bench-baseline', temp),
+  queueLab: new Lab('bench-size', temp),
   bareLab: new Lab('bench-bare', temp, ['--hosts', '1', '--packages', 'python3,rsync']),
   webLab: new Lab('bench-web', temp, ['--profile', 'spec/life/tasks/tasks.profile.yml']),
 };
@@ -119,6 +122,7 @@ async function prepareClusters(bench) {
   await tsPlayCluster(bench);
   await baselineCluster(bench);
   if (chosen.some(([name]) => name === 'converged')) await ansibleCluster(bench);
+  if (chosen.some(([name]) => name === 'queues')) await queueCluster(bench);
   return [];
 }
 

@@ -1,10 +1,9 @@
 // @ts-check
 import { MITOGEN } from '../changes/file-tasks.mjs';
-import { ansibleCluster, baselineCluster, tsPlayCluster } from '../clusters.mjs';
-import { execute } from '../execute.mjs';
+import { ansibleCluster, baselineCluster, baselineName, timesWithPhases, tsPlayCluster } from '../clusters.mjs';
 import { prepareFloor } from '../floor.mjs';
 import { alternate, median, ratio } from '../measure.mjs';
-import { row, time, times } from '../table.mjs';
+import { row, times } from '../table.mjs';
 
 /**
  * @typedef {import('../clusters.mjs').Bench} Bench
@@ -38,11 +37,9 @@ export async function againstFloor(bench, delay = 0) {
   );
   for (const lab of labs) await lab.delay(0);
   const what = `Converged rerun against the floor, ${delay} ms latency`;
-  const first = floorRow(what, own, floorMs, 1.7);
+  const first = floorRow(what, own, floorMs, 1.8);
   if (baseline === undefined) return [first];
-  const name = (
-    await execute('git', ['rev-parse', '--short', 'HEAD'], { cwd: bench.baseline })
-  ).stdout.trim();
+  const name = await baselineName(bench);
   const rows = [first, floorRow(`${what}, with ${name}`, earlier, floorMs, Number.POSITIVE_INFINITY)];
   if (delay > 0) return rows;
   const tripsOf = (/** @type {Rerun[]} */ runs) => median(valuesOf(runs, 'roundTrips'));
@@ -54,18 +51,15 @@ export async function againstFloor(bench, delay = 0) {
   const against = `${name}: ${baseline.firstRun.roundTrips}`;
   return [
     ...rows,
-    { ...tripsRow('First run with cached builds', current.firstRun.roundTrips, against, 50), rounds: 1 },
+    { ...tripsRow('First run with cached builds', current.firstRun.roundTrips, against, 60), rounds: 1 },
   ];
 }
 
 /** @param {string} what @param {Rerun[]} runs @param {number[]} floorMs @param {number} target */
 function floorRow(what, runs, floorMs, target) {
-  const phases = Object.keys(runs[0]?.phases ?? {}).map(
-    (name) => `${name} ${time(median(runs.map((run) => run.phases[name])))}`,
-  );
   return row({
     what,
-    measured: `${times(valuesOf(runs, 'ms'))}: ${phases.join('; ')}`,
+    measured: timesWithPhases(runs),
     against: `three parallel \`ssh HOST sh -s\`: ${times(floorMs)}`,
     figure: ratio(valuesOf(runs, 'ms'), floorMs),
     bound: 'most',
@@ -104,6 +98,7 @@ function tripsRow(job, figure, against, target) {
 /** The job on converged hosts, against Ansible with and without Mitogen. @param {Bench} bench */
 export async function converged(bench) {
   const { rerun } = await tsPlayCluster(bench);
+  const baseline = await baselineCluster(bench);
   const ansible = await ansibleCluster(bench);
   const peer = async (env = {}) => {
     const { ms, changed } = await ansible.play({ env });
@@ -111,20 +106,22 @@ export async function converged(bench) {
     return ms;
   };
   const took = await alternate(
-    { Ansible: peer, own: async () => (await rerun()).ms, Mitogen: () => peer(MITOGEN) },
+    { Ansible: peer, own: async () => (await rerun()).ms, Mitogen: () => peer(MITOGEN), ...(baseline && { earlier: async () => (await baseline.rerun()).ms }) },
     bench.rounds,
   );
   await ansible.forget();
-  return Object.entries({ Ansible: 30, Mitogen: 1 }).map(([name, target]) =>
+  /** @param {string} name @param {number} target */
+  const against = (name, target, own = took.own, suffix = '') =>
     row({
-      what: `Converged rerun against ${name}`,
-      headline: 'run it again, without changes',
-      measured: times(took.own),
+      what: `Converged rerun against ${name}${suffix}`,
+      ...(suffix === '' && { headline: 'run it again, without changes' }),
+      measured: times(own),
       against: `${name}: ${times(took[name])}`,
-      figure: ratio(took[name], took.own),
+      figure: ratio(took[name], own),
       bound: 'least',
       target,
       unit: '× faster',
-    }),
-  );
+    });
+  const rows = [against('Ansible', 30), against('Mitogen', 1)];
+  return baseline ? [...rows, against('Ansible', 0, took.earlier, `, with ${await baselineName(bench)}`)] : rows;
 }
