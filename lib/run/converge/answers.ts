@@ -6,6 +6,8 @@ import type { Entry, TaskList } from './task-list.ts';
 
 /** How many tasks are probed together after a change. It is low because the next task may change something too. */
 const PROBES_AFTER_CHANGE = 2;
+/** How many tasks that are unlikely to change anything are probed in addition. */
+const MAX_CONVERGED = 8;
 
 /**
  * The states of a list of tasks, as read from the hosts. The first round trip reads all of them. After a change all answers
@@ -113,11 +115,29 @@ export class Answers {
 
   /** The next tasks to probe together. They include a whole series, which may begin after the task that is being verified. */
   #next(from: number): readonly Entry[] {
-    const series = this.#unprobed > 0 ? seriesCandidates(this.#list, from + 1) : [];
-    const count = Math.max(this.#probeCount, 1 + series.length);
+    const count = Math.max(this.#probeCount, this.#unprobed > 0 ? 1 + this.#countToNextChange(from + 1) : 0);
     const next: Entry[] = [];
     for (const entry of this.#list.entries.slice(from))
       if (this.#list.willRun(entry) && next.push(entry) === count) break;
     return next;
+  }
+
+  /** The number of tasks from this index to the end of the next likely change or series. */
+  #countToNextChange(from: number): number {
+    const following = this.#list.entries.slice(from, from + MAX_CONVERGED);
+    const converged = Math.max(0, following.findIndex((entry) => !isLikelyConverged(entry)));
+    const seriesAt = (index: number) => seriesCandidates(this.#list, index).length;
+    return Math.max(seriesAt(from), converged && converged + Math.max(1, seriesAt(from + converged)));
+  }
+}
+
+/** Whether a task is a check, or a verifiable task whose first probe found no difference. */
+function isLikelyConverged({ task, firstAnswer }: Entry): boolean {
+  if (!task.isVerifiable || firstAnswer === undefined) return task.type === 'requirement';
+  try {
+    return task.assess(firstAnswer, []).changes.length === 0;
+  } catch {
+    // The task reports the error in its turn.
+    return false;
   }
 }
