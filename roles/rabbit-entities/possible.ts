@@ -45,10 +45,10 @@ export const possibleEntities: Gate = {
 export function impossible(
   own: Vars,
   entities: readonly Entity[],
-  { coming = [], ...state }: Entities & { readonly coming?: readonly { readonly name: string }[] },
+  state: Entities & { readonly coming?: readonly { readonly name: string }[] },
 ): readonly string[] {
   return [
-    ...missing(own, { vhosts: state.vhosts, users: [...state.users, ...coming] }),
+    ...missing(own, { vhosts: state.vhosts, users: [...state.users, ...(state.coming ?? [])] }),
     ...entities.flatMap(({ refusal }) => refusal?.(state) ?? []),
   ];
 }

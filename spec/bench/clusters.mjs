@@ -24,7 +24,12 @@ const PHASES = ['--import', pathToFileURL(join(root, 'spec/bench/phases.mjs')).h
 const roundTripsOf = ({ hosts }) => Math.max(...Object.values(hosts).map(({ roundTrips }) => roundTrips));
 
 /** Builds the cluster with a clone of ts-play, unless the lab has it. @param {Bench} bench */
-export async function tsPlayCluster(bench, lab = bench.lab, clone = root, args = /** @type {string[]} */ ([])) {
+export async function tsPlayCluster(
+  bench,
+  lab = bench.lab,
+  clone = root,
+  args = /** @type {string[]} */ ([]),
+) {
   const cache = process.env['TS_PLAY_CACHE'] ?? join(bench.temp, 'cache');
   const site = () => play(lab, cache, 'playbooks/site.ts', args, { clone, nodeOptions: PHASES });
   /** @type {{ roundTrips: number, hasCompiled: boolean }} */

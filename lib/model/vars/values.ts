@@ -1,5 +1,6 @@
 import type { ValidateFunction } from 'ajv';
 import { quickAjv } from '../../util/ajv.ts';
+import { isMap } from '../../util/kinds.ts';
 import { isPlainlyValid } from '../../util/plainly-valid.ts';
 import { isDecrypted, originOf } from '../../util/secrets/decrypted-secret.ts';
 import type { Origin } from '../../util/secrets/origin.ts';
@@ -42,23 +43,48 @@ export type Property = VarsSchema['properties'][string];
 const ajv = quickAjv({ useDefaults: true, strict: false, validateFormats: false, verbose: true });
 /** By their schema as JSON, because compiling takes time. */
 const validators = new Map<string, ValidateFunction>();
+/** From this length on, a list that several hosts or roles share is validated only once. */
+const LONG_LIST = 100;
+/** The results for long lists, which must not be modified while this cache is in use. */
+export type ValidLists = WeakMap<object, { readonly property: Property; readonly checked: unknown }>;
 
 /** Checks values against their schema. An undefined value counts as not set. Names that are not in the schema are ignored. */
-export function checkValues(schema: VarsSchema, given: Readonly<Record<string, unknown>>): CheckedValues {
+export function checkValues(
+  schema: VarsSchema,
+  given: Readonly<Record<string, unknown>>,
+  validLists?: ValidLists,
+): CheckedValues {
   const problems = missingValues(schema, given).map((name): ValueProblem => {
     const why = schema.properties[name]?.description ?? '';
     return { name, missing: true, path: name, rule: 'is required', why };
   });
   const values: Record<string, unknown> = {};
   for (const [name, property] of Object.entries(schema.properties)) {
-    const isSet = given[name] !== undefined;
-    const value = plain(isSet ? given[name] : property.default, property, name);
+    const written = given[name];
+    const list = Array.isArray(written) && written.length >= LONG_LIST ? written : undefined;
+    const known = list && validLists?.get(list);
+    if (known?.property === property) {
+      values[name] = copyOf(known.checked);
+      continue;
+    }
+    const isSet = written !== undefined;
+    const value = plain(isSet ? written : property.default, property, name);
     if (value === undefined) continue;
     const error = isSet || needsDefaults(value, property) ? firstError(value, property) : undefined;
     if (error === undefined) values[name] = withSecrets(value, property);
-    else problems.push(problemOf(name, property, error, given[name]));
+    else problems.push(problemOf(name, property, error, written));
+    if (list && error === undefined) validLists?.set(list, { property, checked: copyOf(values[name]) });
   }
   return { values: problems.length > 0 ? given : values, problems };
+}
+
+/** A deep copy that shares only the secrets. */
+function copyOf(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(copyOf);
+  if (!isMap(value) || value instanceof Secret) return value;
+  const copy: Record<string, unknown> = { ...value };
+  for (const key of Object.keys(copy)) if (typeof copy[key] === 'object') copy[key] = copyOf(copy[key]);
+  return copy;
 }
 
 /** The names of the required values that are not set and have no default. */
@@ -94,10 +120,9 @@ function firstError(value: unknown, schema: Schema): Broken | undefined {
 /** The validator adds no defaults within a union. Those of the first member that fits count. */
 function addUnionDefaults(value: unknown, schema: Schema | undefined): void {
   if (schema === undefined || typeof value !== 'object') return;
-  const copy = (part: unknown): unknown => mapParts(part, copy);
   if (schema.type !== undefined) mapParts(value, (part, key) => addUnionDefaults(part, partOf(schema, key)));
   else {
-    const member = membersFor(schema, value).find((each) => firstError(copy(value), each) === undefined);
+    const member = membersFor(schema, value).find((each) => firstError(copyOf(value), each) === undefined);
     if (member !== undefined) firstError(value, member);
   }
 }

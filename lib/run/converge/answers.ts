@@ -125,7 +125,10 @@ export class Answers {
   /** The number of tasks from this index to the end of the next likely change or series. */
   #countToNextChange(from: number): number {
     const following = this.#list.entries.slice(from, from + MAX_CONVERGED);
-    const converged = Math.max(0, following.findIndex((entry) => !isLikelyConverged(entry)));
+    const converged = Math.max(
+      0,
+      following.findIndex((entry) => !isLikelyConverged(entry)),
+    );
     const seriesAt = (index: number) => seriesCandidates(this.#list, index).length;
     return Math.max(seriesAt(from), converged && converged + Math.max(1, seriesAt(from + converged)));
   }

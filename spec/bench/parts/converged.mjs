@@ -1,6 +1,12 @@
 // @ts-check
 import { MITOGEN } from '../changes/file-tasks.mjs';
-import { ansibleCluster, baselineCluster, baselineName, timesWithPhases, tsPlayCluster } from '../clusters.mjs';
+import {
+  ansibleCluster,
+  baselineCluster,
+  baselineName,
+  timesWithPhases,
+  tsPlayCluster,
+} from '../clusters.mjs';
 import { prepareFloor } from '../floor.mjs';
 import { alternate, median, ratio } from '../measure.mjs';
 import { row, times } from '../table.mjs';
@@ -106,7 +112,12 @@ export async function converged(bench) {
     return ms;
   };
   const took = await alternate(
-    { Ansible: peer, own: async () => (await rerun()).ms, Mitogen: () => peer(MITOGEN), ...(baseline && { earlier: async () => (await baseline.rerun()).ms }) },
+    {
+      Ansible: peer,
+      own: async () => (await rerun()).ms,
+      Mitogen: () => peer(MITOGEN),
+      ...(baseline && { earlier: async () => (await baseline.rerun()).ms }),
+    },
     bench.rounds,
   );
   await ansible.forget();
@@ -123,5 +134,7 @@ export async function converged(bench) {
       unit: '× faster',
     });
   const rows = [against('Ansible', 30), against('Mitogen', 1)];
-  return baseline ? [...rows, against('Ansible', 0, took.earlier, `, with ${await baselineName(bench)}`)] : rows;
+  return baseline
+    ? [...rows, against('Ansible', 0, took.earlier, `, with ${await baselineName(bench)}`)]
+    : rows;
 }

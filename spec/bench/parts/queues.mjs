@@ -27,7 +27,10 @@ export async function queues(bench) {
   const first = queueRow(what, own, await rerunsOf(await tsPlayCluster(bench)), 2);
   if (bench.baseline === undefined) return [first];
   const empty = await rerunsOf(await baselineCluster(bench));
-  return [first, queueRow(`${what}, with ${await baselineName(bench)}`, earlier, empty, Number.POSITIVE_INFINITY)];
+  return [
+    first,
+    queueRow(`${what}, with ${await baselineName(bench)}`, earlier, empty, Number.POSITIVE_INFINITY),
+  ];
 }
 
 /** @param {string} what @param {import('../clusters.mjs').Rerun[]} full @param {{ ms: number }[]} empty @param {number} target */

@@ -49,3 +49,28 @@ describe('checking values', () => {
     assert.deepEqual([problem?.path, problem?.next], ['ports.1.port', 'write the number without quotes']);
   });
 });
+
+describe('a long list that several hosts share', () => {
+  const schemaWith = (port: number): VarsSchema => ({
+    type: 'object',
+    properties: {
+      list: {
+        type: 'array',
+        items: { type: 'object', properties: { port: { type: 'integer', default: port } } },
+      },
+    },
+  });
+
+  it('gives each host its own copy, with the defaults of its schema', () => {
+    const [schema, cache] = [schemaWith(1), new WeakMap()];
+    const list = Array.from({ length: 200 }, () => ({}));
+    const firstItem = (of: VarsSchema): object => Object(checkValues(of, { list }, cache).values['list'])[0];
+    for (let host = 0; host < 3; host += 1) {
+      const item = firstItem(schema);
+      assert.deepEqual(item, { port: 1 });
+      Object.assign(item, { port: 9 });
+    }
+    assert.ok(cache.has(list));
+    assert.deepEqual(firstItem(schemaWith(2)), { port: 2 });
+  });
+});

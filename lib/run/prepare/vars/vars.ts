@@ -10,11 +10,16 @@ import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import { fromText } from '../../../model/vars/from-text.ts';
 import type { Schema, VarsSchema } from '../../../model/vars/schema.ts';
-import { checkValues, type Property, type ValueProblem } from '../../../model/vars/values.ts';
+import {
+  checkValues,
+  type Property,
+  type ValidLists,
+  type ValueProblem,
+} from '../../../model/vars/values.ts';
 import { filePlace, inputError, type Place, type PlayError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
-import { perRun } from '../../../util/run-scope.ts';
+import { isInRun, perRun } from '../../../util/run-scope.ts';
 import { decryptedValue, isDecrypted, originOf } from '../../../util/secrets/decrypted-secret.ts';
 import { didYouMean, isTypo } from '../../../util/text/nearest.ts';
 import { withFileVars, withFraction } from './file-vars.ts';
@@ -22,6 +27,8 @@ import { namesInFiles } from './role-files.ts';
 import type { RoleScope } from './role-scope.ts';
 import { isNear, refuseTypo } from './typos.ts';
 import { varsWithWords, withWordText } from './word-text.ts';
+
+const validLists = perRun((): ValidLists => new WeakMap());
 
 /**
  * One host's variables for one role. The first source that has a value counts: `-e`, the playbook, the role's files of variables,
@@ -45,7 +52,8 @@ export function roleVars(reading: Reading, defaults: CheckedVars = {}): CheckedV
       else given[name] = value === undefined ? defaults[name] : value;
     });
   }
-  const { values = {}, problems = [] } = mistakes.attempt(() => checkValues(role.schema, given)) ?? {};
+  const { values = {}, problems = [] } =
+    mistakes.attempt(() => checkValues(role.schema, given, isInRun() ? validLists() : undefined)) ?? {};
   // A variable whose template has failed is not missing.
   const isUnread = (name: string) => name in role.schema.properties && !(name in given);
   for (const problem of problems) if (!isUnread(problem.name)) mistakes.add(variableError(reading, problem));

@@ -28,8 +28,14 @@ export function withWordText(
   }
   if (schema === undefined || typeof value !== 'object' || value === null || value instanceof Secret)
     return value;
-  const part = (key: string, item: Value) =>
-    withWordText(item, partOf(schema, key), () => Reflect.get(Object(words()), key)) ?? item;
-  if (Array.isArray(value)) return value.map((item, index) => part(String(index), item));
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, part(key, item)]));
+  const changed = new Map<string, Value | undefined>();
+  for (const [key, item] of Object.entries<Value>(value)) {
+    if (typeof item !== 'boolean' && typeof item !== 'object') continue;
+    const part = withWordText(item, partOf(schema, key), () => Reflect.get(Object(words()), key));
+    if (part !== item) changed.set(key, part);
+  }
+  // An unchanged list keeps its identity, so that it is validated only once.
+  if (changed.size === 0) return value;
+  if (Array.isArray(value)) return value.map((item, index) => changed.get(String(index)) ?? item);
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, changed.get(key) ?? item]));
 }

@@ -1,21 +1,24 @@
 import type { Change } from '../../../../lib/index.ts';
+import { memoize } from '../../memoize.ts';
 import type { Entities } from '../facts/entities.ts';
 import type { MetadataEdit } from '../writer/edits.ts';
 import { type Entity, lookupsOf } from './entity.ts';
 
 /** Several entities as one: they are compared one by one, and those that differ are changed together. */
 export function combined(title: string, entities: readonly Entity[]): Entity {
-  const differing = (state: Entities) =>
+  const differing = memoize((state: Entities) =>
     entities.flatMap((entity) => {
       const changes = entity.differences(state);
       return changes.length === 0 ? [] : [{ entity, changes }];
-    });
+    }),
+  );
+  const refusals = memoize((state: Entities) => entities.flatMap(({ refusal }) => refusal?.(state) ?? []));
   return {
     title,
     claims: Object.fromEntries(entities.flatMap(({ claims }) => Object.entries(claims))),
     lookups: lookupsOf(entities),
     things: () => entities.flatMap(({ things }) => things?.() ?? []),
-    refusal: (state) => entities.flatMap(({ refusal }) => refusal?.(state) ?? []).join('\n') || undefined,
+    refusal: (state) => refusals(state).join('\n') || undefined,
     kept: (state) => entities.flatMap(({ kept }) => kept?.(state) ?? []),
     differences: (state) => differing(state).flatMap(({ entity, changes }) => changes.map(of(entity))),
     edits: (state) =>
@@ -31,8 +34,13 @@ const MAX_SINGLE = 10;
  * @param kind in the plural, as in `queues`
  */
 export function batched(kind: string, entities: readonly Entity[]): readonly Entity[] {
-  return entities.length <= MAX_SINGLE ? entities : [combined(`${entities.length} ${kind}`, entities)];
+  if (entities.length <= MAX_SINGLE) return entities;
+  const byKind = batchesOf(entities);
+  byKind[kind] ??= combined(`${entities.length} ${kind}`, entities);
+  return [byKind[kind]];
 }
+
+const batchesOf = memoize<readonly Entity[], Record<string, Entity>>(() => ({}));
 
 /** Merges all imports into one. The broker imports the parts in the right order. */
 function together(edits: readonly MetadataEdit[]): readonly MetadataEdit[] {

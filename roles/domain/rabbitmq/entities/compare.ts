@@ -3,7 +3,7 @@ import { type Change, Secret, secret } from '../../../../lib/index.ts';
 
 /** Whether two JSON values are equal. Brokers return an empty object as an empty list, so these two are equal too. */
 export function same(a: unknown, b: unknown): boolean {
-  return isDeepStrictEqual(normalized(a), normalized(b));
+  return a === b || isDeepStrictEqual(normalized(a), normalized(b));
 }
 
 function normalized(value: unknown): unknown {

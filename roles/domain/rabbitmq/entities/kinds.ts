@@ -1,3 +1,4 @@
+import { memoize } from '../../memoize.ts';
 import type { Vars } from '../../settings/rabbitmq/entities.ts';
 import type { Entity } from './entity.ts';
 import {
@@ -41,6 +42,9 @@ export function vhostKinds({ rabbit_entities_vhosts: vhosts }: Vars): Kinds {
   };
 }
 
+/** Validation, gates and steps all need this list, which can have thousands of items. */
+const queuesOf = memoize((wanted: Vars['rabbit_entities_queues']) => wanted.map((each) => queue(each)));
+
 /** All that should exist, except {@link topicKinds}. */
 export function presentKinds(own: Vars): Kinds {
   return {
@@ -54,7 +58,7 @@ export function presentKinds(own: Vars): Kinds {
       definedPolicy({ ...rest, 'apply-to': apply_to }),
     ),
     exchanges: own.rabbit_entities_exchanges.map(exchange),
-    queues: own.rabbit_entities_queues.map((each) => queue(each)),
+    queues: queuesOf(own.rabbit_entities_queues),
     bindings: own.rabbit_entities_bindings.map(binding),
   };
 }

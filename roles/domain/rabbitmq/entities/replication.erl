@@ -58,7 +58,13 @@ occupied() ->
     true = rabbit:is_running(),
     Queues = rabbit_amqqueue:list(),
     Mirrors = rabbit_misc:version() < "4",
-    Single = [Queue || Queue <- lists:filter(fun amqqueue:is_durable/1, Queues), can_mirror(Queue),
+    Durable = lists:filter(fun amqqueue:is_durable/1, Queues),
+    %% The interpreter is slow, so it examines only one queue for each combination of these properties.
+    Keys = lists:foldl(fun(Get, Others) -> lists:zip(lists:map(Get, Durable), Others) end,
+                       lists:map(fun amqqueue:get_vhost/1, Durable),
+                       [fun amqqueue:get_type/1, fun amqqueue:get_exclusive_owner/1, fun amqqueue:get_policy/1,
+                        fun amqqueue:get_operator_policy/1]),
+    Single = [Queue || Queue <- maps:values(maps:from_list(lists:zip(Keys, Durable))), can_mirror(Queue),
                        not Mirrors orelse rabbit_policy:get(<<"ha-mode">>, Queue) =:= undefined],
     #{used => lists:usort(lists:map(fun amqqueue:get_vhost/1, Queues)),
       unreplicated => lists:usort(lists:map(fun amqqueue:get_vhost/1, Single))}.

@@ -1,4 +1,5 @@
 import type { Change } from '../../../../lib/index.ts';
+import { memoize } from '../../memoize.ts';
 import { compareVersions } from '../../versions.ts';
 import {
   type Binding,
@@ -173,15 +174,14 @@ function isDurableClassic({ type, durable, auto_delete, arguments: args }: Wante
 
 /** Makes a search that reads each list only once, because a list can have thousands of items. */
 function searchBy<K>(keyOf: (item: K) => string) {
-  const indexes = new WeakMap<readonly K[], Map<string, number[]>>();
-  return <T extends K>(all: readonly T[], wanted: K): readonly T[] => {
-    const index = indexes.get(all) ?? new Map<string, number[]>();
-    if (!indexes.has(all)) {
-      for (const [at, key] of all.map(keyOf).entries()) index.set(key, [...(index.get(key) ?? []), at]);
-      indexes.set(all, index);
-    }
-    return (index.get(keyOf(wanted)) ?? []).map((at) => all[at]).filter((item) => item !== undefined);
-  };
+  const indexOf = memoize((all: readonly K[]) => {
+    const index = new Map<string, K[]>();
+    for (const item of all) index.set(keyOf(item), [...(index.get(keyOf(item)) ?? []), item]);
+    return index;
+  });
+  // The index contains only items of this list.
+  return <T extends K>(all: readonly T[], wanted: K) =>
+    (indexOf(all).get(keyOf(wanted)) ?? []) as readonly T[];
 }
 
 const withName = searchBy<Named>(({ vhost, name }) => `${vhost}\0${name}`);

@@ -28,7 +28,7 @@ read(#{<<"queues">> := Queues, <<"exchanges">> := Exchanges, <<"bindings">> := B
                        || #{applyTo := To, definition := Definition} = Policy <- cluster:policies()]
       catch _:_ -> [] end,
       exchanges => lists:flatmap(fun exchange/1, Exchanges),
-      queues => lists:flatmap(fun queue/1, Queues),
+      queues => queues(Queues),
       bindings => lists:flatmap(fun bindings/1, lists:usort(Bindings)),
       featureFlags => try [flag(Flag) || Runs, Flag <- maps:keys(rabbit_feature_flags:list(all))]
       catch _:_ -> [] end}.
@@ -54,10 +54,19 @@ exchange(#{<<"vhost">> := Vhost, <<"name">> := Name}) ->
         Pairs <- [rabbit_exchange:info(Exchange, [type, durable, auto_delete, internal, arguments])],
         #{arguments := Arguments} = Info <- [maps:from_list(Pairs)]].
 
-queue(#{<<"vhost">> := Vhost, <<"name">> := Name} = Named) ->
-    [Named#{type => amqqueue:get_type(Queue), durable => amqqueue:is_durable(Queue),
-            auto_delete => amqqueue:is_auto_delete(Queue), arguments => table(amqqueue:get_arguments(Queue))}
-     || {ok, Queue} <- [catch rabbit_amqqueue:lookup({resource, Vhost, queue, Name})]].
+%% There can be thousands, so each column is computed by compiled functions instead of the interpreter.
+queues(Wanted) ->
+    Names = [{resource, Vhost, queue, Name} || #{<<"vhost">> := Vhost, <<"name">> := Name} <- Wanted],
+    Queues = try proplists:get_all_values(ok, lists:map(fun rabbit_amqqueue:lookup/1, Names)) catch _:_ -> [] end,
+    Each = fun(Value) -> lists:duplicate(length(Queues), Value) end,
+    Lookup = fun(Keys, Pairs) -> lists:zipwith(fun maps:get/2, Keys, Each(maps:from_list(Pairs))) end,
+    Arguments = lists:map(fun amqqueue:get_arguments/1, Queues),
+    lists:foldl(fun({Key, Column}, Rows) -> lists:zipwith3(fun maps:put/3, Each(Key), Column, Rows) end,
+                Lookup(lists:map(fun amqqueue:get_name/1, Queues), lists:zip(Names, Wanted)),
+                [{type, lists:map(fun amqqueue:get_type/1, Queues)},
+                 {durable, lists:map(fun amqqueue:is_durable/1, Queues)},
+                 {auto_delete, lists:map(fun amqqueue:is_auto_delete/1, Queues)},
+                 {arguments, Lookup(Arguments, [{Table, table(Table)} || Table <- lists:usort(Arguments)])}]).
 
 bindings(#{<<"vhost">> := Vhost, <<"source">> := Source, <<"destination">> := Name,
            <<"destination_type">> := Kind}) ->
@@ -77,7 +86,8 @@ table(Arguments) -> plain(rabbit_misc:amqp_table(Arguments)).
 
 %% A value for JSON: lists of pairs become objects.
 plain([{_, _} | _] = Pairs) -> maps:from_list([{text(Key), plain(Value)} || {Key, Value} <- Pairs]);
-plain(List) when is_list(List) -> [plain(Item) || Item <- List];
+plain(List) when is_list(List) ->
+    case lists:all(fun erlang:is_binary/1, List) of true -> List; false -> [plain(Item) || Item <- List] end;
 plain(Map) when is_map(Map) -> maps:from_list([{Key, plain(Value)} || {Key, Value} <- maps:to_list(Map)]);
 plain(undefined) -> null;
 plain(Other) -> Other.
