@@ -71,6 +71,16 @@ describe('a series of changes', () => {
     assert.ok(Number(trips) <= 10, `${trips} round trips`);
   });
 
+  it('probes past unchanged tasks in the round trip of a change', async () => {
+    writeFileSync(at('same'), 'x');
+    // A task with a time limit is not part of a series.
+    const { trips, told } = await play(
+      ['a', 'same', 'b'].map((name) => put(name, undefined, { timeLimit: 600 })),
+    );
+    assert.equal(told, 'changed ok changed');
+    assert.equal(trips, 3);
+  });
+
   it('includes every type of task for a path, and tasks without a change', async () => {
     for (const name of ['same', 'other', 'edited', 'mode', 'gone'])
       writeFileSync(at(name), name === 'same' ? 'x' : 'old\n'.repeat(30));
