@@ -205,7 +205,10 @@ describe('plays that Ansible runs', function () {
     it('starts at a task of a later play', async () => {
       const tasks = [say('a'), `${say('b')}, { name: here, debug: { msg: c } }`, say('d')];
       project.write({ 'site.yml': tasks.map((each) => `- { hosts: one, tasks: [${each}] }`).join('\n') });
-      assert.deepEqual((await play('site.yml', '--start-at-task', 'here')).said, ['c', 'd']);
+      const args = ['site.yml', '--start-at-task', 'here'];
+      // ansible-core 2.20.3 itself skips the task c.
+      const theirs = spawnSync('ansible-playbook', args, { cwd: project.folder, encoding: 'utf8' }).stdout;
+      assert.deepEqual((await play(...args)).said, theirs.includes('"msg": "c"') ? ['c', 'd'] : ['d']);
     });
 
     it('ends its running command on Ctrl-C', async () => {
