@@ -71,8 +71,11 @@ export const writer = {
   stopApp: () => ctl('stop_app'),
   shutdown: () => ctl('shutdown'),
   awaitStartup: (seconds: number, on?: string) => ctl('await_startup', [], { timeout: seconds, node: on }),
-  /** Starts maintenance mode: the broker closes its clients' connections and transfers its queue leaders. */
-  drain: () => upgrade('drain'),
+  /**
+   * Starts maintenance mode: the broker closes its clients' connections and transfers its queue leaders. Before 4.2.9 and
+   * 4.3.3, a slow channel or federation link can fail the first call with exit code 69.
+   */
+  drain: () => sh`${upgrade('drain')} || if [ $? = 69 ]; then ${upgrade('drain')}; else false; fi`,
   revive: () => upgrade('revive'),
 
   join: (node: string, type: 'disc' | 'ram') => ctl('join_cluster', [node], { ram: type === 'ram' }),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Script } from '../../../../../lib/index.ts';
+import { lines, type Script, sh } from '../../../../../lib/index.ts';
 import { writer } from '../../../../../roles/domain/rabbitmq/writer/writer.ts';
 import { HOSTILE, inEveryShell } from '../../../../support/sandbox.ts';
 import { callsIn } from '../calls.ts';
@@ -22,6 +22,15 @@ inEveryShell("the writer's commands", (box) => {
     };
   }
   beforeEach(() => box().standIn('runuser'));
+
+  it('repeat a drain once after exit code 69', async () => {
+    box().standIn('runuser', '[ -e @ROOT@/tried ] || { : >@ROOT@/tried; exit 69; }');
+    assert.equal((await box().run(writer.drain(), { setE: true })).code, 0);
+    for (const code of [69, 1]) {
+      box().standIn('runuser', `exit ${code}`);
+      assert.equal((await box().run(lines(writer.drain(), sh`:`), { setE: true })).code, code);
+    }
+  });
 
   it('take no name of a queue or a virtual host for an option', async () => {
     for (const name of NAMES)
