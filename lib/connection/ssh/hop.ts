@@ -62,7 +62,7 @@ async function complete({ name, options: given }: Wanted, run: SshRun): Promise<
 }
 
 /** ssh looks for its configuration in the home folder of the user database, ts-play in that of the environment. */
-function ownFile(): string | undefined {
+export function ownFile(): string | undefined {
   return homedir() === userInfo().homedir ? undefined : join(homedir(), '.ssh/config');
 }
 

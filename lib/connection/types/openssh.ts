@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { userInfo } from 'node:os';
+import type { Secret } from '../../util/secrets/secret.ts';
 import { type ConnectionDefaults, defineConnection, type Route } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
 import { absolute } from '../ssh/config/paths.ts';
@@ -22,13 +23,17 @@ export const opensshConnection = defineConnection({
 });
 
 /** The route with the system's `ssh`. @throws PlayError `input` with the place of an invalid variable */
-export function prepareOpenssh(vars: VarReader, defaults: ConnectionDefaults): Route {
+export function prepareOpenssh(
+  vars: VarReader,
+  defaults: ConnectionDefaults,
+  extra: { readonly options?: readonly string[]; readonly passphrase?: Secret | undefined } = {},
+): Route {
   const program = vars.text(['ansible_ssh_executable']) ?? 'ssh';
   const address = vars.text(NAMES.address) ?? vars.host.name;
   const seconds = vars.whole(NAMES.timeout, 1, 86_400) ?? (defaults.connectTimeoutMs ?? 0) / 1000;
   const password = vars.secret(NAMES.password) ?? defaults.password;
-  const passphrase = vars.secret(NAMES.passphrase);
-  const options = optionsOf(vars, defaults, seconds || CONNECT_SECONDS);
+  const passphrase = extra.passphrase ?? vars.secret(NAMES.passphrase);
+  const options = [...optionsOf(vars, defaults, seconds || CONNECT_SECONDS), ...(extra.options ?? [])];
   const user = vars.text(NAMES.user) ?? defaults.user ?? configuredUser(program, options, address);
   return {
     user,

@@ -1,12 +1,15 @@
 import { PlayError } from '../../util/errors.ts';
 import { defineConnection } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
-import { opensshInstead } from '../openssh/needed.ts';
+import { isInstalled, opensshInstead } from '../openssh/needed.ts';
 import type { SshConfig } from '../ssh/config/config.ts';
 import { localUser } from '../ssh/config/settings.ts';
 import { configOf, type SshRun, sshRun } from '../ssh/run-context.ts';
 import { givenOptions, ignoredOptions, missingKeys, readSshVars, refuseKeyFile } from '../ssh/vars.ts';
 import type { VarReader } from '../var-reader.ts';
+
+const UNRESTRICTED_AGENT =
+  "ssh is not installed, so the agent is forwarded without OpenSSH's destination constraints: install the OpenSSH client";
 
 /** A host that is reached by SSH, as ssh_config and the inventory say. */
 export const sshConnection = defineConnection({
@@ -31,11 +34,22 @@ export const sshConnection = defineConnection({
     const { passphrase } = vars;
     const password = vars.password ?? defaults.password;
     const wanted = { host: reader.host.name, name, options: given, passphrase, password };
+    const forwardsAgent = !/^(no|false)$/i.test(options.forwardAgent ?? 'no');
+    const mayUseOpenssh = (forwardsAgent || unsure !== undefined) && isInstalled('ssh');
     return {
       // Where only ssh itself knows the user, none is named: then become always uses sudo.
       user: unsure && config.hasUsers ? (given.user ?? '') : (options.user ?? localUser()),
-      warnings: [...ignoredOptions(options), ...missing],
+      warnings: [
+        ...ignoredOptions(options),
+        ...missing,
+        ...(forwardsAgent && !mayUseOpenssh ? [UNRESTRICTED_AGENT] : []),
+      ],
       async open(signal) {
+        if (mayUseOpenssh) {
+          const { forwardingRoute } = await import('../openssh/forwarding.ts');
+          const route = await forwardingRoute(wanted, run, reader, defaults);
+          if (route) return route.open(signal);
+        }
         // Imported late, so that a run without SSH hosts does not load the SSH library.
         const { openSsh } = await import('../ssh/open.ts');
         return openSsh(wanted, run, signal);

@@ -196,13 +196,20 @@ describe(`OpenSSH's server${reason ? ` (skipped: ${reason})` : ''}`, () => {
 
   describe('agent forwarding', () => {
     /** Whether each of two commands on one connection can list the key of the controller's agent. */
-    async function seesAgent(args: string, settings: readonly string[] = [], more: Vars = {}) {
+    async function seesAgent(
+      args: string,
+      settings: readonly string[] = [],
+      more: Vars = {},
+      constraints: readonly string[] = [],
+    ) {
       const socket = join(dir, 'agent');
       const sshd = await startKnown(settings);
       const agent = spawn('ssh-agent', ['-D', '-a', socket], { stdio: ['ignore', 'pipe', 'ignore'] });
       try {
         await once(agent.stdout, 'data');
-        execFileSync('ssh-add', ['-q', join(dir, 'id')], { env: { ...process.env, SSH_AUTH_SOCK: socket } });
+        execFileSync('ssh-add', ['-q', ...constraints, join(dir, 'id')], {
+          env: { ...process.env, SSH_AUTH_SOCK: socket },
+        });
         const connection = await openConnection(
           host(vars(sshd.port, `-o IdentityAgent=${socket} ${args}`, more)),
         );
@@ -236,6 +243,12 @@ describe(`OpenSSH's server${reason ? ` (skipped: ${reason})` : ''}`, () => {
     it('stays off if the inventory overrides ssh_config', async () => {
       await configure('ForwardAgent yes');
       assert.deepEqual(await seesAgent('-o ForwardAgent=no'), [false, false]);
+    });
+
+    it('hides a key that is restricted to another host', async () => {
+      const hosts = join(dir, 'other_hosts');
+      await writeFile(hosts, `other ssh-ed25519 ${newKey().blob.toString('base64')}\n`);
+      assert.deepEqual(await seesAgent('-A', [], {}, ['-H', hosts, '-h', 'other']), [false, false]);
     });
 
     it('is left out if the host forbids it', async () => {
