@@ -37,7 +37,9 @@ async function getMessages(queue: string, { requeue = false } = {}): Promise<rea
 
 async function becomes(host: string, code: string): Promise<void> {
   const isTrue = (answer: string) => answer === '{ok, true}';
-  assert.ok(isTrue(await until(() => ask(host, code), isTrue, 180)), `${host}: ${code}`);
+  if (isTrue(await until(() => ask(host, code), isTrue, 180))) return;
+  const log = await on(host, "grep -hi 'mirror\\|partition' /var/log/rabbitmq/rabbit@*.log | tail -n 15");
+  assert.fail(`${host}: ${code}\n${log}`);
 }
 
 const ofQueue = (call: string) =>
