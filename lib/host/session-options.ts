@@ -71,6 +71,8 @@ export interface SessionOptions {
   readonly become?: BecomeUser | string | undefined;
   /** Returns the password that sudo asks the login user for. It is called only when a task runs as another user. */
   readonly sudoPassword?: (() => Secret | undefined) | undefined;
+  /** True for a controller without Linux. */
+  readonly isPosixOnly?: boolean;
   /** Shared by all sessions of a run. */
   readonly epoch?: Epoch;
   /** Shared by all sessions of a host. */

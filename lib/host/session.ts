@@ -78,6 +78,7 @@ export class HostSession {
       patience = 'refuse',
       onWait = () => {},
       beforeChange,
+      isPosixOnly = false,
     }: SessionOptions = {},
   ) {
     this.name = name;
@@ -101,6 +102,7 @@ export class HostSession {
       notices,
       renew,
       reconnectSeconds,
+      isPosixOnly,
       follows: patience === 'follow',
       author,
     });

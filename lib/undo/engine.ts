@@ -22,6 +22,8 @@ export interface HostLogin {
   readonly user: string;
   /** Whether the play has replaced the login of the inventory, which undo uses. */
   readonly isPlayLogin: boolean;
+  /** True for a controller without Linux, which keeps no records. */
+  readonly isPosixOnly?: boolean;
   with(login: Login): HostLogin;
   /** Opens a new connection, and becomes the user. @returns the shell, or the reason for the failure */
   logIn(seconds: number): Promise<Pick<Shell, 'ask'> | PlayError>;

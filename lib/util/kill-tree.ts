@@ -19,6 +19,8 @@ export function killTree(child: ChildProcess): void {
     quietly(() => process.kill(Number(pid), 'SIGKILL'));
     for (const each of byParent.get(pid) ?? []) pids.add(each);
   }
+  // Without /proc, the process group of a detached child is the only way to its descendants.
+  if (byParent.size === 0) for (const pid of pids) quietly(() => process.kill(-Number(pid), 'SIGKILL'));
   // A process that has left the tree may keep the output open.
   child.stdout?.destroy();
   child.stderr?.destroy();

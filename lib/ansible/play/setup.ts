@@ -1,5 +1,6 @@
 // What every `ansible-playbook` of a run gets: options, inventory, variables and passwords.
 
+import { isLinuxController } from '../../util/linux-controller.ts';
 import { dirname, join } from 'node:path';
 import { NAMES, rejectedVars } from '../../connection/known-vars.ts';
 import type { Written } from '../../inventory/vars/as-written.ts';
@@ -58,6 +59,7 @@ export async function setupOf(
   const { sources, varsFolders, mergesMaps, localHosts } = inventory;
   return {
     ...{ sources, varsFolders, mergesMaps, localHosts },
+    isLinux: isLinuxController(),
     isWholeRun: command !== undefined,
     readsInventory: inventory.isUnread,
     importsCache: versionWarning()

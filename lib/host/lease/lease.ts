@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../../connection/connection.ts';
 import { isLoss } from '../../connection/renewable.ts';
 import type { PlayError } from '../../util/errors.ts';
-import { lines } from '../../util/sh.ts';
+import { lines, sh } from '../../util/sh.ts';
 import { runScript } from '../become/become.ts';
 import type { BecomeUser } from '../become/become-user.ts';
 import type { FrameReader } from '../shell/frame.ts';
@@ -30,6 +30,7 @@ export interface LeaseOptions {
   readonly reconnectSeconds: number;
   /** Whether the run reads the logs of runs that refuse it. */
   readonly follows: boolean;
+  readonly isPosixOnly?: boolean;
 }
 
 /** The successive shells of a session. From its first change on, each one hands the run's lease to the next. */
@@ -60,13 +61,13 @@ export class Lease {
 
   /** The shell for the next batch. */
   shell(isForChange = false): HostShell {
-    const { connection, become, author } = this.#options;
+    const { connection, become, author, isPosixOnly } = this.#options;
     const last = this.#shell;
     if (last?.alive && last !== this.#expired && !(isForChange && last.logged > FULL_LOG)) return last;
     if (last?.alive && last.log !== undefined) this.#previous = last;
     else if (last?.alive) last.close();
     this.drop();
-    this.#shell = new HostShell(connection, become, author);
+    this.#shell = new HostShell(connection, become, author, isPosixOnly);
     // The next batch reports a host that stays away.
     this.#watch(this.#shell).catch(() => {});
     return this.#shell;
@@ -165,6 +166,8 @@ export class Lease {
 
   async #end(shell: HostShell | undefined): Promise<void> {
     if (!shell?.alive) return;
+    // Closing would also end the background processes of tasks, which have no session of their own there.
+    if (this.#options.isPosixOnly) return shell.end(sh`:`, END_SECONDS);
     if (shell.log === undefined) return shell.close();
     this.#logs.delete(shell.log);
     await shell.end(removeLogs([shell.log]), END_SECONDS);

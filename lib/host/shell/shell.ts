@@ -13,6 +13,7 @@ import { type ApplyRecord, type Author, leaseShell } from '../lease/apply-record
 import { shellEnded } from './channel.ts';
 import { endGroup, GRACE_SECONDS } from './end-group.ts';
 import { FrameReader, type OnLine } from './frame.ts';
+import { posixBatchLine } from './posix-batch.ts';
 import { Repetition } from './repetition.ts';
 
 /** The most bytes of output of one batch; more means that a script prints endlessly. */
@@ -68,6 +69,7 @@ export class HostShell {
   readonly opened: Promise<void>;
   readonly #connection: Connection;
   readonly #become: BecomeUser | undefined;
+  readonly #isPosixOnly: boolean;
   readonly #stdin = new PassThrough();
   readonly #closed = new AbortController();
   #end: { readonly error?: PlayError } | undefined;
@@ -89,7 +91,8 @@ export class HostShell {
    * @param become the play's user; undefined for the login user
    * @param author the run, as other runs see it on the host
    */
-  constructor(connection: Connection, become?: BecomeUser, author?: Author) {
+  constructor(connection: Connection, become?: BecomeUser, author?: Author, isPosixOnly = false) {
+    this.#isPosixOnly = isPosixOnly;
     this.#connection = connection;
     this.#become = become;
     const push = (stream: 'stdout' | 'stderr') => (chunk: Buffer) => {
@@ -162,8 +165,9 @@ export class HostShell {
    */
   async run(
     parts: readonly Part[],
-    { limitSeconds, onLine, signal, record, password }: ShellOptions,
+    { limitSeconds, onLine, signal, record: change, password }: ShellOptions,
   ): Promise<BatchResult> {
+    const record = this.#isPosixOnly ? undefined : change;
     if (signal?.aborted) throw interrupted(signal);
     const mark = randomBytes(9).toString('hex');
     const applies = parts.filter(({ apply }) => apply).map(({ id }) => id);
@@ -193,11 +197,13 @@ export class HostShell {
       // An ad hoc command runs anyway: it may install what is missing.
       const needs = parts[0]?.id === 'exec' ? undefined : this.#isSupported ? 'own' : 'all';
       const users = [...new Set(parts.flatMap(({ as }) => as ?? []))];
-      const batch = batchScript(mark, parts, { record, isFirst, isNew, needs, password, log });
-      const line = batchLine(mark, batch, { limitSeconds, record, log, isFirst, needs, users, password });
+      const batch = () => batchScript(mark, parts, { record, isFirst, isNew, needs, password, log });
+      const line = this.#isPosixOnly
+        ? posixBatchLine(mark, parts, password)
+        : batchLine(mark, batch(), { limitSeconds, record, log, isFirst, needs, users, password });
       this.#stdin.write((repetition ? Repetition.withStdin(line) : line).reveal());
       // The `timeout` on the host ends first; this deadline is for a host that doesn't answer any more.
-      const deadline = started + (limitSeconds + 30) * 1000;
+      const deadline = started + (limitSeconds + (this.#isPosixOnly ? 0 : 30)) * 1000;
       while (!frames.over) {
         if (signal?.aborted) {
           await this.#interrupt(frames);
@@ -206,6 +212,7 @@ export class HostShell {
         if (this.#end) throw this.#end.error ?? shellEnded(frames.outside || this.#outside);
         if (performance.now() > deadline || frames.kept > this.#maxOutput) {
           await this.#interrupt(frames);
+          if (this.#isPosixOnly && frames.kept <= this.#maxOutput) return { frames, ending: 'late' };
           throw new PlayError({
             kind: 'failed',
             what:

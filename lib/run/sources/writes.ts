@@ -4,7 +4,7 @@ import { isInProcessTask } from '../../model/in-process.ts';
 import type { Task, TaskSources } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { perRun } from '../../util/run-scope.ts';
-import { revealValue } from '../../util/secrets/secret.ts';
+import { hasLocalConnection } from '../prepare/posix-controller.ts';
 
 /** A task or play that may write files on the controller. */
 export interface ControllerWrite {
@@ -40,12 +40,6 @@ export function canAffect({ paths }: ControllerWrite, sources: TaskSources): boo
   return paths?.some((path) => sources.paths.some((source) => overlap(path, source))) ?? true;
 }
 
-function isController({ name, vars }: InventoryHost): boolean {
-  if (name === 'localhost' || name === '127.0.0.1') return true;
-  try {
-    return /(?:^|\.)local$/.test(String(revealValue(vars['ansible_connection'])));
-  } catch {
-    // The connection reports a variable that can't be evaluated.
-    return false;
-  }
+function isController(host: InventoryHost): boolean {
+  return host.name === 'localhost' || host.name === '127.0.0.1' || hasLocalConnection(host);
 }

@@ -36,7 +36,8 @@ export class StepRecords {
     const { on } = task.options;
     if (!this.#step.setting || !isRecorded(task) || this.#announced.has(on)) return undefined;
     this.#announced.add(on);
-    const { name, user, loginUser, isPlayLogin } = this.#step.host(on);
+    const { name, user, loginUser, isPlayLogin, isPosixOnly } = this.#step.host(on);
+    if (isPosixOnly) return undefined;
     return {
       id: this.#step.author.run,
       host: name,
@@ -48,6 +49,7 @@ export class StepRecords {
   around(changes: readonly TaskChange[], options: ApplyOptions): ApplyOptions {
     const on = changes[0]?.task.options.on;
     const host = this.#step.host(on);
+    if (host.isPosixOnly) return options;
     if (changes.some(({ task }) => task.type === 'handler')) this.#phase = randomId();
     const tasks = changes
       .filter(({ task }) => isChange(task) || isUnreported(task))

@@ -32,7 +32,8 @@ def install(setup: Setup) -> None:
                 raise AnsibleError(f'{current.native_feature} does not work with the connection {name}; set ansible_connection=ssh')
             return loaded
         is_local = name.split('.')[-1] == 'local'
-        is_ours = current.host in setup['localHosts'] if is_local else is_supported(name, setup)
+        # On a Mac, Ansible's own connection runs all local tasks.
+        is_ours = setup['isLinux'] and current.host in setup['localHosts'] if is_local else is_supported(name, setup)
         if not is_ours or kwargs.get('class_only'):
             return original(name, *args, **kwargs)
         loaded = original('ts_play', *args, **kwargs)

@@ -17,6 +17,7 @@ import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
 import { hostCopy } from '../../sources/host-copies.ts';
 import { omittedWrites, writeOf } from '../../sources/writes.ts';
 import type { PlannedPlay } from '../plan.ts';
+import { rejectLinuxTasks } from '../posix-controller.ts';
 import { declaredVars } from '../vars/file-vars.ts';
 import { validateLate } from '../vars/late-vars.ts';
 import { playEnvironment } from '../vars/play-environment.ts';
@@ -197,6 +198,7 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
       ],
       selected: rest.selected,
     });
+    rejectLinuxTasks(tasks, host, options, rest.selected);
     secretFiles?.add(tasks);
     const env = playEnvironment(planned, host);
     const inheriting = tasks.map((task, at) =>

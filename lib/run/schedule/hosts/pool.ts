@@ -15,6 +15,7 @@ import { getOrInsert } from '../../../util/get-or-insert.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
 import { revealValue, type Secret } from '../../../util/secrets/secret.ts';
 import type { Connect, RunOptions } from '../../options.ts';
+import { isPosixOnly } from '../../prepare/posix-controller.ts';
 import { withoutContent } from './file-content.ts';
 import { OrphanedHandlers } from './orphaned-handlers.ts';
 
@@ -36,7 +37,10 @@ export interface PoolOptions {
   readonly redactor: Redactor;
   readonly author: Author;
   readonly sudoPassword?: (host: InventoryHost) => Secret | undefined;
-  readonly run: Pick<RunOptions, 'undo' | 'signal' | 'scripts' | 'reconnectSeconds' | 'wait' | 'follow'>;
+  readonly run: Pick<
+    RunOptions,
+    'undo' | 'signal' | 'scripts' | 'reconnectSeconds' | 'wait' | 'follow' | 'connect'
+  >;
 }
 
 /** The connections of a run: one for each login of each host, opened when first needed, with one session for each user. */
@@ -188,6 +192,7 @@ export class Pool {
       patience: run.follow ? 'follow' : (run.wait ?? isLocal(host)) ? 'wait' : 'refuse',
       notices: this.orphans.withMarkers(host.name, pendingTimers(customStore(run.undo), warn)),
       onWait: warn,
+      isPosixOnly: isPosixOnly(host, run),
       beforeChange,
     });
     const isFirstSession = !this.#opened.has(host.name);

@@ -7,6 +7,7 @@ import { unfinishedRecords } from '../../../undo/record/unfinished.ts';
 import { undoSetting } from '../../../undo/store/location.ts';
 import { inputError } from '../../../util/errors.ts';
 import { UNDO } from '../../check-options.ts';
+import { isPosixOnly } from '../../prepare/posix-controller.ts';
 import type { LoginTarget, Running } from '../running.ts';
 import { logIn, userOf, withLogin } from './login.ts';
 
@@ -43,6 +44,7 @@ function hostLogin(target: LoginTarget, running: Running): HostLogin {
     loginUser: running.connections.route(host).user,
     user: userOf(target, running),
     isPlayLogin: host.loginId !== undefined,
+    isPosixOnly: isPosixOnly(host, running.options),
     with: (login) => hostLogin(withLogin(target, login, running), running),
     logIn: (seconds) => logIn(target, seconds, running),
     useAsFallback: () => running.pool.alsoVia(host),
