@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
+import { missingAnsible } from '../oracle/ansible.ts';
 import { Workplace } from './command.ts';
 
 /** Hides /proc and the tools that macOS lacks. Its /bin/sh is bash. */
@@ -67,6 +68,16 @@ export default { plays: [${plays.map((tasks, i) => `{ name: 'p${i}', hosts: 'all
       until({ that: 'ready', probe: sh\`test -s \${cwd}/log\`, holds: ({ code }) => code === 0 || 'no log', within: 60 }),
     ]`);
     assert.deepEqual([status, read('log')], [0, 'ready\n'], output);
+  });
+
+  it('runs an Ansible playbook', function () {
+    if (missingAnsible()) this.skip();
+    place.write({
+      'site.yml': `- { hosts: localhost, gather_facts: false, tasks: [{ copy: { content: built, dest: ${place.path('log')} } }] }`,
+    });
+    const { status, output } = tsPlay('site.yml');
+    assert.equal(status, 0, output);
+    assert.equal(read('log'), 'built');
   });
 
   it('stops a command at its timeout, and continues', () => {

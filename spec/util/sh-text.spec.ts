@@ -10,6 +10,7 @@ describe('the text that a program receives from sh', () => {
     ['echo "§ backup" | crontab -', '*/5 3 * * mon', '*/5 3 * * mon backup'],
     ['echo "§" | crontab -', '0 3 * * * backup', '0 3 * * * backup'],
     [document('crontab -', '0 § * * * rm §'), '*', "0 * * * * rm '*'"],
+    ['echo "0 3 * * * § now" | crontab -', '*', "0 3 * * * '*' now"],
     ['echo "@daily § now" | crontab -', '*', "@daily '*' now"],
     ['echo "§ root backup" | tee /etc/cron.d/app', '0 3 * * *', '0 3 * * * root backup'],
     [document('tee env.sh', `A="§" B='§'`), 'My Shop', `A="My Shop" B='My Shop'`],

@@ -1,12 +1,12 @@
 // What every `ansible-playbook` of a run gets: options, inventory, variables and passwords.
 
-import { isLinuxController } from '../../util/linux-controller.ts';
 import { dirname, join } from 'node:path';
 import { NAMES, rejectedVars } from '../../connection/known-vars.ts';
 import type { Written } from '../../inventory/vars/as-written.ts';
 import type { ForeignContext } from '../../model/foreign.ts';
 import { defaultCacheDir } from '../../run/options.ts';
 import { type AnsibleCommand, ansibleTerminal, ansibleVerbosity } from '../../util/ansible-program.ts';
+import { isLinuxController } from '../../util/linux-controller.ts';
 import { versionWarning } from '../installation.ts';
 import { mapOf, type YamlWriter } from './yaml.ts';
 

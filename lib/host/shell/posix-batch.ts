@@ -16,7 +16,9 @@ export function posixBatchLine(
   all: readonly Part[],
   password: BatchScriptOptions['password'],
 ): Script {
-  const parts = all.filter(({ aside }) => aside === undefined).map(({ repetition: _repetition, ...part }) => part);
+  const parts = all
+    .filter(({ aside }) => aside === undefined)
+    .map(({ repetition: _repetition, ...part }) => part);
   const needsLinux = parts.some(
     ({ apply, id, script }) => !apply && id !== 'exec' && NEEDS_LINUX.test(script.reveal()),
   );

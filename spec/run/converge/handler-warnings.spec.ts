@@ -31,6 +31,12 @@ describe('warnings about handlers', function () {
     assert.equal(await warningsOf([write('a')]), '');
   });
 
+  it('do not name a pending handler that an earlier play has run', async () => {
+    const restart = handler('restart early', sh`test -e ${root}/ready`);
+    await warningsOf([write('g', restart)]);
+    assert.equal(await warningsOf([write('g', restart), write('ready')], [write('later')]), '');
+  });
+
   it('name a check that passes before a pending handler, unless it validates a configuration', async () => {
     const test = (probe = sh`echo healthy`) => check({ that: 'it works', probe, holds: () => true });
     const reload = handler('reload');

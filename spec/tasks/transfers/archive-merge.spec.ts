@@ -111,6 +111,15 @@ describe('the members of an archive', function () {
     );
   });
 
+  it('are restored if a wildcard deletes files in another directory', async () => {
+    const cleanup = command({ run: sh`rm -f /nonexistent/*.md`, unless: sh`true` });
+    const tasks = [pack('v1', 'bin/go a.md', { merge: false }), cleanup];
+    await world().change(tasks);
+    world().sh('rm opt/a.md');
+    assert.equal(await statuses(tasks), 'changed,ok');
+    assert.equal(read('a.md'), 'v1');
+  });
+
   it('make the dry run of a command that removes a member an estimate', async () => {
     const removals = ['other', 'opt/install.php']
       .map(world().at, world())
