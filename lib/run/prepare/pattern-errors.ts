@@ -1,3 +1,5 @@
+import type { Inventory } from '../../inventory/inventory.ts';
+import { partsOf } from '../../inventory/parts.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import { missingValues } from '../../model/vars/values.ts';
 import { PlayError } from '../../util/errors.ts';
@@ -6,6 +8,7 @@ import type { Mistakes } from '../../util/mistakes.ts';
 /** Returns a function that matches a pattern of the playbook, or notes its mistake. A group that many plays miss is one mistake. */
 export function patternErrors(
   { plays }: Playbook,
+  inventory: Inventory,
   isSet: (name: string) => boolean,
   mistakes: Mistakes,
 ): <T>(pattern: string, match: () => T) => T | undefined {
@@ -16,7 +19,7 @@ export function patternErrors(
     } catch (thrown) {
       if (!(thrown instanceof PlayError)) throw thrown;
       const same = plays.filter(({ hosts }) => hosts === pattern);
-      if (!noted.has(thrown.what)) mistakes.add(withNeededVars(thrown, same, isSet));
+      if (!noted.has(thrown.what)) mistakes.add(withAdvice(thrown, same, inventory, isSet));
       noted.add(thrown.what);
       return undefined;
     }
@@ -25,11 +28,12 @@ export function patternErrors(
 
 /**
  * Adds the variables that these plays require to an error in their host pattern. Without hosts they can't be checked, and the
- * user would learn of them only in the next run.
+ * user would learn of them only in the next run. For a missing group, it also shows how to define the group.
  */
-function withNeededVars(
+function withAdvice(
   error: PlayError,
   plays: readonly Play[],
+  inventory: Inventory,
   isSet: (name: string) => boolean,
 ): PlayError {
   const required = plays.flatMap(({ roles = [], vars }) => [
@@ -37,7 +41,31 @@ function withNeededVars(
     ...(vars === undefined ? [] : missingValues(vars, {})),
   ]);
   const unset = [...new Set(required)].filter((name) => !isSet(name));
-  if (unset.length === 0) return error;
-  const next = [error.next, `the hosts will also need these variables: ${unset.join(', ')}`];
+  const group = /^no host or group is called "(\w+)"/.exec(error.what)?.[1];
+  const next = [
+    error.next,
+    group && group !== 'localhost' && childGroupAdvice(group, inventory, required),
+    unset.length > 0 && `the hosts will also need these variables: ${unset.join(', ')}`,
+  ];
+  if (!next.slice(1).some(Boolean)) return error;
   return new PlayError({ ...error.toTrouble(), next: next.filter(Boolean).join('\n') });
+}
+
+/** The lines that give an existing group the missing name. The example is the largest group that has most of the required variables. */
+function childGroupAdvice(
+  group: string,
+  inventory: Inventory,
+  required: readonly string[],
+): string | undefined {
+  const score = (hosts: readonly string[]) =>
+    required.filter((variable) => hosts.every((name) => variable in (inventory.hosts.get(name)?.vars ?? {})))
+      .length;
+  const [child] = [...inventory.groups]
+    .filter(([name, hosts]) => hosts.length > 0 && name !== 'all' && name !== 'ungrouped')
+    .sort(([, one], [, other]) => score(other) - score(one) || other.length - one.length)
+    .map(([name]) => name);
+  if (child === undefined) return undefined;
+  const isIni = partsOf(inventory)?.parts.every(({ kind }) => kind === 'INI');
+  const lines = isIni ? `[${group}:children]\n${child}` : `${group}:\n  children:\n    ${child}:`;
+  return `if these hosts are in another group, such as ${child}, add to the inventory:\n${lines}`;
 }

@@ -104,7 +104,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const views = new HostViews(inventory, extra, new RunSelection(selection));
   const hosts = [...inventory.hosts.values()];
   const isSet = (name: string) => [extra, ...hosts].some(({ vars }) => Object.hasOwn(vars, name));
-  const matching = patternErrors(playbook, isSet, mistakes);
+  const matching = patternErrors(playbook, inventory, isSet, mistakes);
   const plays = playbook.plays.flatMap((play, index) => {
     const name = play.name || `play ${index + 1}`;
     const foreign = foreignPlayOf(play)?.hosts.map((host) => foreignHost(host, inventory));
