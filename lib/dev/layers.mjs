@@ -53,6 +53,7 @@ const DOMAIN_ORDER = [
   'shared-settings',
   'client-test',
   'rolling',
+  'former-proxies',
 ];
 
 /**

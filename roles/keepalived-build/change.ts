@@ -69,6 +69,9 @@ export async function keepalivedChange(
       );
       const released = heldVips.filter((vip) => needsElection(vip, before(proxy), after(proxy)));
       if (released.length > 0) context.warn(electionWarning(proxy.host, released));
+      if (heldVips.length > 0)
+        for (const text of preferenceWarnings(proxy.host, [...from.values()], [...to.values()]))
+          context.warn(text);
       const mustWait =
         isSimultaneous && heldVips.length === 0 && !proxy.isDrained && (isDue(proxy) || !proxy.isRunning);
       return { ...turnOf(proxy, needsRestart), ...(mustWait && stoppedMeanwhile(proxy)) };
@@ -79,6 +82,24 @@ export async function keepalivedChange(
 
 function electionWarning(host: HostView, vips: readonly string[]): string {
   return `this change makes ${vips.join(', ')} unreachable for about ${electionSeconds([host])} s: when keepalived_unicast or a virtual router id changes, Keepalived releases the virtual IP until it has elected a new master`;
+}
+
+/** The standbys are stopped while a virtual router is added, so an active proxy takes its addresses. */
+function preferenceWarnings(
+  { name, vars }: Before['host'],
+  oldIds: readonly string[],
+  newIds: readonly string[],
+): readonly string[] {
+  if (vars.keepalived_preempt) return [];
+  return vars.keepalived_instances
+    .filter(
+      ({ virtual_router_id: id, prefer = name }) =>
+        prefer !== name && newIds.includes(`${id}`) && !oldIds.includes(`${id}`),
+    )
+    .map(
+      ({ vips, prefer }) =>
+        `${vips.join(', ')} can start on the active proxy ${name} and stay there, despite prefer: ${prefer}. To move it, set keepalived_preempt: true`,
+    );
 }
 
 function isWriting({ differing }: Before, path: string): boolean {

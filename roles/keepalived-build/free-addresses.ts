@@ -1,4 +1,5 @@
 import { defineFact, type Fact, type Gate, sh } from '../../lib/index.ts';
+import { surveyProxies } from '../domain/former-proxies/survey.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { addressFact, misplaced } from '../domain/keepalived/vip.ts';
 import { keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
@@ -40,7 +41,8 @@ for address in ${addresses}; do ip neigh show to "$address" nud reachable; done`
 export const freeAddresses: Gate = {
   name: 'no other machine has a virtual address',
   at: ['preflight'],
-  async check({ next, playHosts, query }) {
+  async check(context) {
+    const { next, playHosts, query } = context;
     const vips = virtualAddresses(
       next.filter(
         (host) =>
@@ -52,12 +54,14 @@ export const freeAddresses: Gate = {
     const unheld = misplaced(vips, seen).flatMap(({ vip, holders }) => (holders.length === 0 ? vip : []));
     // A proxy that does not answer may be the holder.
     if (unheld.length === 0 || seen.size < playHosts.length) return [];
-    const views = [...(await query(playHosts, askNeighbours(unheld))).values()];
+    // This run stops the former proxies.
+    const { former } = await surveyProxies(context);
+    const views = [...(await query([...playHosts, ...former], askNeighbours(unheld))).values()];
     const ours = views.flatMap(({ own }) => own);
     const taken = new Map(views.flatMap(({ answers }) => answers).filter(([, mac]) => !ours.includes(mac)));
     return [...taken].map(
       ([vip, mac]) =>
-        `${vip} belongs to another machine, which has the hardware address ${mac}: choose a free virtual IP. If the network answers for unused addresses, as in some clouds, set keepalived_vips_in_use: take`,
+        `${vip} belongs to another machine, which has the hardware address ${mac}: choose a free virtual IP, or stop Keepalived there if it is a former proxy. If the network answers for unused addresses, as in some clouds, set keepalived_vips_in_use: take`,
     );
   },
 };

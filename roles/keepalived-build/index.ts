@@ -4,6 +4,7 @@ import { openFirewalls } from '../domain/firewall/gate.ts';
 import { keepalivedNeeds } from '../domain/firewall/proxies.ts';
 import { keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
+import { formerProxiesCanStop, stopFormerProxies } from './former-proxies.ts';
 import { freeAddresses } from './free-addresses.ts';
 import { lintKeepalived } from './lint.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
@@ -24,14 +25,17 @@ export const keepalivedBuild = defineRole({
     ownFiles,
     ownConfig,
     freeAddresses,
+    formerProxiesCanStop,
     openFirewalls('VRRP', keepalivedNeeds, managesKeepalived),
     sharedSettings,
   ],
   steps: [
     step('download and compile', build.make),
+    step('stop former proxies', stopFormerProxies('before')),
     step('install, configure and start', rolling.changeStandby),
     step('change the active proxies', rolling.changeActive),
     step('return the standby proxies to service', rolling.resume),
+    step('take over from former proxies', stopFormerProxies('after')),
     step('restore missing virtual IPs', repairAddresses),
     step('watch the virtual IPs', rolling.commit),
     step('connect through the virtual IPs', checkAddresses),

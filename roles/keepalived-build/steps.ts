@@ -2,14 +2,16 @@ import type { Step, StepBody, StepContext } from '../../lib/index.ts';
 import { provide } from '../domain/build/provide.ts';
 import { keepalivedNeeds } from '../domain/firewall/proxies.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
+import { recordOf, writeRecord } from '../domain/former-proxies/fact.ts';
 import { allVips, virtualAddresses } from '../domain/keepalived/instances.ts';
 import { addressFact, awaitVips, electionSeconds, misplaced } from '../domain/keepalived/vip.ts';
 import { createdOnHost } from '../domain/ownership/on-host.ts';
+import { recording } from '../domain/ownership/recording.ts';
 import { type ProxySteps, proxySteps } from '../domain/rolling/proxies/steps.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { together } from '../domain/together.ts';
 import { checkClientPath } from './client-path.ts';
-import { PID_FILE, UNIT } from './paths.ts';
+import { CONFIG, PID_FILE, UNIT } from './paths.ts';
 import { keepalivedOrigin } from './recipe.ts';
 import { askSites } from './site.ts';
 import { accountTasks, handlers, serviceTasks, unitTasks } from './tasks.ts';
@@ -26,7 +28,14 @@ const install = build.withUnit(UNIT, unitTasks, (vars) => handlers(vars).restart
 /** The check of HAProxy, keepalived.conf and the service. */
 const configureAndStart: Step<KeepalivedVars> = async (context) => {
   const siteOf = await askSites(context);
-  return (host) => serviceTasks(host, siteOf(host));
+  return (host) =>
+    serviceTasks(host, siteOf(host)).map((task) =>
+      `file ${CONFIG}` in task.claims
+        ? recording(host, task, ({ changes }) => ({
+            before: changes.some(({ from }) => from === 'absent') && writeRecord(recordOf(context.playHosts)),
+          }))
+        : task,
+    );
 };
 
 export const rolling: ProxySteps<KeepalivedVars> = proxySteps({

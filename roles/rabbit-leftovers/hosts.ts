@@ -8,6 +8,7 @@ import {
   sh,
   type Task,
 } from '../../lib/index.ts';
+import { askProxyServices } from '../domain/former-proxies/fact.ts';
 import { askMade, forgottenOnHost, type HostThing } from '../domain/ownership/on-host.ts';
 import { LIMITS, limitAbsent } from '../domain/rabbitmq/tasks/limit-absent.ts';
 import { needsRestart, timesOf } from '../domain/rabbitmq/tasks/restarted.ts';
@@ -16,18 +17,28 @@ import type { Vars } from '../domain/settings/leftovers.ts';
 import { withoutEntry } from './hosts-entry.ts';
 import { CONF, isTlsFile, TLS, unlistedOn } from './listed-on-host.ts';
 import { pluginsInUse, withoutPlugins } from './plugins.ts';
-import { type Context, hasCurrentPorts, isWhole } from './scope.ts';
+import { type Context, hasCurrentPorts, isWhole, nonProxies } from './scope.ts';
 
 /** Removes what the record of each host has and its variables do not list. */
 export async function onHosts(context: Context): Promise<Layout<Vars> | undefined> {
-  const records = await context.query(context.hosts, askMade);
+  const [records, proxies] = await Promise.all([
+    context.query(context.hosts, askMade),
+    context.query(nonProxies(context.hosts), askProxyServices),
+  ]);
+  const serving = context.hosts.filter(({ name }) => proxies.get(name)?.services.length);
+  const stops =
+    serving.length === 0
+      ? new Map<string, Task>()
+      : await (await import('./former-proxies.ts')).formerProxyTasks(context, serving);
+  if (stops === undefined) return undefined;
   const found = await Promise.all(
     context.hosts.map(async (host) => ({
       host,
       things: await unlistedOn(host, records.get(host.name)?.things ?? [], context),
     })),
   );
-  if (found.every(({ things }) => things.length === 0) || !isWhole(context)) return undefined;
+  if ((stops.size === 0 && found.every(({ things }) => things.length === 0)) || !isWhole(context))
+    return undefined;
   if (
     !hasCurrentPorts(context) &&
     found.some(({ things }) => things.some(({ what }) => what === 'firewall rule'))
@@ -38,7 +49,7 @@ export async function onHosts(context: Context): Promise<Layout<Vars> | undefine
       found.map(async ({ host, things }) => [host.name, await tidy(host, things, context)] as const),
     ),
   );
-  return ({ name }) => tasks.get(name) ?? [];
+  return ({ name }) => [stops.get(name) ?? [], tasks.get(name) ?? []].flat();
 }
 
 async function tidy(

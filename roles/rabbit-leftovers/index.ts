@@ -1,17 +1,20 @@
 import { defineRole, type Gate, type StepBody, step } from '../../lib/index.ts';
+import { askProxyServices } from '../domain/former-proxies/fact.ts';
 import { askMade, HOST_RECORD } from '../domain/ownership/on-host.ts';
 import { removesLeftovers } from '../domain/ownership/recording.ts';
 import { leftoversSettings, type Vars } from '../domain/settings/leftovers.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { inCluster } from './cluster.ts';
 import { onHosts } from './hosts.ts';
+import { nonProxies } from './scope.ts';
 
 /** In the preflight, this shares a round trip with other gates. A run without changes then needs none for the role. */
 const readableRecords: Gate = {
   name: 'the records of what ts-play made can be read',
   at: ['preflight'],
   async check({ next, query }) {
-    const records = await query(next.filter(removesLeftovers), askMade);
+    const hosts = next.filter(removesLeftovers);
+    const [records] = await Promise.all([query(hosts, askMade), query(nonProxies(hosts), askProxyServices)]);
     return [...records]
       .filter(([, { hasOthers }]) => hasOthers)
       .map(

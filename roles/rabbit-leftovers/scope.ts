@@ -1,6 +1,6 @@
 import type { HostView, StepContext } from '../../lib/index.ts';
-import { BROKER_CONFIG, HAPROXY, isLeftOut, JOIN, KEEPALIVED } from '../domain/role-parts.ts';
-import type { Vars } from '../domain/settings/leftovers.ts';
+import { BROKER_CONFIG, HAPROXY, isLeftOut, JOIN, KEEPALIVED, statusOf } from '../domain/role-parts.ts';
+import { leftoversSettings, type Vars } from '../domain/settings/leftovers.ts';
 
 export type Context = StepContext<Vars>;
 
@@ -28,5 +28,14 @@ export function isWhole({ hosts, playHosts, warn }: Context): boolean {
 export function hasCurrentPorts({ playHosts }: Context): boolean {
   return !playHosts.some((host) =>
     [BROKER_CONFIG, JOIN, HAPROXY, KEEPALIVED].some((part) => isLeftOut(host, part)),
+  );
+}
+
+/** Those of these hosts that neither the inventory nor the playbook treats as proxies. */
+export function nonProxies(hosts: readonly HostView[]): readonly HostView[] {
+  return hosts.filter(
+    (host) =>
+      !host.groups.includes(host.setting(leftoversSettings, 'rabbit_leftovers_proxy_group')) &&
+      [HAPROXY, KEEPALIVED].every((part) => statusOf(host, part) === 'absent'),
   );
 }

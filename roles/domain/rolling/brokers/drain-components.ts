@@ -21,7 +21,7 @@ systemctl daemon-reload
 sync -f ${path} ${markOf({ id: DRAINED })} 2>/dev/null || :`;
 }
 
-function removeDropIn(service: string): Script {
+export function removeDropIn(service: string): Script {
   return sh`rm -f ${dropInOf(service)}
 rmdir ${dirname(dropInOf(service))} 2>/dev/null || :
 systemctl daemon-reload`;

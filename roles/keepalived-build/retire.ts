@@ -1,0 +1,94 @@
+import {
+  type GateContext,
+  type HostView,
+  type Layout,
+  PlayError,
+  type StepContext,
+  type Task,
+} from '../../lib/index.ts';
+import { askProxyServices, recordOf } from '../domain/former-proxies/fact.ts';
+import type { Survey } from '../domain/former-proxies/survey.ts';
+import { proxiesRecorded, proxyStopped } from '../domain/former-proxies/tasks.ts';
+import { askDeployedKeepalived } from '../domain/keepalived/deployed.ts';
+import { keepalivedFaults } from '../domain/keepalived/standby.ts';
+import { addressFact } from '../domain/keepalived/vip.ts';
+import { drainStates } from '../domain/markers/drained.ts';
+import { ALWAYS } from '../domain/rolling/sequence.ts';
+import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
+
+type Context = StepContext<KeepalivedVars>;
+
+const STOP = 'systemctl disable --now keepalived haproxy';
+
+/** Why this run must not stop the former proxies. */
+export async function obstacles(
+  context: GateContext,
+  former: readonly HostView[],
+): Promise<readonly string[]> {
+  const subject = `Keepalived is still in service on ${recordOf(former).join(', ')}, outside the group of proxies`;
+  if (context.group('all').some((host) => host.selection?.().isOutsideLimit))
+    return [`${subject}: to stop it, run this without --limit`];
+  const drained = await drainStates(context, context.playHosts);
+  return [...drained.values()].includes(false)
+    ? []
+    : [
+        `${subject}, and all remaining proxies are drained or unreachable: return one to service first, with ts-play undrain.ts --node HOST`,
+      ];
+}
+
+/** The tasks that stop the former proxies, and finally update the record. */
+export async function retire(
+  context: Context,
+  { former, unreachable, deleted, outdated }: Survey,
+  moment: 'before' | 'after',
+): Promise<Layout<KeepalivedVars>> {
+  const stops =
+    former.length > 0 && (await isTimeToStop(context, moment)) ? await stopTasks(context, former) : [];
+  const [first] = context.hosts;
+  if (moment === 'before') {
+    for (const name of deleted)
+      context.warn(
+        `the proxy ${name} is no longer in the inventory, but can take a virtual IP as long as it runs: unless it was renamed or destroyed, run there: ${STOP}`,
+      );
+    for (const { name } of unreachable)
+      context.warn(
+        `the former proxy ${name} cannot be reached, and can take a virtual IP when it is back: run site.ts again then. If the host is gone, delete it from the inventory`,
+      );
+  }
+  const record = proxiesRecorded({ names: recordOf([...context.playHosts, ...unreachable]) }, ALWAYS);
+  return ({ name }) => [
+    ...(name === first?.name ? stops : []),
+    ...(moment === 'after' && outdated.includes(name) ? [record] : []),
+  ];
+}
+
+/** @throws PlayError if no proxy can take over even after its configuration */
+async function isTimeToStop(context: Context, moment: 'before' | 'after'): Promise<boolean> {
+  if (context.check) return moment === 'before';
+  const states = await context.query(context.hosts, askProxyServices);
+  const configured = context.hosts.filter(({ name }) => states.get(name)?.isConfigured);
+  const faults = await keepalivedFaults(context, configured);
+  if (faults.size < configured.length) return true;
+  if (moment === 'before') return false;
+  throw new PlayError({
+    kind: 'failed',
+    what: 'the former proxies keep running, because no other proxy can take over',
+    why: [...faults.values()].join('\n'),
+    next: 'repair a proxy, and run this again',
+  });
+}
+
+/** Standbys stop first, so that each virtual IP moves only once. */
+async function stopTasks({ query, warn }: Context, former: readonly HostView[]): Promise<readonly Task[]> {
+  const [addresses, deployed] = await Promise.all([
+    query(former, addressFact),
+    query(former, askDeployedKeepalived),
+  ]);
+  const held = (name: string) =>
+    deployed.get(name)?.vips.filter((vip) => addresses.get(name)?.some(({ address }) => address === vip)) ??
+    [];
+  const names = recordOf(former).toSorted((one, other) => held(one).length - held(other).length);
+  for (const name of names.filter((each) => held(each).length > 0))
+    warn(`${name} is no longer a proxy and releases ${held(name).join(', ')}, so its clients must reconnect`);
+  return names.map((host) => proxyStopped({ host }, { ...ALWAYS, on: host }));
+}
