@@ -11,7 +11,7 @@ import { haPolicy } from 'ts-play/roles/ha-policy';
 import { haproxyUpdate } from 'ts-play/roles/haproxy-build';
 import { keepalivedBuild } from 'ts-play/roles/keepalived-build';
 import { rabbitPartitions } from 'ts-play/roles/rabbit-config';
-import { rabbitPorts } from 'ts-play/roles/rabbit-join';
+import { rabbitPorts, withOptionalProxies } from 'ts-play/roles/rabbit-join';
 
 /** Removes a broker or proxy. */
 export default defineParametricPlaybook({
@@ -73,7 +73,7 @@ export default defineParametricPlaybook({
     return {
       inventory: reaching(edit.inventory, inventory, node),
       lock: { name: 'rabbitmq', hosts: `brokers,${node}` },
-      plays: [
+      plays: withOptionalProxies(inventory, [
         {
           name: 'before',
           hosts: 'brokers',
@@ -95,7 +95,7 @@ export default defineParametricPlaybook({
             ]
           : []),
         inventoryPlay(edit, { write }),
-      ],
+      ]),
     };
   },
 });

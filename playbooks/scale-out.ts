@@ -4,6 +4,7 @@ import { brokerRoles } from 'ts-play/playbooks/site';
 import { haproxyUpdate } from 'ts-play/roles/haproxy-build';
 import { rabbitClients } from 'ts-play/roles/rabbit-clients';
 import { rabbitLastRestarts } from 'ts-play/roles/rabbit-config';
+import { withOptionalProxies } from 'ts-play/roles/rabbit-join';
 import { rabbitLeftovers } from 'ts-play/roles/rabbit-leftovers';
 
 /** Adds a broker. */
@@ -21,7 +22,7 @@ export default defineParametricPlaybook({
     return {
       inventory: edit.inventory,
       lock: { name: 'rabbitmq', hosts: 'brokers' },
-      plays: [
+      plays: withOptionalProxies(inventory, [
         { name: 'before', hosts: 'brokers', ...all, gates: [readyToGrow(node)] },
         { ...inventoryPlay(edit, { write }), anyErrorsFatal: true },
         { name: 'brokers', hosts: 'brokers', ...all, roles: brokerRoles() },
@@ -31,7 +32,7 @@ export default defineParametricPlaybook({
         { name: 'last restarts', hosts: 'brokers', ...all, roles: [rabbitLastRestarts()] },
         { name: 'leftovers', hosts: 'brokers:proxies', ...all, roles: [rabbitLeftovers()] },
         { name: 'clients', hosts: 'brokers:proxies', ...all, roles: [rabbitClients()] },
-      ],
+      ]),
     };
   },
 });

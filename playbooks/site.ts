@@ -6,7 +6,7 @@ import { keepalivedBuild, keepalivedSource } from 'ts-play/roles/keepalived-buil
 import { rabbitClients } from 'ts-play/roles/rabbit-clients';
 import { rabbitConfig, rabbitLastRestarts, rabbitRestarts } from 'ts-play/roles/rabbit-config';
 import { rabbitEntities, rabbitVhosts } from 'ts-play/roles/rabbit-entities';
-import { rabbitJoin } from 'ts-play/roles/rabbit-join';
+import { rabbitJoin, withOptionalProxies } from 'ts-play/roles/rabbit-join';
 import { rabbitLeftovers } from 'ts-play/roles/rabbit-leftovers';
 
 /** The roles that make a host a broker, in their order. Every playbook that adds a broker uses them, so that all brokers are alike. */
@@ -42,10 +42,10 @@ export default defineParametricPlaybook({
       },
     },
   },
-  make: ({ params }) => ({
+  make: ({ params, inventory }) => ({
     // No other run may add, remove or restart brokers meanwhile: this run would repair what is drained or stopped for a moment.
     lock: { name: 'rabbitmq', hosts: 'brokers' },
-    plays: [
+    plays: withOptionalProxies(inventory, [
       // The sources compile while the brokers join.
       ...parallel(
         {
@@ -70,6 +70,6 @@ export default defineParametricPlaybook({
       // Only now does no host need an old plugin, port or certificate.
       { name: 'leftovers', hosts: 'brokers:proxies', become: true, roles: [rabbitLeftovers()] },
       { name: 'clients', hosts: 'brokers:proxies', become: true, roles: [rabbitClients()] },
-    ],
+    ]),
   }),
 });

@@ -1,4 +1,5 @@
 // What `ts-play init --template rabbitmq` writes.
+
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { stringify } from 'yaml';
@@ -6,6 +7,7 @@ import type { Answers, TemplateContent, TemplateMaker } from '../lib/cli/shipped
 import { CURRENT } from './domain/build/current.ts';
 import { isVip } from './domain/keepalived/addresses.ts';
 import { FAST } from './domain/settings/failover.ts';
+import { joinSettings } from './domain/settings/rabbitmq/join.ts';
 
 const GROUPS = ['brokers', 'proxies', 'spares'];
 const NAME = /^\w[\w.-]*$/;
@@ -13,6 +15,11 @@ const NAME = /^\w[\w.-]*$/;
 const PLAYBOOK = `// RabbitMQ behind HAProxy and Keepalived. To change the plays, copy node_modules/ts-play/playbooks/site.ts over this file.
 export { default } from 'ts-play/playbooks/site';
 `;
+
+const NO_PROXIES = `# No HAProxy or Keepalived: clients or your load balancer connect to port 5672 of the brokers.
+# node_modules/ts-play/docs/rabbitmq/proxies.md has the health check and timeouts for a load balancer.
+proxies:
+  hosts: {}`;
 
 export const clusterTemplate: TemplateMaker = { mistakeIn, contentOf };
 
@@ -48,6 +55,12 @@ function mistakeIn(option: string, answers: Answers): string | undefined {
     return ['distribution', 'upstream'].includes(text)
       ? undefined
       : `${JSON.stringify(text)} is neither distribution nor upstream`;
+  if (option === 'names')
+    return ['short', 'long'].includes(text) ? undefined : `${JSON.stringify(text)} is neither short nor long`;
+  if (option === 'data')
+    return new RegExp(joinSettings.vars.properties.rabbit_data_dir.pattern).test(text)
+      ? undefined
+      : `${JSON.stringify(text)} is not an absolute path of letters, digits, dots, hyphens and underscores`;
   if (option === 'vip') {
     if (!isVip(text)) return `${JSON.stringify(text)} is not an IPv4 address with an optional prefix`;
     return ownedVip(allHosts(answers), text);
@@ -100,7 +113,7 @@ function contentOf(answers: Answers): TemplateContent {
 }
 
 function inventoryOf(answers: Answers): string {
-  const { user, vip = '', install = 'source' } = answers;
+  const { user, data, names, vip = '', install = 'source' } = answers;
   const scalar = (text: string) => stringify(text, { version: '1.1', directives: false }).trimEnd();
   const members = (group: string) =>
     hostsIn(answers[group])
@@ -112,25 +125,7 @@ function inventoryOf(answers: Answers): string {
       address === undefined ? [] : [`\n    ${scalar(name)}: { ansible_host: ${scalar(address)} }`],
     ),
   );
-  return `# node_modules/ts-play/inventory/example.yml shows more settings.
-all:
-  vars:
-    # The SSH login: root, or a user with sudo.
-    ${user === undefined ? '# ansible_user: ops' : `ansible_user: ${scalar(user)}`}
-    # fast: clients work again seconds after a host goes silent. But a broker that only stalls for ${FAST.tickTime} s, as in a
-    # snapshot of its VM, counts as lost, too. standard: the others wait a minute for it.
-    rabbit_failover: fast
-    # RabbitMQ and Erlang from RabbitMQ's own repositories. Without it: the distribution's, but the Red Hat family has none.
-    ${answers['rabbitmq'] === 'upstream' ? '' : '# '}rabbit_source: { upstream: true }
-    # The brokers' administrator. The password is in group_vars/all/vault.yml.
-    rabbit_admin_user: admin${addresses.size === 0 ? '' : `\n  hosts:${[...addresses].join('')}`}
-
-# The nodes of the RabbitMQ cluster. They must resolve each other's host names.
-# For maintenance of a broker or proxy: \`ts-play drain.ts --node HOST\`, then \`ts-play undrain.ts --node HOST\`.
-brokers:
-  hosts:${members('brokers')}
-
-# HAProxy and Keepalived.
+  const proxies = `# HAProxy and Keepalived.
 proxies:
   vars:
     # Clients connect to this address, on port 5673. One proxy has it at a time.
@@ -141,7 +136,29 @@ proxies:
     # The versions to compile. They change only when you change them.
     haproxy_version: ${CURRENT.haproxy}
     keepalived_version: ${CURRENT.keepalived}
-  hosts:${members('proxies')}
+  hosts:${members('proxies')}`;
+  return `# node_modules/ts-play/inventory/example.yml shows more settings.
+all:
+  vars:
+    # The SSH login: root, or a user with sudo.
+    ${user === undefined ? '# ansible_user: ops' : `ansible_user: ${scalar(user)}`}
+    # fast: clients work again seconds after a host goes silent. But a broker that only stalls for ${FAST.tickTime} s, as in a
+    # snapshot of its VM, counts as lost, too. standard: the others wait a minute for it.
+    rabbit_failover: fast
+    # RabbitMQ and Erlang from RabbitMQ's own repositories. Without it: the distribution's, but the Red Hat family has none.
+    ${answers['rabbitmq'] === 'upstream' ? '' : '# '}rabbit_source: { upstream: true }
+    # Choose these two before the first run: a data directory on a mounted disk, and node names such as rabbit@mq1.example.com.
+    ${data === undefined ? '# ' : ''}rabbit_data_dir: ${data ?? '/srv/rabbitmq'}
+    ${names === 'long' ? '' : '# '}rabbit_long_names: true
+    # The brokers' administrator. The password is in group_vars/all/vault.yml.
+    rabbit_admin_user: admin${addresses.size === 0 ? '' : `\n  hosts:${[...addresses].join('')}`}
+
+# The nodes of the RabbitMQ cluster. They must resolve each other's host names.
+# For maintenance of a broker or proxy: \`ts-play drain.ts --node HOST\`, then \`ts-play undrain.ts --node HOST\`.
+brokers:
+  hosts:${members('brokers')}
+
+${answers['proxies'] === undefined ? NO_PROXIES : proxies}
 
 # Unused, until \`ts-play scale-out.ts --node HOST\` makes one a broker.
 spares:

@@ -41,6 +41,8 @@ export interface TemplateOption {
   readonly example: string;
   /** If it is missing, `init` asks for it. */
   readonly required?: boolean;
+  /** The name of another option that makes this one required. */
+  readonly requiredWith?: string;
   /** For an option that is not required, but asked for on a terminal: what an empty answer means. */
   readonly ifEmpty?: string;
 }

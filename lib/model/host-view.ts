@@ -25,6 +25,8 @@ export interface HostView {
   ): SettingOf<S, K>;
   /** The names of the variables that the playbook itself gives to the roles of this host. */
   readonly givenByPlaybook?: () => readonly string[];
+  /** @internal The names of the variables that `-e` sets. */
+  readonly extraVarNames?: () => readonly string[];
   /** @internal The parts of the playbook that the run selects for this host. */
   readonly selection?: () => HostSelection;
 }

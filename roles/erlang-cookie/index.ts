@@ -7,6 +7,7 @@ import { canInstall, isOffered } from '../domain/rabbitmq/install/gate.ts';
 import { brokerMissing } from '../domain/rabbitmq/install/installed.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { installation, validateInstallation } from '../domain/rabbitmq/install/tasks.ts';
+import { keepsData, locationTasks } from '../domain/rabbitmq/location/index.ts';
 import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
 import { cookieSettings } from '../domain/settings/rabbitmq/cookie.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
@@ -28,10 +29,19 @@ export const erlangCookie = defineRole({
         throw new Error(`erlang_cookie_seed is ${seed}, which is not a host of this play`);
   },
   lint: lintCookie,
-  gates: [foreignExpected, canInstall, isOffered, ownUnit, ...oneCluster, reachesAllMembers, sharedSettings],
+  gates: [
+    foreignExpected,
+    keepsData,
+    canInstall,
+    isOffered,
+    ownUnit,
+    ...oneCluster,
+    reachesAllMembers,
+    sharedSettings,
+  ],
   steps: [
     step('install RabbitMQ and set the cookie', async (context) => {
-      const [shared, missing, install, nodes] = await Promise.all([
+      const [shared, missing, install, nodes, location] = await Promise.all([
         sharedCookie(context),
         context.query(context.hosts, brokerMissing),
         installation(
@@ -40,12 +50,14 @@ export const erlangCookie = defineRole({
           ({ vars }) => vars.erlang_install,
         ),
         context.query(context.hosts, askBroker),
+        locationTasks(context, context.hosts),
       ]);
       return (host) => {
         const { name, vars } = host;
         const foreign = nodes.get(name)?.foreign;
         const installs = vars.erlang_install && !foreign;
         return [
+          ...location(name),
           ...(installs && missing.get(name) ? [earlyCookie(shared)] : []),
           // The cookie belongs to the broker's account, which the package creates.
           ...(installs ? install(host) : []),

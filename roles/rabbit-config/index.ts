@@ -30,6 +30,7 @@ import { decide, namesOf } from './partition-step.ts';
 import { partitionFiles, partitionsRunning } from './partition-tasks.ts';
 import { ADVANCED, CONF, ENV, FAILOVER, INTER_NODE } from './paths.ts';
 import { pinnedTypes } from './pinned-types.ts';
+import { warningOfPlainProxies } from './plain-proxies.ts';
 import { possibleConfig, refuseConfig } from './possible.ts';
 import { reachedByProxies } from './reached.ts';
 import { readByBroker } from './read-by-broker.ts';
@@ -139,7 +140,11 @@ export const rabbitConfig = defineRole({
               // Only these lines of rabbitmq-env.conf need a restart.
               ...keepingPrevious(
                 [INTER_NODE, ENV],
-                createdOnHost(host, configTasks(own, names, before, plan), /\.pem$/),
+                createdOnHost(
+                  host,
+                  warningOfPlainProxies(host, context, configTasks(own, names, before, plan)),
+                  /\.pem$/,
+                ),
               ),
               ...rest,
             ]

@@ -21,6 +21,7 @@ import { askEntities, type Entity, removesAny } from '../domain/rabbitmq/entitie
 import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
 import { takenByJoin } from '../domain/rabbitmq/entities/taken-by-join.ts';
+import { hasLogin } from '../domain/rabbitmq/entities/user.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
 import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
@@ -81,6 +82,13 @@ function entitiesStep(
     refuse(host, entities, state);
     for (const text of state ? entities.flatMap(({ kept }) => kept?.(state) ?? []) : []) warn(text);
     if (state) await warnOfLostMirrors(context, cluster, policyChangesOf(entities, state));
+    const rotated = state ? usersWithNewPassword(entities, state) : [];
+    if (rotated.length > 0)
+      await (await import('../domain/rabbitmq/entities/open-connections.ts')).warnOfOpenConnections(
+        context,
+        host,
+        rotated,
+      );
     const all = [...entities, ...administrators(host, state, check)];
     return [
       ...(state && removesAny(entities, state)
@@ -94,6 +102,15 @@ function entitiesStep(
     ifNoneRuns: firstHostOr(
       "no member of the cluster runs: check mode can't predict changes of its entities",
     ),
+  });
+}
+
+function usersWithNewPassword(entities: readonly Entity[], { users }: Entities): readonly string[] {
+  const existing = new Map(users.map((user) => [user.name, user]));
+  return entities.flatMap((entity) => {
+    const wanted = entity.user?.();
+    const now = wanted && existing.get(wanted.name);
+    return now && !hasLogin(now, wanted) ? now.name : [];
   });
 }
 

@@ -2,6 +2,7 @@ import type { Gate } from '../../lib/index.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { askPeers } from '../domain/rabbitmq/facts/peers.ts';
+import { withPlannedNames } from '../domain/rabbitmq/location/index.ts';
 import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { nameKindFaults, peerFaults, peersOf } from '../domain/rabbitmq/rules/peers.ts';
@@ -24,15 +25,19 @@ export const canConnect: Gate = {
     const joins = (host: string) => !members.includes(host) && next.some(({ name }) => name === host);
     const brokers = playHosts.filter(({ name }) => nodes.has(name));
     if (members.length === 0 || !brokers.some(({ name }) => joins(name))) return [];
+    const planned = await withPlannedNames(context, next, nodes);
     const joining = brokers.flatMap(({ name }) => {
-      const node = nodes.get(name)?.node;
+      const node = planned.get(name)?.node;
       return node !== undefined && joins(name) ? [[name, node] as const] : [];
     });
-    const kinds = nameKindFaults(cluster?.members ?? [], new Map(joining));
+    const kinds = nameKindFaults(
+      members.flatMap((host) => planned.get(host)?.node ?? []),
+      new Map(joining),
+    );
     if (kinds.length > 0) return kinds;
     // The role opens these ports before a node joins.
     const opened = next.filter(managesFirewall).map(({ name }) => name);
-    const peers = peersOf(brokers, nodes, true).map((peer) =>
+    const peers = peersOf(brokers, planned, true).map((peer) =>
       opened.includes(peer.host) ? { ...peer, ports: [] } : peer,
     );
     return peerFaults(

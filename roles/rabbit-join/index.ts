@@ -6,6 +6,7 @@ import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { canInstall, compatibleVersions, isOffered } from '../domain/rabbitmq/install/gate.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
+import { keepsData } from '../domain/rabbitmq/location/index.ts';
 import { restartSteps } from '../domain/rolling/brokers/restart-steps.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
@@ -19,6 +20,8 @@ import { spreadRecord } from './record.ts';
 import { enablePlugins, install, join, nameAndUsers, openPorts, start } from './steps.ts';
 import { validate } from './validate.ts';
 
+export { withOptionalProxies } from '../domain/cluster-groups.ts';
+
 /** Starts brokers and joins them to one cluster. */
 export const rabbitJoin = defineRole({
   ...joinSettings,
@@ -29,6 +32,7 @@ export const rabbitJoin = defineRole({
   lint: lintCluster,
   gates: [
     foreignExpected,
+    keepsData,
     canInstall,
     isOffered,
     compatibleVersions,

@@ -2,13 +2,15 @@ import { check, line, type Step, sh, type Task } from '../../lib/index.ts';
 import { madeOnHost } from '../domain/ownership/on-host.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
+import { withPlannedNames } from '../domain/rabbitmq/location/index.ts';
 import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 import { askHostsFile, cloudInitWarnings } from './hosts-file.ts';
 
 /** Each broker must find the others by the host names in their node names. */
 export const resolveHostNames: Step<Vars> = async (context) => {
   const writing = context.hosts.filter(({ vars }) => vars.rabbit_hosts_entries);
-  const [nodes, files] = await Promise.all([brokersOf(context), context.query(writing, askHostsFile)]);
+  const [current, files] = await Promise.all([brokersOf(context), context.query(writing, askHostsFile)]);
+  const nodes = await withPlannedNames(context, context.hosts, current);
   const entries = context.playHosts.flatMap(({ name, address }) => {
     const node = nodes.get(name)?.node;
     return node === undefined ? [] : { address, hostname: hostOfNode(node) };

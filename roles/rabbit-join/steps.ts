@@ -11,6 +11,7 @@ import { foreignText } from '../domain/rabbitmq/facts/foreign.ts';
 import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { seriesPin } from '../domain/rabbitmq/install/series-pin.ts';
 import { installation } from '../domain/rabbitmq/install/tasks.ts';
+import { locationTasks } from '../domain/rabbitmq/location/index.ts';
 import { classify, startsLast } from '../domain/rabbitmq/rules/classify.ts';
 import { type Founding, foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import {
@@ -19,9 +20,11 @@ import {
   foundingHost,
   preferredHosts,
 } from '../domain/rabbitmq/rules/founding-node.ts';
+import { hasPassword } from '../domain/rabbitmq/rules/password.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
+import { COOKIE, statusOf } from '../domain/role-parts.ts';
 import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 import { administratorOf, guestConnections } from './administrator.ts';
 import { application } from './application.ts';
@@ -44,7 +47,7 @@ export const openPorts: Step<Vars> = (context) => protectionTasks(context, broke
 
 /** The broker's packages, unless it was installed in another way, and its limit of open files. */
 export const install: Step<Vars> = async (context) => {
-  const [nodes, packages, limits] = await Promise.all([
+  const [nodes, packages, limits, location] = await Promise.all([
     brokersOf(context),
     installation(
       context,
@@ -52,8 +55,13 @@ export const install: Step<Vars> = async (context) => {
       ({ vars }) => vars.rabbit_install,
     ),
     Promise.all(context.hosts.map(async (host) => [host.name, await limitOf(host, context)] as const)),
+    locationTasks(
+      context,
+      context.hosts.filter((host) => statusOf(host, COOKIE) !== 'selected'),
+    ),
   ]);
   return (host) => [
+    ...location(host.name),
     ...(host.vars.rabbit_install && !nodes.get(host.name)?.foreign
       ? [...packages(host), seriesPin({ isPinned: isPinned(host.vars) })]
       : []),
@@ -144,8 +152,15 @@ export const enablePlugins: Step<Vars> = (context) => (host) => [
 /** The name of the cluster and its administrator. The user guest is removed. */
 export const nameAndUsers = clusterStep<Vars>(
   'set the name and the users',
-  async ({ host, live, nodes }, { playHosts, received, warn }) => {
+  async ({ host, live, nodes }, { playHosts, query, received, warn }) => {
     const { vars } = host;
+    const admin = live?.users?.find(({ name }) => name === vars.rabbit_admin_user);
+    if (admin && !hasPassword(admin, vars.rabbit_admin_password))
+      await (await import('../domain/rabbitmq/entities/open-connections.ts')).warnOfOpenConnections(
+        { query, warn },
+        host,
+        [admin.name],
+      );
     const now = live?.guestConnections ?? [];
     const guests = now.length > 0 ? now : await received(guestConnections, () => []);
     return [

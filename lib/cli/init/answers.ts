@@ -9,6 +9,10 @@ export function canAsk(): boolean {
   return process.stdin.isTTY && process.stderr.isTTY;
 }
 
+function isRequired({ required = false, requiredWith }: TemplateOption, answers: Answers): boolean {
+  return required || (requiredWith !== undefined && answers[requiredWith] !== undefined);
+}
+
 /**
  * The values of a template's options. On a terminal, it asks for those that are missing, until they are right.
  * @throws PlayError `input` with all values that are wrong, or that can't be asked for
@@ -19,10 +23,11 @@ export async function answersTo(
   { mistakeIn }: TemplateMaker,
 ): Promise<Answers> {
   validateAll(
-    options.map(({ name, description, example, required }) => () => {
+    options.map((option) => () => {
+      const { name, description, example } = option;
       const next = `write it like this: --${name} ${example}`;
       if (given[name] === undefined) {
-        if (required && !canAsk())
+        if (isRequired(option, given) && !canAsk())
           throw inputError(`--${name} is missing`, { why: `it names ${description}`, next });
         return;
       }
@@ -31,8 +36,10 @@ export async function answersTo(
     }),
   );
   const answers = { ...given };
-  for (const { name, description, example, required, ifEmpty } of canAsk() ? options : []) {
-    const hint = ifEmpty === undefined ? '' : ` (empty: ${ifEmpty})`;
+  for (const option of canAsk() ? options : []) {
+    const { name, description, example, ifEmpty } = option;
+    const required = isRequired(option, answers);
+    const hint = required || ifEmpty === undefined ? '' : ` (empty: ${ifEmpty})`;
     while ((required || ifEmpty !== undefined) && answers[name] === undefined) {
       const text = (await ask(`${name}: ${description}, as in ${example}${hint}\n> `)).trim();
       if (text === '' && !required) break;

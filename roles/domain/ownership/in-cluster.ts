@@ -39,7 +39,10 @@ export function madeInCluster(
   thing: Thing,
   isMade = ({ from }: Change) => from === 'absent',
 ): Task {
-  return recording(host, task, ({ changes }) => ({ before: note(changes.some(isMade) ? [thing] : []) }));
+  return recording(host, task, ({ changes }) => {
+    const made = changes.some(isMade) ? [thing] : [];
+    return { made, before: note(made) };
+  });
 }
 
 /** The task for an entity, which records those of its things that the cluster does not have yet. */
@@ -53,7 +56,7 @@ export function madeEntity(
     // The state of this task type.
     const made = entity.things?.().filter((thing) => !exists(thing, state as Entities)) ?? [];
     // A recorded queue is never deleted. Its entry preserves its bindings when it leaves the inventory, whoever declared it.
-    return { before: note([...made, ...listedDestinations(host, made)]) };
+    return { made, before: note([...made, ...listedDestinations(host, made)]) };
   });
 }
 

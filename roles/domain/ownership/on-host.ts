@@ -83,10 +83,14 @@ type ThingsOf = (change: Change) => HostThing | false | undefined;
  * @param removed the same for a thing that it removes
  */
 export function madeOnHost(host: HostView, task: Task, made: ThingsOf, removed?: ThingsOf): Task {
-  return recording(host, task, ({ changes }) => ({
-    before: noteOnHost(changes.flatMap((change) => made(change) || [])),
-    after: drop(changes.flatMap((change) => removed?.(change) || [])),
-  }));
+  return recording(host, task, ({ changes }) => {
+    const things = changes.flatMap((change) => made(change) || []);
+    return {
+      made: things,
+      before: noteOnHost(things),
+      after: drop(changes.flatMap((change) => removed?.(change) || [])),
+    };
+  });
 }
 
 const CLAIM = /^(file|user|group|sysctl) (.+)$/;

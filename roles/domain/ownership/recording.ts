@@ -1,5 +1,6 @@
 import { type Assessment, type HostView, lines, type Script, type Task } from '../../../lib/index.ts';
 import { leftoversSettings } from '../settings/leftovers.ts';
+import { extraVarWarnings } from './extra-vars.ts';
 
 /** The version of both records of what ts-play made: that of a cluster, and that of a host. */
 export const FORMAT = 1;
@@ -32,6 +33,8 @@ export function removesLeftovers(host: HostView): boolean {
 
 /** The changes of a record around a change of a host. What is made is recorded first, so that an interrupted run loses no entry. */
 export interface Around {
+  /** The resources that the change creates. */
+  readonly made?: readonly { readonly what: string }[];
   readonly before: Script | false;
   readonly after?: Script | false;
 }
@@ -43,8 +46,13 @@ export function recording(host: HostView, task: Task, around: (assessment: Asses
     ...task,
     assess(...args) {
       const assessment = task.assess(...args);
+      const warnings =
+        assessment.changes.length > 0 && removesLeftovers(host)
+          ? extraVarWarnings(host, () => around(assessment).made ?? [])
+          : [];
       return {
         ...assessment,
+        ...(warnings.length > 0 && { warnings: [...(assessment.warnings ?? []), ...warnings] }),
         apply() {
           const [made, { before, after = false }] = [assessment.apply(), around(assessment)];
           return before || after ? { ...made, script: lines(before, made.script, after) } : made;

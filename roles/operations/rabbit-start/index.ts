@@ -1,5 +1,6 @@
 import { defineHandoff, defineOperation, step, type Task, until } from '../../../lib/index.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
+import { disksMounted } from '../../domain/rabbitmq/location/mounts.ts';
 import { blockedBy, isForgotten, isRam, membersOf, minorityOf } from '../../domain/rabbitmq/rules/blocked.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { blockedError } from './advice.ts';
@@ -20,6 +21,7 @@ export const rabbitStart = defineOperation({
   selfContained: true,
   description: 'Starts all nodes of a stopped cluster at the same time.',
   params,
+  gates: () => [disksMounted],
   steps: ({ within, rejoin }) => [
     step('stop the stale side of a partition', (context) => stopStaleSide(context, rejoin)),
     step('start the disc nodes', async ({ hosts, playHosts, query, warn, report, handOff }) => {

@@ -41,7 +41,7 @@ describe('the connections of a node that joins', () => {
     const members = { a: running('a', long), b: running('b', { ...long, node: 'rabbit@b.example.org' }) };
     const { found, asked } = await reasons({ ...members, c: running('c') });
     assert.deepEqual([found.length, asked], [1, 0]);
-    assert.match(found[0] ?? '', /^c: its node rabbit@c can't join .* add the line USE_LONGNAME=true to/);
+    assert.match(found[0] ?? '', /^c: its node rabbit@c can't join .* set rabbit_long_names: true/);
   });
 
   it('cost nothing if all brokers are members, or if an incomplete cluster is accepted', async () => {

@@ -202,6 +202,8 @@ export class Site {
         unreplicated: [],
       }),
       'bindings of exchanges': () => this.#bindings(fact),
+      'connections of users': () => [],
+      'node name and data directory': () => fact.parse(said(`node=rabbit@${host}`)),
       'feeders of exchanges': () => this.feeders,
       'dependents of plugins': () => this.dependents,
       'what ts-play made on the host': () => fact.parse(machine.recordReply),

@@ -58,6 +58,7 @@ export class HostViews {
       // The schema check guarantees the type.
       setting: (of, name) => this.#setting(host, of, name) as SettingOf<typeof of.vars, typeof name>,
       selection: () => this.selection.of(host.name),
+      extraVarNames: () => Object.keys(this.extra.vars),
       givenByPlaybook: () =>
         (this.#uses.get(host.name) ?? []).flatMap(({ given }) =>
           Object.keys(given).filter((name) => given[name] !== undefined),

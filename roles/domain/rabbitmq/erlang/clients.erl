@@ -1,6 +1,6 @@
 %% How a broker admits clients.
 -module(clients).
--export([close/0, listeners/0, plugin_listeners/0, admission/0]).
+-export([close/0, listeners/0, plugin_listeners/0, admission/0, count_by_user/1]).
 
 %% Closes the broker's ports, which fails the checks of the proxies, and ends its connections. They are
 %% killed, because an orderly close waits for each one, also for one that hangs. The next start of the
@@ -38,6 +38,9 @@ admission() ->
       full => ask(fun() ->
           [V || V <- rabbit_vhost:list_names(), {true, _} <- [rabbit_vhost_limit:is_over_connection_limit(V)]]
       end)}.
+
+%% The number of each user's connections, on all nodes.
+count_by_user(Users) -> [length(rabbit_connection_tracking:list_of_user(User)) || User <- Users].
 
 %% Null if the query fails.
 ask(Fun) -> case rabbit:is_running() of true -> prelude:within(5000, Fun, null); false -> [] end.

@@ -62,14 +62,11 @@ export function nameKindFaults(
   const isLong = (node: string) => hostOfNode(node).includes('.');
   const [member] = members;
   if (member === undefined) return [];
-  const change = isLong(member)
-    ? 'add the line USE_LONGNAME=true to'
-    : 'remove the line with USE_LONGNAME from';
   return [...joining].flatMap(([host, node]) =>
     isLong(node) === isLong(member)
       ? []
       : [
-          `${host}: its node ${node} can't join ${member}, because Erlang does not connect short and long node names: ${change} /etc/rabbitmq/rabbitmq-env.conf on ${host}, and restart its broker if it runs`,
+          `${host}: its node ${node} can't join ${member}, because Erlang does not connect short and long node names: set rabbit_long_names: ${isLong(member)} for all brokers`,
         ],
   );
 }

@@ -32,6 +32,23 @@ export const vars = {
       default: false,
       description: 'Write all nodes into /etc/hosts. If false, ts-play only checks that their names resolve.',
     },
+    rabbit_long_names: {
+      type: 'boolean',
+      description:
+        'Use fully qualified node names, such as `rabbit@mq1.example.com`. A node with data cannot be renamed. Default: each node keeps its name.',
+    },
+    rabbit_data_dir: {
+      type: 'string',
+      pattern: '^(/[A-Za-z0-9_][A-Za-z0-9_.-]*)+/?$',
+      examples: ['/srv/rabbitmq', '/data/rabbitmq'],
+      description:
+        'The data directory (`RABBITMQ_MNESIA_BASE`). The broker starts only while its disk is mounted. It cannot be changed on a node with data. Default: each node keeps its directory.',
+    },
+    rabbit_allow_root_disk: {
+      type: 'boolean',
+      default: false,
+      description: 'Allow a new `rabbit_data_dir` on the root file system.',
+    },
     rabbit_nofile: {
       type: 'integer',
       minimum: 1024,

@@ -45,10 +45,10 @@ describe('connections between nodes', () => {
     const joining = new Map([['b', 'rabbit@b']]);
     assert.deepEqual(nameKindFaults(['rabbit@a'], joining), []);
     assert.deepEqual(nameKindFaults([], joining), []);
-    assert.match(nameKindFaults(['rabbit@a.lan'], joining)[0] ?? '', /^b: .* add the line USE_LONGNAME=true/);
+    assert.match(nameKindFaults(['rabbit@a.lan'], joining)[0] ?? '', /^b: .* set rabbit_long_names: true/);
     const long = new Map([['b', 'rabbit@b.lan']]);
     assert.deepEqual(nameKindFaults(['rabbit@a.lan'], long), []);
-    assert.match(nameKindFaults(['rabbit@a'], long)[0] ?? '', /remove the line with USE_LONGNAME/);
+    assert.match(nameKindFaults(['rabbit@a'], long)[0] ?? '', /set rabbit_long_names: false/);
   });
 
   it('need open ports', () => {

@@ -1,0 +1,121 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { Vars } from '../../../../lib/index.ts';
+import { askBroker, type Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { DROP_IN } from '../../../../roles/domain/rabbitmq/location/fact.ts';
+import {
+  keepsData,
+  locationTasks,
+  withPlannedNames,
+} from '../../../../roles/domain/rabbitmq/location/index.ts';
+import { disksMounted } from '../../../../roles/domain/rabbitmq/location/mounts.ts';
+import { knownHost } from '../../../known-host.ts';
+import { converge, Sandbox } from '../../../support/sandbox.ts';
+import { answer, context, down, running } from './nodes.ts';
+
+const ENV = 'etc/rabbitmq/rabbitmq-env.conf';
+const LONG = { rabbit_long_names: true };
+
+describe('the name and data directory of a node', function () {
+  this.timeout('1m');
+  let box: Sandbox;
+  const onDisk = () => ({ rabbit_data_dir: box.path('disk/mq') });
+  const unmount = () => box.standIn('mountpoint', 'exit 1');
+
+  function put(path: string, text: string): void {
+    mkdirSync(dirname(box.path(path)), { recursive: true });
+    writeFileSync(box.path(path), text);
+  }
+
+  function play(vars: Vars, broker: Snapshot = running('a'), name = 'a') {
+    const hosts = [{ ...knownHost(name, { vars }), vars: {} }];
+    const made = context(
+      hosts,
+      {},
+      {
+        query: async (_hosts, fact) =>
+          new Map([
+            [name, fact.parse(fact.name === askBroker.name ? answer(broker) : await box.run(fact.script))],
+          ]),
+      },
+    );
+    return { ...made.context, moment: 'preflight' as const, roles: [], next: hosts };
+  }
+
+  const problems = async (...args: Parameters<typeof play>) =>
+    (await keepsData.check(play(...args))).join('\n');
+
+  async function apply(vars: Vars): Promise<void> {
+    const made = play(vars);
+    for (const task of (await locationTasks(made, made.hosts))('a')) await converge(box, task);
+  }
+
+  beforeEach(() => {
+    box = new Sandbox();
+    box.rebase('/etc/rabbitmq', '/etc/systemd', '/var/lib/rabbitmq', '/usr/lib/rabbitmq', '/run/ts-play');
+    box.standIn('hostname', 'case $1 in -f) echo a.example.org ;; *) echo a ;; esac');
+    box.standIn('realpath', 'exec /usr/bin/realpath "$@"');
+    box.standIn('mountpoint', '[ "$2" = @ROOT@/disk ]');
+    for (const name of ['systemctl', 'findmnt']) box.standIn(name);
+    mkdirSync(box.path('run'));
+  });
+  afterEach(() => box.dispose());
+
+  it('are set on an empty broker, which then requires its disk', async () => {
+    put(ENV, 'NODENAME=hare\nLOG_BASE=/logs');
+    await apply({ ...onDisk(), ...LONG });
+    assert.equal(
+      readFileSync(box.path(ENV), 'utf8'),
+      `LOG_BASE=/logs\nRABBITMQ_NODENAME=hare@a.example.org\nRABBITMQ_USE_LONGNAME=true\nRABBITMQ_MNESIA_BASE=${box.path('disk/mq')}\n`,
+    );
+    assert.ok(
+      readFileSync(box.path(DROP_IN), 'utf8').includes(`AssertPathIsMountPoint=${box.path('disk')}\n`),
+    );
+    assert.equal(await problems({ ...onDisk(), ...LONG }, running('a', { queues: 1 })), '');
+    unmount();
+    assert.match(await problems(onDisk()), /^a: the data disk is not mounted at .*\/disk,/);
+    assert.equal((await disksMounted.check(play({}))).length, 1);
+  });
+
+  it('stay as they are without variables', async () => {
+    await apply({});
+    assert.equal(existsSync(box.path(ENV)), false);
+  });
+
+  it('need a disk in /etc/fstab to be mounted, even without variables', async () => {
+    const blank = down('a', [], 0, false);
+    box.standIn('findmnt', 'echo /; echo none; echo @ROOT@/var/lib/rabbit');
+    assert.equal(await problems({}, blank), '');
+    box.standIn('findmnt', 'echo @ROOT@/var/lib/rabbitmq');
+    assert.match(await problems({}, blank), /not mounted/);
+  });
+
+  for (const [kind, broker, reason] of [
+    ['a cluster member', running('a', { members: ['rabbit@a', 'rabbit@b'] }), /is a cluster member/],
+    ['a broker with a queue', running('a', { queues: 1 }), /without its data .*1 queue/],
+    ['a stopped broker', down('a'), /may have data/],
+  ] as const)
+    it(`cannot change on ${kind}`, async () => {
+      assert.match(await problems(onDisk(), broker), reason);
+      assert.match(await problems(LONG, broker), /cannot rename rabbit@a to rabbit@a.example.org/);
+    });
+
+  it('reject a directory on the root file system, with other files, or that is overridden', async () => {
+    unmount();
+    assert.match(await problems(onDisk()), /is on the root file system/);
+    assert.equal(await problems({ ...onDisk(), rabbit_allow_root_disk: true }), '');
+    put('disk/mq/www', '');
+    assert.match(await problems(onDisk()), /contains other files/);
+    put(ENV, 'MNESIA_DIR=/srv/one\n');
+    assert.match(await problems(onDisk()), /RABBITMQ_MNESIA_DIR overrides/);
+  });
+
+  it('use the inventory name if the host knows no domain', async () => {
+    box.standIn('hostname', 'echo a');
+    assert.match(await problems(LONG, running('a'), '192.0.2.11'), /needs a fully qualified host name/);
+    const made = play(LONG, running('a'), 'a.lan');
+    const planned = await withPlannedNames(made, made.hosts, new Map([['a.lan', running('a')]]));
+    assert.equal(planned.get('a.lan')?.node, 'rabbit@a.lan');
+  });
+});
