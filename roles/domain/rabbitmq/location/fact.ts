@@ -21,6 +21,8 @@ export interface Location {
   readonly targetExists: boolean;
   /** A file in the wanted directory that does not belong to RabbitMQ. */
   readonly otherFile: string | undefined;
+  /** The nodes that have queues in the wanted directory. */
+  readonly owners: readonly string[];
   /** The mount point of the file system that the wanted directory is on now. */
   readonly mount: string;
   /** The mount points above either directory that /etc/fstab or the drop-in lists, but that have no file system. */
@@ -41,6 +43,11 @@ printf '%s\n' "node=$node" "option=$name" "fqdn=$(hostname -f 2>/dev/null)" "cur
 if [ -d "$target" ]; then echo exists=yes; fi
 for f in "$target"/*; do
   case \${f##*/} in *@* | lost+found | put-aside-*) ;; *) if [ -e "$f" ]; then echo "other=$f"; break; fi ;; esac
+done
+for other in "$target"/*@*; do
+  for f in "$other"/msg_stores/vhosts/*/queues/* "$other"/quorum/*/*/ "$other"/stream/*/; do
+    if [ -e "$f" ]; then echo "owner=\${other##*/}"; break; fi
+  done
 done
 mount=$target
 while [ -n "$mount" ] && ! mountpoint -q "$mount"; do mount=\${mount%/*}; done
@@ -63,6 +70,7 @@ sed 's/^/drop-in: /' ${DROP_IN} 2>/dev/null || :`,
         target: text('target'),
         targetExists: fields.has('exists'),
         otherFile: fields.get('other'),
+        owners: stdout.match(/(?<=^owner=).+/gm) ?? [],
         mount: text('mount'),
         unmounted: [...new Set(stdout.match(/(?<=^unmounted=).+/gm))],
         dropIn: (stdout.match(/(?<=^drop-in: ).+/gm) ?? []).join('\n'),

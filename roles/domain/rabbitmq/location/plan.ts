@@ -35,6 +35,7 @@ export async function locationPlans(
     const problem =
       mountProblem(location) ??
       (isMoving ? moveProblem(host, node, location, broker) : undefined) ??
+      (isMoving || !broker.disk.present ? ownerProblem(host, node, location) : undefined) ??
       (directory === undefined ? undefined : directoryProblem(host, location, broker));
     const problems = [problem ?? [], wanted === undefined ? withoutDomain(location) : []].flat();
     return [{ host: host.name, node, problems, task: located({ node, directory, problems }) }];
@@ -92,6 +93,13 @@ function moveProblem(host: HostView, node: string, location: Location, broker: S
         `list ${host.name} in rabbit_allow_data_loss`,
       )
     : undefined;
+}
+
+/** A new host name, or a data disk from another installation, leaves the data under another node name. */
+function ownerProblem(host: HostView, node: string, { owners, target }: Location): string | undefined {
+  const isAllowed = host.setting(joinSettings, 'rabbit_allow_data_loss').includes(host.name);
+  if (owners.length === 0 || owners.includes(node) || isAllowed) return undefined;
+  return `${target} has queues of ${owners.join(', ')}, but the broker would start without them as ${node}: restore the previous host name or rabbit_long_names, or list ${host.name} in rabbit_allow_data_loss`;
 }
 
 function directoryProblem(host: HostView, location: Location, { disk }: Snapshot): string | undefined {

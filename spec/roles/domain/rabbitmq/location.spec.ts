@@ -111,6 +111,14 @@ describe('the name and data directory of a node', function () {
     assert.match(await problems(onDisk()), /RABBITMQ_MNESIA_DIR overrides/);
   });
 
+  it('must match the queues on the disk after a change of the host name', async () => {
+    const blank = down('a', [], 0, false);
+    put('var/lib/rabbitmq/mnesia/rabbit@old/schema.DAT', '');
+    assert.equal(await problems({}, blank), '');
+    put('var/lib/rabbitmq/mnesia/rabbit@old/quorum/rabbit@old/2F_Q/config', '');
+    assert.match(await problems({}, blank), /has queues of rabbit@old, but .* as rabbit@a/);
+  });
+
   it('use the inventory name if the host knows no domain', async () => {
     box.standIn('hostname', 'echo a');
     assert.match(await problems(LONG, running('a'), '192.0.2.11'), /needs a fully qualified host name/);
