@@ -1,11 +1,11 @@
 // @ts-check
 // Repeats the specs of YAML playbooks with the newest ansible-core of conda-forge. The other specs use Debian's version.
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
 
 const SPECS = ['spec/ansible/play/command.spec.ts', 'spec/ansible/play/playbook.spec.ts'];
-const prefix = resolve('node_modules/.cache/ts-play-ansible');
+const prefix = join(realpathSync('node_modules'), '.cache/ts-play-ansible');
 
 if (!existsSync(join(prefix, 'bin/ansible-playbook')))
   run(
