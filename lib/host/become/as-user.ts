@@ -16,7 +16,7 @@ export function callAs(user: string, code: Script, password: Secret | undefined)
  */
 export function defineAs(mark: string, prefersSudo = false): Script {
   const sudoCheck = prefersSudo
-    ? sh`; [ "$uid" != 0 ] || ! sudo -n -u "$1" -- /bin/sh -c : >/dev/null 2>&1 || uid=`
+    ? sh`[ "$uid" != 0 ] || ! sudo -n -u "$1" -- /bin/sh -c : >/dev/null 2>&1 || uid=`
     : sh``;
   return sh`as() {
   if [ "$(id -un)" = "$1" ]; then here "$2"; return; fi
@@ -24,7 +24,8 @@ export function defineAs(mark: string, prefersSudo = false): Script {
   inner='unset TMOUT; while read -r line && [ "$line" != ${mark} ]; do :; done; unset line
 mark() { printf "\n%s %s\n" ${mark} "$1"; printf "\n%s %s\n" ${mark} "$1" >&2; }
 mark inside; (eval "$(cat)"); set -- $?; mark outside; exit $1'
-  uid=$(id -u)${sudoCheck}
+  uid=$(id -u)
+  ${sudoCheck}
   if [ "$uid" = 0 ] && command -v runuser >/dev/null; then
     printf '%s\n%s' ${mark} "$2" | HOME=$(getent passwd "$1" | cut -d: -f6) runuser -u "$1" -- /bin/sh -c "$inner"
   elif [ "$uid" = 0 ] && ! command -v sudo >/dev/null; then
