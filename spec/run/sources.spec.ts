@@ -109,6 +109,13 @@ describe('sources that an earlier task builds', function () {
     }
   });
 
+  it('name the build in check mode, not an earlier local copy', async () => {
+    const copy = (name: string) =>
+      file({ source: site.path('dist/v'), path: site.path(name) }, { on: 'localhost' });
+    const { tasks } = await site.play({ tasks: [build('1'), copy('x'), copy('y')] }, '', { check: true });
+    assert.match(JSON.stringify(tasks.at(-1)), /"build\\" may create it/);
+  });
+
   it('fail their task if the build does not create them', async () => {
     const { exitCode, tasks } = await site.play({ tasks: [local(sh`:`), ...ship('a')] });
     assert.equal(exitCode, 2);

@@ -15,7 +15,8 @@ export async function recordingWrites({ task }: Entry, step: HostStep, work: Wor
   const { writes, builds, writeOf } = step.sources.context;
   const outcome = await work();
   const write = writeOf(task);
-  if (write && (outcome.status !== 'ok' || outcome.reply)) writes.push(write);
+  if (write && (outcome.status !== 'ok' || outcome.reply))
+    writes.push(task.sources?.error ? { ...write, lacksSource: true } : write);
   if (step.check && task.continuation) writes.push({ title: task.title, isSpeculative: true });
   if (task.options.once)
     builds.finish(task, outcome.status !== 'failed' || task.options.ignoreFailure === true);
@@ -49,7 +50,8 @@ async function runReader(entry: Entry, step: HostStep, sources: HostSources, wor
     const writes = sources.predictedWrites(task);
     const titles = [...new Set(writes.filter((write) => !write.isSpeculative).map(({ title }) => title))];
     const { error, isTemplate } = task.sources ?? {};
-    const creator = titles.at(-1) ?? writes.at(-1)?.title;
+    const creator = (writes.findLast((write) => !write.isSpeculative && !write.lacksSource) ?? writes.at(-1))
+      ?.title;
     if (error && creator !== undefined && !task.sources?.paths.some(existsSync))
       return step.prediction.unknown(task, `its source does not exist yet; "${creator}" may create it`);
     if (error) throw new PlayError({ ...error.toTrouble(), kind: 'failed' });

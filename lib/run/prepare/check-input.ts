@@ -46,7 +46,9 @@ export async function checkInput(
     await refuseUsedTemplates(plays, options, warn, isList).catch((thrown: unknown) => ofRun.add(thrown));
   // Only with right variables are the tasks known, and so their tags.
   if (!isChecked && mistakes.error === undefined)
-    await refuseUnknownTags({ playbook, plays, options }).catch((thrown: unknown) => mistakes.add(thrown));
+    await refuseUnknownTags({ playbook, plays, options }, warn).catch((thrown: unknown) =>
+      mistakes.add(thrown),
+    );
   for (const play of plays) mistakes.attempt(() => refuseStaticConflicts(play, options));
   const connections = mistakes.attempt(() => connectionsOf(playbook, options));
   if (connections === undefined) throw mistakes.error;

@@ -13,6 +13,8 @@ export interface ControllerWrite {
   readonly paths?: readonly string[];
   /** True if its tasks are not known, as in an Ansible play. */
   readonly isSpeculative?: boolean;
+  /** True if the task's own source is missing, so it is unlikely to be the build. */
+  readonly lacksSource?: boolean;
 }
 
 /** The writes of the actions that `drift` omits, by title. They explain why a source is missing. */

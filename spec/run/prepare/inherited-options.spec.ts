@@ -15,10 +15,24 @@ import {
   sh,
   withResult,
 } from '../../../lib/index.ts';
+import { withInheritedOptions } from '../../../lib/run/prepare/steps/inherited-options.ts';
 import { localPlays } from '../local-play.ts';
 
 describe('options of plays and blocks', () => {
   const { play, log, append, path } = localPlays();
+
+  it('also exports NO_PROXY in lower case', async () => {
+    const { logged } = await play({ env: { NO_PROXY: 'internal' }, tasks: [log(sh`"$no_proxy"`)] });
+    assert.deepEqual(logged, ['internal']);
+  });
+
+  it('lets a task override become of its block', () => {
+    const tasks = block({ become: false, tasks: [log(sh`a`, { become: true }), log(sh`b`)] });
+    assert.deepEqual(
+      tasks.map((task) => withInheritedOptions(task, undefined).options.become),
+      [true, false],
+    );
+  });
 
   it('merges env of the play, the blocks and the task', async () => {
     const show = sh`"$A $B $C \${D-unset}"`;

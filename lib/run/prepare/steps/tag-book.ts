@@ -1,5 +1,5 @@
 import type { Task } from '../../../model/task.ts';
-import { didYouMean } from '../../../util/text/nearest.ts';
+import { didYouMean, isSlip } from '../../../util/text/nearest.ts';
 import { areTagsSelected } from './tags.ts';
 
 /** Tags with a special meaning. They are valid even if no task has them. */
@@ -62,6 +62,17 @@ export class TagBook {
   /** The requested tags that nothing has. */
   get unknownTags(): readonly UnknownTag[] {
     return [...this.#unknownTags('--tags', this.#only), ...this.#unknownTags('--skip-tags', this.#skip)];
+  }
+
+  /** A warning for each unknown tag in `--skip-tags` that resembles a tag which is not skipped. */
+  get skipTagWarnings(): readonly string[] {
+    const candidates = this.known.filter((tag) => !this.#skip.includes(tag));
+    return this.#skip.filter(this.#isUnknown).flatMap((tag) => {
+      const intended = candidates.find((known) => isSlip(tag.toLowerCase(), known.toLowerCase()));
+      return intended === undefined
+        ? []
+        : `--skip-tags: "${tag}" matches no task so far, and does not skip the tasks tagged "${intended}"; if it is a typo, press Ctrl-C`;
+    });
   }
 
   /** Whether none of the requested tags exists, so that the run did nothing for them. */

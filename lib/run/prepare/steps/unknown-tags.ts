@@ -9,20 +9,31 @@ import { stagesOf } from './stage.ts';
 import { TagBook, type TagOptions } from './tag-book.ts';
 
 /**
- * Refuses unknown tags if all tags can be determined without contacting a host. Otherwise the run warns about them at its end.
+ * Refuses unknown tags if all tags can be determined without contacting a host. Otherwise it warns about likely typos in
+ * `--skip-tags`, and the run reports all unknown tags at its end.
  * @throws PlayError `input`
  */
-export async function refuseUnknownTags({ playbook, plays, options }: PlannedRun): Promise<void> {
+export async function refuseUnknownTags(
+  { playbook, plays, options }: PlannedRun,
+  warn: (text: string) => void,
+): Promise<void> {
   const tags = declaredTags(playbook, options);
   if (tags.unknownTags.length === 0 || wholeRunOf(playbook)) return;
+  const selected = new Set(plays.map(({ play }) => play));
   // Excluded roles and plays may have these tags.
-  if ((options.roles ?? []).length > 0) return;
-  if (playbook.plays.some((play) => foreignPlayOf(play)?.hasIncludes)) return;
-  const left = new Set(plays.map(({ play }) => play));
-  if (playbook.plays.some((play) => !left.has(play) && canAddTags(play))) return;
+  let isComplete =
+    (options.roles ?? []).length === 0 &&
+    !playbook.plays.some(
+      (play) => foreignPlayOf(play)?.hasIncludes || (!selected.has(play) && canAddTags(play)),
+    );
   for (const stage of plays.flatMap((play) => stagesOf(play, { options, tags }))) {
+    if (!isComplete && !tags.unknownTags.some(({ option }) => option === '--skip-tags')) return;
     const layout = await layOutOffline(stage, stage.selected).catch(() => undefined);
-    if (!layout?.isComplete) return;
+    isComplete &&= layout?.isComplete === true;
+  }
+  if (!isComplete) {
+    for (const text of tags.skipTagWarnings) warn(text);
+    return;
   }
   const mistakes = new Mistakes();
   for (const { what, option, next } of tags.unknownTags)

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { withResult } from '../../../../lib/index.ts';
 import type { Step } from '../../../../lib/model/step.ts';
 import { TagBook } from '../../../../lib/run/prepare/steps/tag-book.ts';
 import { role, Site } from '../../site.ts';
@@ -95,6 +96,26 @@ describe('an unknown tag', () => {
     it('is not reported if no host reached a task', async () => {
       const site = new Site(undefined, ['h1', 'h2', 'h3']);
       assert.equal((await site.run(plays, { tags: ['laet'] })).exitCode, 4);
+      assert.deepEqual(site.of('warning'), []);
+    });
+  });
+
+  describe('in --skip-tags, if tasks depend on a result', () => {
+    const plays = [
+      { tasks: withResult(tagged('first'), () => [tagged('late')]) },
+      { tasks: () => [tagged('migrate')] },
+    ];
+
+    it('is reported before the first task if it resembles a known tag', async () => {
+      const site = new Site();
+      await site.run(plays, { skipTags: ['migarte'] });
+      const first = site.events.find(({ type }) => type === 'warning' || type === 'task');
+      assert.match(first?.type === 'warning' ? first.text : '', /"migarte" .* tagged "migrate"/);
+    });
+
+    it('is not a tag of a follow-up task or of a later play', async () => {
+      const site = new Site();
+      await site.run(plays, { skipTags: ['late', 'migrate'] });
       assert.deepEqual(site.of('warning'), []);
     });
   });
