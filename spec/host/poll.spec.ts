@@ -47,6 +47,23 @@ describe('polling on the host', () => {
     assert.deepEqual(seen, ['1', 'next']);
   });
 
+  it('ends if another batch is already waiting', async () => {
+    open();
+    const earlier = echo();
+    const answers = session.poll(counter(), SLOW)[Symbol.asyncIterator]();
+    const first = answers.next();
+    await session.apply({ title: 'spec', apply: { script: sh`:` }, onLine() {} }, []);
+    await Promise.all([earlier, first]);
+    assert.ok((await answers.next()).done);
+  });
+
+  it('ends before its output reaches the limit of a batch', async () => {
+    open();
+    let count = 0;
+    for await (const _ of session.poll({ script: sh`printf %01100000d 0` }, SLOW)) count += 1;
+    assert.equal(count, 1);
+  });
+
   it('ends if the next attempt would be too late', async () => {
     open();
     const seen = [];
