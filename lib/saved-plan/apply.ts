@@ -24,8 +24,9 @@ export function runOfPlan(
 ): typeof execute {
   const planned = plan.events.map(({ event }) => event);
   return async (playbook, given) => {
-    const options = isLimited && plan.start.limit !== undefined ? withinPlan(given, hostsOf(planned)) : given;
-    const other = OtherVersion.of(plan, options);
+    const limited = isLimited && plan.start.limit !== undefined ? withinPlan(given, hostsOf(planned)) : given;
+    const other = OtherVersion.of(plan, limited);
+    const options = other?.withoutAddedTasks(limited) ?? limited;
     const now: RunEvent[] = [];
     const check = { check: true, write: false, basis: true, diff: true, scripts: false };
     const predict = (events: RunEvent[]) =>

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { dirname, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { runAsJson } from '../journal/format.ts';
 import { readRun } from '../journal/read.ts';
 import type { LoadedPlaybook } from '../load/load-playbook.ts';
@@ -10,6 +10,7 @@ import type { RunDocument } from '../report/documents.ts';
 import type { RunOptions } from '../run/options.ts';
 import { execute } from '../run/run.ts';
 import { inputError } from '../util/errors.ts';
+import { packageRoot } from '../util/package.ts';
 import { absolutePath } from '../util/working-directory.ts';
 import { buildHash, variablesHash } from './versions/origin.ts';
 import { wantOf } from './versions/want.ts';
@@ -60,7 +61,11 @@ export function refuseOtherSources({ start }: RecordedRun, playbook: LoadedPlayb
   const planned = start.sources ?? {};
   const now = sourcesOf(playbook);
   const names = new Set([...Object.keys(planned), ...Object.keys(now)]);
-  const changed = [...names].filter((name) => planned[name] !== now[name]);
+  // The shipped playbooks change with ts-play, like its roles. Their changes are still compared with the plan.
+  const isUpgraded = (name: string) =>
+    dirname(join(dirname(absolutePath(playbook.path)), name)) === join(packageRoot, 'playbooks') &&
+    start.build !== buildHash();
+  const changed = [...names].filter((name) => planned[name] !== now[name] && !isUpgraded(name));
   if (changed.length === 0) return;
   throw inputError('the playbook has changed since the plan was made', {
     why: `different: ${changed.join(', ')}`,

@@ -159,6 +159,52 @@ describe('the plan of a ts-play that quotes values differently', function () {
   });
 });
 
+describe('a plan that is older than the shipped playbooks and roles', function () {
+  this.timeout(180_000);
+  const place = new Workplace();
+  let plan = '';
+  const apply = async (fields: Readonly<Record<string, string>>) => {
+    let text = plan;
+    for (const [name, value] of Object.entries(fields))
+      text = text.replace(new RegExp(`${name}":"[^"]*`), `${name}":"${value}`);
+    place.write({ 'plan.json': text });
+    const { code, stdout, stderr } = await place.run('apply', 'plan.json');
+    return { code, output: stdout + stderr };
+  };
+
+  before(async () => {
+    place.write({
+      'hosts.yml': hosts('one'),
+      'own.ts': `import { defineRole, file } from 'ts-play';
+        import 'ts-play/playbooks/site';
+        import { existsSync } from 'node:fs';
+        const write = (name: string) => file({ path: process.cwd() + '/' + name, content: name });
+        const added = existsSync('upgraded') ? [{ ...write('pin'), type: 'rabbit-series-pin' }] : [];
+        const role = defineRole({ name: 'rabbit-join', tasks: () => [...added, write('planned')] });
+        export default { plays: [{ name: 'p', hosts: 'all', roles: [role()] }] };`,
+    });
+    const made = await place.run('plan', 'own.ts', '-i', 'hosts.yml', '-o', 'plan.json', '--no-type-check');
+    assert.equal(made.code, 0, made.stderr);
+    plan = readFileSync(place.path('plan.json'), 'utf8');
+    place.write({ upgraded: '' });
+  });
+  after(() => place.dispose());
+
+  it('is rejected for a difference that the upgrade does not explain', async () => {
+    assert.match((await apply({ 'site.ts': 'other' })).output, /different: \S+site\.ts/);
+    assert.match((await apply({ build: 'other', 'own.ts': 'other' })).output, /different: own\.ts/);
+    assert.match((await apply({ build: 'other', program: '0.2.1' })).output, /pin": planned: no change/);
+  });
+
+  it('is applied without the new tasks', async () => {
+    const { code, output } = await apply({ build: 'other', program: '0.2.0', 'site.ts': 'other' });
+    assert.equal(code, 0, output);
+    assert.match(output, /skipped, because ts-play 0\.2\.0 made the plan .*pin"/);
+    assert.ok(existsSync(place.path('planned')));
+    assert.ok(!existsSync(place.path('pin')));
+  });
+});
+
 describe('the state in the plan of another ts-play', () => {
   const state = { entry: { kind: 'file', label: 'x' }, rules: [{ port: 1, isNew: true }], mounts: [] };
   const isFound = (planned: unknown) => [...stateHashes(state)].includes(hashOf(planned));

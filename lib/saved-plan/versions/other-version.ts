@@ -2,14 +2,16 @@
 // means the same as today's is taken over into today's prediction. What is left is compared as for every plan.
 import type { Basis, RunEvent } from '../../model/results/events.ts';
 import type { RecordedRun } from '../../model/results/recorded-run.ts';
-import type { Change } from '../../model/task.ts';
+import type { Change, Task } from '../../model/task.ts';
 import type { TaskEvent } from '../../report/state.ts';
 import type { RunOptions } from '../../run/options.ts';
 import { applyOf, basisOfChange, hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
+import { OMIT } from '../../run/prepare/steps/omissions.ts';
 import { isMaskOf } from '../../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import { isUncertain, predictedBy } from '../compare.ts';
+import { isAddedAfter } from './added-tasks.ts';
 import { buildHash, variablesHash } from './origin.ts';
 import { hasUncertainQuoting } from './quoting.ts';
 import { isScriptComparable, scriptHashes } from './script-hashes.ts';
@@ -23,6 +25,7 @@ const MOST_NAMED = 20;
 export class OtherVersion {
   readonly #planned: readonly RunEvent[];
   readonly #version: number;
+  readonly #program: string;
   readonly #key: string | undefined;
   /** Only if that is known. */
   readonly #hasOtherVariables: boolean;
@@ -30,6 +33,8 @@ export class OtherVersion {
   readonly #uncompared = new Set<string>();
   /** The titles of the tasks whose values may have other quotes than in the plan. */
   readonly #requoted = new Set<string>();
+  /** The titles of the tasks that are newer than the plan. */
+  readonly #added = new Set<string>();
 
   /** Undefined for a plan of this ts-play. */
   static of(plan: RecordedRun, options: RunOptions): OtherVersion | undefined {
@@ -41,6 +46,7 @@ export class OtherVersion {
     const is = was && variablesHash(options);
     this.#planned = events.map(({ event }) => event);
     this.#version = basisVersion;
+    this.#program = start.program;
     this.#key = options.hashKey?.();
     this.#hasOtherVariables = was?.key === is?.key && was?.hash !== is?.hash;
   }
@@ -58,11 +64,23 @@ export class OtherVersion {
         MOST_NAMED,
       );
     return [
+      this.#added.size > 0 &&
+        `these tasks are skipped, because ts-play ${this.#program} made the plan and did not have them: ${named(this.#added)}. The next run or plan includes them`,
       this.#requoted.size > 0 &&
         `${this.name} made the plan and had other rules for quoting the values of sh, so these scripts may differ from the planned scripts: ${named(this.#requoted)}. To compare them exactly, make a new plan`,
       this.#uncompared.size > 0 &&
         `the plan is from ${this.name}, so details that it does not record for these changes are not compared, such as the mode of a new file, or a secret: ${named(this.#uncompared)}. If variables or source files have changed since, make a new plan`,
     ].filter((warning) => warning !== false);
+  }
+
+  /** Options that skip the tasks that are newer than the plan, because nobody has reviewed their changes. */
+  withoutAddedTasks(options: RunOptions): RunOptions {
+    const omit = (role: string, task: Task) => {
+      if (!isAddedAfter(this.#program, role, task)) return undefined;
+      this.#added.add(task.title);
+      return 'the task is newer than the plan';
+    };
+    return Object.assign({ [OMIT]: omit }, options);
   }
 
   /** The option `basisOf` for one run in check mode. */

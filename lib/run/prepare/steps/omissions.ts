@@ -14,19 +14,26 @@ export const FINISHED = 'an earlier run finished the role';
 /** Why a task does not run on a host; undefined if it does. */
 export type WhyOmitted = (host: string, task: Task) => string | undefined;
 
+/** The key of an internal option of a run: a function that returns the reason to omit a task. */
+export const OMIT = Symbol('omit');
+
+interface Options extends OmitOptions, Pick<RunOptions, 'drift'> {
+  readonly [OMIT]?: (role: string, task: Task) => string | undefined;
+}
+
 /**
  * Omits tasks that the user does not want or that an earlier run finished. Their steps still run: others may need the values
  * that they hand on. Handlers are never omitted, because they may be pending from an earlier run.
  */
 export class Omissions {
-  readonly #options: OmitOptions & Pick<RunOptions, 'drift'>;
+  readonly #options: Options;
   /** The play with the first task that runs. Each of its batches begins there. */
   #first: PlannedPlay | undefined;
   readonly #titles = new Set<string>();
   /** How many uses of a role ended in this run, by play, host and role. */
   readonly #uses = new Map<string, number>();
 
-  constructor(options: OmitOptions & Pick<RunOptions, 'drift'> = {}) {
+  constructor(options: Options = {}) {
     this.#options = options;
   }
 
@@ -50,7 +57,7 @@ export class Omissions {
         if (early.get(host)?.has(task)) return 'before --start-at-task';
         if (this.#options.drift && driftSupportOf(task) === 'counted' && stage.selected(task))
           return `${NOT_CHECKED}${task.continuation ? 'other tasks depend on its result' : 'it sets a state'}, but drift runs no actions`;
-        return done.has(host) ? FINISHED : undefined;
+        return done.has(host) ? FINISHED : this.#options[OMIT]?.(stage.role, task);
       };
     };
   }
