@@ -53,6 +53,11 @@ export interface Report {
   readonly text: string;
   /** The same as plain JSON data. */
   readonly data: unknown;
+  /**
+   * The text states the role's result, including why its tasks fail. If a run has only this role and changes nothing, the text
+   * output then omits the failed tasks and the recap, except with `-v`.
+   */
+  readonly isOutcome?: boolean;
 }
 
 /** Returns the tasks of one host. */

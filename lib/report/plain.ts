@@ -51,6 +51,8 @@ class PlainLines {
   readonly #tracker = new Tracker();
   readonly #options: ReporterOptions;
   readonly #paint: Paint;
+  /** The running plays whose title is not printed yet, with their number of hosts. */
+  readonly #untitled = new Map<string, number>();
   /** The play of the last title. */
   #titled: string | undefined;
   /** The last heading of a step below that title; empty if there is none. */
@@ -67,13 +69,44 @@ class PlainLines {
 
   of(event: RunEvent, now: number): string[] {
     this.#tracker.take(event, now);
+    const isVerbose = this.#options.verbosity > 0;
+    if (!isVerbose && ['task', 'role-end', 'recap'].includes(event.type) && this.#tracker.isReported)
+      return [];
+    if (event.type === 'play') {
+      this.#untitled.set(event.play, event.hosts.length);
+      return isVerbose || event.hosts.length === 0 ? this.#below(event.play, () => [], true) : [];
+    }
+    if (event.type === 'play-end') this.#untitled.delete(event.play);
+    const play = 'play' in event ? event.play : this.#tracker.running[0];
+    // A change can take long, so its play gets its title at once.
+    return this.#below(
+      event.type === 'recap' ? undefined : play,
+      () => this.#linesOf(event, now),
+      event.type === 'applying',
+    );
+  }
+
+  /** Prints a play's title above its first lines, so a play without any has no title. */
+  #below(play: string | undefined, linesOf: () => string[], isForced: boolean): string[] {
+    const hosts = play === undefined ? undefined : this.#untitled.get(play);
+    if (play === undefined || hosts === undefined) return linesOf();
+    const before = [this.#titled, this.#heading] as const;
+    const title = this.#playTitle(play, hosts);
+    const lines = linesOf();
+    if (lines.length === 0 && !isForced) {
+      [this.#titled, this.#heading] = before;
+      return [];
+    }
+    this.#untitled.delete(play);
+    return ['', this.#paint('bold', title), ...lines];
+  }
+
+  #linesOf(event: RunEvent, now: number): string[] {
     const paint = this.#paint;
     const { verbosity } = this.#options;
     switch (event.type) {
       case 'run':
         return event.check ? ['CHECK MODE: no changes will be made'] : [];
-      case 'play':
-        return ['', paint('bold', this.#playTitle(event.play, event.hosts.length))];
       case 'connected':
         return verbosity < 2 ? [] : [`connected: ${event.host} (${duration(event.durationMs)})`];
       case 'applying':
@@ -134,7 +167,9 @@ class PlainLines {
   #playTitle(play: string, hosts: number): string {
     this.#titled = play;
     this.#heading = '';
-    const others = this.#tracker.running.filter((name) => name !== play).map(oneLine);
+    const others = this.#tracker.running
+      .filter((name) => name !== play && !this.#untitled.has(name))
+      .map(oneLine);
     const beside = others.length > 0 ? `, side by side with ${others.join(', ')}` : '';
     return `PLAY ${oneLine(play)} (${plural(hosts, 'host')})${beside}`;
   }

@@ -33,6 +33,8 @@ export class Tracker {
   /** The reports of roles and the reasons of failed gates, in order. */
   readonly reports: { readonly title: string; readonly text: string }[] = [];
   recap: RecapEvent | undefined;
+  /** The role whose report states its result. */
+  #reportingRole: string | undefined;
 
   /** Processes an event that happens at `now` (milliseconds). Accepts events in any order. */
   take(event: RunEvent, now: number): void {
@@ -59,6 +61,7 @@ export class Tracker {
         return;
       case 'report':
         this.reports.push(event);
+        if (event.isOutcome) this.#reportingRole = event.role;
         return;
       case 'gate':
         if (event.reasons.length === 0) return;
@@ -114,6 +117,17 @@ export class Tracker {
   /** See {@link predictionNotes}. */
   get notes(): readonly string[] {
     return predictionNotes(this.plays.flatMap(({ hosts }) => [...hosts.values()].flatMap(hostTasks)));
+  }
+
+  /** Whether a report states the result of the whole run, so that failed tasks and a recap would only repeat it. */
+  get isReported(): boolean {
+    if (this.#reportingRole === undefined || this.plays.length > 1 || this.recap?.interrupted) return false;
+    return this.plays
+      .flatMap(({ hosts }) => [...hosts.values()].flatMap(({ roles }) => roles))
+      .every(
+        ({ role, tasks }) =>
+          role === this.#reportingRole && tasks.every(({ status }) => status === 'ok' || status === 'failed'),
+      );
   }
 
   /** The names of the plays that are running. */

@@ -69,9 +69,37 @@ describe('plain', () => {
 
   it('names the plays that run side by side, and counts the tasks of each', async () => {
     const lines = await drawLines(parallelRun);
-    has(lines, 'PLAY Sources (1 host), side by side with RabbitMQ cluster');
-    has(lines, 'RabbitMQ cluster | hadoop001 | haproxy-build: 4 ok (0.0 s)');
-    has(lines, 'hadoop001 | haproxy-build: 1 changed (0.0 s)');
+    has(lines, 'PLAY RabbitMQ cluster (2 hosts), side by side with Sources');
+    has(lines, 'hadoop001 | haproxy-build: 4 ok (0.0 s)');
+    has(lines, 'Sources | hadoop001 | haproxy-build: 1 changed (0.0 s)');
+  });
+
+  it('prints the title of a play without tasks only with -v', async () => {
+    const events: readonly RunEvent[] = [
+      { type: 'play', play: 'idle', hosts: ['h'] },
+      { type: 'play-end', play: 'idle' },
+    ];
+    assert.deepEqual((await drawLines(events)).filter(Boolean), []);
+    has(await drawLines(events, { verbosity: 1 }), 'PLAY idle (1 host)');
+  });
+
+  it('omits the failure and the recap after a report of the outcome, unless other roles ran', async () => {
+    const place = { play: 'p', role: 'status', host: 'h' };
+    const output = async (role: string) =>
+      (
+        await drawLines([
+          { type: 'play', play: 'p', hosts: ['h'] },
+          { type: 'report', ...place, title: 'STATUS', text: 'broken', data: {}, isOutcome: true },
+          ...failingRun.flatMap((event) =>
+            event.type === 'task' && event.status === 'failed' ? { ...event, ...place, role } : [],
+          ),
+          ...failingRun.slice(-1),
+        ])
+      )
+        .join('\n')
+        .trim();
+    assert.equal(await output('status'), 'PLAY p (1 host)\n\nSTATUS\nbroken');
+    assert.match(await output('other'), /^failed: .*^RECAP$/ms);
   });
 
   it('prints once that a host is unreachable, also if several plays need it', async () => {

@@ -113,6 +113,8 @@ export type RunEvent =
       readonly title: string;
       readonly text: string;
       readonly data: unknown;
+      /** The text states the role's result, including why its tasks fail. */
+      readonly isOutcome?: boolean;
     }
   | { readonly type: 'warning'; readonly host?: string | undefined; readonly text: string }
   /** A host begins a role or the next step of it. `tasks` has the titles of the step's tasks. */

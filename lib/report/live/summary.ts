@@ -39,11 +39,19 @@ export function summary(context: DrawContext, options: Options): string {
     return `${paint('yellow', '⚠')} ${hosts.length > 0 ? `${hostList(hosts, MAX_NAMES)}: ` : ''}${oneLine(text)}`;
   });
   const shown = { ...options, diffs: new ShownDiffs() };
-  const plays = tracker.plays.map((play) => playLines(play, context, shown).join('\n'));
+  const plays = tracker.plays
+    .filter((play) => options.verbosity > 0 || !isEmpty(play))
+    .map((play) => playLines(play, context, shown).join('\n'));
   const { recap, check, firstErrors, stops } = tracker;
   const reports = tracker.reports.map(
     ({ title, text }) => `${paint('bold', oneLine(title))}\n${clean(text)}`,
   );
+  if (tracker.isReported && options.verbosity < 1) {
+    const errors = tracker.plays
+      .flatMap(({ hosts }) => [...hosts.values()].filter(hasOwnError))
+      .flatMap((host) => hostSummary(host, [], context, shown));
+    return [errors.join('\n'), ...reports, warnings.join('\n')].filter(Boolean).join('\n\n');
+  }
   const parts = [
     ...plays,
     ...reports,
@@ -52,6 +60,14 @@ export function summary(context: DrawContext, options: Options): string {
     recap && recapText(recap, { ...options, check, firstErrors, stops, paint }),
   ];
   return parts.filter(Boolean).join('\n\n');
+}
+
+/** Whether a play has ended without a task or an error. */
+function isEmpty({ ended, hosts }: PlayState): boolean {
+  return (
+    ended !== undefined &&
+    [...hosts.values()].every((host) => !hasFailed(host) && hostTasks(host).length === 0)
+  );
 }
 
 function playLines(play: PlayState, context: DrawContext, options: Shown): string[] {
