@@ -1,7 +1,9 @@
 import { type Handler, sh } from '../../lib/index.ts';
 import { awaitAnswer } from '../domain/haproxy/facts/answers.ts';
 import { noteFunction } from '../domain/haproxy/facts/interruption.ts';
+import { LOADED } from '../domain/haproxy/paths.ts';
 import { askFunction } from '../domain/haproxy/socket.ts';
+import { OUT_FOLDER } from '../domain/markers/out-of-service.ts';
 import { updateFunction } from './update.ts';
 
 /** Proxies change one at a time. Each one answers its health port before the next one changes. */
@@ -17,6 +19,14 @@ if systemctl is-active -q haproxy.service </dev/null; then ${awaitAnswer(port)};
   };
 }
 
+/** Prints `BACKEND/SERVER=STATE` for the servers that an operator has taken out of service, which a reload would forget. */
+const manualStates = sh`ask show servers state 2>/dev/null | while read -r _ backend _ server _ _ state _; do
+  case $state in (1 | 9) state=maint ;; (8) state=drain ;; (*) continue ;; esac
+  if [ ! -e ${OUT_FOLDER}/"server-$server" ] && { [ ! -e ${LOADED} ] || grep -qF "server $server " ${LOADED}; }; then
+    echo "$backend/$server=$state"
+  fi
+done`;
+
 /**
  * Reloads only if the running HAProxy can't take over the changes in any other way: after a reload, the connections of the
  * old worker end with `hard-stop-after`.
@@ -27,6 +37,7 @@ export function gentleReload(reload: Handler, paths: readonly string[]): Handler
     ...reload,
     script: sh`${updateFunction}
 ${noteFunction}
+manual=$( ${manualStates} )
 if update ${paths}; then echo 'HAProxy uses its current files without a reload'
 else
   reason=$why
@@ -36,6 +47,8 @@ else
     printf 'HAProxy must reload: %s\n' "$reason"
   fi
 ${reload.script}
+  # A server that has left the configuration can't be set.
+  for each in $manual; do ask set server "\${each%=*}" state "\${each#*=}" >/dev/null || :; done
   [ -z "$reason" ] || note reload "$reason"
 fi`,
   };

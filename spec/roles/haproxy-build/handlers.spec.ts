@@ -39,6 +39,17 @@ describe('the handlers of HAProxy', () => {
     assert.deepEqual([read('pid'), note()], ['2', 'reload users changed']);
   });
 
+  it('keep the servers that an operator has drained or disabled out of service after a reload', async () => {
+    const rows = [0, 8, 1].map((state) => `3 amqp 1 mq${state} 192.0.2.1 2 ${state} 1`).join('\n');
+    box.standIn(
+      'socat',
+      `read -r line; case $line in set*) echo "$(cat @ROOT@/pid) $line" >>@ROOT@/told ;; *state) echo '${rows}' ;; esac`,
+    );
+    await box.run(sh`touch users; touch -t 202001010000 /run/haproxy/haproxy.pid`);
+    await run(gentleReload(works, ['users']));
+    assert.equal(read('told'), '2 set server amqp/mq8 state drain\n2 set server amqp/mq1 state maint');
+  });
+
   it('note a restart only if it has replaced the process', async () => {
     await run(notedRestart(idles));
     assert.equal(note(), '');
