@@ -32,7 +32,7 @@ import { isOurs, type LeavingNode } from './leaver.ts';
 import { membersKept } from './members-kept.ts';
 import { appStopped, reset } from './membership.ts';
 import { params } from './params.ts';
-import { reasonsAgainst } from './reasons.ts';
+import { reasonsAgainst, transientQueueWarnings } from './reasons.ts';
 import { stay } from './stay.ts';
 
 export { inventoryPlay } from '../../../lib/index.ts';
@@ -78,6 +78,7 @@ export const rabbitLeave = defineOperation({
       const { leavingNode, views } = state;
       const cluster = [...views.values()][0]?.members ?? [];
       warnOf(leavingNode, cluster, context);
+      for (const text of transientQueueWarnings([...views.values()][0], leavingNode)) context.warn(text);
       warnAboutOthers(context, proxy_group, `remove the server of ${node}`);
       const acting = context.hosts.find(({ name }) => views.has(name))?.name;
       context.handOff(actingHost, acting);

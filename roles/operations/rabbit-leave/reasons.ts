@@ -1,3 +1,4 @@
+import { few } from '../../domain/few.ts';
 import { type Health, type QueueHealth, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
 import { clusterProblems, lossOf, pausedBy, type Reasons } from '../../domain/rabbitmq/rules/safety.ts';
 import type { LeavingNode } from './leaver.ts';
@@ -41,6 +42,22 @@ export function reasonsAgainst(
     ...(discs.length === 0 ? [`${node} is the last disc node`] : []),
     ...pausedBy(considered, [node]).map((queue) => onlyCopy(queue, node)),
   ];
+}
+
+/** Non-durable queues do not prevent the removal, because clients declare them again. But their messages are lost. */
+export function transientQueueWarnings(
+  view: Health | undefined,
+  { node, up }: Pick<LeavingNode, 'node' | 'up'>,
+): readonly string[] {
+  const lost = (view?.queues ?? []).filter(
+    ({ durable, exclusive, members }) =>
+      !durable && !exclusive && members.length === 1 && members[0] === node,
+  );
+  return up && lost.length > 0
+    ? [
+        `non-durable queues that are only on ${node} are deleted with their messages: ${few(lost.map(queueTitle))}`,
+      ]
+    : [];
 }
 
 /** Nodes with different lists of members: they are separate clusters, or will be soon. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { reasonsAgainst } from '../../../../roles/operations/rabbit-leave/reasons.ts';
+import { reasonsAgainst, transientQueueWarnings } from '../../../../roles/operations/rabbit-leave/reasons.ts';
 import { appStopped } from '../../domain/rabbitmq/nodes.ts';
 import { a, b, c, health, queue } from '../../domain/rabbitmq/views.ts';
 import { dead, leavingNode, stopped } from './leavers.ts';
@@ -8,6 +8,15 @@ const both = [health(), health({ node: b })];
 /** The reasons why the running third node can't leave, with these changes to the cluster's state. */
 const against = (over: Parameters<typeof health>[0], lose: readonly string[] = []) =>
   reasonsAgainst([health(over), health({ node: b, ...over })], leavingNode(), lose);
+
+describe('the warning about non-durable queues', () => {
+  it('names only the queues that the removal deletes with their messages', () => {
+    const lost = queue({ name: 'lost', type: 'classic', durable: false, members: [c] });
+    const others = [{ exclusive: true }, { durable: true }, { members: [a] }, { members: [c, a] }];
+    const queues = [lost, ...others.map((over) => ({ ...lost, name: 'other', ...over }))];
+    assert.match(transientQueueWarnings(health({ queues }), leavingNode()).join(), /their messages: lost$/);
+  });
+});
 
 describe('the reasons why a node can’t leave', () => {
   it('are none in a healthy cluster, whether the node runs or not', () => {
