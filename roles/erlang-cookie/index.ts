@@ -3,7 +3,7 @@ import { createdOnHost } from '../domain/ownership/on-host.ts';
 import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
 import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
-import { canInstall, isOffered } from '../domain/rabbitmq/install/gate.ts';
+import { canInstall, compatibleVersions, isOffered } from '../domain/rabbitmq/install/gate.ts';
 import { brokerMissing } from '../domain/rabbitmq/install/installed.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { installation, validateInstallation } from '../domain/rabbitmq/install/tasks.ts';
@@ -15,6 +15,7 @@ import { cookie } from './cookie.ts';
 import { earlyCookie } from './early.ts';
 import { lintCookie } from './lint.ts';
 import { reachesAllMembers } from './live-change.ts';
+import { replacementTasks } from './replaced.ts';
 import { sharedCookie } from './shared.ts';
 
 /** Sets the same Erlang cookie on every node. */
@@ -34,6 +35,7 @@ export const erlangCookie = defineRole({
     keepsData,
     canInstall,
     isOffered,
+    compatibleVersions,
     ownUnit,
     ...oneCluster,
     reachesAllMembers,
@@ -41,7 +43,7 @@ export const erlangCookie = defineRole({
   ],
   steps: [
     step('install RabbitMQ and set the cookie', async (context) => {
-      const [shared, missing, install, nodes, location] = await Promise.all([
+      const [shared, missing, install, nodes, location, forget] = await Promise.all([
         sharedCookie(context),
         context.query(context.hosts, brokerMissing),
         installation(
@@ -51,12 +53,14 @@ export const erlangCookie = defineRole({
         ),
         context.query(context.hosts, askBroker),
         locationTasks(context, context.hosts),
+        replacementTasks(context),
       ]);
       return (host) => {
         const { name, vars } = host;
         const foreign = nodes.get(name)?.foreign;
         const installs = vars.erlang_install && !foreign;
         return [
+          ...forget(name),
           ...location(name),
           ...(installs && missing.get(name) ? [earlyCookie(shared)] : []),
           // The cookie belongs to the broker's account, which the package creates.

@@ -23,6 +23,8 @@ export interface Location {
   readonly otherFile: string | undefined;
   /** The nodes that have queues in the wanted directory. */
   readonly owners: readonly string[];
+  /** The entries of the wanted directory that are named after a node. */
+  readonly databases?: readonly string[];
   /** The mount point of the file system that the wanted directory is on now. */
   readonly mount: string;
   /** The mount points above either directory that /etc/fstab or the drop-in lists, but that have no file system. */
@@ -45,6 +47,7 @@ for f in "$target"/*; do
   case \${f##*/} in *@* | lost+found | put-aside-*) ;; *) if [ -e "$f" ]; then echo "other=$f"; break; fi ;; esac
 done
 for other in "$target"/*@*; do
+  if [ -d "$other" ]; then echo "database=\${other##*/}"; fi
   for f in "$other"/msg_stores/vhosts/*/queues/* "$other"/quorum/*/*/ "$other"/stream/*/; do
     if [ -e "$f" ]; then echo "owner=\${other##*/}"; break; fi
   done
@@ -71,6 +74,7 @@ sed 's/^/drop-in: /' ${DROP_IN} 2>/dev/null || :`,
         targetExists: fields.has('exists'),
         otherFile: fields.get('other'),
         owners: stdout.match(/(?<=^owner=).+/gm) ?? [],
+        databases: stdout.match(/(?<=^database=).+/gm) ?? [],
         mount: text('mount'),
         unmounted: [...new Set(stdout.match(/(?<=^unmounted=).+/gm))],
         dropIn: (stdout.match(/(?<=^drop-in: ).+/gm) ?? []).join('\n'),

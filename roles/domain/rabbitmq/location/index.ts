@@ -40,6 +40,15 @@ export async function locationTasks(
   return (name) => plans.flatMap(({ host, task }) => (host === name ? task : []));
 }
 
+/** The hosts whose broker finds an existing database only after {@link locationTasks}. */
+export async function hostsWithKeptDisk(
+  context: Context,
+  hosts: readonly HostView[],
+): Promise<readonly string[]> {
+  const plans = await locationPlans(context, hosts.filter(hasVariables));
+  return plans.flatMap(({ host, findsData }) => (findsData ? host : []));
+}
+
 /** The same brokers, with the node names that they have after {@link locationTasks}. */
 export async function withPlannedNames(
   context: Context,

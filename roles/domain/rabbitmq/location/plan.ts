@@ -12,6 +12,8 @@ interface LocationPlan {
   readonly host: string;
   /** The node name after the task. */
   readonly node: string;
+  /** Whether the task points the broker to a database that exists already. */
+  readonly findsData: boolean;
   readonly problems: readonly string[];
   readonly task: Task;
 }
@@ -38,7 +40,8 @@ export async function locationPlans(
       (isMoving || !broker.disk.present ? ownerProblem(host, node, location) : undefined) ??
       (directory === undefined ? undefined : directoryProblem(host, location, broker));
     const problems = [problem ?? [], wanted === undefined ? withoutDomain(location) : []].flat();
-    return [{ host: host.name, node, problems, task: located({ node, directory, problems }) }];
+    const findsData = isMoving && (location.databases?.includes(node) ?? false);
+    return [{ host: host.name, node, findsData, problems, task: located({ node, directory, problems }) }];
   });
   return (await Promise.all(plans)).flat();
 }

@@ -35,10 +35,14 @@ export function clusterFaults(observed: ObservedCluster): readonly string[] {
     if (host !== undefined) return memberReason(node, host, disconnected, observed);
     return unlisted.includes(node) && disconnected.length > 0 ? [unlistedReason(node)] : [];
   });
-  const different = [...divergence(views)].map(
-    ([node, what]) =>
-      `${node} has different metadata than the other members: ${what}. ${restart([node], hosts)}, so that it copies their metadata`,
-  );
+  const different = [...divergence(views)].map(([node, what]) => {
+    const host = hosts.get(node) ?? node;
+    // A restart on Khepri replays the node's own log.
+    const next = nodes.get(host)?.disk.khepri
+      ? `If that persists, stop its broker, run ts-play forget-node.ts --node ${host}, and then ts-play site.ts -e '{"rabbit_allow_data_loss": ["${host}"]}'`
+      : restart([node], hosts);
+    return `${node} has different metadata than the other members: ${what}. ${next}, so that it copies their metadata`;
+  });
   // A node that was cut off is also missing for the others and differs from them: report only the partition.
   return split ? [`${describeSplit(split)}. ${wayOut(split, hosts)}`] : [...missing, ...different];
 }
