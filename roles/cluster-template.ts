@@ -133,6 +133,9 @@ proxies:
     # source: download from upstream and compile. package: take the distribution's.
     haproxy_install: ${install}
     keepalived_install: ${install}
+    # HAProxy checks ports 5672 and 15672 of the brokers. \`amqp\` needs only 5672, but the brokers log each of its checks.
+    haproxy_check: management
+    haproxy_check_uri: /
     # The versions to compile. They change only when you change them.
     haproxy_version: ${CURRENT.haproxy}
     keepalived_version: ${CURRENT.keepalived}
@@ -150,6 +153,10 @@ all:
     # Choose these two before the first run: a data directory on a mounted disk, and node names such as rabbit@mq1.example.com.
     ${data === undefined ? '# ' : ''}rabbit_data_dir: ${data ?? '/srv/rabbitmq'}
     ${names === 'long' ? '' : '# '}rabbit_long_names: true
+    # On RabbitMQ 4, the type of queues that clients declare without one. Choose it before the first run.
+    # quorum: replicated, but queues with x-expires (delay queues), x-max-priority or x-queue-mode need x-queue-type: classic.
+    # keep: RabbitMQ's default, classic queues with only one copy.
+    ha_policy_default_queue_type: quorum
     # The brokers' administrator. The password is in group_vars/all/vault.yml.
     rabbit_admin_user: admin${addresses.size === 0 ? '' : `\n  hosts:${[...addresses].join('')}`}
 
