@@ -1,14 +1,14 @@
 import type { ClusterBody } from '../domain/rabbitmq/cluster-step.ts';
 import { askReplicated, type Health } from '../domain/rabbitmq/facts/health.ts';
 import { knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { afterJoining } from '../domain/rabbitmq/rules/queue-members.ts';
-import { membersComplete, membersReady, newMembers } from '../domain/rabbitmq/tasks/members-complete.ts';
+import { afterJoining, missingMembers } from '../domain/rabbitmq/rules/queue-members.ts';
+import { memberFaults } from '../domain/rabbitmq/rules/raft.ts';
 import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { asMigrated, type Compiled, compile } from './definition.ts';
 import { keepsAll } from './intent.ts';
 
 /**
- * Gives quorum queues and streams of all virtual hosts the members that they are missing. A node that lost its disk has
+ * Gives Raft groups and streams of all virtual hosts the members that they are missing. A node that lost its disk has
  * none when it joins again, because the cluster had to forget it first.
  */
 export const completeMembers: ClusterBody<Vars> = async ({ host, live, nodes }, context) => {
@@ -25,9 +25,14 @@ export const completeMembers: ClusterBody<Vars> = async ({ host, live, nodes }, 
         return wanted === undefined ? joined : afterPolicy(joined, wanted);
       }
     : undefined;
-  const onNodes = new Set(newMembers(health, { predicted }).map(({ node }) => node));
-  if (onNodes.size === 0) return;
+  const missing = missingMembers(predicted?.(health) ?? health);
+  const faults = memberFaults(health);
+  if (missing.length + faults.length === 0) return;
+  const onNodes = new Set([...missing, ...faults].map(({ node }) => node));
+  const { membersComplete, membersReady } = await import('../domain/rabbitmq/tasks/members-complete.ts');
+  const { membersRunning } = await import('../domain/rabbitmq/tasks/members-running.ts');
   return [
+    ...(faults.length > 0 ? [membersRunning({}, { timeLimit: 1800 })] : []),
     membersComplete({ predicted }, { timeLimit: 1800 }),
     ...(check ? [] : [...onNodes].map(membersReady)),
   ];

@@ -23,11 +23,13 @@ with_queues(List) ->
     {IsUp, Runs} = {State =/= booting, State =:= running},
     Up = try cluster:up() catch _:_ -> [] end,
     Store = try true = Runs andalso rabbit_khepri:is_enabled(), khepri catch _:_ -> mnesia end,
+    Alive = raft:registered([Node || IsUp, Node <- Up]),
     Lists = prelude:query_lists(State, [
         {members, fun() -> [_ | _] = texts(cluster:members()) end},
         {partitions, fun() -> true = IsUp, partitions(Store) end},
         {alarms, fun() -> true = IsUp, lists:map(fun alarm/1, rabbit_alarm:get_alarms()) end},
         {draining, fun() -> true = Runs, draining(Up) end},
+        {groups, fun() -> true = Runs, raft:groups(Store, Alive) end},
         {flags, fun() -> [#{name => Flag, enabled => rabbit_feature_flags:is_enabled(Flag)}
                           || Runs, Flag <- maps:keys(rabbit_feature_flags:list(all))] end}]),
     Lists#{
@@ -43,7 +45,6 @@ with_queues(List) ->
       catch _:_ -> null end,
       queues => try
           true = IsUp,
-          Alive = maps:from_list([{Node, registered_on(Node)} || Node <- Up]),
           Listed = List(),
           ByName = maps:from_list(lists:zip(lists:map(fun amqqueue:get_name/1, Listed), Listed)),
           [queue(Queue, Alive) || Queue <- maps:values(ByName)]
@@ -62,13 +63,6 @@ draining(Up) ->
 alarm({{resource_limit, What, Node}, _}) -> #{what => What, node => Node};
 alarm(What) when is_atom(What) -> #{what => What, node => null};
 alarm(_) -> #{what => other, node => null}.
-
-%% A running member of a quorum queue is a registered process.
-registered_on(Node) ->
-    case rpc:call(Node, erlang, registered, [], 5000) of
-        Names when is_list(Names) -> maps:from_list(lists:zip(Names, Names));
-        _ -> #{}
-    end.
 
 queue(Queue, Alive) ->
     {resource, Vhost, queue, Name} = amqqueue:get_name(Queue),

@@ -21,6 +21,11 @@ export interface QueueHealth extends Named {
   readonly limited: boolean;
 }
 
+/** A Raft group that serves the whole cluster: the metadata store or the stream coordinator. */
+export interface RaftGroup extends Pick<QueueHealth, 'members' | 'online'> {
+  readonly type: 'khepri' | 'coordinator';
+}
+
 /** The health of a cluster, as one of its nodes sees it. */
 export interface Health
   extends Pick<Live, 'node' | 'version' | 'running' | 'clusterName' | 'ram' | 'partitions'> {
@@ -38,6 +43,7 @@ export interface Health
   readonly unknown?: readonly string[];
   /** Path of the certificate for clients; null without TLS. */
   readonly certificate: string | null;
+  readonly groups?: readonly RaftGroup[];
   /** Null when they could not be listed. */
   readonly queues: readonly QueueHealth[] | null;
 }

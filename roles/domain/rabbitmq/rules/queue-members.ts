@@ -1,4 +1,5 @@
 import type { Health, QueueHealth } from '../facts/health.ts';
+import { hasMajority } from './raft.ts';
 
 /** The members of a queue if neither a policy nor an argument sets their number. The broker's default for new quorum queues. */
 const USUAL_MEMBERS = 3;
@@ -80,8 +81,4 @@ export function afterJoining(health: Health, nodes: readonly string[]): Health {
           : { ...queue, members: others(queue.members), online: others(queue.online) },
       ) ?? null,
   };
-}
-
-function hasMajority({ members, online }: QueueHealth): boolean {
-  return online.length > members.length / 2;
 }

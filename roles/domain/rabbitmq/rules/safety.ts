@@ -1,6 +1,7 @@
-import { type Health, type QueueHealth, queueTitle } from '../facts/health.ts';
+import type { Health, QueueHealth } from '../facts/health.ts';
 import { isOnHost } from '../facts/node-names.ts';
 import { isTooSmall, targetSize } from './queue-members.ts';
+import { type Group, groupTitle, hasMajority, memberFaults } from './raft.ts';
 
 /** Reasons why it isn't safe to continue, one sentence each. Empty if it is safe. */
 export type Reasons = readonly string[];
@@ -34,16 +35,19 @@ export function unknownHealth(views: readonly Health[]): Reasons {
 
 /** Majorities and mirrors that would be lost while these nodes are down. */
 export function lossOf(view: Health, leaving: readonly string[]): Reasons {
-  const { members, up } = view;
+  const { members, up, groups = [] } = view;
   const left = up.filter((node) => !leaving.includes(node)).length;
   const lost =
-    left <= members.length / 2 ? [`only ${left} of ${members.length} nodes would be left: no majority`] : [];
+    left <= members.length / 2
+      ? [`only ${left} of ${members.length} nodes would be left: no majority`]
+      : groups.flatMap((group) => lossOfMajority(group, leaving, view) ?? []);
   return [...lost, ...lossOfQueues(view, leaving)];
 }
 
-function lossOfQueues({ members, queues }: Health, leaving: readonly string[]): Reasons {
+function lossOfQueues(view: Health, leaving: readonly string[]): Reasons {
+  const { queues } = view;
   if (queues === null) return ['the queues could not be listed'];
-  return queues.flatMap((queue) => lossOfQueue(queue, leaving, members.length) ?? []);
+  return queues.flatMap((queue) => lossOfQueue(queue, leaving, view) ?? []);
 }
 
 /**
@@ -119,16 +123,27 @@ export function isUnreplicated({ type, members }: QueueHealth): boolean {
   return type === 'classic' && members.length <= 1;
 }
 
-function lossOfQueue(queue: QueueHealth, leaving: readonly string[], nodes: number): string | undefined {
+function lossOfQueue(queue: QueueHealth, leaving: readonly string[], view: Health): string | undefined {
   const { type, members, online, exclusive } = queue;
-  if (exclusive || isUnreplicated(queue) || !members.some((node) => leaving.includes(node))) return undefined;
+  if (exclusive || isUnreplicated(queue)) return undefined;
+  if (type !== 'classic') return lossOfMajority(queue, leaving, view);
+  const isLeaving = (node: string) => leaving.includes(node);
+  return members.some(isLeaving) && online.every(isLeaving)
+    ? `${groupTitle(queue)} would have no synchronised mirror left`
+    : undefined;
+}
+
+function lossOfMajority(group: Group, leaving: readonly string[], view: Health): string | undefined {
+  const { members, online } = group;
+  if (!members.some((node) => leaving.includes(node)) || hasMajority(group, leaving)) return undefined;
   const left = online.filter((node) => !leaving.includes(node)).length;
-  const title = `${type} queue ${queueTitle(queue)}`;
-  if (type === 'classic') return left > 0 ? undefined : `${title} would have no synchronised mirror left`;
-  const needed = Math.floor(members.length / 2) + 1;
-  if (left >= needed) return undefined;
-  const reason = `${title} would have ${left} of ${members.length} members left, and needs ${needed}`;
-  return isTooSmall(queue, nodes)
-    ? `${reason}; it should have ${targetSize(queue, nodes)} members: ts-play site.ts adds them`
+  const reason = `${groupTitle(group)} would have ${left} of ${members.length} members left, and needs ${Math.floor(members.length / 2) + 1}`;
+  if (!('name' in group))
+    return memberFaults(view, [group]).length > 0
+      ? `${reason}; ts-play site.ts --role ha-policy repairs its members`
+      : reason;
+  const nodes = view.members.length;
+  return isTooSmall(group, nodes)
+    ? `${reason}; it should have ${targetSize(group, nodes)} members: ts-play site.ts adds them`
     : reason;
 }

@@ -1,4 +1,5 @@
 import { defineFact, defineTask, lines, type TaskType } from '../../../../lib/index.ts';
+import { brokerWriter } from '../erlang/writer.ts';
 import { askHealth, type Health } from '../facts/health.ts';
 import { underLock } from '../scripts/commands.ts';
 import { retried } from '../scripts/retry.ts';
@@ -8,6 +9,8 @@ export interface NodeWant {
   /** As in `rabbit@hadoop003`. */
   readonly node: string;
 }
+
+const resizeCoordinator = brokerWriter<[]>('raft_repair:resize_coordinator');
 
 /** The members of the cluster, as a running broker reports them. */
 const members = defineFact<Health>({
@@ -28,7 +31,8 @@ export const forgottenType: TaskType<NodeWant, Health> = {
   diff: ({ members }, { node }) =>
     members.includes(node) ? [{ what: 'membership', from: `one of ${members.length}`, to: 'none' }] : [],
   // The cluster may still consider a node as running that has just stopped.
-  apply: ({ node }) => lines(underLock, writer.removeMqttMember(node), retried(writer.forget(node))),
+  apply: ({ node }) =>
+    lines(underLock, writer.removeMqttMember(node), retried(writer.forget(node)), resizeCoordinator()),
 };
 
 /**

@@ -32,7 +32,7 @@ export const membersComplete = defineTask<MembersWant, Health>({
 });
 
 /** The members that {@link membersComplete} would add. */
-export function newMembers(health: Health, { node, predicted }: MembersWant): readonly NewMember[] {
+function newMembers(health: Health, { node, predicted }: MembersWant): readonly NewMember[] {
   return missingMembers(predicted ? predicted(health) : health, node);
 }
 

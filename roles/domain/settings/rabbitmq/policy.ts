@@ -80,7 +80,8 @@ export const vars = {
       type: 'string',
       enum: ['complete', 'keep'],
       default: 'complete',
-      description: '`complete` adds missing replicas to quorum queues and streams. `keep` adds none.',
+      description:
+        '`complete` restores missing members of quorum queues, streams and the stream coordinator. `keep` restores none.',
     },
     ha_policy_priority: {
       type: 'integer',

@@ -1,3 +1,4 @@
+import { expiresWhileInUse, NO_RENEWAL } from '../../../rabbitmq/rules/expiry.ts';
 import { blocker, difference, KEEP, type PlannedQueue, type Remark, since, type Target } from '../model.ts';
 
 /** A queue that is converted or moves to a new cluster. */
@@ -27,16 +28,15 @@ export function priorities({ queue, converts, target }: Move): Remark | undefine
 export function renewal({ queue, converts, setting }: Move): Remark | undefined {
   if (!converts) return undefined;
   const has = `it expires after ${Number(setting('expires')) / 1000} s without use`;
-  const why = 'declaring a quorum queue again does not count as a use';
-  return queue.consumers
+  return !expiresWhileInUse(queue)
     ? difference(
         'renewal',
-        `${has}; ${why}, only consuming does`,
+        `${has}; ${NO_RENEWAL}, only consuming does`,
         `if its consumers may be disconnected for that long, ${KEEP}`,
       )
     : blocker(
         'renewal',
-        `${has} and has no consumer; ${why}, so it would be deleted with its messages`,
+        `${has} and has no consumer; ${NO_RENEWAL}, so it would be deleted with its messages`,
         KEEP,
       );
 }

@@ -1,0 +1,30 @@
+%% The Raft groups that are not queues: `RaftGroup` of health.ts.
+-module(raft).
+-export([groups/2, registered/1, group/3]).
+
+%% The stream coordinator exists only after the first stream was declared.
+groups(Store, Alive) ->
+    [Group || Store =:= khepri, Group <- group(khepri, rabbitmq_metadata, Alive)]
+        ++ group(coordinator, rabbit_stream_coordinator, Alive).
+
+%% Maps each node to its registered names. A running member of a Raft group is a registered process.
+registered(Nodes) ->
+    maps:from_list([{Node, case rpc:call(Node, erlang, registered, [], 5000) of
+                               Names when is_list(Names) -> maps:from_list(lists:zip(Names, Names));
+                               _ -> #{}
+                           end} || Node <- Nodes]).
+
+%% Empty if no member runs. The leader is asked first, because a removed member may have an outdated list.
+group(Type, Process, Alive) ->
+    Running = [Node || {Node, Names} <- maps:to_list(Alive), is_map_key(Process, Names)],
+    Leader = [Node || {_, Node} <- [catch ra_leaderboard:lookup_leader(Process)], lists:member(Node, Running)],
+    Servers = [{Process, Node} || Node <- Leader ++ (Running -- Leader)],
+    [#{type => Type, members => Members, online => [Node || Node <- Members, lists:member(Node, Running)]}
+     || Running =/= [], Members <- [members([{local, Server} || Server <- Servers] ++ [hd(Servers)])]].
+
+%% A local query needs no majority, but old releases of Ra lack it. Fails if no member answers.
+members([Server | Others]) ->
+    case catch ra:members(Server, 3000) of
+        {ok, Members, _} -> lists:sort([Node || {_, Node} <- Members]);
+        _ -> members(Others)
+    end.
