@@ -25,8 +25,9 @@ import { adviceFor } from './advice.ts';
 import { askUnready } from './boot.ts';
 import { clientsOf } from './clients.ts';
 import { connectionFaults } from './connections.ts';
+import { askDetails } from './details.ts';
 import { askNeedrestart } from './needrestart.ts';
-import { askOutOfService, drainedHosts } from './out-of-service.ts';
+import { askOutOfService, drainedHosts, withUnreachable } from './out-of-service.ts';
 import { pathsOf } from './paths.ts';
 import { askBrokerHost } from './questions.ts';
 import { renderStatus } from './render.ts';
@@ -90,13 +91,18 @@ export const rabbitStatus = defineRole({
         askPeers(peers),
       );
       const running = ready.filter(({ name }) => health.get(name)?.running);
-      const [deadLetters] = (await query(running.slice(0, 1), askDeadLetters)).values();
+      const [[deadLetters], [details]] = await Promise.all([
+        query(running.slice(0, 1), askDeadLetters).then((each) => each.values()),
+        query(running.slice(0, 1), askDetails).then((each) => each.values()),
+      ]);
+      const brokers = playHosts.map(({ name }) => name);
       const seen: Seen = {
         connect: connectionInfo(playHosts, proxies),
         needrestart,
-        outOfService,
+        outOfService: withUnreachable(outOfService, { brokers, health, details }),
         deadLetters,
-        brokers: context.playHosts.map(({ name }) => name),
+        details,
+        brokers,
         proxies: proxies.map(({ name }) => name),
         health: ordered(context.playHosts, health),
         hosts,
@@ -125,9 +131,10 @@ export const rabbitStatus = defineRole({
         wantsLimits: own?.rabbit_status_queue_limits ?? false,
       };
       const status = statusOf(seen);
-      context.report({ title: 'STATUS', text: renderStatus(status), data: status });
+      const next = adviceFor(seen, status);
+      context.report({ title: 'STATUS', text: renderStatus(status, next), data: status, isOutcome: true });
       const [first] = context.hosts;
-      return ({ name }) => (name === first?.name ? [healthCheck(status, adviceFor(seen, status))] : []);
+      return ({ name }) => (name === first?.name ? [healthCheck(status, next)] : []);
     }),
   ],
 });

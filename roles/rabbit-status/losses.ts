@@ -1,5 +1,7 @@
 import { few } from '../domain/few.ts';
 import { type Health, type QueueHealth, queueTitle } from '../domain/rabbitmq/facts/health.ts';
+import { groupTitle, hasMajority } from '../domain/rabbitmq/rules/raft.ts';
+import type { Problem } from './causes.ts';
 import type { Risk, Seen } from './seen.ts';
 
 /** What clients would lose with a host. */
@@ -20,18 +22,24 @@ export function lossesOf(seen: Seen): readonly Loss[] {
     const view = seen.health.get(host);
     const handling = seen.checklists.get(host)?.partitionHandling;
     const broker = view?.running
-      ? [...clusterCost(view, handling === 'pause_minority'), ...queueCost(view)]
+      ? [...clusterCost(view, handling === 'pause_minority'), ...queueCost(view), ...coordinatorCost(view)]
       : [];
     return { host, costs: [...broker, ...addressCost(host, seen)] };
   });
 }
 
-function clusterCost({ node, members, up, ram, store, draining }: Health, pauses: boolean): readonly Cost[] {
+function clusterCost(
+  { node, members, up, ram, groups = [], draining }: Health,
+  pauses: boolean,
+): readonly Cost[] {
   const left = up.filter((other) => other !== node);
   const cost = (what: string): readonly Cost[] => [{ risk: 'cluster', what }];
   if (left.every((other) => draining.includes(other))) return cost('the last broker that accepts clients');
-  if ((pauses || store === 'khepri') && left.length <= members.length / 2)
-    return cost(`the quorum of the cluster (${left.length} of ${members.length} nodes would be left)`);
+  const voters = groups.find(({ type }) => type === 'khepri') ?? (pauses && { members, online: up });
+  if (voters && !hasMajority(voters, [node])) {
+    const count = voters.online.filter((other) => other !== node).length;
+    return cost(`the quorum of the cluster (${count} of ${voters.members.length} nodes would be left)`);
+  }
   return left.every((other) => ram.includes(other)) ? cost('the last disc node') : [];
 }
 
@@ -46,8 +54,8 @@ function queueCost({ node, queues }: Health): readonly Cost[] {
       ? []
       : [{ risk: 'queues', what: `${what} of ${count} (${few(lost.map(queueTitle).sort())})` }];
   };
-  const losesQuorum = ({ type, online, members }: QueueHealth) =>
-    type !== 'classic' && online.length > 1 && online.length - 1 <= members.length / 2;
+  const losesQuorum = (queue: QueueHealth) =>
+    queue.type !== 'classic' && queue.online.length > 1 && !hasMajority(queue, [node]);
   return [
     ...cost(
       'the only copy',
@@ -55,6 +63,14 @@ function queueCost({ node, queues }: Health): readonly Cost[] {
     ),
     ...cost('the quorum', held.filter(losesQuorum)),
   ];
+}
+
+/** Without the coordinator, streams can't elect a leader or be declared. In a cluster of two nodes, the streams' own cost says so. */
+function coordinatorCost({ node, members, groups = [] }: Health): readonly Cost[] {
+  return groups
+    .filter((group) => group.type === 'coordinator' && members.length > 2)
+    .filter((group) => group.online.includes(node) && !hasMajority(group, [node]))
+    .map((group) => ({ risk: 'queues', what: `the quorum of ${groupTitle(group)}` }));
 }
 
 function addressCost(host: string, { fronts, paths, vips, proxies }: Seen): readonly Cost[] {
@@ -82,13 +98,19 @@ export function isUp(state: string): boolean {
 }
 
 /** The costs as problems, without those that the inventory accepts. */
-export function lossProblems(losses: readonly Loss[], accepted: readonly Risk[]): readonly string[] {
+export function lossProblems(losses: readonly Loss[], accepted: readonly Risk[]): readonly Problem[] {
   return losses.flatMap(({ host, costs }) =>
     costs
       .filter(({ risk }) => !accepted.includes(risk))
-      .map(
-        ({ risk, what }) =>
-          `the loss of ${host} would cost ${what}; if that is intended, add ${risk} to rabbit_status_accept`,
-      ),
+      .map(({ risk, what }) => ({
+        text: `the loss of ${host} would cost ${what}; if that is intended, add ${risk} to rabbit_status_accept`,
+        follows:
+          risk === 'address'
+            ? ['proxies']
+            : what.startsWith('the quorum')
+              ? ['brokers', 'replicas']
+              : ['brokers'],
+        brief: { label: `the loss of ${host} would cost`, item: what },
+      })),
   );
 }

@@ -1,6 +1,7 @@
 import { few } from '../domain/few.ts';
 import { type Health, type QueueHealth, queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import { describeSplit, splitOf, wayOut } from '../domain/rabbitmq/rules/partition.ts';
+import type { Problem } from './causes.ts';
 import type { Seen } from './seen.ts';
 
 /** With fewer members, no majority can leave one out. */
@@ -20,6 +21,12 @@ export function partitionOf(health: ReadonlyMap<string, Health>): Partition | un
   if (split === undefined) return undefined;
   const hosts = new Map([...health].map(([host, { node }]) => [node, host]));
   return { stale: split.stale, what: describeSplit(split), next: wayOut(split, hosts) };
+}
+
+/** The partition as the cause of missing replicas and lost redundancy. */
+export function partitionProblem({ what, next, stale }: Partition): Problem {
+  const nodes = stale.map((node) => `node ${node}` as const);
+  return { text: `${what}. ${next}`, explains: ['partition', 'brokers', ...nodes] };
 }
 
 /** The ways in which this cluster can lose confirmed messages in a partition, one sentence each. */

@@ -13,6 +13,8 @@ import { keepalivedFaults } from '../domain/keepalived/standby.ts';
 export interface Paths {
   /** Where clients get no answer, and why proxies can't take over: one sentence each. */
   readonly faults: readonly string[];
+  /** The proxy that a fault belongs to, by the fault's text. */
+  readonly owners?: ReadonlyMap<string, string>;
   /** The proxies without such a fault, each with the virtual addresses that it can hold. */
   readonly ready: ReadonlyMap<string, readonly string[]>;
 }
@@ -45,6 +47,7 @@ export async function pathsOf(
       ...virtual.flatMap((endpoint) => missingGreeting(endpoint, answers) ?? []),
       ...proxies.flatMap(faultsOf),
     ],
+    owners: new Map(proxies.flatMap((proxy) => faultsOf(proxy).map((text) => [text, proxy.name] as const))),
     ready: new Map(
       proxies
         .filter((proxy) => faultsOf(proxy).length === 0)

@@ -4,9 +4,9 @@ import { few } from '../domain/few.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Status } from './status.ts';
 
-/** The status as text for one screen. */
-export function renderStatus(status: Status): string {
-  const { nodes, queues, proxies, policies, vips } = status;
+/** The status as text for one screen. While a host is out of service, it omits what does not help with that. */
+export function renderStatus(status: Status, next = ''): string {
+  const { nodes, queues, proxies, policies, vips, causes = [], remarks } = status;
   const rows = nodes.map(({ host, node, type, state, rabbitmq, erlang, certificateEnds }) => [
     host,
     node ?? '-',
@@ -16,24 +16,39 @@ export function renderStatus(status: Status): string {
     erlang === null ? '-' : `OTP ${erlang}`,
     certificateEnds === null ? '' : `certificate until ${certificateEnds}`,
   ]);
+  const isOutage = nodes.some(({ state }) => state !== 'running') || proxies.some(({ servers }) => !servers);
+  const unlessOutage = (lines: readonly string[]) => (isOutage ? [] : lines);
   const nothing = status.wrong.length === 0 ? 'nothing' : 'nothing more';
   return [
     `cluster ${status.cluster ?? '(no broker answers)'}${status.store === null ? '' : `, metadata in ${status.store}`}`,
     ...aligned(rows),
     ...(status.drained ?? []).map((host) => `drained  ${host}`),
     `queues   ${queues.total}, ${queues.degraded.length} with missing replicas, ${queues.single.length} on one node only`,
-    ...policies.map(policyLine),
+    ...unlessOutage(policies.map(policyLine)),
     ...proxies.map(({ host, servers }) => `proxy    ${host}: ${serversLine(servers)}`),
-    ...proxies.flatMap(({ host, page }) => (page === null ? [] : [`stats    ${host}: ${page}`])),
+    ...unlessOutage(
+      proxies.flatMap(({ host, page }) => (page === null ? [] : [`stats    ${host}: ${page}`])),
+    ),
     ...vips.map(({ address, holders }) => `address  ${address} on ${holders.join(' and ') || 'no host'}`),
-    ...(status.connect ? connectionLines(status.connect) : []),
-    ...portLines(status.ports),
-    ...status.losses.map(
-      ({ host, costs }) => `loss of  ${host}: costs ${costs.map(({ what }) => what).join(', ') || nothing}`,
+    ...unlessOutage(status.connect ? connectionLines(status.connect) : []),
+    ...unlessOutage(portLines(status.ports)),
+    ...unlessOutage(
+      status.losses.map(
+        ({ host, costs }) => `loss of  ${host}: costs ${costs.map(({ what }) => what).join(', ') || nothing}`,
+      ),
     ),
     '',
-    ...(status.wrong.length === 0 ? ['no problems found'] : status.wrong.map((text) => `PROBLEM  ${text}`)),
-    ...status.remarks.map((text) => `note     ${text}`),
+    ...(causes.length === 0 ? ['no problems found'] : []),
+    ...causes.flatMap(({ what, consequences }) => [
+      `PROBLEM  ${what}`,
+      ...consequences.map((text) => `         - ${text}`),
+    ]),
+    ...(next === '' || causes.some(({ what }) => what.endsWith(next)) ? [] : [`next     ${next}`]),
+    ...(isOutage && remarks.length > 1
+      ? [
+          `note     ${remarks.length} notes are hidden until all hosts are in service; --output json lists them`,
+        ]
+      : remarks.map((text) => `note     ${text}`)),
   ].join('\n');
 }
 

@@ -8,12 +8,15 @@ import type { Health } from '../domain/rabbitmq/facts/health.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Admission } from './admission.ts';
 import type { Unready } from './boot.ts';
-import type { OutOfService } from './out-of-service.ts';
+import type { Details } from './details.ts';
 import type { Paths } from './paths.ts';
 import type { BrokerHost } from './questions.ts';
 
 /** What the loss of a host can cost. */
 export type Risk = 'cluster' | 'queues' | 'address';
+
+/** By host: whether drain.ts has taken it out of service, or a restart or a change of its proxy is unfinished. */
+export type OutOfService = ReadonlyMap<string, readonly ('drained' | 'restart' | 'proxy')[]>;
 
 /** All facts, by host. Hosts that did not answer are missing. */
 export interface Seen {
@@ -51,6 +54,7 @@ export interface Seen {
   readonly needrestart?: ReadonlyMap<string, readonly string[]>;
   readonly clients?: Clients;
   readonly deadLetters?: DeadLetters | undefined;
+  readonly details?: Details | undefined;
   readonly migration?: Underway;
   /** Risks that are no problem. */
   readonly accepted: readonly Risk[];

@@ -5,7 +5,7 @@ import { serverName } from '../domain/haproxy/names.ts';
 import { describeUnderway } from '../domain/migration/progress/unfinished.ts';
 import { unknownSeriesWarnings } from '../domain/rabbitmq/capabilities.ts';
 import { deadLetterNotes } from '../domain/rabbitmq/dead-letters/losses.ts';
-import type { Health, QueueHealth } from '../domain/rabbitmq/facts/health.ts';
+import type { Health, QueueHealth, RaftGroup } from '../domain/rabbitmq/facts/health.ts';
 import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import { isActive } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -13,18 +13,22 @@ import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
 import { kindsOf } from '../domain/rabbitmq/rules/apply-to.ts';
 import { checklistNotes } from '../domain/rabbitmq/rules/checklist.ts';
 import { divergence } from '../domain/rabbitmq/rules/divergence.ts';
-import { isTooSmall, targetSize } from '../domain/rabbitmq/rules/queue-members.ts';
 import { clusterProblems, isUnreplicated } from '../domain/rabbitmq/rules/safety.ts';
 import { WEAK_COOKIE_NOTE } from '../domain/rabbitmq/rules/weak-cookie.ts';
 import { refusals } from './admission.ts';
 import { alarmsOf } from './alarms.ts';
+import { type Cause, causesOf, type Problem } from './causes.ts';
 import { clientFindings } from './clients.ts';
+import { expiryNotes } from './details.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
 import { fullFrontends } from './limits.ts';
-import { isUp, type Loss, lossesOf, lossProblems } from './losses.ts';
+import { type Loss, lossesOf, lossProblems } from './losses.ts';
 import { needrestartNotes } from './needrestart.ts';
+import { nodeOn } from './nodes.ts';
 import { drainedHosts, outOfServiceProblems } from './out-of-service.ts';
-import { partitionOf, partitionRisks } from './partitions.ts';
+import { partitionOf, partitionProblem, partitionRisks } from './partitions.ts';
+import { pathProblems, proxyProblems } from './proxies.ts';
+import { degradedQueues, firstQueues, groupProblems } from './replicas.ts';
 import type { Seen } from './seen.ts';
 import { unlikeBrokers } from './unlike.ts';
 
@@ -65,12 +69,13 @@ export interface Status {
   readonly drained?: readonly string[];
   /** Problems, one sentence each. */
   readonly wrong: readonly string[];
+  /** The same problems, grouped by their causes. */
+  readonly causes?: readonly Cause[];
+  /** Khepri and the stream coordinator. */
+  readonly groups?: readonly RaftGroup[];
   /** Findings that may be intended. */
   readonly remarks: readonly string[];
 }
-
-/** How many queues get a line of their own. */
-const MAX_QUEUES = 10;
 
 /** Combines the facts of all hosts. */
 export function statusOf(seen: Seen): Status {
@@ -89,9 +94,7 @@ export function statusOf(seen: Seen): Status {
   }));
   const nodes = seen.brokers.map((host) => nodeOf(host, seen));
   const nodeCount = view?.members.length ?? 0;
-  const degraded = queues
-    .filter((queue) => isDegraded(queue) || isTooSmall(queue, nodeCount))
-    .map((queue) => describeDegraded(queue, nodeCount));
+  const degraded = degradedQueues(queues, nodeCount);
   const single = queues.filter((queue) => isUnreplicated(queue) && !queue.exclusive).map(queueTitle);
   const disabledFlags = (view?.flags ?? []).filter(({ enabled }) => !enabled).map(({ name }) => name);
   const unlike = unlikeBrokers(seen.checklists, seen.plugins);
@@ -99,11 +102,44 @@ export function statusOf(seen: Seen): Status {
     nodes.some((node) => node.host === host && node.state === 'running') ||
     vips.some(({ holders }) => holders.includes(host));
   const clients = clientFindings(seen);
+  const found: readonly (Problem | string)[] = [
+    ...outOfServiceProblems(seen, isServing),
+    ...(seen.migration ? describeUnderway(seen.migration) : []),
+    ...(partition ? [partitionProblem(partition)] : []),
+    // The partition is reported above, and its stale side is not down.
+    ...clusterProblems(
+      views.map((each) => ({ ...each, partitions: [], alarms: [] })),
+      partition?.stale,
+    ).map(withDownNode),
+    ...alarmsOf(view, seen),
+    ...disconnected(views).map((text): Problem => ({ text, follows: ['partition'], brief: 'omitted' })),
+    ...[...divergence(seen.live.filter(({ node }) => !partition?.stale.includes(node)))].map(
+      ([node, what]) => `${node} differs from the other members: ${what}`,
+    ),
+    ...nodes.flatMap((node) => nodeProblem(node, seen) ?? []),
+    ...seen.connections,
+    ...(view?.running && view.queues === null ? ['the queues could not be listed'] : []),
+    ...refusals(seen.admissions),
+    ...unknownMembers(seen, views),
+    ...cookies(seen.hosts),
+    ...unlike.problems,
+    ...groupProblems(view),
+    ...firstQueues(degraded),
+    ...fullFrontends(seen),
+    ...proxyProblems(seen),
+    ...vips
+      .filter(({ holders }) => holders.length !== 1)
+      .map(({ address, holders }) => `${address} is on ${holders.join(' and ') || 'no host'}`),
+    ...pathProblems(seen),
+    ...clients.wrong,
+    ...lossProblems(losses, seen.accepted),
+  ];
+  const problems = found.map((each) => (typeof each === 'string' ? { text: each } : each));
   return {
     cluster: view?.clusterName ?? null,
     store: view?.store ?? null,
     nodes,
-    queues: { total: queues.length, degraded, single },
+    queues: { total: queues.length, degraded: degraded.map(({ text }) => text), single },
     proxies: seen.proxies.map((host) => ({
       host,
       servers: seen.fronts.get(host)?.servers ?? null,
@@ -112,45 +148,15 @@ export function statusOf(seen: Seen): Status {
     policies: seen.policies,
     vips,
     ports: (seen.clients?.ports ?? []).map(({ findings: _, ...port }) => port),
+    groups: view?.groups ?? [],
     disabledFlags,
     losses,
     connect: seen.connect,
     drained: drainedHosts(seen.outOfService),
-    wrong: [
-      ...outOfServiceProblems(seen.outOfService, isServing),
-      ...(seen.migration ? describeUnderway(seen.migration) : []),
-      ...(partition ? [`${partition.what}. ${partition.next}`] : []),
-      // The partition is reported above, and its stale side is not down.
-      ...clusterProblems(
-        views.map((each) => ({ ...each, partitions: [], alarms: [] })),
-        partition?.stale,
-      ),
-      ...alarmsOf(view, seen),
-      ...disconnected(views),
-      ...[...divergence(seen.live.filter(({ node }) => !partition?.stale.includes(node)))].map(
-        ([node, what]) => `${node} differs from the other members: ${what}`,
-      ),
-      ...nodes.flatMap((node) => nodeProblem(node, seen) ?? []),
-      ...seen.connections,
-      ...(view?.running && view.queues === null ? ['the queues could not be listed'] : []),
-      ...refusals(seen.admissions),
-      ...unknownMembers(seen, views),
-      ...cookies(seen.hosts),
-      ...unlike.problems,
-      ...degraded.slice(0, MAX_QUEUES),
-      ...(degraded.length > MAX_QUEUES
-        ? [`${degraded.length - MAX_QUEUES} more queues have missing replicas`]
-        : []),
-      ...fullFrontends(seen),
-      ...fronts(seen),
-      ...vips
-        .filter(({ holders }) => holders.length !== 1)
-        .map(({ address, holders }) => `${address} is on ${holders.join(' and ') || 'no host'}`),
-      ...seen.paths.faults,
-      ...clients.wrong,
-      ...lossProblems(losses, seen.accepted),
-    ],
+    wrong: problems.map(({ text }) => text),
+    causes: causesOf(problems),
     remarks: [
+      ...expiryNotes(seen.details),
       ...clients.remarks,
       ...([...seen.hosts.values()].some(({ isCookieWeak }) => isCookieWeak) ? [WEAK_COOKIE_NOTE] : []),
       ...versions(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
@@ -188,7 +194,22 @@ function nodeOf(host: string, { health, hosts, forgotten, unready }: Seen): Stat
   };
 }
 
-function nodeProblem(
+/** A node that is down only repeats the state of its host, if the inventory has that host. */
+function withDownNode(text: string): Problem {
+  const node = /^(\S+) is down$/.exec(text)?.[1];
+  return node === undefined ? { text } : { text, follows: [`node ${node}`], brief: 'omitted' };
+}
+
+function nodeProblem(node: Status['nodes'][number], seen: Seen): Problem | undefined {
+  const { host } = node;
+  const text = describeState(node, seen);
+  if (text === undefined) return undefined;
+  const ofBroker = [`broker ${serverName(host)}`, `node ${nodeOn(host, seen)}`, 'brokers'] as const;
+  const explains = seen.hosts.has(host) ? ofBroker : ([...ofBroker, `proxy ${host}`] as const);
+  return { text, explains, follows: [`record ${host}`] };
+}
+
+function describeState(
   { host, state }: Status['nodes'][number],
   { unready, outOfService }: Seen,
 ): string | undefined {
@@ -198,17 +219,6 @@ function nodeProblem(
   if (state === 'forgotten')
     return `the cluster has forgotten the node of ${host}, which can't start until it joins again`;
   return `the broker of ${host} ${unready.get(host)?.text ?? `is ${state}`}`;
-}
-
-function isDegraded({ type, members, online, leader, exclusive }: QueueHealth): boolean {
-  if (exclusive) return false;
-  return leader === null || online.length < members.length || (type !== 'classic' && members.length === 0);
-}
-
-function describeDegraded(queue: QueueHealth, nodes: number): string {
-  const { type, members, online } = queue;
-  const state = `${type} queue ${queueTitle(queue)}: ${online.length} of ${members.length} replicas are in sync`;
-  return isTooSmall(queue, nodes) ? `${state}, and it should have ${targetSize(queue, nodes)}` : state;
 }
 
 /** Running members that another member does not see. */
@@ -229,18 +239,6 @@ export function unknownMembers({ health, brokers }: Seen, views: readonly Health
   const [view] = views;
   const unknown = view?.members.filter((node) => !known.has(node) && view.up.includes(node)) ?? [];
   return unknown.map((node) => `${node} runs in the cluster, but is not in the inventory`);
-}
-
-function fronts({ proxies, fronts: answers, outOfService }: Seen): readonly string[] {
-  const drained = drainedHosts(outOfService).map(serverName);
-  return proxies.flatMap((host) => {
-    const answer = answers.get(host);
-    if (answer === undefined) return [`the proxy ${host} does not answer`];
-    if (answer.servers === undefined) return [`HAProxy of ${host} does not answer`];
-    return Object.entries(answer.servers)
-      .filter(([server, state]) => !isUp(state) && !drained.includes(server))
-      .map(([server, state]) => `${host} has ${server} ${state}`);
-  });
 }
 
 function unlimited(queues: readonly QueueHealth[]): readonly string[] {

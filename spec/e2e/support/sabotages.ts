@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
+import type { Status } from '../../../roles/rabbit-status/status.ts';
 import { PROXIES, VIP, vipHolder } from './cluster.ts';
 import { on, play, until } from './lab.ts';
 
@@ -184,9 +185,7 @@ rm /run/latch /run/systemd/system/rabbitmq-server.service.d/latch.conf; systemct
 /** The problems that status.ts reports. Its exit code must agree. */
 async function problems(): Promise<string> {
   const { code, events } = await play(join(packageRoot, 'playbooks', 'status.ts'));
-  const found = events.flatMap((event) =>
-    event.type === 'report' ? (event.text.match(/^PROBLEM.*/gm) ?? []) : [],
-  );
+  const found = events.flatMap((event) => (event.type === 'report' ? (event.data as Status).wrong : []));
   assert.equal(code, found.length === 0 ? 0 : 2);
   return found.join('\n');
 }

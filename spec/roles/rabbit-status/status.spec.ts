@@ -8,6 +8,7 @@ import { adviceFor } from '../../../roles/rabbit-status/advice.ts';
 import { alarmsOf } from '../../../roles/rabbit-status/alarms.ts';
 import { connectionFaults } from '../../../roles/rabbit-status/connections.ts';
 import { rabbitStatus } from '../../../roles/rabbit-status/index.ts';
+import { withUnreachable } from '../../../roles/rabbit-status/out-of-service.ts';
 import { renderStatus } from '../../../roles/rabbit-status/render.ts';
 import type { Seen } from '../../../roles/rabbit-status/seen.ts';
 import { statusOf } from '../../../roles/rabbit-status/status.ts';
@@ -156,7 +157,7 @@ no problems found`,
     assert.deepEqual(costs({ queues: [single] }), ['b would cost the only copy of 1 queue (q)']);
     assert.deepEqual(costs({ ram: [b] }), ['a would cost the last disc node']);
     assert.equal(
-      costs({ store: 'khepri' })[1],
+      costs({ store: 'khepri', groups: [{ type: 'khepri', members: [a, b], online: [a, b] }] })[1],
       'b would cost the quorum of the cluster (1 of 2 nodes would be left)',
     );
     const standby = (state: string): Partial<Seen> => ({
@@ -294,6 +295,7 @@ no problems found`,
                 'the production checklist': reply(''),
                 'logins of clients': packed({ obstacle: null, visits: [] }),
                 'routes of dead letters': packed({ sources: [], exchanges: [], led: [] }),
+                'drained nodes and expiring queues': packed({ drained: [], expiring: [] }),
                 'the progress of a migration': reply(''),
                 'virtual hosts that a migration has closed': packed([]),
                 'connections to the other nodes': reply('name a 192.0.2.1\nname b 192.0.2.2'),
@@ -491,6 +493,50 @@ describe('the status of three brokers', () => {
     );
     return statusOf(seen({ brokers, health: new Map(views), accepted: ['address'], ...over }));
   };
+
+  it('names a stopped member of the stream coordinator, and the losses that it makes harmful', () => {
+    const { causes } = three(() => ({ groups: [{ type: 'coordinator', members, online: [a, c] }] }));
+    assert.deepEqual(causes, [
+      {
+        what: 'the stream coordinator has no running member on rabbit@b',
+        consequences: ['a', 'c'].map(
+          (host) => `the loss of ${host} would cost the quorum of the stream coordinator`,
+        ),
+      },
+    ]);
+  });
+
+  it('names a drained host that is switched off as the only cause', () => {
+    const queues = ['q', 'r'].map((name) => aQueue({ name, online: [a, b] }));
+    const facts = seen({
+      brokers: ['a', 'b', 'c'],
+      proxies: ['a', 'c'],
+      health: new Map(['a', 'b'].map((host) => [host, health(host, { members, queues })])),
+      details: { drained: [c], expiring: [] },
+      accepted: [],
+    });
+    const status = statusOf({ ...facts, outOfService: withUnreachable(new Map(), facts) });
+    assert.equal(
+      renderStatus(status, 'undrain it').split('\n\n')[1],
+      `PROBLEM  c is drained: ts-play undrain.ts --node c returns it to service
+         - c does not answer
+         - queues with missing replicas: q, r
+         - the loss of a would cost the quorum of 2 queues (q, r), the address 192.0.2.200 (no standby is ready)
+         - the loss of b would cost the quorum of 2 queues (q, r)
+next     undrain it`,
+    );
+    assert.deepEqual(
+      statusOf(facts).causes?.map(({ what }) => what),
+      ['c does not answer'],
+    );
+    assert.match(adviceFor(facts, statusOf(facts)), /^start c or restore SSH access/);
+  });
+
+  it('notes expiring quorum queues that have no consumer', () => {
+    const expiring = [0, 1, null].map((consumers) => ({ vhost: '/', name: `with-${consumers}`, consumers }));
+    const status = three(() => ({}), { details: { drained: [], expiring } });
+    assert.match(status.remarks.join(), /^delay queues .* can lose confirmed messages: with-0; /);
+  });
 
   it('names the stale side of a partition and the way out, and believes only the other side', () => {
     const { wrong: problems, losses } = three((name) =>
