@@ -12,6 +12,11 @@ import { workflowBundle } from './workflow-bundle.ts';
 
 /** With two slices, the last hosts of one don't leave the forks idle. */
 const SLOTS = 2;
+/**
+ * By default, the SDK interrupts workflow code after 5 seconds, which a busy machine can exceed. Node.js then aborts the whole
+ * worker with "async hook stack has become corrupted". The SDK's types do not list this option.
+ */
+const SANDBOX = { isolateExecutionTimeout: '2 minutes' };
 
 /** The options of a worker. Its project is the working directory. */
 export interface WorkerOptions extends TemporalOptions, ActivityOptions {
@@ -47,6 +52,7 @@ export async function runWorker(options: WorkerOptions = {}): Promise<void> {
   const workers = [
     await Worker.create({
       ...common,
+      ...SANDBOX,
       taskQueue: queue,
       workflowBundle: await workflowBundle(),
       activities: { tsPlayPart, ...createActivities({ vault, signal }) },
