@@ -76,4 +76,6 @@ export interface Inventory {
   readonly emptyGroups?: ReadonlySet<string>;
   /** What is suspicious but allowed, one sentence each. */
   readonly warnings?: readonly string[];
+  /** @internal For each play of the playbook, the hosts that another process has selected for this run. */
+  readonly fixedPlayHosts?: readonly (readonly string[])[];
 }

@@ -48,7 +48,7 @@ export function fingerprintOf(request: RunRequest): Promise<Fingerprint> {
 
 /** The files and folders of the current run: code, inventories, variables and the sources of tasks. */
 export function pathsOf(request: RunRequest): readonly string[] {
-  const code = codeOf(findPlaybook(request.playbook));
+  const code = codeOf(request);
   const inventories = [request.inventory ?? []].flat();
   const folders = ['.', playbookFolder(request.playbook), ...inventories.map((path) => dirname(path))];
   const data = [
@@ -100,7 +100,8 @@ function sources(): readonly string[] {
 }
 
 /** The loader does not see the modules that Node.js loads itself, so imports are also found in the text. */
-function codeOf(playbook: string): readonly string[] {
+export function codeOf(request: RunRequest): readonly string[] {
+  const playbook = findPlaybook(request.playbook);
   const isShipped = (file: string) => file.startsWith(`${packageRoot}/`) && inProject(file) === undefined;
   const files = new Set([playbook, ...filesOfRun()].filter((file) => !isShipped(file)));
   for (const file of files) {

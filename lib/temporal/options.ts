@@ -12,7 +12,7 @@ export interface TemporalOptions {
 
 /** How a run is spread over workers. */
 export interface FleetOptions extends TemporalOptions {
-  /** The hosts of one activity. Default: the forks, or a multiple of them with which a batch has at most 200 slices. */
+  /** The hosts of one activity. Default: the forks, or about 100 for a large inventory. */
   readonly slice?: number | undefined;
   /** After so many seconds without a heartbeat, another worker continues a slice. Default 20. */
   readonly workerTimeout?: number | undefined;

@@ -1,7 +1,9 @@
 // What clients, workflows and workers send each other. Temporal stores all of it, so it has no secrets and no contents of files.
+
 import type { Play } from '../model/play.ts';
 import type { EventError, RunEvent } from '../model/results/events.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
+import type { Ranges } from './ranges.ts';
 
 /** The version of these formats. */
 export const VERSION = 1;
@@ -11,6 +13,8 @@ export const DEFAULT_QUEUE = 'ts-play';
 export const QUEUE_VARIABLE = 'ts_play_queue';
 /** The signal with a {@link Chunk}. */
 export const EVENTS = 'events';
+/** The signal with a {@link Page}. */
+export const PAGE = 'page';
 /** The signal and the query with the {@link Outcomes} of an attempt that has lost its activity. */
 export const LATE = 'late';
 /** The type of failures whose detail is a {@link Failure}. */
@@ -19,7 +23,7 @@ export const FAILURE = 'TsPlayFailure';
 export const OTHER_CODE = 'OtherCode';
 /** So often the first activities of a run are offered to workers with other code. Then the run is refused. */
 export const START_OFFERS = 12;
-/** The query for the packed {@link Ticket}, and how the name begins that parts have in place of a large one. */
+/** The query for the packed {@link Ticket} or a page of it, and how the name begins that parts have in place of a large one. */
 export const TICKET = 'ticket';
 export const BY_NAME = '#';
 /** The most bytes of one input, result or heartbeat. Temporal refuses 2 MB. */
@@ -36,7 +40,7 @@ export const WORKER_TIMEOUT = 20;
 /** How many seconds a run waits for the first sign of a worker. */
 export const WORKER_WAIT = 6;
 
-/** The tie of a play with `withResult`. Its function can set a variable for any later play, so its span has all of them. */
+/** A survey has found `withResult` in a project whose callbacks need one process. The span includes all later plays. */
 export const RESULT_TIE = 'has tasks that depend on the result of another';
 
 /** The queue for short activities, which must not wait behind slices. */
@@ -58,6 +62,8 @@ export interface Submission {
   readonly fingerprint?: Fingerprint;
   /** The public key for the texts of events. Default: that of the first worker. */
   readonly key?: string;
+  /** The queue of hosts that name none. Default: the queue of the workflow. */
+  readonly defaultQueue?: string;
   /** The hosts of a slice. */
   readonly slice?: number | undefined;
   readonly workerTimeout?: number | undefined;
@@ -68,14 +74,26 @@ export interface Submission {
 /** The hosts on which an earlier run has finished a role, each as often as it did. */
 export type Finished = readonly (readonly [play: string, role: string, hosts: readonly string[]])[];
 
+/** What the source code shows about the functions that run only with a host. Each text is a clause with a file and a line. */
+export interface CodeTraits {
+  /** Whether the project's own files call `withResult`. */
+  readonly hasCallbacks?: boolean;
+  readonly sharedWrite?: string | undefined;
+  readonly workerFeature?: string | undefined;
+  readonly volatileValue?: string | undefined;
+}
+
 /** What a worker needs to load a run. The workflow passes it on packed. */
 export interface Ticket extends Pick<Submission, 'request' | 'finished'> {
   readonly fingerprint: Fingerprint;
   readonly key: string;
   /** The queue of hosts that name none. */
   readonly queue: string;
-  /** A hash of the hosts of all plays: an inventory script may give others to each worker. */
-  readonly hosts?: string;
+  /** The packed hosts and groups that the run started with. */
+  readonly hostList?: string;
+  /** The queues that had a worker at the start. */
+  readonly queues?: readonly string[];
+  readonly code?: CodeTraits;
   /** Tells two runs of one request apart. */
   readonly id?: string;
 }
@@ -98,6 +116,17 @@ export interface Span {
   /** Why, as a clause. */
   readonly why: string;
   readonly queue: string;
+  /** Whether the run has reported it at the start. */
+  readonly isReported?: boolean;
+}
+
+/** A step that may have tasks with `once`. */
+export interface OnceStep {
+  readonly step: number;
+  /** Whether such a task is known to run. */
+  readonly isCertain: boolean;
+  /** The hosts to which the step applies, as positions in {@link Outline.hosts}. Default: all hosts of the play. */
+  readonly hosts?: Ranges | undefined;
 }
 
 /** A play, as far as the workflow must know it. */
@@ -117,6 +146,11 @@ export interface PlayOutline {
   readonly needsFacts: boolean;
   /** Whether its templates may read `ansible_play_hosts`, so that each slice must know the failed hosts of all slices. */
   readonly needsFailedHosts?: boolean;
+  /** For the play and for its `undo`. Missing in the outlines of releases without relays. */
+  readonly once?: readonly OnceStep[];
+  readonly undoOnce?: readonly OnceStep[];
+  /** Its hosts to which other hosts delegate tasks, as positions in {@link Outline.hosts}. */
+  readonly delegates?: Ranges;
   /** Set for the first play of a span. */
   readonly span?: Span | undefined;
 }
@@ -135,6 +169,24 @@ export interface Outline {
   readonly plays: readonly PlayOutline[];
   readonly forks: number;
   readonly isCheck: boolean;
+  /** The upper limit for the default size of a slice. */
+  readonly maxSlice?: number;
+  /** Set if it was read from pages. */
+  readonly paged?: PagedOutline;
+}
+
+/** Refers to an outline that the history has as pages. */
+export interface PagedOutline {
+  readonly id: string;
+  readonly pages: number;
+}
+
+/** A part of the JSON text of an outline. */
+export interface Page {
+  readonly version: number;
+  readonly id: string;
+  readonly index: number;
+  readonly text: string;
 }
 
 /** The ticket as activities get it. */
@@ -160,6 +212,10 @@ export interface SliceWork {
   readonly removed?: readonly string[];
   /** Whether another slice has the first host of the play. */
   readonly isRest?: boolean;
+  /** The steps for which this slice runs the tasks with `once`. */
+  readonly leads?: readonly number[];
+  /** Its hosts to which other slices delegate tasks. */
+  readonly delegates?: readonly string[];
 }
 
 /** The plays of a {@link Span}, on all their hosts. */
@@ -219,9 +275,20 @@ export interface Failure {
 /** By host and task: how a task that must not be repeated has ended, or that it has begun. */
 export type Outcomes = Record<string, Record<string, string>>;
 
+/** The outline of a run, and its first events. */
+export interface Planned {
+  readonly outline: Outline;
+  readonly chunk: Chunk;
+}
+
 /** The activities of a worker. */
 export interface Activities {
-  tsPlayPlan(submission: Submission, queue: string): Promise<{ outline: Outline; chunk: Chunk }>;
+  tsPlayPlan(
+    submission: Submission,
+    queue: string,
+  ): Promise<{ outline: PagedOutline; chunk: Chunk } | Planned>;
+  /** Copies the pages of an earlier history to the current history. */
+  tsPlayPages(runId: string, outline: PagedOutline): Promise<void>;
   /** Shows that a queue has a worker with the same project. */
   tsPlayCheck(ticket: string): Promise<void>;
   tsPlayPart(part: Part): Promise<PartResult>;
@@ -236,7 +303,21 @@ export function noWorker(queue: string): Pick<EventError, 'kind' | 'what' | 'nex
   };
 }
 
-/** The error for work that one worker must do, on hosts that no single one serves. */
+/** The warning for a span. */
+export function unslicedWarning(plays: readonly Pick<PlayOutline, 'name'>[], why: string): string {
+  const names = plays.map(({ name }) => `"${name}"`).join(', ');
+  const subject = plays.length === 1 ? `play ${names} runs` : `the plays ${names} run`;
+  return `${subject} unsliced on one worker, because ${why}`;
+}
+
+/** The queue for a span: with the queue of most of its hosts, the fewest connections are relayed. */
+export function commonestQueue(queues: readonly string[]): string | undefined {
+  const counts = new Map<string, number>();
+  for (const queue of queues) counts.set(queue, (counts.get(queue) ?? 0) + 1);
+  return [...counts].sort((one, other) => other[1] - one[1])[0]?.[0];
+}
+
+/** The error for a span across zones, in a run of a release without relays. */
 export function acrossZones(
   why: string,
   queues: readonly string[],

@@ -119,12 +119,31 @@ describe('the next attempt of a run on Temporal', function () {
       assert.match(errors, /^its outcome is unknown: a result of withResult was lost/);
     });
 
+  for (const [changes, exitCode, expected, title] of [
+    [1, 2, 'use-b', 'only the host of a lost result'],
+    [2, 0, 'then use-a use-b', 'no host for the lost result of a finished step'],
+  ] as const)
+    it(`fails ${title}, if callbacks share no variable`, async () => {
+      const make = () => {
+        const ask = action({ title: 'ask', run: sh`echo ${secret('k7-of-the-shop')}` });
+        const plays = [
+          { name: 'ask', hosts: 'a', tasks: withResult(ask, () => [log('then')]) },
+          logging('use'),
+        ];
+        return without(undefined, { plays });
+      };
+      const given = { folder: place.path('.'), code: { hasCallbacks: true } };
+      const first = await attempted(make(), options, { ...given, changes });
+      const next = await attempted(make(), options, { ...given, left: first.stored });
+      assert.deepEqual([next.ending, takeLog()], [exitCode, expected]);
+    });
+
   it('stores no results beyond their room in a heartbeat', () => {
     const checkpoint = { version: 1, outcomes: {}, signals: 0, bytes: 0 };
     const replies = new Replies(checkpoint);
     const isLostAfter = (name: string) => {
       replies.keep(name, { code: 0, stdout: randomBytes(150_000).toString('base64'), stderr: '' });
-      return new Replies(checkpoint).isLost;
+      return new Replies(checkpoint).isLost(name);
     };
     assert.deepEqual(['one', 'two', 'three'].map(isLostAfter), [false, true, true]);
     assert.ok(JSON.stringify(checkpoint).length < 1000);

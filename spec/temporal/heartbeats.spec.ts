@@ -124,7 +124,7 @@ describe('the heartbeats of an attempt on Temporal', () => {
   it('count only the attempts that have begun, also after a reset', () => {
     begin([]);
     const numberOf = (attempt: number, left?: object) =>
-      new Attempt({ ...beats.info, attempt, left: left && pack(left) }, beats).number;
+      new Attempt({ ...beats.info, attempt, left: left && pack(left) }, {} as Attempt['worker']).number;
     assert.deepEqual(
       [numberOf(7), numberOf(7, { attempts: 1 }), numberOf(1, { attempts: 2 }), numberOf(3, {})],
       [1, 2, 3, 3],

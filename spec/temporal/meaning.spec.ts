@@ -5,7 +5,7 @@ import type { RunEvent } from '../../lib/model/results/events.ts';
 import type { RunRequest } from '../../lib/model/results/run-request.ts';
 import { type RequestResult, runRequest } from '../../roles/project.ts';
 import { runOnTemporal } from '../../roles/temporal.ts';
-import { type Case, caseOf, INVENTORY, PLAYBOOK } from './support/cases.ts';
+import { type Case, caseOf, INVENTORY, PLAYBOOK, ZONES } from './support/cases.ts';
 import { localHosts, UNBUNDLED, useFleet, workInProject } from './support/fleet.ts';
 import { until } from './support/server.ts';
 
@@ -13,6 +13,8 @@ const FIRST = Number(process.env['TS_PLAY_FLEET_SEED'] ?? 1);
 const CASES = Number(process.env['TS_PLAY_FLEET_CASES'] ?? 5);
 /** With it, Temporal suggests a new history after a few parts. */
 const SHORT_HISTORIES = ['--dynamic-config-value', 'limit.historyCount.suggestContinueAsNew=60'];
+/** The warnings about limited parallelism, which a local run does not have. */
+const LIMIT = /unsliced|hosts at a time/;
 
 describe('a run through workers', function () {
   this.timeout(600_000);
@@ -22,9 +24,11 @@ describe('a run through workers', function () {
     fleet().write({
       'random.ts': PLAYBOOK,
       'inventory.yml': INVENTORY,
+      'zones.yml': ZONES,
+      'peer.j2': "{{ hostvars.h2.ansible_system | default('unknown') }}",
       'hosts.j2': '{{ ansible_play_hosts | join }}',
     });
-    await Promise.all(['a', 'b'].map((name) => fleet().worker(name)));
+    await Promise.all([fleet().worker('a'), fleet().worker('b'), fleet().worker('c', ['--queue', 'west'])]);
   });
 
   /** All that must be the same, and the reasons for unsliced plays. */
@@ -74,7 +78,7 @@ describe('a run through workers', function () {
       ),
       // Locally, hosts are named in the order in which they have failed.
       warnings: warnings
-        .filter((text) => !text.includes('unsliced'))
+        .filter((text) => !LIMIT.test(text))
         .map((text) => text.split(/\W+/).sort().join(' ')),
       log: log.toSorted(),
       order: steps.filter((step, at) => step !== steps[at - 1]),
@@ -83,7 +87,7 @@ describe('a run through workers', function () {
         .map((path, at) => `${path} ${files[at]?.isFile() ? readFileSync(path, 'utf8') : ''}`)
         .sort(),
     };
-    return { same, unsliced: warnings.filter((text) => text.includes('unsliced')) };
+    return { same, unsliced: warnings.filter((text) => text.includes('unsliced')), warnings };
   }
 
   async function compare(given: Case) {
@@ -135,6 +139,7 @@ describe('a run through workers', function () {
       fixed([{ hosts: 'up', maxFailed: 0, tasks: [item('fail', 'h3')] }], { forks: 1 }),
     );
     assert.deepEqual(failing.same.log, ['p0own h1 fail', 'p0own h2 fail', 'p0own h3 fail']);
+    assert.match(failing.warnings[0] ?? '', /about 2 hosts at a time .* because maxFailed is 0/);
   });
 
   it('continues without an unreachable host, omits it from ansible_play_hosts, and stops at a failure', async () => {
@@ -167,13 +172,28 @@ describe('a run through workers', function () {
     );
   });
 
-  it('keeps all plays after withResult on its worker, also if only the facts show it', async () => {
-    for (const ask of [item('ask'), item('ask', 'h1', 'h2')]) {
-      const { unsliced } = await compare(
-        fixed([ask, item('log')].map((task) => ({ hosts: 'h1', tasks: [task] }))),
-      );
-      assert.match(unsliced.join(), /^the plays "p0", "p1" run unsliced .* depend on the result of another$/);
-    }
+  it('slices once, on, withResult, queries and the facts of another host across zones', async () => {
+    const plays = [
+      {
+        hosts: 'all',
+        order: 'reverse_inventory',
+        only: 'h2 h3',
+        steps: [[item('once')]],
+        tasks: [item('ask', 'h1', 'h2')],
+        hasQuery: true,
+      },
+      { hosts: 'odd', tasks: [item('count'), item('peer')] },
+    ];
+    const { same, unsliced } = await compare(fixed(plays, { inventory: ['inventory.yml', 'zones.yml'] }));
+    assert.deepEqual(unsliced, []);
+    assert.deepEqual(
+      same.log.filter((line) => line.endsWith('once')),
+      ['p0s0 h3 once'],
+    );
+    assert.deepEqual(
+      same.files.map((file) => file.replace(/.*\//, '')),
+      ['count 3\n', 'h1-peer Linux', 'h3-peer Linux', 'h5-peer Linux'],
+    );
   });
 
   it('can be rolled back completely after its workflow has continued as new', async () => {
@@ -201,17 +221,18 @@ export default { plays: ${JSON.stringify(names)}.map(play) };`,
   it('runs what ties hosts together on one worker, and says why', async () => {
     const { unsliced } = await compare(
       fixed([
-        { hosts: 'up', tasks: [item('once')] },
-        { hosts: 'up', tasks: [item('facts', 'h1', 'h2')] },
+        { hosts: 'up', tasks: [item('peer')] },
+        { hosts: 'up', tasks: [item('facts'), item('peer')] },
         { hosts: 'up', handoff: true },
         { hosts: 'odd', tasks: [item('log')] },
         { hosts: 'odd', handoff: true },
       ]),
     );
     assert.deepEqual(unsliced, [
-      'play "p0" runs unsliced on one worker, because play "p0" has a task with once',
-      'play "p1" runs unsliced on one worker, because play "p1" has a task with once',
+      'play "p0" runs unsliced on one worker, because play "p0" reads the facts of other hosts that it also changes',
       'the plays "p2", "p3", "p4" run unsliced on one worker, because play "p2" has the role role, whose steps can read other hosts and use handoffs',
+      // Only the facts reveal this reason.
+      'play "p1" runs unsliced on one worker, because play "p1" reads the facts of other hosts that it also changes',
     ]);
   });
 });

@@ -67,9 +67,10 @@ describe('what ties the hosts of a play to one worker', () => {
   ])[] = [
     ['plain tasks and roles', () => twoSteps({ order: 'sorted', undo: [task()] }), undefined, ''],
     ['a plain handler', () => tasks({ notify: notify() }), undefined, ''],
-    ['once', () => ({ tasks: [task({ once: true }), task()] }), /once/, ''],
-    ['on', () => tasks({ on: 'b' }), /with on$/, 'b'],
-    ['on localhost', () => tasks({ on: 'localhost' }), /with on$/, 'writesHere localhost'],
+    ['once', () => ({ tasks: [task({ once: true }), task()] }), undefined, 'once'],
+    ['on', () => tasks({ on: 'b' }), undefined, 'b'],
+    ['on in check mode', () => tasks({ on: 'b' }), /predicts/, 'b', check],
+    ['on localhost', () => tasks({ on: 'localhost' }), /localhost/, 'writesHere localhost'],
     ['oneAtATime', () => tasks({ oneAtATime: 'x' }), /oneAtATime/, 'isShared'],
     [
       'a handler with oneAtATime',
@@ -86,17 +87,17 @@ describe('what ties the hosts of a play to one worker', () => {
     ],
     [
       'a task that the tags exclude',
-      () => tasks({ once: true, tags: ['x'] }),
+      () => tasks({ oneAtATime: 'x', tags: ['x'] }),
       undefined,
       '',
       { skipTags: ['x'] },
     ],
-    ['a task of undo', () => ({ ...tasks(), undo: [task({ once: true })] }), /once/, ''],
+    ['a task of undo', () => ({ ...tasks(), undo: [task({ once: true })] }), undefined, 'once'],
     [
       'undo with --role',
       () => ({ roles: [plain()], undo: [task({ once: true })] }),
-      /once/,
-      '',
+      undefined,
+      'once',
       { roles: ['r'] },
     ],
     ['undo in check mode', () => ({ ...tasks(), undo: [task({ once: true })] }), undefined, '', check],
@@ -122,18 +123,23 @@ describe('what ties the hosts of a play to one worker', () => {
       '',
     ],
     ['throttle', () => ({ ...tasks(), throttle: 1 }), /throttle/, ''],
-    ['a random order', () => ({ ...tasks(), order: 'shuffle' }), /random/, ''],
+    ['a random order', () => ({ ...tasks(), order: 'shuffle' }), undefined, ''],
     ['a play for localhost', () => ({ ...tasks(), hosts: 'localhost' }), /localhost/, 'writesHere'],
     ['maxFailed', () => twoSteps({ maxFailed: 1 }), undefined, ''],
     ['maxFailed in check mode', () => twoSteps({ maxFailed: 1 }), /maxFailed/, '', check],
     ['maxFailed for one step in check mode', () => ({ ...tasks(), maxFailed: 1 }), undefined, '', check],
     ['several steps in check mode', twoSteps, undefined, '', check],
-    ['its own facts', () => ({ tasks: ({ facts }) => (facts.os ? [task()] : []) }), undefined, 'needsFacts'],
+    [
+      'its own facts',
+      () => ({ tasks: ({ facts }) => (facts.os ? [task()] : []) }),
+      undefined,
+      'needsFacts once',
+    ],
     [
       'the facts of another host',
       () => ({ tasks: ({ vars }) => (vars['peer'] ? [task()] : []) }),
       /facts of other/,
-      'needsFacts',
+      'needsFacts once',
     ],
     [
       'tasks that are not known yet',
@@ -148,11 +154,11 @@ describe('what ties the hosts of a play to one worker', () => {
   ];
   for (const [title, play, reason, findings, options] of CASES)
     it(`is ${reason ? 'found' : 'nothing'} for ${title}`, async () => {
-      const { why, others, barriers: _, ...flags } = await tiesOfPlay(play(), options);
+      const { why, others, once, factSources, barriers: _, ...flags } = await tiesOfPlay(play(), options);
       if (reason) assert.match(why ?? '', reason);
       else assert.equal(why, undefined);
       const set = Object.entries(flags).flatMap(([name, isSet]) => (isSet ? [name] : []));
-      assert.equal([...set, ...others].join(' '), findings);
+      assert.equal([...set, ...others, ...factSources, ...once.map(() => 'once')].join(' '), findings);
     });
 
   it('is found in a task alone, without the task of its handler', () =>

@@ -27,6 +27,7 @@ const WHO = `action({ title: 'who', run: sh\`echo $WORKER >> \${path}; [ ! -e \$
 const FILES = {
   'who.ts': play(WHO),
   'tied.ts': play(WHO, 'throttle: 1,'),
+  'delegated.ts': play(WHO.replace(/\)$/, ", { on: 'h1' })")),
   'files.ts': play(
     `file({ path, source: 'files/text' }), line({ path: path + '.conf', line: '${SECRETS.line}', create: true })`,
   ),
@@ -85,16 +86,19 @@ describe('ts-play --temporal', function () {
     assert.deepEqual(workersOf('h1', 'h2', 'h3', 'h4'), ['', '', 'main', '']);
   });
 
-  it('gives each host to a worker of its zone, and refuses to tie zones together', async () => {
-    await refused(
-      /has throttle, so it needs one worker, but its hosts have the task queues ts-play, dmz/,
-      'tied.ts',
-      '-i',
-      'zones.yml',
-    );
-    const { code, output } = await run('who.ts', '-i', 'zones.yml');
-    assert.equal(code, 0, output);
-    assert.deepEqual(workersOf('h1', 'h2', 'd1', 'd2'), ['main', 'main', 'dmz', 'dmz']);
+  for (const [playbook, title] of [
+    ['who.ts', 'in slices'],
+    ['tied.ts', 'in a play that runs on one worker'],
+  ] as const)
+    it(`contacts each host from a worker of its zone, ${title}`, async () => {
+      const { code, output } = await run(playbook, '-i', 'zones.yml');
+      assert.equal(code, 0, output);
+      assert.deepEqual(workersOf('h1', 'h2', 'd1', 'd2'), ['main', 'main', 'dmz', 'dmz']);
+    });
+
+  it('delegates to the default zone if the limit selects only another zone', async () => {
+    const { code, output } = await run('delegated.ts', '-i', 'zones.yml', '--limit', 'd1');
+    assert.deepEqual([code, workersOf('d1')], [0, ['main']], output);
   });
 
   it('says what to type if the server or a worker is missing, and leaves no run behind', async () => {

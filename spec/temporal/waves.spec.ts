@@ -111,6 +111,18 @@ describe('the waves of a workflow', () => {
     assert.equal(server.started[2]?.summary, 'play: 2 of 2');
   });
 
+  it('start the other slices after the slice with once', async () => {
+    const wave = wavesFrom().run(
+      'play',
+      jobs('a b c').map((job, at) => ({ ...job, isFirst: at === 0 })),
+    );
+    assert.equal(started(), 'a');
+    await end(0);
+    assert.equal(started(), 'a b c');
+    for (const at of [1, 2]) await end(at);
+    assert.deepEqual(await wave, FINE);
+  });
+
   it('start at most 50 parts of each queue', async () => {
     const wave = wavesFrom({}, 1).run('play', [...jobs(`${'a '.repeat(119)}a`), ...jobs('b', 'dmz')]);
     assert.deepEqual([server.started.length, server.started[0]?.part.share], [51, 100]);

@@ -36,7 +36,7 @@ export const SUPPORT: Readonly<Record<Kind['name'] | 'result' | 'role', Support>
   flush:     row('yes',     'no need', 'yes',          'yes', 'no need',       'yes',           'n/a',      'yes'),
   confirm:   row('yes',     'no need', 'yes',          'yes', 'no need',       'rejected',      'n/a',      'yes'),
   inProcess: row('yes',     'yes',     'yes',          'yes', 'no need',       'n/a',           'n/a',      'rejected'),
-  result:    row('unknown', 'counted', 'not compared', 'yes', 'if reversible', 'if reversible', 'yes',      'one worker'),
+  result:    row('unknown', 'counted', 'not compared', 'yes', 'if reversible', 'if reversible', 'yes',      'yes'),
   role:      row('yes',     'yes',     'rejected',     'yes', 'listed',        'n/a',           'n/a',      'rejected'),
 };
 

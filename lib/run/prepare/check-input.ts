@@ -86,7 +86,8 @@ function needsPlayVars(host: InventoryHost, connections: Connections): boolean {
   }
 }
 
-function connectionsOf(playbook: Playbook, options: RunOptions): Connections {
+/** The connection types of a run, with its defaults. */
+export function connectionsOf(playbook: Playbook, options: RunOptions): Connections {
   return new Connections(
     [...builtinConnections, ...(playbook.connections ?? []), ...(options.connections ?? [])],
     {

@@ -114,7 +114,8 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       return { name, play, hosts: foreign, ...paceOf(foreign, play), allHosts: [], roles: [], none, views };
     }
     const matched = matching(play.hosts, () => playHosts(name, play.hosts, inventory, warn));
-    return (matched && mistakes.attempt(() => planPlay(play, name, matched, views, planning))) ?? [];
+    const fixed = inventory.fixedPlayHosts?.[index]?.map((host) => foreignHost(host, inventory));
+    return (matched && mistakes.attempt(() => planPlay(play, name, matched, views, planning, fixed))) ?? [];
   });
   const { lock, formerParams = [] } = playbook;
   const locked = (lock && matching(lock.hosts, () => lockHosts(lock, inventory, warn))) ?? [];
@@ -182,11 +183,14 @@ function planPlay(
   { hosts: matched, none, isIntended }: MatchedHosts,
   views: HostViews,
   { inventory, extra, selection, warn, mistakes }: Planning,
+  fixed?: readonly InventoryHost[],
 ): PlannedPlay {
   const all = inOrder(matched, play);
   if (none !== undefined && !isIntended) warn(`play "${name}" has no hosts: ${none}`);
   if (isIdle(play)) warn(`play "${name}" has no roles, tasks or gates: it only connects to its hosts`);
-  const limited = new Set(withinLimit(all, selection.limit, inventory, warn));
+  const limited = new Set(
+    fixed && selection.limit !== undefined ? fixed : withinLimit(all, selection.limit, inventory, warn),
+  );
   const isInLimit = (host: InventoryHost) => limited.has(host) || host === CONTROLLER;
   const selected = new Map(
     all.map((host) => [
@@ -195,9 +199,9 @@ function planPlay(
     ]),
   );
   const wanted = selection.roles ?? [];
-  const hosts = all
-    .filter((host) => isInLimit(host) && (wanted.length === 0 || selected.get(host.name)?.length))
-    .map((host) => withPlayLogin(host, play, warn));
+  const isSelected = (host: InventoryHost) =>
+    isInLimit(host) && (wanted.length === 0 || selected.get(host.name)?.length);
+  const hosts = (fixed ?? all.filter(isSelected)).map((host) => withPlayLogin(host, play, warn));
   requireDecrypted(hosts);
   if (hosts.includes(CONTROLLER) && isOutsideLimit(play, selection))
     warn(
@@ -206,7 +210,7 @@ function planPlay(
   // Not in the order of `order`: with `shuffle`, a role that numbers its hosts would change them in every run.
   const allHosts = matched.map((host) => views.of(host));
   views.add(play.roles ?? [], allHosts, play);
-  for (const host of play.varsFiles ? hosts : [])
+  for (const host of play.varsFiles && !fixed ? hosts : [])
     mistakes.attempt(() => views.scope(host, play).requirePlayFiles());
   for (const variable of new Set(allFiles(playFiles(play)).flatMap(({ entries }) => [...entries.keys()])))
     if (

@@ -43,8 +43,8 @@ export function placeOf({ role, name }: Stage): { readonly role: string; readonl
 interface BatchOptions {
   /** True for all batches but the first: tasks with `once` have already run. */
   readonly later?: boolean;
-  /** Whether the first host of the play runs elsewhere. It shows the tasks with `once` that the tags exclude. */
-  readonly isRest?: boolean | undefined;
+  /** For a slice of a batch: whether it has the first host of a step, which runs the tasks with `once`. */
+  readonly hasFirst?: (stage: Stage) => boolean;
   /** How many hosts may fail. If there are more, no further step starts. */
   readonly mayFail?: number | undefined;
   /** Only the steps from the first index to before the second. The earlier ones have run elsewhere. */
@@ -99,17 +99,15 @@ export class PlayBatch {
       const layout = await orAborted(this.facts.step(stage, context), options.signal);
       // Read it only once: if this host fails meanwhile, no other host may get its tasks with `once`.
       const first = this.first(stage);
-      const isOwn = (task: Task) => !task.options.once || stage.selected(task);
       const reading = (host: InventoryHost) => this.reading(host, shells);
       await this.hosts.onAll(async (host) => {
         const all = await (mayRead
           ? stage.layOutReading(host, layout, first, reading(host))
           : this.facts.settle(() => stage.layOut(host, layout, first)));
         awaits ||= all === undefined;
-        const own = (this.options.isRest ? all?.filter(isOwn) : all) ?? [];
         tasks.set(
           host.name,
-          own.map((task) => shells.withUser(host.name, task)),
+          (all ?? []).map((task) => shells.withUser(host.name, task)),
         );
       });
       const call = { stage, layout, first, tasks, reading, hosts: this.hosts.left, context };
@@ -135,7 +133,8 @@ export class PlayBatch {
 
   /** The host that runs the tasks with `once`. */
   first(stage: Stage): string | undefined {
-    return this.options.later ? undefined : this.hosts.left.find(stage.includes)?.name;
+    const { later, hasFirst } = this.options;
+    return later || hasFirst?.(stage) === false ? undefined : this.hosts.left.find(stage.includes)?.name;
   }
 
   view(stage: Stage): StepView {

@@ -3,6 +3,7 @@ import { isRescue } from '../../model/flow/block.ts';
 import { isInProcessPlay } from '../../model/in-process.ts';
 import type { Task } from '../../model/task.ts';
 import { allEnded } from '../../util/all-ended.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { joined, type Reading, type Stage, stagesOf } from '../prepare/steps/stage.ts';
 import { expectedFacts } from '../prepare/vars/used-templates.ts';
 import { workOf } from '../prepare/work.ts';
@@ -152,6 +153,7 @@ async function recall(stage: Stage, batch: PlayBatch): Promise<void> {
   const whyOmitted = batch.omits(stage, all);
   for (const [host, tasks] of all) {
     const ran = tasks.filter((task) => stage.selected(task) && !isRescue(task) && !whyOmitted(host, task));
-    batch.claimsOf(host, stage).add(ran);
+    for (const [name, own] of groupBy(ran, (task) => task.options.on ?? host))
+      batch.claimsOf(name, stage).add(own);
   }
 }

@@ -1,15 +1,20 @@
 import type { Listener, RunEvent } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { PlayError } from '../../util/errors.ts';
+import { Pages } from '../pages.ts';
 import {
   type Chunk,
   EVENTS,
   FAILURE,
   type Failure,
   type Outline,
+  PAGE,
+  type Page,
+  type PagedOutline,
   type Part,
   positionsOf,
 } from '../protocol.ts';
+import { expandHosts } from '../ranges.ts';
 import { userKey } from '../sealed.ts';
 import { decoded, type Execution, type HistoryEvent, historyOf } from './history.ts';
 import { Merge } from './merge.ts';
@@ -45,11 +50,16 @@ export async function follow(reached: Reached, execution: Execution, how: Follow
   };
   const warn = (text: string) => (held === undefined ? merge.emit({ type: 'warning', text }) : undefined);
   const watch = new Watch(reached, execution.workflowId, how, warn);
+  const pages = new Pages();
+  let outline: Outline | undefined;
+  const emitAll = (events: readonly RunEvent[] = []) => {
+    for (const event of expandHosts(events, outline?.hosts ?? [])) merge.emit(event);
+  };
   let cancelled: string | undefined;
   const times = { first: 0, last: 0 };
   const end = (exitCode: number, events: readonly RunEvent[] = []) => {
     begin();
-    for (const event of events) merge.emit(event);
+    emitAll(events);
     merge.recap(exitCode, Math.round(times.last - times.first), exitCode === EXIT.aborted);
   };
   try {
@@ -61,14 +71,18 @@ export async function follow(reached: Reached, execution: Execution, how: Follow
       times.first ||= times.last;
       const scheduled = event.activityTaskScheduledEventAttributes;
       const signalled = event.workflowExecutionSignaledEventAttributes;
-      const { chunk, outline } =
-        decoded<{ chunk?: Chunk; outline?: Outline }>(event.activityTaskCompletedEventAttributes?.result) ??
-        {};
+      const { chunk, outline: stored } =
+        decoded<{ chunk?: Chunk; outline?: Outline | PagedOutline }>(
+          event.activityTaskCompletedEventAttributes?.result,
+        ) ?? {};
+      const page = !outline && signalled?.signalName === PAGE && decoded<Page>(signalled.input);
+      if (page) pages.add(page);
+      if (stored) outline = pages.outline(stored);
       const sent = signalled?.signalName === EVENTS ? decoded<Chunk>(signalled.input) : undefined;
       if (scheduled?.activityType?.name === 'tsPlayPart') {
         if (how.isDetached) return;
         begin();
-        for (const each of decoded<Part>(scheduled.input)?.events ?? []) merge.emit(each);
+        emitAll(decoded<Part>(scheduled.input)?.events);
       } else if (chunk?.part === 0) held = merge.read(chunk).map((each) => withHosts(each, outline));
       else if (chunk) merge.take(chunk, true);
       else if (sent) merge.take(sent, false);

@@ -46,7 +46,7 @@ export async function executionOf({ client, server }: Reached, id: string): Prom
  * @param onAway called once for each time that the server is away
  */
 export async function* historyOf(
-  { client, server }: Reached,
+  { client, server }: Pick<Reached, 'client' | 'server'>,
   execution: Execution,
   signal: AbortSignal,
   onAway: () => void,
@@ -90,4 +90,15 @@ export async function* historyOf(
     else if (page.nextPageToken.length === 0) return;
     nextPageToken = next ? null : page.nextPageToken;
   }
+}
+
+/** The signals of a workflow, for an activity. */
+export async function* signalsOf(
+  client: Client,
+  execution: Execution,
+  signal: AbortSignal,
+): AsyncGenerator<NonNullable<HistoryEvent['workflowExecutionSignaledEventAttributes']>> {
+  const server = { namespace: client.options.namespace, address: "the worker's address", connection: {} };
+  for await (const event of historyOf({ client, server }, execution, signal, () => {}))
+    if (event.workflowExecutionSignaledEventAttributes) yield event.workflowExecutionSignaledEventAttributes;
 }

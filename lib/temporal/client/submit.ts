@@ -80,6 +80,7 @@ export async function submit(
     version: VERSION,
     request: sent,
     isChecked,
+    defaultQueue: queue ?? DEFAULT_QUEUE,
     fingerprint: await fingerprintOf(sent),
     key: publicKeyOf(userKey()),
     finished: options.finished && pack(finishedIn(plays, options.finished)),

@@ -1,24 +1,18 @@
 import type { VaultOptions } from '../../vault/identities.ts';
-import {
-  type Activities,
-  BY_NAME,
-  type Outline,
-  START_OFFERS,
-  TICKET,
-  type Ticket,
-  ticketName,
-} from '../protocol.ts';
+import { type Activities, type Planned, START_OFFERS, type Ticket, ticketName } from '../protocol.ts';
+import type { RelayActivities } from '../relay/messages.ts';
 import { publicKeyOf, unpack, userKey } from '../sealed.ts';
 import { attempted, endingIn, refusal } from './calls.ts';
 import type { Heartbeats } from './heartbeats.ts';
 import type { Ending, Work } from './process/messages.ts';
 import { RunProcesses } from './process/run-processes.ts';
+import { copyPages, storeOutline, ticketFor } from './stored-outline.ts';
 
 /** The activities of the workflow, and what ends their processes. @param leaving aborts when the worker shuts down */
 export function fleetActivities(
   vault: VaultOptions | undefined,
   leaving: AbortSignal,
-): Activities & { end(): Promise<void> } {
+): Activities & RelayActivities & { end(): Promise<void> } {
   const runs = new RunProcesses(vault);
 
   /** @param name the ticket, or its name */
@@ -55,9 +49,12 @@ export function fleetActivities(
           (await refusal(submission.fingerprint, work)) ??
           runs.use(undefined, beats, async (process, keepAs) => {
             const ending = await endingIn(process, work, beats);
-            const { outline } = ending.is === 'done' ? (ending.value as { outline: Outline }) : {};
-            keepAs(outline && { name: ticketName(outline), ticket: outline.ticket });
-            return ending;
+            if (ending.is !== 'done') return ending;
+            const { outline, chunk } = ending.value as Planned;
+            const stored = await storeOutline(outline, beats);
+            if (stored === undefined) return { is: 'handedOver' };
+            keepAs({ name: ticketName(outline), ticket: outline.ticket });
+            return { is: 'done', value: { outline: stored, chunk } };
           })
         );
       }),
@@ -67,18 +64,15 @@ export function fleetActivities(
       ),
     tsPlayPart: (part) =>
       attempted(leaving, Number.POSITIVE_INFINITY, (beats) =>
-        inRun(part.ticket, beats, (ticket, key) => ({ kind: 'part', part: { ...part, ticket }, key })),
+        inRun(part.ticket, beats, (ticket, key) => ({ kind: 'part', part, ticket, key })),
       ),
+    tsPlayPages: (runId, outline) =>
+      attempted(leaving, Number.POSITIVE_INFINITY, (beats) => copyPages(runId, outline, beats)),
+    tsPlayRelay: (request) =>
+      attempted(leaving, Number.POSITIVE_INFINITY, (beats) => {
+        beats.runWorkflow = request.run;
+        return inRun(request.ticket, beats, (ticket, key) => ({ kind: 'relay', request, ticket, key }));
+      }),
     end: () => runs.end(),
   };
-}
-
-/** A large ticket is not sent with each part. */
-async function ticketFor(name: string, beats: Heartbeats): Promise<string | undefined> {
-  if (!name.startsWith(BY_NAME)) return name;
-  let ticket: string | undefined;
-  await beats.persist(async () => {
-    ticket = await beats.workflow().query<string>(TICKET);
-  });
-  return ticket;
 }

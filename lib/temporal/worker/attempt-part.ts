@@ -8,13 +8,15 @@ import { PlayError } from '../../util/errors.ts';
 import { revealValue } from '../../util/secrets/secret.ts';
 import type { Outcomes, PartResult } from '../protocol.ts';
 import { isController } from '../zones.ts';
+import type { Identity } from './attempt.ts';
 import { type Attempt, handedOver } from './attempt.ts';
 import { contactsOf } from './batches.ts';
 import { Finished } from './finished.ts';
 import type { KeptFiles } from './kept/files.ts';
 import { atMostOnce } from './once.ts';
 import { runPart } from './part.ts';
-import { authorOf, type Identity, takeOver } from './take-over.ts';
+import type { Zone } from './routes.ts';
+import { authorOf, takeOver } from './take-over.ts';
 
 /** A part that ends its worker would otherwise end all of them, again and again. */
 const MOST_ATTEMPTS = 25;
@@ -26,7 +28,7 @@ interface Place {
   readonly attempt: Attempt;
   readonly files: KeptFiles;
   readonly name: Identity['part'];
-  readonly queue?: string;
+  readonly zone?: Zone;
   readonly listener: Listener;
   /** The outcomes that an earlier attempt could not store any more. */
   late(attempt: number): Promise<Outcomes | undefined>;
@@ -38,7 +40,7 @@ export async function attemptPart(
   part: Parameters<typeof runPart>[1],
   place: Place,
 ): Promise<PartResult> {
-  const { attempt, queue, listener } = place;
+  const { attempt, zone, listener } = place;
   if (attempt.number > MOST_ATTEMPTS)
     throw new PlayError({ kind: 'failed', what: `${MOST_ATTEMPTS} workers were lost with the same hosts` });
   const tasks = { running: 0 };
@@ -51,9 +53,12 @@ export async function attemptPart(
   try {
     const signal = AbortSignal.any([attempt.signal, idle.signal]);
     const contacts = contactsOf(attempt.checkpoint);
-    const hooks = hooksOf(loaded, place, tasks);
+    // Undo records are stored under this id. Temporal's run id changes whenever the workflow continues as new.
+    const identity = { run: loaded.ticket.id ?? attempt.info.run, part: place.name, attempt: attempt.number };
+    const hooks = hooksOf(loaded, place, identity, tasks);
     const result = await runPart(loaded, part, {
-      ...(queue && { queue }),
+      zone,
+      owner: attempt.share > 1 ? identity : undefined,
       signal,
       listener,
       hooks,
@@ -70,15 +75,16 @@ export async function attemptPart(
 /** What keeps the attempts of an activity apart. */
 function hooksOf(
   { prepared, ticket }: Parameters<typeof runPart>[0],
-  { attempt, files, name, late }: Place,
+  { attempt, files, late }: Place,
+  identity: Identity,
   tasks: { running: number },
 ): RunHooks {
-  // Undo records are stored under this id. Temporal's run id changes whenever the workflow continues as new.
-  const identity = { run: ticket.id ?? attempt.info.run, part: name, attempt: attempt.number };
   const isCheck = prepared.options.check ?? false;
   const once = atMostOnce(attempt, isCheck, late);
+  const { hasCallbacks, sharedWrite } = ticket.code ?? {};
+  const sharesResults = !hasCallbacks || sharedWrite !== undefined;
   // Check mode changes nothing, and needs what it predicts of each task.
-  const finished = isCheck ? undefined : new Finished(attempt);
+  const finished = isCheck ? undefined : new Finished(attempt, sharesResults);
   const around = (of: StepPlace, all: readonly Task[]): AroundStep => {
     const step: AroundStep = finished?.around(of, once(of), all) ?? once(of);
     const writes = new Map<Task, () => void>();
@@ -109,7 +115,8 @@ function hooksOf(
     aroundBatch: finished && ((play, branch) => finished.batches.around(play, branch)),
     aroundGate: finished?.verdicts.around,
     beforeChange: () => finished?.beforeChange() ?? attempt.fence(),
-    onSession: identity.attempt > 1 && !isCheck ? (session) => takeOver(session, identity) : undefined,
+    onSession:
+      identity.attempt > 1 && !isCheck ? (session, host) => takeOver(session, host, identity) : undefined,
   };
 }
 

@@ -4,6 +4,13 @@ import { checkpointLimit, type Fingerprint, type Outcomes, VERSION } from '../pr
 import { pack, unpack } from '../sealed.ts';
 import type { AttemptInfo, Services, Stop } from './process/messages.ts';
 
+/** An attempt of a part of a run. */
+export interface Identity {
+  readonly run: string;
+  readonly part: number | string;
+  readonly attempt: number;
+}
+
 /** When and how a host has left a batch. */
 export type Drop = readonly [host: string, phase: number, isUnreachable: boolean];
 
@@ -104,7 +111,7 @@ export class Attempt {
 
   /** Waits until this attempt may begin a change. @throws PlayError `aborted` if it never may */
   async fence(): Promise<void> {
-    if (!(await this.worker.fence()) || this.signal.aborted) throw handedOver();
+    if (!(await this.worker.fence()) || this.signal.aborted || this.handover.aborted) throw handedOver();
   }
 }
 

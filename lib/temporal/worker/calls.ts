@@ -27,7 +27,7 @@ export async function attempted<T>(
 ): Promise<T> {
   const { ApplicationFailure, Context } = sdk('activity');
   const beats = new Heartbeats(Context.current(), leaving);
-  const ending = await work(beats).finally(() => beats.end());
+  const ending = await work(beats).finally(() => beats.mailboxes.end().finally(() => beats.end()));
   if (ending.is === 'done') return ending.value as T;
   const cancellation = await beats.cancellation();
   if (cancellation) throw cancellation;

@@ -45,9 +45,10 @@ export class Finished {
   #noted = 0;
   #stored = 0;
 
-  constructor(attempt: Attempt) {
+  /** @param sharesResults whether a callback of `withResult` may set a variable that other hosts read */
+  constructor(attempt: Attempt, sharesResults = true) {
     this.#attempt = attempt;
-    this.#replies = new Replies(attempt.checkpoint, attempt.share);
+    this.#replies = new Replies(attempt.checkpoint, attempt.share, sharesResults);
     const onNote = () => {
       this.#noted += 1;
     };
@@ -86,9 +87,9 @@ export class Finished {
     // The files of a worker are not those of the next one, unless that is on the same machine.
     const step = [name, counted(this.#steps, `${host}\n${name}`), host === CONTROLLER.name && hostname()];
     const isOver = own[keyOf(step)] !== undefined;
-    if (!isOver) this.#refuseRest(play, host);
     const replies = this.#replies;
     const prefix = `${this.batches.prefix(play, host)} ${keyOf(step)}`;
+    if (!isOver) this.#refuseRest(play, host, prefix);
     const titles = new Map<string, number>();
     const keys: string[] = [];
     const current = new Map<Task, string>();
@@ -127,7 +128,7 @@ export class Finished {
       note(key, added);
     };
     return {
-      isOver: isOver && replies.isLost,
+      isOver: isOver && replies.isLost(prefix),
       task: async (task, work) => {
         compareAdded();
         const count = counted(titles, task.title);
@@ -136,7 +137,8 @@ export class Finished {
         const plain = first && keyAt(task.title, count);
         if (plain && now.includes(plain) && !first.includes(plain)) return NEW_TASK;
         const reply = task.continuation && replies.earlier(`${prefix} ${key}`);
-        if (task.continuation && isOver && !reply && !replies.isLost && !task.download) return NEW_TASK;
+        if (task.continuation && isOver && !reply && !replies.isLost(prefix) && !task.download)
+          return NEW_TASK;
         const withReply = (outcome: Outcome): Outcome => {
           if (task.continuation && !isOver) continued = { key, from: tasks.length };
           return reply && !outcome.reply ? { ...outcome, reply } : outcome;
@@ -184,6 +186,7 @@ export class Finished {
         if (hasFailed) throw failedBefore(host);
         for (const key of [listKey, trialKey]) delete own[key];
         note(keyOf(step), OK);
+        replies.finish(prefix);
         const isKept = (key: string) =>
           own[key] === CHANGED && this.#changes * BYTES_PER_CHANGE <= checkpointLimit(this.#attempt.share);
         for (const key of keys) if (!isKept(key)) delete own[key];
@@ -192,9 +195,9 @@ export class Finished {
   }
 
   /** @throws PlayError if a host must not begin or continue a step that has not finished */
-  #refuseRest(play: string, host: string): void {
+  #refuseRest(play: string, host: string, prefix: string): void {
     this.batches.refuseDropped(play, host);
-    if (!this.#replies.isLost || this.#refused.has(host)) return;
+    if (!this.#replies.isLost(prefix) || this.#refused.has(host)) return;
     this.#refused.add(host);
     throw new PlayError({
       kind: 'failed',

@@ -1,12 +1,14 @@
 // The SDK sends heartbeats late, and does not tell whether they have arrived. An attempt must know that, so it sends its own.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Context } from '@temporalio/activity';
 import type { WorkflowHandle } from '@temporalio/client';
 import { onAbort } from '../../connection/abort.ts';
 import { attempts } from '../../util/attempts.ts';
 import { type Chunk, EVENTS, LATE, type Outcomes } from '../protocol.ts';
+import { Mailboxes } from '../relay/mailboxes.ts';
 import { CALL_MS, sdk } from '../sdk.ts';
-import type { AttemptInfo, Services } from './process/messages.ts';
+import type { AttemptInfo, AttemptServices } from './process/messages.ts';
 
 /** The time between two heartbeats, and between two tries of one, in milliseconds. A cancellation comes as their answer. */
 const BEAT_MS = 1000;
@@ -19,7 +21,7 @@ const GRACE_MS = 10_000;
 const START_TO_CLOSE = 1;
 
 /** The server's side of one attempt of an activity. It may change hosts only while it knows that no later one has begun. */
-export class Heartbeats implements Services {
+export class Heartbeats implements AttemptServices {
   readonly context: Context;
   readonly info: AttemptInfo;
   readonly stops = {
@@ -30,6 +32,9 @@ export class Heartbeats implements Services {
   readonly #releases: (() => void)[];
   readonly #leaving: AbortSignal | undefined;
   readonly #timeoutMs: number;
+  /** The id of the run's workflow. The activity of a relay belongs to another workflow. */
+  runWorkflow: string;
+  #mailboxes: Mailboxes | undefined;
   #packed: string | undefined;
   /** When the last confirmed heartbeat was sent. One clock stands still while a machine sleeps, and the other can be set. */
   #confirmed = { steady: Number.NEGATIVE_INFINITY, wall: 0 };
@@ -46,6 +51,7 @@ export class Heartbeats implements Services {
     const left = typeof heartbeatDetails === 'string' ? heartbeatDetails : undefined;
     this.context = context;
     this.info = { run: workflowExecution?.runId ?? activityId, activityId, queue: taskQueue, attempt, left };
+    this.runWorkflow = workflowExecution?.workflowId ?? '';
     this.#packed = left;
     this.#leaving = leaving;
     this.#timeoutMs = heartbeatTimeoutMs || Number.POSITIVE_INFINITY;
@@ -55,6 +61,11 @@ export class Heartbeats implements Services {
       onAbort([leaving], () => this.stops.handover.abort()),
       onAbort([context.cancellationSignal], (reason) => queueMicrotask(() => this.#onCancellation(reason))),
     ];
+  }
+
+  get mailboxes(): Mailboxes {
+    this.#mailboxes ??= new Mailboxes(this.context.client, this.runWorkflow);
+    return this.#mailboxes;
   }
 
   /** The last checkpoint. */
@@ -88,10 +99,9 @@ export class Heartbeats implements Services {
     return this.#once(() => this.workflow().query<Outcomes, [string]>(LATE, name)).catch(() => undefined);
   }
 
-  /** @param runId default: that of its latest history */
-  workflow(runId?: string): WorkflowHandle {
-    const { client, info } = this.context;
-    return client.workflow.getHandle(info.workflowExecution?.workflowId ?? '', runId);
+  /** The run's workflow, with its latest history. */
+  workflow(): WorkflowHandle {
+    return this.context.client.workflow.getHandle(this.runWorkflow);
   }
 
   /** Calls the server until it answers. @returns false if the attempt has ended before */
@@ -191,7 +201,10 @@ export class Heartbeats implements Services {
   /** Whether this attempt has used up its time, or no later one will wait for its scripts. */
   #isAbandoned(): Promise<boolean> {
     const { activityId, run } = this.info;
-    return this.#once(() => this.workflow(run).describe()).then(
+    const { client, info } = this.context;
+    const describe = () =>
+      client.workflow.getHandle(info.workflowExecution?.workflowId ?? '', run).describe();
+    return this.#once(describe).then(
       ({ status, raw }) => {
         const own = raw.pendingActivities?.find((each) => each.activityId === activityId);
         const timeout = own?.lastFailure?.timeoutFailureInfo?.timeoutType;

@@ -4,10 +4,20 @@ import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
 import { rejectUnsupported } from '../../run/prepare/unsupported.ts';
 import { FORKS } from '../../run/schedule/play-hosts.ts';
-import { PlayError } from '../../util/errors.ts';
-import { acrossZones, type Outline, type PlayOutline, type Span } from '../protocol.ts';
+import {
+  type CodeTraits,
+  commonestQueue,
+  type Outline,
+  type PlayOutline,
+  type Span,
+  unslicedWarning,
+} from '../protocol.ts';
+import { toRanges } from '../ranges.ts';
 import { isController, queueOf } from '../zones.ts';
 import { type Ties, tiesOf } from './ties.ts';
+
+/** Slices grow up to this size by default. Each heartbeat has the progress of all hosts of its slice. */
+const MAX_SLICE = 100;
 
 /** Plays from `start` to before `end` that one worker must run. */
 interface Stretch {
@@ -23,35 +33,65 @@ type TiedPlay = PlannedPlay & { readonly ties: Ties };
  * @param queue that of hosts which name none
  * @throws PlayError `input` if workers can't give the run its meaning
  */
-export async function outlineOf(prepared: PreparedRun, queue: string): Promise<Omit<Outline, 'ticket'>> {
+export async function outlineOf(
+  prepared: PreparedRun,
+  queue: string,
+  code: CodeTraits = {},
+  workflowQueue = queue,
+): Promise<Omit<Outline, 'ticket'>> {
   const { options } = prepared;
   rejectUnsupported(prepared.plays, 'temporal', options.check);
   const plays: TiedPlay[] = [];
-  for (const planned of prepared.plays) plays.push({ ...planned, ties: await tiesOf(planned, prepared) });
-  const spans = new Map(
-    stretchesOf(plays, prepared).map((each) => [each.start, spanOf(each, plays, prepared, queue)]),
-  );
-  const hosts = [...new Set(plays.flatMap((play) => play.hosts))];
-  const positions = new Map(hosts.map((host, at) => [host, at]));
-  const own = hosts.map((host) => (isController(host) ? queue : queueOf(host, queue)));
-  const queues = [...new Set([...own, ...[...spans.values()].map((span) => span.queue)])];
+  for (const planned of prepared.plays)
+    plays.push({ ...planned, ties: await tiesOf(planned, prepared, code) });
+  const queuesOf = (hosts: readonly InventoryHost[]) =>
+    hosts.filter((host) => !isController(host)).map((host) => queueOf(host, queue));
+  const othersOf = ({ ties }: TiedPlay) =>
+    [...ties.others, ...ties.factSources].flatMap((name) => options.inventory.hosts.get(name) ?? []);
+  const locked = options.check ? [] : prepared.locked;
+  const spanOf = ({ start, end, why }: Stretch): Span => {
+    const used = plays.slice(start, end).flatMap((play) => [...play.hosts, ...othersOf(play)]);
+    return {
+      end,
+      why,
+      queue: commonestQueue(queuesOf([...used, ...locked])) ?? workflowQueue,
+      isReported: true,
+    };
+  };
+  const spans = new Map(stretchesOf(plays, prepared).map((each) => [each.start, spanOf(each)]));
+  const hosts = [...new Map(plays.flatMap((play) => play.hosts).map((host) => [host.name, host])).values()];
+  const positions = new Map(hosts.map(({ name }, at) => [name, at]));
+  const own = hosts.map((host) => (isController(host) ? workflowQueue : queueOf(host, queue)));
+  const queues = [...new Set([...own, ...queuesOf([...plays.flatMap(othersOf), ...locked])])];
+  const forks = options.forks ?? FORKS;
   return {
     hosts: hosts.map(({ name }) => name),
-    queue,
+    queue: workflowQueue,
     queues,
     zones: own.map((name) => queues.indexOf(name)),
     plays: plays.map((play, at) => ({ ...playOutline(play, positions), span: spans.get(at) })),
-    forks: options.forks ?? FORKS,
+    forks,
+    maxSlice: forks * Math.ceil(MAX_SLICE / forks),
     isCheck: options.check ?? false,
   };
 }
 
 function playOutline(
   { name, play, hosts, batches, maxFailed, ties }: TiedPlay,
-  positions: ReadonlyMap<InventoryHost, number>,
+  positions: ReadonlyMap<string, number>,
 ): PlayOutline {
   const { always = false, anyErrorsFatal = false } = play;
-  const all = hosts.map((host) => positions.get(host) ?? 0);
+  const all = hosts.map((host) => positions.get(host.name) ?? 0);
+  const ranges = (some: readonly InventoryHost[]) =>
+    toRanges(some.map((host) => positions.get(host.name) ?? 0));
+  const onceSteps = (isUndo: boolean) =>
+    ties.once
+      .filter((each) => each.isUndo === isUndo)
+      .map(({ step, isCertain, included }) => ({
+        step,
+        isCertain,
+        hosts: included.length < hosts.length ? ranges(included) : undefined,
+      }));
   return {
     name,
     play: { always, anyErrorsFatal, ...(play.maxFailed !== undefined && { maxFailed: play.maxFailed }) },
@@ -61,6 +101,9 @@ function playOutline(
     barriers: ties.barriers,
     undo: play.undo && undoName(name),
     needsFacts: ties.needsFacts,
+    once: onceSteps(false),
+    undoOnce: onceSteps(true),
+    delegates: ranges(hosts.filter((host) => ties.others.has(host.name))),
     ...(ties.needsFailedHosts && { needsFailedHosts: true }),
   };
 }
@@ -77,7 +120,7 @@ function stretchesOf(plays: readonly TiedPlay[], { playbook, options }: Prepared
     const group = play.play.branches?.[0]?.parallel;
     const names = new Set([...play.hosts.map((host) => host.name), ...ties.others]);
     const isJoined = (other: TiedPlay) =>
-      ties.hasResults ||
+      ties.includesLaterPlays ||
       (ties.isShared && other.ties.isShared) ||
       (ties.writesHere && (other.ties.readsHere || other.ties.writesHere)) ||
       (group !== undefined && other.play.branches?.[0]?.parallel === group) ||
@@ -96,20 +139,18 @@ function stretchesOf(plays: readonly TiedPlay[], { playbook, options }: Prepared
   return merged;
 }
 
-function spanOf(
-  { start, end, why }: Stretch,
-  plays: readonly TiedPlay[],
-  { options, locked }: PreparedRun,
-  otherwise: string,
-): Span {
-  const hosts = plays
-    .slice(start, end)
-    .flatMap(({ hosts, ties }) => [
-      ...hosts,
-      ...[...ties.others].flatMap((name) => options.inventory.hosts.get(name) ?? []),
-    ]);
-  const contacted = [...hosts, ...(options.check ? [] : locked)].filter((host) => !isController(host));
-  const queues = [...new Set(contacted.map((host) => queueOf(host, otherwise)))];
-  if (queues.length > 1) throw new PlayError(acrossZones(why, queues));
-  return { end, why, queue: queues[0] ?? otherwise };
+/** Says what keeps a run from using all workers. @param slice the requested size of a slice */
+export function parallelismWarnings(
+  { plays, forks }: Pick<Outline, 'plays' | 'forks'>,
+  slice = forks,
+): readonly string[] {
+  let sliced = 0;
+  return plays.flatMap(({ name, span, batches, maxFailed, play }, at) => {
+    sliced = span?.end ?? sliced;
+    if (span) return unslicedWarning(plays.slice(at, span.end), span.why);
+    if (at < sliced || maxFailed === undefined) return [];
+    const limit = slice * Math.ceil((forks + maxFailed) / slice);
+    if (batches.every((size) => size <= limit)) return [];
+    return `play "${name}" runs on about ${limit} hosts at a time on all workers together, because maxFailed is ${play.maxFailed}; raise --forks or maxFailed to use more workers`;
+  });
 }

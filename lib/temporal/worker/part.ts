@@ -1,39 +1,32 @@
-import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Listener } from '../../model/results/events.ts';
-import type { AroundTask } from '../../run/converge/outcome.ts';
 import { closeRunning, openRunning, type RunHooks } from '../../run/open-running.ts';
 import type { Connect } from '../../run/options.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import { findSecretFiles } from '../../run/prepare/steps/offline-layout.ts';
-import { hasReadActiveHosts } from '../../run/prepare/steps/run-vars.ts';
+import type { Stage } from '../../run/prepare/steps/stage.ts';
 import { withLock } from '../../run/schedule/hosts/lock.ts';
+import { hostsByName } from '../../run/schedule/hosts/shells.ts';
 import { PlayBatch } from '../../run/schedule/play-batch.ts';
-import { runBatch, runSteps, selectedTasks } from '../../run/schedule/play-run.ts';
-import { undoBatch } from '../../run/schedule/roll-work.ts';
+import { runSteps } from '../../run/schedule/play-run.ts';
 import { runPlays } from '../../run/schedule/run-plays.ts';
 import type { Running } from '../../run/schedule/running.ts';
 import { stopOf } from '../../run/stop.ts';
 import { Tally } from '../../run/tally.ts';
 import { PlayError } from '../../util/errors.ts';
-import {
-  type Part,
-  type PartResult,
-  QUEUE_VARIABLE,
-  RESULT_TIE,
-  type SliceWork,
-  type SpanWork,
-} from '../protocol.ts';
-import { isController, queueOf } from '../zones.ts';
+import type { Part, PartResult, SliceWork, SpanWork } from '../protocol.ts';
+import type { Identity } from './attempt.ts';
 import { type Contacts, failedBefore } from './batches.ts';
 import type { Loaded } from './project.ts';
-import { tieOf } from './ties.ts';
-
-type Found = Partial<Pick<PartResult, 'failed' | 'ignored' | 'unfinished' | 'isOver' | 'tie'>>;
+import { type Zone, zoneConnections } from './routes.ts';
+import { among, type Found, runSlice } from './slice.ts';
+import { PEER_FACTS_TIE } from './ties.ts';
 
 /** Where a part runs, and where its events go. */
 export interface Site {
-  /** The task queue that it came from. Without it, all hosts are contacted. */
-  readonly queue?: string;
+  /** Without it, all hosts are contacted directly. */
+  readonly zone: Zone | undefined;
+  /** Missing if no other part runs at the same time. */
+  readonly owner: Identity | undefined;
   readonly signal: AbortSignal;
   readonly listener: Listener;
   readonly hooks: RunHooks;
@@ -46,36 +39,39 @@ export async function runPart(
     prepared,
     ticket,
     forks,
-  }: Pick<Loaded, 'prepared' | 'forks'> & { ticket: Pick<Loaded['ticket'], 'queue' | 'id'> },
+  }: Pick<Loaded, 'prepared' | 'forks'> & { ticket: Pick<Loaded['ticket'], 'queue' | 'id' | 'code'> },
   { work, drifted }: Pick<Part, 'work' | 'drifted'>,
-  { queue, signal, listener, hooks, contacts: { reached, absent } }: Site,
+  { zone, owner, signal, listener, hooks, contacts: { reached, absent } }: Site,
 ): Promise<PartResult> {
   const tally = new Tally();
   const counted: Listener = (event) => {
     tally.listen(event);
     if (work.kind !== 'survey') listener(event);
   };
+  const { plays } = prepared;
+  const connections = zone ? zoneConnections(prepared, zone) : prepared.connections;
+  let peerTie: string | undefined;
   const connect: Connect = async (host, signal) => {
     if (absent.has(host.name)) throw failedBefore(host.name, true);
-    const own = queue === undefined || isController(host) ? queue : queueOf(host, ticket.queue);
-    if (own === queue) return prepared.connections.route(host).open(signal);
-    // In another network, its address may be that of another machine.
-    throw new PlayError({
-      kind: 'unreachable',
-      what: `its ${QUEUE_VARIABLE} is ${own}, but this work runs on a worker of ${queue}`,
-    });
+    if (work.kind !== 'survey' || !isInOtherSlice(host.name, work, plays))
+      return connections.route(host).open(signal);
+    peerTie = PEER_FACTS_TIE;
+    throw new PlayError({ kind: 'unreachable', what: 'it belongs to another slice' });
   };
-  const sliced = work.kind === 'span' ? {} : { forks, around: withoutTies(hooks.around) };
   const options = { ...prepared.options, connect };
-  const running = openRunning({ ...prepared, options }, counted, signal, { ...hooks, ...sliced });
-  const { plays } = prepared;
-  const names = work.kind === 'span' ? plays.slice(work.play, work.end).flatMap(namesIn) : work.hosts;
+  const sliced = work.kind === 'span' ? {} : { forks };
+  const running = openRunning({ ...prepared, connections, options }, counted, signal, {
+    ...hooks,
+    ...sliced,
+  });
+  const names =
+    work.kind === 'span' ? [...new Set(plays.slice(work.play, work.end).flatMap(namesIn))] : work.hosts;
   let found: Found = {};
   try {
     if (options.diff) await findSecretFiles(onlyOn(plays, names), running);
     if (options.check && work.kind !== 'survey')
       await predictAgain(plays.slice(0, work.play), drifted, names, running);
-    if (work.kind !== 'span') found = await runSlice(plays, work, running);
+    if (work.kind !== 'span') found = await runSlice(work, running, { code: ticket.code ?? {}, owner });
     else
       await withLock(running, async () => {
         found = await runSpan(plays, { ...work, reached: [...work.reached, ...reached] }, running);
@@ -91,8 +87,8 @@ export async function runPart(
   const hosts = tally.recap((host) => pool.roundTrips(host));
   counted({ type: 'recap', exitCode: tally.exitCode, durationMs: 0, hosts });
   return {
-    ...{ failed: [], unfinished: [], ...found },
-    unreached: [...new Set(names)].filter((host) => pool.roundTrips(host) === 0 && !reached.has(host)),
+    ...{ failed: [], unfinished: [], ...found, tie: found.tie ?? peerTie },
+    unreached: names.filter((host) => pool.roundTrips(host) === 0 && !reached.has(host)),
     drifted: Object.entries(options.check ? hosts : {}).flatMap(([host, { changed, unknown }]) =>
       changed + unknown > 0 ? host : [],
     ),
@@ -102,29 +98,9 @@ export async function runPart(
   };
 }
 
-async function runSlice(plays: readonly PlannedPlay[], work: SliceWork, running: Running): Promise<Found> {
-  const { kind, steps, mayFail, isRest } = work;
-  const planned = plays[work.play];
-  if (planned === undefined) throw new RangeError(`no play ${work.play}`);
-  const hosts = among(planned, new Set(work.hosts));
-  const batch = new PlayBatch(
-    planned,
-    hosts,
-    { ...running, removed: new Set(work.removed) },
-    { steps, mayFail, isRest },
-  );
-  if (kind === 'steps') return runBatch(batch);
-  const undo = undoBatch(planned, hosts, running);
-  if (kind === 'undo') return runBatch(undo);
-  const tasks = [
-    ...(await selectedTasks(batch)),
-    ...(running.options.check ? [] : await selectedTasks(undo)),
-  ];
-  const ties = [
-    ...tasks.map(tieOf),
-    hasReadActiveHosts(planned) && !work.removed ? 'reads ansible_play_hosts and facts' : undefined,
-  ];
-  return { tie: ties.includes(RESULT_TIE) ? RESULT_TIE : ties.find(Boolean) };
+function isInOtherSlice(host: string, { play, hosts }: SliceWork, plays: readonly PlannedPlay[]): boolean {
+  const planned = plays[play];
+  return planned !== undefined && hostsByName(planned).has(host) && !hosts.includes(host);
 }
 
 async function runSpan(plays: readonly PlannedPlay[], work: SpanWork, running: Running): Promise<Found> {
@@ -146,43 +122,22 @@ async function predictAgain(
   names: readonly string[],
   running: Running,
 ): Promise<void> {
-  const own = new Set(names);
-  const wanted = new Set(drifted.filter((host) => own.has(host)));
-  for (const planned of wanted.size === 0 ? [] : earlier) {
+  const changing = new Set(drifted);
+  const wanted = names.filter((host) => changing.has(host));
+  for (const planned of earlier) {
     const hosts = among(planned, wanted);
+    const hasFirst = ({ includes }: Stage) => hosts.find(includes) === planned.hosts.find(includes);
     if (hosts.length > 0)
-      await runSteps(new PlayBatch(planned, hosts, { ...running, emit() {}, around: undefined }));
+      await runSteps(
+        new PlayBatch(planned, hosts, { ...running, emit() {}, around: undefined }, { hasFirst }),
+      );
   }
-}
-
-/** A tie that appears only after a change can't hold in a slice. */
-function withoutTies(around: Running['around']): NonNullable<Running['around']> {
-  return (...given) => {
-    const inner = around?.(...given);
-    const guarded: AroundTask = (task, work) => {
-      const tie = tieOf(task);
-      if (tie === undefined) return inner?.task(task, work) ?? work();
-      const what = `the play runs in slices, but now ${tie}`;
-      const error = new PlayError({
-        kind: 'failed',
-        what,
-        next: 'run the playbook again, or move the task to a play of its own',
-      });
-      return Promise.resolve({ status: 'failed', changes: [], error });
-    };
-    return { ...inner, task: guarded };
-  };
 }
 
 function namesIn({ hosts }: PlannedPlay): readonly string[] {
   return hosts.map(({ name }) => name);
 }
 
-function among({ hosts }: PlannedPlay, names: ReadonlySet<string>): readonly InventoryHost[] {
-  return hosts.filter(({ name }) => names.has(name));
-}
-
 function onlyOn(plays: readonly PlannedPlay[], names: readonly string[]): readonly PlannedPlay[] {
-  const wanted = new Set(names);
-  return plays.map((planned) => ({ ...planned, hosts: among(planned, wanted) }));
+  return plays.map((planned) => ({ ...planned, hosts: among(planned, names) }));
 }

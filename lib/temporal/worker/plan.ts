@@ -6,13 +6,16 @@ import { runEvent } from '../../run/open-running.ts';
 import { type PreparedRun, prepareRun } from '../../run/prepare/prepare.ts';
 import { inputError } from '../../util/errors.ts';
 import { runRedactor } from '../../util/secrets/redact.ts';
-import { type Activities, BY_NAME, type Submission, type Ticket } from '../protocol.ts';
+import { codeOf } from '../fingerprint.ts';
+import { BY_NAME, type Planned, type Submission, type Ticket } from '../protocol.ts';
 import { pack, seal } from '../sealed.ts';
-import { outlineOf } from './outline.ts';
-import { hostsPrint, type OwnRun } from './project.ts';
+import { traitsOf } from './code/traits.ts';
+import { packHostList } from './host-list.ts';
+import { outlineOf, parallelismWarnings } from './outline.ts';
+import type { OwnRun } from './project.ts';
 
-/** The most characters of a plan. Temporal refuses payloads of 2 MB, and a new history also gets the results so far. */
-const MOST_PLAN = 1_200_000;
+/** The most characters of an outline. Each history has a copy, and Temporal limits a history to 50 MB. */
+const MOST_PLAN = 16_000_000;
 /** The most characters of a ticket that each part carries. */
 const MOST_TICKET = 4000;
 /** With more hosts, the first event leaves their names to the outline. */
@@ -21,28 +24,31 @@ const MOST_NAMED = 1000;
 /** Loads a run, and tells the workflow how to divide it. @throws OtherCode, or PlayError `input` */
 export async function plan(
   run: OwnRun,
-  { request, fingerprint: given, finished, isChecked = false }: Submission,
-  queue: string,
+  { request, fingerprint: given, finished, isChecked = false, defaultQueue, slice }: Submission,
+  workflowQueue: string,
   key: string,
-): ReturnType<Activities['tsPlayPlan']> {
+): Promise<Planned> {
   refuseRecords(request);
   const job = await run.open(request, given);
   // The keys of other zones may be missing here.
   const prepared = await prepareRun(job.playbook, { ...job.options, designOnly: true }, isChecked);
-  const outline = await outlineOf(prepared, queue);
+  const queue = defaultQueue ?? workflowQueue;
+  const code = traitsOf(codeOf(job.request));
+  const outline = await outlineOf(prepared, queue, code, workflowQueue);
   const fingerprint = await run.keep(job.request, isChecked ? given : undefined);
   // The other workers must not use an inventory of their own settings.
   const { inventory = [], forks } = job.request;
   const settled = { ...request, inventory, ...(forks && { forks }) };
   const id = randomBytes(8).toString('hex');
-  const hosts = hostsPrint(prepared);
-  const ticket = pack({ request: settled, fingerprint, key, queue, finished, hosts, id } satisfies Ticket);
+  const found = { hostList: packHostList(job.options.inventory, prepared), queues: outline.queues, code };
+  const ticket = pack({ request: settled, fingerprint, key, queue, finished, id, ...found } satisfies Ticket);
   const events: RunEvent[] = [];
   const emit = redacting((event) => events.push(event), runRedactor());
   for (const event of [
     runEvent(outline.hosts.length > MOST_NAMED ? { ...prepared, plays: [] } : prepared),
     ...prepared.warnings.events,
     ...(isChecked ? routeWarnings(prepared) : []),
+    ...parallelismWarnings(outline, slice).map((text) => ({ type: 'warning', text }) as const),
   ])
     emit(event);
   const result = {
@@ -50,10 +56,6 @@ export async function plan(
     chunk: { part: 0, attempt: 0, sequence: 0, ...seal(events, key) },
   };
   if (Buffer.byteLength(JSON.stringify(result)) <= MOST_PLAN) return result;
-  if (ticket.length > MOST_PLAN / 2)
-    throw inputError('the request is too large for one workflow', {
-      next: 'keep large variables in a file of the project (-e @FILE), and many hosts in a group',
-    });
   throw inputError(`the list of the run's ${outline.hosts.length} hosts is too large for one workflow`, {
     next: 'make several runs, with --limit',
   });

@@ -10,10 +10,11 @@ import { FORKS } from '../../run/schedule/play-hosts.ts';
 import { inputError } from '../../util/errors.ts';
 import { expandHome } from '../../util/files/home.ts';
 import { hasPasswords, type VaultOptions } from '../../vault/identities.ts';
-import { digest, fingerprintOver, pathsOf, refuseOther } from '../fingerprint.ts';
+import { fingerprintOver, pathsOf, refuseOther } from '../fingerprint.ts';
 import { confined, inProject } from '../project-files.ts';
 import type { Fingerprint, Finished, Ticket } from '../protocol.ts';
 import { unpack } from '../sealed.ts';
+import { withHostList } from './host-list.ts';
 import type { KeptFiles } from './kept/files.ts';
 import type { Setup } from './process/messages.ts';
 
@@ -41,13 +42,6 @@ function isUsable(file: string): boolean {
   const found = statSync(expandHome(file), { throwIfNoEntry: false });
   if (file === 'prompt' || !found?.isFile()) return false;
   return (found.mode & 0o111) === 0 || inProject(expandHome(file)) !== undefined;
-}
-
-/** A hash of the hosts of all plays, in any order. */
-export function hostsPrint({ plays }: PreparedRun): string {
-  return digest(
-    JSON.stringify(plays.map(({ name, hosts }) => [name, hosts.map((host) => host.name).sort()])),
-  );
 }
 
 /** A run, as its process keeps it for its parts. */
@@ -101,11 +95,8 @@ export class OwnRun {
 
   async #load(ticket: Ticket): Promise<Loaded> {
     const { playbook, options } = this.#job ?? (await this.open(ticket.request, ticket.fingerprint));
-    const prepared = await prepareRun(playbook, { ...options, ...omitted(ticket.finished) }, true);
-    if (hostsPrint(prepared) !== ticket.hosts)
-      throw inputError(`the worker ${this.worker} rejects the run: its inventory has other hosts`, {
-        next: 'make the inventory script print the same hosts on all workers, and run the playbook again',
-      });
+    const inventory = ticket.hostList ? withHostList(options.inventory, ticket.hostList) : options.inventory;
+    const prepared = await prepareRun(playbook, { ...options, inventory, ...omitted(ticket.finished) }, true);
     return { ticket, prepared, forks: new PQueue({ concurrency: options.forks ?? FORKS }) };
   }
 }

@@ -2,6 +2,7 @@ import type { RunEvent } from '../../model/results/events.ts';
 import { PlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import type { Part, PartResult } from '../protocol.ts';
+import { Relays } from '../relay/relays.ts';
 import { type Attempt, handedOver } from './attempt.ts';
 import { attemptPart } from './attempt-part.ts';
 import { Outbox } from './outbox.ts';
@@ -34,9 +35,17 @@ export async function reported(
   // With the next heartbeat, the server knows that this attempt has begun.
   void attempt.save();
   const late = (earlier: number) => attempt.worker.readLate(`${part.number}.${earlier}`);
+  const relays = new Relays({
+    mail: attempt.worker,
+    ticket: part.ticket,
+    checked: loaded.ticket.queues ?? [],
+    stop: (reason) => attempt.stop(reason),
+    warn: (text) => listener({ type: 'warning', text }),
+  });
   try {
-    const place = { attempt, files, name: part.number, queue: attempt.info.queue, listener, late };
-    const result = await attemptPart(loaded, part, place);
+    const zone = { queue: attempt.info.queue, defaultQueue: loaded.ticket.queue, relays };
+    const place = { attempt, files, name: part.number, zone, listener, late };
+    const result = await attemptPart(loaded, part, place).finally(() => relays.close());
     const chunk = await outbox.close();
     // The result may not arrive.
     await attempt.save();

@@ -1,5 +1,6 @@
 // All parts of a run are one run for the hosts, so that two names of one machine don't refuse each other. The name of the
 // playbook in a lease tells the attempts apart.
+
 import {
   type Author,
   askUnderway,
@@ -12,16 +13,11 @@ import { runName } from '../../run/open-running.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
 import { sh } from '../../util/sh.ts';
 import { digest } from '../fingerprint.ts';
+import type { Identity } from './attempt.ts';
+import { releaseEarlier } from './delegates.ts';
 
 /** How long one script waits on the host for a change of an earlier attempt, in seconds. */
 const WAIT_SECONDS = 20;
-
-/** An attempt of a part of a run. */
-export interface Identity {
-  readonly run: string;
-  readonly part: number | string;
-  readonly attempt: number;
-}
 
 export function authorOf(prepared: PreparedRun, { run, part, attempt }: Identity): Author {
   const name = `${runName(prepared)} (part ${part}, attempt ${attempt})`;
@@ -36,7 +32,7 @@ function runOnHosts(run: string): string {
  * Waits until the changes of earlier attempts have ended on a host, and ends the shells that have their leases. A frozen worker
  * keeps its connections; when it continues, it has no shell for a change that it was about to send.
  */
-export async function takeOver(session: HostSession, own: Identity): Promise<void> {
+export async function takeOver(session: HostSession, host: string, own: Identity): Promise<void> {
   const ask = async (script: ReturnType<typeof sh>) =>
     (await session.ask([{ script }], { fresh: true, seconds: 3 * WAIT_SECONDS }))[0];
   for (let hasEnded = false; ; ) {
@@ -65,5 +61,6 @@ done 2>/dev/null`);
       hasEnded = true;
     }
   }
+  await ask(releaseEarlier(own, host));
   session.outdate();
 }

@@ -1,4 +1,5 @@
 // What keeps a play from being cut into slices. Each reason is a clause that follows the name of the play.
+
 import { setImmediate as turn } from 'node:timers/promises';
 import { factBook } from '../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
@@ -12,10 +13,15 @@ import { offlineStep, portionsOf } from '../../run/prepare/steps/offline-layout.
 import { hasReadActiveHosts } from '../../run/prepare/steps/run-vars.ts';
 import { joined, type Stage, stagesOf } from '../../run/prepare/steps/stage.ts';
 import { TagBook } from '../../run/prepare/steps/tag-book.ts';
+import { hostsByName } from '../../run/schedule/hosts/shells.ts';
 import { undoPlay } from '../../run/schedule/roll-work.ts';
+import { writeOf } from '../../run/sources/writes.ts';
 import { isSecretRefusal } from '../../util/secrets/deferred-secret.ts';
-import { RESULT_TIE } from '../protocol.ts';
+import type { CodeTraits } from '../protocol.ts';
 import { isController } from '../zones.ts';
+
+/** One slice could change or reboot a host before another slice has read its facts. */
+export const PEER_FACTS_TIE = 'reads the facts of other hosts that it also changes';
 
 /** What is known about a play before any host is contacted. */
 export interface Ties {
@@ -26,23 +32,31 @@ export interface Ties {
   writesHere: boolean;
   readsHere: boolean;
   hasPreflight: boolean;
-  /** Whether it has a task with `withResult`. */
-  hasResults?: boolean;
+  /** Whether any later play may depend on what its callbacks do. */
+  includesLaterPlays?: boolean;
   needsFacts: boolean;
   needsFailedHosts?: boolean;
   /** The hosts that its tasks name in `on`. */
   readonly others: Set<string>;
+  /** The hosts outside the play whose facts it reads. */
+  readonly factSources: Set<string>;
+  /** The steps that may have tasks with `once`. */
+  readonly once: { step: number; isUndo: boolean; isCertain: boolean; included: readonly InventoryHost[] }[];
   readonly barriers: readonly number[];
 }
 
 /** Why a task needs the other hosts of its play on the same worker. */
 export function tieOf(task: Task): string | undefined {
-  const { once, on } = task.options;
-  if (task.continuation) return RESULT_TIE;
-  if (once) return 'has a task with once';
-  if (on !== undefined) return 'has a task with on';
+  if (task.options.on === 'localhost') return 'delegates a task to localhost, which is the worker';
   if (takesTurns(task)) return 'has a task or a handler with oneAtATime';
   return supportOf(task).temporal === 'one worker' ? 'fetches files to the worker' : undefined;
+}
+
+/** Why the callbacks of `withResult`, or async task functions, need one process. */
+export function callbackTie(code: CodeTraits, isResult: boolean): string | undefined {
+  const unread = isResult && !code.hasCallbacks ? "its callback is outside the project's files" : undefined;
+  const finding = code.sharedWrite ?? code.workerFeature ?? code.volatileValue ?? unread;
+  return finding && `${isResult ? 'uses withResult' : 'has an async task function'}, and ${finding}`;
 }
 
 function takesTurns(task: Task): boolean {
@@ -50,7 +64,12 @@ function takesTurns(task: Task): boolean {
 }
 
 /** @throws PlayError `input` for a template or a secret that this worker can't read */
-export async function tiesOf(planned: PlannedPlay, { options }: PreparedRun): Promise<Ties> {
+export async function tiesOf(
+  planned: PlannedPlay,
+  prepared: PreparedRun,
+  code: CodeTraits = {},
+): Promise<Ties> {
+  const { options } = prepared;
   const { play, roles, hosts, maxFailed } = planned;
   const stages = stagesOf(planned, { options });
   const undo = play.undo && !options.check ? undoPlay(planned, hosts) : undefined;
@@ -67,7 +86,6 @@ export async function tiesOf(planned: PlannedPlay, { options }: PreparedRun): Pr
     roles.some(({ usesFacts }) => usesFacts) &&
       'has a role whose variables are checked with the facts of all hosts',
     play.throttle !== undefined && 'has throttle',
-    play.order === 'shuffle' && 'has a random order',
     isHere && 'is for localhost, which is the worker',
     options.check &&
       maxFailed !== undefined &&
@@ -87,55 +105,100 @@ export async function tiesOf(planned: PlannedPlay, { options }: PreparedRun): Pr
     hasPreflight: gates.some(({ at }) => at?.includes('preflight')),
     needsFacts: false,
     others: new Set(),
+    factSources: new Set(),
+    once: [],
     // Check mode changes nothing that a later step could rely on, and keeps its predictions in memory.
     barriers: [0, ...(options.check ? ends.slice(-1) : ends)],
   };
   for (const stage of [...stages, ...undoing].filter(({ hasContext }) => !hasContext)) {
     const layout = await Promise.race([offlineStep(stage).catch(() => undefined), turn()]);
+    const found: Inspection = {
+      ties,
+      stage,
+      prepared,
+      code,
+      mayHaveOnce: layout === undefined,
+      hasOnce: false,
+    };
     if (layout === undefined) ties.needsFacts = true;
     else
       for await (const some of portionsOf(stage, hosts))
-        for (const host of some) inspect(ties, stage, host, () => stage.layOut(host, layout, host.name));
+        for (const host of some) inspect(found, host, () => stage.layOut(host, layout, host.name));
+    if (!found.mayHaveOnce) continue;
+    const isUndo = undoing.includes(stage);
+    const step = isUndo ? 0 : stages.indexOf(stage);
+    ties.once.push({
+      step,
+      isUndo,
+      isCertain: found.hasOnce && !options.check,
+      included: hosts.filter(stage.includes),
+    });
   }
   return { ...ties, needsFailedHosts: hasReadActiveHosts(planned) };
 }
 
-function inspect(
-  ties: Ties,
-  stage: Stage,
-  host: InventoryHost,
-  layOut: () => readonly Task[] | undefined,
-): void {
+/** The findings for one step. */
+interface Inspection {
+  readonly ties: Ties;
+  readonly stage: Stage;
+  readonly prepared: PreparedRun;
+  readonly code: CodeTraits;
+  mayHaveOnce: boolean;
+  hasOnce: boolean;
+}
+
+function inspect(found: Inspection, host: InventoryHost, layOut: () => readonly Task[] | undefined): void {
+  const { ties, stage } = found;
   try {
-    const { value: tasks = [], missing = new Set() } = factBook().attempt(
-      () => layOut() ?? unknown(ties, 'has an async function of tasks'),
+    const { value: tasks = [], missing = new Set<string>() } = factBook().attempt(
+      () => layOut() ?? addCallback(found, false),
     );
     ties.needsFacts ||= missing.size > 0;
-    if ([...missing].some((name) => name !== host.name)) ties.why ??= 'reads the facts of other hosts';
-    for (const task of tasks.filter(stage.selected)) {
-      const { on } = task.options;
-      ties.why ??= tieOf(task);
-      if (task.continuation) {
-        unknown(ties, RESULT_TIE);
-        ties.hasResults = true;
-      }
-      ties.isShared ||= takesTurns(task);
-      ties.writesHere ||= task.download !== undefined || on === 'localhost';
-      ties.readsHere ||= hasSource(task);
-      if (on !== undefined) ties.others.add(on);
-    }
+    found.mayHaveOnce ||= missing.size > 0 || tasks.some(({ options }) => options.once);
+    for (const name of missing)
+      if (!hostsByName(stage.planned).has(name)) ties.factSources.add(name);
+      else if (name !== host.name) ties.why ??= PEER_FACTS_TIE;
+    for (const task of tasks.filter(stage.selected)) inspectTask(found, host, task);
   } catch (thrown) {
     if (isTemplateRefusal(thrown) || isSecretRefusal(thrown)) throw thrown;
     // It may need a value that an earlier play sets, or a file that one makes.
-    unknown(ties, 'has tasks that are not known before it begins');
+    ties.why ??= 'has tasks that are not known before it begins';
+    ties.isShared = true;
+    ties.readsHere = true;
   }
 }
 
-/** Tasks that are not known may need anything. */
-function unknown(ties: Ties, why: string): readonly Task[] {
-  ties.why ??= why;
-  ties.isShared = true;
+function inspectTask(found: Inspection, host: InventoryHost, task: Task): void {
+  const { ties, code, prepared } = found;
+  const { inventory, check } = prepared.options;
+  const { on, once = false, ...others } = task.options;
+  ties.why ??= tieOf(task);
+  if (task.continuation) addCallback(found, true);
+  if ((once || on !== undefined) && code.volatileValue)
+    ties.why ??= `has a task with ${once ? 'once' : 'on'}, and ${code.volatileValue}`;
+  found.hasOnce ||= once;
+  ties.isShared ||= takesTurns(task);
+  ties.writesHere ||= task.download !== undefined || on === 'localhost';
+  ties.readsHere ||= hasSource(task);
+  if (on === undefined) return;
+  ties.others.add(on);
+  if (writeOf(task, host, inventory) && !writeOf({ ...task, options: others }, host, inventory)) {
+    ties.why ??= `delegates a task to ${on}, which is the worker`;
+    ties.writesHere = true;
+  }
+  // The predictions for a host are in the memory of one process.
+  if (check && (!task.always || prepared.plays.some((play) => hostsByName(play).has(on))))
+    ties.why ??= `predicts the changes that its hosts delegate to ${on}`;
+}
+
+/** Notes a function whose tasks are known only during the run. */
+function addCallback(found: Inspection, isResult: boolean): readonly Task[] {
+  const { ties, code } = found;
+  const why = callbackTie(code, isResult);
+  found.mayHaveOnce = true;
   ties.readsHere = true;
+  ties.why ??= why;
+  if (why !== undefined) Object.assign(ties, { isShared: true, includesLaterPlays: true });
   return [];
 }
 

@@ -1,4 +1,5 @@
 // The activity `runPlaybook`, in the process of its run.
+
 import PQueue from 'p-queue';
 import { perform, type RequestResult } from '../../job/perform.ts';
 import type { Listener, RunEvent } from '../../model/results/events.ts';
@@ -11,9 +12,12 @@ import { TagBook } from '../../run/prepare/steps/tag-book.ts';
 import { resultOf } from '../../run/result.ts';
 import { interruptible } from '../../util/interrupt.ts';
 import { runRedactor } from '../../util/secrets/redact.ts';
+import { codeOf } from '../fingerprint.ts';
 import { own } from '../project-files.ts';
+import type { CodeTraits } from '../protocol.ts';
 import type { Attempt } from './attempt.ts';
 import { attemptPart } from './attempt-part.ts';
+import { traitsOf } from './code/traits.ts';
 import type { OwnRun } from './project.ts';
 import type { PlaybookSummary } from './summary.ts';
 
@@ -32,7 +36,8 @@ export async function wholeRun(run: OwnRun, request: RunRequest, attempt: Attemp
     return { job, prepared };
   };
   const { job, prepared } = await interruptible(signal, load);
-  const work = (emit: Listener) => emitRun(run, prepared, attempt, emit).finally(() => attempt.save());
+  const code = traitsOf(codeOf(job.request));
+  const work = (emit: Listener) => emitRun(run, prepared, code, attempt, emit).finally(() => attempt.save());
   const execute: NonNullable<typeof job.execute> = (_, { onEvent }) => resultOf([onEvent], undefined, work);
   return summaryOf(await perform({ ...job, execute }, {}));
 }
@@ -41,6 +46,7 @@ export async function wholeRun(run: OwnRun, request: RunRequest, attempt: Attemp
 async function emitRun(
   { files }: OwnRun,
   prepared: PreparedRun,
+  code: CodeTraits,
   attempt: Attempt,
   emit: Listener,
 ): Promise<void> {
@@ -61,7 +67,7 @@ async function emitRun(
   const work = { kind: 'span', play: 0, end: plays.length, removed: [], reached: [], isOver: false } as const;
   const name = attempt.info.activityId.replaceAll(/\W/g, '-');
   const result = await attemptPart(
-    { prepared, forks: new PQueue(), ticket: { queue: '' } },
+    { prepared, forks: new PQueue(), ticket: { queue: '', code } },
     { work, drifted: [] },
     { attempt, files, name, listener, late: async () => undefined },
   );

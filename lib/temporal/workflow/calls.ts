@@ -1,4 +1,10 @@
-import { ActivityFailure, ApplicationFailure, proxyActivities, TimeoutFailure } from '@temporalio/workflow';
+import {
+  ActivityFailure,
+  ApplicationFailure,
+  proxyActivities,
+  TimeoutFailure,
+  workflowInfo,
+} from '@temporalio/workflow';
 import { exitCodeOf } from '../../model/results/exit-code.ts';
 import {
   type Activities,
@@ -6,6 +12,7 @@ import {
   FAILURE,
   type Failure,
   noWorker,
+  type PagedOutline,
   type Part,
   type PartResult,
   START_OFFERS,
@@ -51,6 +58,20 @@ export async function control<T>(
       if (Date.now() - since < (WORKER_WAIT + 2) * 1000 || tries === 3) throw stopped(noWorker(queue));
     }
   }
+}
+
+/** Fetches the pages of the outline after the workflow has continued as new. It waits for a worker without a time limit. */
+export function copyPages(
+  { workerTimeout = WORKER_TIMEOUT }: Submission,
+  outline: PagedOutline,
+): Promise<void> {
+  const { taskQueue, continuedFromExecutionRunId = '' } = workflowInfo();
+  return proxyActivities<Activities>({
+    taskQueue: controlQueue(taskQueue),
+    startToCloseTimeout: '1 hour',
+    heartbeatTimeout: workerTimeout * 2000,
+    retry,
+  }).tsPlayPages(continuedFromExecutionRunId, outline);
 }
 
 /** Runs a part, as soon as a worker has room for it. */

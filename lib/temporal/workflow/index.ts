@@ -1,4 +1,5 @@
 // The workflow of a run. It runs in Temporal's sandbox, so what it imports must not load a module of Node.js.
+
 import {
   ApplicationFailure,
   defineQuery,
@@ -9,20 +10,27 @@ import {
 import { EXIT } from '../../model/results/exit-code.ts';
 import { conclude } from '../../run/conclude.ts';
 import { someOf } from '../../util/text/some-of.ts';
+import { Pages, pageOf } from '../pages.ts';
 import {
   DEFAULT_QUEUE,
   EVENTS,
   FAILURE,
   LATE,
   type Outcomes,
+  type Outline,
+  PAGE,
+  type Page,
   type Submission,
   TICKET,
   ticketName,
   VERSION,
 } from '../protocol.ts';
-import { control, stopped } from './calls.ts';
+import { expandHosts } from '../ranges.ts';
+import { control, copyPages, stopped } from './calls.ts';
 import { runPlays } from './plays.ts';
-import { type Progress, Waves } from './waves.ts';
+import { type Progress, type StoredProgress, Waves } from './waves.ts';
+
+export { tsPlayMailbox, tsPlayRelay } from './relay.ts';
 
 /** How many names of hosts the message of a failure has. */
 const MOST_NAMES = 10;
@@ -31,7 +39,7 @@ const MOST_NAMES = 10;
  * Runs a request. It fails if the exit code is not 0.
  * @param progress only from the workflow itself, when it continues with a new history
  */
-export async function tsPlay(submission: Submission, progress?: Progress): Promise<unknown> {
+export async function tsPlay(submission: Submission, progress?: StoredProgress): Promise<unknown> {
   // Clients read the events from the history.
   setHandler(defineSignal(EVENTS), () => {});
   const late = new Map<string, Outcomes>();
@@ -44,8 +52,13 @@ export async function tsPlay(submission: Submission, progress?: Progress): Promi
       next: 'write {"request": {"playbook": "site.ts", "inventory": "inventory.yml"}}',
     });
 
-  if (progress) setHandler(defineQuery(TICKET), () => progress.outline.ticket);
-  const waves = new Waves(submission, progress ?? (await planned(submission)));
+  const pages = new Pages();
+  setHandler(defineSignal<[Page]>(PAGE), pages.add);
+  if (progress && 'pages' in progress.outline) await copyPages(submission, progress.outline);
+  const waves = new Waves(
+    submission,
+    progress ? restored(progress, pages) : await planned(submission, pages),
+  );
   await runPlays(waves);
   const { drifted, failed, mistake } = waves;
   const hasDrift = submission.request.drift === true && drifted.size > 0;
@@ -60,11 +73,24 @@ export async function tsPlay(submission: Submission, progress?: Progress): Promi
   throw ApplicationFailure.nonRetryable(parts.join('; '), FAILURE, ending);
 }
 
+function restored({ outline: stored, ...rest }: StoredProgress, pages: Pages): Progress {
+  const outline = pages.outline(stored);
+  serveTicket(outline);
+  return { ...expandHosts(rest, outline.hosts), outline };
+}
+
+function serveTicket({ ticket }: Outline): void {
+  setHandler(defineQuery<string, [number?]>(TICKET), (page) =>
+    page === undefined ? ticket : pageOf(ticket, page),
+  );
+}
+
 /** Has a worker plan the run, and makes sure that each zone has one before the first change. */
-async function planned(submission: Submission): Promise<Pick<Progress, 'outline'>> {
+async function planned(submission: Submission, pages: Pages): Promise<Pick<Progress, 'outline'>> {
   const { taskQueue } = workflowInfo();
-  const { outline } = await control(submission, taskQueue, (on) => on.tsPlayPlan(submission, taskQueue));
-  setHandler(defineQuery(TICKET), () => outline.ticket);
+  const result = await control(submission, taskQueue, (on) => on.tsPlayPlan(submission, taskQueue));
+  const outline = pages.outline(result.outline);
+  serveTicket(outline);
   // The SDK replays a history on a queue of its own, and outlines of earlier releases don't name theirs.
   const own = outline.queue ?? (taskQueue.startsWith('fake_replay_queue') ? DEFAULT_QUEUE : taskQueue);
   const others = outline.queues.filter((queue) => queue !== own);

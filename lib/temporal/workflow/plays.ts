@@ -1,23 +1,17 @@
 import { Roll, type RollWork, warnOfStop } from '../../run/schedule/roll.ts';
 import {
   acrossZones,
+  commonestQueue,
   type Outline,
   type PlayOutline,
   positionsOf,
   RESULT_TIE,
-  type SliceWork,
   type Span,
+  unslicedWarning,
 } from '../protocol.ts';
 import { stopped } from './calls.ts';
-import type { Job, Waves } from './waves.ts';
-
-/** Without a size, slices grow so that a batch has at most so many. */
-const MOST_SLICES = 200;
-
-interface Host {
-  readonly name: string;
-  readonly queue: string;
-}
+import { type Host, jobsOf, RunningBatch, slices } from './slices.ts';
+import type { Waves } from './waves.ts';
 
 /** Runs the plays in order: each in slices, by the rules of a local run, or with others as a span on one worker. */
 export async function runPlays(waves: Waves): Promise<void> {
@@ -61,25 +55,26 @@ async function spanOf(
   // Later plays need what check mode predicts for this one.
   const end = outline.isCheck || tie === RESULT_TIE ? outline.plays.length : index + 1;
   const others = outline.plays.slice(index + 1, end).flatMap((each) => hostsOf(each, outline));
-  const queues = [...new Set([...hosts, ...others].map(({ queue }) => queue))];
+  const queues = [...hosts, ...others].map(({ queue }) => queue);
   const why = `play "${play.name}" ${tie}`;
-  if (queues[0] !== undefined && queues.length === 1) return { end, why, queue: queues[0] };
-  throw stopped(acrossZones(why, queues), waves.takeEvents());
+  const [queue, distinct] = [commonestQueue(queues), [...new Set(queues)]];
+  const hasRelays = play.once !== undefined;
+  if (queue !== undefined && (hasRelays || distinct.length === 1)) return { end, why, queue };
+  throw stopped(acrossZones(why, distinct), waves.takeEvents());
 }
 
 /** @returns whether only plays with `always` may follow */
 async function runSpan(
   waves: Waves,
   play: number,
-  { end, why, queue }: Span,
+  { end, why, queue, isReported }: Span,
   isOver: boolean,
 ): Promise<boolean> {
   const { outline, failed, reached, emit } = waves;
   const plays = outline.plays.slice(play, end);
   if (isOver && !plays.some((each) => each.play.always)) return true;
   const names = plays.map(({ name }) => `"${name}"`).join(', ');
-  const subject = plays.length === 1 ? `play ${names} runs` : `the plays ${names} run`;
-  emit({ type: 'warning', text: `${subject} unsliced on one worker, because ${why}` });
+  if (!isReported) emit({ type: 'warning', text: unslicedWarning(plays, why) });
   const all = new Set(plays.flatMap((each) => hostsOf(each, outline).map(({ name }) => name)));
   const hosts = [...all];
   const removed = hosts.filter((host) => failed.has(host));
@@ -98,38 +93,40 @@ async function runSpan(
 
 function rollWork(waves: Waves, index: number, play: PlayOutline): RollWork<Host> {
   const { emit, outline } = waves;
-  let hasReached = false;
+  let current: RunningBatch | undefined;
   return {
     emit,
     // A play with gates is in a span.
     gates: async () => true,
     // Asked directly after the batch in which the host has failed.
-    wasReached: () => hasReached,
+    wasReached: () => current?.hasReached ?? false,
     async batch(hosts, { mayFail, later }) {
-      const failed = new Set<string>();
-      const ignored: string[] = [];
+      const batch = new RunningBatch(waves, play.name, hosts);
+      const { failed, ignored } = batch;
+      current = batch;
       const counted = () => failed.size - ignored.length;
       const ordered = (names: ReadonlySet<string>) =>
         hosts.flatMap(({ name }) => (names.has(name) ? name : []));
-      const left = () => hosts.filter(({ name }) => !failed.has(name));
       const isOne = slices(waves, hosts, { kind: 'steps', play: index }).length === 1;
       const ranges = isOne
         ? [undefined]
         : stepRanges(play, mayFail !== undefined || play.needsFailedHosts === true);
-      hasReached = false;
       for (const [at, steps] of ranges.entries()) {
         const known = play.needsFailedHosts && {
           removed: [...(play.play.always ? [] : waves.failed), ...failed],
         };
-        const jobs = slices(waves, left(), { kind: 'steps', play: index, steps, isRest: later, ...known });
+        const jobs = await jobsOf(waves, play, batch, {
+          kind: 'steps',
+          play: index,
+          steps,
+          isRest: later,
+          ...known,
+        });
         // As in a local run, all hosts are connected, however many are unreachable.
         const isLimited = mayFail !== undefined && steps?.[1] !== 0;
-        const result = await waves.run(play.name, jobs, isLimited ? mayFail - counted() : undefined);
-        for (const host of result.failed) failed.add(host);
-        ignored.push(...(result.ignored ?? []));
-        hasReached ||= result.hasReached ?? false;
+        const result = await batch.run(jobs, isLimited ? mayFail - counted() : undefined);
         if (counted() <= (mayFail ?? counted())) continue;
-        const unfinished = at < ranges.length - 1 ? left().map(({ name }) => name) : result.unfinished;
+        const unfinished = at < ranges.length - 1 ? batch.left().map(({ name }) => name) : result.unfinished;
         return { failed: ordered(failed), ignored, unfinished: ordered(new Set(unfinished)) };
       }
       return { failed: ordered(failed), ignored, unfinished: [] };
@@ -138,7 +135,8 @@ function rollWork(waves: Waves, index: number, play: PlayOutline): RollWork<Host
       if (play.undo === undefined || outline.isCheck) return;
       const name = play.undo;
       emit({ type: 'play', play: name, hosts: hosts.map((host) => host.name) });
-      await waves.run(name, slices(waves, hosts, { kind: 'undo', play: index }));
+      const batch = new RunningBatch(waves, name, hosts);
+      await batch.run(await jobsOf(waves, play, batch, { kind: 'undo', play: index }));
       emit({ type: 'play-end', play: name });
     },
   };
@@ -151,28 +149,6 @@ function stepRanges(
 ): readonly (readonly [number, number])[] {
   const ranges = barriers.slice(1).map((end, at) => [barriers[at] ?? 0, end] as const);
   return connectsFirst || ranges.length === 0 ? [[0, 0], ...ranges] : ranges;
-}
-
-/** Cuts the hosts of each queue by size. */
-function slices(
-  { submission, outline }: Waves,
-  hosts: readonly Host[],
-  work: Omit<SliceWork, 'hosts'>,
-): readonly Job[] {
-  const size = submission.slice ?? outline.forks * Math.ceil(hosts.length / outline.forks / MOST_SLICES);
-  const jobs: Job[] = [];
-  const open = new Map<string, string[]>();
-  for (const { name, queue } of hosts) {
-    let names = open.get(queue);
-    if (names === undefined || names.length >= size) {
-      names = [];
-      open.set(queue, names);
-      const isRest = work.isRest === true || jobs.length > 0;
-      jobs.push({ queue, hosts: names, work: { ...work, hosts: names, isRest } });
-    }
-    names.push(name);
-  }
-  return jobs;
 }
 
 function hostsOf(play: PlayOutline, { hosts, queues, zones }: Outline): readonly Host[] {

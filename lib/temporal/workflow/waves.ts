@@ -2,8 +2,10 @@ import { CancellationScope, continueAsNew, workflowInfo } from '@temporalio/work
 import type { Listener, RunEvent } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { TagBook } from '../../run/prepare/steps/tag-book.ts';
+import { PAGE_SIZE } from '../pages.ts';
 import {
   type Outline,
+  type PagedOutline,
   type PartResult,
   RESULT_TIE,
   type SliceWork,
@@ -12,18 +14,25 @@ import {
   ticketName,
   VERSION,
 } from '../protocol.ts';
+import { compactHosts } from '../ranges.ts';
 import { runPart } from './calls.ts';
 
 /** The most parts of one queue that are scheduled or running. */
 const WINDOW = 50;
 /** The same for all queues. Temporal allows 2,000 pending activities, and 4 MB for those that begin together. */
 const MOST_PARTS = 400;
+/** What a history may have in addition to large pages, which alone would make Temporal suggest a new history. */
+const BEYOND_PAGES = { bytes: 4_000_000, events: 4000 };
+/** The characters of a warning, which may list all hosts. */
+const MAX_WARNING = 100_000;
 
 /** A part that has not been scheduled yet. */
 export interface Job {
   readonly queue: string;
   readonly hosts: readonly string[];
   readonly work: SliceWork | SpanWork;
+  /** Whether the later jobs of its wave wait for it. */
+  readonly isFirst?: boolean;
 }
 
 /** The results of the parts of a wave, together. */
@@ -48,6 +57,9 @@ export interface Progress {
   readonly marks?: string;
   readonly events?: readonly RunEvent[];
 }
+
+/** The progress as the input of a new history. Its long lists of hosts are compacted. */
+export type StoredProgress = Omit<Progress, 'outline'> & { readonly outline: Outline | PagedOutline };
 
 /** What the workflow needs of its input once it has the ticket, which has all of it. */
 function planned({ request, slice, workerTimeout }: Submission): Submission {
@@ -92,11 +104,13 @@ export class Waves {
 
   /** Keeps an event for the next part, unless an earlier history has it. */
   readonly emit: Listener = (event) => {
-    if (this.#wave > (this.#from.wave ?? -1)) this.#events.push(event);
+    if (this.#wave <= (this.#from.wave ?? -1)) return;
+    const isLong = event.type === 'warning' && event.text.length > MAX_WARNING;
+    this.#events.push(isLong ? { ...event, text: `${event.text.slice(0, MAX_WARNING)}…` } : event);
   };
 
   takeEvents(): readonly RunEvent[] {
-    return this.#events.splice(0);
+    return this.#compact(this.#events.splice(0));
   }
 
   /** @param mayFail with more failed hosts, no further part starts */
@@ -113,6 +127,8 @@ export class Waves {
       mayFail === undefined ? undefined : mayFail - result().failed.length + (result().ignored?.length ?? 0);
     const canStart = ({ queue }: Job) => {
       const others = [...running.keys()];
+      // With a failure limit, the hosts must start as in a local run, so that a failure stops the same hosts.
+      if (mayFail === undefined && others.some(({ isFirst }) => isFirst)) return false;
       const hosts = others.reduce((sum, each) => sum + each.hosts.length, 0);
       // A local run can lose as many hosts before it stops.
       if (hosts >= this.outline.forks + (room() ?? Number.POSITIVE_INFINITY)) return false;
@@ -120,15 +136,19 @@ export class Waves {
     };
     do {
       const isStopped = errors.length > 0 || (room() ?? 0) < 0 || scope.consideredCancelled;
-      // Temporal suggests this at a tenth of its limits. The rest is the room of the running parts.
-      const isFull = workflowInfo().continueAsNewSuggested && this.#parts > (this.#from.parts ?? 0);
+      const isFull = this.#isFull();
+      const blocked = new Set<string>();
       if (!isStopped && isFull && done.size < jobs.length) {
         await Promise.all(running.values());
         if (errors.length === 0 && !scope.consideredCancelled)
           await continueAsNew(planned(this.submission), this.#progress(wave, done));
       } else if (!isStopped)
         for (const [at, job] of jobs.entries()) {
-          if (done.has(at) || !canStart(job)) continue;
+          if (done.has(at) || blocked.has(job.queue)) continue;
+          if (!canStart(job)) {
+            blocked.add(job.queue);
+            continue;
+          }
           done.add(at);
           const ended = this.#start(`${title}: ${at + 1} of ${jobs.length}`, job, share, room())
             .then((part) => this.#take(wave, job, part))
@@ -145,6 +165,20 @@ export class Waves {
     if (skipped.length > 0)
       this.#results[wave] = { ...result(), unfinished: [...result().unfinished, ...skipped] };
     return result();
+  }
+
+  /** Temporal suggests a new history at a tenth of its limits. The rest is the room of the running parts. */
+  #isFull(): boolean {
+    const { continueAsNewSuggested, historySize, historyLength } = workflowInfo();
+    if (!continueAsNewSuggested || this.#parts === (this.#from.parts ?? 0)) return false;
+    const paged = (this.outline.paged?.pages ?? 0) * PAGE_SIZE;
+    const { bytes, events } = BEYOND_PAGES;
+    return paged < bytes / 2 || historySize > paged + bytes || historyLength > events;
+  }
+
+  /** Clients and workflows of releases without pages cannot read compacted lists. */
+  #compact<T>(value: T): T {
+    return this.outline.paged ? compactHosts(value, this.outline.hosts) : value;
   }
 
   #start(summary: string, { queue, hosts, work }: Job, share: number, mayFail?: number): Promise<PartResult> {
@@ -181,16 +215,16 @@ export class Waves {
     };
   }
 
-  #progress(wave: number, done: ReadonlySet<number>): Progress {
+  #progress(wave: number, done: ReadonlySet<number>): StoredProgress {
     const { outline, exitCode, mistake, reached, drifted } = this;
     return {
-      ...{ outline, exitCode, mistake, wave },
+      ...{ outline: outline.paged ?? outline, exitCode, mistake, wave },
       done: [...done],
-      results: this.#results,
+      results: this.#compact(this.#results),
       parts: this.#parts,
       tags: { known: this.tags.known, hasSeenTasks: this.tags.hasSeenTasks },
       marks: outline.hosts.map((host) => Number(reached.has(host)) + 2 * Number(drifted.has(host))).join(''),
-      events: this.#events,
+      events: this.#compact(this.#events),
     };
   }
 }

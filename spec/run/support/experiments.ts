@@ -112,7 +112,7 @@ export const EXPERIMENTS: Readonly<Record<keyof Support, Experiment>> = {
   async temporal(sample, world) {
     const playbook = playbookOf(sample(world, {}));
     const { plays } = await asRun(async () =>
-      outlineOf(await prepareRun(playbook, optionsOf(world)), 'queue'),
+      outlineOf(await prepareRun(playbook, optionsOf(world)), 'queue', { hasCallbacks: true }),
     );
     const isChange = lastStatus(await play(sample, world, { check: true })) !== 'ok';
     const { ending } = await attempted(playbook, optionsOf(world), { folder: `${world.top}/worker` });

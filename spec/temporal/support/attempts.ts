@@ -2,6 +2,7 @@ import PQueue from 'p-queue';
 import type { Playbook, RunEvent, RunOptions } from '../../../lib/index.ts';
 import { asRun } from '../../../lib/run/as-run.ts';
 import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
+import type { CodeTraits } from '../../../lib/temporal/protocol.ts';
 import { Attempt } from '../../../lib/temporal/worker/attempt.ts';
 import { attemptPart } from '../../../lib/temporal/worker/attempt-part.ts';
 import { KeptFiles } from '../../../lib/temporal/worker/kept/files.ts';
@@ -14,10 +15,15 @@ interface Given {
   readonly left?: string | undefined;
   /** The worker leaves after so many changes. */
   readonly changes?: number;
+  readonly code?: CodeTraits;
 }
 
 /** One attempt of a whole playbook, without a server. `ending` is the exit code, or the text of what has ended it. */
-export async function attempted(playbook: Playbook, options: RunOptions, { folder, left, changes }: Given) {
+export async function attempted(
+  playbook: Playbook,
+  options: RunOptions,
+  { folder, left, changes, code = {} }: Given,
+) {
   let stored = left;
   const events: RunEvent[] = [];
   const applied = new Set<string>();
@@ -32,7 +38,7 @@ export async function attempted(playbook: Playbook, options: RunOptions, { folde
   const work = { kind: 'span', play: 0, end, removed: [], reached: [], isOver: false } as const;
   const ending = await asRun(async () =>
     attemptPart(
-      { prepared: await prepareRun(playbook, options), forks: new PQueue(), ticket: { queue: '' } },
+      { prepared: await prepareRun(playbook, options), forks: new PQueue(), ticket: { queue: '', code } },
       { work, drifted: [] },
       {
         attempt,

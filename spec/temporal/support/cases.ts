@@ -14,12 +14,16 @@ export const INVENTORY = `all:
     odd: { hosts: { h1: , h3: , h5: } }
 `;
 
+/** Moves three hosts to another zone. */
+export const ZONES = 'west: { hosts: { h2: , h5: , h7: }, vars: { ts_play_queue: west } }';
+
 /** Each task that runs appends a line to `log`. */
 export const PLAYBOOK = `import { readFileSync } from 'node:fs';
-import { action, block, defineConnection, defineHandoff, defineParametricPlaybook, defineRole, directory, file, flushHandlers, line, parallel, PlayError, sh, template, withResult, type Play, type Task } from 'ts-play';
+import { action, block, defineConnection, defineFact, defineHandoff, defineParametricPlaybook, definePlay, defineRole, directory, file, flushHandlers, line, parallel, PlayError, sh, template, withResult, type Play, type Task } from 'ts-play';
 
 interface Item { kind: string; on: string[] }
 const count = defineHandoff<number>({ name: 'count', from: 'the role', scope: 'run' });
+const kernel = defineFact({ name: 'kernel', script: sh\`uname\`, parse: ({ stdout }) => stdout });
 const absent = defineConnection({
   names: ['absent'],
   prepare: () => ({ user: '', open: () => Promise.reject(new PlayError({ kind: 'unreachable', what: 'it is switched off' })) }),
@@ -48,17 +52,22 @@ export default defineParametricPlaybook({
           case 'once': return [action({ title, run: log }, { once: true })];
           case 'on': return [action({ title, run: log }, { on: 'h2' })];
           case 'turns': return [action({ title, run: log }, { oneAtATime: 'turn' })];
-          case 'ask': return on.length > 1 && !facts?.() ? [] : withResult(action({ title, run: log }), () => []);
+          case 'count': return [action({ title, run: sh\`n=$(cat \${out}/count 2>/dev/null || echo 0); sleep 0.2; echo $((n + 1)) > \${out}/count\` }, { on: 'h2' })];
+          case 'peer': return [template({ source: 'peer.j2', path: home + '-peer' })];
+          case 'ask': return withResult(action({ title, run: sh\`\${log}; echo \${host}\` }), ({ stdout }) => [
+            action({ title: title + ' after ' + stdout, run: log }, { once: on.length > 1 }),
+          ]);
           case 'facts': return facts?.() ? [action({ title, run: log }, { once: on.length > 1 })] : [];
           default: return [action({ title, run: sh\`\${log}; echo \${title}\` })];
         }
       });
-    const made: Play[] = plays.map(({ steps, tasks, hasUndo, hasGate, handoff, ...rest }: Record<string, never>, at: number): Play => ({
+    const made: Play[] = plays.map(({ steps, tasks, hasUndo, hasGate, hasQuery, only, handoff, ...rest }: Record<string, never>, at: number): Play => ({
       ...(rest as {}),
       name: 'p' + at,
       hosts: rest.hosts ?? 'all',
       roles: [defineRole({
         name: 'role', prefix: 'role_', description: 'random', vars: { type: 'object', additionalProperties: false, properties: {} },
+        appliesTo: ({ name }) => !only || String(only).includes(name),
         steps: [
           ...((steps ?? []) as Item[][]).map((items, step) => () => (host: { name: string }) => tasksOf('p' + at + 's' + step, items, host.name)),
           ...(handoff ? [async (context: import('ts-play').StepContext<unknown>) => {
@@ -69,7 +78,8 @@ export default defineParametricPlaybook({
         ],
       })()],
       tasks: (host) => tasksOf('p' + at + 'own', tasks ?? [], host.name, () => host.facts.os),
-      ...(hasUndo ? { undo: (host: { name: string }) => tasksOf('p' + at + 'undo', [{ kind: 'log', on: [] }], host.name) } : {}),
+      ...(hasQuery ? definePlay({ name: 'p' + at, hosts: rest.hosts ?? 'all', tasks: async ({ name, query }) => ((await query(kernel)) ? tasksOf('p' + at + 'own', tasks ?? [], name) : []) }) : {}),
+      ...(hasUndo ? { undo: (host: { name: string }) => tasksOf('p' + at + 'undo', [{ kind: 'log', on: [] }, { kind: 'once', on: [] }], host.name) } : {}),
       ...(hasGate ? { gates: [{ name: 'not h5', check: async ({ next }) => (next.some(({ name }) => name === 'h5') ? ['h5 is next'] : []) }] } : {}),
     }));
     return { plays: isParallel ? [...parallel({ name: 'idle', hosts: 'h1', tasks: () => [] }, ...made.slice(0, 1)), ...made.slice(1)] : made, connections: [absent], ...(lock && { lock }) };
@@ -104,7 +114,8 @@ export function caseOf(seed: number): Case {
   const maybe = <T>(chance: number, value: T) => random() < chance && value;
   const item = () => ({
     kind:
-      maybe(0.05, pick('once', 'on', 'turns')) ||
+      maybe(0.02, 'turns') ||
+      maybe(0.3, pick('once', 'once', 'on', 'count', 'ask', 'ask', 'peer')) ||
       pick(
         'log',
         'log',
@@ -135,12 +146,15 @@ export function caseOf(seed: number): Case {
     ...maybe(0.25, { hasUndo: true }),
     ...maybe(0.05, { hasGate: true }),
     ...maybe(0.1, { handoff: true }),
+    ...maybe(0.2, { hasQuery: true }),
+    ...maybe(0.15, { only: 'h4 h5 h6' }),
   });
   return {
     plays: [play(), ...some(2, play)],
     ...maybe(0.05, { lock: { name: `lock-${seed}`, hosts: 'h1' } }),
     isParallel: random() < 0.05,
     request: {
+      ...(seed % 3 !== 0 && { inventory: ['inventory.yml', 'zones.yml'] }),
       ...(maybe(0.15, { check: true }) || maybe(0.08, { drift: true })),
       ...maybe(0.2, { limit: pick('!h1', 'h2,h3,h4,h5') }),
       ...(maybe(0.08, { skipTags: ['untagged'] }) || maybe(0.04, { roles: ['role'] })),

@@ -29,7 +29,7 @@ export type OnOpening = (session: HostSession) => void;
 
 export interface PoolOptions {
   /** Awaited when a session is open, before anything uses it. */
-  readonly onSession?: ((session: HostSession) => Promise<void>) | undefined;
+  readonly onSession?: ((session: HostSession, host: string) => Promise<void>) | undefined;
   /** Awaited before each change on a host. */
   readonly beforeChange?: (() => Promise<void>) | undefined;
   readonly connect: Connect;
@@ -64,6 +64,8 @@ export class Pool {
   readonly #detours = new Map<string, InventoryHost>();
   /** The sessions of {@link Pool.anew}. */
   readonly #extra: HostSession[] = [];
+  /** By host: how often another process of the run may have changed it. */
+  readonly #externalChanges = new Map<string, number>();
   readonly #epoch: Epoch = { value: 0 };
 
   constructor(options: PoolOptions) {
@@ -142,7 +144,16 @@ export class Pool {
 
   /** Counter of changes on a host in all its shells; it increases when a change begins and when it ends. */
   changes(host: string): number {
-    return (this.#opened.get(host) ?? []).reduce((sum, { changes }) => sum + changes, 0);
+    return (this.#opened.get(host) ?? []).reduce(
+      (sum, { changes }) => sum + changes,
+      this.#externalChanges.get(host) ?? 0,
+    );
+  }
+
+  /** Discards the probe results of a host, because another process of the run may have changed it. */
+  outdate(host: string): void {
+    this.#externalChanges.set(host, (this.#externalChanges.get(host) ?? 0) + 1);
+    for (const session of this.#opened.get(host) ?? []) session.outdate();
   }
 
   /** Whether a change has started on any host. */
@@ -201,7 +212,7 @@ export class Pool {
     await session.open();
     const durationMs = Math.round(performance.now() - started);
     if (isFirstSession) emit({ type: 'connected', host: host.name, durationMs });
-    await onSession?.(session);
+    await onSession?.(session, host.name);
     return session;
   }
 

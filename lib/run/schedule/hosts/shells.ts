@@ -7,6 +7,7 @@ import { isReadOnly } from '../../../model/resources/reversible.ts';
 import type { Task } from '../../../model/task.ts';
 import type { StepRecords } from '../../../undo/record/step-records.ts';
 import { inputError } from '../../../util/errors.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 import type { Target } from '../../predict/basis.ts';
 import { becomeUser, canBecome } from '../../prepare/become.ts';
 import { namedHost } from '../../prepare/hosts-of.ts';
@@ -14,11 +15,17 @@ import type { PlannedPlay } from '../../prepare/plan.ts';
 import { hostCopy } from '../../sources/host-copies.ts';
 import type { Running } from '../running.ts';
 
+const indexes = new WeakMap<PlannedPlay['hosts'], ReadonlyMap<string, InventoryHost>>();
+
+/** The hosts of a play. All batches share the map. */
+export function hostsByName({ hosts }: PlannedPlay): ReadonlyMap<string, InventoryHost> {
+  return getOrInsert(indexes, hosts, () => new Map(hosts.map((host) => [host.name, host])));
+}
+
 /** The shells of the hosts, as one play uses them. */
 export class Shells {
   readonly #planned: PlannedPlay;
   readonly #running: Running;
-  #hosts: ReadonlyMap<string, InventoryHost> | undefined;
 
   constructor(planned: PlannedPlay, running: Running) {
     this.#planned = planned;
@@ -34,6 +41,12 @@ export class Shells {
   /** The host's common shell, or the shell of a branch. @throws PlayError `unreachable` */
   session(host: InventoryHost, branch?: string): Promise<HostSession> {
     return this.#running.pool.session(host, this.#become(host), branch);
+  }
+
+  /** The session that all branches share, for the play's user or the login user. @throws PlayError `unreachable` */
+  commonSession(name: string, isLogin: boolean): Promise<HostSession> {
+    const host = this.#host(name);
+    return this.#running.pool.session(host, isLogin ? undefined : this.#become(host));
   }
 
   /** @throws PlayError `unreachable` */
@@ -149,9 +162,8 @@ export class Shells {
   }
 
   #host(name: string): InventoryHost {
-    this.#hosts ??= new Map(this.#planned.hosts.map((host) => [host.name, host]));
     return (
-      this.#hosts.get(name) ??
+      hostsByName(this.#planned).get(name) ??
       withRemoteUser(namedHost(name, this.#running.options.inventory), this.#planned.play.remoteUser)
     );
   }

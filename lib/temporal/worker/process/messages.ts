@@ -1,7 +1,9 @@
 // What a worker and the process of a run send each other. The worker talks to Temporal, and the process to the hosts.
+
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import type { VaultOptions } from '../../../vault/identities.ts';
 import type { Chunk, Failure, Outcomes, Part, Submission } from '../../protocol.ts';
+import type { MailServices, RelayRequest } from '../../relay/messages.ts';
 
 /** What the process needs of its worker. */
 export interface Setup {
@@ -16,11 +18,12 @@ export interface Setup {
   readonly defaultVault: VaultOptions | undefined;
 }
 
-/** The work of an activity. `key` is the public key for its texts. */
+/** The work of an activity. `key` is the public key for its texts, and `ticket` is the whole packed ticket. */
 export type Work = { readonly key: string } & (
   | { readonly kind: 'plan'; readonly submission: Submission; readonly queue: string }
   | { readonly kind: 'load'; readonly ticket: string }
-  | { readonly kind: 'part'; readonly part: Part }
+  | { readonly kind: 'part'; readonly ticket: string; readonly part: Part }
+  | { readonly kind: 'relay'; readonly ticket: string; readonly request: RelayRequest }
   | { readonly kind: 'request'; readonly request: RunRequest }
 );
 
@@ -35,7 +38,7 @@ export interface AttemptInfo {
 }
 
 /** What an attempt can ask of its worker. False means that it is no longer the current attempt. */
-export interface Services {
+export interface AttemptServices {
   /** Stores a packed checkpoint. */
   save(packed: string): Promise<boolean>;
   /** Waits until the attempt may begin a change. */
@@ -45,6 +48,8 @@ export interface Services {
   leaveLate(name: string, outcomes: Outcomes): Promise<unknown>;
   readLate(name: string): Promise<Outcomes | undefined>;
 }
+
+export type Services = AttemptServices & MailServices;
 
 /** `cancel` stops the running scripts, and `handover` lets them end. After `replaced`, nothing can be stored. */
 export type Stop = 'cancel' | 'handover' | 'replaced';

@@ -96,7 +96,8 @@ export class RunProcess {
     if (message?.type === 'ending') call?.settle(message.ending);
     if (message?.type !== 'question') return;
     const { question, name, args } = message;
-    const value: unknown = call ? await Reflect.apply(call.beats[name], call.beats, args) : false;
+    const service = call && (name in call.beats ? call.beats : call.beats.mailboxes);
+    const value: unknown = service ? await Reflect.apply(Reflect.get(service, name), service, args) : false;
     this.#send({ type: 'answer', question, value });
   }
 

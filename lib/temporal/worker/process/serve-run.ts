@@ -1,4 +1,5 @@
 // The process of a run: it does what its worker sends.
+
 import { rmSync } from 'node:fs';
 import { orAborted } from '../../../connection/abort.ts';
 import { stopOf } from '../../../run/stop.ts';
@@ -6,6 +7,7 @@ import { inputError, type PlayError } from '../../../util/errors.ts';
 import { interruptible } from '../../../util/interrupt.ts';
 import { useVaultPasswords } from '../../../vault/current.ts';
 import { OtherCode, programPrint } from '../../fingerprint.ts';
+import { serveRelay } from '../../relay/serve.ts';
 import { Attempt, handedOver } from '../attempt.ts';
 import { endingOf } from '../failure.ts';
 import { KeptFiles } from '../kept/files.ts';
@@ -13,6 +15,7 @@ import { redirectReads } from '../kept/redirect.ts';
 import { plan } from '../plan.ts';
 import { OwnRun } from '../project.ts';
 import { reported } from '../reported-part.ts';
+import { relayConnect } from '../routes.ts';
 import { wholeRun } from '../whole-run.ts';
 import type { Ending, Services, Setup, ToProcess, ToWorker, Work } from './messages.ts';
 
@@ -113,7 +116,11 @@ class ServedRun {
     if (work.kind === 'request') return wholeRun(run, work.request, attempt);
     if (work.kind === 'plan')
       return interruptible(signal, () => plan(run, work.submission, work.queue, work.key));
-    const loaded = await orAborted(run.load(work.kind === 'load' ? work.ticket : work.part.ticket), signal);
+    const loaded = await orAborted(run.load(work.ticket), signal);
+    if (work.kind === 'relay') {
+      const connect = relayConnect(loaded, attempt.info.queue);
+      return serveRelay(work.request, { mail: attempt.worker, signal, leaving: attempt.handover, connect });
+    }
     return work.kind === 'load' ? undefined : reported(run, loaded, work.part, attempt);
   }
 
@@ -132,6 +139,10 @@ class ServedRun {
       send: asker('send'),
       leaveLate: asker('leaveLate'),
       readLate: asker('readLate'),
+      openMailbox: asker('openMailbox'),
+      post: asker('post'),
+      receive: asker('receive'),
+      closeMailbox: asker('closeMailbox'),
     };
   }
 

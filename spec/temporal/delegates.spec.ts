@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { connectLocal } from '../../lib/connection/local.ts';
+import { HostSession } from '../../lib/host/session.ts';
+import { Delegates, releaseEarlier, synchronize } from '../../lib/temporal/worker/delegates.ts';
+import { Redactor } from '../../lib/util/secrets/redact.ts';
+
+describe('the mutex of a host to which slices delegate tasks', function () {
+  this.timeout(120_000);
+  const run = randomUUID();
+  let session: HostSession;
+  before(() => {
+    session = new HostSession('lb', connectLocal(), new Redactor(), {});
+  });
+  after(() => session.close());
+  const inTurn = (part: number, work: () => Promise<unknown>) =>
+    new Delegates({ run, part, attempt: 1 }, () => {}).inTurn('lb', session, work);
+
+  it('lets only one part work at a time', async () => {
+    let count = 0;
+    const increment = async () => {
+      const before = count;
+      await synchronize(session);
+      count = before + 1;
+    };
+    await Promise.all([1, 2, 3].map((part) => inTurn(part, increment)));
+    assert.equal(count, 3);
+  });
+
+  it('is released by the next attempt of a frozen part', () =>
+    inTurn(1, async () => {
+      await session.ask([{ script: releaseEarlier({ run, part: 1, attempt: 2 }, 'lb') }]);
+      assert.equal(await inTurn(2, async () => 'taken'), 'taken');
+    }));
+});

@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { chmodSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Program, UNBUNDLED, useFleet } from './support/fleet.ts';
+import { until } from './support/server.ts';
+
+describe('a run across two zones', function () {
+  this.timeout(900_000);
+  const fleet = useFleet(UNBUNDLED, '--dynamic-config-value', 'limit.historyCount.suggestContinueAsNew=100');
+  const startWest = (name: string) => fleet().worker(name, ['--queue', 'west']);
+  let west: Program;
+  before(async () => {
+    fleet().write({ cloud: `#!/bin/sh\ncat ${fleet().folder}/machines\n` });
+    chmodSync(join(fleet().project, 'cloud'), 0o755);
+    [west] = await Promise.all([startWest('west'), fleet().worker('main')]);
+  });
+  beforeEach(() => {
+    fleet().clear();
+    listInWest('w1', 'w2');
+  });
+
+  function listInWest(...hosts: readonly string[]): void {
+    const groups = {
+      all: { vars: { ansible_connection: 'local' } },
+      east: { hosts: ['e1'] },
+      west: { hosts, vars: { ts_play_queue: 'west' } },
+    };
+    fleet().write({ machines: JSON.stringify({ ...groups, _meta: { hostvars: {} } }) }, fleet().folder);
+  }
+
+  function submit(plays: string): Program {
+    fleet().write({
+      'site.mjs': `import { action, file, sh, template, withResult } from 'ts-play';
+const out = '${fleet().out}';
+let answer = 'nothing';
+const log = (title, options, then = sh\`:\`) => action({ title, run: sh\`echo \${title} $WORKER | tee -a \${out}/log; \${then}\` }, options);
+export default { plays: [${plays}] };`,
+    });
+    return fleet().submit(['site.mjs', '-i', 'cloud', '--worker-timeout', '300']);
+  }
+
+  it('keeps a shared variable and a large file intact on one worker', async () => {
+    const large = randomBytes(600_000).toString('hex');
+    fleet().write({ large });
+    const { code, output } = await submit(`
+      { name: 'ask', hosts: 'e1', tasks: withResult(log('ask'), ({ stdout }) => { answer = stdout; return []; }) },
+      { name: 'use', hosts: 'w1', tasks: () => [log(answer), file({ source: 'large', path: out + '/large' })] }`)
+      .ended;
+    assert.deepEqual([code, fleet().lines('log')], [0, ['ask main', 'ask main west']], output);
+    assert.match(output, /unsliced .* site\.mjs:6 modifies a variable/);
+    assert.ok(readFileSync(join(fleet().out, 'large'), 'utf8') === large);
+  });
+
+  it('keeps its hosts and finishes a relayed action if a worker restarts with another inventory', async () => {
+    fleet().write({ 'hosts.j2': "{{ groups.west | join(' ') }}\n" });
+    const run = submit(`
+      { name: 'relayed', hosts: 'e1', tasks: [log('slow', { on: 'w1' }, sh\`until [ -e \${out}/go ]; do sleep 0.2; done\`)] },
+      { name: 'direct', hosts: 'west', tasks: ({ name }) => [log(name), template({ source: 'hosts.j2', path: out + '/hosts' })] }`);
+    await until('the action runs', () => fleet().lines('log').length > 0 || run.code !== undefined, 400);
+    listInWest('w0', 'w1');
+    west.child.kill('SIGTERM');
+    await startWest('new');
+    fleet().write({ go: '' }, fleet().out);
+    const { code, output } = await run.ended;
+    assert.deepEqual(
+      [code, fleet().lines('log'), fleet().lines('hosts')],
+      [4, ['slow west', 'w1 new'], ['w1']],
+      output,
+    );
+    assert.match(output, /w2.*inventory does not list it/s);
+    assert.equal((await west.ended).code, 0);
+    await until(
+      'no relay is left',
+      () => !fleet().server.command('workflow', 'list', '--output', 'json').includes('RUNNING'),
+    );
+  });
+});
