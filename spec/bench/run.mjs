@@ -18,7 +18,8 @@ import { largeFile } from './changes/large-file.mjs';
 import { smallFiles } from './changes/tree.mjs';
 import { ansibleCluster, baselineCluster, tsPlayCluster } from './clusters.mjs';
 import { interrupt } from './execute.mjs';
-import { fleetOverSsh, simulatedFleet } from './fleet/parts.mjs';
+import { fleetOverSsh } from './fleet/parts.mjs';
+import { largeFleet, simulatedFleet } from './fleet/simulated.mjs';
 import { Lab } from './lab.mjs';
 import { lock, unlock } from './lock.mjs';
 import { describeMachine } from './machine.mjs';
@@ -54,6 +55,7 @@ const parts = {
   'some-hosts': { measure: someHosts, rounds: 3, peer: true, lab: true },
   'fleet-ssh': { measure: fleetOverSsh, rounds: 3, lab: true },
   'fleet-simulated': { measure: simulatedFleet, rounds: 1 },
+  'fleet-large': { measure: largeFleet, rounds: 1 },
   growth: { measure: growth, rounds: growthRounds },
   size: { measure: size, rounds: 1, lab: true },
   version: { measure: startUp, rounds: versionRounds },

@@ -82,6 +82,10 @@ export class Server {
     await until('the server is ready', () => isReady, 300);
   }
 
+  get pid(): number | undefined {
+    return this.#child?.pid;
+  }
+
   async kill(): Promise<void> {
     const child = this.#child;
     this.#child = undefined;
