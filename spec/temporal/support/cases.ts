@@ -24,6 +24,8 @@ import { action, block, defineConnection, defineFact, defineHandoff, defineParam
 interface Item { kind: string; on: string[] }
 const count = defineHandoff<number>({ name: 'count', from: 'the role', scope: 'run' });
 const kernel = defineFact({ name: 'kernel', script: sh\`uname\`, parse: ({ stdout }) => stdout });
+// An async task function that can reach this option would keep its play on one worker.
+const TURN = { oneAtATime: 'turn' };
 const absent = defineConnection({
   names: ['absent'],
   prepare: () => ({ user: '', open: () => Promise.reject(new PlayError({ kind: 'unreachable', what: 'it is switched off' })) }),
@@ -34,7 +36,7 @@ export default defineParametricPlaybook({
   params: { type: 'object', additionalProperties: false, required: ['out'], properties: { out: { type: 'string', description: 'folder' } } },
   make({ params: { out } }) {
     const { plays, lock, isParallel } = JSON.parse(readFileSync(out + '/../case.json', 'utf8'));
-    const tasksOf = (step: string, items: Item[], host: string, facts?: () => unknown): Task[] =>
+    const tasksOf = (step: string, items: Item[], host: string, turn = {}, facts?: () => unknown): Task[] =>
       items.flatMap(({ kind, on }, at): readonly Task[] => {
         const title = step + '.' + at + ' ' + kind;
         const log = sh\`echo \${step + ' ' + host + ' ' + kind} >> \${out}/log\`;
@@ -51,7 +53,7 @@ export default defineParametricPlaybook({
           case 'tagged': return [action({ title, run: log }, { tags: ['some'] })];
           case 'once': return [action({ title, run: log }, { once: true })];
           case 'on': return [action({ title, run: log }, { on: 'h2' })];
-          case 'turns': return [action({ title, run: log }, { oneAtATime: 'turn' })];
+          case 'turns': return [action({ title, run: log }, turn)];
           case 'count': return [action({ title, run: sh\`n=$(cat \${out}/count 2>/dev/null || echo 0); sleep 0.2; echo $((n + 1)) > \${out}/count\` }, { on: 'h2' })];
           case 'peer': return [template({ source: 'peer.j2', path: home + '-peer' })];
           case 'ask': return withResult(action({ title, run: sh\`\${log}; echo \${host}\` }), ({ stdout }) => [
@@ -69,7 +71,7 @@ export default defineParametricPlaybook({
         name: 'role', prefix: 'role_', description: 'random', vars: { type: 'object', additionalProperties: false, properties: {} },
         appliesTo: ({ name }) => !only || String(only).includes(name),
         steps: [
-          ...((steps ?? []) as Item[][]).map((items, step) => () => (host: { name: string }) => tasksOf('p' + at + 's' + step, items, host.name)),
+          ...((steps ?? []) as Item[][]).map((items, step) => () => (host: { name: string }) => tasksOf('p' + at + 's' + step, items, host.name, TURN)),
           ...(handoff ? [async (context: import('ts-play').StepContext<unknown>) => {
             const before = await context.received(count, () => 0);
             context.handOff(count, before + context.hosts.length);
@@ -77,7 +79,7 @@ export default defineParametricPlaybook({
           }] : []),
         ],
       })()],
-      tasks: (host) => tasksOf('p' + at + 'own', tasks ?? [], host.name, () => host.facts.os),
+      tasks: (host) => tasksOf('p' + at + 'own', tasks ?? [], host.name, TURN, () => host.facts.os),
       ...(hasQuery ? definePlay({ name: 'p' + at, hosts: rest.hosts ?? 'all', tasks: async ({ name, query }) => ((await query(kernel)) ? tasksOf('p' + at + 'own', tasks ?? [], name) : []) }) : {}),
       ...(hasUndo ? { undo: (host: { name: string }) => tasksOf('p' + at + 'undo', [{ kind: 'log', on: [] }, { kind: 'once', on: [] }], host.name) } : {}),
       ...(hasGate ? { gates: [{ name: 'not h5', check: async ({ next }) => (next.some(({ name }) => name === 'h5') ? ['h5 is next'] : []) }] } : {}),
