@@ -16,7 +16,7 @@ const [OLD, NEW] = ['hadoop001', 'hadoop002'];
 const CONNECT = `{ok, _} = application:ensure_all_started(amqp10_client),
 Caller = self(),
 spawn(fun() ->
-  amqp10_client:open_connection(#{address => "127.0.0.1", port => 5672, notify => Caller, sasl => {plain, <<"admin">>, <<"lab-admin-password">>}}),
+  amqp10_client:open_connection(#{address => "127.0.0.1", port => 5672, notify_when_opened => Caller, sasl => {plain, <<"admin">>, <<"lab-admin-password">>}}),
   timer:sleep(600000)
 end),
 receive {amqp10_event, {connection, _, opened}} -> ok after 60000 -> timeout end.`;
