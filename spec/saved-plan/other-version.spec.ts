@@ -15,6 +15,7 @@ const flag = defineTask({
 });
 export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }) => [
   file({ path: at('new'), content: 'new', mode: given.mode }, { notify: { name: 'tell', script: sh\`echo \${given.signal}\` } }),
+  file({ path: at('delegated'), content: 'new' }, { on: 'here' }),
   file({ path: at('image'), source: 'image' }),
   line({ path: at('redis'), match: /^require/, state: 'absent' }),
   file({ path: at('token'), content: secret(given.token) }),

@@ -7,6 +7,7 @@ import type { TaskEvent } from '../../report/state.ts';
 import type { RunOptions } from '../../run/options.ts';
 import { applyOf, basisOfChange, hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
 import { OMIT } from '../../run/prepare/steps/omissions.ts';
+import { shownTitle } from '../../run/schedule/task-events.ts';
 import { isMaskOf } from '../../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { someOf } from '../../util/text/some-of.ts';
@@ -88,7 +89,7 @@ export class OtherVersion {
     const take = taker(this.#planned.filter((event) => event.type === 'task' && event.basis));
     return (change) => {
       const { play, role, host, task, basis } = change;
-      const was = take({ play, role, host: host.name, task: task.title })?.basis;
+      const was = take({ play, role, host: host.name, task: shownTitle(task) })?.basis;
       return was ? this.#comparable(was.secrets ? change : this.#withoutPlainSecrets(change), was) : basis;
     };
   }

@@ -50,7 +50,7 @@ export async function dueOf<V>(context: StepContext<V>, wants: Wants, mayPostpon
  */
 export function orderOf(
   { members, untried }: Due,
-  { routes, drained }: Survey,
+  { routes, drained }: Pick<Survey, 'routes' | 'drained'>,
 ): Record<'now' | 'later', readonly HostView[]> {
   const unusable = namesOn(
     'broker',

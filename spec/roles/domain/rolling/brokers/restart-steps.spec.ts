@@ -11,7 +11,7 @@ import type {
 import { isRescue } from '../../../../../lib/model/flow/block.ts';
 import { Handoffs, handoffContext } from '../../../../../lib/run/prepare/steps/handoffs.ts';
 import type { Snapshot } from '../../../../../roles/domain/rabbitmq/facts/snapshot.ts';
-import { isStandalone } from '../../../../../roles/domain/rolling/brokers/order.ts';
+import { isStandalone, orderOf } from '../../../../../roles/domain/rolling/brokers/order.ts';
 import {
   postponedRestarts,
   restartSteps,
@@ -225,5 +225,13 @@ describe('a standalone broker', () => {
     const silent: Snapshot = { ...down('a'), unit: 'active' };
     assert.ok(!isStandalone(silent));
     assert.ok(!isStandalone(undefined));
+  });
+});
+
+describe('the order of restarts', () => {
+  it('begins with an untested broker, and ends with a drained broker', () => {
+    const due = { wants: new Map(), members: hosts, singles: [], untried: new Set(['c']), missing: [] };
+    const { now } = orderOf(due, { routes: [], drained: new Map([['a', true]]) });
+    assert.equal(now.map(({ name }) => name).join(), 'c,b,a');
   });
 });
