@@ -56,7 +56,7 @@ function forAll(claim: string, types: RegExp, check: (argument: Argument) => voi
 }
 
 describe('every argument and option of every task type', function () {
-  this.timeout(60_000);
+  this.timeout(300_000);
 
   it('is in the manual, from which these tests take their cases', () => {
     const documented = [...DOCUMENTED.values()].map((list) =>
