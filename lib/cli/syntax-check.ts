@@ -16,10 +16,13 @@ export function syntaxLines(
   plays: readonly ListedPlay[],
   { inventory, playbookName }: RunOptions,
 ): readonly string[] {
+  // The inventory of a YAML playbook is empty here, because Ansible reads it.
+  const isUnread = inventory.hosts.size === 0 && isAnsiblePlaybook(playbookName ?? '');
+  const count = isUnread ? '' : `, ${plural(inventory.hosts.size, 'host')}`;
   return [
     `no errors in ${playbookName}; no host was contacted`,
     `  ${codeLine(playbookName ?? '')}`,
-    `  inventory: ${inventory.sources.join(', ') || 'a list of hosts'}, ${plural(inventory.hosts.size, 'host')}`,
+    `  inventory: ${inventory.sources.join(', ') || 'a list of hosts'}${count}`,
     ...plays.map(
       ({ name, hosts }) =>
         `  play ${name}: variables and connection settings of ${plural(hosts.length, 'host')}`,

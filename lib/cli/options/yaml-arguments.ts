@@ -51,7 +51,11 @@ function splitArguments(
   if (playbook === undefined || ![playbook, ...passed].every(isAnsiblePlaybook)) return undefined;
   rejectMissingValue({ options }, args);
   const own = [playbook];
-  for (const { name, rawName, value } of tokens.filter((token) => token.kind === 'option')) {
+  for (const token of tokens.filter((each) => each.kind === 'option')) {
+    const { name, rawName } = token;
+    // Ansible reads `-e=a=b` as `-e a=b`.
+    const value =
+      token.inlineValue && !rawName.startsWith('--') ? token.value.replace(/^=/, '') : token.value;
     const option = theirs.find((each) => each.name() === name);
     if (option?.required && value === undefined)
       throw inputError(`the option ${rawName} needs a value`, { next: option.flags });

@@ -128,6 +128,40 @@ describe('the command line with a YAML playbook', function () {
     assert.equal(read('seen'), 'sesame red\n');
   });
 
+  it('shows the question of a pause once in the output of Ansible', async () => {
+    project.write({ 'site.yml': play('pause: { prompt: Colour }') });
+    const { code, output } = await shell(
+      (tsPlay) => `exec script -qec ${quote(`${tsPlay} site.yml --output ansible`)} /dev/null`,
+      [['Colour: ', 'red']],
+    );
+    assert.deepEqual([code, output.match(/Colour/g)?.length], [0, 1], output);
+  });
+
+  it('accepts aliases and short options with an equals sign, and labels and counts results in check mode', async () => {
+    project.write({
+      'site.yml': play(
+        '{ debug: {}, changed_when: true, loop: [1], loop_control: { label: "{{ who }}" } }',
+        'command: id',
+      ),
+    });
+    const args = 'site.yml --inventory-file hosts -e=who=ann -l=one -t=all -C --output json';
+    const { stdout, stderr } = await project.run(...args.split(' '));
+    assert.match(stdout + stderr, /"what":"item ann"/);
+    const { unknown, skipped } = JSON.parse(stdout.trim().split('\n').at(-1) ?? '').hosts.one;
+    assert.deepEqual({ unknown, skipped }, { unknown: 1, skipped: 0 });
+    assert.match((await project.run('site.yml', '--syntax-check')).stdout, /inventory: hosts\n/);
+  });
+
+  it('gives callbacks the usual width, and does not wrap warnings', async () => {
+    project.write({
+      'callback_plugins/width.py':
+        "from ansible.plugins.callback import CallbackBase\nclass CallbackModule(CallbackBase):\n  def v2_playbook_on_stats(self, stats): self._display.warning('word ' * 30 + str(self._display.columns))",
+      'site.yml': play('debug: {}'),
+    });
+    const { output } = await shell((tsPlay) => `${tsPlay} site.yml --output ansible`);
+    assert.match(output, /(word ){30}79$/m);
+  });
+
   it('succeeds with an empty group, but not with a missing inventory', async () => {
     project.write({ hosts: '[web]', 'site.yml': '- hosts: web' });
     const [empty, missing] = await Promise.all([
@@ -139,9 +173,12 @@ describe('the command line with a YAML playbook', function () {
   });
 
   it("runs commands with the login's umask and PATH", async () => {
-    project.write({ 'site.yml': play('raw: echo "$(umask) $PATH" >seen') });
-    await shell((tsPlay) => `umask 027; PATH=/snap/bin:$PATH ${tsPlay} site.yml`);
+    project.write({ 'site.yml': play('raw: echo "$(umask) $PATH" >seen', 'shell: umask >module') });
+    await shell(
+      (tsPlay) => `umask 027; XDG_CACHE_HOME=$PWD/host-cache PATH=/snap/bin:$PATH ${tsPlay} site.yml`,
+    );
     assert.match(read('seen'), /^0027 \/snap\/bin:/);
+    assert.equal(read('module'), '0027\n');
   });
 
   it("runs the current version of a module from the host's cache, and other payloads unchanged", async () => {

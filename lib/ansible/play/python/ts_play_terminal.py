@@ -5,6 +5,7 @@ import builtins
 import logging
 import os
 import sys
+import textwrap
 from contextlib import redirect_stdout
 from types import SimpleNamespace
 from typing import Any
@@ -42,13 +43,19 @@ def hide_stdout_callback() -> None:
                         wrap(plugin, name)(with_stdout)
 
 
+def discard(*args: Any, **kwargs: Any) -> None:
+    pass
+
+
 def relay_pause(action: Any, task: Any) -> None:
     @wrap(action, 'run')
     def run(original: Function, *args: Any, **kwargs: Any) -> Any:
-        # Ansible validates the arguments, and would warn that it has no terminal.
-        with replaced(display.Display(), 'warning', lambda *args, **kwargs: None):
+        asks = task.args.get('seconds') is None and task.args.get('minutes') is None
+        screen = display.Display()
+        # Ansible validates the arguments. It would also print the question, and warn that it has no terminal.
+        with replaced(screen, 'warning', discard), replaced(screen, 'display', discard if asks else screen.display):
             result = original(*args, **kwargs)
-        if not result.get('failed') and task.args.get('seconds') is None and task.args.get('minutes') is None:
+        if asks and not result.get('failed'):
             question = task.args.get('prompt') or 'Press enter to continue, Ctrl+C to interrupt'
             result['user_input'] = prompt(f'[{task.get_name()}]\n{question}: ', not result['echo'])
         return result
@@ -76,16 +83,13 @@ def mask(record: logging.LogRecord) -> bool:
     return True
 
 
+def without_wrapping(text: str, width: int = 0, **options: Any) -> list[str]:
+    return textwrap.wrap(text, sys.maxsize, **options)
+
+
 def install(setup: Setup) -> None:
-    screen = display.Display()
-    # A secret in a warning would not be recognized if it were wrapped over two lines.
-    columns, screen.columns = screen.columns, 10000
-
-    @wrap(screen, 'banner')
-    def banner(original: Function, *args: Any, **kwargs: Any) -> None:
-        with replaced(screen, 'columns', columns):
-            original(*args, **kwargs)
-
+    # A secret in a warning would not be recognized if it were wrapped over two lines. Newer versions of Ansible do not wrap.
+    display.textwrap = SimpleNamespace(**{**vars(textwrap), 'wrap': without_wrapping})
     if display.logger:
         display.logger.addFilter(mask)
     if not setup['showsOutput']:
