@@ -98,6 +98,18 @@ describe('the command line with a YAML playbook', function () {
       assert.match(text, /TASK \[show\] \*{9,99}\n.*"a \*\*\* b".*ok=1 /s);
   });
 
+  it('masks a secret that the YAML result format would fold or quote', async () => {
+    project.write({
+      'ansible.cfg': `${CONFIG}log_path = audit\ncallback_result_format = yaml\n`,
+      'host_vars/one.yml': sealed('pw', "token: the horse's battery staple"),
+      'site.yml': play(`debug: { msg: "${'word '.repeat(13)}key: {{ token }}" }`),
+    });
+    const { output } = await shell(
+      (tsPlay) => `echo pw | ${tsPlay} site.yml --ask-vault-pass --output ansible`,
+    );
+    for (const text of [output, read('audit')]) assert.match(text, /key: \*\*\*'$/m);
+  });
+
   it('reads the inventory once, shows additional callbacks, and uses the defaults of prompts without a terminal', async () => {
     project.write({
       hosts: `#!/bin/sh\necho read >>reads; echo '{"all": ["one"], "_meta": {"hostvars": {"one": {"ansible_connection": "local"}}}}'`,

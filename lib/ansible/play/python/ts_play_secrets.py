@@ -57,7 +57,8 @@ def secrets_in(text):
     # A key without a value and a line such as `---` reveal nothing.
     whole = [line for line in text.splitlines() if re.search(r'\w.*[^:]$', line)] if is_document else [text]
     fragments = [part for value in [*values, *assigned_in(text)] for part in JINJA.split(value) if len(part) >= 4]
-    return list({each for value in whole + values + fragments for each in (value, value.strip())})
+    # Output in YAML format doubles the apostrophes in a quoted string.
+    return list({each for value in whole + values + fragments for each in (value, value.strip(), value.strip().replace("'", "''"))})
 
 
 def report_decryptions():

@@ -7,10 +7,13 @@ import os
 import sys
 import textwrap
 from contextlib import redirect_stdout
+from functools import partial
 from types import SimpleNamespace
 from typing import Any
 
+import yaml
 from ansible.executor.task_queue_manager import TaskQueueManager
+from ansible.plugins import callback
 from ansible.plugins.loader import action_loader
 from ansible.plugins.strategy import Debugger
 from ansible.utils import display
@@ -90,6 +93,8 @@ def without_wrapping(text: str, width: int = 0, **options: Any) -> list[str]:
 def install(setup: Setup) -> None:
     # A secret in a warning would not be recognized if it were wrapped over two lines. Newer versions of Ansible do not wrap.
     display.textwrap = SimpleNamespace(**{**vars(textwrap), 'wrap': without_wrapping})
+    # The same applies to results with callback_result_format=yaml. The to_yaml filter keeps its width.
+    callback.yaml = SimpleNamespace(**{**vars(yaml), 'dump': partial(yaml.dump, width=1 << 30)})
     if display.logger:
         display.logger.addFilter(mask)
     if not setup['showsOutput']:
