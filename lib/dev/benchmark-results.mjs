@@ -4,6 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 
 const FILE = new URL('../../spec/bench/results.json', import.meta.url);
 const FORMAT = 1;
+/** How the rows of a benchmark with `--baseline` name the other version. */
+const BASELINE_COMMIT = /(^|, with )[0-9a-f]{8,}(:|$)/;
 
 /**
  * Both sides of a row are from the same rounds. A row with a `headline` also appears in the README.
@@ -12,10 +14,24 @@ const FORMAT = 1;
  */
 
 /** @returns {Record<string, Part>} the latest result of each part */
-export function readResults() {
+function readResults() {
   const { format, parts } = JSON.parse(readFileSync(FILE, 'utf8'));
   if (format !== FORMAT) throw new Error(`spec/bench/results.json has format ${format}, not ${FORMAT}`);
   return parts;
+}
+
+/** @returns {Part[]} the stored results, without the figures of a `--baseline` version */
+export function publishedResults() {
+  return Object.values(readResults()).map((part) => ({
+    ...part,
+    rows: part.rows
+      .filter(({ what }) => !BASELINE_COMMIT.test(what))
+      .map((row) =>
+        BASELINE_COMMIT.test(row.against)
+          ? { ...row, against: '', figure: row.measured.replace(/ \(.*/, '') }
+          : row,
+      ),
+  }));
 }
 
 /** Replaces all rows of one part. @param {string} name @param {Part} part */

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../launch/setup.mjs';
 import { apiReference } from './api-reference.mjs';
-import { benchmarkTable, readResults, speedTable } from './benchmark-results.mjs';
+import { benchmarkTable, publishedResults, speedTable } from './benchmark-results.mjs';
 import { allVariables, MAIN_ROLES, roleIndex, roleReadme, shippedFolders } from './role-index.mjs';
 import { argumentShapes, optionShapes } from './shapes.mjs';
 import { supportTable } from './support-table.mjs';
@@ -23,8 +23,8 @@ put(SHAPES, tidy(SHAPES, argumentShapes(root)));
 put(OPTION_SHAPES, tidy(OPTION_SHAPES, optionShapes(root)));
 putTable('docs/reference/tasks.md', 'tasks', taskReference(root));
 putTable('docs/reference/api.md', 'api', apiReference(root));
-putTable('docs/measurements.md', 'benchmark', benchmarkTable(Object.values(readResults())));
-putTable('README.md', 'speed', speedTable(Object.values(readResults())));
+putTable('docs/measurements.md', 'benchmark', benchmarkTable(publishedResults()));
+putTable('README.md', 'speed', speedTable(publishedResults()));
 // Schemas and descriptions are read from compiled code.
 if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
   await prepareClone({ specs: true });
