@@ -1,5 +1,5 @@
 // @ts-check
-// The reference in docs/reference/api.md: the functions and type names of each entry point.
+// The reference in docs/reference/api.md: the functions, classes and constants of each entry point.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Declarations } from './declarations.mjs';
@@ -30,11 +30,9 @@ export function apiReference(root) {
         `\`${heading}\``,
         summary,
       ]);
-    const typeNames = exports.filter(({ isType }) => isType).map(({ name }) => `\`${name}\``);
     return [
       `## ts-play${specifier.slice(1).replace('*', 'NAME')}`,
       table([...(rest === undefined ? [] : ['NAME']), 'export', 'description'], rows),
-      ...(typeNames.length > 0 ? [`Types: ${typeNames.join(', ')}.`] : []),
     ];
   });
   return sections.join('\n\n');

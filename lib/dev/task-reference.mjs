@@ -10,6 +10,15 @@ import { Declarations } from './declarations.mjs';
 const TASK = /^\w+ = defineTask\b|^function \w+\([^)]*\): Task\b/;
 /** The sentence of a doc comment that gives the default. */
 const DEFAULT = / ?\bDefault:? (.*?)\.(?= |$)/;
+/** Maps a task type to a related type, whose section describes the arguments that both have in common. */
+const RELATED = new Map([
+  ['action', 'command'],
+  ['archive', 'download'],
+  ['iniSetting', 'line'],
+  ['replace', 'line'],
+  ['template', 'file'],
+  ['textBlock', 'line'],
+]);
 
 /**
  * A table of the task types, and a section for each with its example and arguments.
@@ -20,11 +29,32 @@ export function taskReference(root) {
   const rows = tasks.map(({ name, summary }) => [`[\`${name}\`](#${name.toLowerCase()})`, summary]);
   return [
     table(['task', 'description'], rows),
-    ...tasks.map(({ section }) => section),
+    ...tasks.map(({ name, section }) => {
+      const related = tasks.find((task) => task.name === RELATED.get(name));
+      return related ? linkSharedArguments(section, related) : section;
+    }),
     '## Options of every task',
     "Pass these options as the second argument: `file({ path, content }, { notify: restart('nginx') })`.",
     argumentTable(new Declarations(join(root, 'lib/model/task.ts')).forms('TaskOptions')),
   ].join('\n\n');
+}
+
+/**
+ * Replaces the optional arguments whose rows are identical in the related section with a link to that section.
+ * @param {string} section
+ * @param {{ name: string, section: string }} related
+ */
+function linkSharedArguments(section, related) {
+  const lines = section.split('\n');
+  const relatedLines = new Set(related.section.split('\n'));
+  const shared = lines.filter(
+    (line) => line.startsWith('| `') && !line.includes('**required**') && relatedLines.has(line),
+  );
+  if (shared.length === 0) return section;
+  const names = shared.map((row) => row.split(' ')[1]).join(', ');
+  const link = `[\`${related.name}\`](#${related.name.toLowerCase()})`;
+  const remaining = lines.filter((line) => !shared.includes(line)).join('\n');
+  return `${remaining}\n\nIt also accepts these arguments of ${link}: ${names}.`;
 }
 
 /** All task types, sorted by name. @param {string} root */

@@ -251,7 +251,10 @@ export interface TaskOptions {
   readonly tags?: readonly string[];
   /** The user who runs the task, like `become_user`. Default: the play's user. */
   readonly as?: string;
-  /** `false` runs the task as the login user in a play with `become`. `true` uses sudo in a play without `become`. */
+  /**
+   * `false` runs the task as the login user, and `true` runs it with privilege escalation.
+   * Default: the setting of the block or play.
+   */
   readonly become?: boolean;
   /** Environment variables, like Ansible's `environment`. They override the variables of the task's blocks and play. */
   readonly env?: Environment | undefined;

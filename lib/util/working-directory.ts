@@ -7,7 +7,7 @@ import { perRun } from './run-scope.ts';
 
 const current = perRun<{ directory?: string }>(() => ({}));
 
-/** The directory in which relative paths on the controller start: the `cwd` of the current run, or else of the process. */
+/** Returns the current run's `cwd`, or else the working directory of the process. */
 export function workingDirectory(): string {
   return current().directory ?? process.cwd();
 }

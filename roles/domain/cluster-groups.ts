@@ -1,8 +1,9 @@
 import type { Inventory } from '../../lib/index.ts';
 
 /**
- * Makes the group `proxies` optional: if the inventory has neither that group nor proxy variables, omits the plays on `proxies`,
- * and runs the plays on `brokers:proxies` on the brokers. Proxies under another group name remain an error.
+ * Adapts plays to a cluster without proxies. If the inventory has neither the group `proxies` nor proxy variables,
+ * the plays on `proxies` are omitted, and the plays on `brokers:proxies` run on the brokers.
+ * Proxies under another group name remain an error.
  */
 export function withOptionalProxies<P extends { readonly hosts: string }>(
   { groups, hosts }: Inventory,

@@ -58,8 +58,7 @@ export interface FileOptions extends Attributes, BackupLocation {
 
 /**
  * A new file gets mode 0644 and belongs to the user who runs the task. An existing file keeps its owner and mode unless
- * you set them. A new file with secret content gets mode 0600. Writing secret content to an existing file removes
- * access for other users, like `chmod o=`.
+ * you set them. Secret content gets a [more restrictive mode](../../../docs/guide/secrets.md#file-modes).
  */
 export type FileWant = FileOptions &
   (

@@ -23,8 +23,8 @@ const sections = readFileSync(join(packageRoot, 'docs/reference/tasks.md'), 'utf
 export const DOCUMENTED: ReadonlyMap<string, readonly Argument[]> = new Map(
   sections.flatMap((section) => {
     const [heading = ''] = section.split('\n');
-    const rows = /\n\| argument .*?(?=\n\n|$)/s.exec(section)?.[0].split('\n').slice(3).filter(Boolean);
-    if (rows === undefined) return [];
+    const rows = [...tableRows(section), ...sharedRows(section)];
+    if (rows.length === 0) return [];
     const isOptions = heading === 'Options of every task';
     const example = isOptions ? {} : exampleOf(heading, section);
     const call = (values: Values): library.Task =>
@@ -39,6 +39,18 @@ export const DOCUMENTED: ReadonlyMap<string, readonly Argument[]> = new Map(
     return [[isOptions ? 'options' : heading, all] as const];
   }),
 );
+
+function tableRows(section: string): readonly string[] {
+  return /\n\| argument .*?(?=\n\n|$)/s.exec(section)?.[0].split('\n').slice(3).filter(Boolean) ?? [];
+}
+
+/** The rows of the arguments for which a section links to another task type. */
+function sharedRows(section: string): readonly string[] {
+  const [, related, names] = /accepts these arguments of \[`(\w+)`\]\S+ (.*)\./.exec(section) ?? [];
+  if (names === undefined) return [];
+  const rows = tableRows(sections.find((each) => each.startsWith(`${related}\n`)) ?? '');
+  return rows.filter((row) => names.split(', ').some((name) => row.startsWith(`| ${name} `)));
+}
 
 function exampleOf(name: string, section: string): Values {
   const code = /from 'ts-play';\n\n(.*?)```/s.exec(section)?.[1];
