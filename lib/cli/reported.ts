@@ -13,6 +13,7 @@ import { Sink } from '../report/stream/sink.ts';
 import { describeError } from '../report/text/describe.ts';
 import { painter } from '../report/text/paint.ts';
 import { forTerminal, printable } from '../report/text/printable.ts';
+import { withoutPrintedReason } from './process/ansible-terminal.ts';
 import { printError } from './process/failed.ts';
 import { whatStopped, whileUnderWay } from './process/guard.ts';
 import { whileRead } from './process/outputs.ts';
@@ -77,7 +78,7 @@ export async function reported<T>(
   const onEvent: Listener = (event) => {
     // Before its first event a run has not contacted any host: there is nothing to abort.
     release ??= whileUnderWay((error) => interrupt.abort(error));
-    if (event.type === 'error') errors.push(event.error);
+    if (event.type === 'error') errors.push(withoutPrintedReason(event.error));
     // The work is done: who reads the rest does not matter.
     if (event.type === 'recap') ignoreReaders();
     // What stopping causes on the hosts, such as "Terminated".

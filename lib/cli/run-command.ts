@@ -13,16 +13,17 @@ import { openJob } from '../request/job.ts';
 import { prepareRun } from '../run/prepare/prepare.ts';
 import { listPlays } from '../run/prepare/steps/listing.ts';
 import { ansibleTerminal, ansibleVerbosity } from '../util/ansible-program.ts';
-import { inputError } from '../util/errors.ts';
+import { inputError, PlayError } from '../util/errors.ts';
 import { askSecret } from '../util/secrets/ask-secret.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { quote } from '../util/sh.ts';
+import { listWithAnsible } from './ansible-listing.ts';
 import { confirmer } from './confirm.ts';
 import type { RunFlags } from './context.ts';
 import { hostLines, listedTags, taskLines } from './list.ts';
 import { rejectParamsTakenByNpm } from './options/npm-options.ts';
 import { requestFields } from './options/request.ts';
-import { terminalForAnsible, warningsReporter } from './process/ansible-terminal.ts';
+import { terminalForAnsible, warningsReporter, withoutPrintedReason } from './process/ansible-terminal.ts';
 import { failedCommand, printError } from './process/failed.ts';
 import { writeErr, writeOut } from './process/terminal.ts';
 import type { ReportedOptions } from './reported.ts';
@@ -46,6 +47,8 @@ export async function runCommand(playbook: string, flags: RunFlags, command: Run
   let output = outputOf(flags);
   try {
     const isListed = flags.listHosts || flags.listTasks || flags.listTags || flags.syntaxCheck;
+    if (isListed && flags.output === 'ansible' && isAnsiblePlaybook(playbook))
+      return await listWithAnsible(playbook, flags, command);
     const fleet =
       flags.temporal === undefined || isListed
         ? undefined
@@ -65,6 +68,8 @@ export async function runCommand(playbook: string, flags: RunFlags, command: Run
     if (fleet && flags.detach) return await fleet.detach(job).then(() => EXIT.ok);
     return await runJob(job, flags, output, { ...command, ...(fleet && { executor: fleet.executor }) });
   } catch (thrown) {
+    if (flags.output === 'ansible' && thrown instanceof PlayError)
+      return failedCommand(new PlayError(withoutPrintedReason(thrown.toTrouble())), output);
     return failedCommand(thrown, output);
   }
 }

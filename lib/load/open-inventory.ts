@@ -47,8 +47,10 @@ export async function openInventory(
 
 /** Reads `ansible.cfg`, and reports which settings apply. The arguments are the same as for {@link openInventory}. */
 export function ansibleConfig(playbook: string, user: string | undefined): AnsibleConfig {
-  const ansible = readAnsibleConfig(undefined, isAnsiblePlaybook(playbook));
-  if (ansible.summary !== undefined) loader().notice(ansible.summary);
+  const isYaml = isAnsiblePlaybook(playbook);
+  const ansible = readAnsibleConfig(undefined, isYaml);
+  // Ansible applies all settings to a YAML playbook, so the summary would be incomplete.
+  if (!isYaml && ansible.summary !== undefined) loader().notice(ansible.summary);
   return withLoginUser(ansible, user);
 }
 

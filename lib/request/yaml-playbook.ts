@@ -65,7 +65,7 @@ function canAnsibleRead({ given, files = [] }: Source): boolean {
 }
 
 function isPipe(path: string): boolean {
-  return existsSync(path) && !isRegularPath(path);
+  return absolutePath(path) !== '/dev/null' && existsSync(path) && !isRegularPath(path);
 }
 
 /** An inventory without hosts, which has the connection settings of `ansible.cfg`. */

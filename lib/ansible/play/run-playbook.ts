@@ -24,6 +24,9 @@ export async function openPlaybook(
   const session = new AnsibleSession(context, path, command);
   const stop = await session.loaded;
   const { warnings, errors } = session.takeOutput();
+  const isListing = command?.args.some((arg) => /^--(list-|syntax-check)/.test(arg));
+  if (isListing && stop.type === 'exit' && stop.how === 'exit code 0')
+    return { plays: [], logins: undefined, warnings, close: () => session.close() };
   if (stop.type !== 'pause')
     throw inputError(`Ansible can't load the playbook ${file}`, {
       why: errors,

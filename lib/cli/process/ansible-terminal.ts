@@ -1,4 +1,5 @@
 import { isatty } from 'node:tty';
+import { stripVTControlCharacters } from 'node:util';
 import { withoutLiveView } from '../../report/live/suspension.ts';
 import { hasColour, type Reporter } from '../../report/reporter.ts';
 import type { AnsibleTerminal } from '../../util/ansible-program.ts';
@@ -7,12 +8,24 @@ import { Secret } from '../../util/secrets/secret.ts';
 import { ask } from './ask.ts';
 import { writeErr } from './terminal.ts';
 
+/** The end of the standard error that `--output ansible` has printed. */
+const printed = { stderr: '' };
+const KEPT_CHARACTERS = 65_536;
+
+/** Omits the reason of an error if Ansible has already printed it. The journal and the reports keep the reason. */
+export function withoutPrintedReason<T extends { readonly why?: string | undefined }>(error: T): T {
+  const isPrinted = error.why && stripVTControlCharacters(printed.stderr).includes(error.why);
+  return isPrinted ? { ...error, why: undefined } : error;
+}
+
 /** @param showsOutput for `--output ansible`. Otherwise stdout belongs to the reporter, and callbacks print on stderr */
 export function terminalForAnsible(showsOutput: boolean): AnsibleTerminal {
   return {
     showsOutput,
     hasColour: showsOutput && hasColour(process.stdout),
     write(stream, text) {
+      if (showsOutput && stream === 'stderr')
+        printed.stderr = (printed.stderr + text).slice(-KEPT_CHARACTERS);
       if (showsOutput) process[stream].write(text);
       else writeErr(text);
     },

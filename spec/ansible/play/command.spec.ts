@@ -110,6 +110,19 @@ describe('the command line with a YAML playbook', function () {
     for (const text of [output, read('audit')]) assert.match(text, /key: \*\*\*'$/m);
   });
 
+  it("prints Ansible's task list with --output ansible, and runs no task", async () => {
+    project.write({ 'site.yml': play('{ name: mark, raw: touch seen, tags: a }') });
+    const { code, stdout, stderr } = await project.run('site.yml', '--list-tasks', '--output', 'ansible');
+    assert.deepEqual([code, stderr, existsSync(project.path('seen'))], [0, '', false]);
+    assert.match(stdout, /mark\tTAGS: \[a\]/);
+  });
+
+  it("accepts /dev/null as the inventory, and prints Ansible's error only once", async () => {
+    project.write({ 'site.yml': '- { hosts: localhost, colour: red }' });
+    const { code, stderr } = await project.run('site.yml', '-i', '/dev/null', '--output', 'ansible');
+    assert.deepEqual([code, stderr.match(/not a valid attribute/g)?.length], [1, 1], stderr);
+  });
+
   it('reads the inventory once, shows additional callbacks, and uses the defaults of prompts without a terminal', async () => {
     project.write({
       hosts: `#!/bin/sh\necho read >>reads; echo '{"all": ["one"], "_meta": {"hostvars": {"one": {"ansible_connection": "local"}}}}'`,

@@ -115,6 +115,9 @@ def install(setup: Setup) -> None:
     @wrap(playbook_executor.PlaybookExecutor, 'run')
     def run(original: Function, executor: Any) -> Any:
         add_all_plugin_dirs(WORKSPACE)
+        # Options such as --list-tasks run no play.
+        if executor._tqm is None:
+            return original(executor)
         schedule = Schedule(executor._tqm, setup)
         wrap(Playbook, 'load')(schedule.load)
 
