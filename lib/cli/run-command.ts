@@ -95,7 +95,7 @@ async function printPrepared(
     isList,
   );
   const warn = isList ? (text: string) => prepared.warnings.add(text) : undefined;
-  const plays = listHosts ? [] : await listPlays(prepared, warn);
+  const plays = listHosts && !listTasks ? [] : await listPlays(prepared, warn);
   const tags = listTags ? await listedTags(prepared) : [];
   const warnings = prepared.warnings.events.map(({ host, text }) =>
     host === undefined ? text : `${host}: ${text}`,
@@ -105,7 +105,8 @@ async function printPrepared(
     warnings.push(...unreadable(prepared.options.inventory));
   for (const text of warnings) writeErr(`warning: ${withoutSecrets(text)}\n`);
   const lines = [
-    ...(listHosts ? hostLines(prepared) : listTasks ? taskLines(plays) : []),
+    ...(listHosts ? hostLines(prepared) : []),
+    ...(listTasks ? taskLines(plays) : []),
     ...(listTags ? [`tags: ${withoutSecrets(tags.join(', '))}`] : []),
     ...(isList ? [] : syntaxLines(plays, options)),
   ];

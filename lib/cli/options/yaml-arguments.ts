@@ -4,6 +4,7 @@ import { type Command, Option } from 'commander';
 import { BECOME_METHODS } from '../../host/become/become-user.ts';
 import { isAnsiblePlaybook } from '../../load/find-playbook.ts';
 import { inputError } from '../../util/errors.ts';
+import { writeErr } from '../process/terminal.ts';
 import { rejectMissingValue } from './missing-value.ts';
 
 /** The options that are passed on to Ansible. */
@@ -31,12 +32,27 @@ const ALIASES = new Map([
 /** Makes a command collect further playbooks and Ansible's own options in `ansibleArgs`, if its playbook is YAML. */
 export function withYamlArguments(command: Command): Command {
   const parse = command.parseOptions.bind(command);
+  let replaced: readonly string[] = [];
   command.parseOptions = (args) => {
     const split = args.some(isAnsiblePlaybook) ? splitArguments(args, command.options) : undefined;
-    if (split) command.setOptionValue('ansibleArgs', split.passed);
-    return parse(split?.own ?? args);
+    if (!split) return parse(args);
+    command.setOptionValue('ansibleArgs', split.passed);
+    // Ansible uses only the last limit.
+    const limits = split.own.filter(isLimit);
+    replaced = limits.filter((limit) => limit !== limits.at(-1));
+    const last = split.own.findLastIndex(isLimit);
+    return parse(split.own.filter((word, index) => !isLimit(word) || index === last));
   };
-  return command;
+  return command.hook('preAction', () => {
+    for (const limit of replaced)
+      writeErr(
+        `warning: a later --limit replaces ${limit}; to combine patterns, separate them with commas\n`,
+      );
+  });
+}
+
+function isLimit(word: string): boolean {
+  return word.startsWith('--limit=');
 }
 
 function splitArguments(

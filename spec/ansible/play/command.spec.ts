@@ -177,14 +177,33 @@ describe('the command line with a YAML playbook', function () {
     assert.match((await project.run('site.yml', '--syntax-check')).stdout, /inventory: hosts\n/);
   });
 
-  it('gives callbacks the usual width, and does not wrap warnings', async () => {
+  it('gives callbacks the usual width, and masks a warning before Ansible wraps it', async () => {
     project.write({
       'callback_plugins/width.py':
-        "from ansible.plugins.callback import CallbackBase\nclass CallbackModule(CallbackBase):\n  def v2_playbook_on_stats(self, stats): self._display.warning('word ' * 30 + str(self._display.columns))",
+        "from ansible.plugins.callback import CallbackBase\nclass CallbackModule(CallbackBase):\n  def v2_playbook_on_stats(self, stats): self._display.warning('word ' * 12 + 'correct horse battery ' + str(self._display.columns))",
+      password: 'open',
+      'group_vars/all.yml': sealed('open', 'key: correct horse battery'),
       'site.yml': play('debug: {}'),
     });
-    const { output } = await shell((tsPlay) => `${tsPlay} site.yml --output ansible`);
-    assert.match(output, /(word ){30}79$/m);
+    const { output } = await shell(
+      (tsPlay) => `${tsPlay} site.yml --output ansible --vault-password-file password`,
+    );
+    assert.match(output, /(word ){12}\*\*\* 79$/m);
+  });
+
+  it('uses the last limit with a warning, and lists both hosts and tasks', async () => {
+    project.write({ 'site.yml': '- { hosts: all, tasks: [{ name: greet, debug: {} }] }' });
+    const { stdout, stderr } = await project.run(
+      ...'site.yml -l one -l two --list-hosts --list-tasks'.split(' '),
+    );
+    assert.match(stdout, /: 1 host\n {2}two\n.* greet\n$/s);
+    assert.match(stderr, /^warning: a later --limit replaces --limit=one;.*\n$/);
+  });
+
+  it('suggests only the tags of the playbook for an unknown tag', async () => {
+    project.write({ 'site.yml': play('{ debug: {}, tags: [db, web] }') });
+    const { stdout, stderr } = await project.run('site.yml', '--tags=missing', '--skip-tags=slow,db');
+    assert.match(stdout + stderr, /"missing"; the tags are: db, web$/m);
   });
 
   it('succeeds with an empty group, but not with a missing inventory', async () => {

@@ -90,9 +90,13 @@ def without_wrapping(text: str, width: int = 0, **options: Any) -> list[str]:
     return textwrap.wrap(text, sys.maxsize, **options)
 
 
+def wrap_masked(text: str, width: int, **options: Any) -> list[str]:
+    return textwrap.wrap(require(type='mask', text=text)['text'], width, **options)
+
+
 def install(setup: Setup) -> None:
     # A secret in a warning would not be recognized if it were wrapped over two lines. Newer versions of Ansible do not wrap.
-    display.textwrap = SimpleNamespace(**{**vars(textwrap), 'wrap': without_wrapping})
+    display.textwrap = SimpleNamespace(**{**vars(textwrap), 'wrap': wrap_masked if setup['showsOutput'] else without_wrapping})
     # The same applies to results with callback_result_format=yaml. The to_yaml filter keeps its width.
     callback.yaml = SimpleNamespace(**{**vars(yaml), 'dump': partial(yaml.dump, width=1 << 30)})
     if display.logger:

@@ -23,6 +23,8 @@ export class TagBook {
   readonly #only: readonly string[];
   readonly #skip: readonly string[];
   readonly #known = new Set<string>();
+  /** The known tags that no task was seen to have. */
+  readonly #assumed = new Set<string>();
   /** Whether any task was checked so far. */
   hasSeenTasks = false;
 
@@ -45,7 +47,18 @@ export class TagBook {
 
   /** Adds tags that exist. */
   add(tags: readonly string[]): void {
-    for (const tag of tags) this.#known.add(tag);
+    for (const tag of tags) {
+      this.#known.add(tag);
+      this.#assumed.delete(tag);
+    }
+  }
+
+  /** Accepts all tags in `--skip-tags`, without suggesting them for other unknown tags. */
+  acceptSkipTags(): void {
+    for (const tag of this.#skip.filter(this.#isUnknown)) {
+      this.#known.add(tag);
+      this.#assumed.add(tag);
+    }
   }
 
   /** Adds what the book of another part of the run has seen. */
@@ -83,7 +96,7 @@ export class TagBook {
   readonly #isUnknown = (tag: string): boolean => !SPECIAL.has(tag) && !this.#known.has(tag);
 
   #unknownTags(option: UnknownTag['option'], tags: readonly string[]): readonly UnknownTag[] {
-    const { known } = this;
+    const known = this.known.filter((tag) => !this.#assumed.has(tag));
     return tags.filter(this.#isUnknown).map((tag) => ({
       option,
       what: `no play, role or task has the tag "${tag}"`,

@@ -51,7 +51,7 @@ export class ForeignTasks {
     this.#place = place;
     this.#hosts = new Map(place.planned.hosts.map((host) => [host.name, host]));
     // The program does not tell of the tasks that it leaves out.
-    place.running.tags.add(place.running.options.skipTags ?? []);
+    place.running.tags.acceptSkipTags();
   }
 
   get job(): Omit<ForeignJob, 'removedHosts' | 'hasStartTask'> {
