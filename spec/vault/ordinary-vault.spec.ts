@@ -10,7 +10,6 @@ import {
   type Play,
   parseExtraVars,
   type RunOptions,
-  Secret,
   secret,
   secretEnv,
   sh,
@@ -207,35 +206,38 @@ describe('a vault with words and credentials', function () {
     ]);
   });
 
-  it('masks console.log during a run, and leaves no patch behind', async () => {
-    const { log, warn } = console;
-    const logged = new Set<unknown>();
-    const own = (text: unknown) => void logged.add(text);
-    Object.assign(console, { log: own, warn: own });
-    try {
-      const { said } = await deploy({
-        tasks({ vars }) {
-          console.log(vars['db_password']);
-          console.warn(vars['db_password']);
-          console.dir([vars['db_password']], { depth: null });
-          return render((vars['db_user'] as Secret).reveal());
-        },
-      });
-      assert.match(said, /\.reveal\(\) is deprecated/);
-      assert.deepEqual(
-        [[...logged], console.log, 'reveal' in String.prototype],
-        [['***', "[ '***' ]"], own, false],
-      );
-    } finally {
-      Object.assign(console, { log, warn });
-    }
+  /** Runs a program in a new process, because other specs in this process may have patched the global objects. */
+  function outputOf(tasks: string, options: Partial<RunOptions> = {}): string {
+    write(
+      'program.mjs',
+      `import { file, loadInventory, run, Secret } from '${new URL('../../lib/index.js', import.meta.url)}';
+const { log } = console;
+const inventory = await loadInventory('hosts.ini', ${JSON.stringify({ vault })});
+await run(
+  { plays: [{ name: 'p', hosts: 'all', tasks({ vars }) { ${tasks} } }] },
+  { ...${JSON.stringify(options)}, inventory, limit: 'staging', onEvent: (event) => log(JSON.stringify(event)) },
+);
+log('patched:', console.log !== log, 'reveal' in String.prototype);`,
+    );
+    return world().sh(`'${process.execPath}' program.mjs 2>&1`);
+  }
+
+  it('masks console.log during a run, and leaves no patch behind', () => {
+    const output = outputOf(`
+      console.log('log', vars.db_password);
+      console.warn('warn', vars.db_password);
+      console.dir([vars.db_password], { depth: null });
+      return [file({ path: '${path()}', content: vars.db_user.reveal() })];`);
+    assert.ok(output.includes("log ***\nwarn ***\n[ '***' ]\n"), output);
+    assert.doesNotMatch(output, /k7-example/);
+    assert.match(output, /\.reveal\(\) is deprecated/);
+    assert.match(output, /^patched: false false$/m);
+    assert.equal(world().sh('cat f'), 'shop');
   });
 
-  it('does not patch strings with secretStringMethods: false', async () => {
-    await deploy(
-      { tasks: ({ vars }) => render(`${vars['db_user'] instanceof Secret} ${'reveal' in String.prototype}`) },
-      { secretStringMethods: false },
-    );
+  it('does not patch strings with secretStringMethods: false', () => {
+    const content = "[vars.db_user instanceof Secret, 'reveal' in String.prototype].join(' ')";
+    outputOf(`return [file({ path: '${path()}', content: ${content} })];`, { secretStringMethods: false });
     assert.equal(world().sh('cat f'), 'false false');
   });
 });
