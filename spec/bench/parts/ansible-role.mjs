@@ -1,4 +1,5 @@
 // @ts-check
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { throughAnsible, throughTsPlay } from '../../life/ansible-roles/sides.mjs';
 import { MITOGEN } from '../changes/file-tasks.mjs';
@@ -25,6 +26,8 @@ export async function ansibleRole(bench) {
 /** A playbook with that role and shorter loops, through `ts-play site.yml`. @param {Bench} bench */
 export async function ansiblePlaybook(bench) {
   const trial = await converge(bench, { vars: { converged_sites: ['shop'] }, isYaml: true });
+  const relayConfig = join(bench.temp, 'ansible_relay_config');
+  await writeFile(relayConfig, `${await trial.lab.relay(trial.host)}Include ${trial.lab.sshConfig}\n`);
   const rows = [];
   try {
     for (const latency of [0, 50]) {
@@ -35,7 +38,7 @@ export async function ansiblePlaybook(bench) {
       ];
       rows.push(
         ...(await compare(
-          trial,
+          latency === 0 ? trial : { ...trial, relayConfig },
           `Converged Ansible playbook through \`ts-play site.yml\`, ${latency} ms latency`,
           peers,
           bench.rounds,

@@ -2,6 +2,7 @@
 // One role on one host of a lab, through ts-play or through ansible-playbook.
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { execute } from '../../bench/execute.mjs';
 import { tsPlay } from '../../bench/lab.mjs';
 
 /**
@@ -14,6 +15,7 @@ import { tsPlay } from '../../bench/lab.mjs';
  * @property {string} host
  * @property {string} user who logs in, and then becomes root
  * @property {Record<string, string>} [env] additional settings of Ansible
+ * @property {string} [relayConfig] an ssh_config for `Lab.relay`; without a relay, Ansible bypasses the lab's delay
  * @property {boolean} [check]
  * @property {boolean} [isYaml] whether ts-play runs Ansible's playbook instead of `ansibleRole`
  */
@@ -75,15 +77,17 @@ export default definePlaybook({ plays: [{ name: 'role', hosts: 'all', become: tr
 
 /** Ansible has pipelining, and one SSH connection for the run. @param {Trial} trial @returns {Promise<Side>} */
 export async function throughAnsible(trial) {
-  const { lab, name } = trial;
-  const connection = { ansible_ssh_common_args: `-F ${lab.sshConfig}` };
+  const { lab, name, relayConfig } = trial;
+  /** @type {typeof lab.enter} */
+  const run = (argv, options) => (relayConfig ? execute('env', argv, options) : lab.enter(argv, options));
+  const connection = { ansible_ssh_common_args: `-F ${relayConfig ?? lab.sshConfig}` };
   const { own, args, options } = await prepare(trial, 'theirs', connection, 'site.yml', yamlPlaybook(trial));
   const sockets = { ANSIBLE_SSH_CONTROL_PATH_DIR: own, ANSIBLE_SSH_CONTROL_PATH: '%(directory)s/s' };
-  const { ms, code, stdout, stderr } = await lab.enter(['ansible-playbook', ...args], {
+  const { ms, code, stdout, stderr } = await run(['ansible-playbook', ...args], {
     ...options,
     env: { ...options.env, ...sockets, ...trial.env },
   });
-  await lab.enter(['ssh', '-O', 'exit', '-S', join(own, 's'), 'any'], { codes: [0, 255] });
+  await run(['ssh', '-O', 'exit', '-S', join(own, 's'), 'any'], { codes: [0, 255] });
   const tasks = stdout.split(/^(?:TASK|RUNNING HANDLER) \[/m).filter((text) => /^changed: /m.test(text));
   return {
     ms,
