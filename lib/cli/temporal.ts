@@ -1,5 +1,6 @@
 import type { Executor } from '../job/check-request.ts';
 import type { Job } from '../job/job.ts';
+import type { openJob } from '../request/job.ts';
 import { openForWorkers } from '../temporal/client/open.ts';
 import { detach, executorOn } from '../temporal/client/runs.ts';
 import { refuseLocal } from '../temporal/client/submit.ts';
@@ -13,7 +14,7 @@ import { writeErr, writeOut } from './process/terminal.ts';
 export function onTemporal(
   flags: RunFlags,
   args: readonly string[],
-): { readonly open: typeof openForWorkers; readonly executor: Executor; detach(job: Job): Promise<void> } {
+): { readonly open: typeof openJob; readonly executor: Executor; detach(job: Job): Promise<void> } {
   const { temporal: address, namespace, queue, slice, workerTimeout } = flags;
   const options: FleetOptions = { address, namespace, queue, slice, workerTimeout };
   checkKinds(options, 'a run on Temporal', FLEET_OPTIONS);
@@ -22,7 +23,7 @@ export function onTemporal(
   const announce = (id: string) =>
     writeErr(`run ${id} on Temporal; to follow it elsewhere: ts-play attach ${id}\n`);
   return {
-    open: openForWorkers,
+    open: (request, opening) => openForWorkers(request, opening, options),
     executor: executorOn(options, { leave: whenHungUp(), onStart: announce }),
     async detach(job) {
       const interrupt = new AbortController();

@@ -83,6 +83,8 @@ const roleOf = (file) => /^roles\/((?:operations\/)?[^/]+)\//.exec(file)?.[1];
 function objection(file, target) {
   if (target === 'amqplib' && !file.startsWith('roles/proof/client/')) return 'only the proof speaks AMQP';
   if (!/^(lib|roles|playbooks|spec)\//.test(target)) return undefined;
+  // This entry point, which nothing in lib/ imports, also rolls back runs on Temporal.
+  if (file === 'lib/request/index.ts' && target === 'lib/temporal/client/rollback.ts') return undefined;
   const layer = layerOf(file);
   if (layer !== undefined) {
     const allowed = `${layer} util ${ALLOWED[layer] ?? ''}`.split(' ');

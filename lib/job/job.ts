@@ -1,4 +1,5 @@
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
+import type { RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { RunDocument } from '../report/documents.ts';
 import type { RunOptions } from '../run/options.ts';
@@ -17,7 +18,7 @@ export interface Project {
 export interface Job extends Project {
   /** Without the settings, which may have changed when the request is used again. */
   readonly asked: RunRequest;
-  /** For plans: runs the playbook instead of {@link execute}. */
+  /** For plans and relayed rollbacks: runs the playbook instead of {@link execute}. */
   readonly execute?: typeof execute;
   /** Files that describe the run, in addition to those of the request. */
   readonly documents?: readonly RunDocument[];
@@ -26,6 +27,8 @@ export interface Job extends Project {
   readonly planFile?: string;
   /** Identifies the plan, if the job applies it with a limit. */
   readonly partOfPlan?: string | undefined;
+  /** Where workers run the job, for its journal. */
+  readonly temporal?: RunStart['temporal'];
   /** The request for an executor, if the checks before the run are done, or are left to it. */
   readonly checked?: RunRequest;
 }

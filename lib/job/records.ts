@@ -56,6 +56,7 @@ export function recordsOf(
       folder: workingDirectory(),
       args: storedArgs(args, job.asked, hide),
       request: storedRequest(job.asked, hide),
+      temporal: job.temporal,
       appliesPlan: job.appliesPlan,
       partOfPlan: job.partOfPlan,
       playbook,

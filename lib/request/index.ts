@@ -8,7 +8,7 @@ import { listRuns as listJournals } from '../journal/list.ts';
 import { readRun as readJournal } from '../journal/read.ts';
 import { openPlaybook } from '../load/load-playbook.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
-import type { RecordedRun } from '../model/results/recorded-run.ts';
+import type { RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { asRun } from '../run/as-run.ts';
 import type { UndoOptions } from '../undo/restore/options.ts';
@@ -89,10 +89,30 @@ export function resumeRun(
 export function undoRun(
   run?: number | string,
   changes: Partial<RunRequest> = {},
-  { approve, force, login, within, ...context }: RequestContext & Omit<UndoOptions, 'id' | 'store'> = {},
+  {
+    approve,
+    force,
+    login,
+    within,
+    temporal,
+    ...context
+  }: RequestContext &
+    Omit<UndoOptions, 'id' | 'store'> & {
+      /** Overrides the server and the default queue of a run on Temporal. With `false`, this machine connects to the hosts. */
+      readonly temporal?: RunStart['temporal'] | false;
+    } = {},
 ): Promise<RequestResult> {
   return performed('undo', context, async () =>
-    (await import('./undo.ts')).openUndoing(run, changes, { ...context, approve, force, login, within }),
+    (await import('./undo.ts')).openUndoing(run, changes, {
+      ...context,
+      approve,
+      force,
+      login,
+      within,
+      temporal,
+      throughWorkers: async (...args) =>
+        (await import('../temporal/client/rollback.ts')).throughWorkers(...args),
+    }),
   );
 }
 

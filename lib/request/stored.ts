@@ -76,3 +76,12 @@ function optionsIn(args: readonly string[]): Readonly<Record<string, (string | b
     });
   }
 }
+
+/** Where a run on Temporal took place. Earlier releases stored this only in the command line. */
+export function temporalOf({ temporal, args }: RunStart): RunStart['temporal'] {
+  const words = args.flatMap((word) => /^(--[\w-]+)=(.*)$/s.exec(word)?.slice(1) ?? word);
+  const [address, namespace, queue] = ['--temporal', '--namespace', '--queue'].map((flag) =>
+    words.findLast((_, index) => words[index - 1] === flag),
+  );
+  return temporal ?? (address === undefined ? undefined : { address, namespace, queue });
+}

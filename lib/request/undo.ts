@@ -1,11 +1,11 @@
 import { dirname } from 'node:path';
-import { fieldsIn } from '../job/check-request.ts';
+import { fieldsIn, type RequestContext } from '../job/check-request.ts';
 import { isHidden } from '../job/hidden.ts';
 import type { Job } from '../job/job.ts';
 import { listRuns } from '../journal/list.ts';
 import { readRun } from '../journal/read.ts';
 import { projectSettings } from '../load/configuration.ts';
-import type { RecordedRun } from '../model/results/recorded-run.ts';
+import type { RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { attemptsOf, hasChangedTask, type Journal, placesOf } from '../undo/restore/attempts.ts';
 import type { UndoOptions } from '../undo/restore/options.ts';
@@ -15,13 +15,30 @@ import { groupBy } from '../util/group-by.ts';
 import { quote } from '../util/sh.ts';
 import { workingDirectory } from '../util/working-directory.ts';
 import { type Opening, openJob } from './job.ts';
+import { hasUnknownConnection, playbookConnections } from './own-connections.ts';
 import { runsFolder } from './runs-folder.ts';
-import { requestOf } from './stored.ts';
+import { requestOf, temporalOf } from './stored.ts';
 
 /** The fields of a run's request that say how to reach its hosts. */
 const ACCESS =
   `inventory user privateKey become becomeUser becomeMethod askPass askBecomePass vaultId vaultPasswordFile
   askVaultPass undo`.split(/\s+/);
+
+/** How to reach the hosts of a run on Temporal. */
+export interface FleetRollback {
+  readonly temporal: NonNullable<RunStart['temporal']>;
+  /** Whether the operator has asked for Temporal. */
+  readonly isExplicit: boolean;
+  /** The queue of the worker that was the run's `localhost`. */
+  readonly controllerQueue: string | undefined;
+}
+
+interface Undoing extends Opening, Omit<UndoOptions, 'id' | 'store'>, Pick<RequestContext, 'executor'> {
+  /** Overrides the run's settings. With `false`, this machine connects to the hosts. */
+  readonly temporal?: RunStart['temporal'] | false;
+  /** Comes from the entry point, because Temporal is a higher layer. */
+  throughWorkers(job: Job, fleet: FleetRollback): Promise<Job>;
+}
 
 /**
  * The job that rolls a run back. A journal tells its hosts, its logins and its records. Without one, the hosts' records decide.
@@ -31,7 +48,7 @@ const ACCESS =
 export async function openUndoing(
   run: number | string | undefined,
   changes: Partial<RunRequest>,
-  { approve, force, login, within, ...opening }: Opening & Omit<UndoOptions, 'id' | 'store'>,
+  { approve, force, login, within, temporal, throughWorkers, ...opening }: Undoing,
 ): Promise<Job> {
   const name = run?.toString();
   const isId = name !== undefined && /^[0-9a-f]{12,}$/.test(name);
@@ -51,11 +68,25 @@ export async function openUndoing(
   const open = (store?: string) => undoPlays(targets, { id, store, approve, force, login, within }, attempts);
   const job = await openJob({ ...request, journal: false }, { ...opening, playbook: open() });
   const { undo } = job.request;
-  return {
+  const hosts = places.map(({ host }) => host);
+  const own = hasUnknownConnection(job, hosts, opening.connections) && {
+    connections: await playbookConnections(job, opening.playbook),
+  };
+  const direct = {
     ...job,
-    playbook: open(typeof undo === 'string' ? undo : undefined),
+    playbook: { ...open(typeof undo === 'string' ? undo : undefined), ...own },
     options: { ...job.options, playbookName: 'undo' },
   };
+  // Workers cannot use what exists only in the calling program.
+  const hasOwnAccess = opening.connect ?? opening.connections ?? opening.inventory ?? opening.executor;
+  const recorded = journal && !hasOwnAccess ? temporalOf(journal.start) : undefined;
+  if (temporal === false || !(temporal ?? recorded)) return direct;
+  const overrides = Object.entries(temporal ?? {}).filter(([, value]) => value !== undefined);
+  return throughWorkers(direct, {
+    temporal: { ...recorded, ...Object.fromEntries(overrides) },
+    isExplicit: temporal !== undefined,
+    controllerQueue: places.find(({ queue }) => queue)?.queue,
+  });
 }
 
 /** The earlier runs with the same working directory and inventory, newest first. */
@@ -98,17 +129,13 @@ async function lastOf({ journal, inventory }: Partial<RunRequest>): Promise<Jour
   return undefined;
 }
 
-/** Variables may say how to log in. Those that the journal has hidden are left out. */
+/** Variables may select the login, the zone or the connection. Variables that the journal has masked are omitted. */
 function accessOf({ start }: RecordedRun, changes: Partial<RunRequest>): RunRequest {
   const stored = requestOf(start);
   const kept = fieldsIn({
     ...Object.fromEntries(Object.entries(stored).filter(([key]) => ACCESS.includes(key))),
     extraVars: stored.extraVars?.filter((each) => !isHidden(each)),
-    vars: Object.fromEntries(
-      Object.entries(stored.vars ?? {}).filter(
-        ([name, value]) => name.startsWith('ansible_') && !isHidden(value),
-      ),
-    ),
+    vars: Object.fromEntries(Object.entries(stored.vars ?? {}).filter(([, value]) => !isHidden(value))),
   });
   return requestOf({ ...start, request: { playbook: stored.playbook, ...kept } }, changes);
 }

@@ -30,7 +30,7 @@ export function runOnTemporal(
 ): Promise<RequestResult> {
   return asRun(async () => {
     check(options, FLEET_OPTIONS, context);
-    return performOpened(request?.playbook, () => openForWorkers(request, context), {
+    return performOpened(request?.playbook, () => openForWorkers(request, context, options), {
       ...context,
       executor: executorOn(options),
     });
@@ -49,7 +49,7 @@ export function startOnTemporal(
   return asRun(async () => {
     check(options, FLEET_OPTIONS, context);
     return detach(
-      await interruptible(context.signal, () => openForWorkers(request, context)),
+      await interruptible(context.signal, () => openForWorkers(request, context, options)),
       options,
       context.signal,
     );

@@ -1,16 +1,18 @@
 // A project is the working directory. A request names its files by relative paths, so that each checkout has them.
 import { existsSync, realpathSync } from 'node:fs';
-import { isAbsolute, relative, resolve, sep } from 'node:path';
+import { isAbsolute, relative, sep } from 'node:path';
 import { limitParts } from '../inventory/patterns/patterns.ts';
 import { isHostList } from '../inventory/sources/host-list.ts';
 import { shippedPlaybook } from '../load/find-playbook.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { inputError } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
+import { absolutePath, workingDirectory } from '../util/working-directory.ts';
 
 /** The path from the project, after symbolic links; undefined if it is outside, or in an installed package. */
 export function inProject(path: string): string | undefined {
-  const inner = relative(process.cwd(), existsSync(path) ? realpathSync(path) : resolve(path));
+  const absolute = absolutePath(path);
+  const inner = relative(workingDirectory(), existsSync(absolute) ? realpathSync(absolute) : absolute);
   const parts = inner.split(sep);
   return parts[0] === '..' || parts.includes('node_modules') ? undefined : inner || '.';
 }
@@ -56,7 +58,7 @@ export function own(what: string, path: string): string {
   const inner = inProject(path);
   if (inner !== undefined) return isAbsolute(path) ? inner : path;
   throw inputError(`the ${what} ${path} is outside the project`, {
-    why: `workers use only the files of their checkout, which here is ${process.cwd()}`,
+    why: `workers use only the files of their checkout, which here is ${workingDirectory()}`,
     next: 'start ts-play in the root directory of the project, and keep the file in it',
   });
 }

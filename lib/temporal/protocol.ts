@@ -94,6 +94,8 @@ export interface Ticket extends Pick<Submission, 'request' | 'finished'> {
   /** The queues that had a worker at the start. */
   readonly queues?: readonly string[];
   readonly code?: CodeTraits;
+  /** Set if the worker only relays the connections of a rollback. It loads the playbook only for its connections. */
+  readonly rollback?: { readonly needsPlaybook: boolean };
   /** Tells two runs of one request apart. */
   readonly id?: string;
 }

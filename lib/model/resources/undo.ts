@@ -35,4 +35,6 @@ export interface RecordPlace {
   readonly host: string;
   /** The user who owns them, unless that is the login user. */
   readonly become?: string | undefined;
+  /** For `localhost` in a run on Temporal: the task queue of the worker that has the records. */
+  readonly queue?: string | undefined;
 }

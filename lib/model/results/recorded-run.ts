@@ -13,6 +13,10 @@ export interface RunStart {
   readonly args: readonly string[];
   /** Without secrets. Earlier releases stored only `args`. */
   readonly request?: RunRequest | undefined;
+  /** For a run on Temporal: its server, and the task queue of hosts without a zone. */
+  readonly temporal?:
+    | { readonly [Name in 'address' | 'namespace' | 'queue']?: string | undefined }
+    | undefined;
   /** Whether the run made the changes of a plan. */
   readonly appliesPlan?: boolean | undefined;
   /** If the run applied a plan with a limit of its own: the `started` of that plan. */

@@ -37,3 +37,16 @@ export async function reach(options: TemporalOptions): Promise<Reached> {
   }
   return { server, client: new Client({ connection, namespace }), close: () => connection.close() };
 }
+
+/** Calls `work` with a server, and then disconnects. */
+export async function withServer<T>(
+  options: TemporalOptions,
+  work: (reached: Reached) => Promise<T>,
+): Promise<T> {
+  const reached = await reach(options);
+  try {
+    return await work(reached);
+  } finally {
+    await reached.close();
+  }
+}

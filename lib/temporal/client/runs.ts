@@ -11,21 +11,12 @@ import type { Submission } from '../protocol.ts';
 import { type Following, follow } from './follow.ts';
 import { decoded, executionOf, historyOf } from './history.ts';
 import { remember, serverFor } from './known-runs.ts';
-import { UNREAD } from './open.ts';
-import { type Reached, reach } from './reach.ts';
+import { locationOf, UNREAD } from './open.ts';
+import { withServer } from './reach.ts';
 import { type Checked, submit } from './submit.ts';
 
 /** Where and how an attached run is recorded. */
 export type Records = Pick<RunRequest, 'journal' | 'report' | 'junit'>;
-
-async function withServer<T>(options: TemporalOptions, work: (reached: Reached) => Promise<T>): Promise<T> {
-  const reached = await reach(options);
-  try {
-    return await work(reached);
-  } finally {
-    await reached.close();
-  }
-}
 
 interface Starting extends Following {
   readonly onStart?: (id: string) => void;
@@ -79,11 +70,13 @@ export async function attachedJob(
     namespace: given.namespace ?? (address === known.address ? known.namespace : undefined),
   };
   const execution = await withServer(options, (reached) => executionOf(reached, id));
-  const submitted = await withServer(options, async (reached) => {
+  const first = await withServer(options, async (reached) => {
     for await (const event of historyOf(reached, execution, new AbortController().signal, () => {}))
-      return decoded<Submission>(event.workflowExecutionStartedEventAttributes?.input)?.request;
+      return event.workflowExecutionStartedEventAttributes;
     return undefined;
   });
+  const submitted = decoded<Submission>(first?.input);
+  const queue = submitted?.defaultQueue ?? first?.taskQueue?.name ?? undefined;
   // The keys and passwords that it names are those of the workers.
   const {
     privateKey: _key,
@@ -91,10 +84,11 @@ export async function attachedJob(
     report: _report,
     junit: _junit,
     ...asked
-  } = submitted ?? { playbook: id };
+  } = submitted?.request ?? { playbook: id };
   return {
     asked,
     request: { ...asked, ...records },
+    temporal: locationOf({ ...options, queue }),
     playbook: { plays: [] },
     options: { inventory: UNREAD, check: Boolean(asked.check || asked.drift) },
     execute: (_, { onEvent, signal }) =>

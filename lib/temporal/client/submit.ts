@@ -47,12 +47,8 @@ export function refuseLocal({
     });
 }
 
-/** Starts the workflow of a run. @throws PlayError `input` */
-export async function submit(
-  { client, server }: Reached,
-  [playbook, options, request]: Checked,
-  { queue, slice, workerTimeout }: FleetOptions,
-): Promise<Execution> {
+/** A request without the fields that stay in the client. @throws PlayError `input` if workers cannot use it */
+export function requestForWorkers(request: RunRequest): RunRequest {
   refuseLocal(request);
   if (request.redacted)
     throw inputError('a variable of the command line is secret, and secrets are not sent through Temporal', {
@@ -67,11 +63,16 @@ export async function submit(
     limit,
     ...rest
   } = request;
-  const sent = confined({
-    ...rest,
-    ...(limit !== undefined && { limit: expanded(limit) }),
-    ...(options.diff && { diff: true }),
-  });
+  return confined({ ...rest, ...(limit !== undefined && { limit: expanded(limit) }) });
+}
+
+/** Starts the workflow of a run. @throws PlayError `input` */
+export async function submit(
+  { client, server }: Reached,
+  [playbook, options, request]: Checked,
+  { queue, slice, workerTimeout }: FleetOptions,
+): Promise<Execution> {
+  const sent = { ...requestForWorkers(request), ...(options.diff && { diff: true }) };
   const isChecked = options.inventory !== UNREAD;
   const { plays } = isChecked
     ? await prepareRun(playbook, { ...options, write: false, designOnly: true }, true)

@@ -1,9 +1,11 @@
 import type { Connection } from '../../connection/connection.ts';
-import type { Vars } from '../../inventory/inventory.ts';
+import type { InventoryHost, Vars } from '../../inventory/inventory.ts';
+import { writtenVar } from '../../inventory/vars/templates.ts';
 import { orAborted } from '../../util/abort.ts';
 import { attempts } from '../../util/attempts.ts';
 import { PlayError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
+import { revealValue } from '../../util/secrets/secret.ts';
 import { noWorker } from '../protocol.ts';
 import { RelayedConnections } from './connections.ts';
 import { Link } from './link.ts';
@@ -96,4 +98,12 @@ export class Relays {
     );
     await mail.closeMailbox(mailbox);
   }
+}
+
+/** The variables that the run has set for a login, for example with `remoteUser`. */
+export function loginOverrides({ vars }: InventoryHost, listed: InventoryHost): Vars {
+  const changed = Object.keys(vars).filter(
+    (name) => writtenVar(vars, name).value !== writtenVar(listed.vars, name).value,
+  );
+  return Object.fromEntries(changed.map((name) => [name, revealValue(vars[name] ?? null)])) as Vars;
 }

@@ -2,8 +2,10 @@ import { existsSync, statSync } from 'node:fs';
 import PQueue from 'p-queue';
 import { checkRequest } from '../../job/check-request.ts';
 import type { Job } from '../../job/job.ts';
+import type { Playbook } from '../../model/play.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
 import { openJob } from '../../request/job.ts';
+import { playbookConnections } from '../../request/own-connections.ts';
 import type { OmitOptions } from '../../run/options.ts';
 import { type PreparedRun, prepareRun } from '../../run/prepare/prepare.ts';
 import { FORKS } from '../../run/schedule/play-hosts.ts';
@@ -23,7 +25,7 @@ import type { Setup } from './process/messages.ts';
  * @param vault the worker's own passwords
  * @throws PlayError `input`
  */
-async function openOwn(given: RunRequest, vault: VaultOptions = {}): Promise<Job> {
+async function openOwn(given: RunRequest, vault: VaultOptions = {}, playbook?: Playbook): Promise<Job> {
   checkRequest(given);
   const { vaultId, vaultPasswordFile, privateKey, ...rest } = confined(given);
   const unsupported = (['askPass', 'askBecomePass', 'askVaultPass', 'resume'] as const).find(
@@ -34,7 +36,15 @@ async function openOwn(given: RunRequest, vault: VaultOptions = {}): Promise<Job
   const passwordFiles = [vaultPasswordFile ?? []].flat().filter(isUsable);
   const named = hasPasswords(vault) ? vault : { vaultIds, passwordFiles };
   const request = { ...rest, ...(privateKey && existsSync(expandHome(privateKey)) && { privateKey }) };
-  return openJob(request, hasPasswords(named) ? { vault: named } : {});
+  return openJob(request, { playbook, ...(hasPasswords(named) && { vault: named }) });
+}
+
+/** A job without tasks, which has the hosts and the connections of a rollback. */
+async function openRollback({ request, rollback }: Ticket, vault?: VaultOptions): Promise<Job> {
+  const job = await openOwn(request, vault, { plays: [] });
+  const connections = rollback?.needsPlaybook ? await playbookConnections(job) : [];
+  const hosts = job.options.inventory.hosts.size > 0 ? 'all' : 'localhost';
+  return { ...job, playbook: { plays: [{ name: 'undo', hosts, tasks: [] }], connections } };
 }
 
 /** A password file that is a program is run, so a request may only name those of the project. */
@@ -94,6 +104,7 @@ export class OwnRun {
   }
 
   async #load(ticket: Ticket): Promise<Loaded> {
+    if (ticket.rollback) this.#job = await openRollback(ticket, this.#vault);
     const { playbook, options } = this.#job ?? (await this.open(ticket.request, ticket.fingerprint));
     const inventory = ticket.hostList ? withHostList(options.inventory, ticket.hostList) : options.inventory;
     const prepared = await prepareRun(playbook, { ...options, inventory, ...omitted(ticket.finished) }, true);

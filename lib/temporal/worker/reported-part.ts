@@ -21,7 +21,7 @@ export async function reported(
   const { checkpoint, number } = attempt;
   attempt.share = part.share;
   const outbox = new Outbox(attempt, part, loaded.ticket.key);
-  const listener = (event: RunEvent) => outbox.add(event);
+  const listener = (event: RunEvent) => outbox.add(withQueue(event, attempt.info.queue));
   if (number > 1)
     listener({ type: 'warning', text: `a worker was lost or has left; ${worker} continues its hosts` });
   if (number > 1 && !checkpoint.isSent) {
@@ -60,4 +60,10 @@ export async function reported(
   } finally {
     if (attempt.isReplaced) await attempt.worker.leaveLate(`${part.number}.${number}`, checkpoint.outcomes);
   }
+}
+
+/** No inventory says which zone has the undo records of `localhost`. */
+function withQueue(event: RunEvent, queue: string): RunEvent {
+  if (event.type !== 'applying' || event.record?.host !== 'localhost') return event;
+  return { ...event, record: { ...event.record, queue } };
 }

@@ -2,14 +2,13 @@
 
 import type { Connection } from '../../connection/connection.ts';
 import { withConnectionVars } from '../../connection/host-login.ts';
-import type { InventoryHost, Vars } from '../../inventory/inventory.ts';
-import { writtenVar } from '../../inventory/vars/templates.ts';
+import type { Vars } from '../../inventory/inventory.ts';
 import { connectionsOf } from '../../run/prepare/check-input.ts';
+import { CONTROLLER } from '../../run/prepare/hosts-of.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
 import { PlayError } from '../../util/errors.ts';
-import { revealValue } from '../../util/secrets/secret.ts';
 import { controlQueue, QUEUE_VARIABLE } from '../protocol.ts';
-import type { Relays } from '../relay/relays.ts';
+import { loginOverrides, type Relays } from '../relay/relays.ts';
 import { isController, queueOf } from '../zones.ts';
 import type { Loaded } from './project.ts';
 
@@ -35,7 +34,8 @@ export function zoneConnections(
     if (!listed) return { ...describe(host), open: () => Promise.reject(removedHost()) };
     const target = queueOf(host, defaultQueue);
     if (target === queue) return connections.route(host);
-    const open = (signal?: AbortSignal) => relays.connect(target, host.name, overrides(host, listed), signal);
+    const open = (signal?: AbortSignal) =>
+      relays.connect(target, host.name, loginOverrides(host, listed), signal);
     return { ...describe(host), open };
   };
   return zoned;
@@ -45,19 +45,13 @@ export function zoneConnections(
 export function relayConnect({ prepared, ticket }: Loaded, activityQueue: string) {
   return async (name: string, vars: Vars, signal: AbortSignal): Promise<Connection> => {
     const host = prepared.options.inventory.hosts.get(name);
+    if (ticket.rollback && name === CONTROLLER.name && isController(host ?? CONTROLLER))
+      return prepared.connections.route(CONTROLLER).open(signal);
     if (!host) throw removedHost();
     if (controlQueue(queueOf(host, ticket.queue)) !== activityQueue)
       throw new PlayError({ kind: 'unreachable', what: `its ${QUEUE_VARIABLE} differs between the workers` });
     return prepared.connections.route(withConnectionVars(host, vars)).open(signal);
   };
-}
-
-/** The variables that the run has set for a login, for example with `remoteUser`. */
-function overrides({ vars }: InventoryHost, listed: InventoryHost): Vars {
-  const changed = Object.keys(vars).filter(
-    (name) => writtenVar(vars, name).value !== writtenVar(listed.vars, name).value,
-  );
-  return Object.fromEntries(changed.map((name) => [name, revealValue(vars[name] ?? null)])) as Vars;
 }
 
 function removedHost(): PlayError {

@@ -17,6 +17,7 @@ import { undoReporter } from './undo-reporter.ts';
 const MAX_LINES = 200;
 
 interface UndoFlags {
+  readonly temporal?: string | false;
   readonly yes?: boolean;
   readonly force?: boolean;
   readonly within?: number;
@@ -46,8 +47,17 @@ export function undoCommand({ args, exit }: CommandContext): Command {
     .option('--login-user <user>', 'the SSH user after the rollback, if it changes')
     .option('--login-port <port>', 'the SSH port after the rollback, if it changes', integer)
     .option('--login-address <address>', 'the address after the rollback, if it changes')
-    .action(async (run: string | undefined, given: AdHocFlags & UndoFlags) => {
-      const { yes, force, within, loginUser: user, loginPort: port, loginAddress: address, ...flags } = given;
+    .option('--temporal <address>', "connect through the workers of this server; default: the run's server")
+    .option('--no-temporal', 'connect from this machine, even if the run used Temporal')
+    .option('--namespace <name>', "Temporal's namespace; default: the run's namespace")
+    .option('--queue <name>', "the task queue of hosts without ts_play_queue; default: the run's queue")
+    .action(async (run: string | undefined, given: Omit<AdHocFlags, 'temporal'> & UndoFlags) => {
+      const { yes, force, within, loginUser: user, loginPort: port, loginAddress: address, ...rest } = given;
+      const { temporal: server, namespace, queue, ...flags } = rest;
+      const temporal =
+        (server ?? namespace ?? queue) === undefined
+          ? undefined
+          : server !== false && { address: server, namespace, queue };
       const login = (user ?? port ?? address) === undefined ? undefined : { user, port, address };
       if (flags.resume !== undefined)
         writeErr(
@@ -64,7 +74,16 @@ export function undoCommand({ args, exit }: CommandContext): Command {
         usage: 'ts-play undo',
         reporter: undoReporter,
         open: ({ playbook: _, ...changes }, { playbook: _none, ...opening }) =>
-          openUndoing(run, changes, { ...opening, force, within, login, approve: yes ? undefined : approve }),
+          openUndoing(run, changes, {
+            ...opening,
+            force,
+            within,
+            login,
+            approve: yes ? undefined : approve,
+            temporal,
+            throughWorkers: async (...both) =>
+              (await import('../../../temporal/client/rollback.ts')).throughWorkers(...both),
+          }),
       });
       const unasked = () =>
         inputError("undo has changed nothing: it can't ask for confirmation without a terminal", {
