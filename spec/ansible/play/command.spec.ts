@@ -225,6 +225,20 @@ describe('the command line with a YAML playbook', function () {
     assert.equal(read('module'), '0027\n');
   });
 
+  it('runs a become_exe that has arguments', async () => {
+    const task = 'raw: echo "$VIA" >>seen, become: true, become_user: nobody, become_method: su';
+    project.write({
+      'su.sh': 'VIA="$1 $2" exec sh -c "$4"',
+      'site.yml': play(
+        `{ ${task}, become_exe: sh su.sh keyword }`,
+        `{ ${task}, vars: { ansible_become_exe: sh su.sh variable } }`,
+      ),
+    });
+    const { code, output } = await shell((tsPlay) => `${tsPlay} site.yml`);
+    assert.equal(code, 0, output);
+    assert.equal(read('seen'), 'keyword nobody\nvariable nobody\n');
+  });
+
   it("runs the current version of a module from the host's cache, and other payloads unchanged", async () => {
     project.write({
       'library/where.py': `from ansible.module_utils.basic import AnsibleModule

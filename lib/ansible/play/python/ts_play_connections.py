@@ -8,6 +8,7 @@ from ansible.errors import AnsibleError
 from ansible.executor.task_executor import TaskExecutor
 from ansible.plugins.loader import connection_loader
 from ansible.plugins.strategy import StrategyBase
+from ts_play_become import needs_password_prompt
 from ts_play_hooks import Function, Setup, action_of, replaced, wrap
 from ts_play_logins import is_supported, task_login
 
@@ -53,6 +54,10 @@ def install(setup: Setup) -> None:
         if not hasattr(connection, 'login_vars'):
             return connection
         feature = native_feature(task, connection)
+        # The logins of a typed playbook may have settings that Ansible's own connection does not know.
+        can_prompt = not feature and connection.become and connection.has_native_ssh and setup['isWholeRun']
+        if can_prompt and needs_password_prompt(connection.become, task, variables, templar, setup.get('becomePassword')):
+            feature = 'a custom become command with a password'
         connection.login_vars = task_login(task, variables, templar, bool(connection.become) and not feature, setup)
         connection.basedir = self._loader.get_basedir()
         connection.is_raw = action_of(task) == 'raw'

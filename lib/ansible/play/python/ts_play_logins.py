@@ -40,6 +40,7 @@ def task_login(task: Any, variables: Any, templar: Any, has_become: bool, setup:
         'ansible_user': variables.get('ansible_ssh_user') is None and task.remote_user,
         'ansible_port': variables.get('ansible_ssh_port') is None and task.port,
         'ansible_become_method': task.become_method != context.CLIARGS['become_method'] and task.become_method,
+        'ansible_become_exe': task.become_exe,
     }
     return evaluate(setup['loginVars'] + (setup['becomeVars'] if has_become else []), variables, templar, {**options, **keywords})
 

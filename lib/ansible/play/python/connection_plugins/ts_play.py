@@ -38,10 +38,10 @@ import shlex
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError, AnsibleFileNotFound
 from ansible.plugins.connection import ConnectionBase
+from ts_play_become import custom_flags, has_custom_command
 from ts_play_payloads import run_payload
 from ts_play_socket import ask
 
-USUAL_FLAGS = (None, '', '-H -S -n')
 SSH_TYPES = ('ssh', 'smart', 'paramiko', 'paramiko_ssh', 'lab')
 
 
@@ -56,6 +56,7 @@ class Connection(ConnectionBase):
         self.login_vars = {}
         self.basedir = None
         self.is_raw = False
+        self.has_native_ssh = requested_type.split('.')[-1] in ('ssh', 'smart')
         if is_local:
             # Action plugins rely on it: reboot must not restart the controller.
             self.transport = 'local'
@@ -73,8 +74,8 @@ class Connection(ConnectionBase):
         super().set_become_plugin(plugin)
 
     def _needs_own_become(self):
-        """Only Ansible's command line has become_flags. It can't be given a password."""
-        return self.become.get_option('become_flags') not in USUAL_FLAGS and not self.become.get_option('become_pass')
+        """Only Ansible's command line has become_flags and the arguments in become_exe. It can't be given a password."""
+        return has_custom_command(self.become.get_option) and not self.become.get_option('become_pass')
 
     def _needs_login_shell(self, user):
         """sshd runs a raw command in the user's shell. For other actions and other users, Ansible selects /bin/sh."""
@@ -91,14 +92,13 @@ class Connection(ConnectionBase):
 
     def _execute(self, cmd: str, stdin: bytes, sudoable: bool) -> tuple:
         become = self.become if sudoable and self.become and not self._needs_own_become() else None
-        flags = become and become.get_option('become_flags')
         user = become and (become.get_option('become_user') or 'root')
         answer = self._ask(
             type='exec',
             command='"${SHELL:-/bin/sh}" -c ' + shlex.quote(cmd) if self._needs_login_shell(user) else cmd,
             stdin=base64.b64encode(stdin),
             user=user,
-            flags=None if flags in USUAL_FLAGS else flags,
+            flags=become and custom_flags(become.get_option),
         )
         return answer['code'], answer['stdout'].encode(), answer['stderr'].encode()
 
