@@ -7,6 +7,8 @@ import { versionWarning } from '../../../lib/ansible/installation.ts';
 import { quote } from '../../../lib/util/sh.ts';
 import { encrypt } from '../../../lib/vault/cipher.ts';
 import { formatEnvelope } from '../../../lib/vault/envelope.ts';
+import { newKey } from '../../connection/keys.ts';
+import { startSshd, whyNoSshd } from '../../connection/sshd.ts';
 import { missingAnsible } from '../../oracle/ansible.ts';
 import { AnsibleProject, COLLECTION } from '../project.ts';
 
@@ -237,6 +239,50 @@ describe('the command line with a YAML playbook', function () {
     const { code, output } = await shell((tsPlay) => `${tsPlay} site.yml`);
     assert.equal(code, 0, output);
     assert.equal(read('seen'), 'keyword nobody\nvariable nobody\n');
+  });
+
+  it("uses Ansible's SSH connection for synchronize, and for become_flags with a password", async function () {
+    if (whyNoSshd()) this.skip();
+    const [hostKey, userKey] = [newKey(), newKey()];
+    const sshd = await startSshd([hostKey.pem], userKey.line);
+    try {
+      project.write({
+        hosts: `one ansible_host=127.0.0.1 ansible_port=${sshd.port} ansible_user=root ansible_ssh_args=-F/dev/null`,
+        id: userKey.pem,
+        known: `[127.0.0.1]:${sshd.port} ${hostKey.line}\n`,
+        password: 'sesame',
+        su: '#!/bin/sh\nprintf "Password: "; read -r typed; SEEN="$1 $typed" exec sh -c "$4"',
+        'action_plugins/synchronize.py': `from ansible.plugins.action import ActionBase
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        return {'failed': self._connection.transport != 'ssh'}
+`,
+        'site.yml': play(
+          'synchronize: {}',
+          `{ raw: echo "$SEEN" >${project.path('seen')}, become: true, become_user: nobody, become_method: su, become_exe: ${project.path('su')}, become_flags: -l }`,
+        ),
+      });
+      chmodSync(project.path('id'), 0o600);
+      chmodSync(project.path('su'), 0o755);
+      const { code, output } = await shell(
+        (tsPlay) =>
+          `${tsPlay} site.yml --private-key id --become-password-file password --ssh-common-args="-o UserKnownHostsFile=$PWD/known"`,
+      );
+      assert.equal(code, 0, output);
+      assert.equal(read('seen'), '-l sesame\n');
+    } finally {
+      await sshd.close();
+    }
+  });
+
+  it('runs a module once if it exits with the code of a cache miss', async () => {
+    project.write({
+      'library/stop.py':
+        "import ansible.module_utils.basic, os\nos.system('echo ran >>seen')\nraise SystemExit(199)\n",
+      'site.yml': play('stop: {}'),
+    });
+    await shell((tsPlay) => `XDG_CACHE_HOME=$PWD/host-cache ${tsPlay} site.yml`);
+    assert.equal(read('seen'), 'ran\n');
   });
 
   it("runs the current version of a module from the host's cache, and other payloads unchanged", async () => {
