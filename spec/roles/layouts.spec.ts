@@ -33,6 +33,7 @@ describe('the inventory of a cluster', function () {
       `brokers: ${HOSTS}\nlb: { vars: { keepalived_vips: [192.0.2.200] }, hosts: { a: } }`,
       'proxies:\n  children:\n    lb:',
     ],
+    ['brokers beside a larger group', '[web]\nb\nc\n[rabbitmq]\na\n', '[brokers:children]\nrabbitmq'],
     ['brokers in an INI file', '[rabbitmq]\na\n', '[brokers:children]\nrabbitmq'],
   ] as const)
     it(`is rejected with the lines to add if it has another name for the ${kind}`, () =>

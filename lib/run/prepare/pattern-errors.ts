@@ -44,25 +44,38 @@ function withAdvice(
   const group = /^no host or group is called "(\w+)"/.exec(error.what)?.[1];
   const next = [
     error.next,
-    group && group !== 'localhost' && childGroupAdvice(group, inventory, required),
+    group && group !== 'localhost' && childGroupAdvice(group, inventory, required, plays),
     unset.length > 0 && `the hosts will also need these variables: ${unset.join(', ')}`,
   ];
   if (!next.slice(1).some(Boolean)) return error;
   return new PlayError({ ...error.toTrouble(), next: next.filter(Boolean).join('\n') });
 }
 
-/** The lines that give an existing group the missing name. The example is the largest group that has most of the required variables. */
+/**
+ * The lines that give an existing group the missing name. The example is the group that has most of the required variables, then
+ * a group that is named after a role of the plays, then the largest group.
+ */
 function childGroupAdvice(
   group: string,
   inventory: Inventory,
   required: readonly string[],
+  plays: readonly Play[],
 ): string | undefined {
+  const words = plays.flatMap(({ roles = [] }) =>
+    roles.flatMap(({ name }) => name.match(/^[a-z]{4,}/) ?? []),
+  );
+  const resemblance = (name: string) => Number(words.some((word) => name.toLowerCase().includes(word)));
   const score = (hosts: readonly string[]) =>
     required.filter((variable) => hosts.every((name) => variable in (inventory.hosts.get(name)?.vars ?? {})))
       .length;
   const [child] = [...inventory.groups]
     .filter(([name, hosts]) => hosts.length > 0 && name !== 'all' && name !== 'ungrouped')
-    .sort(([, one], [, other]) => score(other) - score(one) || other.length - one.length)
+    .sort(
+      ([oneName, one], [otherName, other]) =>
+        score(other) - score(one) ||
+        resemblance(otherName) - resemblance(oneName) ||
+        other.length - one.length,
+    )
     .map(([name]) => name);
   if (child === undefined) return undefined;
   const isIni = partsOf(inventory)?.parts.every(({ kind }) => kind === 'INI');
