@@ -30,6 +30,8 @@ export function adviceFor(seen: Seen, { wrong, losses }: Status): string {
   if ([...seen.health.values()].some(({ alarms }) => alarms.length > 0)) return ALARM_ADVICE;
   if (fullFrontends(seen).length > 0)
     return 'close connections or raise the named limit of HAProxy, then check the status again';
+  const [disk] = seen.unmounted ?? [];
+  if (disk) return `mount ${disk[1]} on ${disk[0]}, then run ts-play site.ts`;
   const unfinished = outOfServiceAdvice(seen.outOfService);
   if (unfinished) return unfinished;
   const unreachable = [

@@ -14,6 +14,7 @@ import {
   type Snapshot,
 } from '../domain/rabbitmq/facts/snapshot.ts';
 import { healthOf } from '../domain/rabbitmq/gates/cluster.ts';
+import { askLocation } from '../domain/rabbitmq/location/fact.ts';
 import { classify } from '../domain/rabbitmq/rules/classify.ts';
 import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
@@ -91,9 +92,11 @@ export const rabbitStatus = defineRole({
         askPeers(peers),
       );
       const running = ready.filter(({ name }) => health.get(name)?.running);
-      const [[deadLetters], [details]] = await Promise.all([
+      const stopped = playHosts.filter((host) => hosts.has(host.name) && !running.includes(host));
+      const [[deadLetters], [details], locations] = await Promise.all([
         query(running.slice(0, 1), askDeadLetters).then((each) => each.values()),
         query(running.slice(0, 1), askDetails).then((each) => each.values()),
+        query(stopped, askLocation()),
       ]);
       const brokers = playHosts.map(({ name }) => name);
       const seen: Seen = {
@@ -123,6 +126,16 @@ export const rabbitStatus = defineRole({
         vips: virtualAddresses(proxies),
         addresses: new Map([...connections].map(([host, { addresses }]) => [host, addresses])),
         unready,
+        unmounted: new Map(
+          [...locations].flatMap(
+            ([
+              host,
+              {
+                unmounted: [mount],
+              },
+            ]) => (mount ? [[host, mount]] : []),
+          ),
+        ),
         admissions,
         paths,
         clients: logins,

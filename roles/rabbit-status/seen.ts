@@ -46,6 +46,8 @@ export interface Seen {
   /** The addresses of each broker's host. */
   readonly addresses: ReadonlyMap<string, readonly string[]>;
   readonly unready: ReadonlyMap<string, Unready | undefined>;
+  /** For brokers that do not run: the mount point of a data disk that is not mounted. */
+  readonly unmounted?: ReadonlyMap<string, string>;
   readonly admissions: ReadonlyMap<string, Admission | undefined>;
   readonly paths: Paths;
   readonly outOfService?: OutOfService;

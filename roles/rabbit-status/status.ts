@@ -211,11 +211,13 @@ function nodeProblem(node: Status['nodes'][number], seen: Seen): Problem | undef
 
 function describeState(
   { host, state }: Status['nodes'][number],
-  { unready, outOfService }: Seen,
+  { unready, unmounted, outOfService }: Seen,
 ): string | undefined {
   if (state === 'running') return undefined;
   if (state === 'in maintenance' && drainedHosts(outOfService).includes(host)) return undefined;
   if (state === 'silent') return `${host} does not answer`;
+  const mount = unmounted?.get(host);
+  if (mount) return `the broker of ${host} does not run, because its data disk is not mounted at ${mount}`;
   if (state === 'forgotten')
     return `the cluster has forgotten the node of ${host}, which can't start until it joins again`;
   return `the broker of ${host} ${unready.get(host)?.text ?? `is ${state}`}`;

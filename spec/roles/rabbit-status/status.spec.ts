@@ -607,6 +607,16 @@ describe('the advice of the status', () => {
   ] as const)
     it(`fits ${what}`, () => assert.match(advice(over), expected));
 
+  it('names a data disk that is not mounted', () => {
+    const over = {
+      health: new Map([['a', health('a', { up: [a] })]]),
+      hosts: new Map(Object.entries({ a: hostFacts, b: { ...hostFacts, unit: 'inactive' } })),
+      unmounted: new Map([['b', '/srv/mq']]),
+    };
+    assert.match(wrong(over).join(), /broker of b does not run, because its data disk is not mounted/);
+    assert.equal(advice(over), 'mount /srv/mq on b, then run ts-play site.ts');
+  });
+
   it('names the limit of a full HAProxy', () =>
     assert.match(wrong(atLimit)[0] ?? '', /limit of 5 .*haproxy_maxconn$/));
 
