@@ -10,6 +10,7 @@ import {
   withPlannedNames,
 } from '../../../../roles/domain/rabbitmq/location/index.ts';
 import { disksMounted } from '../../../../roles/domain/rabbitmq/location/mounts.ts';
+import { replacementTasks } from '../../../../roles/erlang-cookie/replaced.ts';
 import { knownHost } from '../../../known-host.ts';
 import { converge, Sandbox } from '../../../support/sandbox.ts';
 import { answer, context, down, running } from './nodes.ts';
@@ -117,6 +118,23 @@ describe('the name and data directory of a node', function () {
     assert.equal(await problems({}, blank), '');
     put('var/lib/rabbitmq/mnesia/rabbit@old/quorum/rabbit@old/2F_Q/config', '');
     assert.match(await problems({}, blank), /has queues of rabbit@old, but .* as rabbit@a/);
+  });
+
+  it('keep a new server in the cluster if it has the old data disk', async () => {
+    const member = running('b', {
+      members: ['rabbit@a', 'rabbit@b', 'rabbit@c'],
+      up: ['rabbit@b', 'rabbit@c'],
+    });
+    const made = play(onDisk(), down('a', [], 0, false));
+    const query: typeof made.query = async (hosts, fact) => {
+      const answers = new Map(await made.query(hosts, fact));
+      if (fact.name !== askBroker.name) return answers;
+      return answers.set('b', { ...fact.parse(answer(member)), disk: { ...member.disk, khepri: true } });
+    };
+    const isForgotten = async () => (await replacementTasks({ ...made, query }))('a').length > 0;
+    assert.equal(await isForgotten(), true);
+    put('disk/mq/rabbit@a/coordination/rabbit@a/names.dets', '');
+    assert.equal(await isForgotten(), false);
   });
 
   it('use the inventory name if the host knows no domain', async () => {

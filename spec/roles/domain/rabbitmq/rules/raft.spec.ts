@@ -40,5 +40,6 @@ describe('Raft groups', () => {
     assert.deepEqual(repairs({ ...degraded, up: [a, b] }), []);
     assert.deepEqual(repairs({ ...degraded, draining: [c] }), []);
     assert.deepEqual(repairs(coordinator([a, b, c], [a])), []);
+    assert.deepEqual(repairs(coordinator([a, b], [a])), []);
   });
 });
