@@ -3,7 +3,7 @@ import { routesOf, tryRoutes } from '../domain/routes/links.ts';
 import { type HaproxyVars, haproxySettings } from '../domain/settings/haproxy.ts';
 import { ADMIN_PLUGINS, isLocal, pluginListeners, portOf } from '../domain/settings/rabbitmq/listeners.ts';
 import { varsOf } from '../domain/vars-of.ts';
-import { basicLogin, checkUri } from './check.ts';
+import { basicLogin, checkUri, healthyStatus } from './check.ts';
 
 const SECONDS = 10;
 const REQUEST = 'exec 3<>"/dev/tcp/$0/$1" || exit 1; cat >&3; head -n 1 <&3';
@@ -46,7 +46,7 @@ export async function failingCheck(proxy: HostView, context: GateContext): Promi
   const addresses = routes.map(({ wanted }) => wanted.address);
   const answers = (await context.query([proxy], askChecks(vars, addresses))).get(proxy.name);
   // 503 is a broker's verdict on its health.
-  const passes = isEarly ? /^HTTP\// : /^HTTP\/\S+ (200|503)/;
+  const passes = isEarly ? /^HTTP\// : new RegExp(`^HTTP/\\S+ (${healthyStatus(vars)}|503)`);
   if (answers === undefined || answers.some((said) => passes.test(said))) return [];
   if ((await tryRoutes(context, routes)).every(({ wantedFault }) => wantedFault !== undefined)) return [];
   const next = answers.some((said) => said.startsWith('HTTP/'))

@@ -38,9 +38,14 @@ export function checkLines(vars: HaproxyVars): readonly string[] {
         `tcp-check ${amqp}`,
         `tcp-check connect port ${vars.haproxy_check_port}`,
         `tcp-check ${isFormat ? 'send-lf' : 'send'} "GET ${checkUri(vars, isFormat)} HTTP/1.0\\r\\n${authorization(vars)}\\r\\n"`,
-        'tcp-check expect rstring ^HTTP/1\\.[01]\\ 200',
+        `tcp-check expect rstring ^HTTP/1\\.[01]\\ ${healthyStatus(vars)}`,
       ];
   }
+}
+
+/** A pattern for the HTTP status of a healthy broker. With `management.path_prefix`, the start page is a redirect. */
+export function healthyStatus(vars: HaproxyVars): string {
+  return vars.haproxy_check_uri === '/' ? '(200|301)' : '200';
 }
 
 export function checkUri(vars: HaproxyVars, isFormat: boolean): string {

@@ -11,7 +11,8 @@ import { Sides } from '../domain/rolling/brokers/sides.ts';
 describe("the gate for HAProxy's management check", () => {
   const server = createServer(({ headers, url }, response) => {
     const isKnown = headers.authorization === `Basic ${btoa('monitor:right')}`;
-    response.writeHead(isKnown ? (url?.endsWith('/port-listener/5672') ? 200 : 404) : 401).end();
+    if (url === '/') response.writeHead(301).end();
+    else response.writeHead(isKnown ? (url?.endsWith('/port-listener/5672') ? 200 : 404) : 401).end();
   });
   let port = 0;
   before(async () => {
@@ -58,6 +59,10 @@ describe("the gate for HAProxy's management check", () => {
       ['', ''],
     );
     assert.equal(await reasons({}, { moment: 'before' }), '');
+  });
+
+  it('accepts the redirect of the start page', async () => {
+    assert.equal(await reasons({ haproxy_check_uri: '/' }, { moment: 'before' }), '');
   });
 
   it('holds while no broker serves the proxy anyway', async () => {

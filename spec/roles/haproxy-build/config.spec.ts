@@ -216,6 +216,11 @@ describe('the options of HAProxy', () => {
     assert.equal(checkLogin(haproxyWith({ ...changed, haproxy_check: 'amqp' })), undefined);
   });
 
+  it('accept the redirect of a start page that has a path prefix', () => {
+    const text = lines({ haproxy_check: 'management', haproxy_check_uri: '/' });
+    assert.ok(text.includes(String.raw`tcp-check expect rstring ^HTTP/1\.[01]\ (200|301)`));
+  });
+
   it('serve metrics for Prometheus on a separate port', () => {
     const text = lines({ haproxy_metrics_port: 8405, haproxy_metrics_bind: '127.0.0.1' });
     assert.ok(text.includes('bind 127.0.0.1:8405'));
