@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
 import type { ForeignContext, ForeignPlay, OpenPlaybook, PlayJob, PlayResult } from '../../model/foreign.ts';
-import { type AnsibleCommand, ansibleProgram } from '../../util/ansible-program.ts';
+import { type AnsibleCommand, ansibleProgram, ansibleTerminal } from '../../util/ansible-program.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import type { PlayOutline } from './messages.ts';
@@ -74,6 +74,11 @@ function adviceFor(errors: string, file: string): string {
   return `check it: ansible-playbook --syntax-check ${file}`;
 }
 
+/** Shortens Ansible's errors to one line with their messages and positions. */
+function withoutExcerpts(errors: string): string {
+  return errors.replaceAll(/, but may\s+be elsewhere.*?(?=\nERROR!|$)/gs, '').replaceAll(/\n+/g, '; ');
+}
+
 async function runOutlined(
   session: AnsibleSession,
   { roles, tasks }: PlayOutline,
@@ -109,6 +114,11 @@ async function runOutlined(
   // Without any failed task, the run would otherwise succeed.
   if (progress.failed.length === 0 && recap === undefined)
     progress.stop(isAborted ? hosts : stopped, stop.errors, 'Ansible has stopped the play');
-  else job.halt(stopped);
+  else {
+    // Older versions of Ansible report a role that can't be included only on standard error.
+    if (stopped.length > 0 && stop.errors && !ansibleTerminal().current?.showsOutput)
+      job.warn(withoutExcerpts(stop.errors));
+    job.halt(stopped);
+  }
   return { failed, isAborted };
 }

@@ -202,6 +202,14 @@ describe('the command line with a YAML playbook', function () {
     assert.match(stderr, /^warning: a later --limit replaces --limit=one;.*\n$/);
   });
 
+  it('names an included role that does not exist', async () => {
+    project.write({ 'site.yml': play('include_role: { name: absent }') });
+    const { code, stdout, stderr } = await project.run('site.yml');
+    assert.equal(code, 2);
+    assert.match(stdout + stderr, /role 'absent' was not found/);
+    assert.doesNotMatch(stdout + stderr, /stops: +failed/);
+  });
+
   it('suggests only the tags of the playbook for an unknown tag', async () => {
     project.write({ 'site.yml': play('{ debug: {}, tags: [db, web] }') });
     const { stdout, stderr } = await project.run('site.yml', '--tags=missing', '--skip-tags=slow,db');

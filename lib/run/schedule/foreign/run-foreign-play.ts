@@ -56,10 +56,10 @@ export async function runForeignPlay(
   if (result) removed.clear();
   for (const name of [...(result?.failed ?? place.hosts.failed), ...tasks.halted]) removed.add(name);
   const unfinished = [...tasks.halted];
+  const { failed } = place.hosts;
+  const reason = failed.length > 0 ? `: ${failed.join(', ')} failed` : '';
   if (unfinished.length > 0)
-    tasks.job.warn(
-      `play "${play}" stops: ${place.hosts.failed.join(', ')} failed; hosts not finished: ${unfinished.join(', ')}`,
-    );
+    tasks.job.warn(`play "${play}" stops${reason}; hosts not finished: ${unfinished.join(', ')}`);
   emit({ type: 'play-end', play, ...(unfinished.length > 0 && { unfinished }) });
   return isOmitted || result?.isAborted === false;
 }
