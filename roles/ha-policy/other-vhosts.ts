@@ -13,6 +13,7 @@ import { defaultTypeClaim } from '../domain/rabbitmq/facts/entities.ts';
 import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { entitiesSettings } from '../domain/settings/rabbitmq/entities.ts';
 import { copyName, policySettings, type Vars } from '../domain/settings/rabbitmq/policy.ts';
+import { classicLimitWarning, limitsOnlyQuorumQueues } from './classic-limits.ts';
 import { asMigrated, type Compiled, compile, copyOf } from './definition.ts';
 
 /**
@@ -38,6 +39,12 @@ export async function withOtherVhosts(
   const wanted = wantedOn(own);
   const others = before.main === own && mode !== 'none' ? await chosen(context, host, live) : [];
   const tasks = [...main, ...tasksFor(others, host, wantedOn)];
+  if (limitsOnlyQuorumQueues(wanted) && host.vars.ha_policy_apply_to !== 'quorum_queues') {
+    const typed = wanted.defaultQueueType ? withoutFixedType([own, ...others], host) : [];
+    const untyped = [own, ...others].filter((name) => !typed.includes(name));
+    const warning = classicLimitWarning(untyped, wanted, host, live);
+    if (warning !== undefined) context.warn(warning);
+  }
   context.handOff(replication, {
     main: before.main,
     others: [...new Set([...before.others, ...others])],

@@ -51,6 +51,27 @@ describe('the other virtual hosts of the inventory', () => {
   });
 });
 
+describe('a length limit in ha_policy_definition', () => {
+  const limit = { ha_policy_definition: { 'max-length': 20 } };
+  const modern = { version: '4.3.6' };
+  const typed = (type: string) => ({ rabbit_entities_vhosts: [{ name: 'new', default_queue_type: type }] });
+
+  it('warns about a classic virtual host until the advised policy is added', async () => {
+    const [warning = ''] = (await run(limit, modern, typed('classic'))).warnings;
+    assert.match(warning, /virtual hosts new use classic queues/);
+    const advised = JSON.parse(warning.slice(warning.indexOf('{')));
+    assert.deepEqual(advised.definition, { 'max-length': 20, overflow: 'reject-publish' });
+    const inventory = { ...typed('classic'), rabbit_entities_policies: [advised] };
+    assert.deepEqual((await run(limit, modern, inventory)).warnings, []);
+  });
+
+  it('needs no warning with quorum queues, with mirrored queues or without a limit', async () => {
+    assert.deepEqual((await run(limit, modern, typed('quorum'))).warnings, []);
+    assert.deepEqual((await run(limit, {}, typed('classic'))).warnings, []);
+    assert.deepEqual((await run({}, modern, typed('classic'))).warnings, []);
+  });
+});
+
 describe('the delivery limit of an earlier release on 3.x', () => {
   it('stays with a warning until the inventory decides', () => {
     const quorum = (limit: Partial<Vars>) => given({ ha_policy_replication: 'quorum', ...limit });
