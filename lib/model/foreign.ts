@@ -140,6 +140,8 @@ export interface ForeignJob {
   /** Any host, even if the inventory lacks it. @throws PlayError for an invalid variable */
   host(name: string, login: LoginVars): ForeignHost;
   resetConnection(host: string): void;
+  /** Reports no lost connection to the host until the returned function is called. */
+  expectRestart(host: string): () => void;
   /** Reports that a task begins. @param role its index among the roles that run; a play's own tasks come last */
   begin(task: { host: string; role: number; title: string; tags: readonly string[] }): ForeignTask;
   /** Removes a host from the play for another reason than a task of its own. */

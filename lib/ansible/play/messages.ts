@@ -95,6 +95,8 @@ export type PlayMessage =
   | ({ readonly type: 'result' } & ResultMessage)
   | { readonly type: 'hosts'; readonly hosts: readonly string[] }
   | { readonly type: 'leave'; readonly hosts: readonly string[] | null; readonly endsPlay: boolean }
+  /** Until the task of `host` ends, `target` may restart. They differ if the task is delegated. */
+  | { readonly type: 'restart'; readonly host: string; readonly target: string }
   | { readonly type: 'reset'; readonly host: string };
 
 export type Message =

@@ -27,6 +27,7 @@ export async function runPlay(
   const untested = versionWarning();
   if (untested) job.warn(untested);
   const transport = new Transport(job, progress);
+  const restarts = new Map<string, () => void>();
   const answer = async (message: PlayMessage, gone: AbortSignal): Promise<object> => {
     switch (message.type) {
       case 'hosts':
@@ -35,6 +36,7 @@ export async function runPlay(
         progress.begin(message);
         return {};
       case 'result': {
+        restarts.get(message.host)?.();
         const isLost = message.status === 'unreachable';
         await progress.end(
           message,
@@ -45,6 +47,11 @@ export async function runPlay(
       case 'leave':
         run.onLeave?.(message.hosts, message.endsPlay);
         return {};
+      case 'restart':
+        // Each item of a loop sends this message.
+        restarts.get(message.host)?.();
+        restarts.set(message.host, job.expectRestart(message.target));
+        return {};
       case 'reset':
         job.resetConnection(message.host);
         return {};
@@ -54,6 +61,7 @@ export async function runPlay(
   };
   const release = onAbort([job.signal], () => void session.close());
   const stop = await session.play(order, answer).finally(release);
+  for (const end of restarts.values()) end();
   progress.warnOfHandlers(stop.type === 'exit' ? progress.hosts : (stop.failed ?? []));
   job.signal?.throwIfAborted();
   const { warnings, errors } = session.takeOutput();

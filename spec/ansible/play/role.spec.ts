@@ -186,6 +186,46 @@ describe('a role of Ansible', function () {
     assert.doesNotMatch(JSON.stringify(events), /sesame/);
   });
 
+  it('warns of a lost connection, except while a task waits for the host', async () => {
+    project.write({
+      'roles/restart/tasks/main.yml': `- raw: "true"
+- wait_for_connection: { timeout: 300 }
+  vars: { ansible_python_interpreter: "/bin/sh {{ out }}/cut planned {{ ansible_playbook_python }}" }
+- raw: sh {{ out }}/cut unplanned true
+`,
+      cut: `cd ${project.folder}; mkdir "$1" && printf %s "$1" >log; shift
+for i in $(seq 600); do [ -s log ] || exec "$@"; sleep 0.1; done`,
+    });
+    let latest: NodeJS.Timeout | undefined;
+    const losses: string[] = [];
+    const connect: RunOptions['connect'] = async () => {
+      const real = connectLocal();
+      const lost = new AbortController();
+      const timer = setInterval(() => {
+        const what = read('log');
+        if (what === '' || timer !== latest) return;
+        losses.push(what);
+        lost.abort(new PlayError({ kind: 'unreachable', what }));
+        project.write({ log: '' });
+      }, 20).unref();
+      latest = timer;
+      return {
+        run: (command, options) =>
+          real.run(command, {
+            ...options,
+            signal: AbortSignal.any([lost.signal, options?.signal ?? lost.signal]),
+          }),
+        close: () => real.close().finally(() => clearInterval(timer)),
+      };
+    };
+    await play(() => [{ roles: [role('restart')] }], { connect });
+    assert.deepEqual(losses, ['planned', 'unplanned']);
+    assert.deepEqual(
+      events.flatMap((event) => (event.type === 'warning' && /again$/.test(event.text) ? event.text : [])),
+      ['unplanned; connecting again'],
+    );
+  });
+
   it('fails all hosts with run_once, and tells an unreachable one', async () => {
     let isGone = false;
     const connect: RunOptions['connect'] = async (host) => {

@@ -11,6 +11,7 @@ from ansible.plugins.strategy import StrategyBase
 from ts_play_become import needs_password_prompt
 from ts_play_hooks import Function, Setup, action_of, replaced, wrap
 from ts_play_logins import is_supported, task_login
+from ts_play_socket import require
 
 
 def native_feature(task: Any, connection: Any) -> str | None:
@@ -53,6 +54,8 @@ def install(setup: Setup) -> None:
         connection = original(self, variables, templar, *args, **kwargs)
         if not hasattr(connection, 'login_vars'):
             return connection
+        if action_of(task) in ('reboot', 'wait_for_connection'):
+            require(type='restart', host=self._host.name, target=current.host)
         feature = native_feature(task, connection)
         # The logins of a typed playbook may have settings that Ansible's own connection does not know.
         can_prompt = not feature and connection.become and connection.has_native_ssh and setup['isWholeRun']

@@ -61,6 +61,7 @@ export class ForeignTasks {
       ...{ check, drift, signal },
       host: (name, login) => lentHost(this.#login(name, login), shells, running),
       resetConnection: (host) => running.pool.reset(host),
+      expectRestart: (host) => running.pool.expectRestart(host),
       begin: (task) => this.#begin(task),
       drop: (host, error) => this.#place.hosts.drop(host, error),
       halt: (hosts) => {

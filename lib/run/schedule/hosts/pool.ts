@@ -66,6 +66,8 @@ export class Pool {
   readonly #extra: HostSession[] = [];
   /** By host: how often another process of the run may have changed it. */
   readonly #externalChanges = new Map<string, number>();
+  /** The hosts that may be restarting as planned. */
+  readonly #restarts = new Set<{ readonly host: string }>();
   readonly #epoch: Epoch = { value: 0 };
 
   constructor(options: PoolOptions) {
@@ -101,6 +103,16 @@ export class Pool {
   reset(host: string): void {
     for (const connection of this.#logins.get(host) ?? []) connection.expire();
     for (const session of this.#opened.get(host) ?? []) session.expire();
+  }
+
+  /** Reports no lost connection to a host until the returned function is called. */
+  expectRestart(host: string): () => void {
+    const restart = { host };
+    this.#restarts.add(restart);
+    return () => {
+      // An idle connection would report its loss only when it is used again.
+      if (this.#restarts.delete(restart)) this.reset(host);
+    };
   }
 
   /** A session on a new connection, which shares nothing with the others. @throws PlayError `unreachable` */
@@ -242,6 +254,7 @@ export class Pool {
     const onLoss = ({ what }: PlayError) => {
       // Something else may have changed the host meanwhile.
       this.#epoch.value += 1;
+      if ([...this.#restarts].some((restart) => restart.host === host.name)) return;
       emit({ type: 'warning', host: host.name, text: `${what}; connecting again` });
     };
     this.attempts.pending += 1;
