@@ -3,7 +3,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Reply } from '../../model/fact.ts';
 import type { ForeignJob } from '../../model/foreign.ts';
-import { asPlayError, type PlayError } from '../../util/errors.ts';
+import { asPlayError, PlayError } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import type { CopyMessage, ExecMessage } from './messages.ts';
@@ -38,7 +38,7 @@ export class Transport {
     try {
       return await (message.type === 'exec' ? this.#exec(message, signal) : this.#copy(message, signal));
     } catch (thrown) {
-      const error = asPlayError(thrown, 'failed', { host: message.host });
+      const error = restartAsLoss(asPlayError(thrown, 'failed', { host: message.host }));
       // The host is still usable, so `ignore_errors` and `rescue` apply.
       if (error.what.startsWith('the host printed more')) return { code: 1, stdout: '', stderr: error.what };
       const text = [`${message.host}: ${error.what}`, error.why, error.next].filter(Boolean).join('\n');
@@ -102,6 +102,13 @@ code=$?; printf .; printf '.%s' "$names" >&2; exit "$code"`;
   #waitsUntil(): number | undefined {
     return this.#progress.hasBegun ? performance.now() + LOCK_WAIT_MS : undefined;
   }
+}
+
+/** Ansible's SSH connection reports a restart as a lost connection. `reboot` and `ignore_unreachable` depend on that. */
+function restartAsLoss(error: PlayError): PlayError {
+  return error.what.startsWith('the host restarted')
+    ? new PlayError({ ...error.toTrouble(), kind: 'unreachable' })
+    : error;
 }
 
 /** A command that prints these bytes. They are in no process's arguments. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, readFileSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { versionWarning } from '../../../lib/ansible/installation.ts';
 import { quote } from '../../../lib/util/sh.ts';
@@ -315,6 +315,10 @@ module.exit_json()
       project.write({ 'module_utils/release.py': `RELEASE = ${release}` });
       const { code, output } = await shell((tsPlay) => `XDG_CACHE_HOME=$PWD/host-cache ${tsPlay} site.yml`);
       assert.equal(code, 0, output);
+      // The next run must ignore entries that a crash has truncated.
+      const imports = 'cache/ansible-imports-1';
+      for (const name of versionWarning() ? [] : readdirSync(project.path(imports)))
+        if (read(`${imports}/${name}`).includes('RELEASE')) project.write({ [`${imports}/${name}`]: '' });
     }
     assert.equal(read('seen'), "1 '\\xe9%s' True\n1 None False\n2 '\\xe9%s' True\n2 None False\n");
   });
