@@ -2,7 +2,7 @@ import { PlayError } from '../../../util/errors.ts';
 
 /** What programs print if the user may not do something. After EACCES, it is an error of Node.js on the controller. */
 const DENIED =
-  /(?<!EACCES: )permission denied|operation not permitted|are you root|must be (?:run as )?root|no permission to access/i;
+  /(?<!EACCES: )permission denied(?! \(publickey)|operation not permitted|are you root|must be (?:run as )?root|no permission to access/i;
 
 /**
  * Adds to an error that a missing permission caused how to become root.

@@ -48,6 +48,7 @@ describe('a missing permission', () => {
   it('is not suspected behind another error', async () => {
     assert.equal(await advice(exec, 'cat: /etc/shadow: No such file or directory'), undefined);
     assert.equal(await advice(exec, "EACCES: permission denied, open 'here'"), undefined);
+    assert.equal(await advice(exec, 'deploy@web1: Permission denied (publickey).'), undefined);
   });
 
   it('suggests no -b where it would change nothing', async () => {
