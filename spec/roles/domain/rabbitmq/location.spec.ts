@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Vars } from '../../../../lib/index.ts';
 import { askBroker, type Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
@@ -77,6 +77,15 @@ describe('the name and data directory of a node', function () {
     unmount();
     assert.match(await problems(onDisk()), /^a: the data disk is not mounted at .*\/disk,/);
     assert.equal((await disksMounted.check(play({}))).length, 1);
+  });
+
+  it('keep the broker stopped on a new empty disk until a run creates the directory', async () => {
+    const directory = box.path('disk/mq');
+    await apply(onDisk());
+    assert.ok(readFileSync(box.path(DROP_IN), 'utf8').includes(`\nAssertPathIsDirectory=${directory}\n`));
+    rmSync(directory, { recursive: true });
+    await apply(onDisk());
+    assert.ok(existsSync(directory));
   });
 
   it('stay as they are without variables', async () => {

@@ -79,6 +79,11 @@ describe('the series pin, with a real apt in a temporary directory', function ()
   });
   afterEach(() => rmSync(root, { recursive: true }));
 
+  it('changes nothing on a host without apt', () => {
+    rmSync(join(root, 'etc/apt'), { recursive: true });
+    assert.equal(converge(true), false);
+  });
+
   it('allows updates only within the installed series', () => {
     const brokers = ['3.10.8-1+deb12u2', '3.11.1-1', '3.100.1-1', '4.0.5-6', '1:4.1.0-1'].map(broker);
     const plan = upgrade(...brokers, ...erlang('1:25.3-1'), ...erlang('1:27.3-1'));
