@@ -27,6 +27,16 @@ describe('the mutex of a host to which slices delegate tasks', function () {
     assert.equal(count, 3);
   });
 
+  it('is held until the last task of a part ends, and reports each time it is taken', async () => {
+    const taken: string[] = [];
+    const delegates = new Delegates({ run, part: 1, attempt: 1 }, (host) => taken.push(host));
+    const shortTask = () => delegates.inTurn('lb', session, async () => {});
+    await delegates.inTurn('lb', session, () => shortTask().then(shortTask));
+    assert.deepEqual(taken, ['lb']);
+    await shortTask();
+    assert.deepEqual(taken, ['lb', 'lb']);
+  });
+
   it('is released by the next attempt of a frozen part', () =>
     inTurn(1, async () => {
       await session.ask([{ script: releaseEarlier({ run, part: 1, attempt: 2 }, 'lb') }]);
