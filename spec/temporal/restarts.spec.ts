@@ -65,10 +65,11 @@ export default { plays: [${plays}] };`,
     const { code, output } = await run.ended;
     assert.deepEqual(
       [code, fleet().lines('log'), fleet().lines('hosts')],
-      [4, ['slow west', 'w1 new'], ['w1']],
+      [4, ['slow west', 'w1 new'], ['w1 w2']],
       output,
     );
     assert.match(output, /w2.*inventory does not list it/s);
+    assert.match(output, /warning: the run started with hosts .* does not list: w2\./);
     assert.equal((await west.ended).code, 0);
     await until(
       'no relay is left',

@@ -29,16 +29,20 @@ export function packHostList(inventory: Inventory, { playbook, plays }: Prepared
 export function withHostList(inventory: Inventory, packed: string): Inventory {
   const { names, groups, plays } = unpack<HostList>(packed);
   const hosts = names.flatMap((name) => inventory.hosts.get(name) ?? []);
-  const existing = (ranges: Ranges) => inRanges(ranges, names).filter((name) => inventory.hosts.has(name));
   refill(
     inventory.hosts,
     hosts.map((host) => [host.name, host]),
   );
   refill(
     inventory.groups,
-    groups.map(([name, ranges]) => [name, existing(ranges)]),
+    groups.map(([name, ranges]) => [name, inRanges(ranges, names)]),
   );
   return { ...inventory, fixedPlayHosts: plays.map((ranges) => inRanges(ranges, names)) };
+}
+
+/** The hosts that the run started with, but that this worker's inventory does not list. Only their names are known. */
+export function missingHosts({ groups, hosts }: Inventory): readonly string[] {
+  return (groups.get('all') ?? []).filter((name) => !hosts.has(name));
 }
 
 function refill<T>(target: ReadonlyMap<string, T>, entries: readonly (readonly [string, T])[]): void {

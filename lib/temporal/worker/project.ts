@@ -16,7 +16,7 @@ import { fingerprintOver, pathsOf, refuseOther } from '../fingerprint.ts';
 import { confined, inProject } from '../project-files.ts';
 import type { Fingerprint, Finished, Ticket } from '../protocol.ts';
 import { unpack } from '../sealed.ts';
-import { withHostList } from './host-list.ts';
+import { missingHosts, withHostList } from './host-list.ts';
 import type { KeptFiles } from './kept/files.ts';
 import type { Setup } from './process/messages.ts';
 
@@ -60,6 +60,8 @@ export interface Loaded {
   readonly prepared: PreparedRun;
   /** The turns of the hosts of all its slices on this worker. */
   readonly forks: PQueue;
+  /** The hosts of the run that this worker's inventory does not list. */
+  readonly missing: readonly string[];
 }
 
 /** The run of this process, with its version of the project. It is loaded once. */
@@ -108,7 +110,8 @@ export class OwnRun {
     const { playbook, options } = this.#job ?? (await this.open(ticket.request, ticket.fingerprint));
     const inventory = ticket.hostList ? withHostList(options.inventory, ticket.hostList) : options.inventory;
     const prepared = await prepareRun(playbook, { ...options, inventory, ...omitted(ticket.finished) }, true);
-    return { ticket, prepared, forks: new PQueue({ concurrency: options.forks ?? FORKS }) };
+    const forks = new PQueue({ concurrency: options.forks ?? FORKS });
+    return { ticket, prepared, forks, missing: missingHosts(inventory) };
   }
 }
 

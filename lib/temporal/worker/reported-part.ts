@@ -31,6 +31,11 @@ export async function reported(
       text: `output and diffs of ${hosts} that the lost worker had not sent are missing`,
     });
   }
+  if (loaded.missing.length > 0)
+    listener({
+      type: 'warning',
+      text: `the run started with hosts that the inventory of worker ${worker} does not list: ${someOf(loaded.missing, MOST_NAMES)}. On that worker, hostvars, group() and playHosts omit them`,
+    });
   checkpoint.isSent = false;
   // With the next heartbeat, the server knows that this attempt has begun.
   void attempt.save();
