@@ -1,5 +1,6 @@
 // What all kinds with a probe and a script have in common.
 import type { Reply } from '../../model/fact.ts';
+import { isRepeatable } from '../../model/resources/reversible.ts';
 import type { Assessment } from '../../model/task.ts';
 import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
@@ -44,7 +45,13 @@ export async function applyChange(entry: Entry, step: HostStep, finish?: Finish)
   if (found.changes.length === 0) return OK;
   checkReversible(entry.task);
   step.recorder ??= await step.records?.();
-  if (entry.task.options.oneAtATime === undefined) return change(entry, step, finish, found);
+  const { on, oneAtATime } = entry.task.options;
+  if (oneAtATime === undefined) {
+    const run = () => change(entry, step, finish, found);
+    return on !== undefined && needsNewProbe(entry, step)
+      ? step.turns.onDelegate(step.shell(on), run)
+      : run();
+  }
   return step.turns.take(entry.task, step.host, () => {
     // While this host waited for its turn, another one may have changed what it reads.
     step.answers.dropAfterChange();
@@ -59,9 +66,15 @@ export async function verify(entry: Entry, step: HostStep): Promise<void> {
   if (changes.length > 0) throw failed('the change ran without error, but the host still differs', { why });
 }
 
+function needsNewProbe(entry: Entry, step: HostStep): boolean {
+  // A plain script has no state. Where progress is stored before each change, taking turns would cost one write for each host.
+  if (step.around && isRepeatable(entry.task)) return false;
+  return step.answers.isStale(entry) && !entry.batch?.hasReached(entry);
+}
+
 async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Assessment): Promise<Outcome> {
   const { task } = entry;
-  if (found === undefined || (step.answers.isStale(entry) && !entry.batch?.hasReached(entry)))
+  if (found === undefined || needsNewProbe(entry, step))
     return change(entry, step, finish, await reassess(entry, step));
   const assessment = await withConsequences(task, found, step.shell(task.options.on), false);
   const { changes } = assessment;

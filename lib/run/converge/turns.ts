@@ -1,6 +1,8 @@
 import PQueue from 'p-queue';
+import type { Shell } from '../../host/session.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import type { Task } from '../../model/task.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import { failed } from './failures.ts';
 import { StepOrder } from './step-markers.ts';
 
@@ -11,6 +13,7 @@ export class Turns {
   /** The source of each file that a task saves on the controller. */
   readonly downloads = new Map<string, string>();
   readonly #queues = new Map<string, PQueue>();
+  readonly #delegates = new WeakMap<Shell, PQueue>();
   /** The handler that failed in a turn, by key. */
   readonly #failed = new Map<string, { readonly host: string; readonly title: string }>();
 
@@ -21,6 +24,11 @@ export class Turns {
     const queue = this.#queues.get(key) ?? new PQueue({ concurrency: 1 });
     this.#queues.set(key, queue);
     return queue.add(isHandlerTask(task) ? () => this.#runHandler(key, task.title, host, work) : work);
+  }
+
+  /** Queues the delegated tasks of one shell. Otherwise, each change would make all waiting tasks probe the host again. */
+  onDelegate<T>(shell: Shell, work: () => Promise<T>): Promise<T> {
+    return getOrInsert(this.#delegates, shell, () => new PQueue({ concurrency: 1 })).add(work);
   }
 
   /**

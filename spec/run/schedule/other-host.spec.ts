@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { parseInventory } from '../../../lib/inventory/load.ts';
 import { defineTask } from '../../../lib/model/define-task.ts';
 import type { Pending } from '../../../lib/model/task.ts';
 import { sh } from '../../../lib/util/sh.ts';
@@ -12,6 +13,19 @@ describe('a task on localhost', () => {
     assert.equal((await site.run([{ hosts: 'h1', tasks }])).exitCode, 0);
     assert.equal(site.host('localhost').values.get('x'), 'new');
     assert.equal(site.host('h1').values.get('x'), undefined);
+  });
+});
+
+describe('changes that many hosts delegate to one host', () => {
+  it('take a constant number of round trips for each host', async () => {
+    const site = new Site();
+    const inventory = parseInventory('lb\n[web]\nh[1:20]\n', 'hosts.ini');
+    const tasks = ({ name }: { name: string }) =>
+      ['down', 'up'].map((value) => thing({ name: `${name}${value}`, value }, { on: 'lb' }));
+    await site.run([{ tasks }], { inventory });
+    const { values, batches } = site.host('lb');
+    assert.equal(values.size, 40);
+    assert.ok(batches.length <= 4 * 40, `${batches.length} round trips`);
   });
 });
 
