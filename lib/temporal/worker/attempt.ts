@@ -1,8 +1,12 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { BatchResult } from '../../run/schedule/running.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
 import { checkpointLimit, type Fingerprint, type Outcomes, VERSION } from '../protocol.ts';
 import { pack, unpack } from '../sealed.ts';
 import type { AttemptInfo, Services, Stop } from './process/messages.ts';
+
+/** Each checkpoint is a database write on the server. After a write that many callers shared, a pause collects the next callers. */
+const SAVE_PAUSE = { minCallers: 8, msPerCaller: 5, maxMs: 100 };
 
 /** An attempt of a part of a run. */
 export interface Identity {
@@ -57,6 +61,10 @@ export class Attempt {
   readonly #handover = new AbortController();
   #current: Promise<unknown> = Promise.resolve();
   #next: Promise<boolean> | undefined;
+  /** How many callers wait for the next checkpoint. */
+  #callers = 0;
+  #pause: Promise<void> | undefined;
+  #fencing: Promise<boolean> | undefined;
   #isReplaced = false;
 
   constructor(info: AttemptInfo, worker: Services) {
@@ -97,7 +105,11 @@ export class Attempt {
 
   /** Stores the checkpoint. All who call while one is on its way share the next. @returns whether this was still the current attempt then */
   save(): Promise<boolean> {
-    this.#next ??= this.#current.then(() => {
+    this.#callers += 1;
+    this.#next ??= Promise.all([this.#current, this.#pause]).then(() => {
+      const { minCallers, msPerCaller, maxMs } = SAVE_PAUSE;
+      if (this.#callers >= minCallers) this.#pause = sleep(Math.min(maxMs, this.#callers * msPerCaller));
+      this.#callers = 0;
       this.#next = undefined;
       const packed = pack(this.checkpoint);
       if (packed.length <= checkpointLimit(this.share)) return this.worker.save(packed);
@@ -111,7 +123,10 @@ export class Attempt {
 
   /** Waits until this attempt may begin a change. @throws PlayError `aborted` if it never may */
   async fence(): Promise<void> {
-    if (!(await this.worker.fence()) || this.signal.aborted || this.handover.aborted) throw handedOver();
+    this.#fencing ??= this.worker.fence().finally(() => {
+      this.#fencing = undefined;
+    });
+    if (!(await this.#fencing) || this.signal.aborted || this.handover.aborted) throw handedOver();
   }
 }
 

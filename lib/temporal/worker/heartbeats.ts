@@ -32,6 +32,7 @@ export class Heartbeats implements AttemptServices {
   readonly #releases: (() => void)[];
   readonly #leaving: AbortSignal | undefined;
   readonly #timeoutMs: number;
+  readonly #timer: NodeJS.Timeout;
   /** The id of the run's workflow. The activity of a relay belongs to another workflow. */
   runWorkflow: string;
   #mailboxes: Mailboxes | undefined;
@@ -55,9 +56,9 @@ export class Heartbeats implements AttemptServices {
     this.#packed = left;
     this.#leaving = leaving;
     this.#timeoutMs = heartbeatTimeoutMs || Number.POSITIVE_INFINITY;
-    const timer = setInterval(() => void this.#beat(), Math.min(BEAT_MS, this.#timeoutMs / 4));
+    this.#timer = setInterval(() => void this.#beat(), Math.min(BEAT_MS, this.#timeoutMs / 4));
     this.#releases = [
-      () => clearInterval(timer),
+      () => clearInterval(this.#timer),
       onAbort([leaving], () => this.stops.handover.abort()),
       onAbort([context.cancellationSignal], (reason) => queueMicrotask(() => this.#onCancellation(reason))),
     ];
@@ -75,6 +76,7 @@ export class Heartbeats implements AttemptServices {
 
   save(packed: string): Promise<boolean> {
     this.#packed = packed;
+    if (!this.#isOver) this.#timer.refresh();
     return this.#beat();
   }
 

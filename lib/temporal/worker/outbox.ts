@@ -7,8 +7,8 @@ import type { Attempt } from './attempt.ts';
 const ROOM = { signals: 6000, bytes: 24_000_000 };
 /** The most characters of a chunk. Temporal warns about payloads of 512 kB, and refuses those of 2 MB. */
 const CHUNK_SIZE = 400_000;
-/** The first pause between two signals, in milliseconds: of a part that is alone, and of others. */
-const PAUSE_MS = { alone: 200, shared: 1000 };
+/** The first pause between two signals, in milliseconds. It grows with the number of parts, because each signal costs a workflow task. */
+const PAUSE_MS = { alone: 200, min: 1000, perPart: 100, max: 5000 };
 /** How often the pause doubles until a part has used its signals. */
 const DOUBLINGS = 12;
 const MOST_TIMER_MS = 2 ** 31 - 1;
@@ -65,7 +65,9 @@ export class Outbox {
     if (this.#timer !== undefined || this.#isClosed || this.#events.length === 0) return;
     const { share } = this.#part;
     const used = (this.#attempt.checkpoint.signals * share) / ROOM.signals;
-    const pause = (share === 1 ? PAUSE_MS.alone : PAUSE_MS.shared) * 2 ** (used * DOUBLINGS);
+    const { alone, min, perPart, max } = PAUSE_MS;
+    const first = share === 1 ? alone : Math.min(max, Math.max(min, share * perPart));
+    const pause = first * 2 ** (used * DOUBLINGS);
     const flush = async () => {
       for (const chunk of this.#take()) await this.send(chunk);
       this.#timer = undefined;
