@@ -33,10 +33,11 @@ export async function start(args) {
   const playbooks =
     kept && !script.cachedDataRejected ? kept.subarray(0, PLAYBOOK_BYTES) : Buffer.alloc(PLAYBOOK_BYTES);
   const slot = crc32(basename(args.find((word) => /\.[cm]?[jt]s$/.test(word)) ?? '')) % PLAYBOOK_BYTES;
-  const isMissing = playbooks[slot] === 0 && isWritable(dirname(path));
+  const isWorker = args[0] === 'worker';
+  const isMissing = !isWorker && playbooks[slot] === 0 && isWritable(dirname(path));
   // During a long run, V8 would drop the code of the start, which the next run needs most.
   if (isMissing) setV8Flag('--no-flush-bytecode');
-  else tuneForShortRuns();
+  else if (!isWorker) tuneForShortRuns();
   const module = { exports: {} };
   script.runInThisContext()(module.exports, createRequire(path), module, path, dirname(path));
   const { main, hasRun } = module.exports;

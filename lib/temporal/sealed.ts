@@ -25,6 +25,7 @@ const HIDDEN = '(encrypted)';
 /** The beginning of an X25519 key in PKCS #8, and the length of a public one in SPKI. */
 const PKCS8 = Buffer.from('302e020100300506032b656e04220420', 'hex');
 const PUBLIC_BYTES = 44;
+const RAW_KEY_BYTES = 32;
 const TAG_BYTES = 16;
 
 /** Plain data as a compressed text. */
@@ -105,6 +106,8 @@ export function decrypt<T>(text: string, key: KeyObject): T | undefined {
 
 /** The key and the nonce for one chunk. Each chunk has a key pair of its own, so the nonce can be fixed. */
 function secretOf(privateKey: KeyObject, other: Buffer): [Buffer, Buffer] {
-  const publicKey = createPublicKey({ key: other, format: 'der', type: 'spki' });
+  // OpenSSL's DER decoder takes longer than the key exchange.
+  const x = other.subarray(-RAW_KEY_BYTES).toString('base64url');
+  const publicKey = createPublicKey({ key: { kty: 'OKP', crv: 'X25519', x }, format: 'jwk' });
   return [createHash('sha256').update(diffieHellman({ privateKey, publicKey })).digest(), Buffer.alloc(12)];
 }

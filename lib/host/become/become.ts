@@ -1,7 +1,7 @@
-import { randomBytes } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import type { CommandOptions, Connection, Exit } from '../../connection/connection.ts';
 import { loginWord } from '../../util/login-word.ts';
+import { randomHex } from '../../util/random-hex.ts';
 import { quote, type Script } from '../../util/sh.ts';
 import { runFramed } from '../shell/channel.ts';
 import { becomeError } from './become-error.ts';
@@ -30,7 +30,7 @@ export function runAs(
   const onEnd = () => void open?.end();
   const switching = become === undefined ? '' : withoutPassword(become);
   if (become !== undefined && switching === undefined) {
-    const mark = randomBytes(9).toString('hex');
+    const mark = randomHex(9);
     const line = (prefix: string) => withPassword(become, `exec ${prefix}${waiting(mark)}${shell}`);
     return new Handshake(connection, become, mark).run({ line, hasEnd, onEnd }, options);
   }

@@ -1,5 +1,5 @@
-import { randomBytes } from 'node:crypto';
 import { defineOwn, LOGS, sweep } from '../../model/host-state.ts';
+import { randomHex } from '../../util/random-hex.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { defineBoot } from '../boot.ts';
 import { defineAlive, defineChain } from './apply-record.ts';
@@ -17,7 +17,7 @@ export const FOLLOW = { over: 80, notBegun: 81, gone: 82, restarted: 83 } as con
 
 /** The path for a new log. */
 export function newLog(): string {
-  return `${LOGS}${randomBytes(9).toString('hex')}`;
+  return `${LOGS}${randomHex(9)}`;
 }
 
 /** Whether a path that another process names is that of a log. */

@@ -1,7 +1,7 @@
-import { randomBytes } from 'node:crypto';
 import { onAbort } from '../../connection/abort.ts';
 import type { CommandOptions, Connection, Exit } from '../../connection/connection.ts';
 import { PlayError } from '../../util/errors.ts';
+import { randomHex } from '../../util/random-hex.ts';
 import { expiredLogin } from '../become/become-error.ts';
 import { MarkedStream, markingPrefix } from './channel-marks.ts';
 
@@ -39,7 +39,7 @@ export async function runFramed(
   { line, hasEnd, refusal, onNoise, onBegin, onEnd }: Framing,
   options: CommandOptions,
 ): Promise<Exit> {
-  const mark = randomBytes(9).toString('hex');
+  const mark = randomHex(9);
   const stop = new AbortController();
   const release = onAbort([options.signal], (reason) => stop.abort(reason));
   let noise = '';

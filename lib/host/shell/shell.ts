@@ -1,8 +1,8 @@
-import { randomBytes } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../../connection/connection.ts';
 import { PlayError } from '../../util/errors.ts';
+import { randomHex } from '../../util/random-hex.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import type { Script } from '../../util/sh.ts';
 import { batchLine, batchScript, type Part } from '../batch.ts';
@@ -169,7 +169,7 @@ export class HostShell {
   ): Promise<BatchResult> {
     const record = this.#isPosixOnly ? undefined : change;
     if (signal?.aborted) throw interrupted(signal);
-    const mark = randomBytes(9).toString('hex');
+    const mark = randomHex(9);
     const applies = parts.filter(({ apply }) => apply).map(({ id }) => id);
     const listeners = new Map(parts.map(({ id, onBegin }) => [id, onBegin]));
     const repetition = parts[0]?.repetition;

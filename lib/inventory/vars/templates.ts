@@ -68,7 +68,9 @@ export function inPlaybook(inventory: Inventory, playbookFolder: string): Invent
 
 /** `{ ...vars, ...over }`, but without evaluating a template. Templates in `vars` see the variables of `over`. */
 export function overlay(vars: Vars, over: Vars): Vars {
-  if (!templated.has(vars) && !templated.has(over)) return { ...vars, ...over };
+  // If a literal begins with a spread, V8 11 creates a new hidden class for each property that is added later, such as a fact.
+  if (!templated.has(vars) && !templated.has(over))
+    return { __proto__: Object.prototype as Vars, ...vars, ...over };
   const before = overlays.get(vars)?.get(over);
   if (before !== undefined) return before;
   const both = { ...Object.getOwnPropertyDescriptors(vars), ...Object.getOwnPropertyDescriptors(over) };

@@ -1,13 +1,13 @@
-import { randomBytes } from 'node:crypto';
 import type { Reply } from '../../model/fact.ts';
 import { type HandlerTask, isHandlerTask, notified, notifies } from '../../model/handler.ts';
 import { readMarkers } from '../../model/handler-marker.ts';
 import type { Task } from '../../model/task.ts';
+import { randomHex } from '../../util/random-hex.ts';
 import { lines, quote, type Script } from '../../util/sh.ts';
 
 /** The order of a run's steps. They overlap on a machine in branches, and if it has several names. */
 export class StepOrder {
-  readonly #prefix = `${randomBytes(6).toString('hex')}-`;
+  readonly #prefix = `${randomHex(6)}-`;
   /** For each step that has ended: how many had begun until then. */
   readonly #ended = new Map<string, number>();
   #begun = 0;

@@ -1,6 +1,6 @@
-import { randomBytes } from 'node:crypto';
 import { handlersOf, isHandlerTask, notified } from '../../model/handler.ts';
 import type { Task } from '../../model/task.ts';
+import { randomHex } from '../../util/random-hex.ts';
 import { lines, type Script } from '../../util/sh.ts';
 import type { TaskChange } from '../engine.ts';
 import type { StoredHandler } from '../store/format.ts';
@@ -31,7 +31,7 @@ export function isUndo({ tasks }: Entry): boolean {
 }
 
 export function randomId(): string {
-  return randomBytes(6).toString('hex');
+  return randomHex(6);
 }
 
 /** @param step all tasks of the step, with its handlers */
