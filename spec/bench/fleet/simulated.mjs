@@ -1,6 +1,7 @@
 // @ts-check
 // Each host is an object in a worker that answers after a pause. The engine, the workers, the server and the client are real.
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../lab.mjs';
 import { median, ratio } from '../measure.mjs';
@@ -10,7 +11,7 @@ import { withFleet } from './fleet.mjs';
 /** `TS_PLAY_BENCH_HOSTS` scales both benchmarks down for a trial. */
 const HOSTS = Number(process.env['TS_PLAY_BENCH_HOSTS'] ?? 10_000);
 const FORKS = 50;
-const SLOW = { connectMs: 2000, answerMs: 500 };
+const SLOW = { connectMs: 1500, answerMs: 200 };
 const INSTANT = { connectMs: 0, answerMs: 0 };
 const TICKS_PER_SECOND = 100;
 
@@ -61,6 +62,8 @@ function usageOf(pid) {
 
 /** @param {number[]} numbers */
 const sum = (numbers) => numbers.reduce((total, each) => total + each, 0);
+/** The CPU time that all programs of the machine have used. */
+const machineSeconds = () => sum(cpus().map(({ times: { user, nice, sys } }) => user + nice + sys)) / 1000;
 /** @param {number} count */
 const hostCount = (count) => `${count.toLocaleString('en')} simulated hosts`;
 
@@ -89,10 +92,11 @@ export function simulate({ hosts, workers: count, delays, say }) {
       megabytes = Math.max(megabytes, ...ofWorkers.map((own) => sum(own.map((each) => each.megabytes))));
       return sum([...cpu.values()]);
     };
-    const startUp = sample();
+    const [startUp, machineAtStart] = [sample(), machineSeconds()];
     const timer = setInterval(sample, 500);
     const { code, stdout, stderr } = await client.ended.finally(() => clearInterval(timer));
     const [ms, seconds] = [performance.now() - began, sample() - startUp];
+    const otherLoad = (machineSeconds() - machineAtStart - seconds) / ((ms / 1000) * cpus().length);
     const changes = stdout.match(/"status":"changed"/g)?.length;
     const warnings =
       stdout
@@ -108,7 +112,7 @@ export function simulate({ hosts, workers: count, delays, say }) {
     if (warnings) say(warnings);
     if (code !== 0 || changes !== 2 * hosts + 1)
       throw new Error(`exit code ${code}, ${changes} changes: ${stderr}`);
-    return { ms, seconds, megabytes, history };
+    return { ms, seconds, megabytes, history, otherLoad };
   });
 }
 
@@ -116,6 +120,13 @@ export function simulate({ hosts, workers: count, delays, say }) {
 function megabytesRow(what, figure, target) {
   const [measured, against] = [`${Math.round(figure)} MB`, `limit: ${target} MB`];
   return row({ what, measured, against, figure, bound: 'most', target, unit: ' MB' });
+}
+
+/** The CPU time of a run. It says so if the machine was not idle. @param {{ seconds: number, otherLoad: number }} run */
+function cpuTime({ seconds, otherLoad }) {
+  const note =
+    otherLoad < 0.05 ? '' : `, while other programs used ${Math.round(100 * otherLoad)}% of the machine`;
+  return `${Math.round(seconds)} s${note}`;
 }
 
 /** Compares one worker with four workers. @param {{ rounds: number, say: (text: string) => void }} given */
@@ -151,8 +162,8 @@ export async function largeFleet({ say }) {
   return [
     row({
       what: `${subject}: CPU time of the client, four workers and the Temporal server`,
-      measured: `${Math.round(large.seconds)} s`,
-      against: `${hostCount(HOSTS)}: ${Math.round(small.seconds)} s`,
+      measured: cpuTime(large),
+      against: `${hostCount(HOSTS)}: ${cpuTime(small)}`,
       figure: large.seconds / small.seconds,
       bound: 'most',
       target: 12,
