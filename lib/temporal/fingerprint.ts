@@ -5,11 +5,13 @@ import { dirname, extname, join, relative, resolve } from 'node:path';
 import { findPlaybook, playbookFolder } from '../load/find-playbook.ts';
 import { filesOfRun } from '../load/import-code.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
+import type { Task } from '../model/task.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { groupBy } from '../util/group-by.ts';
 import { packageRoot, version } from '../util/package.ts';
 import { runSources } from '../util/run-sources.ts';
 import { someOf } from '../util/text/some-of.ts';
+import { withoutOutput } from './builds.ts';
 import { inProject, varsFiles } from './project-files.ts';
 import type { Fingerprint } from './protocol.ts';
 
@@ -42,8 +44,8 @@ export class OtherCode extends Error {
 }
 
 /** The fingerprint of the current run, after it has made its tasks. */
-export function fingerprintOf(request: RunRequest): Promise<Fingerprint> {
-  return fingerprintOver(pathsOf(request));
+export function fingerprintOf(request: RunRequest, builds: readonly Task[] = []): Promise<Fingerprint> {
+  return fingerprintOver(withoutOutput(pathsOf(request), builds));
 }
 
 /** The files and folders of the current run: code, inventories, variables and the sources of tasks. */

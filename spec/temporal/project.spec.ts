@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { command, parseInventory, sh, tree } from '../../lib/index.ts';
 import type { RunRequest } from '../../lib/model/results/run-request.ts';
+import { prepareRun } from '../../lib/run/prepare/prepare.ts';
+import { buildsOf } from '../../lib/temporal/builds.ts';
 import { fingerprintOf, refuseOther } from '../../lib/temporal/fingerprint.ts';
 import { confined } from '../../lib/temporal/project-files.ts';
 import { packageRoot } from '../../lib/util/package.ts';
@@ -61,6 +64,28 @@ describe('the project of a worker', () => {
       symlinkSync(packageRoot, place.path('out'));
       assert.throws(() => confined({ playbook: 'web.mjs', ...given }), error);
     });
+
+  for (const [what, on, skipTags, isCompared] of [
+    ['omits the output of a build on localhost', 'localhost', [], false],
+    ['includes the output of a skipped build', 'localhost', ['build'], true],
+    ['includes a path that a remote command creates', 'web', [], true],
+  ] as const)
+    it(`has a fingerprint that ${what}`, () =>
+      inNewScope(async () => {
+        const creates = inside('dist');
+        mkdirSync(creates);
+        const tasks = [
+          command({ run: sh`make`, creates }, { on, tags: ['build'] }),
+          tree({ source: creates, path: '/srv/app' }),
+        ];
+        const inventory = parseInventory('all: { hosts: { web: } }', 'hosts.yml');
+        const prepared = await prepareRun(
+          { plays: [{ name: 'deploy', hosts: 'all', tasks }] },
+          { inventory, skipTags },
+        );
+        const { files } = await fingerprintOf({ playbook: 'web.mjs' }, await buildsOf(prepared));
+        assert.equal('dist' in files, isCompared);
+      }));
 
   it('differs from a fingerprint in each file that a run reads', async () => {
     symlinkSync('.', place.path('group_vars/loop'));

@@ -8,6 +8,7 @@ import type { RunOptions } from '../../run/options.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import { prepareRun } from '../../run/prepare/prepare.ts';
 import { inputError } from '../../util/errors.ts';
+import { buildsOf } from '../builds.ts';
 import { fingerprintOf } from '../fingerprint.ts';
 import type { FleetOptions } from '../options.ts';
 import { confined } from '../project-files.ts';
@@ -74,15 +75,16 @@ export async function submit(
 ): Promise<Execution> {
   const sent = { ...requestForWorkers(request), ...(options.diff && { diff: true }) };
   const isChecked = options.inventory !== UNREAD;
-  const { plays } = isChecked
+  const prepared = isChecked
     ? await prepareRun(playbook, { ...options, write: false, designOnly: true }, true)
-    : { plays: [] };
+    : undefined;
+  const plays = prepared?.plays ?? [];
   const submission: Submission = {
     version: VERSION,
     request: sent,
     isChecked,
     defaultQueue: queue ?? DEFAULT_QUEUE,
-    fingerprint: await fingerprintOf(sent),
+    fingerprint: await fingerprintOf(sent, prepared && (await buildsOf(prepared))),
     key: publicKeyOf(userKey()),
     finished: options.finished && pack(finishedIn(plays, options.finished)),
     slice,

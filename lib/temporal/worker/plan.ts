@@ -35,7 +35,7 @@ export async function plan(
   const queue = defaultQueue ?? workflowQueue;
   const code = traitsOf(codeOf(job.request));
   const outline = await outlineOf(prepared, queue, code, workflowQueue);
-  const fingerprint = await run.keep(job.request, isChecked ? given : undefined);
+  const fingerprint = await run.keep(job.request, prepared, isChecked ? given : undefined);
   // The other workers must not use an inventory of their own settings.
   const { inventory = [], forks } = job.request;
   const settled = { ...request, inventory, ...(forks && { forks }) };

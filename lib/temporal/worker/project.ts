@@ -1,4 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import PQueue from 'p-queue';
 import { checkRequest } from '../../job/check-request.ts';
 import type { Job } from '../../job/job.ts';
@@ -11,7 +12,9 @@ import { type PreparedRun, prepareRun } from '../../run/prepare/prepare.ts';
 import { FORKS } from '../../run/schedule/play-hosts.ts';
 import { inputError } from '../../util/errors.ts';
 import { expandHome } from '../../util/files/home.ts';
+import { runSources } from '../../util/run-sources.ts';
 import { hasPasswords, type VaultOptions } from '../../vault/identities.ts';
+import { buildsOf, withoutOutput } from '../builds.ts';
 import { fingerprintOver, pathsOf, refuseOther } from '../fingerprint.ts';
 import { confined, inProject } from '../project-files.ts';
 import type { Fingerprint, Finished, Ticket } from '../protocol.ts';
@@ -89,13 +92,16 @@ export class OwnRun {
   }
 
   /** Keeps the project of a request whose tasks are made. @returns its fingerprint, with the other files that the run has read */
-  async keep(request: RunRequest, given?: Fingerprint): Promise<Fingerprint> {
+  async keep(request: RunRequest, prepared: PreparedRun, given?: Fingerprint): Promise<Fingerprint> {
+    const builds = await buildsOf(prepared);
+    // The client's fingerprint has all sources that exist there, so any other source is the output of an earlier build.
+    const isOutput = (path: string) => given && builds.length > 0 && runSources().has(resolve(path));
     const paths = [
       ...new Set([...(given ? Object.keys(given.files) : pathsOf(request)), ...this.files.read]),
     ];
     this.files.keep(paths);
     const { program, files } = await fingerprintOver(
-      paths.filter((path) => given?.files[path] === undefined),
+      withoutOutput(paths, builds).filter((path) => given?.files[path] === undefined && !isOutput(path)),
     );
     return { program, files: { ...given?.files, ...files } };
   }

@@ -32,7 +32,7 @@ export async function wholeRun(run: OwnRun, request: RunRequest, attempt: Attemp
     for (const field of ['journal', 'report', 'junit'] as const)
       if (request[field]) own(field, request[field]);
     const prepared = await prepareRun(job.playbook, job.options);
-    checkpoint.fingerprint ??= await run.keep(job.request);
+    checkpoint.fingerprint ??= await run.keep(job.request, prepared);
     return { job, prepared };
   };
   const { job, prepared } = await interruptible(signal, load);
