@@ -10,14 +10,15 @@ const INVENTORY = `servers:
 `;
 const UNREACHABLE = 4;
 
-const onHosts = (script: string) => Promise.all(['hadoop001', 'hadoop002'].map((host) => on(host, script)));
-const versions = () => onHosts('dpkg-query -W sample | cut -f2');
+export const onHosts = (script: string) =>
+  Promise.all(['hadoop001', 'hadoop002'].map((host) => on(host, script)));
+export const versions = () => onHosts('dpkg-query -W sample | cut -f2');
 /** A reboot empties /run. */
-const haveRebooted = () =>
+export const haveRebooted = () =>
   onHosts('if [ -e /run/same-boot ]; then echo no; else echo yes; fi; touch /run/same-boot');
 
 /** Offers a version of the package `sample` that runs a script when it is installed. */
-const publish = (version: number, script: string) =>
+export const publish = (version: number, script: string) =>
   onHosts(`set -e; mkdir -p /srv/updates/sample/DEBIAN; cd /srv/updates
 printf 'Package: sample\\nVersion: ${version}\\nArchitecture: all\\nMaintainer: spec\\nDescription: sample\\n' >sample/DEBIAN/control
 printf '#!/bin/sh\\n${script}\\n' >sample/DEBIAN/postinst; chmod 755 sample/DEBIAN/postinst

@@ -4,13 +4,13 @@ import { manual } from '../../support/manual.ts';
 import { follow } from '../../support/walkthrough.ts';
 import type { Workstation } from './workstation.ts';
 
-const BALANCER = 'hadoop003';
-const INVENTORY = `all: { vars: { ansible_user: ops } }
+export const BALANCER = 'hadoop003';
+export const INVENTORY = `all: { vars: { ansible_user: ops } }
 balancer: { hosts: { lb1: { ansible_host: ${BALANCER} } } }
 database: { hosts: { lb1: } }
 web: { hosts: { web1: { ansible_host: hadoop001 }, web2: { ansible_host: 192.0.2.12 } } }
 `;
-const REQUEST =
+export const REQUEST =
   'curl -sS -m 30 --cacert /etc/nginx/shop.crt --resolve shop.example.org:443:127.0.0.1 https://shop.example.org';
 /** The spec makes more runs than the walkthrough, so its run numbers differ. */
 const PREVIOUS_RUN = `$(ts-play runs | awk 'NR == 3 { print $1 }')`;
@@ -21,7 +21,7 @@ const onWebHosts = (script: string) =>
 const runningReleases = () => onWebHosts(`readlink /proc/$(${MAIN_PID})/cwd`);
 
 /** Runs `work` while a client sends requests through the balancer, none of which may fail. */
-async function withoutOutage(work: () => Promise<void>): Promise<void> {
+export async function withoutOutage(work: () => Promise<void>): Promise<void> {
   const loop = `for _ in $(seq 3000); do [ ! -e /run/stop ] || break; ${REQUEST} 2>&1; sleep 0.2; done; rm /run/stop`;
   const client = on(BALANCER, loop);
   await work().finally(() => Promise.all([on(BALANCER, 'touch /run/stop'), client]));

@@ -1,10 +1,18 @@
 import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { labPaths } from '../../../lib/connection/lab/paths.ts';
 import { packageRoot, version } from '../../../lib/util/package.ts';
-import { command, type Ended, LAB, type Played, playedOf, tasksWith } from '../../e2e/support/lab.ts';
+import {
+  command,
+  type Ended,
+  LAB,
+  type Options,
+  type Played,
+  playedOf,
+  tasksWith,
+} from '../../e2e/support/lab.ts';
 import { IN_LAB, NPM } from '../../e2e/support/project.ts';
 
 /** A home directory with the packed package and the lab's SSH key. Commands run in the latest project. */
@@ -16,16 +24,35 @@ export class Workstation {
     const script = `echo {} >package.json; npm pack --ignore-scripts "$0"; npm install --ignore-scripts ./ts-play-${version()}.tgz`;
     const { code, stderr } = await command(['sh', '-ec', script, packageRoot], { cwd: this.#home, env: NPM });
     assert.equal(code, 0, stderr);
+    await this.useLab();
+  }
+
+  /** Installs the keys of the current lab. */
+  async useLab(): Promise<void> {
     cpSync(labPaths(LAB).privateKey, join(this.#home, '.ssh/id_ed25519'));
     cpSync(labPaths(LAB).knownHosts, join(this.#home, '.ssh/known_hosts'));
-    await this.ok('ssh-keygen -y -f .ssh/id_ed25519 >.ssh/id_ed25519.pub');
+    await this.ok('ssh-keygen -y -f ~/.ssh/id_ed25519 >~/.ssh/id_ed25519.pub');
+  }
+
+  /** Copies the keys and projects of another workstation, without its builds and journals, and enters its current project. */
+  async copyFrom(other: Workstation): Promise<void> {
+    const excluded =
+      '--exclude=./node_modules --exclude=./.npm --exclude=./temporal* --exclude=./.local/state --exclude=./.ssh/config --exclude=builds';
+    await this.ok(
+      `tar -C ${other.#home} ${excluded} -c . | tar -C ~ -x; ln -sfn ${other.#home}/node_modules ~/node_modules`,
+    );
+    this.enter(basename(other.directory));
+  }
+
+  enter(project: string): void {
+    this.directory = join(this.#home, project);
   }
 
   /** Creates a project. The projects share one installation, to save time. */
   async init(template: string, inventory: string): Promise<void> {
     this.directory = this.#home;
     await this.ok(`ts-play init ${template} --template ${template}`);
-    this.directory = join(this.#home, template);
+    this.enter(template);
     symlinkSync('../node_modules', join(this.directory, 'node_modules'));
     // This command validates the example inventory without contacting its hosts.
     await this.ok('npm run check');
@@ -33,11 +60,12 @@ export class Workstation {
   }
 
   /** Runs a command line in the lab's network, with journals enabled as they are by default. */
-  shell(line: string): Promise<Ended> {
+  shell(line: string, options: Pick<Options, 'onLine'> = {}): Promise<Ended> {
     const env = { ...NPM, HOME: this.#home, XDG_STATE_HOME: join(this.#home, '.local/state') };
     return command(
       [...IN_LAB, 'sh', '-ec', `unset TS_PLAY_JOURNAL; PATH=$HOME/node_modules/.bin:$PATH; ${line}`],
       {
+        ...options,
         cwd: this.directory,
         env,
       },
