@@ -50,8 +50,13 @@ describe('the heartbeats of an attempt on Temporal', () => {
       heartbeatTimeoutMs,
       workflowExecution: { workflowId: 'w', runId: 'r' },
     };
-    beats = new Heartbeats({ client, info, cancellationSignal: sdk.signal } as unknown as Context, leaving);
-    return { sdk, sent };
+    const toldSdk: unknown[] = [];
+    const heartbeat = (details: unknown) => toldSdk.push(details);
+    beats = new Heartbeats(
+      { client, info, heartbeat, cancellationSignal: sdk.signal } as unknown as Context,
+      leaving,
+    );
+    return { sdk, sent, toldSdk };
   }
 
   const [STOPS, CONTINUES] = ['cancel handover replaced', 'handover replaced'];
@@ -94,6 +99,16 @@ describe('the heartbeats of an attempt on Temporal', () => {
     beats.end();
     begin([new Error('away')], {}, AbortSignal.abort());
     assert.deepEqual([await beats.save('x'), stops()], [false, ['handover']]);
+  });
+
+  it('replace an outdated checkpoint in the SDK when the attempt ends', async () => {
+    const { toldSdk } = begin([], undefined, undefined, 600_000);
+    const later = performance.now() + 600_000;
+    performance.now = () => later;
+    await beats.save('outdated').finally(() => Reflect.deleteProperty(performance, 'now'));
+    await beats.save('final');
+    beats.end();
+    assert.deepEqual(toldSdk, ['outdated', 'final']);
   });
 
   it('ask the server before a change, if the last answer is too old', async () => {

@@ -40,6 +40,7 @@ export class Heartbeats implements AttemptServices {
   /** When the last confirmed heartbeat was sent. One clock stands still while a machine sleeps, and the other can be set. */
   #confirmed = { steady: Number.NEGATIVE_INFINITY, wall: 0 };
   #toldSdk = performance.now();
+  #hasToldSdk = false;
   #current: Promise<unknown> = Promise.resolve();
   #next: Promise<boolean> | undefined;
   #isRequested = false;
@@ -129,6 +130,8 @@ export class Heartbeats implements AttemptServices {
   }
 
   end(): void {
+    // The SDK attaches its latest heartbeat to a failure, such as a handover, which would restore an outdated checkpoint.
+    if (this.#hasToldSdk) this.context.heartbeat(this.#packed);
     this.#isOver = true;
     for (const release of this.#releases) release();
   }
@@ -196,6 +199,7 @@ export class Heartbeats implements AttemptServices {
   async #tellSdk(): Promise<void> {
     if (performance.now() - this.#toldSdk < this.#timeoutMs * 0.95) return;
     this.#toldSdk = performance.now();
+    this.#hasToldSdk = true;
     this.context.heartbeat(this.#packed);
     await sleep(RETRY_MS);
   }
