@@ -26,11 +26,12 @@ describe('undo of a run on Temporal', function () {
   before(() => {
     const { env, folder } = fleet();
     Object.assign(env, { TS_PLAY_JOURNAL: join(folder, 'runs'), TS_PLAY_UNDO: join(folder, 'undo') });
+    return Promise.all([
+      fleet().worker('inner', ['--queue', 'core']),
+      fleet().worker('outer', ['--queue', 'dmz']),
+    ]);
   });
   workInProject(fleet);
-  before(() =>
-    Promise.all([fleet().worker('inner', ['--queue', 'core']), fleet().worker('outer', ['--queue', 'dmz'])]),
-  );
   beforeEach(() => {
     fleet().write({ 'hosts.yml': INVENTORY, 'site.mjs': playbook(fleet().out) });
     fleet().write({ inner: 'old\n', outer: 'old\n' }, fleet().out);
