@@ -1,5 +1,11 @@
 import type { StepContext, Task } from '../../lib/index.ts';
-import { askBroker, isAlone, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import {
+  askBroker,
+  hasLostMembership,
+  isAlone,
+  isRunning,
+  type Snapshot,
+} from '../domain/rabbitmq/facts/snapshot.ts';
 import { hostsWithKeptDisk, withPlannedNames } from '../domain/rabbitmq/location/index.ts';
 import { forgotten } from '../domain/rabbitmq/tasks/forgotten.ts';
 import { withoutMembers } from '../domain/rabbitmq/tasks/without-members.ts';
@@ -31,11 +37,6 @@ export function forgetReplaced(host: string, nodes: ReadonlyMap<string, Snapshot
   if (on === undefined) return [];
   const options = { on, oneAtATime: 'rabbit-join' };
   return [withoutMembers({ node }, options), forgotten({ node }, options)];
-}
-
-/** The disk of a stopped node does not always show its members, so only an unused disk counts. */
-function hasLostMembership(node: Snapshot): boolean {
-  return isAlone(node) && (isRunning(node) || (!node.live && !node.disk.present));
 }
 
 function canForget(member: Snapshot, node: string): boolean {

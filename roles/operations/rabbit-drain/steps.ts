@@ -4,9 +4,11 @@ import {
   type NoVars,
   PlayError,
   type Step,
+  type StepContext,
   service,
   step,
   type Task,
+  until,
   withResult,
 } from '../../../lib/index.ts';
 import { brokerOf } from '../../domain/haproxy/facts/servers.ts';
@@ -15,6 +17,8 @@ import { keepalivedFaults } from '../../domain/keepalived/standby.ts';
 import { awaitVips, failoverSeconds } from '../../domain/keepalived/vip.ts';
 import { drainStates, lasting } from '../../domain/markers/drained.ts';
 import { putBack, takeOut } from '../../domain/markers/out-of-service.ts';
+import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
+import { askBroker, hasLostMembership } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { serverOn } from '../../domain/rolling/brokers/components.ts';
 import {
@@ -60,6 +64,7 @@ export function undrainSteps(proxyGroup: string): readonly Step<NoVars>[] {
     step('return the host to service', async (context) => {
       const [host] = context.hosts;
       if (host === undefined || !(await drainStates(context, [host])).get(host.name)) return;
+      if (needsCluster(host, context, proxyGroup)) await rejectEmptyBroker(host, context);
       await noteRestarts(context, !isOnlyProxy(host, proxyGroup));
       const survey = withCurrentLinks(await surveyOf(context, proxyGroup, []), () => true);
       for (const { name } of context.group(proxyGroup).filter((proxy) => !survey.proxies.has(proxy.name)))
@@ -89,15 +94,51 @@ function phasesOf(host: HostView, survey: Survey): Phases {
 }
 
 function undrainPhases(host: HostView, survey: Survey): Phases {
-  const { drain = [], change = [], resume = [], ...phases } = phasesOf(host, survey);
+  const { drain = [], change = [], verify = [], resume = [], ...phases } = phasesOf(host, survey);
   const hasHaproxy = host.groups.includes(survey.proxyGroup) && managesHaproxy(host);
   const isWatched = hasKeepalived(host, survey) && !survey.context.check;
   return {
     ...phases,
     change: [...(hasHaproxy ? [service({ name: 'haproxy', state: 'started' })] : []), ...change],
+    verify: [...membershipTested(host, survey), ...verify],
     resume: [...resume, ...(isWatched ? standbyWatched(host, survey) : [])],
     rollback: [...drain, failAfterRollback(`${host.name} stays drained`)],
   };
+}
+
+function needsCluster(
+  host: HostView,
+  { group }: Pick<StepContext<unknown>, 'group'>,
+  proxyGroup: string,
+): boolean {
+  return !isOnlyProxy(host, proxyGroup) && group('brokers').length > 1;
+}
+
+/** A broker whose data disk was replaced starts as a standalone node, which passes the health checks of the proxies. */
+async function rejectEmptyBroker(host: HostView, { query }: StepContext<NoVars>): Promise<void> {
+  const broker = (await query([host], askBroker)).get(host.name);
+  if (broker && hasLostMembership(broker))
+    throw new PlayError({
+      kind: 'failed',
+      what: `${host.name} stays drained, because its broker does not have the cluster's data`,
+      next: 'mount its data disk. If the disk is new, run ts-play site.ts to join the cluster. Then run this again',
+    });
+}
+
+/** The membership of a broker that was stopped or booting is known only after its start. */
+function membershipTested(host: HostView, { context, proxyGroup }: Survey): readonly Task[] {
+  if (context.check || !needsCluster(host, context, proxyGroup)) return [];
+  return [
+    until({
+      that: 'the broker is a member of the cluster',
+      probe: askHealth.script,
+      holds: (reply) =>
+        askHealth.parse(reply)?.members.length !== 1 ||
+        'it runs as a standalone node, for example on a new data disk: run ts-play site.ts first, which joins it to the cluster',
+      within: 10,
+      every: 2,
+    }),
+  ];
 }
 
 /** The host may have missed a change of the VRRP settings while it was switched off. */

@@ -213,3 +213,8 @@ echo "members=$(disk_members)"`,
 
 /** Whether a node knows no other member. */
 export const isAlone = (node: Snapshot): boolean => knownMembers(node).every((each) => each === node.node);
+
+/** The disk of a stopped node does not always show its members, so only an unused disk counts. */
+export function hasLostMembership(node: Snapshot): boolean {
+  return isAlone(node) && (isRunning(node) || (!node.live && !node.disk.present));
+}

@@ -125,6 +125,13 @@ fi`;
 export const explainStart: Script = sh`{
   set +e
   ${defineBootChecks}
+  # After a failed assertion, the log is from an earlier boot. A unit that was never started has no timestamp.
+  case $(systemctl show -p AssertResult,AssertTimestampMonotonic ${BROKER_SERVICE} 2>/dev/null) in
+    *Monotonic=0*) ;;
+    *AssertResult=no*)
+      echo "$node did not start, because its data disk is not mounted or \${d%/*} is missing. Mount the disk. If it is a new disk, run ts-play site.ts first" >&2
+      exit 1 ;;
+  esac
   find_boot_log
   echo "$node did not start. From $log:" >&2
   last_words >&2

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import type { NoVars, RoleHost, RoleUse, StepContext, Task } from '../../../../lib/index.ts';
 import { isRescue } from '../../../../lib/model/flow/block.ts';
 import type { Health } from '../../../../roles/domain/rabbitmq/facts/health.ts';
+import { askBroker, type Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { risksOfDrain } from '../../../../roles/domain/rabbitmq/rules/safety.ts';
 import { onNode, rabbitDrain, rabbitUndrain } from '../../../../roles/operations/rabbit-drain/index.ts';
 import { knownHost } from '../../../known-host.ts';
-import { context } from '../../domain/rabbitmq/nodes.ts';
+import { answer, context, down, running } from '../../domain/rabbitmq/nodes.ts';
 import { a, b, health, queue } from '../../domain/rabbitmq/views.ts';
 
 const vars = { keepalived_vips: ['192.0.2.200'], keepalived_install: 'keep' };
@@ -128,4 +129,25 @@ describe('the gate for maintenance mode', () => {
       const next = [knownHost('b', { groups: ['brokers'] })];
       assert.match(String(await gate?.check({ ...run, moment: 'before', next, roles: [] })), reason);
     });
+});
+
+describe('the return of a drained broker', () => {
+  const brokers = ['a', 'b'].map((name) => ({ ...knownHost(name, { groups: ['brokers'] }), vars: {} }));
+  const undrain = (broker: Snapshot) =>
+    tasksOf(rabbitUndrain({ node: 'a' }), {
+      ...contextOf({ 'whether the host is drained': 'drained', [askBroker.name]: answer(broker).stdout }),
+      hosts: brokers.slice(0, 1),
+      playHosts: brokers.slice(0, 1),
+      group: (name) => (name === 'brokers' ? brokers : []),
+    });
+
+  it('is rejected on a new data disk', async () => {
+    for (const broker of [running('a'), down('a', [], 0, false)])
+      await assert.rejects(undrain(broker), /a stays drained/);
+  });
+
+  it('tests the membership of a broker with data', async () => {
+    for (const broker of [running('a', { members: [a, b] }), down('a')])
+      assert.ok((await undrain(broker)).some(({ title }) => title.endsWith('is a member of the cluster')));
+  });
 });

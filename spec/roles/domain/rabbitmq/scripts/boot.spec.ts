@@ -64,6 +64,16 @@ fi`,
     assert.match((await box().run(explainStart)).stderr, /rabbit@broker1\.log:\nshutting down/);
   });
 
+  it('names the data disk instead of quoting an old log after a failed assertion', async () => {
+    put('var/log/rabbitmq/rabbit@broker1.log', 'shutting down\n');
+    box().standIn('systemctl', 'echo AssertResult=no; echo AssertTimestampMonotonic=70');
+    const { code, stderr } = await box().run(explainStart);
+    assert.equal(code, 1);
+    assert.match(stderr, /data disk is not mounted or \S+\/mnesia is missing.*site\.ts first$/);
+    box().standIn('systemctl', 'echo AssertResult=no; echo AssertTimestampMonotonic=0');
+    assert.match((await box().run(explainStart)).stderr, /shutting down/);
+  });
+
   it('first stops a broker that somebody started without systemd', async () => {
     for (const script of [stopUnit, restartUnit]) {
       unit('ActiveState=inactive\nSubState=dead\nJob=');
