@@ -58,6 +58,8 @@ export interface Submission {
   readonly request: RunRequest;
   /** Whether a client has checked the tasks and the connections of all hosts. */
   readonly isChecked?: boolean;
+  /** The number of hosts in the client's inventory. */
+  readonly hostCount?: number;
   /** Default: that of the first worker. */
   readonly fingerprint?: Fingerprint;
   /** The public key for the texts of events. Default: that of the first worker. */

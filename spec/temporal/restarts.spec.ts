@@ -52,6 +52,16 @@ export default { plays: [${plays}] };`,
     assert.ok(readFileSync(join(fleet().out, 'large'), 'utf8') === large);
   });
 
+  it("warns if the first worker's inventory lists fewer hosts than the client's", async () => {
+    const cloud = readFileSync(join(fleet().project, 'cloud'), 'utf8');
+    fleet().write({
+      cloud: `${cloud.trimEnd()} | if [ "$WORKER" = main ]; then sed 's/,"w2"//'; else cat; fi\n`,
+    });
+    const { output } = await submit(`{ name: 'east', hosts: 'e1', tasks: [log('e1')] }`).ended;
+    fleet().write({ cloud });
+    assert.match(output, /warning: the run and its groups omit 1 host of your inventory/);
+  });
+
   it('keeps its hosts and finishes a relayed action if a worker restarts with another inventory', async () => {
     fleet().write({ 'hosts.j2': "{{ groups.west | join(' ') }}\n" });
     const run = submit(`

@@ -5,6 +5,7 @@ import { didYouMean } from '../../util/text/nearest.ts';
 import { plural } from '../../util/text/plural.ts';
 import { workingDirectory } from '../../util/working-directory.ts';
 import type { Inventory } from '../inventory.ts';
+import { hostNames } from '../missing-hosts.ts';
 import { isTemplate } from '../vars/templates.ts';
 import { isWild, nameTest } from './names.ts';
 import { parseTerms, splitTerms, type Term, unbracketed } from './terms.ts';
@@ -151,7 +152,7 @@ function matching(name: string, inventory: Inventory): readonly string[] | undef
   const groups = [...inventory.groups].filter(([group]) => matches(group));
   const found = new Set(groups.flatMap(([, hosts]) => hosts));
   if (groups.length === 0 || isWild(name) || name.includes('.')) {
-    for (const host of inventory.hosts.keys()) if (matches(host)) found.add(host);
+    for (const host of hostNames(inventory)) if (matches(host)) found.add(host);
   }
   if (groups.length > 0 || found.size > 0) return [...found];
   if (isWild(name)) return undefined;

@@ -9,6 +9,7 @@ import { absolutePath, processPath } from '../../util/working-directory.ts';
 import { factBook } from '../facts/book.ts';
 import { canBeFact, FACT_VARS, factVar } from '../facts/variables.ts';
 import type { Inventory, InventoryHost, Vars } from '../inventory.ts';
+import { findHost, hostNames } from '../missing-hosts.ts';
 import { findTemplate, readLookup } from './local-files.ts';
 import { unavailable } from './unavailable.ts';
 
@@ -32,9 +33,9 @@ const MAGIC: Readonly<Record<string, (scope: HostScope, vars: Vars, read: ReadVa
     ),
   hostvars: ({ inventory }, _, read) =>
     new LazyMap(
-      () => [...inventory.hosts.keys()],
+      () => hostNames(inventory),
       (name) => {
-        const host = inventory.hosts.get(name);
+        const host = findHost(name, inventory);
         if (host?.vaultError) throw host.vaultError;
         return host && allVars(host.vars, { host, inventory }, read);
       },

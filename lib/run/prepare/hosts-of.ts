@@ -21,6 +21,8 @@ export const CONTROLLER: InventoryHost = {
 /** The hosts that a pattern matches, or the reason why there are none. */
 export interface MatchedHosts {
   readonly hosts: readonly InventoryHost[];
+  /** All matching names, if a worker's inventory lacks some of these hosts. */
+  readonly names?: readonly string[];
   readonly none?: string;
   /** The inventory leaves these groups empty on purpose. */
   readonly isIntended?: boolean;
@@ -124,7 +126,8 @@ function matchHosts(pattern: string, inventory: Inventory, where: string, warn: 
     return { hosts: [], none: whyNone(pattern, terms, inventory), isIntended };
   }
   for (const text of unmatched) warn(`${where}: ${text}`);
-  return { hosts: names.flatMap((name) => inventory.hosts.get(name) ?? []) };
+  const hosts = names.flatMap((name) => inventory.hosts.get(name) ?? []);
+  return hosts.length < names.length ? { hosts, names } : { hosts };
 }
 
 function whyNone(pattern: string, terms: readonly string[], { groups, groupPlaces }: Inventory): string {

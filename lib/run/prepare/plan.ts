@@ -180,7 +180,7 @@ interface Planning {
 function planPlay(
   play: Play,
   name: string,
-  { hosts: matched, none, isIntended }: MatchedHosts,
+  { hosts: matched, names, none, isIntended }: MatchedHosts,
   views: HostViews,
   { inventory, extra, selection, warn, mistakes }: Planning,
   fixed?: readonly InventoryHost[],
@@ -208,7 +208,7 @@ function planPlay(
       `play "${name}" runs on localhost although --limit does not select it: add localhost to the limit, or skip the play with --skip-tags`,
     );
   // Not in the order of `order`: with `shuffle`, a role that numbers its hosts would change them in every run.
-  const allHosts = matched.map((host) => views.of(host));
+  const allHosts = names ? views.named(names) : matched.map((host) => views.of(host));
   views.add(play.roles ?? [], allHosts, play);
   for (const host of play.varsFiles && !fixed ? hosts : [])
     mistakes.attempt(() => views.scope(host, play).requirePlayFiles());

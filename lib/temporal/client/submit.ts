@@ -83,6 +83,7 @@ export async function submit(
     version: VERSION,
     request: sent,
     isChecked,
+    ...(isChecked && { hostCount: options.inventory.hosts.size }),
     defaultQueue: queue ?? DEFAULT_QUEUE,
     fingerprint: await fingerprintOf(sent, prepared && (await buildsOf(prepared))),
     key: publicKeyOf(userKey()),

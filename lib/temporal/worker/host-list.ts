@@ -40,11 +40,6 @@ export function withHostList(inventory: Inventory, packed: string): Inventory {
   return { ...inventory, fixedPlayHosts: plays.map((ranges) => inRanges(ranges, names)) };
 }
 
-/** The hosts that the run started with, but that this worker's inventory does not list. Only their names are known. */
-export function missingHosts({ groups, hosts }: Inventory): readonly string[] {
-  return (groups.get('all') ?? []).filter((name) => !hosts.has(name));
-}
-
 function refill<T>(target: ReadonlyMap<string, T>, entries: readonly (readonly [string, T])[]): void {
   const map = target as Map<string, T>;
   map.clear();

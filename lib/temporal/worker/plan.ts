@@ -6,6 +6,7 @@ import { runEvent } from '../../run/open-running.ts';
 import { type PreparedRun, prepareRun } from '../../run/prepare/prepare.ts';
 import { inputError } from '../../util/errors.ts';
 import { runRedactor } from '../../util/secrets/redact.ts';
+import { plural } from '../../util/text/plural.ts';
 import { codeOf } from '../fingerprint.ts';
 import { BY_NAME, type Planned, type Submission, type Ticket } from '../protocol.ts';
 import { pack, seal } from '../sealed.ts';
@@ -24,7 +25,15 @@ const MOST_NAMED = 1000;
 /** Loads a run, and tells the workflow how to divide it. @throws OtherCode, or PlayError `input` */
 export async function plan(
   run: OwnRun,
-  { request, fingerprint: given, finished, isChecked = false, defaultQueue, slice }: Submission,
+  {
+    request,
+    fingerprint: given,
+    finished,
+    isChecked = false,
+    defaultQueue,
+    slice,
+    hostCount = 0,
+  }: Submission,
   workflowQueue: string,
   key: string,
 ): Promise<Planned> {
@@ -47,6 +56,7 @@ export async function plan(
   for (const event of [
     runEvent(outline.hosts.length > MOST_NAMED ? { ...prepared, plays: [] } : prepared),
     ...prepared.warnings.events,
+    ...inventoryWarnings(hostCount - job.options.inventory.hosts.size, workflowQueue),
     ...(isChecked ? routeWarnings(prepared) : []),
     ...parallelismWarnings(outline, slice).map((text) => ({ type: 'warning', text }) as const),
   ])
@@ -68,6 +78,12 @@ function refuseRecords(request: RunRequest): void {
     throw inputError(`the request of the workflow can't have ${field}: no worker sees the whole run`, {
       next: 'ts-play attach ID writes the journal, --report and --junit',
     });
+}
+
+function inventoryWarnings(missing: number, queue: string): readonly RunEvent[] {
+  if (missing <= 0) return [];
+  const text = `the run and its groups omit ${plural(missing, 'host')} of your inventory, because the inventory on the worker of queue ${queue} lists fewer hosts`;
+  return [{ type: 'warning', text }];
 }
 
 function routeWarnings({ contacted, connections }: PreparedRun): readonly RunEvent[] {

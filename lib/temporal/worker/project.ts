@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import PQueue from 'p-queue';
+import { missingHosts } from '../../inventory/missing-hosts.ts';
 import { checkRequest } from '../../job/check-request.ts';
 import type { Job } from '../../job/job.ts';
 import type { Playbook } from '../../model/play.ts';
@@ -19,7 +20,7 @@ import { fingerprintOver, pathsOf, refuseOther } from '../fingerprint.ts';
 import { confined, inProject } from '../project-files.ts';
 import type { Fingerprint, Finished, Ticket } from '../protocol.ts';
 import { unpack } from '../sealed.ts';
-import { missingHosts, withHostList } from './host-list.ts';
+import { withHostList } from './host-list.ts';
 import type { KeptFiles } from './kept/files.ts';
 import type { Setup } from './process/messages.ts';
 

@@ -34,7 +34,7 @@ export async function reported(
   if (loaded.missing.length > 0)
     listener({
       type: 'warning',
-      text: `the run started with hosts that the inventory of worker ${worker} does not list: ${someOf(loaded.missing, MOST_NAMES)}. On that worker, hostvars, group() and playHosts omit them`,
+      text: `the run started with hosts that the inventory of worker ${worker} does not list: ${someOf(loaded.missing, MOST_NAMES)}. That worker can't read their variables`,
     });
   checkpoint.isSent = false;
   // With the next heartbeat, the server knows that this attempt has begun.

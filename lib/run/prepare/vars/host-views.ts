@@ -1,4 +1,5 @@
 import type { Inventory, InventoryHost } from '../../../inventory/inventory.ts';
+import { findHost } from '../../../inventory/missing-hosts.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from '../../../model/host-view.ts';
 import type { Play } from '../../../model/play.ts';
@@ -89,8 +90,11 @@ export class HostViews {
 
   /** All hosts of a group. Empty for an unknown group. */
   group(name: string): readonly HostView[] {
-    const { groups, hosts } = this.#inventory;
-    return (groups.get(name) ?? []).flatMap((host) => hosts.get(host) ?? []).map((host) => this.of(host));
+    return this.named(this.#inventory.groups.get(name) ?? []);
+  }
+
+  named(names: readonly string[]): readonly HostView[] {
+    return names.flatMap((name) => findHost(name, this.#inventory) ?? []).map((host) => this.of(host));
   }
 
   /** Where a host's variable is set. */
