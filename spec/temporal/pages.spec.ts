@@ -22,4 +22,9 @@ describe('the list of 100,000 hosts on Temporal', () => {
     assert.ok(JSON.stringify(compact).length < 100);
     assert.deepEqual(expandHosts(compact, hosts), events);
   });
+
+  it('keeps other names in a long list', () => {
+    const names = [...hosts.slice(0, 2000), 'localhost'];
+    assert.deepEqual(expandHosts(compactHosts(names, hosts), hosts), names);
+  });
 });
