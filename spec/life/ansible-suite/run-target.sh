@@ -8,7 +8,8 @@ export OUTPUT_DIR=$work/output INVENTORY_PATH=$work/inventory PATH=/opt/suite/bi
 export ANSIBLE_DEPRECATION_WARNINGS=false ANSIBLE_HOST_PATTERN_MISMATCH=error ANSIBLE_FORCE_HANDLERS=true
 export ANSIBLE_INVENTORY=/dev/null ANSIBLE_PLAYBOOK_DIR=$work/targets/$target
 
-rm -rf "$work"
+# A task that times out leaves its module behind, and the target remote_tmp would find it.
+rm -rf "$work" ~/.ansible/tmp
 mkdir -p "$SUITE_RECORDS" "$OUTPUT_DIR" "$work/targets"
 ln -s /opt/suite/targets/* "$work/targets"
 rm "$work/targets/$target"
