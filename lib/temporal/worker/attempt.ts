@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { BatchResult } from '../../run/schedule/running.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
 import { checkpointLimit, type Fingerprint, type Outcomes, VERSION } from '../protocol.ts';
@@ -44,6 +45,8 @@ export interface Checkpoint {
   attempts?: number;
   /** Whether the last attempt has sent all its events. */
   isSent?: boolean;
+  /** The locations of undo records whose events may not have reached the history. */
+  unsentRecords?: { play: string; role: string; host: string; record: RecordPlace }[];
   /** For `runPlaybook`: the version of the project that the first attempt had. */
   fingerprint?: Fingerprint;
 }

@@ -35,8 +35,25 @@ export class Outbox {
   }
 
   add(event: RunEvent): void {
+    if (event.type === 'applying' && event.record) {
+      const { play, role, host, record } = event;
+      this.#attempt.checkpoint.unsentRecords ??= [];
+      this.#attempt.checkpoint.unsentRecords.push({ play, role, host, record });
+    }
     this.#events.push(event);
     this.#schedule();
+  }
+
+  /** Reports the undo records that a lost worker had not reported. Otherwise, `ts-play undo` would skip their hosts. */
+  recoverRecords(): void {
+    const { unsentRecords, isSent } = this.#attempt.checkpoint;
+    const records = unsentRecords?.splice(0) ?? [];
+    if (isSent) return;
+    for (const [index, { record, ...step }] of records.entries()) {
+      const ref = { ...step, id: `recovered-${index}`, task: 'changes of the lost worker' };
+      this.add({ type: 'applying', ...ref, record });
+      this.add({ type: 'applied', ...ref });
+    }
   }
 
   /** Sends what is left, except for the last chunk. The result of the activity has room for that. */
@@ -69,7 +86,10 @@ export class Outbox {
     const first = share === 1 ? alone : Math.min(max, Math.max(min, share * perPart));
     const pause = first * 2 ** (used * DOUBLINGS);
     const flush = async () => {
+      const { unsentRecords = [] } = this.#attempt.checkpoint;
+      const count = unsentRecords.length;
       for (const chunk of this.#take()) await this.send(chunk);
+      if (!this.#hasLost) unsentRecords.splice(0, count);
       this.#timer = undefined;
       this.#schedule();
     };

@@ -36,6 +36,7 @@ export async function reported(
       type: 'warning',
       text: `the run started with hosts that the inventory of worker ${worker} does not list: ${someOf(loaded.missing, MOST_NAMES)}. That worker can't read their variables`,
     });
+  outbox.recoverRecords();
   checkpoint.isSent = false;
   // With the next heartbeat, the server knows that this attempt has begun.
   void attempt.save();
