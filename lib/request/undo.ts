@@ -5,6 +5,8 @@ import type { Job } from '../job/job.ts';
 import { listRuns } from '../journal/list.ts';
 import { readRun } from '../journal/read.ts';
 import { projectSettings } from '../load/configuration.ts';
+import { warnOnce } from '../load/loader.ts';
+import type { RecordPlace } from '../model/resources/undo.ts';
 import type { RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { attemptsOf, hasChangedTask, type Journal, placesOf } from '../undo/restore/attempts.ts';
@@ -13,6 +15,7 @@ import { type Target, undoPlays } from '../undo/restore/playbook.ts';
 import { inputError } from '../util/errors.ts';
 import { groupBy } from '../util/group-by.ts';
 import { quote } from '../util/sh.ts';
+import { someOf } from '../util/text/some-of.ts';
 import { workingDirectory } from '../util/working-directory.ts';
 import { type Opening, openJob } from './job.ts';
 import { hasUnknownConnection, playbookConnections } from './own-connections.ts';
@@ -55,18 +58,15 @@ export async function openUndoing(
   const journal = isId ? undefined : name === undefined ? await lastOf(changes) : await named(name, changes);
   const attempts = journal ? await attemptsOf(journal, runsBefore(journal), name !== undefined) : [];
   const places = attempts.flatMap((attempt) => attempt.places.toReversed());
-  // The implicit localhost can't be part of a pattern with other hosts.
-  const groups = groupBy(places, ({ become = '', host }) => `${become} ${host === 'localhost'}`);
-  const targets: readonly Target[] = journal
-    ? [...groups.values()].map((some) => ({
-        hosts: [...new Set(some.map(({ host }) => host))].join(','),
-        become: some[0]?.become ?? false,
-      }))
-    : [{ hosts: 'all' }];
   const request = journal ? accessOf(journal, changes) : { playbook: 'undo', ...changes };
   const id = isId ? name : places[0]?.id;
-  const open = (store?: string) => undoPlays(targets, { id, store, approve, force, login, within }, attempts);
-  const job = await openJob({ ...request, journal: false }, { ...opening, playbook: open() });
+  const open = (some: readonly RecordPlace[], store?: string) =>
+    undoPlays(
+      journal ? targetsOf(some) : [{ hosts: 'all' }],
+      { id, store, approve, force, login, within },
+      attempts,
+    );
+  const job = await openJob({ ...request, journal: false }, { ...opening, playbook: open(places) });
   const { undo } = job.request;
   const hosts = places.map(({ host }) => host);
   const own = hasUnknownConnection(job, hosts, opening.connections) && {
@@ -74,7 +74,7 @@ export async function openUndoing(
   };
   const direct = {
     ...job,
-    playbook: { ...open(typeof undo === 'string' ? undo : undefined), ...own },
+    playbook: { ...open(inInventory(places, job), typeof undo === 'string' ? undo : undefined), ...own },
     options: { ...job.options, playbookName: 'undo' },
   };
   // Workers cannot use what exists only in the calling program.
@@ -87,6 +87,29 @@ export async function openUndoing(
     isExplicit: temporal !== undefined,
     controllerQueue: places.find(({ queue }) => queue)?.queue,
   });
+}
+
+function targetsOf(places: readonly RecordPlace[]): readonly Target[] {
+  // The implicit localhost can't be part of a pattern with other hosts.
+  const groups = groupBy(places, ({ become = '', host }) => `${become} ${host === 'localhost'}`);
+  return [...groups.values()].map((some) => ({
+    hosts: [...new Set(some.map(({ host }) => host))].join(','),
+    become: some[0]?.become ?? false,
+  }));
+}
+
+/** Omits the hosts that have left the inventory since the run. @throws PlayError `input` unless a limit allows a partial rollback */
+function inInventory(places: readonly RecordPlace[], { options, request }: Job): readonly RecordPlace[] {
+  const isListed = ({ host }: RecordPlace) => host === 'localhost' || options.inventory.hosts.has(host);
+  const missing = new Set(places.filter((place) => !isListed(place)).map(({ host }) => host));
+  if (missing.size === 0 || !places.some(isListed)) return places;
+  const what = `can't roll back hosts that the inventory no longer lists: ${someOf([...missing], 5)}`;
+  if (request.limit === undefined)
+    throw inputError(what, {
+      next: 'add them to the inventory again, or roll back the other hosts with --limit all',
+    });
+  warnOnce(what);
+  return places.filter(isListed);
 }
 
 /** The earlier runs with the same working directory and inventory, newest first. */

@@ -44,6 +44,31 @@ describe('ts-play undo', () => {
     assert.equal(world().sh('cat f'), 'old');
   });
 
+  it('needs a limit if a changed host has left the inventory', async () => {
+    const list = (hosts: string) =>
+      writeFileSync(inventory(), `all: { vars: { ansible_connection: local }, hosts: { ${hosts} } }`);
+    list('f: , gone: ');
+    await runRequest(
+      { playbook: 'site', inventory: inventory(), journal: journal(), undo: world().store },
+      {
+        playbook: definePlaybook({
+          plays: [
+            {
+              name: 'p',
+              hosts: 'all',
+              tasks: ({ name }) => [file({ path: world().at(name), content: 'new' })],
+            },
+          ],
+        }),
+      },
+    );
+    list('f: ');
+    assert.match(command('--yes'), /^1 .*no longer lists: gone.*--limit all/s);
+    assert.equal(world().sh('cat f'), 'new');
+    assert.match(command('--yes', '--limit', 'all'), /^0 .*warning: .*no longer lists: gone/s);
+    assert.equal(world().sh('cat f'), 'old');
+  });
+
   it('ends with the trash and the counts', async () => {
     await write('new');
     const [, trash] = /files are in (.*)\nundo: 1 restored, 0 remaining\n$/.exec(command('--yes')) ?? [];
