@@ -28,7 +28,7 @@ describe('output that a run on Temporal drops', () => {
   /** The last attempt gives up before it needs a playbook. */
   async function givenUp(isSent: boolean, isAway = false) {
     const { sent, attempt } = attemptAfter({ attempts: 25, isSent }, isAway);
-    const loaded = { ticket: { key: publicKeyOf(KEY) } } as Loaded;
+    const loaded = { ticket: { key: publicKeyOf(KEY) }, missing: [] } as unknown as Loaded;
     await assert.rejects(reported({ worker: 'w' } as OwnRun, loaded, PART, attempt), /25 workers were lost/);
     return { warnings: shown(sent), isSent: attempt.checkpoint.isSent };
   }
