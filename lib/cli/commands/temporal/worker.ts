@@ -30,6 +30,8 @@ export function workerCommand(): Command {
       // By default, V8 lets garbage grow to three times the inventory and all else that a run keeps.
       setFlagsFromString('--heap-growing-percent=50');
       if (isRunProcess()) return serveRun(whileUnderWay);
+      // Applies only to threads that start later: the workflow thread allocates little.
+      setFlagsFromString('--max-semi-space-size=2');
       const { temporal: address, namespace, queue, slots } = flags;
       const vault = vaultOptions(flags);
       if (vault.ask || vault.vaultIds?.some((id) => /(^|@)prompt$/.test(id)))
