@@ -11,6 +11,7 @@ import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
 import type { Vars } from '../domain/settings/leftovers.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
+import { unboundQueuesWarning } from './bindings.ts';
 import { deletedBefore } from './deleted.ts';
 import { listedBy } from './listed.ts';
 import { type Context, isWhole, narrowed } from './scope.ts';
@@ -69,6 +70,8 @@ async function removals(
   );
   const stay = await staying(context, host, present, state);
   const going = present.filter((each) => !stay.has(each));
+  const unbound = unboundQueuesWarning(host, going, isDeleted);
+  if (unbound !== undefined) context.warn(unbound);
   await warnOfLostMirrors(
     context,
     cluster,

@@ -150,7 +150,15 @@ describe('the role rabbit-leftovers', function () {
     for (const list of ['rabbit_entities_queues_absent', 'rabbit_entities_queues']) {
       const site = await siteAfter(ROUTED, {}, { [list]: [{ name: 'orders' }] });
       assert.deepEqual([site.metadata.all('bindings'), names(site, 'exchanges')], [[], []], list);
+      assert.doesNotMatch(site.warnings.join(), /stop receiving/, list);
     }
+  });
+
+  it('warns when it removes a binding of a queue that is neither listed nor recorded', async () => {
+    const site = await siteAfter({ ...ROUTED, rabbit_entities_queues: [] }, {});
+    assert.deepEqual(site.metadata.all('bindings'), []);
+    assert.match(site.warnings.join(), /stop receiving messages.*"destination":"orders"/);
+    assert.doesNotMatch(site.warnings.join(), /"destination":"inner"/);
   });
 
   it('keeps an exchange with a binding of others', async () => {
