@@ -28,7 +28,10 @@ export async function eachLine(file: string, take: (line: string, number: number
     }
   } catch (thrown) {
     if (thrown instanceof PlayError) throw thrown;
-    throw inputError(`can't read the journal ${file}`, { why: messageOf(thrown) });
+    throw inputError(`can't read the journal ${file}`, {
+      why: messageOf(thrown),
+      next: 'give the path of an existing file, or a number that `ts-play runs` lists',
+    });
   }
   if (isList) for (const [index, item] of itemsOf(rest, file).entries()) take(item, index + 1);
   else if (isJson(rest)) take(rest, count + 1);
