@@ -63,8 +63,10 @@ describe('a connection through a relay', function () {
       assert.rejects(zone.open('down'), { kind: 'unreachable', what: 'it is switched off' }));
 
     it('is lost with its relay, and opens again through a new relay', async () => {
-      const running = (await zone.open()).run('sleep 60', { onOpen: () => void zone.mail.closeMailbox('0') });
+      const connection = await zone.open();
+      const running = connection.run('sleep 60', { onOpen: () => void zone.mail.closeMailbox('0') });
       await assert.rejects(running, { kind: 'unreachable' });
+      await assert.rejects(connection.run('exit 0'), { kind: 'unreachable' });
       assert.equal((await (await zone.open()).run('exit 3')).code, 3);
     });
 
