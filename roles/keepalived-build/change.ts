@@ -15,7 +15,7 @@ import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { keepalivedFaults } from '../domain/keepalived/standby.ts';
 import { awaitVips, electionSeconds, failoverSeconds } from '../domain/keepalived/vip.ts';
 import { askVrrpLines, needsElection, routerIds, vrrpLines } from '../domain/keepalived/vrrp-lines.ts';
-import { type Component, markOf, putBack, takeOut } from '../domain/markers/out-of-service.ts';
+import { type Component, isTakenOutBy, markOf, putBack, takeOut } from '../domain/markers/out-of-service.ts';
 import { keepalived } from '../domain/rolling/brokers/components.ts';
 import {
   isDue,
@@ -36,6 +36,12 @@ type Before = ProxyBefore<KeepalivedVars>;
 
 /** A standby that waits for the active proxies. It has a mark of its own, so that no rolling restart starts it too early. */
 const waiting: Component = { ...keepalived, id: 'keepalived-waiting.1' };
+const started: Component = { ...waiting, restore: lines(sh`systemctl daemon-reload`, waiting.restore) };
+const maybeWaiting: Component = {
+  ...waiting,
+  read: () => 'none',
+  mayReturn: 'only a standby stops, and the restart of the brokers moves the virtual IPs',
+};
 
 /**
  * How running proxies get a new configuration. With different VRRP settings they would ignore each other, and each would take the
@@ -58,6 +64,8 @@ export async function keepalivedChange(
   const isSimultaneous = proxies.some(
     (proxy) => proxy.isUnfinished || isWriting(proxy, AUTH) || before(proxy).join() !== after(proxy).join(),
   );
+  // Only in check mode: a predicted restart of brokers moves the virtual IPs, so an active proxy may be a standby by then.
+  const mayMove = context.playHosts.some(({ name }) => isTakenOutBy(context.pending(name), keepalived));
   return {
     isSimultaneous,
     vips: virtualAddresses(context.hosts),
@@ -72,9 +80,12 @@ export async function keepalivedChange(
       if (heldVips.length > 0)
         for (const text of preferenceWarnings(proxy.host, [...from.values()], [...to.values()]))
           context.warn(text);
-      const mustWait =
-        isSimultaneous && heldVips.length === 0 && !proxy.isDrained && (isDue(proxy) || !proxy.isRunning);
-      return { ...turnOf(proxy, needsRestart), ...(mustWait && stoppedMeanwhile(proxy)) };
+      const turn = turnOf(proxy, needsRestart);
+      const waitsAsStandby = isSimultaneous && !proxy.isDrained && (isDue(proxy) || !proxy.isRunning);
+      if (!waitsAsStandby) return turn;
+      if (mayMove)
+        return { ...turn, drain: [takeOut(maybeWaiting, ALWAYS)], resume: [putBack(started, ALWAYS)] };
+      return heldVips.length === 0 ? { ...turn, ...stoppedMeanwhile(proxy) } : turn;
     },
     ...(!isSimultaneous && { observe }),
   };
@@ -125,7 +136,6 @@ function turnOf({ host, tasks, isDrained }: Before, needsRestart: boolean): Prox
 }
 
 function stoppedMeanwhile({ tasks }: Before): Partial<ProxyTurn> {
-  const started = { ...waiting, restore: lines(sh`systemctl daemon-reload`, waiting.restore) };
   return {
     drain: [takeOut(waiting, ALWAYS)],
     change: withoutStart(tasks),
