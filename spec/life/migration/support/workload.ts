@@ -13,8 +13,9 @@ export const SCALE: Scale = process.env.TS_PLAY_MIGRATION_RUNS ? LARGE : SMALL;
 
 /** Evaluates Erlang in the broker of a host, faster than rabbitmqctl. @returns the printed value */
 export async function inBroker(host: string, erlang: string): Promise<string> {
+  // The random node names of `-r` can collide with a concurrent call of the playbook.
   const call = sh`${setNode}
-printf '%s\n' ${erlang} | HOME=$broker_home erl_call $name "$node" -r -timeout 600 -e 2>/dev/null`;
+printf '%s\n' ${erlang} | HOME=$broker_home erl_call $name "$node" -h "spec$$" -timeout 600 -e`;
   const answer = await on(host, String(call));
   const [, value] = /^\{ok, (.*)\}$/s.exec(answer) ?? [];
   assert.ok(value !== undefined, answer);
