@@ -221,6 +221,8 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
   if (!IS_LARGE) return leftOut('--back, and the loss of power', 'run the spec blue-green-large');
 
   it('keeps all messages with --back, and when the new cluster loses power during the move', async () => {
+    // Its expiring queue would block the migration. The fault test has already removed it.
+    if (!(FAULTS > 0)) await removeEstate(OLD, 'estate');
     await beginAgain(SCALE);
     await migrates(SCALE, async () => {
       assert.ok(await killedRun({ ...kill, at: /"move the messages"/ }));
