@@ -11,7 +11,7 @@ export interface Scale {
 }
 
 export const SMALL: Scale = { vhosts: ['/', 'bücher & co'], queues: 6, backlog: 1200 };
-export const LARGE: Scale = { vhosts: ['/', 'shop', 'bücher & co'], queues: 200, backlog: 100_000 };
+export const LARGE: Scale = { vhosts: ['/', 'billing', 'bücher & co'], queues: 200, backlog: 100_000 };
 
 /** What the process of the clients reads from stdin. */
 export interface WorkloadSpec extends Scale {
