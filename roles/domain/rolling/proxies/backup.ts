@@ -4,6 +4,9 @@ import { action, command, type Script, sh, type Task } from '../../../../lib/ind
 import { backupDirectory, type ServiceName } from '../../markers/proxy-backup.ts';
 import { ALWAYS } from '../sequence.ts';
 
+/** Where `file` records the checksum of its content. With a stale record, a restored file would count as edited by someone else. */
+const checksumOf = (path: string): string => `/var/lib/ts-play/files/${encodeURIComponent(path)}`;
+
 /** Copies the files. The backup of an unfinished change stays, because it has the last files that are known to work. */
 export function backUp(service: ServiceName, host: string, paths: readonly string[]): Task {
   const directory = backupDirectory(service);
@@ -12,7 +15,7 @@ mkdir -p ${dirname(directory)}
 new=${directory}.tmp n=0
 rm -rf "$new"
 mkdir -m 700 "$new"
-for path in ${paths}; do
+for path in ${[...paths, ...paths.map(checksumOf)]}; do
   n=$((n + 1))
   if [ -e "$path" ] || [ -L "$path" ]; then cp -a "$path" "$new/$n"; fi
   printf '%s\n' "$path" >>"$new/paths"

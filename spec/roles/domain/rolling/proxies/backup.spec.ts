@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import {
   existsSync,
+  readdirSync,
   readFileSync,
   readlinkSync,
   rmSync,
@@ -8,7 +9,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { sh } from '../../../../../lib/index.ts';
+import { file, sh } from '../../../../../lib/index.ts';
 import { backUp, discardBackup, restoreBackup } from '../../../../../roles/domain/rolling/proxies/backup.ts';
 import { applyOnce, converge, inEveryShell } from '../../../../support/sandbox.ts';
 
@@ -36,6 +37,21 @@ inEveryShell("the backup of a proxy's configuration", (box) => {
     assert.deepEqual(
       [read('config'), statSync(at('key')).mode & 0o777, existsSync(at('new')), readlinkSync(at('current'))],
       ['good', 0o600, false, 'first'],
+    );
+  });
+
+  it('does not make a restored file count as edited', async () => {
+    const write = (content: string) => converge(box(), file({ path: at('new'), content, backup: 'foreign' }));
+    await applyOnce(box(), discardBackup('haproxy', 'p'));
+    await write('first');
+    await save();
+    await write('second');
+    await restore();
+    assert.equal(read('new'), 'first');
+    await write('third');
+    assert.deepEqual(
+      readdirSync(at('')).filter((name) => name.startsWith('new')),
+      ['new'],
     );
   });
 
