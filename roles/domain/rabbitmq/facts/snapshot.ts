@@ -3,6 +3,7 @@ import { fieldsOf } from '../../fields.ts';
 import { answerIn, brokerReader, saidRunning } from '../erlang/reader.ts';
 import { defineBootChecks, defineLone } from '../scripts/boot.ts';
 import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
+import { DROP_IN } from '../scripts/data-folder.ts';
 import { listPasswords } from '../scripts/password-record.ts';
 import type { BrokerUser, Permission, Policy } from './entities.ts';
 import { type Foreign, foreignIn, printForeign } from './foreign.ts';
@@ -70,6 +71,8 @@ export interface Disk {
   readonly plugins: readonly string[];
   /** No boot has got far enough to store data: see {@link isHalfMade}. */
   readonly neverBooted?: true;
+  /** /etc/fstab lists a separate disk for the data, but systemd would start the broker without it. */
+  readonly hasOptionalMount?: true;
 }
 
 export interface Snapshot {
@@ -117,6 +120,11 @@ if [ -n "$failing" ]; then
 fi
 if never_booted; then echo never-booted=yes; fi
 if [ -d "$d" ]; then echo present=yes; fi
+if [ ! -e ${DROP_IN} ] && [ -r /etc/fstab ]; then
+  while read -r row f _ || [ -n "$row" ]; do
+    case "$row $f" in [!#]*' '/?*) case $d in "\${f%/}"/*) echo optional-mount=yes ;; esac ;; esac
+  done </etc/fstab
+fi
 if on_khepri; then echo store=khepri; fi
 set -- "$d"/msg_stores/vhosts/*/queues/*; if [ -e "$1" ]; then echo "stored=$#"; fi
 set -- "$d"/quorum/*/*/; if [ -e "$1" ]; then echo "quorum=$#"; fi
@@ -167,6 +175,7 @@ function snapshotIn(reply: Reply): Snapshot {
       stored: ['stored', 'quorum', 'stream'].reduce((sum, kind) => sum + Number(fields.get(kind) ?? 0), 0),
       plugins: fields.get('plugins')?.match(/[a-z][A-Za-z0-9_@]*/g) ?? [],
       ...(fields.has('never-booted') ? { neverBooted: true as const } : {}),
+      ...(fields.has('optional-mount') ? { hasOptionalMount: true as const } : {}),
     },
     ...(passwordsSet.length > 0 ? { passwordsSet } : {}),
   };

@@ -1,10 +1,7 @@
 import { defineFact, type Fact, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
-import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
-import { setFolders } from '../scripts/data-folder.ts';
-
-/** Makes systemd start the broker only while its data disk is mounted. */
-export const DROP_IN = `/etc/systemd/system/${BROKER_SERVICE}.service.d/ts-play-data.conf`;
+import { setNode } from '../scripts/commands.ts';
+import { DROP_IN, setFolders } from '../scripts/data-folder.ts';
 
 /** A broker's name and directories. Paths have no symbolic links. */
 export interface Location {

@@ -3,7 +3,7 @@
 import type { Gate, HostView, StepContext, Task } from '../../../../lib/index.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { askBroker, type Snapshot } from '../facts/snapshot.ts';
-import { locationPlans } from './plan.ts';
+import { locationPlans, needsMount } from './plan.ts';
 
 type Context = Pick<StepContext<unknown>, 'query'>;
 
@@ -13,21 +13,34 @@ function hasVariables({ setting }: HostView): boolean {
   );
 }
 
+/** Plans for the hosts with a location variable, and for the hosts whose broker matches. */
+async function plansFor(
+  context: Context,
+  hosts: readonly HostView[],
+  matches: (broker: Snapshot) => boolean,
+): ReturnType<typeof locationPlans> {
+  const [configured, brokers] = await Promise.all([
+    locationPlans(context, hosts.filter(hasVariables)),
+    context.query(hosts, askBroker),
+  ]);
+  const others = hosts.filter((host) => {
+    const broker = brokers.get(host.name);
+    return broker !== undefined && matches(broker) && !hasVariables(host);
+  });
+  return [...configured, ...(await locationPlans(context, others))];
+}
+
 /** No broker would start on an empty directory while its data is somewhere else. */
 export const keepsData: Gate = {
   name: 'every broker finds its data',
   at: ['preflight'],
   async check(context) {
-    const [configured, nodes] = await Promise.all([
-      locationPlans(context, context.next.filter(hasVariables)),
-      context.query(context.next, askBroker),
-    ]);
-    const empty = context.next.filter(
-      (host) => !hasVariables(host) && nodes.get(host.name)?.disk.present === false,
+    const plans = await plansFor(
+      context,
+      context.next,
+      (broker) => !broker.disk.present || needsMount(broker),
     );
-    return [...configured, ...(await locationPlans(context, empty))].flatMap(({ host, problems }) =>
-      problems.map((problem) => `${host}: ${problem}`),
-    );
+    return plans.flatMap(({ host, problems }) => problems.map((problem) => `${host}: ${problem}`));
   },
 };
 
@@ -36,7 +49,7 @@ export async function locationTasks(
   context: Context,
   hosts: readonly HostView[],
 ): Promise<(host: string) => readonly Task[]> {
-  const plans = await locationPlans(context, hosts.filter(hasVariables));
+  const plans = await plansFor(context, hosts, needsMount);
   return (name) => plans.flatMap(({ host, task }) => (host === name ? task : []));
 }
 

@@ -1,5 +1,6 @@
 import type { Gate } from '../../../../lib/index.ts';
-import { askLocation, DROP_IN, type Location } from './fact.ts';
+import { DROP_IN } from '../scripts/data-folder.ts';
+import { askLocation, type Location } from './fact.ts';
 
 /** For operations that start brokers. */
 export const disksMounted: Gate = {

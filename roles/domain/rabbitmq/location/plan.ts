@@ -41,9 +41,15 @@ export async function locationPlans(
       (directory === undefined ? undefined : directoryProblem(host, location, broker));
     const problems = [problem ?? [], wanted === undefined ? withoutDomain(location) : []].flat();
     const findsData = isMoving && (location.databases?.includes(node) ?? false);
-    return [{ host: host.name, node, findsData, problems, task: located({ node, directory, problems }) }];
+    const task = located({ node, directory, problems, ...(needsMount(broker) && { requiresMount: true }) });
+    return [{ host: host.name, node, findsData, problems, task }];
   });
   return (await Promise.all(plans)).flat();
+}
+
+/** Whether the broker's unit must still be made to require its data disk. */
+export function needsMount({ disk, foreign }: Snapshot): boolean {
+  return disk.hasOptionalMount === true && foreign === undefined;
 }
 
 /** Undefined if a long name is wanted and the host has none. */

@@ -2,13 +2,16 @@ import { posix } from 'node:path';
 import { atomicWrite, defineTask, lines, type Script, sh } from '../../../../lib/index.ts';
 import { startUnit, stopUnit } from '../scripts/boot.ts';
 import { BROKER_SERVICE, BROKER_USER, underLock } from '../scripts/commands.ts';
-import { askLocation, DROP_IN, type Location } from './fact.ts';
+import { DROP_IN } from '../scripts/data-folder.ts';
+import { askLocation, type Location } from './fact.ts';
 
 const ENV = '/etc/rabbitmq/rabbitmq-env.conf';
 
 interface Want {
   readonly node: string;
   readonly directory: string | undefined;
+  /** Requires the mount of the current directory, even without `directory`. */
+  readonly requiresMount?: boolean;
   /** Why the task must fail instead. */
   readonly problems: readonly string[];
 }
@@ -18,20 +21,22 @@ export const located = defineTask<Want, Location>({
   name: 'rabbit-location',
   title: () => 'node name and data directory',
   fact: ({ directory }) => askLocation(directory),
-  diff(state, { node, directory, problems }) {
+  diff(state, { node, directory, requiresMount, problems }) {
     if (problems.length > 0) throw new Error(problems.join('\n'));
     const changes = [
       { what: 'node name', from: state.node, to: node },
       { what: 'data directory', from: state.current, to: state.target },
     ].filter(({ from, to }) => from !== to);
-    if (directory === undefined) return changes;
+    if (directory === undefined && !requiresMount) return changes;
     return [
       ...changes,
-      ...(state.targetExists ? [] : [{ what: state.target, from: 'absent', to: 'directory' }]),
-      ...(state.dropIn === dropInFor(state) ? [] : [{ what: 'required mount', to: state.mount }]),
+      ...(state.targetExists || directory === undefined
+        ? []
+        : [{ what: state.target, from: 'absent', to: 'directory' }]),
+      ...(state.dropIn === dropInFor(state, directory) ? [] : [{ what: 'required mount', to: state.mount }]),
     ];
   },
-  apply({ node, directory }, _changes, state) {
+  apply({ node, directory, requiresMount }, _changes, state) {
     const settings = {
       ...(node !== state.node && { NODENAME: node, USE_LONGNAME: String(/@.*\./.test(node)) }),
       ...(state.target !== state.current && { MNESIA_BASE: state.target }),
@@ -48,10 +53,14 @@ fi`,
       sh`umask 022`,
       directory !== undefined &&
         lines(
-          sh`mkdir -p ${posix.dirname(state.target)} ${posix.dirname(DROP_IN)}`,
+          sh`mkdir -p ${posix.dirname(state.target)}`,
           sh`[ -d ${state.target} ] || mkdir -m 0750 ${state.target}`,
+        ),
+      (directory !== undefined || requiresMount === true) &&
+        lines(
+          sh`mkdir -p ${posix.dirname(DROP_IN)}`,
           // SELinux would log that restorecon may not inherit the lock.
-          sh`{ ${atomicWrite(DROP_IN, `${dropInFor(state)}\n`, { mode: '0644' })}
+          sh`{ ${atomicWrite(DROP_IN, `${dropInFor(state, directory)}\n`, { mode: '0644' })}
 } 9>&-`,
           sh`systemctl daemon-reload`,
         ),
@@ -68,7 +77,12 @@ fi`,
 });
 
 /** systemd sets the owner, because the package creates the account and starts the broker in one step. */
-function dropInFor({ target, mount }: Location): string {
+function dropInFor({ target, mount }: Location, directory: string | undefined): string {
+  if (directory === undefined)
+    return `# Written by ts-play: the broker's data is on this disk.
+[Unit]
+RequiresMountsFor=${mount}
+AssertPathIsMountPoint=${mount}`;
   return `# Written by ts-play (rabbit_data_dir): changes made here are lost.
 [Unit]
 RequiresMountsFor=${target}

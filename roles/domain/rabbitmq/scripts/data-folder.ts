@@ -9,6 +9,9 @@ import { refuseForeign } from './process.ts';
 export const setFolders: Script = sh`base=\${set_MNESIA_BASE:-$broker_prefix${BROKER_HOME}/mnesia}
 d=\${set_MNESIA_DIR:-$base/$node} flags=$base/$node-feature_flags`;
 
+/** Makes systemd start the broker only while its data disk is mounted. */
+export const DROP_IN = `/etc/systemd/system/${BROKER_SERVICE}.service.d/ts-play-data.conf`;
+
 /** Defines `find_log`: sets `$log` to the log of `$node`. Must follow {@link setNode}. */
 export const defineFindLog: Script = sh`find_log() {
   log=$set_LOG_BASE conf=\${set_CONFIG_FILE:-$broker_prefix/etc/rabbitmq/rabbitmq}

@@ -3,13 +3,13 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { dirname } from 'node:path';
 import type { Vars } from '../../../../lib/index.ts';
 import { askBroker, type Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
-import { DROP_IN } from '../../../../roles/domain/rabbitmq/location/fact.ts';
 import {
   keepsData,
   locationTasks,
   withPlannedNames,
 } from '../../../../roles/domain/rabbitmq/location/index.ts';
 import { disksMounted } from '../../../../roles/domain/rabbitmq/location/mounts.ts';
+import { DROP_IN } from '../../../../roles/domain/rabbitmq/scripts/data-folder.ts';
 import { replacementTasks } from '../../../../roles/erlang-cookie/replaced.ts';
 import { knownHost } from '../../../known-host.ts';
 import { converge, Sandbox } from '../../../support/sandbox.ts';
@@ -47,8 +47,8 @@ describe('the name and data directory of a node', function () {
   const problems = async (...args: Parameters<typeof play>) =>
     (await keepsData.check(play(...args))).join('\n');
 
-  async function apply(vars: Vars): Promise<void> {
-    const made = play(vars);
+  async function apply(vars: Vars, broker?: Snapshot): Promise<void> {
+    const made = play(vars, broker);
     for (const task of (await locationTasks(made, made.hosts))('a')) await converge(box, task);
   }
 
@@ -99,6 +99,24 @@ describe('the name and data directory of a node', function () {
     assert.equal(await problems({}, blank), '');
     box.standIn('findmnt', 'echo @ROOT@/var/lib/rabbitmq');
     assert.match(await problems({}, blank), /not mounted/);
+  });
+
+  it('require a disk that /etc/fstab lists above the default directory', async () => {
+    box.rebase('/etc/fstab');
+    const mount = box.path('var/lib/rabbitmq');
+    const broker = async () => askBroker.parse(await box.run(askBroker.script));
+    put('var/lib/rabbitmq/mnesia/rabbit@a/schema.DAT', '');
+    put('etc/fstab', `/dev/a / ext4\n\n#/dev/b ${mount} xfs\n/dev/c ${mount.slice(0, -2)} xfs\n`);
+    await apply({}, await broker());
+    assert.equal(existsSync(box.path(DROP_IN)), false);
+
+    put('etc/fstab', `/dev/b\t${mount}/ xfs nofail`);
+    box.standIn('findmnt', 'echo @ROOT@/var/lib/rabbitmq');
+    assert.match(await problems({}, await broker()), /not mounted/);
+    box.standIn('mountpoint', '[ "$2" = @ROOT@/var/lib/rabbitmq ]');
+    await apply({}, await broker());
+    assert.ok(readFileSync(box.path(DROP_IN), 'utf8').endsWith(`AssertPathIsMountPoint=${mount}\n`));
+    assert.equal((await broker()).disk.hasOptionalMount, undefined);
   });
 
   for (const [kind, broker, reason] of [

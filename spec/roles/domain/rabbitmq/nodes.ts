@@ -81,7 +81,7 @@ export function answer({
   unit,
   live: status,
   failing,
-  disk: { present, members, disc, stored, plugins, neverBooted, khepri },
+  disk: { present, members, disc, stored, plugins, neverBooted, khepri, hasOptionalMount },
   passwordsSet = [],
 }: Snapshot): Reply {
   const lines = [
@@ -90,6 +90,7 @@ export function answer({
     ...(failing === undefined ? [] : ['failing=yes', ...failing.split('\n').map((line) => `said: ${line}`)]),
     ...(khepri ? ['store=khepri'] : []),
     ...(neverBooted ? ['never-booted=yes'] : []),
+    ...(hasOptionalMount ? ['optional-mount=yes'] : []),
     ...(present ? ['present=yes'] : []),
     ...(members.length > 0 ? [`members={[${members.join()}],[${disc.join()}]}.`] : []),
     ...(stored > 0 ? [`stored=${stored}`] : []),
