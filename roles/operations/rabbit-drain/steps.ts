@@ -42,6 +42,7 @@ import {
   returnToService,
 } from '../../domain/rolling/sequence.ts';
 import { managesHaproxy } from '../../domain/settings/haproxy.ts';
+import { repairMembers } from './members.ts';
 
 /** The first half of the rolling sequence. */
 export function drainSteps(proxyGroup: string): readonly Step<NoVars>[] {
@@ -71,6 +72,12 @@ export function undrainSteps(proxyGroup: string): readonly Step<NoVars>[] {
         context.warn(`${name} does not answer: run ts-play site.ts when it is back`);
       const warning = `${host.name} is only partly back in service: run the same command again`;
       return () => unfinishedUntilEnd(returnToService(undrainPhases(host, survey)), host, warning);
+    }),
+    step('repair the members of Raft groups', async (context) => {
+      const [host] = context.hosts;
+      if (host === undefined || !needsCluster(host, context, proxyGroup)) return;
+      const tasks = await repairMembers(host, context);
+      return () => tasks;
     }),
     ...balanceSteps<NoVars>(false),
   ];

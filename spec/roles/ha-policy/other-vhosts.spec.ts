@@ -61,6 +61,7 @@ describe('a length limit in ha_policy_definition', () => {
     assert.match(warning, /virtual hosts new use classic queues/);
     const advised = JSON.parse(warning.slice(warning.indexOf('{')));
     assert.deepEqual(advised.definition, { 'max-length': 20, overflow: 'reject-publish' });
+    assert.equal(advised.priority, -101, 'one below the fallback policy');
     const inventory = { ...typed('classic'), rabbit_entities_policies: [advised] };
     assert.deepEqual((await run(limit, modern, inventory)).warnings, []);
   });

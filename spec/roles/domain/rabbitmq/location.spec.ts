@@ -145,6 +145,8 @@ describe('the name and data directory of a node', function () {
     assert.equal(await problems({}, blank), '');
     put('var/lib/rabbitmq/mnesia/rabbit@old/quorum/rabbit@old/2F_Q/config', '');
     assert.match(await problems({}, blank), /has queues of rabbit@old, but .* as rabbit@a/);
+    put('var/lib/rabbitmq/mnesia/rabbit@a/quorum/rabbit@a/2F_Q/config', '');
+    assert.equal(await problems({}, blank), '');
   });
 
   it('keep a new server in the cluster if it has the old data disk', async () => {

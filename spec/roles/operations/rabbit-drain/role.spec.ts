@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import type { NoVars, RoleHost, RoleUse, StepContext, Task } from '../../../../lib/index.ts';
 import { isRescue } from '../../../../lib/model/flow/block.ts';
-import type { Health } from '../../../../roles/domain/rabbitmq/facts/health.ts';
+import { askHealth, type Health } from '../../../../roles/domain/rabbitmq/facts/health.ts';
 import { askBroker, type Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { risksOfDrain } from '../../../../roles/domain/rabbitmq/rules/safety.ts';
 import { onNode, rabbitDrain, rabbitUndrain } from '../../../../roles/operations/rabbit-drain/index.ts';
 import { knownHost } from '../../../known-host.ts';
 import { answer, context, down, running } from '../../domain/rabbitmq/nodes.ts';
-import { a, b, health, queue } from '../../domain/rabbitmq/views.ts';
+import { packed } from '../../domain/rabbitmq/packed.ts';
+import { a, b, c, health, queue } from '../../domain/rabbitmq/views.ts';
 
 const vars = { keepalived_vips: ['192.0.2.200'], keepalived_install: 'keep' };
 const proxies = ['p', 'q'].map(
@@ -133,9 +134,13 @@ describe('the gate for maintenance mode', () => {
 
 describe('the return of a drained broker', () => {
   const brokers = ['a', 'b'].map((name) => ({ ...knownHost(name, { groups: ['brokers'] }), vars: {} }));
-  const undrain = (broker: Snapshot) =>
+  const undrain = (broker: Snapshot, view = health()) =>
     tasksOf(rabbitUndrain({ node: 'a' }), {
-      ...contextOf({ 'whether the host is drained': 'drained', [askBroker.name]: answer(broker).stdout }),
+      ...contextOf({
+        'whether the host is drained': 'drained',
+        [askBroker.name]: answer(broker).stdout,
+        [askHealth.name]: packed(view).stdout,
+      }),
       hosts: brokers.slice(0, 1),
       playHosts: brokers.slice(0, 1),
       group: (name) => (name === 'brokers' ? brokers : []),
@@ -144,6 +149,20 @@ describe('the return of a drained broker', () => {
   it('is rejected on a new data disk', async () => {
     for (const broker of [running('a'), down('a', [], 0, false)])
       await assert.rejects(undrain(broker), /a stays drained/);
+  });
+
+  it('repairs its own member of the stream coordinator', async () => {
+    const repairs = async (...online: readonly string[]) => {
+      const members = [a, b, c];
+      const tasks = await undrain(
+        running('a', { members }),
+        health({ groups: [{ type: 'coordinator', members, online }] }),
+      );
+      return tasks.some(({ title }) => title === 'the members of Raft groups run');
+    };
+    assert.equal(await repairs(b, c), true);
+    assert.equal(await repairs(a, b), false);
+    assert.equal(await repairs(a, b, c), false);
   });
 
   it('tests the membership of a broker with data', async () => {
