@@ -24,7 +24,7 @@ import { clocks, cookies, fileSystems } from './hosts.ts';
 import { fullFrontends } from './limits.ts';
 import { type Loss, lossesOf, lossProblems } from './losses.ts';
 import { needrestartNotes } from './needrestart.ts';
-import { nodeOn } from './nodes.ts';
+import { nodeOn, standaloneProblems } from './nodes.ts';
 import { drainedHosts, outOfServiceProblems } from './out-of-service.ts';
 import { partitionOf, partitionProblem, partitionRisks } from './partitions.ts';
 import { pathProblems, proxyProblems } from './proxies.ts';
@@ -117,6 +117,7 @@ export function statusOf(seen: Seen): Status {
       ([node, what]) => `${node} differs from the other members: ${what}`,
     ),
     ...nodes.flatMap((node) => nodeProblem(node, seen) ?? []),
+    ...standaloneProblems(seen),
     ...seen.connections,
     ...(view?.running && view.queues === null ? ['the queues could not be listed'] : []),
     ...refusals(seen.admissions),

@@ -253,6 +253,18 @@ no problems found`,
     );
   });
 
+  it('names a standalone broker as the cause of missing replicas', () => {
+    const alone = ['b', health('b', { members: [b], up: [b], queues: [] })] as const;
+    const views = new Map([['a', health('a', { queues: [queue({ online: [a] })] })], alone]);
+    assert.deepEqual(statusOf(seen({ health: views })).causes, [
+      {
+        what: "the broker of b runs as a standalone node, without the cluster's data",
+        consequences: ['unavailable queues: q'],
+      },
+    ]);
+    assert.doesNotMatch(wrong({ brokers: ['b'], health: new Map([alone]) }).join(), /standalone/);
+  });
+
   it('lists members that another one does not see, and members with different metadata', () => {
     const views = new Map([
       ['a', health('a')],
