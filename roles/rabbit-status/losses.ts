@@ -18,11 +18,17 @@ interface Cost {
 
 /** What the loss of each host would cost, in addition to what is down already. */
 export function lossesOf(seen: Seen): readonly Loss[] {
+  const hasCluster = [...seen.health.values()].some(({ running, members }) => running && members.length > 1);
   return [...new Set([...seen.brokers, ...seen.proxies])].map((host) => {
     const view = seen.health.get(host);
     const handling = seen.checklists.get(host)?.partitionHandling;
+    const isStandalone = hasCluster && view?.members.length === 1;
     const broker = view?.running
-      ? [...clusterCost(view, handling === 'pause_minority'), ...queueCost(view), ...coordinatorCost(view)]
+      ? [
+          ...(isStandalone ? [] : clusterCost(view, handling === 'pause_minority')),
+          ...queueCost(view),
+          ...coordinatorCost(view),
+        ]
       : [];
     return { host, costs: [...broker, ...addressCost(host, seen)] };
   });

@@ -8,6 +8,7 @@ import { adviceFor } from '../../../roles/rabbit-status/advice.ts';
 import { alarmsOf } from '../../../roles/rabbit-status/alarms.ts';
 import { connectionFaults } from '../../../roles/rabbit-status/connections.ts';
 import { rabbitStatus } from '../../../roles/rabbit-status/index.ts';
+import { lossesOf } from '../../../roles/rabbit-status/losses.ts';
 import { withUnreachable } from '../../../roles/rabbit-status/out-of-service.ts';
 import { renderStatus } from '../../../roles/rabbit-status/render.ts';
 import type { Seen } from '../../../roles/rabbit-status/seen.ts';
@@ -263,6 +264,9 @@ no problems found`,
       },
     ]);
     assert.doesNotMatch(wrong({ brokers: ['b'], health: new Map([alone]) }).join(), /standalone/);
+    assert.deepEqual(lossesOf(seen({ health: views, brokers: ['b'], proxies: [] })), [
+      { host: 'b', costs: [] },
+    ]);
   });
 
   it('lists members that another one does not see, and members with different metadata', () => {
