@@ -17,6 +17,7 @@ import { groupBy } from '../util/group-by.ts';
 import { quote } from '../util/sh.ts';
 import { someOf } from '../util/text/some-of.ts';
 import { workingDirectory } from '../util/working-directory.ts';
+import { requireCompleteJournal, requireLatestJournal } from './complete-journal.ts';
 import { type Opening, openJob } from './job.ts';
 import { hasUnknownConnection, playbookConnections } from './own-connections.ts';
 import { runsFolder } from './runs-folder.ts';
@@ -123,6 +124,7 @@ async function* runsBefore({ file, start: own }: Journal): AsyncIterable<Journal
 async function named(run: string, { journal }: Partial<RunRequest>): Promise<Journal> {
   const found = await readRun(run, /\D/.test(run) ? '' : journal || (await runsFolder()));
   const { folder, check } = found.start;
+  if (!check) requireCompleteJournal(found);
   if (placesOf(found).length === 0)
     throw inputError(`run ${run} has no undo records`, {
       why: check ? 'it ran in check mode' : 'it changed nothing, or undo records were disabled',
@@ -142,12 +144,14 @@ async function lastOf({ journal, inventory }: Partial<RunRequest>): Promise<Jour
     const isOther = inventory !== undefined && String(inventory) !== String(start.inventory);
     if (start.check || start.folder !== workingDirectory() || isOther) continue;
     const found = await readRun(String(id), folder);
+    if (placesOf(found).length === 0 && !hasChangedTask(found)) continue;
+    requireCompleteJournal(found);
+    requireLatestJournal(found, inventory);
     if (placesOf(found).length > 0) return found;
     // An older run is not the one that the user means.
-    if (hasChangedTask(found))
-      throw inputError(`the last run that has changed something, ${id}, has no undo records`, {
-        next: 'to roll back an earlier run, name it: ts-play undo RUN',
-      });
+    throw inputError(`the last run that has changed something, ${id}, has no undo records`, {
+      next: 'to roll back an earlier run, name it: ts-play undo RUN',
+    });
   }
   return undefined;
 }

@@ -1,6 +1,7 @@
 // What clients, workflows and workers send each other. Temporal stores all of it, so it has no secrets and no contents of files.
 
 import type { Play } from '../model/play.ts';
+import type { RecordPlace } from '../model/resources/undo.ts';
 import type { EventError, RunEvent } from '../model/results/events.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { Ranges } from './ranges.ts';
@@ -17,6 +18,8 @@ export const EVENTS = 'events';
 export const PAGE = 'page';
 /** The signal and the query with the {@link Outcomes} of an attempt that has lost its activity. */
 export const LATE = 'late';
+/** The signal in which a client stores each {@link UnsentRecord} of the checkpoints. */
+export const RECORDS = 'records';
 /** The type of failures whose detail is a {@link Failure}. */
 export const FAILURE = 'TsPlayFailure';
 /** The type of the failure with which a worker hands work back, because it has other code. */
@@ -331,4 +334,23 @@ export function acrossZones(
     what: `${why}, so it needs one worker, but its hosts have the task queues ${queues.join(', ')}`,
     next: `run each zone by itself with --limit, or all on a worker that reaches them: -e ${QUEUE_VARIABLE}=NAME`,
   };
+}
+
+/** The location of an undo record whose event may not have reached the history. */
+export interface UnsentRecord {
+  readonly play: string;
+  readonly role: string;
+  readonly host: string;
+  readonly record: RecordPlace;
+}
+
+/** Reports the records of a lost worker. Without these events, `ts-play undo` would skip their hosts. */
+export function recoveryEvents(records: readonly UnsentRecord[]): readonly RunEvent[] {
+  return records.flatMap(({ record, ...step }, index): RunEvent[] => {
+    const ref = { ...step, id: `recovered-${index}`, task: 'changes of the lost worker' };
+    return [
+      { type: 'applying', ...ref, record },
+      { type: 'applied', ...ref },
+    ];
+  });
 }

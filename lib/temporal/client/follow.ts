@@ -1,3 +1,4 @@
+import { markRecorded } from '../../journal/temporal-runs.ts';
 import type { Listener, RunEvent } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { PlayError } from '../../util/errors.ts';
@@ -19,6 +20,7 @@ import { userKey } from '../sealed.ts';
 import { decoded, type Execution, type HistoryEvent, historyOf } from './history.ts';
 import { Merge } from './merge.ts';
 import type { Reached } from './reach.ts';
+import { UnsentRecords } from './unsent-records.ts';
 import { Watch } from './watch.ts';
 
 /** How to follow a run. */
@@ -41,7 +43,11 @@ type Failed = NonNullable<HistoryEvent['workflowExecutionFailedEventAttributes']
  * @throws PlayError if the run has ended before its first part
  */
 export async function follow(reached: Reached, execution: Execution, how: Following): Promise<void> {
-  const merge = new Merge(userKey(), how.onEvent ?? (() => {}));
+  const unsent = new UnsentRecords(reached, execution.workflowId);
+  const merge = new Merge(userKey(), (event) => {
+    unsent.noteReported(event);
+    how.onEvent?.(event);
+  });
   /** The events of the plan, until the run is certain to begin. */
   let held: RunEvent[] | undefined = [];
   const begin = () => {
@@ -49,7 +55,7 @@ export async function follow(reached: Reached, execution: Execution, how: Follow
     held = undefined;
   };
   const warn = (text: string) => (held === undefined ? merge.emit({ type: 'warning', text }) : undefined);
-  const watch = new Watch(reached, execution.workflowId, how, warn);
+  const watch = new Watch(reached, execution.workflowId, how, warn, () => unsent.preserve());
   const pages = new Pages();
   let outline: Outline | undefined;
   const emitAll = (events: readonly RunEvent[] = []) => {
@@ -59,6 +65,7 @@ export async function follow(reached: Reached, execution: Execution, how: Follow
   const times = { first: 0, last: 0 };
   const end = (exitCode: number, events: readonly RunEvent[] = []) => {
     begin();
+    for (const event of unsent.events()) merge.emit(event);
     emitAll(events);
     merge.recap(exitCode, Math.round(times.last - times.first), exitCode === EXIT.aborted);
   };
@@ -67,6 +74,7 @@ export async function follow(reached: Reached, execution: Execution, how: Follow
       warn(`Temporal at ${reached.server.address} does not answer; the run continues when it is back`);
     for await (const event of historyOf(reached, execution, watch.signal, onAway)) {
       watch.take(event);
+      await unsent.take(event);
       times.last = Number(event.eventTime?.seconds) * 1000 + Number(event.eventTime?.nanos) / 1e6;
       times.first ||= times.last;
       const scheduled = event.activityTaskScheduledEventAttributes;
@@ -92,6 +100,7 @@ export async function follow(reached: Reached, execution: Execution, how: Follow
         cancelled = `the workflow was cancelled by ${cancel.identity || 'a workflow'}${cancel.cause ? `: ${cancel.cause}` : ''}`;
       const ending = endingOf(event, reached.server.address);
       if (ending === undefined) continue;
+      markRecorded(execution.workflowId);
       const errors = errorsOf(ending, merge);
       if (held !== undefined && errors.length > 0) throw asThrown(errors);
       if (held?.length === 0)

@@ -3,6 +3,8 @@
 import type { Executor } from '../../job/check-request.ts';
 import type { Job } from '../../job/job.ts';
 import { checkedRequest } from '../../job/perform.ts';
+import { remember, serverFor } from '../../journal/temporal-runs.ts';
+import { projectSettings } from '../../load/configuration.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
 import { resultOf } from '../../run/result.ts';
 import { inputError } from '../../util/errors.ts';
@@ -10,7 +12,6 @@ import type { FleetOptions, TemporalOptions } from '../options.ts';
 import type { Submission } from '../protocol.ts';
 import { type Following, follow } from './follow.ts';
 import { decoded, executionOf, historyOf } from './history.ts';
-import { remember, serverFor } from './known-runs.ts';
 import { locationOf, UNREAD } from './open.ts';
 import { withServer } from './reach.ts';
 import { type Checked, submit } from './submit.ts';
@@ -27,7 +28,7 @@ function start(checked: Checked, options: FleetOptions, how: Starting): Promise<
   return withServer(options, async (reached) => {
     const execution = await submit(reached, checked, options);
     const id = execution.workflowId;
-    remember(id, reached.server, how.args);
+    remember(id, reached.server, checked[2], how.args);
     how.onStart?.(id);
     await follow(reached, execution, { ...how, isOwn: true });
     return id;
@@ -63,6 +64,7 @@ export async function attachedJob(
   records: Records,
   leave?: AbortSignal,
 ): Promise<Job> {
+  const journal = records.journal ?? (await projectSettings('.')).journal;
   const known = serverFor(id);
   const address = given.address ?? known.address;
   const options = {
@@ -87,7 +89,7 @@ export async function attachedJob(
   } = submitted?.request ?? { playbook: id };
   return {
     asked,
-    request: { ...asked, ...records },
+    request: { ...asked, ...records, ...(journal !== undefined && { journal }) },
     temporal: locationOf({ ...options, queue }),
     playbook: { plays: [] },
     options: { inventory: UNREAD, check: Boolean(asked.check || asked.drift) },

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { FOLLOW_ADVICE, markRecorded } from '../../journal/temporal-runs.ts';
 import { attempts } from '../../util/attempts.ts';
 import { messageOf, PlayError } from '../../util/errors.ts';
 import { noWorker, OTHER_CODE, WORKER_WAIT } from '../protocol.ts';
@@ -37,6 +38,7 @@ export class Watch {
       isOwn = false,
     }: { signal?: AbortSignal | undefined; leave?: AbortSignal | undefined; isOwn?: boolean },
     warn: (text: string) => void,
+    beforeCancel: () => Promise<void>,
   ) {
     this.#reached = reached;
     this.#id = id;
@@ -46,7 +48,7 @@ export class Watch {
       given?.aborted ? act() : given?.addEventListener('abort', act, { signal: this.signal });
     when(leave, () => this.#giveUp('the run continues without this client'));
     // One signal of the system can abort both.
-    when(signal, () => void sleep(10).then(() => this.#cancel()));
+    when(signal, () => void sleep(10).then(() => this.#cancel(beforeCancel)));
   }
 
   /** Aborts when the history is no longer read. */
@@ -97,13 +99,17 @@ export class Watch {
     if (error.kind === 'input' && state?.raw.pendingWorkflowTask?.startedTime?.seconds)
       return this.#after(WORKER_WAIT, () => this.#withdraw());
     this.#stop.abort(error);
-    this.#withdrawn = this.#call((handle) => handle.terminate(error.what)).catch(() => {});
+    this.#withdrawn = this.#call((handle) => handle.terminate(error.what)).then(
+      () => markRecorded(this.#id),
+      () => {},
+    );
   }
 
-  async #cancel(): Promise<void> {
+  async #cancel(beforeCancel: () => Promise<void>): Promise<void> {
     if (this.signal.aborted) return;
     if (this.#isOwn && !this.#isPlanning)
       await this.#withdraw(new PlayError({ kind: 'aborted', what: 'interrupted' }));
+    else await beforeCancel();
     for await (const tries of attempts({ pause: 1 })) {
       if (this.signal.aborted) return;
       try {
@@ -142,7 +148,7 @@ export class Watch {
   }
 
   #giveUp(what: string): void {
-    const next = `follow it with: ts-play attach ${this.#id} --temporal ${this.#reached.server.address}`;
+    const next = `${FOLLOW_ADVICE}ts-play attach ${this.#id} --temporal ${this.#reached.server.address}`;
     this.#stop.abort(new PlayError({ kind: 'aborted', what, next }));
   }
 }

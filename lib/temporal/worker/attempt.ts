@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { BatchResult } from '../../run/schedule/running.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
-import { checkpointLimit, type Fingerprint, type Outcomes, VERSION } from '../protocol.ts';
+import { checkpointLimit, type Fingerprint, type Outcomes, type UnsentRecord, VERSION } from '../protocol.ts';
 import { pack, unpack } from '../sealed.ts';
 import type { AttemptInfo, Services, Stop } from './process/messages.ts';
 
@@ -45,8 +44,7 @@ export interface Checkpoint {
   attempts?: number;
   /** Whether the last attempt has sent all its events. */
   isSent?: boolean;
-  /** The locations of undo records whose events may not have reached the history. */
-  unsentRecords?: { play: string; role: string; host: string; record: RecordPlace }[];
+  unsentRecords?: UnsentRecord[];
   /** For `runPlaybook`: the version of the project that the first attempt had. */
   fingerprint?: Fingerprint;
 }

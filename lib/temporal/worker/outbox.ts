@@ -1,5 +1,5 @@
 import type { RunEvent } from '../../model/results/events.ts';
-import type { Chunk, Part } from '../protocol.ts';
+import { type Chunk, type Part, recoveryEvents } from '../protocol.ts';
 import { seal } from '../sealed.ts';
 import type { Attempt } from './attempt.ts';
 
@@ -44,16 +44,11 @@ export class Outbox {
     this.#schedule();
   }
 
-  /** Reports the undo records that a lost worker had not reported. Otherwise, `ts-play undo` would skip their hosts. */
+  /** Reports the undo records that a lost worker had not reported. */
   recoverRecords(): void {
     const { unsentRecords, isSent } = this.#attempt.checkpoint;
     const records = unsentRecords?.splice(0) ?? [];
-    if (isSent) return;
-    for (const [index, { record, ...step }] of records.entries()) {
-      const ref = { ...step, id: `recovered-${index}`, task: 'changes of the lost worker' };
-      this.add({ type: 'applying', ...ref, record });
-      this.add({ type: 'applied', ...ref });
-    }
+    if (!isSent) for (const event of recoveryEvents(records)) this.add(event);
   }
 
   /** Sends what is left, except for the last chunk. The result of the activity has room for that. */

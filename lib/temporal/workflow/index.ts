@@ -20,6 +20,7 @@ import {
   type Outline,
   PAGE,
   type Page,
+  RECORDS,
   type Submission,
   TICKET,
   ticketName,
@@ -40,8 +41,8 @@ const MOST_NAMES = 10;
  * @param progress only from the workflow itself, when it continues with a new history
  */
 export async function tsPlay(submission: Submission, progress?: StoredProgress): Promise<unknown> {
-  // Clients read the events from the history.
-  setHandler(defineSignal(EVENTS), () => {});
+  // Clients read these signals from the history.
+  for (const name of [EVENTS, RECORDS]) setHandler(defineSignal(name), () => {});
   const late = new Map<string, Outcomes>();
   setHandler(defineSignal<[string, Outcomes]>(LATE), (attempt, outcomes) => void late.set(attempt, outcomes));
   setHandler(defineQuery<Outcomes | undefined, [string]>(LATE), (attempt) => late.get(attempt));

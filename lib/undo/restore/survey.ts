@@ -71,7 +71,9 @@ export function runsToUndo(
   const runs: StoredRun[] = [];
   for (const { places, relation } of attempts) {
     if (relation === 'previous' && accounts.some((account) => hasChanges(historyIn(account, runs)))) break;
-    runs.push(...idsOf(places).flatMap((each) => loaded.get(each) ?? []));
+    // Each client that attaches to a run on Temporal writes its own journal.
+    const recorded = idsOf(places).flatMap((each) => loaded.get(each) ?? []);
+    runs.push(...recorded.filter((run) => !runs.includes(run)));
   }
   return runs;
 }

@@ -1,8 +1,8 @@
 import { Command } from 'commander';
 import { fieldsIn } from '../../../job/check-request.ts';
+import { argsFor } from '../../../journal/temporal-runs.ts';
 import { projectSettings } from '../../../load/configuration.ts';
 import { driftReporter } from '../../../report/drift.ts';
-import { argsFor } from '../../../temporal/client/known-runs.ts';
 import { attachedJob } from '../../../temporal/client/runs.ts';
 import type { CommandContext, RunFlags } from '../../context.ts';
 import { runProgram } from '../../options/program.ts';
@@ -26,7 +26,7 @@ export function attachCommand({ args, exit }: CommandContext): Command {
       const { temporal: address, namespace, report, junit, diff } = flags;
       try {
         const settings = await projectSettings('.');
-        const records = fieldsIn({ journal: settings.journal, report, junit, diff });
+        const records = fieldsIn({ report, junit, diff });
         const job = await attachedJob(id, { address, namespace }, records, whenHungUp());
         const how = { args: argsFor(id) ?? args, ...(job.request.drift && { reporter: driftReporter }) };
         exit(await runJob(job, flags, outputOf(flags, settings.output), how));
