@@ -159,6 +159,37 @@ export default { plays: [{ name: 'large', hosts: 'all', tasks: ({ name, vars }) 
     assert.match(fleet().server.command('workflow', 'show', '-w', 'junit'), /can't have junit/);
   });
 
+  for (const isSameCheckout of [true, false])
+    it(`deploys no outdated build after a handover to ${isSameCheckout ? 'the same' : 'another'} checkout`, async () => {
+      const { out, project, folder } = fleet();
+      const queue = ['--queue', `build-${isSameCheckout}`];
+      fleet().write({
+        'deploy.mjs': `import { action, sh, tree, until } from 'ts-play';
+export default { plays: [
+  { name: 'build', hosts: 'localhost', tasks: [action({ title: 'build', run: sh\`echo built > \${process.cwd()}/dist/index\` })] },
+  { name: 'send', hosts: 'h1', tasks: [
+    until({ that: 'go', probe: sh\`touch ${out}/begun; ls ${out}\`, holds: ({ stdout }) => /^go$/m.test(stdout) || 'no', within: 600, every: 1 }),
+    tree({ path: '${out}/www', source: 'dist' }),
+  ] },
+] };`,
+      });
+      const [first, second] = [join(folder, 'first'), join(folder, 'second')];
+      for (const checkout of [first, second]) {
+        cpSync(project, checkout, { recursive: true });
+        fleet().write({ 'dist/index': 'outdated\n' }, checkout);
+      }
+      const builder = await fleet().worker('builder', queue, { cwd: first });
+      const client = submit('deploy.mjs', ...queue);
+      await until('h1 waits', () => existsSync(join(out, 'begun')) || client.code !== undefined);
+      builder.child.kill('SIGTERM');
+      await builder.ended;
+      go();
+      await fleet().worker('successor', queue, { cwd: isSameCheckout ? first : second });
+      const { code, output } = await client.ended;
+      assert.deepEqual([code, fleet().lines('www/index')], isSameCheckout ? [0, ['built']] : [2, []], output);
+      assert.equal(/dist was built on a worker that has left the run/.test(output), !isSameCheckout, output);
+    });
+
   it('waits for a worker with its code, says so, and continues there', async () => {
     const client = await begun();
     const other = join(fleet().folder, 'other');

@@ -11,6 +11,7 @@ import { isController } from '../zones.ts';
 import type { Identity } from './attempt.ts';
 import { type Attempt, handedOver } from './attempt.ts';
 import { contactsOf } from './batches.ts';
+import { BuildOutput } from './build-output.ts';
 import { Finished } from './finished.ts';
 import type { KeptFiles } from './kept/files.ts';
 import { atMostOnce } from './once.ts';
@@ -85,6 +86,7 @@ function hooksOf(
   const sharesResults = !hasCallbacks || sharedWrite !== undefined;
   // Check mode changes nothing, and needs what it predicts of each task.
   const finished = isCheck ? undefined : new Finished(attempt, sharesResults);
+  const output = new BuildOutput(attempt.checkpoint);
   const around = (of: StepPlace, all: readonly Task[]): AroundStep => {
     const step: AroundStep = finished?.around(of, once(of), all) ?? once(of);
     const writes = new Map<Task, () => void>();
@@ -101,7 +103,8 @@ function hooksOf(
       },
       task(task, work) {
         tasks.running += 1;
-        return step.task(task, work).finally(() => {
+        const guarded = () => output.run(task, of.host, all, work);
+        return step.task(task, guarded).finally(() => {
           tasks.running -= 1;
           writes.get(task)?.();
           writes.delete(task);

@@ -45,6 +45,8 @@ export interface Checkpoint {
   /** Whether the last attempt has sent all its events. */
   isSent?: boolean;
   unsentRecords?: UnsentRecord[];
+  /** By relative path: the sources that tasks on `localhost` have written, and a hash of that worker's machine and directory. */
+  built?: Record<string, { readonly checkout: string; readonly changedMs: number }>;
   /** For `runPlaybook`: the version of the project that the first attempt had. */
   fingerprint?: Fingerprint;
 }
