@@ -42,10 +42,19 @@ export function saveResult(name, part) {
 
 /** All rows, and the machines that they were measured on. @param {Part[]} parts */
 export function benchmarkTable(parts) {
-  const machines = parts.flatMap(({ version, machine, rows }) =>
-    rows.length > 0 ? `- ${version}: ${machine}` : [],
-  );
-  return `${table(parts, ({ what }) => what)}\n\n${[...new Set(machines)].join('\n')}`;
+  const all = parts.flatMap(({ machine, rows }) => (rows.length > 0 ? machine : []));
+  // The benchmark installs Ansible and Mitogen when a part first needs them, so one machine can have several descriptions.
+  const fullest = (/** @type {string} */ machine) =>
+    all
+      .filter((other) => other.startsWith(machine.replace(/no Ansible$/, '')))
+      .sort((a, b) => b.length - a.length)[0];
+  const machines = [...new Set(all.map(fullest))];
+  const numbered = parts.map((part) => ({
+    ...part,
+    version: `${part.version}, machine ${machines.indexOf(fullest(part.machine)) + 1}`,
+  }));
+  const legend = machines.map((machine, index) => `- Machine ${index + 1}: ${machine}`);
+  return `${table(numbered, ({ what }) => what)}\n\n${legend.join('\n')}`;
 }
 
 /** The headline rows, without the ranges of their times. @param {Part[]} parts */
