@@ -1,5 +1,12 @@
 /** The commits of the releases, oldest first. Each has a folder in `fixtures`. */
-export const RELEASES: readonly string[] = ['4ea9c33', '53eb2831', 'b3a84e82', '5f4b7636', 'dc1be971'];
+export const RELEASES: readonly string[] = [
+  '4ea9c33',
+  '53eb2831',
+  'b3a84e82',
+  '5f4b7636',
+  'dc1be971',
+  'eb4ee7d7',
+];
 
 /** This release and all later releases. */
 export function releasesSince(first: string): readonly string[] {
