@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { Writable } from 'node:stream';
 import { SshConfig } from '../lib/connection/ssh/config/config.ts';
+import { htmlPage } from '../lib/extras/html-report/assets.ts';
 import { loadInventory, PlayError } from '../lib/index.ts';
 import { selectHosts } from '../lib/inventory/patterns/patterns.ts';
 import { eventLine, headLine } from '../lib/journal/format.ts';
 import { Progress } from '../lib/journal/progress.ts';
 import { readRun } from '../lib/journal/read.ts';
-import { htmlPage } from '../lib/report/html/assets.ts';
 import { junitReport } from '../lib/report/junit.ts';
 import { createReporter } from '../lib/report/reporter.ts';
 import { supported } from '../lib/template/evaluate.ts';

@@ -81,7 +81,7 @@ export function isCore(file) {
  * @param {string} file
  */
 export function isQuick(file) {
-  return !/^spec\/(cli\/main|report\/html\/browser|launch|dev|docs|lab|temporal|roles\/domain\/build)\b/.test(
+  return !/^spec\/(cli\/main|extras\/(html-report\/browser|lab|temporal)|launch|dev|docs|roles\/domain\/build)\b/.test(
     file,
   );
 }

@@ -1,11 +1,11 @@
+import { openForWorkers } from '../extras/temporal/client/open.ts';
+import { detach, executorOn } from '../extras/temporal/client/runs.ts';
+import { refuseLocal } from '../extras/temporal/client/submit.ts';
+import { FLEET_OPTIONS, type FleetOptions } from '../extras/temporal/options.ts';
+import { sdk } from '../extras/temporal/sdk.ts';
 import type { Executor } from '../job/check-request.ts';
 import type { Job } from '../job/job.ts';
 import type { openJob } from '../request/job.ts';
-import { openForWorkers } from '../temporal/client/open.ts';
-import { detach, executorOn } from '../temporal/client/runs.ts';
-import { refuseLocal } from '../temporal/client/submit.ts';
-import { FLEET_OPTIONS, type FleetOptions } from '../temporal/options.ts';
-import { sdk } from '../temporal/sdk.ts';
 import { checkKinds } from '../util/kinds.ts';
 import type { RunFlags } from './context.ts';
 import { writeErr, writeOut } from './process/terminal.ts';

@@ -71,7 +71,7 @@ function domainObjection(file, target) {
 }
 
 /** @param {string} file */
-const layerOf = (file) => /^lib\/([^/.]+)/.exec(file)?.[1];
+const layerOf = (file) => /^lib\/(?:extras\/)?([^/.]+)/.exec(file)?.[1]?.replace('html-', '');
 /** @param {string} file */
 const roleOf = (file) => /^roles\/((?:operations\/)?[^/]+)\//.exec(file)?.[1];
 
@@ -84,7 +84,8 @@ function objection(file, target) {
   if (target === 'amqplib' && !file.startsWith('roles/proof/client/')) return 'only the proof speaks AMQP';
   if (!/^(lib|roles|playbooks|spec)\//.test(target)) return undefined;
   // This entry point, which nothing in lib/ imports, also rolls back runs on Temporal.
-  if (file === 'lib/request/index.ts' && target === 'lib/temporal/client/rollback.ts') return undefined;
+  if (file === 'lib/request/index.ts' && target === 'lib/extras/temporal/client/rollback.ts')
+    return undefined;
   const layer = layerOf(file);
   if (layer !== undefined) {
     const allowed = `${layer} util ${ALLOWED[layer] ?? ''}`.split(' ');

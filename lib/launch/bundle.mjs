@@ -23,7 +23,7 @@ const BUNDLED_URL = "const bundledUrl = require('node:url').pathToFileURL(__file
 /** Dependencies that are, or that import, ES modules only. */
 const ESM_ONLY = ['listr2', 'p-queue'];
 /** The modules whose constants the command line evaluates on first use. The exceptions save Node.js functions before patching them. */
-const LAZY_MODULES = /^dist\/(?!lib\/(cli\/process|temporal)\/)/;
+const LAZY_MODULES = /^dist\/(?!lib\/(cli\/process|extras\/temporal)\/)/;
 
 /**
  * Writes `dist/bundle` of the checkout at `root`: the programs in `roles/programs.json` and the exports of
@@ -116,7 +116,7 @@ const withoutUnused = {
 
 /** The script and the style of the page that `--report` writes. Each page contains them. */
 function reportPage(root) {
-  const client = join(root, 'lib/report/html/client');
+  const client = join(root, 'lib/extras/html-report/client');
   return build({
     entryPoints: [
       { in: join(client, 'main.ts'), out: 'report' },
@@ -138,7 +138,7 @@ function reportPage(root) {
 function workflow(root, common) {
   return build({
     ...common,
-    entryPoints: [{ in: join(root, 'dist/lib/temporal/workflow/index.js'), out: 'temporal-workflow' }],
+    entryPoints: [{ in: join(root, 'dist/lib/extras/temporal/workflow/index.js'), out: 'temporal-workflow' }],
     platform: 'browser',
     format: 'esm',
     sourcemap: false,
@@ -150,7 +150,7 @@ function library(root, programs, common) {
   return build({
     ...common,
     entryPoints: [
-      { in: join(root, 'dist/lib/lab/relay.js'), out: 'relay' },
+      { in: join(root, 'dist/lib/extras/lab/relay.js'), out: 'relay' },
       ...Object.entries(programs).map(([out, source]) => ({ in: compiled(root, source), out })),
       ...exported(root),
     ],

@@ -67,6 +67,6 @@ function isPlaybook(value: unknown): value is Playbook | ParametricPlaybook {
 
 /** A playbook that consists of one `ansible-playbook` command. @throws PlayError `input` */
 export async function wholeYamlPlaybook(given: string, command: AnsibleCommand): Promise<Playbook> {
-  const { placeholderOf } = await import('../ansible/play/ansible-playbook.ts');
+  const { placeholderOf } = await import('../extras/ansible/play/ansible-playbook.ts');
   return { plays: [placeholderOf(isCollectionPlaybook(given) ? given : findPlaybook(given), command)] };
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { findModuleTypes } from '../ansible/types/types-file.ts';
+import { findModuleTypes } from '../extras/ansible/types/types-file.ts';
 import { loader } from './loader.ts';
 
 /**
@@ -11,7 +11,7 @@ export async function moduleTypes(playbook: string, files: readonly string[]): P
   const file = findModuleTypes(dirname(playbook));
   const usesModules = (each: string) => /\b[aA]nsibleModule/.test(readFileSync(each, 'utf8'));
   if (file === undefined || !files.some(usesModules)) return [];
-  const { staleModules } = await import('../ansible/types/types-text.ts');
+  const { staleModules } = await import('../extras/ansible/types/types-text.ts');
   const stale = staleModules(file);
   if (stale !== undefined) loader().notice(stale);
   return [file];

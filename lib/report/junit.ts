@@ -1,7 +1,7 @@
+import { recordOf } from '../extras/html-report/record.ts';
+import { endOf, type Item, itemsOf } from '../extras/html-report/view/item.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import { counted } from '../util/counted.ts';
-import { recordOf } from './html/record.ts';
-import { endOf, type Item, itemsOf } from './html/view/item.ts';
 
 /** Statuses of tasks that JUnit does not call passed. */
 const ENDS: Readonly<Partial<Record<Item['status'], string>>> = {

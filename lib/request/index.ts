@@ -111,7 +111,7 @@ export function undoRun(
       within,
       temporal,
       throughWorkers: async (...args) =>
-        (await import('../temporal/client/rollback.ts')).throughWorkers(...args),
+        (await import('../extras/temporal/client/rollback.ts')).throughWorkers(...args),
     }),
   );
 }

@@ -27,7 +27,7 @@ export function ansibleProgram(name: string, purpose = 'ts-play/ansible'): strin
 export function ansibleEnvironment(): NodeJS.ProcessEnv {
   const { env } = process;
   return env['ANSIBLE_CONFIG'] === '/dev/null'
-    ? { ...env, ANSIBLE_CONFIG: resolve(packageRoot, 'lib/ansible/empty.cfg') }
+    ? { ...env, ANSIBLE_CONFIG: resolve(packageRoot, 'lib/extras/ansible/empty.cfg') }
     : env;
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { hostCommand } from '../../lib/lab/inside.ts';
+import { hostCommand } from '../../lib/extras/lab/inside.ts';
 import { connectionContract, streamingContract } from '../connection/contract.ts';
 import { host, openConnection } from '../connection/host.ts';
 import { CONTAINER_PACKAGES, LAB, lab, on, tsPlay, until } from './support/lab.ts';

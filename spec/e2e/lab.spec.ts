@@ -7,9 +7,9 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { labEndpoint } from '../../lib/connection/lab/endpoint.ts';
 import { labPaths } from '../../lib/connection/lab/paths.ts';
-import { parseHierarchy } from '../../lib/lab/machine/cgroup.ts';
-import { killNow, readRecord } from '../../lib/lab/machine/process.ts';
-import type { LabStatus } from '../../lib/lab/status.ts';
+import { parseHierarchy } from '../../lib/extras/lab/machine/cgroup.ts';
+import { killNow, readRecord } from '../../lib/extras/lab/machine/process.ts';
+import type { LabStatus } from '../../lib/extras/lab/status.ts';
 import { CONTAINER_PACKAGES, PROFILE } from './support/lab.ts';
 
 const main = new URL('../../roles/program.js', import.meta.url).href;

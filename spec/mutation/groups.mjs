@@ -52,7 +52,11 @@ export const GROUPS = {
     ],
   },
   temporal: {
-    code: ['lib/temporal/worker/once.ts', 'lib/temporal/worker/ties.ts', 'lib/temporal/workflow/waves.ts'],
+    code: [
+      'lib/extras/temporal/worker/once.ts',
+      'lib/extras/temporal/worker/ties.ts',
+      'lib/extras/temporal/workflow/waves.ts',
+    ],
     specs: ['temporal/once', 'temporal/ties', 'temporal/waves'],
   },
   plans: {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { taskLines } from '../../lib/cli/list.ts';
+import { Results } from '../../lib/extras/html-report/results.ts';
 import { step } from '../../lib/index.ts';
 import type { RunEvent } from '../../lib/model/results/events.ts';
-import { Results } from '../../lib/report/html/results.ts';
 import { frame } from '../../lib/report/live/frame.ts';
 import { painter } from '../../lib/report/text/paint.ts';
 import { Tracker } from '../../lib/report/track.ts';

@@ -43,7 +43,7 @@ export const CHECKS = {
   types: () => [
     tool('types', TSC, '-p', '.', '--noEmit'),
     tool('types of scripts with @ts-check', TSC, '-p', 'spec/tsconfig.scripts.json'),
-    tool('types of code for browsers', TSC, '-p', 'lib/report/html/client'),
+    tool('types of code for browsers', TSC, '-p', 'lib/extras/html-report/client'),
   ],
   scripts: () => [check('Python, shell scripts and workflows', process.execPath, 'spec/checks/scripts.mjs')],
   'newest-ansible': () => [check('the newest Ansible', process.execPath, 'spec/checks/newest-ansible.mjs')],

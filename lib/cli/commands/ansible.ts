@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Command } from 'commander';
-import { findAnsible } from '../../ansible/installation.ts';
-import { MODULE_TYPES_FILE as FILE } from '../../ansible/types/types-file.ts';
-import { modulesIn, resolveAll, staleModules, typesText } from '../../ansible/types/types-text.ts';
+import { findAnsible } from '../../extras/ansible/installation.ts';
+import { MODULE_TYPES_FILE as FILE } from '../../extras/ansible/types/types-file.ts';
+import { modulesIn, resolveAll, staleModules, typesText } from '../../extras/ansible/types/types-text.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { inputError, messageOf } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';

@@ -27,8 +27,8 @@ export function demoCommand({ shipped, exit }: CommandContext): Command {
  */
 async function runDemo(lab: string, demo: Demo, shipped: Shipped): Promise<number> {
   const [{ labUp }, { readProfile }] = await Promise.all([
-    import('../../lab/lab.ts'),
-    import('../../lab/image/profile.ts'),
+    import('../../extras/lab/lab.ts'),
+    import('../../extras/lab/image/profile.ts'),
   ]);
   heading(`1. The lab: three Debian hosts with systemd, in their own network`);
   const profile = await readProfile(join(packageRoot, demo.profile));

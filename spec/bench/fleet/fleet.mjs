@@ -2,9 +2,9 @@
 // The server and the workers of the specs, for scripts.
 import { prepareClone } from '../../../lib/launch/setup.mjs';
 
-/** @typedef {import('../../temporal/support/fleet.ts').Fleet} Fleet */
+/** @typedef {import('../../extras/temporal/support/fleet.ts').Fleet} Fleet */
 
-const support = new URL('../../../dist/spec/temporal/support', import.meta.url);
+const support = new URL('../../../dist/spec/extras/temporal/support', import.meta.url);
 
 /**
  * Installs the Temporal server if it is missing.
@@ -38,7 +38,7 @@ export async function withFleet(work, { start, settings = [] } = {}) {
 
 /**
  * The milliseconds of a run that must succeed without a change.
- * @param {() => import('../../temporal/support/fleet.ts').Program} start
+ * @param {() => import('../../extras/temporal/support/fleet.ts').Program} start
  */
 export async function timed(start) {
   const began = performance.now();

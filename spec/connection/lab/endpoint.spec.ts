@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { notUp } from '../../../lib/connection/lab/endpoint.ts';
 import { labPaths } from '../../../lib/connection/lab/paths.ts';
-import { formatStatus } from '../../../lib/lab/status.ts';
+import { formatStatus } from '../../../lib/extras/lab/status.ts';
 
 describe('lab endpoint', () => {
   it('shows the next command when the lab is not up', () => {

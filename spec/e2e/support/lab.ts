@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { hostCommand } from '../../../lib/lab/inside.ts';
+import { hostCommand } from '../../../lib/extras/lab/inside.ts';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 

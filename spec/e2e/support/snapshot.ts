@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { labPaths, labsFolder } from '../../../lib/connection/lab/paths.ts';
-import { sshConfig } from '../../../lib/lab/keys.ts';
-import { withLock } from '../../../lib/lab/machine/lock.ts';
+import { sshConfig } from '../../../lib/extras/lab/keys.ts';
+import { withLock } from '../../../lib/extras/lab/machine/lock.ts';
 import { BROKERS, backends, freshLab, PROXIES, vipHolder, waitForBoot } from './cluster.ts';
 import { CACHE, command, IS_CACHE_SHARED, LAB, lab, on, site, troubles, until } from './lab.ts';
 

@@ -1,8 +1,8 @@
 import type { Connection } from '../../../lib/connection/connection.ts';
 import { connectSpawned } from '../../../lib/connection/spawned.ts';
+import { hostCommand } from '../../../lib/extras/lab/inside.ts';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { run } from '../../../lib/job/run.ts';
-import { hostCommand } from '../../../lib/lab/inside.ts';
 import type { Playbook } from '../../../lib/model/play.ts';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
 import type { RunResult } from '../../../lib/run/run.ts';

@@ -122,7 +122,7 @@ async function busyWorkers(address, id) {
   );
 }
 
-/** @param {import('../../temporal/support/fleet.ts').Program} client @param {string} log */
+/** @param {import('../../extras/temporal/support/fleet.ts').Program} client @param {string} log */
 async function compare({ events, code, output }, log) {
   const tasks = events.filter((event) => event.type === 'task');
   const failed = tasks.filter(({ status }) => status === 'failed');

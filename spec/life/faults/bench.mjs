@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const { hostCommand } = await import('../../../dist/lib/lab/inside.js');
+const { hostCommand } = await import('../../../dist/lib/extras/lab/inside.js');
 
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 /** A random number of milliseconds. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { machineMirror } from '../../../lib/lab/image/mirror.ts';
+import { machineMirror } from '../../../lib/extras/lab/image/mirror.ts';
 import { CURRENT } from '../../../roles/domain/build/current.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
 import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';

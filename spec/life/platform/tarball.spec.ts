@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { hostCommand } from '../../../lib/lab/inside.ts';
+import { hostCommand } from '../../../lib/extras/lab/inside.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { FRONT_PORT, PROXIES, VIP, vipHolders } from '../../e2e/support/cluster.ts';
 import { command, LAB, lab, on, play, tasksWith, troubles } from '../../e2e/support/lab.ts';

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connectSpawned } from '../../../lib/connection/spawned.ts';
+import { hostCommand } from '../../../lib/extras/lab/inside.ts';
 import { sh } from '../../../lib/index.ts';
-import { hostCommand } from '../../../lib/lab/inside.ts';
 import { LAB } from '../../e2e/support/lab.ts';
 
 /** Cases keep their files here. The names of all else that they create begin with `zz`. */

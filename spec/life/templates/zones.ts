@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import type { Ended } from '../../e2e/support/lab.ts';
 import { IN_LAB } from '../../e2e/support/project.ts';
-import { NO_SERVER, Server, temporalProgram } from '../../temporal/support/server.ts';
+import { NO_SERVER, Server, temporalProgram } from '../../extras/temporal/support/server.ts';
 import { Workstation } from './workstation.ts';
 
 /** For each task queue, the hosts that its worker cannot reach. Only hadoop001 is in the zone `dmz`. */

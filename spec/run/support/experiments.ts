@@ -1,6 +1,7 @@
 // For each column of the support table: runs a sample on this machine, and tells from what happens which value its cell must have.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
+import { outlineOf } from '../../../lib/extras/temporal/worker/outline.ts';
 import {
   confirmed,
   fail,
@@ -17,9 +18,8 @@ import { asRun } from '../../../lib/run/as-run.ts';
 import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
 import { runOfPlan } from '../../../lib/saved-plan/apply.ts';
 import { buildHash } from '../../../lib/saved-plan/versions/origin.ts';
-import { outlineOf } from '../../../lib/temporal/worker/outline.ts';
+import { attempted } from '../../extras/temporal/support/attempts.ts';
 import { driftReport } from '../../support/drift-report.ts';
-import { attempted } from '../../temporal/support/attempts.ts';
 import { type Played, rewriting, type World } from '../../undo/world.ts';
 import type { Sample } from './samples.ts';
 

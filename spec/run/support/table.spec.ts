@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { SUPPORT, type Support } from '../../../lib/model/kinds/support.ts';
-import { ModuleWorld } from '../../ansible/module-world.ts';
+import { ModuleWorld } from '../../extras/ansible/module-world.ts';
 import { missingAnsible } from '../../oracle/ansible.ts';
 import { EXPERIMENTS, hasOutput } from './experiments.ts';
 import { moduleAfterAction, SAMPLES, type Sample } from './samples.ts';

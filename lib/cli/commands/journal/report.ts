@@ -1,7 +1,7 @@
 import { Command } from 'commander';
+import { htmlPage } from '../../../extras/html-report/assets.ts';
 import { readRun } from '../../../journal/read.ts';
 import { pageAt, refuseUnwritable, writeDocument } from '../../../report/documents.ts';
-import { htmlPage } from '../../../report/html/assets.ts';
 import { runsFolder } from '../../../request/runs-folder.ts';
 import { inputError } from '../../../util/errors.ts';
 

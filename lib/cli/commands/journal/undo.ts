@@ -82,7 +82,7 @@ export function undoCommand({ args, exit }: CommandContext): Command {
             approve: yes ? undefined : approve,
             temporal,
             throughWorkers: async (...both) =>
-              (await import('../../../temporal/client/rollback.ts')).throughWorkers(...both),
+              (await import('../../../extras/temporal/client/rollback.ts')).throughWorkers(...both),
           }),
       });
       const unasked = () =>

@@ -1,9 +1,9 @@
 import { Command } from 'commander';
+import { attachedJob } from '../../../extras/temporal/client/runs.ts';
 import { fieldsIn } from '../../../job/check-request.ts';
 import { argsFor } from '../../../journal/temporal-runs.ts';
 import { projectSettings } from '../../../load/configuration.ts';
 import { driftReporter } from '../../../report/drift.ts';
-import { attachedJob } from '../../../temporal/client/runs.ts';
 import type { CommandContext, RunFlags } from '../../context.ts';
 import { runProgram } from '../../options/program.ts';
 import { addServerOptions } from '../../options/temporal-options.ts';

@@ -1,9 +1,9 @@
 import { setFlagsFromString } from 'node:v8';
 import { Command } from 'commander';
+import { isRunProcess } from '../../../extras/temporal/worker/process/run-process.ts';
+import { serveRun } from '../../../extras/temporal/worker/process/serve-run.ts';
+import { runWorker } from '../../../extras/temporal/worker/serve.ts';
 import { EXIT } from '../../../model/results/exit-code.ts';
-import { isRunProcess } from '../../../temporal/worker/process/run-process.ts';
-import { serveRun } from '../../../temporal/worker/process/serve-run.ts';
-import { runWorker } from '../../../temporal/worker/serve.ts';
 import { inputError } from '../../../util/errors.ts';
 import { openVault } from '../../../vault/identities.ts';
 import { addServerOptions, positive, type TemporalFlags } from '../../options/temporal-options.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { existingLab } from '../../../../lib/lab/description.ts';
+import { existingLab } from '../../../../lib/extras/lab/description.ts';
 import { LAB } from '../../../e2e/support/lab.ts';
 
 /** Seconds after which a program ends by itself, in case the spec has died. */

@@ -1,0 +1,68 @@
+// Starting Ansible takes longer than a converged run, so its answers are kept until a file that they depend on changes.
+import { createHash, randomBytes } from 'node:crypto';
+import { readFileSync, renameSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { defaultCacheDir } from '../../../run/options.ts';
+import { privateFolder, writePrivate } from '../../../util/files/private-file.ts';
+
+/** Raise it when the shape or the meaning of an entry changes. */
+const FORMAT = 1;
+
+/** A value, and the paths that decide it. These need not exist. */
+export interface Computed<T> {
+  readonly value: T;
+  readonly watched: readonly string[];
+}
+
+interface Entry<T> {
+  readonly format: number;
+  readonly stamps: Readonly<Record<string, string>>;
+  readonly value: T;
+}
+
+/** The stored value, or else the one that is computed and stored now. Key and value are JSON. */
+export function cached<T>(key: unknown, compute: () => Computed<T>): T {
+  return recall<T>(key) ?? store(key, compute());
+}
+
+/** The stored value; undefined if there is none, or if a watched path has changed, appeared or vanished. */
+export function recall<T>(key: unknown): T | undefined {
+  try {
+    const { format, stamps, value } = JSON.parse(readFileSync(fileOf(key), 'utf8')) as Entry<T>;
+    const isValid = format === FORMAT && Object.entries(stamps).every(([path, was]) => stampOf(path) === was);
+    return isValid ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Stores a value, if the cache can be written. @returns the value */
+export function store<T>(key: unknown, { value, watched }: Computed<T>): T {
+  const file = fileOf(key);
+  const stamps = Object.fromEntries(watched.map((path) => [path, stampOf(path)]));
+  const entry: Entry<T> = { format: FORMAT, stamps, value };
+  const temporary = `${file}.${randomBytes(6).toString('hex')}`;
+  try {
+    privateFolder(dirname(file));
+    writePrivate(temporary, JSON.stringify(entry));
+    renameSync(temporary, file);
+  } catch {
+    // The next run asks Ansible again.
+  }
+  return value;
+}
+
+function fileOf(key: unknown): string {
+  const hash = createHash('sha256').update(JSON.stringify([FORMAT, key]));
+  return join(defaultCacheDir(), 'ansible', `${hash.digest('hex')}.json`);
+}
+
+/** An installer can keep a file's time of modification, but not that of its inode. */
+function stampOf(path: string): string {
+  try {
+    const found = statSync(path, { throwIfNoEntry: false });
+    return found === undefined ? '' : `${found.ino} ${found.size} ${found.ctimeMs}`;
+  } catch {
+    return '';
+  }
+}

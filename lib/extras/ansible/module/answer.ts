@@ -1,0 +1,94 @@
+import type { Called } from '../../../model/call.ts';
+import type { Change } from '../../../model/task.ts';
+import { splitLines } from '../../../template/filters/text-filters.ts';
+import { isMap } from '../../../util/kinds.ts';
+import { changesOf } from './diffs.ts';
+import { failureOf, messageOf } from './failure.ts';
+import type { Answer, ModuleResult, Verdicts } from './result.ts';
+import type { Item } from './script.ts';
+
+/** What a task makes of its module's answer. @param subject names a diff that has no header */
+export function readAnswer(
+  text: string,
+  isCheck: boolean,
+  {
+    secrets,
+    subject,
+    changedWhen,
+    failedWhen,
+  }: Pick<Item, 'secrets'> & Verdicts<ModuleResult> & { readonly subject: string },
+): Called<Change> {
+  const answer = withSecrets(text, secrets);
+  const given = resultOf(answer);
+  const isSkipped = Boolean(given.skipped) && !given.failed;
+  const judge = (verdict: Verdicts<ModuleResult>['changedWhen'], usual: boolean) =>
+    answer.result && !isSkipped
+      ? typeof verdict === 'function'
+        ? Boolean(verdict(given))
+        : (verdict ?? usual)
+      : usual;
+  const result = {
+    ...given,
+    changed: judge(changedWhen, given.changed),
+    failed: judge(failedWhen, given.failed),
+  };
+  const noise =
+    answer.stdout && !result.failed
+      ? [`the module printed extra output in addition to its result: ${answer.stdout}`]
+      : [];
+  const failure = given.failed
+    ? failureOf(answer)
+    : { what: 'failedWhen is true', why: messageOf(given.msg) || 'the module has succeeded' };
+  const reply = { code: Number(result.failed), stdout: JSON.stringify(result), stderr: answer.stderr ?? '' };
+  const reason = messageOf(given.msg) || 'the module skipped the task';
+  return {
+    reply,
+    changes: result.changed ? changesOf(given['diff'], subject, secrets.length > 0) : [],
+    ...(result.failed && { failure, isUnstarted: answer.problem !== undefined }),
+    skipped: isSkipped
+      ? isCheck && reason.includes('check mode')
+        ? 'the module has no check mode'
+        : reason
+      : undefined,
+    warnings: [
+      ...listOf(given['warnings']).map(messageOf),
+      ...listOf(given['deprecations']).map(deprecationOf),
+      ...noise,
+    ],
+  };
+}
+
+/** The host has replaced the secrets of the arguments with their numbers. */
+function withSecrets(text: string, secrets: Item['secrets']): Answer {
+  const { mark, ...answer } = JSON.parse(text) as Answer & { readonly mark?: string };
+  if (mark === undefined) return answer;
+  const restore = (part: string, i: number) =>
+    i % 2 === 0 ? part : (secrets[Number(part)]?.secret.reveal() ?? '');
+  return JSON.parse(JSON.stringify(answer), (_, value: unknown) =>
+    typeof value === 'string' ? value.split(mark).map(restore).join('') : value,
+  );
+}
+
+/** With the fields that Ansible's controller adds. */
+function resultOf(answer: Answer): ModuleResult {
+  const result = answer.result ?? { msg: failureOf(answer).what };
+  const lines = ['stdout', 'stderr'].flatMap((name) => {
+    const text = result[name];
+    return typeof text === 'string' ? [[`${name}_lines`, splitLines(text)]] : [];
+  });
+  return {
+    ...Object.fromEntries(lines),
+    ...result,
+    changed: Boolean(result['changed']),
+    failed: answer.failed ?? true,
+  };
+}
+
+function listOf(value: unknown): readonly unknown[] {
+  return [value ?? []].flat();
+}
+
+function deprecationOf(value: unknown): string {
+  const end = isMap(value) && (value['version'] || value['date']);
+  return `deprecated: ${messageOf(value)}${end ? ` (it will be removed in ${end})` : ''}`;
+}

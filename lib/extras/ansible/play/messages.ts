@@ -1,0 +1,112 @@
+// What the plugins ask and tell.
+import type { ForeignPlay, LoginVars } from '../../../model/foreign.ts';
+import type { Place } from '../../../util/errors.ts';
+
+/** A result of Ansible. Nothing in it is certain. */
+export type Result = Readonly<Record<string, unknown>>;
+
+/** A task on a host. */
+export interface TaskMessage {
+  readonly host: string;
+  /** The same on all hosts. */
+  readonly id: string;
+  /** The index of the role of the play that it belongs to. Null for the facts and the play's own tasks. */
+  readonly role: number | null;
+  readonly title: string;
+  readonly tags: readonly string[];
+  readonly isHandler: boolean;
+}
+
+export interface ResultMessage extends TaskMessage {
+  readonly status: 'ok' | 'skipped' | 'failed' | 'ignored' | 'rescued' | 'unreachable';
+  readonly result: Result;
+  /** The short name of its module. */
+  readonly action: string;
+  /** Whether it runs outside of check mode. */
+  readonly isReal: boolean;
+  readonly notifies: string | readonly string[];
+}
+
+/** Where a command runs. */
+interface Target {
+  readonly host: string;
+  readonly login: LoginVars;
+  /** If the host is the controller: the directory in which relative paths start. */
+  readonly folder: string | null;
+}
+
+export interface ExecMessage extends Target {
+  readonly type: 'exec';
+  readonly command: string;
+  /** In base64. */
+  readonly stdin: string;
+  /** The user to become. */
+  readonly user: string | null;
+  /** `become_flags` that can't be applied. */
+  readonly flags: string | null;
+}
+
+export interface CopyMessage extends Target {
+  readonly type: 'put' | 'get';
+  readonly local: string;
+  readonly remote: string;
+}
+
+/** What Ansible knows of a play before it runs. */
+export interface PlayOutline extends Omit<ForeignPlay, 'run' | 'file' | 'standIn' | 'wholeRun'> {
+  readonly isNameTemplated: boolean;
+}
+
+/** Ansible has loaded the playbook or finished a play. The answer starts the next play. */
+export interface PauseMessage {
+  readonly type: 'pause';
+  readonly plays?: readonly PlayOutline[];
+  readonly logins?: Readonly<Record<string, LoginVars>>;
+  /** The inventory sources that Ansible could not parse. */
+  readonly unparsed?: readonly string[];
+  readonly failed?: readonly string[];
+}
+
+export interface EndMessage {
+  readonly type: 'end';
+  /** Ansible's exit code. */
+  readonly code: number;
+  /** Ansible's recap, by host. */
+  readonly stats: Readonly<
+    Record<
+      string,
+      Readonly<
+        Record<'ok' | 'changed' | 'failures' | 'unreachable' | 'skipped' | 'rescued' | 'ignored', number>
+      >
+    >
+  >;
+  readonly failed: readonly string[];
+  /** Whether failures have ended the playbook. */
+  readonly isAborted: boolean;
+  /** What tasks have set, for later processes. */
+  readonly memory: readonly (readonly [string, string])[];
+}
+
+/** The messages of a running play. */
+export type PlayMessage =
+  | ExecMessage
+  | CopyMessage
+  | ({ readonly type: 'task' } & TaskMessage)
+  | ({ readonly type: 'result' } & ResultMessage)
+  | { readonly type: 'hosts'; readonly hosts: readonly string[] }
+  | { readonly type: 'leave'; readonly hosts: readonly string[] | null; readonly endsPlay: boolean }
+  /** Until the task of `host` ends, `target` may restart. They differ if the task is delegated. */
+  | { readonly type: 'restart'; readonly host: string; readonly target: string }
+  | { readonly type: 'reset'; readonly host: string };
+
+export type Message =
+  | PlayMessage
+  | PauseMessage
+  | EndMessage
+  | { readonly type: 'setup' }
+  | { readonly type: 'inventory' }
+  | { readonly type: 'mask'; readonly text: string }
+  | { readonly type: 'prompt'; readonly question: string; readonly isPrivate: boolean }
+  | { readonly type: 'secret'; readonly number: number }
+  | { readonly type: 'tag'; readonly tag: string; readonly text: unknown; readonly place: Place }
+  | { readonly type: 'hide'; readonly values: readonly string[] };

@@ -1,0 +1,119 @@
+import { isUtf8 } from 'node:buffer';
+import { readFile, stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import type { Reply } from '../../../model/fact.ts';
+import type { ForeignJob } from '../../../model/foreign.ts';
+import { asPlayError, PlayError } from '../../../util/errors.ts';
+import { perRun } from '../../../util/run-scope.ts';
+import { type Script, sh } from '../../../util/sh.ts';
+import type { CopyMessage, ExecMessage } from './messages.ts';
+import type { Progress } from './progress.ts';
+import { entering, reloadEnvironment } from './surroundings.ts';
+
+/** Larger files are uploaded on a channel of their own, which costs more round trips. In bytes. */
+const INLINE = 512 * 1024;
+/** How long a play that has begun waits for another run's lock. The limit ends a deadlock between two runs. */
+const LOCK_WAIT_MS = 300_000;
+
+/** By host, the variables that /etc/environment has had during the run. */
+const environments = perRun(() => new Map<string, readonly string[]>());
+
+/** Carries Ansible's commands and files over the run's connections. */
+export class Transport {
+  readonly #job: ForeignJob;
+  readonly #progress: Progress;
+  /** The last error of each host. */
+  readonly #errors = new Map<string, PlayError>();
+
+  constructor(job: ForeignJob, progress: Progress) {
+    this.#job = job;
+    this.#progress = progress;
+  }
+
+  /** @throws Error if the host can't be used: Ansible then takes it for unreachable */
+  async carry(
+    message: ExecMessage | CopyMessage,
+    signal: AbortSignal,
+  ): Promise<Reply | { readonly failure: string }> {
+    try {
+      return await (message.type === 'exec' ? this.#exec(message, signal) : this.#copy(message, signal));
+    } catch (thrown) {
+      const error = restartAsLoss(asPlayError(thrown, 'failed', { host: message.host }));
+      // The host is still usable, so `ignore_errors` and `rescue` apply.
+      if (error.what.startsWith('the host printed more')) return { code: 1, stdout: '', stderr: error.what };
+      const text = [`${message.host}: ${error.what}`, error.why, error.next].filter(Boolean).join('\n');
+      // Ansible runs no `rescue` or `always` on an unreachable host.
+      if (error.kind === 'failed' && this.#progress.hasBegun) return { failure: text };
+      this.#errors.set(message.host, error);
+      throw new Error(text);
+    }
+  }
+
+  /** The error behind a text of Ansible. It is that of another host if the task was delegated. */
+  errorIn(text: string, host: string): PlayError | undefined {
+    const named = [...this.#errors].find(([name, { what }]) => text.includes(`${name}: ${what}`));
+    return named?.[1] ?? this.#errors.get(host);
+  }
+
+  async #exec(message: ExecMessage, signal: AbortSignal): Promise<Reply> {
+    const { host: name, command, stdin, user, flags, login, folder } = message;
+    const host = this.#job.host(name, login);
+    if (flags) this.#job.warn(`become_flags have no effect together with a become password: ${flags}`);
+    const known = environments().get(name) ?? [];
+    // The dots keep a last line break.
+    const script = sh`${entering(user, host.login, folder ?? undefined)}
+names=
+${user === null || user === host.login ? sh`:` : reloadEnvironment(known)}
+${printing(Buffer.from(stdin, 'base64'))} | ( eval ${command} )
+code=$?; printf .; printf '.%s' "$names" >&2; exit "$code"`;
+    const reply = await host.run({
+      title: this.#progress.titleOn(name),
+      waitsUntil: this.#waitsUntil(),
+      script,
+      user: user ?? undefined,
+      signal,
+    });
+    const [, stderr = reply.stderr, names = ''] = /^(.*)\.((?: [a-z_]\w*)*)$/is.exec(reply.stderr) ?? [];
+    environments().set(name, [...new Set([...known, ...names.split(' ').slice(1)])]);
+    return { ...reply, stdout: reply.stdout.replace(/\.$/, ''), stderr };
+  }
+
+  async #copy(
+    { type, host: name, login, folder, local, ...rest }: CopyMessage,
+    signal: AbortSignal,
+  ): Promise<Reply> {
+    const remote = folder === null ? rest.remote : resolve(folder, rest.remote);
+    const host = this.#job.host(name, login);
+    const title = this.#progress.titleOn(name);
+    if (type === 'get') {
+      const error = await host.get(remote, local).catch((thrown: unknown) => asPlayError(thrown, 'failed'));
+      if (error && error.kind !== 'failed') throw error;
+      return { code: error ? 1 : 0, stdout: '', stderr: error?.why ?? error?.what ?? '' };
+    }
+    if ((await stat(local)).size > INLINE) return host.put(title, local, remote);
+    return host.run({
+      title,
+      script: sh`${printing(await readFile(local))} >${remote}`,
+      signal,
+      waitsUntil: this.#waitsUntil(),
+    });
+  }
+
+  #waitsUntil(): number | undefined {
+    return this.#progress.hasBegun ? performance.now() + LOCK_WAIT_MS : undefined;
+  }
+}
+
+/** Ansible's SSH connection reports a restart as a lost connection. `reboot` and `ignore_unreachable` depend on that. */
+function restartAsLoss(error: PlayError): PlayError {
+  return error.what.startsWith('the host restarted')
+    ? new PlayError({ ...error.toTrouble(), kind: 'unreachable' })
+    : error;
+}
+
+/** A command that prints these bytes. They are in no process's arguments. */
+function printing(bytes: Buffer): Script {
+  return isUtf8(bytes) && !bytes.includes(0)
+    ? sh`printf %s ${bytes.toString()}`
+    : sh`printf %s ${bytes.toString('base64')} | base64 -d`;
+}

@@ -1,0 +1,135 @@
+import { existsSync } from 'node:fs';
+import { mkdir, rm } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
+import { hostNames } from '../../connection/lab/names.ts';
+import { type LabPaths, labPaths } from '../../connection/lab/paths.ts';
+import { relayDelay } from '../../connection/lab/relay-client.ts';
+import { inputError } from '../../util/errors.ts';
+import { type Description, readDescription, systemOf, writeDescription } from './description.ts';
+import { ensureDisk, writeKnownHosts } from './disk.ts';
+import { bootHost, isOn, nameNewHosts } from './host.ts';
+import { ensureImage } from './image/image.ts';
+import { bare, type Profile } from './image/profile.ts';
+import type { Release } from './image/recipe.ts';
+import { ensureSources } from './image/sources.ts';
+import { ensureLoginKey } from './keys.ts';
+import { startDetached } from './machine/command.ts';
+import { withLock } from './machine/lock.ts';
+import { allowManyWatches, prepareMachine } from './machine/machine.ts';
+import { until } from './machine/process.ts';
+import { makeLabNetwork, setLeg } from './network/network.ts';
+import type { Say } from './say.ts';
+import { waitForSsh } from './ssh-wait.ts';
+
+export interface UpOptions {
+  readonly name: string;
+  /** The wanted number of hosts; existing hosts are never removed. Default: the current number, 3 for a new lab. */
+  readonly hosts?: number | undefined;
+  /** The release of the hosts that are added. Default: the release of the lab, bookworm for a new one. */
+  readonly release?: Release | undefined;
+  /** The profile of the hosts. A lab with a different one is refused. Default: the profile of the lab. */
+  readonly profile?: Profile | undefined;
+  /** The profile of a new lab when none is given. Default: only what the lab itself needs. */
+  readonly newProfile?: Profile | undefined;
+  readonly say: Say;
+}
+
+/** Starts a lab, or the missing parts of it, and waits until every host answers SSH. */
+export async function labUp(options: UpOptions): Promise<void> {
+  const lab = labPaths(options.name);
+  await prepareMachine(options.say);
+  await withLock(
+    lab.lock,
+    900,
+    async () => {
+      const before = await readDescription(lab);
+      if (before !== undefined) checkSameLab(lab, before, options);
+      const release = before?.release ?? options.release ?? 'bookworm';
+      const profile = before === undefined ? (options.profile ?? options.newProfile ?? bare) : before.profile;
+      const [image] = await Promise.all([
+        before?.image ?? ensureImage(release, profile ?? bare, options.say),
+        ensureSources(profile?.sources ?? [], options.say),
+      ]);
+      const hosts = Math.max(before?.hosts ?? 0, options.hosts ?? before?.hosts ?? 3);
+      const others = { ...before?.others };
+      if (options.release !== undefined && options.release !== release) {
+        const other = await ensureImage(options.release, profile ?? bare, options.say);
+        for (const host of hostNames(hosts).slice(before?.hosts))
+          others[host] = { release: options.release, image: other };
+      }
+      const description = {
+        release,
+        image,
+        hosts,
+        ...(profile === undefined ? {} : { profile }),
+        ...(Object.keys(others).length === 0 ? {} : { others }),
+      };
+      await raise(lab, description, options.say);
+    },
+    options.say,
+  );
+}
+
+function checkSameLab(lab: LabPaths, before: Description, { release, profile, hosts = 0 }: UpOptions): void {
+  const next = `ts-play lab down --name ${lab.name}, or another --name`;
+  const systems = [before, ...Object.values(before.others ?? {})];
+  if (release !== undefined && hosts <= before.hosts && systems.every((each) => each.release !== release)) {
+    throw inputError(`lab ${lab.name} runs ${before.release}, not ${release}`, {
+      next: `${next}; a larger --hosts adds hosts with ${release}`,
+    });
+  }
+  if (profile !== undefined && !isDeepStrictEqual(before.profile, profile)) {
+    throw inputError(`the hosts of lab ${lab.name} were created with other packages`, {
+      why: `installed: ${before.profile?.packages.join(', ') ?? 'unknown, because an earlier version created them'}`,
+      next,
+    });
+  }
+  if (systems.some(({ image }) => !existsSync(image)))
+    throw inputError(`the image of lab ${lab.name} does not exist any more`, { next });
+}
+
+async function raise(lab: LabPaths, description: Description, say: Say): Promise<void> {
+  await mkdir(lab.hostsFolder, { recursive: true, mode: 0o700 });
+  await mkdir(lab.run, { recursive: true, mode: 0o700 });
+  const loginKey = await ensureLoginKey(lab);
+  await writeDescription(lab, description);
+  await Promise.all([allowManyWatches(), makeLabNetwork(lab, description.hosts)]);
+  await ensureRelay(lab);
+  const names = hostNames(description.hosts);
+  await Promise.all(
+    names.map(async (host) => {
+      const { image } = systemOf(description, host);
+      await ensureDisk(lab, host, image, description.hosts, loginKey);
+      const cut = lab.host(host).cut;
+      const on = await isOn(lab, host);
+      if (existsSync(cut)) {
+        say(`${host}: connecting it to the network again`);
+        await rm(cut);
+        if (on) await setLeg(lab, host, 'up');
+      }
+      if (on) return;
+      say(`${host}: booting`);
+      await bootHost(lab, host, image);
+    }),
+  );
+  await writeKnownHosts(lab, names);
+  await Promise.all(names.map((host) => waitForSsh(lab, host)));
+  await nameNewHosts(lab, names);
+}
+
+/** Starts the lab's relay, unless it is running. */
+async function ensureRelay(lab: LabPaths): Promise<void> {
+  const answers = () =>
+    relayDelay(lab.relaySocket).then(
+      () => true,
+      () => false,
+    );
+  if (await answers()) return;
+  const script = fileURLToPath(new URL('./relay.js', import.meta.url));
+  const argv = ['netns', 'exec', lab.controllerNamespace, process.execPath, script];
+  // Without the caller's NODE_OPTIONS.
+  const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };
+  await startDetached('ip', [...argv, lab.relaySocket, lab.relayPid], lab.relayLog, env);
+  await until(answers, 20, "the start of the lab's relay");
+}

@@ -1,0 +1,83 @@
+import type { RequestContext } from '../../job/check-request.ts';
+import { checkContext } from '../../job/check-request.ts';
+import { perform, performOpened, type RequestResult } from '../../job/perform.ts';
+import type { RunRequest } from '../../model/results/run-request.ts';
+import { asRun } from '../../run/as-run.ts';
+import { inputError } from '../../util/errors.ts';
+import { interruptible } from '../../util/interrupt.ts';
+import { checkKinds, either, text } from '../../util/kinds.ts';
+import { openForWorkers } from './client/open.ts';
+import { attachedJob, detach, executorOn, type Records } from './client/runs.ts';
+import { FLEET_OPTIONS, type FleetOptions, TEMPORAL_OPTIONS, type TemporalOptions } from './options.ts';
+
+export type { ActivityOptions, PlaybookActivities } from './worker/run-playbook.ts';
+export { createActivities } from './worker/run-playbook.ts';
+export { runWorker, type WorkerOptions } from './worker/serve.ts';
+export type { PlaybookSummary } from './worker/summary.ts';
+export type { FleetOptions, TemporalOptions };
+
+/** What stays in this process. `signal` cancels the run, and `vault` is for the checks before it is sent. */
+export type FleetContext = Pick<RequestContext, 'reporters' | 'onEvent' | 'signal' | 'vault'>;
+
+/**
+ * Runs a request through workers, like `ts-play PLAYBOOK --temporal ADDRESS`. The working directory is the project.
+ * @throws PlayError `input` for mistakes that are found before any host is contacted, and if the server or a worker is missing
+ */
+export function runOnTemporal(
+  request: RunRequest,
+  options: FleetOptions = {},
+  context: FleetContext = {},
+): Promise<RequestResult> {
+  return asRun(async () => {
+    check(options, FLEET_OPTIONS, context);
+    return performOpened(request?.playbook, () => openForWorkers(request, context, options), {
+      ...context,
+      executor: executorOn(options),
+    });
+  });
+}
+
+/**
+ * Starts a run without waiting for it, like `--detach`. @returns the id of the run, when the workers have accepted it
+ * @throws PlayError `input`
+ */
+export function startOnTemporal(
+  request: RunRequest,
+  options: FleetOptions = {},
+  context: Pick<FleetContext, 'signal' | 'vault'> = {},
+): Promise<string> {
+  return asRun(async () => {
+    check(options, FLEET_OPTIONS, context);
+    return detach(
+      await interruptible(context.signal, () => openForWorkers(request, context, options)),
+      options,
+      context.signal,
+    );
+  });
+}
+
+/** Like `ts-play attach`: follows an active or finished run from its first event. @throws PlayError `input` */
+export function attachRun(
+  id: string,
+  options: TemporalOptions & Records = {},
+  context: FleetContext = {},
+): Promise<RequestResult> {
+  return asRun(async () => {
+    const journal = either(text, [(value) => value === false, 'false']);
+    check(options, { ...TEMPORAL_OPTIONS, journal, report: text, junit: text }, context);
+    const { address, namespace, queue: _queue, ...records } = options;
+    return perform(await attachedJob(id, { address, namespace }, records), context);
+  });
+}
+
+function check(options: unknown, kinds: Parameters<typeof checkKinds>[2], context: FleetContext): void {
+  checkKinds(options, 'a run on Temporal', kinds);
+  checkContext(context);
+  const local = Object.entries(context).find(
+    ([name, value]) => value !== undefined && !['reporters', 'onEvent', 'signal', 'vault'].includes(name),
+  );
+  if (local)
+    throw inputError(`${local[0]} can't be sent to workers`, {
+      next: 'write it into the playbook or the inventory of the project',
+    });
+}

@@ -1,0 +1,78 @@
+import type { VaultOptions } from '../../../vault/identities.ts';
+import { type Activities, type Planned, START_OFFERS, type Ticket, ticketName } from '../protocol.ts';
+import type { RelayActivities } from '../relay/messages.ts';
+import { publicKeyOf, unpack, userKey } from '../sealed.ts';
+import { attempted, endingIn, refusal } from './calls.ts';
+import type { Heartbeats } from './heartbeats.ts';
+import type { Ending, Work } from './process/messages.ts';
+import { RunProcesses } from './process/run-processes.ts';
+import { copyPages, storeOutline, ticketFor } from './stored-outline.ts';
+
+/** The activities of the workflow, and what ends their processes. @param leaving aborts when the worker shuts down */
+export function fleetActivities(
+  vault: VaultOptions | undefined,
+  leaving: AbortSignal,
+): Activities & RelayActivities & { end(): Promise<void> } {
+  const runs = new RunProcesses(vault);
+
+  /** @param name the ticket, or its name */
+  async function inRun(
+    name: string,
+    beats: Heartbeats,
+    workFor: (ticket: string, key: string) => Work,
+  ): Promise<Ending> {
+    const known = runs.ticketOf(name);
+    const ticket = known ?? (await ticketFor(name, beats));
+    if (ticket === undefined) return { is: 'handedOver' };
+    const { key, fingerprint } = unpack<Ticket>(ticket);
+    const work = workFor(ticket, key);
+    return (
+      (await refusal(known === undefined ? fingerprint : undefined, work)) ??
+      runs.use({ name, ticket }, beats, async (process, keepAs) => {
+        const ending = await endingIn(process, work, beats);
+        if (ending.is === 'otherCode') keepAs(undefined);
+        return ending;
+      })
+    );
+  }
+
+  return {
+    tsPlayPlan: (submission, queue) =>
+      attempted(leaving, START_OFFERS, async (beats) => {
+        const work = {
+          kind: 'plan',
+          submission,
+          queue,
+          key: submission.key ?? publicKeyOf(userKey()),
+        } as const;
+        return (
+          (await refusal(submission.fingerprint, work)) ??
+          runs.use(undefined, beats, async (process, keepAs) => {
+            const ending = await endingIn(process, work, beats);
+            if (ending.is !== 'done') return ending;
+            const { outline, chunk } = ending.value as Planned;
+            const stored = await storeOutline(outline, beats);
+            if (stored === undefined) return { is: 'handedOver' };
+            keepAs({ name: ticketName(outline), ticket: outline.ticket });
+            return { is: 'done', value: { outline: stored, chunk } };
+          })
+        );
+      }),
+    tsPlayCheck: (name) =>
+      attempted(leaving, START_OFFERS, (beats) =>
+        inRun(name, beats, (ticket, key) => ({ kind: 'load', ticket, key })),
+      ),
+    tsPlayPart: (part) =>
+      attempted(leaving, Number.POSITIVE_INFINITY, (beats) =>
+        inRun(part.ticket, beats, (ticket, key) => ({ kind: 'part', part, ticket, key })),
+      ),
+    tsPlayPages: (runId, outline) =>
+      attempted(leaving, Number.POSITIVE_INFINITY, (beats) => copyPages(runId, outline, beats)),
+    tsPlayRelay: (request) =>
+      attempted(leaving, Number.POSITIVE_INFINITY, (beats) => {
+        beats.runWorkflow = request.run;
+        return inRun(request.ticket, beats, (ticket, key) => ({ kind: 'relay', request, ticket, key }));
+      }),
+    end: () => runs.end(),
+  };
+}

@@ -1,0 +1,106 @@
+import type { AroundTask, StepPlace } from '../../../run/converge/outcome.ts';
+import { attempts } from '../../../util/attempts.ts';
+import { counted } from '../../../util/counted.ts';
+import { PlayError } from '../../../util/errors.ts';
+import { digest } from '../fingerprint.ts';
+import type { Outcomes } from '../protocol.ts';
+import { type Attempt, handedOver } from './attempt.ts';
+
+/** An action has begun; the number of the attempt follows. */
+const BEGUN = 'begun';
+/** An action that was about to begin, and that the fence has kept from its host. */
+const UNSENT = 'unsent';
+/** A task with `once` and a state has gone to this host. */
+const TAKEN = 'taken';
+/** How often, a second apart, the workflow is asked for the outcome of an action of an attempt that was only cut off. */
+const LATE_TRIES = 4;
+
+/** What surrounds the tasks of a step. */
+export interface Once {
+  /** @param isFinished `work` only repeats the result of an earlier attempt */
+  task(...given: [...Parameters<AroundTask>, isFinished?: boolean]): ReturnType<AroundTask>;
+  /** Whether an earlier attempt has stored the outcome of a task of the host that is still to come. */
+  isBehind(): boolean;
+}
+
+/**
+ * Keeps the attempts of an activity from repeating a task without a state, such as an action. The server knows that it begins
+ * before the host does. A task that has failed is not repeated either: its failure may have been shown.
+ * @param late the outcomes that an earlier attempt could not store any more
+ */
+export function atMostOnce(
+  attempt: Attempt,
+  isCheck: boolean,
+  late: (attempt: number) => Promise<Outcomes | undefined>,
+): (of: StepPlace) => Once {
+  const { outcomes } = attempt.checkpoint;
+  const steps = new Map<string, number>();
+  /** By host, the outcomes of earlier attempts whose tasks this one has not come to. */
+  const ahead = new Map(Object.entries(outcomes).map(([host, own]) => [host, new Set(Object.keys(own))]));
+  return ({ play, role, host, branch }) => {
+    // A step may return other tasks to the next attempt. That must not shift those of later steps.
+    const step = counted(steps, `${play}\n${role}\n${host}`);
+    const titles = new Map<string, number>();
+    const around: Once['task'] = async (task, work, isFinished) => {
+      const count = counted(titles, task.title);
+      const key = () => digest([play, role, step, task.title, count].join('\n')).slice(0, 10);
+      // A task with `once` goes to the first host that has not failed. In an earlier attempt, that may have been another one.
+      const isShared = task.options.once && branch === '' && !ahead.get(host)?.has(key());
+      const holder = (isShared ? [...ahead].find(([, keys]) => keys.has(key()))?.[0] : undefined) ?? host;
+      const own = () => (Object.hasOwn(outcomes, holder) ? outcomes[holder] : undefined);
+      const note = (outcome: string) => {
+        outcomes[holder] = { ...own(), [key()]: outcome };
+        return attempt.save();
+      };
+      let earlier = own()?.[key()];
+      if (earlier?.startsWith(BEGUN))
+        for await (const _ of attempts({ limit: LATE_TRIES, pause: 1 })) {
+          earlier = (await late(Number(earlier.slice(BEGUN.length))))?.[holder]?.[key()] ?? earlier;
+          if (earlier.startsWith(BEGUN)) continue;
+          void note(earlier);
+          break;
+        }
+      ahead.get(holder)?.delete(key());
+      if (earlier === TAKEN && holder !== host)
+        return { status: 'skipped', changes: [], reason: `it has gone to ${holder}` };
+      if (earlier !== undefined && earlier !== UNSENT && earlier !== TAKEN)
+        return repeated(earlier, task.title, holder === host ? 'run' : `has run on ${holder}`);
+      if (isFinished) return work();
+      const isAction = task.always && !isCheck;
+      if (isAction) {
+        await attempt.fence();
+        if (!(await note(`${BEGUN} ${attempt.number}`))) {
+          void note(UNSENT);
+          throw handedOver();
+        }
+      } else if (task.options.once && !isCheck && earlier === undefined) await note(TAKEN);
+      const outcome = await work().catch((thrown: unknown) => {
+        // These can have a second change, after the one that has reached the host.
+        const isSingle = !task.options.retry && !(task.judge && task.options.notify);
+        const isUnsent = isSingle && thrown instanceof PlayError && thrown.what === handedOver().what;
+        if (isAction && isUnsent) void note(UNSENT);
+        throw thrown;
+      });
+      if (isAction || outcome.status === 'failed') void note(outcome.status);
+      return outcome;
+    };
+    return { task: around, isBehind: () => Boolean(ahead.get(host)?.size) };
+  };
+}
+
+function repeated(outcome: string, task: string, what: string): Awaited<ReturnType<AroundTask>> {
+  if (outcome === 'changed') return { status: outcome, changes: [{ what }] };
+  if (outcome === 'ok' || outcome === 'skipped') return { status: outcome, changes: [] };
+  const trouble = outcome.startsWith(BEGUN)
+    ? {
+        what: 'its outcome is unknown, because its worker was lost while it ran',
+        why: 'an action never runs twice',
+        next: 'check on the host whether it has run, then run the playbook again',
+      }
+    : { what: 'it has failed on a worker that was lost afterwards', next: 'run the playbook again' };
+  return {
+    status: 'failed',
+    changes: [],
+    error: new PlayError({ kind: 'failed', where: { task }, ...trouble }),
+  };
+}

@@ -1,0 +1,143 @@
+import type { Listener } from '../../../model/results/events.ts';
+import { closeRunning, openRunning, type RunHooks } from '../../../run/open-running.ts';
+import type { Connect } from '../../../run/options.ts';
+import type { PlannedPlay } from '../../../run/prepare/plan.ts';
+import { findSecretFiles } from '../../../run/prepare/steps/offline-layout.ts';
+import type { Stage } from '../../../run/prepare/steps/stage.ts';
+import { withLock } from '../../../run/schedule/hosts/lock.ts';
+import { hostsByName } from '../../../run/schedule/hosts/shells.ts';
+import { PlayBatch } from '../../../run/schedule/play-batch.ts';
+import { runSteps } from '../../../run/schedule/play-run.ts';
+import { runPlays } from '../../../run/schedule/run-plays.ts';
+import type { Running } from '../../../run/schedule/running.ts';
+import { stopOf } from '../../../run/stop.ts';
+import { Tally } from '../../../run/tally.ts';
+import { PlayError } from '../../../util/errors.ts';
+import type { Part, PartResult, SliceWork, SpanWork } from '../protocol.ts';
+import type { Identity } from './attempt.ts';
+import { type Contacts, failedBefore } from './batches.ts';
+import type { Loaded } from './project.ts';
+import { type Zone, zoneConnections } from './routes.ts';
+import { among, type Found, runSlice } from './slice.ts';
+import { PEER_FACTS_TIE } from './ties.ts';
+
+/** Where a part runs, and where its events go. */
+export interface Site {
+  /** Without it, all hosts are contacted directly. */
+  readonly zone: Zone | undefined;
+  /** Missing if no other part runs at the same time. */
+  readonly owner: Identity | undefined;
+  readonly signal: AbortSignal;
+  readonly listener: Listener;
+  readonly hooks: RunHooks;
+  readonly contacts: Contacts;
+}
+
+/** Runs a part on its hosts. Its last event is a recap of these. @throws PlayError that has stopped it, but no interrupt */
+export async function runPart(
+  {
+    prepared,
+    ticket,
+    forks,
+  }: Pick<Loaded, 'prepared' | 'forks'> & { ticket: Pick<Loaded['ticket'], 'queue' | 'id' | 'code'> },
+  { work, drifted }: Pick<Part, 'work' | 'drifted'>,
+  { zone, owner, signal, listener, hooks, contacts: { reached, absent } }: Site,
+): Promise<PartResult> {
+  const tally = new Tally();
+  const counted: Listener = (event) => {
+    tally.listen(event);
+    if (work.kind !== 'survey') listener(event);
+  };
+  const { plays } = prepared;
+  const connections = zone ? zoneConnections(prepared, zone) : prepared.connections;
+  let peerTie: string | undefined;
+  const connect: Connect = async (host, signal) => {
+    if (absent.has(host.name)) throw failedBefore(host.name, true);
+    if (work.kind !== 'survey' || !isInOtherSlice(host.name, work, plays))
+      return connections.route(host).open(signal);
+    peerTie = PEER_FACTS_TIE;
+    throw new PlayError({ kind: 'unreachable', what: 'it belongs to another slice' });
+  };
+  const options = { ...prepared.options, connect };
+  const sliced = work.kind === 'span' ? {} : { forks };
+  const running = openRunning({ ...prepared, connections, options }, counted, signal, {
+    ...hooks,
+    ...sliced,
+  });
+  const names =
+    work.kind === 'span' ? [...new Set(plays.slice(work.play, work.end).flatMap(namesIn))] : work.hosts;
+  let found: Found = {};
+  try {
+    if (options.diff) await findSecretFiles(onlyOn(plays, names), running);
+    if (options.check && work.kind !== 'survey')
+      await predictAgain(plays.slice(0, work.play), drifted, names, running);
+    if (work.kind !== 'span') found = await runSlice(work, running, { code: ticket.code ?? {}, owner });
+    else
+      await withLock(running, async () => {
+        found = await runSpan(plays, { ...work, reached: [...work.reached, ...reached] }, running);
+      });
+  } catch (thrown) {
+    if (!running.options.signal?.aborted) throw thrown;
+  } finally {
+    await closeRunning(running);
+  }
+  const stop = stopOf(running.options.signal);
+  if (stop) throw stop;
+  const { pool, tags, omissions } = running;
+  const hosts = tally.recap((host) => pool.roundTrips(host));
+  counted({ type: 'recap', exitCode: tally.exitCode, durationMs: 0, hosts });
+  return {
+    ...{ failed: [], unfinished: [], ...found, tie: found.tie ?? peerTie },
+    unreached: names.filter((host) => pool.roundTrips(host) === 0 && !reached.has(host)),
+    drifted: Object.entries(options.check ? hosts : {}).flatMap(([host, { changed, unknown }]) =>
+      changed + unknown > 0 ? host : [],
+    ),
+    exitCode: work.kind === 'survey' ? 0 : tally.exitCode,
+    tags: { known: tags.known, hasSeenTasks: tags.hasSeenTasks },
+    mistake: omissions.mistake,
+  };
+}
+
+function isInOtherSlice(host: string, { play, hosts }: SliceWork, plays: readonly PlannedPlay[]): boolean {
+  const planned = plays[play];
+  return planned !== undefined && hostsByName(planned).has(host) && !hosts.includes(host);
+}
+
+async function runSpan(plays: readonly PlannedPlay[], work: SpanWork, running: Running): Promise<Found> {
+  const removed = new Set(work.removed);
+  const others = {
+    removed,
+    isOver: work.isOver,
+    reached: new Set(work.reached),
+    later: plays.slice(work.end),
+  };
+  const isOver = await runPlays(plays.slice(work.play, work.end), running, others);
+  return { failed: [...removed], isOver };
+}
+
+/** Check mode needs what it has predicted in earlier plays. That is no data, so it is predicted again, without events. */
+async function predictAgain(
+  earlier: readonly PlannedPlay[],
+  drifted: readonly string[],
+  names: readonly string[],
+  running: Running,
+): Promise<void> {
+  const changing = new Set(drifted);
+  const wanted = names.filter((host) => changing.has(host));
+  for (const planned of earlier) {
+    const hosts = among(planned, wanted);
+    const hasFirst = ({ includes }: Stage) => hosts.find(includes) === planned.hosts.find(includes);
+    if (hosts.length > 0)
+      await runSteps(
+        new PlayBatch(planned, hosts, { ...running, emit() {}, around: undefined }, { hasFirst }),
+      );
+  }
+}
+
+function namesIn({ hosts }: PlannedPlay): readonly string[] {
+  return hosts.map(({ name }) => name);
+}
+
+function onlyOn(plays: readonly PlannedPlay[], names: readonly string[]): readonly PlannedPlay[] {
+  return plays.map((planned) => ({ ...planned, hosts: among(planned, names) }));
+}

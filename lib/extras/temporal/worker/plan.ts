@@ -1,0 +1,95 @@
+import { randomBytes } from 'node:crypto';
+import type { RunEvent } from '../../../model/results/events.ts';
+import type { RunRequest } from '../../../model/results/run-request.ts';
+import { redacting } from '../../../run/emit.ts';
+import { runEvent } from '../../../run/open-running.ts';
+import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
+import { inputError } from '../../../util/errors.ts';
+import { runRedactor } from '../../../util/secrets/redact.ts';
+import { plural } from '../../../util/text/plural.ts';
+import { codeOf } from '../fingerprint.ts';
+import { BY_NAME, type Planned, type Submission, type Ticket } from '../protocol.ts';
+import { pack, seal } from '../sealed.ts';
+import { traitsOf } from './code/traits.ts';
+import { packHostList } from './host-list.ts';
+import { outlineOf, parallelismWarnings } from './outline.ts';
+import type { OwnRun } from './project.ts';
+
+/** The most characters of an outline. Each history has a copy, and Temporal limits a history to 50 MB. */
+const MOST_PLAN = 16_000_000;
+/** The most characters of a ticket that each part carries. */
+const MOST_TICKET = 4000;
+/** With more hosts, the first event leaves their names to the outline. */
+const MOST_NAMED = 1000;
+
+/** Loads a run, and tells the workflow how to divide it. @throws OtherCode, or PlayError `input` */
+export async function plan(
+  run: OwnRun,
+  {
+    request,
+    fingerprint: given,
+    finished,
+    isChecked = false,
+    defaultQueue,
+    slice,
+    hostCount = 0,
+  }: Submission,
+  workflowQueue: string,
+  key: string,
+): Promise<Planned> {
+  refuseRecords(request);
+  const job = await run.open(request, given);
+  // The keys of other zones may be missing here.
+  const prepared = await prepareRun(job.playbook, { ...job.options, designOnly: true }, isChecked);
+  const queue = defaultQueue ?? workflowQueue;
+  const code = traitsOf(codeOf(job.request));
+  const outline = await outlineOf(prepared, queue, code, workflowQueue);
+  const fingerprint = await run.keep(job.request, prepared, isChecked ? given : undefined);
+  // The other workers must not use an inventory of their own settings.
+  const { inventory = [], forks } = job.request;
+  const settled = { ...request, inventory, ...(forks && { forks }) };
+  const id = randomBytes(8).toString('hex');
+  const found = { hostList: packHostList(job.options.inventory, prepared), queues: outline.queues, code };
+  const ticket = pack({ request: settled, fingerprint, key, queue, finished, id, ...found } satisfies Ticket);
+  const events: RunEvent[] = [];
+  const emit = redacting((event) => events.push(event), runRedactor());
+  for (const event of [
+    runEvent(outline.hosts.length > MOST_NAMED ? { ...prepared, plays: [] } : prepared),
+    ...prepared.warnings.events,
+    ...inventoryWarnings(hostCount - job.options.inventory.hosts.size, workflowQueue),
+    ...(isChecked ? routeWarnings(prepared) : []),
+    ...parallelismWarnings(outline, slice).map((text) => ({ type: 'warning', text }) as const),
+  ])
+    emit(event);
+  const result = {
+    outline: { ...outline, ticket, ticketName: ticket.length > MOST_TICKET ? BY_NAME + id : undefined },
+    chunk: { part: 0, attempt: 0, sequence: 0, ...seal(events, key) },
+  };
+  if (Buffer.byteLength(JSON.stringify(result)) <= MOST_PLAN) return result;
+  throw inputError(`the list of the run's ${outline.hosts.length} hosts is too large for one workflow`, {
+    next: 'make several runs, with --limit',
+  });
+}
+
+/** No worker sees all events. A client keeps these fields for itself. */
+function refuseRecords(request: RunRequest): void {
+  const field = (['journal', 'report', 'junit'] as const).find((name) => request[name]);
+  if (field)
+    throw inputError(`the request of the workflow can't have ${field}: no worker sees the whole run`, {
+      next: 'ts-play attach ID writes the journal, --report and --junit',
+    });
+}
+
+function inventoryWarnings(missing: number, queue: string): readonly RunEvent[] {
+  if (missing <= 0) return [];
+  const text = `the run and its groups omit ${plural(missing, 'host')} of your inventory, because the inventory on the worker of queue ${queue} lists fewer hosts`;
+  return [{ type: 'warning', text }];
+}
+
+function routeWarnings({ contacted, connections }: PreparedRun): readonly RunEvent[] {
+  return [...contacted].flatMap((host) =>
+    (connections.route(host).warnings ?? []).map(
+      (text) => ({ type: 'warning', host: host.name, text }) as const,
+    ),
+  );
+}

@@ -1,0 +1,132 @@
+import { existsSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import PQueue from 'p-queue';
+import { missingHosts } from '../../../inventory/missing-hosts.ts';
+import { checkRequest } from '../../../job/check-request.ts';
+import type { Job } from '../../../job/job.ts';
+import type { Playbook } from '../../../model/play.ts';
+import type { RunRequest } from '../../../model/results/run-request.ts';
+import { openJob } from '../../../request/job.ts';
+import { playbookConnections } from '../../../request/own-connections.ts';
+import type { OmitOptions } from '../../../run/options.ts';
+import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
+import { FORKS } from '../../../run/schedule/play-hosts.ts';
+import { inputError } from '../../../util/errors.ts';
+import { expandHome } from '../../../util/files/home.ts';
+import { runSources } from '../../../util/run-sources.ts';
+import { hasPasswords, type VaultOptions } from '../../../vault/identities.ts';
+import { buildsOf, withoutOutput } from '../builds.ts';
+import { fingerprintOver, pathsOf, refuseOther } from '../fingerprint.ts';
+import { confined, inProject } from '../project-files.ts';
+import type { Fingerprint, Finished, Ticket } from '../protocol.ts';
+import { unpack } from '../sealed.ts';
+import { withHostList } from './host-list.ts';
+import type { KeptFiles } from './kept/files.ts';
+import type { Setup } from './process/messages.ts';
+
+/**
+ * Loads a request from the project of this worker, within the current run.
+ * @param vault the worker's own passwords
+ * @throws PlayError `input`
+ */
+async function openOwn(given: RunRequest, vault: VaultOptions = {}, playbook?: Playbook): Promise<Job> {
+  checkRequest(given);
+  const { vaultId, vaultPasswordFile, privateKey, ...rest } = confined(given);
+  const unsupported = (['askPass', 'askBecomePass', 'askVaultPass', 'resume'] as const).find(
+    (name) => rest[name],
+  );
+  if (unsupported) throw inputError(`a request for a worker can't have ${unsupported}`);
+  const vaultIds = [vaultId ?? []].flat().filter((id) => isUsable(id.slice(id.lastIndexOf('@') + 1)));
+  const passwordFiles = [vaultPasswordFile ?? []].flat().filter(isUsable);
+  const named = hasPasswords(vault) ? vault : { vaultIds, passwordFiles };
+  const request = { ...rest, ...(privateKey && existsSync(expandHome(privateKey)) && { privateKey }) };
+  return openJob(request, { playbook, ...(hasPasswords(named) && { vault: named }) });
+}
+
+/** A job without tasks, which has the hosts and the connections of a rollback. */
+async function openRollback({ request, rollback }: Ticket, vault?: VaultOptions): Promise<Job> {
+  const job = await openOwn(request, vault, { plays: [] });
+  const connections = rollback?.needsPlaybook ? await playbookConnections(job) : [];
+  const hosts = job.options.inventory.hosts.size > 0 ? 'all' : 'localhost';
+  return { ...job, playbook: { plays: [{ name: 'undo', hosts, tasks: [] }], connections } };
+}
+
+/** A password file that is a program is run, so a request may only name those of the project. */
+function isUsable(file: string): boolean {
+  const found = statSync(expandHome(file), { throwIfNoEntry: false });
+  if (file === 'prompt' || !found?.isFile()) return false;
+  return (found.mode & 0o111) === 0 || inProject(expandHome(file)) !== undefined;
+}
+
+/** A run, as its process keeps it for its parts. */
+export interface Loaded {
+  readonly ticket: Ticket;
+  readonly prepared: PreparedRun;
+  /** The turns of the hosts of all its slices on this worker. */
+  readonly forks: PQueue;
+  /** The hosts of the run that this worker's inventory does not list. */
+  readonly missing: readonly string[];
+}
+
+/** The run of this process, with its version of the project. It is loaded once. */
+export class OwnRun {
+  readonly worker: string;
+  readonly files: KeptFiles;
+  readonly #vault: VaultOptions | undefined;
+  #job: Job | undefined;
+  #loading: Promise<Loaded> | undefined;
+
+  constructor({ worker, vault }: Pick<Setup, 'worker' | 'vault'>, files: KeptFiles) {
+    this.worker = worker;
+    this.files = files;
+    this.#vault = vault;
+  }
+
+  /** @param fingerprint of the version that it must have @throws OtherCode, or PlayError `input` */
+  async open(request: RunRequest, fingerprint: Fingerprint | undefined): Promise<Job> {
+    if (fingerprint) {
+      this.files.keep(Object.keys(fingerprint.files));
+      await refuseOther(fingerprint, this.worker);
+    }
+    this.#job = await openOwn(request, this.#vault);
+    return this.#job;
+  }
+
+  /** Keeps the project of a request whose tasks are made. @returns its fingerprint, with the other files that the run has read */
+  async keep(request: RunRequest, prepared: PreparedRun, given?: Fingerprint): Promise<Fingerprint> {
+    const builds = await buildsOf(prepared);
+    // The client's fingerprint has all sources that exist there, so any other source is the output of an earlier build.
+    const isOutput = (path: string) => given && builds.length > 0 && runSources().has(resolve(path));
+    const paths = [
+      ...new Set([...(given ? Object.keys(given.files) : pathsOf(request)), ...this.files.read]),
+    ];
+    this.files.keep(paths);
+    const { program, files } = await fingerprintOver(
+      withoutOutput(paths, builds).filter((path) => given?.files[path] === undefined && !isOutput(path)),
+    );
+    return { program, files: { ...given?.files, ...files } };
+  }
+
+  load(ticket: string): Promise<Loaded> {
+    this.#loading ??= this.#load(unpack(ticket));
+    return this.#loading;
+  }
+
+  async #load(ticket: Ticket): Promise<Loaded> {
+    if (ticket.rollback) this.#job = await openRollback(ticket, this.#vault);
+    const { playbook, options } = this.#job ?? (await this.open(ticket.request, ticket.fingerprint));
+    const inventory = ticket.hostList ? withHostList(options.inventory, ticket.hostList) : options.inventory;
+    const prepared = await prepareRun(playbook, { ...options, inventory, ...omitted(ticket.finished) }, true);
+    const forks = new PQueue({ concurrency: options.forks ?? FORKS });
+    return { ticket, prepared, forks, missing: missingHosts(inventory) };
+  }
+}
+
+function omitted(packed: string | undefined): OmitOptions {
+  if (packed === undefined) return {};
+  const counts = new Map<string, number>();
+  for (const [play, role, hosts] of unpack<Finished>(packed))
+    for (const key of hosts.map((host) => `${play}\n${host}\n${role}`))
+      counts.set(key, (counts.get(key) ?? 0) + 1);
+  return { finished: (...of) => counts.get(of.join('\n')) ?? 0, made: () => undefined };
+}

@@ -1,0 +1,103 @@
+import type { WorkerOptions as SdkOptions } from '@temporalio/worker';
+import { callback, checkKinds, count, having, object } from '../../../util/kinds.ts';
+import { reach } from '../client/reach.ts';
+import { programPrint } from '../fingerprint.ts';
+import { TEMPORAL_OPTIONS, type TemporalOptions } from '../options.ts';
+import { controlQueue, DEFAULT_QUEUE } from '../protocol.ts';
+import { sdk, unusable } from '../sdk.ts';
+import { fleetActivities } from './activities.ts';
+import { workerName } from './process/run-process.ts';
+import { type ActivityOptions, createActivities } from './run-playbook.ts';
+import { workflowBundle } from './workflow-bundle.ts';
+
+/** With two slices, the last hosts of one don't leave the forks idle. */
+const SLOTS = 2;
+/**
+ * By default, the SDK interrupts workflow code after 5 seconds, which a busy machine can exceed. Node.js then aborts the whole
+ * worker with "async hook stack has become corrupted". The SDK's types do not list this option.
+ */
+const SANDBOX = { isolateExecutionTimeout: '2 minutes' };
+
+/** The options of a worker. Its project is the working directory. */
+export interface WorkerOptions extends TemporalOptions, ActivityOptions {
+  /** How many slices it runs at the same time. Those of one run share its forks. Default 2. */
+  readonly slots?: number | undefined;
+  /** Called when it takes work, with a line that says where. */
+  readonly onReady?: ((text: string) => void) | undefined;
+}
+
+/**
+ * Runs a Temporal worker, like `ts-play worker`. It stops when the signal aborts.
+ * @throws PlayError `input` if a package or the server is missing
+ */
+export async function runWorker(options: WorkerOptions = {}): Promise<void> {
+  const own = { slots: count, onReady: callback, vault: object, signal: having('an AbortSignal', 'aborted') };
+  checkKinds(options, 'a worker', { ...TEMPORAL_OPTIONS, ...own });
+  const { queue = DEFAULT_QUEUE, slots = SLOTS, vault, signal = new AbortController().signal } = options;
+  const { Worker, NativeConnection } = sdk('worker');
+  // This client tells the reasons apart, and does not try for long.
+  const { server, close } = await reach(options);
+  await close();
+  programPrint();
+  installRuntime();
+  const connection = await NativeConnection.connect(server.connection).catch((thrown: unknown) => {
+    throw unusable(server, thrown);
+  });
+  const { tsPlayPart, end, ...short } = fleetActivities(vault, signal);
+  const common = {
+    connection,
+    namespace: server.namespace,
+    identity: workerName(),
+  } satisfies Partial<SdkOptions>;
+  const workers = [
+    await Worker.create({
+      ...common,
+      ...SANDBOX,
+      taskQueue: queue,
+      workflowBundle: await workflowBundle(),
+      activities: { tsPlayPart, ...createActivities({ vault, signal }) },
+      maxConcurrentActivityTaskExecutions: slots,
+      // With more, a worker would take two slices while another one has none.
+      maxConcurrentActivityTaskPolls: 1,
+      maxCachedWorkflows: 20,
+      maxConcurrentWorkflowTaskExecutions: 10,
+      stickyQueueScheduleToStartTimeout: '2s',
+    }),
+    await Worker.create({
+      ...common,
+      taskQueue: controlQueue(queue),
+      activities: short,
+      maxConcurrentActivityTaskPolls: 2,
+    }),
+  ];
+  const stop = () => {
+    for (const worker of workers) if (worker.getState() === 'RUNNING') worker.shutdown();
+  };
+  const running = workers.map((worker) => worker.run().finally(stop));
+  signal.addEventListener('abort', stop);
+  if (signal.aborted) stop();
+  options.onReady?.(
+    `worker ${workerName()} is ready: task queue ${queue}, namespace ${server.namespace} at ${server.address}, project ${process.cwd()}`,
+  );
+  const results = await Promise.allSettled(running);
+  signal.removeEventListener('abort', stop);
+  await end();
+  await connection.close();
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
+}
+
+/** Without the SDK's handlers of signals, and its chatter. A program may have installed its own. */
+export function installRuntime(): void {
+  const { Runtime, DefaultLogger, IllegalStateError, makeTelemetryFilterString } = sdk('worker');
+  try {
+    Runtime.install({
+      logger: new DefaultLogger('ERROR'),
+      shutdownSignals: [],
+      telemetryOptions: {
+        logging: { filter: makeTelemetryFilterString({ core: 'ERROR', other: 'ERROR' }), forward: {} },
+      },
+    });
+  } catch (thrown) {
+    if (!(thrown instanceof IllegalStateError)) throw thrown;
+  }
+}

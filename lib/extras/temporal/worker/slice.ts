@@ -1,0 +1,108 @@
+import type { InventoryHost } from '../../../inventory/inventory.ts';
+import type { AroundTask } from '../../../run/converge/outcome.ts';
+import type { PlannedPlay } from '../../../run/prepare/plan.ts';
+import { hasReadActiveHosts } from '../../../run/prepare/steps/run-vars.ts';
+import { type Stage, stagesOf } from '../../../run/prepare/steps/stage.ts';
+import { hostsByName, Shells } from '../../../run/schedule/hosts/shells.ts';
+import { PlayBatch } from '../../../run/schedule/play-batch.ts';
+import { runBatch, selectedTasks } from '../../../run/schedule/play-run.ts';
+import { undoBatch } from '../../../run/schedule/roll-work.ts';
+import type { Running } from '../../../run/schedule/running.ts';
+import { inputError, PlayError } from '../../../util/errors.ts';
+import { type CodeTraits, type PartResult, RESULT_TIE, type SliceWork } from '../protocol.ts';
+import type { Identity } from './attempt.ts';
+import { Delegates, synchronize } from './delegates.ts';
+import { callbackTie, tieOf } from './ties.ts';
+
+export type Found = Partial<Pick<PartResult, 'failed' | 'ignored' | 'unfinished' | 'isOver' | 'tie'>>;
+
+interface SliceContext {
+  readonly code: CodeTraits;
+  /** Missing if no other part runs at the same time. */
+  readonly owner: Identity | undefined;
+}
+
+/** Runs or surveys a play on the hosts of a slice. */
+export async function runSlice(
+  work: SliceWork,
+  shared: Running,
+  { code, owner }: SliceContext,
+): Promise<Found> {
+  const { kind, steps, mayFail, leads = [] } = work;
+  const planned = shared.plays[work.play];
+  const hosts = planned ? among(planned, work.hosts) : [];
+  if (planned === undefined || hosts.length < work.hosts.length)
+    throw inputError('the playbook has other plays or hosts on this worker than at the start of the run', {
+      next: 'make the list of plays independent of the machine and its environment variables',
+    });
+  const running = { ...shared, around: aroundSlice(planned, work, shared, owner) };
+  const undo = undoBatch(planned, hosts, running);
+  if (kind === 'undo')
+    return runBatch(
+      new PlayBatch(undo.planned, hosts, undo.running, { steps, hasFirst: () => leads.length > 0 }),
+    );
+  const led = stagesOf(planned, running).filter((_, at) => kind === 'survey' || leads.includes(at));
+  const hasFirst = (stage: Stage) =>
+    led.some((each) => each.owner === stage.owner && each.index === stage.index);
+  const batch = new PlayBatch(
+    planned,
+    hosts,
+    { ...running, removed: new Set(work.removed) },
+    { steps, mayFail, hasFirst },
+  );
+  if (kind === 'steps') return runBatch(batch);
+  const tasks = [
+    ...(await selectedTasks(batch)),
+    ...(running.options.check ? [] : await selectedTasks(undo)),
+  ];
+  if (tasks.some((task) => task.continuation) && callbackTie(code, true)) return { tie: RESULT_TIE };
+  const readsHosts = hasReadActiveHosts(planned) && !work.removed;
+  return {
+    tie: tasks.map(tieOf).find(Boolean) ?? (readsHosts ? 'reads ansible_play_hosts and facts' : undefined),
+  };
+}
+
+/** The hosts of a play that have these names. */
+export function among(planned: PlannedPlay, names: readonly string[]): readonly InventoryHost[] {
+  const hosts = hostsByName(planned);
+  return names.flatMap((name) => hosts.get(name) ?? []);
+}
+
+/** Rejects tasks that turn out to need one worker, and lets the slices take turns on the hosts that they share. */
+function aroundSlice(
+  planned: PlannedPlay,
+  { delegates: targets = [] }: SliceWork,
+  running: Running,
+  owner: Identity | undefined,
+): NonNullable<Running['around']> {
+  const shells = new Shells(planned, running);
+  const delegates =
+    owner && !running.options.check && new Delegates(owner, (host) => running.pool.outdate(host));
+  return (place, tasks) => {
+    const inner = running.around?.(place, tasks);
+    const around: AroundTask = async (task, work) => {
+      const tie = tieOf(task);
+      if (tie !== undefined) {
+        const next = 'run the playbook again, or move the task to a play of its own';
+        const error = new PlayError({
+          kind: 'failed',
+          what: `the play runs in slices, but now ${tie}`,
+          next,
+        });
+        return { status: 'failed', changes: [], error };
+      }
+      const run = () => inner?.task(task, work) ?? work();
+      const { on = place.host, become } = task.options;
+      const isOwn = on === place.host;
+      if (!delegates || task.wait || task.say || (isOwn && !targets.includes(on))) return run();
+      const session = await shells.commonSession(on, become === false);
+      return delegates.inTurn(on, session, async () => {
+        const outcome = await run();
+        // Later tasks may have been sent together with this task.
+        if (task.call || (isOwn && outcome.status === 'changed')) await synchronize(session);
+        return outcome;
+      });
+    };
+    return { ...inner, task: around };
+  };
+}

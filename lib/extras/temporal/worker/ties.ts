@@ -1,0 +1,208 @@
+// What keeps a play from being cut into slices. Each reason is a clause that follows the name of the play.
+
+import { setImmediate as turn } from 'node:timers/promises';
+import { factBook } from '../../../inventory/facts/book.ts';
+import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
+import { notified } from '../../../model/handler.ts';
+import { supportOf } from '../../../model/kinds/support.ts';
+import type { Task } from '../../../model/task.ts';
+import type { PlannedPlay } from '../../../run/prepare/plan.ts';
+import type { PreparedRun } from '../../../run/prepare/prepare.ts';
+import { offlineStep, portionsOf } from '../../../run/prepare/steps/offline-layout.ts';
+import { hasReadActiveHosts } from '../../../run/prepare/steps/run-vars.ts';
+import { joined, type Stage, stagesOf } from '../../../run/prepare/steps/stage.ts';
+import { TagBook } from '../../../run/prepare/steps/tag-book.ts';
+import { hostsByName } from '../../../run/schedule/hosts/shells.ts';
+import { undoPlay } from '../../../run/schedule/roll-work.ts';
+import { writeOf } from '../../../run/sources/writes.ts';
+import { isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
+import type { CodeTraits } from '../protocol.ts';
+import { isController } from '../zones.ts';
+
+/** One slice could change or reboot a host before another slice has read its facts. */
+export const PEER_FACTS_TIE = 'reads the facts of other hosts that it also changes';
+
+/** What is known about a play before any host is contacted. */
+export interface Ties {
+  why?: string | undefined;
+  /** Whether it shares something in memory or on the worker's disk with other such plays. */
+  isShared: boolean;
+  /** Whether it may write files on the worker, or reads some there. */
+  writesHere: boolean;
+  readsHere: boolean;
+  hasPreflight: boolean;
+  /** Whether any later play may depend on what its callbacks do. */
+  includesLaterPlays?: boolean;
+  needsFacts: boolean;
+  needsFailedHosts?: boolean;
+  /** The hosts that its tasks name in `on`. */
+  readonly others: Set<string>;
+  /** The hosts outside the play whose facts it reads. */
+  readonly factSources: Set<string>;
+  /** The steps that may have tasks with `once`. */
+  readonly once: { step: number; isUndo: boolean; isCertain: boolean; included: readonly InventoryHost[] }[];
+  readonly barriers: readonly number[];
+}
+
+/** Why a task needs the other hosts of its play on the same worker. */
+export function tieOf(task: Task): string | undefined {
+  if (task.options.on === 'localhost') return 'delegates a task to localhost, which is the worker';
+  if (takesTurns(task)) return 'has a task or a handler with oneAtATime';
+  return supportOf(task).temporal === 'one worker' ? 'fetches files to the worker' : undefined;
+}
+
+/** Why the callbacks of `withResult`, or async task functions, need one process. */
+export function callbackTie(code: CodeTraits, isResult: boolean): string | undefined {
+  const unread = isResult && !code.hasCallbacks ? "its callback is outside the project's files" : undefined;
+  const finding = code.sharedWrite ?? code.workerFeature ?? code.volatileValue ?? unread;
+  return finding && `${isResult ? 'uses withResult' : 'has an async task function'}, and ${finding}`;
+}
+
+function takesTurns(task: Task): boolean {
+  return [task.options, ...notified(task)].some(({ oneAtATime }) => oneAtATime !== undefined);
+}
+
+/** @throws PlayError `input` for a template or a secret that this worker can't read */
+export async function tiesOf(
+  planned: PlannedPlay,
+  prepared: PreparedRun,
+  code: CodeTraits = {},
+): Promise<Ties> {
+  const { options } = prepared;
+  const { play, roles, hosts, maxFailed } = planned;
+  const stages = stagesOf(planned, { options });
+  const undo = play.undo && !options.check ? undoPlay(planned, hosts) : undefined;
+  const undoing = undo ? stagesOf(undo, { options: { ...options, roles: [] }, tags: new TagBook() }) : [];
+  const gates = [...(play.gates ?? []), ...roles.flatMap(({ use }) => use.gates ?? [])];
+  const reading = stages.find(({ hasContext }) => hasContext);
+  const groups = joined(stages, play.strategy);
+  const isHere = hosts.some(isController);
+  const reasons = [
+    gates.length > 0 && 'has gates',
+    reading && `has the role ${reading.role}, whose steps can read other hosts and use handoffs`,
+    play.branches?.length && 'runs in parallel with other plays',
+    stages.some(({ use }) => use?.branches?.length) && 'has roles in parallel',
+    roles.some(({ usesFacts }) => usesFacts) &&
+      'has a role whose variables are checked with the facts of all hosts',
+    play.throttle !== undefined && 'has throttle',
+    isHere && 'is for localhost, which is the worker',
+    options.check &&
+      maxFailed !== undefined &&
+      groups.length > 1 &&
+      'has maxFailed and several steps in check mode',
+  ];
+  let end = 0;
+  const ends = groups.map((group) => {
+    end += group.length;
+    return end;
+  });
+  const ties: Ties = {
+    why: reasons.find((reason) => typeof reason === 'string'),
+    isShared: gates.length > 0 || reading !== undefined,
+    writesHere: isHere,
+    readsHere: false,
+    hasPreflight: gates.some(({ at }) => at?.includes('preflight')),
+    needsFacts: false,
+    others: new Set(),
+    factSources: new Set(),
+    once: [],
+    // Check mode changes nothing that a later step could rely on, and keeps its predictions in memory.
+    barriers: [0, ...(options.check ? ends.slice(-1) : ends)],
+  };
+  for (const stage of [...stages, ...undoing].filter(({ hasContext }) => !hasContext)) {
+    const layout = await Promise.race([offlineStep(stage).catch(() => undefined), turn()]);
+    const found: Inspection = {
+      ties,
+      stage,
+      prepared,
+      code,
+      mayHaveOnce: layout === undefined,
+      hasOnce: false,
+    };
+    if (layout === undefined) ties.needsFacts = true;
+    else
+      for await (const some of portionsOf(stage, hosts))
+        for (const host of some) inspect(found, host, () => stage.layOut(host, layout, host.name));
+    if (!found.mayHaveOnce) continue;
+    const isUndo = undoing.includes(stage);
+    const step = isUndo ? 0 : stages.indexOf(stage);
+    ties.once.push({
+      step,
+      isUndo,
+      isCertain: found.hasOnce && !options.check,
+      included: hosts.filter(stage.includes),
+    });
+  }
+  return { ...ties, needsFailedHosts: hasReadActiveHosts(planned) };
+}
+
+/** The findings for one step. */
+interface Inspection {
+  readonly ties: Ties;
+  readonly stage: Stage;
+  readonly prepared: PreparedRun;
+  readonly code: CodeTraits;
+  mayHaveOnce: boolean;
+  hasOnce: boolean;
+}
+
+function inspect(found: Inspection, host: InventoryHost, layOut: () => readonly Task[] | undefined): void {
+  const { ties, stage } = found;
+  try {
+    const { value: tasks = [], missing = new Set<string>() } = factBook().attempt(
+      () => layOut() ?? addCallback(found, false),
+    );
+    ties.needsFacts ||= missing.size > 0;
+    found.mayHaveOnce ||= missing.size > 0 || tasks.some(({ options }) => options.once);
+    for (const name of missing)
+      if (!hostsByName(stage.planned).has(name)) ties.factSources.add(name);
+      else if (name !== host.name) ties.why ??= PEER_FACTS_TIE;
+    for (const task of tasks.filter(stage.selected)) inspectTask(found, host, task);
+  } catch (thrown) {
+    if (isTemplateRefusal(thrown) || isSecretRefusal(thrown)) throw thrown;
+    // It may need a value that an earlier play sets, or a file that one makes.
+    ties.why ??= 'has tasks that are not known before it begins';
+    ties.isShared = true;
+    ties.readsHere = true;
+  }
+}
+
+function inspectTask(found: Inspection, host: InventoryHost, task: Task): void {
+  const { ties, code, prepared } = found;
+  const { inventory, check } = prepared.options;
+  const { on, once = false, ...others } = task.options;
+  ties.why ??= tieOf(task);
+  if (task.continuation) addCallback(found, true);
+  if ((once || on !== undefined) && code.volatileValue)
+    ties.why ??= `has a task with ${once ? 'once' : 'on'}, and ${code.volatileValue}`;
+  found.hasOnce ||= once;
+  ties.isShared ||= takesTurns(task);
+  ties.writesHere ||= task.download !== undefined || on === 'localhost';
+  ties.readsHere ||= hasSource(task);
+  if (on === undefined) return;
+  ties.others.add(on);
+  if (writeOf(task, host, inventory) && !writeOf({ ...task, options: others }, host, inventory)) {
+    ties.why ??= `delegates a task to ${on}, which is the worker`;
+    ties.writesHere = true;
+  }
+  // The predictions for a host are in the memory of one process.
+  if (check && (!task.always || prepared.plays.some((play) => hostsByName(play).has(on))))
+    ties.why ??= `predicts the changes that its hosts delegate to ${on}`;
+}
+
+/** Notes a function whose tasks are known only during the run. */
+function addCallback(found: Inspection, isResult: boolean): readonly Task[] {
+  const { ties, code } = found;
+  const why = callbackTie(code, isResult);
+  found.mayHaveOnce = true;
+  ties.readsHere = true;
+  ties.why ??= why;
+  if (why !== undefined) Object.assign(ties, { isShared: true, includesLaterPlays: true });
+  return [];
+}
+
+function hasSource(task: Task): boolean {
+  const given = task.given?.();
+  return Array.isArray(given) && typeof given[0]?.source === 'string';
+}

@@ -1,0 +1,96 @@
+// The activity `runPlaybook`, in the process of its run.
+
+import PQueue from 'p-queue';
+import { perform, type RequestResult } from '../../../job/perform.ts';
+import type { Listener, RunEvent } from '../../../model/results/events.ts';
+import type { RunRequest } from '../../../model/results/run-request.ts';
+import { conclude } from '../../../run/conclude.ts';
+import { redacting } from '../../../run/emit.ts';
+import { runEvent } from '../../../run/open-running.ts';
+import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
+import { TagBook } from '../../../run/prepare/steps/tag-book.ts';
+import { resultOf } from '../../../run/result.ts';
+import { interruptible } from '../../../util/interrupt.ts';
+import { runRedactor } from '../../../util/secrets/redact.ts';
+import { codeOf } from '../fingerprint.ts';
+import { own } from '../project-files.ts';
+import type { CodeTraits } from '../protocol.ts';
+import type { Attempt } from './attempt.ts';
+import { attemptPart } from './attempt-part.ts';
+import { traitsOf } from './code/traits.ts';
+import type { OwnRun } from './project.ts';
+import type { PlaybookSummary } from './summary.ts';
+
+/** How many errors a summary has, and how many characters of each text. */
+const MOST = { errors: 20, characters: 1000 };
+
+/** Runs a request on this one worker, and writes its journal and its reports here. @throws OtherCode, or PlayError */
+export async function wholeRun(run: OwnRun, request: RunRequest, attempt: Attempt): Promise<PlaybookSummary> {
+  const { checkpoint, signal } = attempt;
+  const load = async () => {
+    const job = await run.open(request, checkpoint.fingerprint);
+    for (const field of ['journal', 'report', 'junit'] as const)
+      if (request[field]) own(field, request[field]);
+    const prepared = await prepareRun(job.playbook, job.options);
+    checkpoint.fingerprint ??= await run.keep(job.request, prepared);
+    return { job, prepared };
+  };
+  const { job, prepared } = await interruptible(signal, load);
+  const code = traitsOf(codeOf(job.request));
+  const work = (emit: Listener) => emitRun(run, prepared, code, attempt, emit).finally(() => attempt.save());
+  const execute: NonNullable<typeof job.execute> = (_, { onEvent }) => resultOf([onEvent], undefined, work);
+  return summaryOf(await perform({ ...job, execute }, {}));
+}
+
+/** Emits all events of a run, from `run` to `recap`. */
+async function emitRun(
+  { files }: OwnRun,
+  prepared: PreparedRun,
+  code: CodeTraits,
+  attempt: Attempt,
+  emit: Listener,
+): Promise<void> {
+  const began = performance.now();
+  const { options, plays, warnings } = prepared;
+  const shown = redacting(emit, runRedactor());
+  for (const event of [runEvent(prepared), ...warnings.events]) shown(event);
+  if (attempt.number > 1)
+    emit({
+      type: 'warning',
+      text: 'a worker was lost or has left; the output and diffs of its tasks are missing',
+    });
+  let hosts: Extract<RunEvent, { type: 'recap' }>['hosts'] = {};
+  const listener: Listener = (event) => {
+    if (event.type === 'recap') hosts = event.hosts;
+    else emit(event);
+  };
+  const work = { kind: 'span', play: 0, end: plays.length, removed: [], reached: [], isOver: false } as const;
+  const name = attempt.info.activityId.replaceAll(/\W/g, '-');
+  const result = await attemptPart(
+    { prepared, forks: new PQueue(), ticket: { queue: '', code } },
+    { work, drifted: [] },
+    { attempt, files, name, listener, late: async () => undefined },
+  );
+  const tags = new TagBook(options);
+  tags.merge(result.tags);
+  const hasDrift = options.drift === true && result.drifted.length > 0;
+  const exitCode = conclude({ ...result, mistake: result.mistake, hasDrift, tags }, shown);
+  emit({ type: 'recap', exitCode, durationMs: Math.round(performance.now() - began), hosts });
+}
+
+function summaryOf({ exitCode, hosts, errors }: RequestResult): PlaybookSummary {
+  const having = (name: 'changed' | 'unknown' | 'failed' | 'unreachable') =>
+    Object.entries(hosts).flatMap(([host, counts]) => (counts[name] > 0 ? host : []));
+  const cut = (text: string) => (text.length > MOST.characters ? `${text.slice(0, MOST.characters)}…` : text);
+  const reasons = errors
+    .slice(0, MOST.errors)
+    .map(({ kind, host, task, what, why }) => ({ kind, host, task, what: cut(what), why: why && cut(why) }));
+  return {
+    exitCode,
+    changed: having('changed'),
+    failed: having('failed'),
+    unreachable: having('unreachable'),
+    ...(having('unknown').length > 0 && { unknown: having('unknown') }),
+    ...(reasons.length > 0 && { errors: reasons }),
+  };
+}

@@ -1,0 +1,107 @@
+// The workflow of a run. It runs in Temporal's sandbox, so what it imports must not load a module of Node.js.
+
+import {
+  ApplicationFailure,
+  defineQuery,
+  defineSignal,
+  setHandler,
+  workflowInfo,
+} from '@temporalio/workflow';
+import { EXIT } from '../../../model/results/exit-code.ts';
+import { conclude } from '../../../run/conclude.ts';
+import { someOf } from '../../../util/text/some-of.ts';
+import { Pages, pageOf } from '../pages.ts';
+import {
+  DEFAULT_QUEUE,
+  EVENTS,
+  FAILURE,
+  LATE,
+  type Outcomes,
+  type Outline,
+  PAGE,
+  type Page,
+  RECORDS,
+  type Submission,
+  TICKET,
+  ticketName,
+  VERSION,
+} from '../protocol.ts';
+import { expandHosts } from '../ranges.ts';
+import { control, copyPages, stopped } from './calls.ts';
+import { runPlays } from './plays.ts';
+import { type Progress, type StoredProgress, Waves } from './waves.ts';
+
+export { tsPlayMailbox, tsPlayRelay } from './relay.ts';
+
+/** How many names of hosts the message of a failure has. */
+const MOST_NAMES = 10;
+
+/**
+ * Runs a request. It fails if the exit code is not 0.
+ * @param progress only from the workflow itself, when it continues with a new history
+ */
+export async function tsPlay(submission: Submission, progress?: StoredProgress): Promise<unknown> {
+  // Clients read these signals from the history.
+  for (const name of [EVENTS, RECORDS]) setHandler(defineSignal(name), () => {});
+  const late = new Map<string, Outcomes>();
+  setHandler(defineSignal<[string, Outcomes]>(LATE), (attempt, outcomes) => void late.set(attempt, outcomes));
+  setHandler(defineQuery<Outcomes | undefined, [string]>(LATE), (attempt) => late.get(attempt));
+  if (typeof submission?.request !== 'object' || (submission.version ?? VERSION) !== VERSION)
+    throw stopped({
+      kind: 'input',
+      what: `the input of the workflow is not a request of version ${VERSION}`,
+      next: 'write {"request": {"playbook": "site.ts", "inventory": "inventory.yml"}}',
+    });
+
+  const pages = new Pages();
+  setHandler(defineSignal<[Page]>(PAGE), pages.add);
+  if (progress && 'pages' in progress.outline) await copyPages(submission, progress.outline);
+  const waves = new Waves(
+    submission,
+    progress ? restored(progress, pages) : await planned(submission, pages),
+  );
+  await runPlays(waves);
+  const { drifted, failed, mistake } = waves;
+  const hasDrift = submission.request.drift === true && drifted.size > 0;
+  const exitCode = conclude({ exitCode: waves.exitCode, hasDrift, tags: waves.tags, mistake }, waves.emit);
+  const ending = { exitCode, events: waves.takeEvents() };
+  if (exitCode === EXIT.ok) return ending;
+  const parts = [
+    `exit code ${exitCode}`,
+    ...named('not finished', failed),
+    ...named('drift', hasDrift ? drifted : []),
+  ];
+  throw ApplicationFailure.nonRetryable(parts.join('; '), FAILURE, ending);
+}
+
+function restored({ outline: stored, ...rest }: StoredProgress, pages: Pages): Progress {
+  const outline = pages.outline(stored);
+  serveTicket(outline);
+  return { ...expandHosts(rest, outline.hosts), outline };
+}
+
+function serveTicket({ ticket }: Outline): void {
+  setHandler(defineQuery<string, [number?]>(TICKET), (page) =>
+    page === undefined ? ticket : pageOf(ticket, page),
+  );
+}
+
+/** Has a worker plan the run, and makes sure that each zone has one before the first change. */
+async function planned(submission: Submission, pages: Pages): Promise<Pick<Progress, 'outline'>> {
+  const { taskQueue } = workflowInfo();
+  const result = await control(submission, taskQueue, (on) => on.tsPlayPlan(submission, taskQueue));
+  const outline = pages.outline(result.outline);
+  serveTicket(outline);
+  // The SDK replays a history on a queue of its own, and outlines of earlier releases don't name theirs.
+  const own = outline.queue ?? (taskQueue.startsWith('fake_replay_queue') ? DEFAULT_QUEUE : taskQueue);
+  const others = outline.queues.filter((queue) => queue !== own);
+  await Promise.all(
+    others.map((queue) => control(submission, queue, (on) => on.tsPlayCheck(ticketName(outline)))),
+  );
+  return { outline };
+}
+
+function named(label: string, hosts: Iterable<string>): readonly string[] {
+  const all = [...hosts].sort();
+  return all.length === 0 ? [] : [`${label}: ${someOf(all, MOST_NAMES)}`];
+}

@@ -1,0 +1,230 @@
+import { CancellationScope, continueAsNew, workflowInfo } from '@temporalio/workflow';
+import type { Listener, RunEvent } from '../../../model/results/events.ts';
+import { EXIT } from '../../../model/results/exit-code.ts';
+import { TagBook } from '../../../run/prepare/steps/tag-book.ts';
+import { PAGE_SIZE } from '../pages.ts';
+import {
+  type Outline,
+  type PagedOutline,
+  type PartResult,
+  RESULT_TIE,
+  type SliceWork,
+  type SpanWork,
+  type Submission,
+  ticketName,
+  VERSION,
+} from '../protocol.ts';
+import { compactHosts } from '../ranges.ts';
+import { runPart } from './calls.ts';
+
+/** The most parts of one queue that are scheduled or running. */
+const WINDOW = 50;
+/** The same for all queues. Temporal allows 2,000 pending activities, and 4 MB for those that begin together. */
+const MOST_PARTS = 400;
+/** What a history may have in addition to large pages, which alone would make Temporal suggest a new history. */
+const BEYOND_PAGES = { bytes: 4_000_000, events: 4000 };
+/** The characters of a warning, which may list all hosts. */
+const MAX_WARNING = 100_000;
+
+/** A part that has not been scheduled yet. */
+export interface Job {
+  readonly queue: string;
+  readonly hosts: readonly string[];
+  readonly work: SliceWork | SpanWork;
+  /** Whether the later jobs of its wave wait for it. */
+  readonly isFirst?: boolean;
+}
+
+/** The results of the parts of a wave, together. */
+export type WaveResult = Pick<PartResult, 'failed' | 'ignored' | 'unfinished' | 'isOver' | 'tie'> & {
+  /** Whether one of the failed hosts had answered before. */
+  readonly hasReached?: boolean;
+};
+
+/** All that a run with a new history needs. It goes through its plays again, with the known results of their waves. */
+export interface Progress {
+  readonly outline: Outline;
+  /** The wave to continue, and the positions of its jobs that are done. */
+  readonly wave?: number;
+  readonly done?: readonly number[];
+  /** By wave; none for one in which nothing went wrong. */
+  readonly results?: Readonly<Record<number, WaveResult>>;
+  readonly parts?: number;
+  readonly exitCode?: number;
+  readonly mistake?: string | undefined;
+  readonly tags?: PartResult['tags'];
+  /** For each host of the outline: 1 if it was reached, and 2 more if it has drifted. */
+  readonly marks?: string;
+  readonly events?: readonly RunEvent[];
+}
+
+/** The progress as the input of a new history. Its long lists of hosts are compacted. */
+export type StoredProgress = Omit<Progress, 'outline'> & { readonly outline: Outline | PagedOutline };
+
+/** What the workflow needs of its input once it has the ticket, which has all of it. */
+function planned({ request, slice, workerTimeout }: Submission): Submission {
+  const { limit: _limit, vars: _vars, extraVars: _extraVars, ...rest } = request;
+  return { request: rest, slice, workerTimeout };
+}
+
+const NOTHING: WaveResult = { failed: [], unfinished: [] };
+
+/** Runs waves of parts. All parts of a wave may run at the same time, and the next wave begins when they have ended. */
+export class Waves {
+  readonly outline: Outline;
+  readonly submission: Submission;
+  readonly tags: TagBook;
+  /** The hosts that later plays must not use. */
+  readonly failed = new Set<string>();
+  readonly reached: Set<string>;
+  readonly drifted: Set<string>;
+  exitCode: number;
+  mistake: string | undefined;
+  readonly #from: Progress;
+  readonly #results: Record<number, WaveResult>;
+  #events: RunEvent[];
+  #wave = 0;
+  #parts: number;
+
+  constructor(submission: Submission, from: Progress) {
+    const { outline, marks = '', tags } = from;
+    this.submission = submission;
+    this.outline = outline;
+    this.tags = new TagBook(submission.request);
+    if (tags) this.tags.merge(tags);
+    this.reached = new Set(outline.hosts.filter((_, at) => Number(marks[at]) & 1));
+    this.drifted = new Set(outline.hosts.filter((_, at) => Number(marks[at]) & 2));
+    this.exitCode = from.exitCode ?? EXIT.ok;
+    this.mistake = from.mistake;
+    this.#from = from;
+    this.#results = { ...from.results };
+    this.#events = [...(from.events ?? [])];
+    this.#parts = from.parts ?? 0;
+  }
+
+  /** Keeps an event for the next part, unless an earlier history has it. */
+  readonly emit: Listener = (event) => {
+    if (this.#wave <= (this.#from.wave ?? -1)) return;
+    const isLong = event.type === 'warning' && event.text.length > MAX_WARNING;
+    this.#events.push(isLong ? { ...event, text: `${event.text.slice(0, MAX_WARNING)}…` } : event);
+  };
+
+  takeEvents(): readonly RunEvent[] {
+    return this.#compact(this.#events.splice(0));
+  }
+
+  /** @param mayFail with more failed hosts, no further part starts */
+  async run(title: string, jobs: readonly Job[], mayFail?: number): Promise<WaveResult> {
+    const wave = this.#wave++;
+    const result = () => this.#results[wave] ?? NOTHING;
+    if (wave < (this.#from.wave ?? 0)) return result();
+    const done = new Set(wave === this.#from.wave ? this.#from.done : []);
+    const running = new Map<Job, Promise<void>>();
+    const errors: unknown[] = [];
+    const scope = CancellationScope.current();
+    const share = Math.min(jobs.length, WINDOW * new Set(jobs.map(({ queue }) => queue)).size);
+    const room = () =>
+      mayFail === undefined ? undefined : mayFail - result().failed.length + (result().ignored?.length ?? 0);
+    const canStart = ({ queue }: Job) => {
+      const others = [...running.keys()];
+      // With a failure limit, the hosts must start as in a local run, so that a failure stops the same hosts.
+      if (mayFail === undefined && others.some(({ isFirst }) => isFirst)) return false;
+      const hosts = others.reduce((sum, each) => sum + each.hosts.length, 0);
+      // A local run can lose as many hosts before it stops.
+      if (hosts >= this.outline.forks + (room() ?? Number.POSITIVE_INFINITY)) return false;
+      return others.length < MOST_PARTS && others.filter((each) => each.queue === queue).length < WINDOW;
+    };
+    do {
+      const isStopped = errors.length > 0 || (room() ?? 0) < 0 || scope.consideredCancelled;
+      const isFull = this.#isFull();
+      const blocked = new Set<string>();
+      if (!isStopped && isFull && done.size < jobs.length) {
+        await Promise.all(running.values());
+        if (errors.length === 0 && !scope.consideredCancelled)
+          await continueAsNew(planned(this.submission), this.#progress(wave, done));
+      } else if (!isStopped)
+        for (const [at, job] of jobs.entries()) {
+          if (done.has(at) || blocked.has(job.queue)) continue;
+          if (!canStart(job)) {
+            blocked.add(job.queue);
+            continue;
+          }
+          done.add(at);
+          const ended = this.#start(`${title}: ${at + 1} of ${jobs.length}`, job, share, room())
+            .then((part) => this.#take(wave, job, part))
+            .catch((thrown: unknown) => void errors.push(thrown))
+            .finally(() => running.delete(job));
+          running.set(job, ended);
+        }
+      if (running.size === 0) break;
+      await Promise.race(running.values());
+    } while (running.size > 0 || done.size < jobs.length);
+    if (scope.consideredCancelled) await scope.cancelRequested;
+    if (errors.length > 0) throw errors[0];
+    const skipped = jobs.flatMap(({ hosts }, at) => (done.has(at) ? [] : hosts));
+    if (skipped.length > 0)
+      this.#results[wave] = { ...result(), unfinished: [...result().unfinished, ...skipped] };
+    return result();
+  }
+
+  /** Temporal suggests a new history at a tenth of its limits. The rest is the room of the running parts. */
+  #isFull(): boolean {
+    const { continueAsNewSuggested, historySize, historyLength } = workflowInfo();
+    if (!continueAsNewSuggested || this.#parts === (this.#from.parts ?? 0)) return false;
+    const paged = (this.outline.paged?.pages ?? 0) * PAGE_SIZE;
+    const { bytes, events } = BEYOND_PAGES;
+    return paged < bytes / 2 || historySize > paged + bytes || historyLength > events;
+  }
+
+  /** Clients and workflows of releases without pages cannot read compacted lists. */
+  #compact<T>(value: T): T {
+    return this.outline.paged ? compactHosts(value, this.outline.hosts) : value;
+  }
+
+  #start(summary: string, { queue, hosts, work }: Job, share: number, mayFail?: number): Promise<PartResult> {
+    this.#parts += 1;
+    const part = {
+      version: VERSION,
+      ticket: ticketName(this.outline),
+      number: this.#parts,
+      work: { ...work, mayFail },
+      drifted: work.kind === 'span' ? [...this.drifted] : hosts.filter((host) => this.drifted.has(host)),
+      share,
+      events: this.takeEvents(),
+    };
+    return runPart(this.submission, queue, part, summary);
+  }
+
+  #take(wave: number, { hosts }: Job, part: PartResult): void {
+    const unreached = new Set(part.unreached);
+    for (const host of hosts) if (!unreached.has(host)) this.reached.add(host);
+    for (const host of part.drifted) this.drifted.add(host);
+    this.tags.merge(part.tags);
+    this.exitCode = Math.max(this.exitCode, part.exitCode);
+    this.mistake ??= part.mistake;
+    const { failed, ignored = [], unfinished, isOver, tie } = part;
+    if (failed.length + unfinished.length === 0 && !isOver && tie === undefined) return;
+    const known = this.#results[wave] ?? NOTHING;
+    this.#results[wave] = {
+      failed: [...known.failed, ...failed],
+      ...((known.ignored || ignored.length > 0) && { ignored: [...(known.ignored ?? []), ...ignored] }),
+      unfinished: [...known.unfinished, ...unfinished],
+      hasReached: known.hasReached || failed.some((host) => this.reached.has(host)),
+      tie: tie === RESULT_TIE ? tie : (known.tie ?? tie),
+      isOver,
+    };
+  }
+
+  #progress(wave: number, done: ReadonlySet<number>): StoredProgress {
+    const { outline, exitCode, mistake, reached, drifted } = this;
+    return {
+      ...{ outline: outline.paged ?? outline, exitCode, mistake, wave },
+      done: [...done],
+      results: this.#compact(this.#results),
+      parts: this.#parts,
+      tags: { known: this.tags.known, hasSeenTasks: this.tags.hasSeenTasks },
+      marks: outline.hosts.map((host) => Number(reached.has(host)) + 2 * Number(drifted.has(host))).join(''),
+      events: this.#compact(this.#events),
+    };
+  }
+}

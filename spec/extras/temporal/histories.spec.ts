@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Worker } from '@temporalio/worker';
+import { follow } from '../../../lib/extras/temporal/client/follow.ts';
+import type { Reached } from '../../../lib/extras/temporal/client/reach.ts';
+import { installRuntime } from '../../../lib/extras/temporal/worker/serve.ts';
+import { workflowBundle } from '../../../lib/extras/temporal/worker/workflow-bundle.ts';
+import type { RunEvent } from '../../../lib/model/results/events.ts';
+import { packageRoot } from '../../../lib/util/package.ts';
+import { releasesSince } from '../../compat/releases.ts';
+
+interface Recorded {
+  readonly id: string;
+  readonly events: readonly RunEvent[];
+  readonly histories: readonly unknown[];
+}
+
+for (const release of releasesSince('b3a84e82'))
+  describe(`the histories of ${release} on Temporal`, function () {
+    /** From `node spec/compat/record-histories.mjs COMMIT`. */
+    const TEXT = readFileSync(join(packageRoot, 'spec/compat/fixtures', release, 'histories.json'), 'utf8');
+    this.timeout(300_000);
+    const key = process.env['TS_PLAY_HASH_KEY'];
+    after(() => {
+      if (key === undefined) delete process.env['TS_PLAY_HASH_KEY'];
+      else process.env['TS_PLAY_HASH_KEY'] = key;
+    });
+
+    it('show the events that its own client has shown', async () => {
+      process.env['TS_PLAY_HASH_KEY'] = 'key of the fixture';
+      const { id, events, histories }: Recorded = JSON.parse(TEXT, (name, value) =>
+        name === 'data' && typeof value === 'string' ? Buffer.from(value, 'base64') : value,
+      );
+      const pages = histories.map((history) => ({ history, nextPageToken: [] }));
+      const direct = (_: unknown, call: () => unknown) => call();
+      const workflowService = { getWorkflowExecutionHistory: async () => pages.shift() };
+      const client = { withAbortSignal: direct, withDeadline: direct, workflowService };
+      const shown: RunEvent[] = [];
+      const reached = { client, server: {} } as unknown as Reached;
+      await follow(reached, { workflowId: id, runId: undefined }, { onEvent: (event) => shown.push(event) });
+      const timeless = (all: readonly RunEvent[]) =>
+        JSON.parse(JSON.stringify(all.map((event) => ({ ...event, durationMs: 0 }))));
+      assert.deepEqual(timeless(shown), timeless(events));
+      assert.ok(shown.some((event) => event.type === 'output' && event.line === 'hello'));
+    });
+
+    it('have no absolute path', () => {
+      assert.equal(/[( "](?:file:\/\/)?\/[\w.-]+\/[\w/-]*\.\w+|\(\/\S+/.exec(TEXT)?.[0], undefined);
+    });
+
+    it('are replayed by the workflow without a difference', async () => {
+      const { id, histories }: Recorded = JSON.parse(TEXT);
+      assert.ok(histories.length > 1, 'the run has continued with a new history');
+      installRuntime();
+      const options = { workflowBundle: await workflowBundle() };
+      const all = histories.map((history) => ({ workflowId: id, history }));
+      const errors: unknown[] = [];
+      for await (const { error } of Worker.runReplayHistories(options, all)) errors.push(error);
+      assert.deepEqual(
+        errors,
+        histories.map(() => undefined),
+      );
+    });
+  });

@@ -1,0 +1,238 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { RunEvent } from '../../../lib/model/results/events.ts';
+import type { RunRequest } from '../../../lib/model/results/run-request.ts';
+import { type RequestResult, runRequest } from '../../../roles/project.ts';
+import { runOnTemporal } from '../../../roles/temporal.ts';
+import { type Case, caseOf, INVENTORY, PLAYBOOK, ZONES } from './support/cases.ts';
+import { localHosts, UNBUNDLED, useFleet, workInProject } from './support/fleet.ts';
+import { until } from './support/server.ts';
+
+const FIRST = Number(process.env['TS_PLAY_FLEET_SEED'] ?? 1);
+const CASES = Number(process.env['TS_PLAY_FLEET_CASES'] ?? 5);
+/** With it, Temporal suggests a new history after a few parts. */
+const SHORT_HISTORIES = ['--dynamic-config-value', 'limit.historyCount.suggestContinueAsNew=60'];
+/** The warnings about limited parallelism, which a local run does not have. */
+const LIMIT = /unsliced|hosts at a time/;
+
+describe('a run through workers', function () {
+  this.timeout(600_000);
+  const fleet = useFleet(UNBUNDLED, ...SHORT_HISTORIES);
+  workInProject(fleet);
+  before(async () => {
+    fleet().write({
+      'random.ts': PLAYBOOK,
+      'inventory.yml': INVENTORY,
+      'zones.yml': ZONES,
+      'peer.j2': "{{ hostvars.h2.ansible_system | default('unknown') }}",
+      'hosts.j2': '{{ ansible_play_hosts | join }}',
+    });
+    await Promise.all([fleet().worker('a'), fleet().worker('b'), fleet().worker('c', ['--queue', 'west'])]);
+  });
+
+  /** All that must be the same, and the reasons for unsliced plays. */
+  async function outcome(
+    given: Case,
+    perform: (request: RunRequest, onEvent: (event: RunEvent) => void) => Promise<RequestResult>,
+  ) {
+    const { out } = fleet();
+    fleet().clear();
+    fleet().write({ 'case.json': JSON.stringify(given) }, fleet().folder);
+    const events: RunEvent[] = [];
+    const request = {
+      playbook: 'random.ts',
+      inventory: 'inventory.yml',
+      vars: { out },
+      journal: false as const,
+    };
+    const result = await perform({ ...request, ...given.request }, (event) => events.push(event));
+    const warnings = events.flatMap((event) => (event.type === 'warning' ? event.text : []));
+    const log = fleet().lines('log');
+    const isLinear = (step: string) => given.plays[Number(step[1])]?.['strategy'] === undefined;
+    const steps = log
+      .map((line) => line.split(' ')[0] ?? '')
+      .map((step) => (isLinear(step) ? step : step.slice(0, 2)));
+    const files = readdirSync(out, { recursive: true, withFileTypes: true }).filter(
+      ({ name }) => name !== 'log',
+    );
+    const same = {
+      exitCode: result.exitCode,
+      hosts: Object.entries(result.hosts).map(([host, { roundTrips: _, ...counts }]) => [host, counts]),
+      tasks: result.tasks
+        .toSorted((one, other) => one.host.localeCompare(other.host))
+        .map(({ host, play, role, task, status, changes, error, code, stdout }) => [
+          host,
+          play,
+          role,
+          task,
+          status,
+          changes,
+          error?.what,
+          code,
+          stdout,
+        ]),
+      plays: events.filter(
+        (event) =>
+          ['run', 'play', 'play-end'].includes(event.type) && !('play' in event && event.play === 'idle'),
+      ),
+      // Locally, hosts are named in the order in which they have failed.
+      warnings: warnings
+        .filter((text) => !LIMIT.test(text))
+        .map((text) => text.split(/\W+/).sort().join(' ')),
+      log: log.toSorted(),
+      order: steps.filter((step, at) => step !== steps[at - 1]),
+      files: files
+        .map((file) => join(file.parentPath, file.name))
+        .map((path, at) => `${path} ${files[at]?.isFile() ? readFileSync(path, 'utf8') : ''}`)
+        .sort(),
+    };
+    return { same, unsliced: warnings.filter((text) => text.includes('unsliced')), warnings };
+  }
+
+  async function compare(given: Case) {
+    const local = await outcome(given, (request, onEvent) => runRequest(request, { onEvent }));
+    // A busy machine must not look like a lost worker.
+    const options = { address: fleet().server.address, slice: given.slice, workerTimeout: 300 };
+    const spread = await outcome(given, (request, onEvent) => runOnTemporal(request, options, { onEvent }));
+    assert.deepEqual(JSON.parse(JSON.stringify(spread.same)), JSON.parse(JSON.stringify(local.same)));
+    return spread;
+  }
+
+  const item = (kind: string, ...on: readonly string[]) => ({ kind, on });
+  const fixed = (plays: Case['plays'], request: Case['request'] = {}): Case => ({
+    plays,
+    request,
+    isParallel: false,
+    slice: 2,
+  });
+
+  for (let seed = FIRST; seed < FIRST + CASES; seed += 1)
+    it(`has the result of a local run, for the random playbook ${seed}`, async () => {
+      await compare(caseOf(seed));
+    });
+
+  it('lets all hosts finish a step before the next, also across new histories', async () => {
+    const play = { hosts: 'up', steps: [[item('log')], [item('fail', 'h3')]], tasks: [item('log')] };
+    const { same, unsliced } = await compare(fixed([play, play]));
+    assert.deepEqual(same.order, ['p0s0', 'p0s1', 'p0own', 'p1s0', 'p1s1', 'p1own']);
+    assert.deepEqual(unsliced, []);
+    // The list follows the histories with a delay.
+    const listed = () => fleet().server.command('workflow', 'list', '--output', 'json');
+    await until('the run has had a new history', () => listed().includes('CONTINUED_AS_NEW'));
+  });
+
+  it('shows a task with once that the tags exclude for only one host', async () => {
+    const play = { hosts: 'up', serial: 4, tasks: [item('once'), item('tagged')] };
+    const { same, unsliced } = await compare(fixed([play], { tags: ['some'] }));
+    assert.deepEqual(
+      same.tasks.filter((task) => task.includes('skipped')).map(([host]) => host),
+      ['h1'],
+    );
+    assert.deepEqual(unsliced, []);
+  });
+
+  it('changes no host if more than maxFailed are unreachable, and starts no slice after too many failures', async () => {
+    const absent = await compare(fixed([{ hosts: 'all', maxFailed: 0, tasks: [item('log')] }]));
+    assert.deepEqual(absent.same.log, []);
+    const failing = await compare(
+      fixed([{ hosts: 'up', maxFailed: 0, tasks: [item('fail', 'h3')] }], { forks: 1 }),
+    );
+    assert.deepEqual(failing.same.log, ['p0own h1 fail', 'p0own h2 fail', 'p0own h3 fail']);
+    assert.match(failing.warnings[0] ?? '', /about 2 hosts at a time .* because maxFailed is 0/);
+  });
+
+  it('continues without an unreachable host, omits it from ansible_play_hosts, and stops at a failure', async () => {
+    const play = {
+      hosts: 'all',
+      order: 'reverse_inventory',
+      serial: 3,
+      maxFailed: 0,
+      ignoreUnreachable: true,
+    };
+    const { same, unsliced } = await compare(
+      fixed([{ ...play, tasks: [item('hosts'), item('fail', 'h2')] }], { forks: 1 }),
+    );
+    assert.deepEqual(
+      same.files.map((file) => file.replace(/.*\//, '')),
+      [2, 3, 4, 5, 6].map((host) => `h${host}-hosts h6h5h4h3h2h1`),
+    );
+    assert.deepEqual(unsliced, []);
+  });
+
+  it('predicts in check mode what earlier plays would have made', async () => {
+    const plays = [item('folder'), item('line', 'h1'), item('line', 'h1')].map((task) => ({
+      hosts: 'up',
+      tasks: [task],
+    }));
+    const { same } = await compare(fixed(plays, { check: true }));
+    assert.deepEqual(
+      same.tasks.slice(0, 3).map((task) => task[4]),
+      ['would change', 'would change', 'ok'],
+    );
+  });
+
+  it('slices once, on, withResult, queries and the facts of another host across zones', async () => {
+    const plays = [
+      {
+        hosts: 'all',
+        order: 'reverse_inventory',
+        only: 'h2 h3',
+        steps: [[item('once')]],
+        tasks: [item('ask', 'h1', 'h2')],
+        hasQuery: true,
+      },
+      { hosts: 'odd', tasks: [item('count'), item('peer')] },
+    ];
+    const { same, unsliced } = await compare(fixed(plays, { inventory: ['inventory.yml', 'zones.yml'] }));
+    assert.deepEqual(unsliced, []);
+    assert.deepEqual(
+      same.log.filter((line) => line.endsWith('once')),
+      ['p0s0 h3 once'],
+    );
+    assert.deepEqual(
+      same.files.map((file) => file.replace(/.*\//, '')),
+      ['count 3\n', 'h1-peer Linux', 'h3-peer Linux', 'h5-peer Linux'],
+    );
+  });
+
+  it('can be rolled back completely after its workflow has continued as new', async () => {
+    const { out, folder } = fleet();
+    const names = Array.from({ length: 16 }, (_, index) => `conf${index}`);
+    const contents = () => [...new Set(names.flatMap((name) => fleet().lines(name)))];
+    fleet().write(Object.fromEntries(names.map((name) => [name, 'old\n'])), out);
+    fleet().write({
+      'one.yml': localHosts(1),
+      'long.mjs': `import { file } from 'ts-play';
+const play = (name) => ({ name, hosts: 'all', tasks: [file({ path: '${out}/' + name, content: 'new\\n' })] });
+export default { plays: ${JSON.stringify(names)}.map(play) };`,
+    });
+    const env = { TS_PLAY_JOURNAL: join(folder, 'runs'), TS_PLAY_UNDO: join(folder, 'undo') };
+    await fleet().worker('recording', ['--queue', 'recording'], { env });
+    const args = ['long.mjs', '-i', 'one.yml', '-e', 'ts_play_queue=recording'];
+    const run = await fleet().submit(args, { env }).ended;
+    assert.deepEqual([run.code, contents()], [0, ['new']], run.output);
+    const undo = await fleet().start(['undo', '--yes'], { env }).ended;
+    assert.deepEqual([undo.code, contents()], [0, ['old']], undo.output);
+    const stored = readdirSync(env.TS_PLAY_UNDO).filter((name) => /^[0-9a-f]{12}$/.test(name));
+    assert.equal(stored.length, 1, stored.join());
+  });
+
+  it('runs what ties hosts together on one worker, and says why', async () => {
+    const { unsliced } = await compare(
+      fixed([
+        { hosts: 'up', tasks: [item('peer')] },
+        { hosts: 'up', tasks: [item('facts'), item('peer')] },
+        { hosts: 'up', handoff: true },
+        { hosts: 'odd', tasks: [item('log')] },
+        { hosts: 'odd', handoff: true },
+      ]),
+    );
+    assert.deepEqual(unsliced, [
+      'play "p0" runs unsliced on one worker, because play "p0" reads the facts of other hosts that it also changes',
+      'the plays "p2", "p3", "p4" run unsliced on one worker, because play "p2" has the role role, whose steps can read other hosts and use handoffs',
+      // Only the facts reveal this reason.
+      'play "p1" runs unsliced on one worker, because play "p1" reads the facts of other hosts that it also changes',
+    ]);
+  });
+});
