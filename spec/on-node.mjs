@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { nodeLine } from './node-line.mjs';
+import { nodeLine } from './runner/node-line.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const [line = '', ...parts] = process.argv.slice(2);

@@ -6,12 +6,12 @@ import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { prepareClone } from '../lib/launch/setup.mjs';
-import { NODE_LINES, nodeLine } from './node-line.mjs';
-import { chosenHostSpecs, HOST_SPECS, isCore, isDefault, isQuick, partsOf } from './parts.mjs';
 import { CHECKS, check, tool } from './runner/checks.mjs';
 import { needsHosts, root, specFiles, specName } from './runner/files.mjs';
 import { runOnLabs, whyNoHosts } from './runner/labs.mjs';
 import { runMocha } from './runner/mocha.mjs';
+import { NODE_LINES, nodeLine } from './runner/node-line.mjs';
+import { chosenHostSpecs, HOST_SPECS, isCore, isDefault, isQuick, partsOf } from './runner/parts.mjs';
 import { Progress } from './runner/progress.mjs';
 import { makeResult, recordSkip, summary } from './runner/results.mjs';
 
@@ -58,7 +58,7 @@ function chosenParts() {
     const chosen = partsOf(words);
     if (named.length === 0) return chosen;
     // `npm run spec -- FILE` passes the name of a part before the file.
-    const others = words.filter((word) => !['specs', 'e2e', 'life'].includes(word));
+    const others = words.filter((word) => !['specs', 'hosts'].includes(word));
     if (others.length > 0)
       throw new Error(`${others.join(', ')} cannot be combined with spec files: run them separately`);
     return [];

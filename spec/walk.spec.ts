@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { haproxyVars } from '../roles/domain/settings/haproxy.ts';
 import { keepalivedVars } from '../roles/domain/settings/keepalived.ts';
-import { topicsByRole } from './e2e/support/walk/inventories.ts';
-import { walkOf } from './e2e/support/walk/stops.ts';
+import { topicsByRole } from './hosts/support/walk/inventories.ts';
+import { walkOf } from './hosts/support/walk/stops.ts';
 
 /** These variables select a build or adopt unmanaged files. A step would compile for minutes, so other host specs cover them. */
 const INSTALLATION =

@@ -108,7 +108,7 @@ const labs = {
   baselineLab: new Lab('bench-baseline', temp),
   queueLab: new Lab('bench-size', temp),
   bareLab: new Lab('bench-bare', temp, ['--hosts', '1', '--packages', 'python3,rsync']),
-  webLab: new Lab('bench-web', temp, ['--profile', 'spec/life/tasks/tasks.profile.yml']),
+  webLab: new Lab('bench-web', temp, ['--profile', 'spec/hosts/tasks/tasks.profile.yml']),
 };
 let exitCode = 0;
 

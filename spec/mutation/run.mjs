@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../../lib/launch/setup.mjs';
-import { unpack } from '../unpack.mjs';
+import { unpack } from '../runner/unpack.mjs';
 import { MESSAGE } from './messages.mjs';
 import { fileOf, rangesOf, select } from './select.mjs';
 

@@ -16,7 +16,7 @@ export const sourcePath = (compiled) => relative(join(root, 'dist'), compiled).r
 export const specName = (source) => basename(source, '.spec.ts');
 
 /** @param {string} source */
-export const needsHosts = (source) => /^spec\/(e2e|life)\//.test(source);
+export const needsHosts = (source) => source.startsWith('spec/hosts/');
 
 /** All specs that were compiled. */
 export function specFiles() {

@@ -19,7 +19,7 @@ describe('spec/host-specs.json', () => {
   });
 
   it('assigns each spec on real hosts to a part that `ci` or `rest` runs', () => {
-    const files = ['spec/e2e', 'spec/life'].flatMap(filesIn).filter((file) => file.endsWith('.spec.ts'));
+    const files = filesIn('spec/hosts').filter((file) => file.endsWith('.spec.ts'));
     const assigned = Object.entries(specs).filter(([, { part }]) => ['ci', 'rare', 'long'].includes(part));
     assert.deepEqual(
       assigned.map(([name]) => name).sort(),

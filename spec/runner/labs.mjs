@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { HOST_SPECS } from '../parts.mjs';
 import { root, specName } from './files.mjs';
+import { HOST_SPECS } from './parts.mjs';
 import { makeResult } from './results.mjs';
 
 /** @import { Result } from './results.mjs' */

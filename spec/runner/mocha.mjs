@@ -1,15 +1,15 @@
 // @ts-check
 // Runs spec files with Mocha, and measures each file.
 import { join } from 'node:path';
-import { getAnsible } from '../get-ansible.mjs';
-import { getChromium } from '../get-chromium.mjs';
-import { getErlang } from '../get-erlang.mjs';
-import { getPrometheus } from '../get-prometheus.mjs';
-import { getShellcheck } from '../get-shellcheck.mjs';
-import { getShells } from '../get-shells.mjs';
-import { getSshd } from '../get-sshd.mjs';
-import { getSudo } from '../get-sudo.mjs';
-import '../source-maps.mjs';
+import { getAnsible } from './get-ansible.mjs';
+import { getChromium } from './get-chromium.mjs';
+import { getErlang } from './get-erlang.mjs';
+import { getPrometheus } from './get-prometheus.mjs';
+import { getShellcheck } from './get-shellcheck.mjs';
+import { getShells } from './get-shells.mjs';
+import { getSshd } from './get-sshd.mjs';
+import { getSudo } from './get-sudo.mjs';
+import './source-maps.mjs';
 import { compiledPath, needsHosts, root, sourcePath, specName } from './files.mjs';
 import { makeResult, recordSkip, timeLine } from './results.mjs';
 
@@ -28,7 +28,7 @@ export async function runMocha(files, { jobs = 1 } = {}) {
   // A fresh clone has no packages yet when this module is loaded.
   const { default: Mocha } = await import('mocha');
   const parallel = jobs > 1 && files.length > 1;
-  const require = [join(root, 'spec/source-maps.mjs')];
+  const require = [join(root, 'spec/runner/source-maps.mjs')];
   const mocha = new Mocha({ timeout: 60_000, reporter: 'spec', forbidOnly: true, parallel, jobs, require });
   for (const file of files) mocha.addFile(compiledPath(file));
   if (!parallel) await mocha.loadFilesAsync();

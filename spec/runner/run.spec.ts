@@ -1,15 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
@@ -25,7 +16,7 @@ describe('npm test -- rest', () => {
 
   function writeSpec(name: string, body = ''): void {
     const record = `process.getBuiltinModule('fs').appendFileSync('ran', '${name} ')`;
-    write(`dist/spec/life/${name}.spec.js`, `it('works', function () { ${record}; ${body} });`);
+    write(`dist/spec/hosts/${name}.spec.js`, `it('works', function () { ${record}; ${body} });`);
   }
 
   function rest(...words: readonly string[]) {
@@ -42,16 +33,10 @@ describe('npm test -- rest', () => {
   });
   beforeEach(() => {
     clone = mkdtempSync(join(tmpdir(), 'ts-play-runner-'));
-    const scripts = readdirSync(join(packageRoot, 'spec')).filter((name) => name.endsWith('.mjs'));
-    for (const path of [
-      'package.json',
-      'lib/launch',
-      'spec/runner',
-      ...scripts.map((name) => `spec/${name}`),
-    ])
+    for (const path of ['package.json', 'lib/launch', 'spec/runner', 'spec/run.mjs'])
       cpSync(join(packageRoot, path), join(clone, path), { recursive: true });
     symlinkSync(join(packageRoot, 'node_modules'), join(clone, 'node_modules'));
-    write('spec/node-line.mjs', 'export const NODE_LINES = [], nodeLine = String;');
+    write('spec/runner/node-line.mjs', 'export const NODE_LINES = [], nodeLine = String;');
     write('spec/host-specs.json', '{ "one": { "part": "rare" }, "two": { "part": "long" } }');
     writeSpec('one');
     writeSpec('two');

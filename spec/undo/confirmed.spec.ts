@@ -1,4 +1,4 @@
-// The timer is a stand-in here: the specs start the script `revert` themselves. spec/life/lock-outs.spec.ts has real hosts.
+// The timer is a stand-in here: the specs start the script `revert` themselves. spec/hosts/lock-outs.spec.ts has real hosts.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import {

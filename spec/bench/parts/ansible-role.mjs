@@ -1,13 +1,13 @@
 // @ts-check
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { throughAnsible, throughTsPlay } from '../../life/ansible-roles/sides.mjs';
+import { throughAnsible, throughTsPlay } from '../../hosts/ansible-roles/sides.mjs';
 import { MITOGEN } from '../changes/file-tasks.mjs';
 import { root } from '../lab.mjs';
 import { alternate, ratio } from '../measure.mjs';
 import { row, times } from '../table.mjs';
 
-/** @import { Trial } from '../../life/ansible-roles/sides.mjs' */
+/** @import { Trial } from '../../hosts/ansible-roles/sides.mjs' */
 /** @typedef {{ bareLab: import('../lab.mjs').Lab, temp: string, rounds: number }} Bench */
 
 const PIPELINING = 'ansible-playbook with pipelining';

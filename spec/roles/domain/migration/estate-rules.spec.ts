@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { KNOWN } from '../../../../roles/domain/migration/report/known.ts';
 import { difference, type Verdict } from '../../../../roles/domain/migration/report/model.ts';
-import { differences, explanation } from '../../../life/migration/estate/compare.ts';
-import { generate } from '../../../life/migration/estate/generator.ts';
-import type { Aspect, Estate, Message } from '../../../life/migration/estate/model.ts';
+import { differences, explanation } from '../../../hosts/migration/estate/compare.ts';
+import { generate } from '../../../hosts/migration/estate/generator.ts';
+import type { Aspect, Estate, Message } from '../../../hosts/migration/estate/model.ts';
 
 describe('the random estates of a migration', () => {
   it('use in 50 seeds all that the report knows, except for a plugin that Debian lacks', () => {

@@ -1,0 +1,14 @@
+import { describeMonitoring } from './fronts/monitoring.ts';
+import { describeProtocols } from './fronts/protocols.ts';
+import { lab } from './support/lab.ts';
+import { clusterLab } from './support/snapshot.ts';
+
+describe('the ports of a cluster besides AMQP', function () {
+  this.timeout('25m');
+
+  before(clusterLab);
+  after(() => lab('down'));
+
+  describeProtocols();
+  describeMonitoring();
+});

@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict';
+import { describeBackups, describeRebootsForUpdates } from './support/chores.ts';
+import { ADMIN_CURL, BROKERS, mainPids, rabbit } from './support/cluster.ts';
+import { describeDrain } from './support/drain.ts';
+import { lab, on, tasksWith, troubles } from './support/lab.ts';
+import { itProtectsTheActiveProxy } from './support/proxy-changes.ts';
+import { completesKilledRestart, gateReasons, run } from './support/rolling.ts';
+import { clusterLab } from './support/snapshot.ts';
+
+describe("a cluster's life cycle on real hosts", function () {
+  this.timeout('15m');
+
+  before(clusterLab);
+  after(() => lab('down'));
+
+  it('stops as predicted, the ram node first, and records the order on every host', async () => {
+    await on('hadoop001', 'rabbitmqctl -q add_vhost lost');
+    const predicted = await run('stop-cluster', ['--check']);
+    const stopped = await run('stop-cluster');
+    assert.equal(stopped.code, 0, troubles(stopped));
+    assert.deepEqual(tasksWith('changed', stopped), tasksWith('changed', predicted));
+    for (const host of BROKERS) {
+      assert.equal(await on(host, 'systemctl is-active rabbitmq-server || :'), 'inactive');
+      assert.deepEqual(JSON.parse(await on(host, 'cat /var/lib/ts-play/rabbitmq/stop-order.json')), {
+        order: ['rabbit@hadoop002', 'rabbit@hadoop003', 'rabbit@hadoop001'],
+      });
+    }
+    assert.deepEqual(tasksWith('changed', await run('stop-cluster')), []);
+  });
+
+  it('starts all nodes again, and restore.ts puts back what is lost since the stop', async () => {
+    const started = await run('start-cluster');
+    assert.equal(started.code, 0, troubles(started));
+    const { running_nodes } = await rabbit<{ readonly running_nodes: readonly string[] }>(
+      'hadoop002',
+      'cluster_status',
+    );
+    assert.equal(running_nodes.length, 3);
+    assert.deepEqual(tasksWith('changed', await run('start-cluster')), []);
+    await on('hadoop001', 'rabbitmqctl -q clear_policy ha-all; rabbitmqctl -q delete_vhost lost');
+    const restored = await run('restore');
+    assert.equal(restored.code, 0, troubles(restored));
+    const found = 'rabbitmqctl -q list_policies; rabbitmqctl -q list_vhosts';
+    assert.match(await on('hadoop003', found), /ha-all[\s\S]*^lost$/m);
+    // site.ts would give the administrator permissions on it, and a later test expects no change.
+    await on('hadoop001', 'rabbitmqctl -q delete_vhost lost');
+  });
+
+  it('completes a killed rolling restart while a client loses no message', completesKilledRestart);
+
+  it('changes nothing while a queue would lose its majority', async () => {
+    const queue = 'http://127.0.0.1:15672/api/queues/%2F/at-risk';
+    const api = (args: string) => on('hadoop001', `${ADMIN_CURL} -sf ${args} ${queue}`);
+    await api(
+      `-X PUT -H content-type:application/json -d '{"durable":true,"arguments":{"x-queue-type":"quorum"}}'`,
+    );
+    await on('hadoop001', 'sleep 3; rabbitmq-queues -q delete_member at-risk rabbit@hadoop002');
+    const before = await mainPids('rabbitmq-server', BROKERS);
+    const refused = await run('restart-rolling');
+    assert.equal(refused.code, 2);
+    assert.match(gateReasons(refused), /at-risk would have 1 of 2 members left/);
+    assert.deepEqual(await mainPids('rabbitmq-server', BROKERS), before);
+    await api('-X DELETE');
+  });
+
+  it('refuses an impossible upgrade, and changes nothing when the cluster has the version already', async () => {
+    const refused = await run('upgrade-rolling', ['-e', 'version=4.0.5']);
+    assert.equal(refused.code, 2);
+    const before = await mainPids('rabbitmq-server', BROKERS);
+    const same = await run('upgrade-rolling');
+    assert.equal(same.code, 0, troubles(same));
+    assert.deepEqual(await mainPids('rabbitmq-server', BROKERS), before);
+    // The broker's package leaves some feature flags disabled, but the next upgrade needs them.
+    const flags = await rabbit<readonly { readonly state: string }[]>(
+      'hadoop003',
+      'list_feature_flags state',
+    );
+    assert.ok(flags.length > 3 && flags.every(({ state }) => state === 'enabled'), JSON.stringify(flags));
+    assert.deepEqual(tasksWith('changed', await run('upgrade-rolling')), []);
+  });
+
+  itProtectsTheActiveProxy();
+  describeDrain();
+  describeBackups();
+  describeRebootsForUpdates();
+
+  // A suite, because the suites above run after all single tests.
+  describe('after the loss of a host', () => {
+    it('reports which lost node it waits for, and starts after rabbit-forget has removed it', async () => {
+      await run('stop-cluster');
+      await lab('kill', 'hadoop001');
+      const blocked = await run('start-cluster');
+      assert.notEqual(blocked.code, 0);
+      assert.match(troubles(blocked), /can't start without rabbit@hadoop001/);
+      assert.match(troubles(blocked), /forget_cluster_node --offline rabbit@hadoop001/);
+      assert.equal(await on('hadoop003', 'systemctl is-active rabbitmq-server || :'), 'inactive');
+      await run('forget-node', ['-e', 'node=hadoop001', '-e', 'offline=true']);
+      await run('start-cluster');
+      const online = await run('forget-node', ['--node', 'hadoop001', '--limit', 'hadoop002,hadoop003']);
+      assert.equal(online.code, 0, troubles(online));
+      const { running_nodes, disk_nodes } = await rabbit<{
+        readonly running_nodes: readonly string[];
+        readonly disk_nodes: readonly string[];
+      }>('hadoop003', 'cluster_status');
+      assert.deepEqual([...running_nodes].sort(), ['rabbit@hadoop002', 'rabbit@hadoop003']);
+      assert.deepEqual(disk_nodes, ['rabbit@hadoop003']);
+    });
+  });
+});

@@ -1,0 +1,3 @@
+import { describeProof } from './support/proof.ts';
+
+describeProof('kill-haproxy');

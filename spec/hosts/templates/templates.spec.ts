@@ -1,0 +1,25 @@
+import { packageRoot } from '../../../lib/util/package.ts';
+import { lab } from '../support/lab.ts';
+import { describePatch } from './patch.ts';
+import { describeServer } from './server.ts';
+import { describeWebapp } from './webapp.ts';
+import { Workstation } from './workstation.ts';
+
+describe('the projects of ts-play init --template, from the packed package', function () {
+  this.timeout('10m');
+
+  const workstation = new Workstation();
+  before(async () => {
+    await lab('down');
+    await lab('up', '--profile', `${packageRoot}/spec/hosts/tasks/tasks.profile.yml`);
+    await workstation.install();
+  });
+  after(async () => {
+    workstation.dispose();
+    await lab('down');
+  });
+
+  describeWebapp(workstation);
+  describeServer(workstation);
+  describePatch(workstation);
+});

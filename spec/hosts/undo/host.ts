@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import { type UndoOptions, undoPlaybook } from '../../../lib/adhoc/index.ts';
+import {
+  type Confirmed,
+  confirmed,
+  definePlaybook,
+  file,
+  parseInventory,
+  type RunEvent,
+  type RunOptions,
+  reload,
+  run,
+  type Task,
+} from '../../../lib/index.ts';
+import { LAB, on } from '../support/lab.ts';
+
+export const HOST = 'hadoop001';
+export const SSHD = '/etc/ssh/sshd_config.d/00-zz.conf';
+
+/** The host, with a login that needs sudo. */
+export const inventoryText = (user = 'ops') =>
+  `all: { hosts: { ${HOST}: { ansible_connection: lab, lab_name: ${LAB}, ansible_user: ${user} } } }`;
+
+export const sshd = (text: string) => file({ path: SSHD, content: `${text}\n` }, { notify: reload('ssh') });
+
+type Options = Partial<RunOptions>;
+
+async function played(playbook: Parameters<typeof run>[0], { onEvent, ...options }: Options) {
+  const inventory = await parseInventory(inventoryText(), 'hosts.yml');
+  const said: string[] = [];
+  const listen = (event: RunEvent) => {
+    if (event.type === 'warning') said.push(event.text);
+    else if ('error' in event && event.error) said.push(event.error.what, event.error.why ?? '');
+    onEvent?.(event);
+  };
+  const { exitCode } = await run(playbook, {
+    inventory,
+    become: true,
+    undo: true,
+    onEvent: listen,
+    ...options,
+  });
+  return { exitCode, said: said.join('\n') };
+}
+
+export const play = (tasks: readonly Task[], options: Options = {}) =>
+  played(definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] }), options);
+
+/** One run with a play for each task, so that the tasks may want different states. */
+export const playEach = (tasks: readonly Task[]) =>
+  played({ plays: tasks.map((task, i) => ({ name: `p${i}`, hosts: 'all', tasks: [task] })) }, {});
+
+export const undo = (options: Options = {}, given: UndoOptions = {}) =>
+  played(undoPlaybook('all', given), options);
+
+/** The options of a run with another login, and without become. */
+export async function loginAs(user: string, port = 22): Promise<Options> {
+  const text = inventoryText(`${user}, ansible_port: ${port}`);
+  return { become: false, inventory: await parseInventory(text, 'hosts.yml') };
+}
+
+/** Requires a successful run. @returns the name of its records */
+export async function recorded(tasks: readonly Task[], options: Options = {}): Promise<string> {
+  let id = '';
+  const onEvent = (event: RunEvent) => {
+    if (event.type === 'applying') id = event.record?.id ?? id;
+  };
+  const { exitCode, said } = await play(tasks, { ...options, onEvent });
+  assert.equal(exitCode, 0, said);
+  return id;
+}
+
+/** Requires that a login with become works, and that no timer is left. */
+export async function isOpen(): Promise<void> {
+  assert.deepEqual(await play([file({ path: '/root/zz', state: 'absent' })]), { exitCode: 0, said: '' });
+  assert.equal(await on(HOST, "find /etc/systemd/system -name 'ts-play-revert*'"), '');
+}
+
+/** Requires that the host reverts these tasks because they lock the run out. */
+export async function locksOut(given: Confirmed): Promise<void> {
+  const { exitCode, said } = await play(confirmed({ within: 300, ...given }));
+  assert.match(said, /the host has reverted the changes: /);
+  assert.notEqual(exitCode, 0);
+  await isOpen();
+}

@@ -1,3 +1,0 @@
-import { describeProof } from '../e2e/support/proof.ts';
-
-describeProof('kill-haproxy');
