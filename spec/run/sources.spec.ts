@@ -129,6 +129,35 @@ describe('sources that an earlier task builds', function () {
     assert.equal(site.output, 'new');
   });
 
+  describe('after withResult on a remote host', () => {
+    const query = action({ title: 'query', run: sh`echo 7`, changedWhen: false });
+    const stop = () => file({ path: site.path('stopped'), content: '' });
+    const copy = () => file({ source: site.path('dist/v'), path: site.path('out') });
+    const warnings = () =>
+      site.events.filter((event) => event.type === 'warning' && /dist\/v.*not known yet/.test(event.text));
+
+    it('stop the host before its next change if the result adds no build', async () => {
+      for (const rest of [[stop(), copy()], block({ tasks: [stop(), copy()], tags: ['app'] })]) {
+        const { exitCode, tasks } = await site.play({ tasks: [...withResult(query, () => []), ...rest] });
+        assert.deepEqual([exitCode, existsSync(site.path('stopped'))], [2, false]);
+        assert.match(JSON.stringify(tasks), /dist\/v on the controller: ENOENT/);
+      }
+    });
+
+    it('can be built by the tasks that follow from the result, after one warning', async () => {
+      const built = withResult(query, ({ stdout }) => [build(stdout.trim(), {})]);
+      const { exitCode } = await site.play({ tasks: [stop(), ...built, copy()] });
+      assert.deepEqual([exitCode, site.output, warnings().length], [0, '7', 1]);
+    });
+
+    it('cause a warning before the first change if a later step reads them', async () => {
+      await site.play({ preTasks: [stop(), ...withResult(query, () => [])], tasks: [copy()] });
+      const [warning] = warnings();
+      assert.ok(warning);
+      assert.ok(site.events.indexOf(warning) < site.events.findIndex(({ type }) => type === 'task'));
+    });
+  });
+
   it('are rejected before contact if no earlier task can create them', async () => {
     const unrelated = file({ path: site.path('other'), content: '' }, { on: 'localhost' });
     const remote = action({ title: 'remote', run: sh`:` });

@@ -30,8 +30,10 @@ export async function insertContinuation(
   // A plan must allow the follow-up tasks of every result that the task can have.
   const mayDiffer = step.basis !== undefined && outcome.dependsOn !== undefined;
   const isKnown = outcome.status === 'ok' && !mayDiffer && !(outcome.reply && prediction.awaited(task));
-  if (check && !isKnown)
+  if (check && !isKnown) {
+    step.sources?.context.writes.push({ title: task.title, isSpeculative: true });
     return reportInstead(prediction.unknown(placeholder, 'check mode does not know its result'));
+  }
   try {
     const tasks = await step.after?.(task, resultOf(task, outcome, entry.reply !== undefined), list.tasks);
     if (tasks?.length) insert(tasks);

@@ -17,7 +17,6 @@ export async function recordingWrites({ task }: Entry, step: HostStep, work: Wor
   const write = writeOf(task);
   if (write && (outcome.status !== 'ok' || outcome.reply))
     writes.push(task.sources?.error ? { ...write, lacksSource: true } : write);
-  if (step.check && task.continuation) writes.push({ title: task.title, isSpeculative: true });
   if (task.options.once)
     builds.finish(task, outcome.status !== 'failed' || task.options.ignoreFailure === true);
   return outcome;

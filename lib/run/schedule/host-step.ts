@@ -106,6 +106,7 @@ export async function runHostStep(
     around,
     async after(task, result, known) {
       const more = await tasksAfter(task, result, known);
+      sources.checkRemaining([...more, ...known.slice(known.indexOf(task) + 1)].filter(isSelected));
       const canConverge = !task.always || task.call !== undefined || task.judge?.hasChanged !== undefined;
       if ((result.changed && canConverge) || transient.has(task))
         for (const each of more) transient.add(each);
@@ -145,6 +146,7 @@ function sourcesOf(
         .filter((task) => task.options.once)
         .map((task) => ({ task, write: willRun(task) ? writeOnFirst(task) : undefined })),
     writeOf: (task) => writeOf(task, host, inventory),
+    warn: (text) => running.emit({ type: 'warning', text }),
   });
 }
 

@@ -1,6 +1,8 @@
+import { existsSync } from 'node:fs';
 import type { Task } from '../../model/task.ts';
 import { asInputError, PlayError } from '../../util/errors.ts';
 import { sourceFields } from './host-copies.ts';
+import { hasFailureHandling, warnOfMissingSource } from './missing-source.ts';
 import type { StepBuilds } from './step-builds.ts';
 import { type ControllerWrite, canAffect, omittedWrites } from './writes.ts';
 
@@ -14,6 +16,7 @@ interface SourceContext {
   /** The tasks with `once` of that host, in order, with what they will write. */
   onceTasks(): readonly { readonly task: Task; readonly write: ControllerWrite | undefined }[];
   writeOf(task: Task): ControllerWrite | undefined;
+  warn(text: string): void;
 }
 
 /** Keeps the tasks of one host's step up to date with their sources. Without a write on the controller, nothing is read twice. */
@@ -28,18 +31,38 @@ export class HostSources {
 
   /** Reads the sources that earlier steps have written. @throws PlayError `failed` for a source that no task can create */
   begin(tasks: readonly Task[]): void {
-    for (const [at, task] of tasks.entries()) {
-      if (!task.sources || this.#unfinishedBuilds(task).length > 0) continue;
-      this.refresh(task);
-      const { sources } = task;
-      if (!sources.error || task.blocks || task.options.ignoreFailure || task.options.retry) continue;
-      const canResolve = (earlier: Task) => {
-        const write = this.context.writeOf(earlier);
-        return earlier.continuation || earlier.type === 'fail' || (write && canAffect(write, sources));
-      };
-      if (!tasks.slice(0, at).some(canResolve) && this.predictedWrites(task).length === 0)
-        throw new PlayError({ ...sources.error.toTrouble(), kind: 'failed' });
-    }
+    const ready = tasks.filter((task) => task.sources && this.#unfinishedBuilds(task).length === 0);
+    for (const task of ready) this.refresh(task);
+    for (const task of ready) this.#requireSource(task, tasks);
+  }
+
+  /**
+   * Checks the remaining tasks again when the tasks of a `withResult` have become known.
+   * @throws PlayError `failed` for a missing source that no task can create
+   */
+  checkRemaining(tasks: readonly Task[]): void {
+    for (const task of tasks)
+      if (
+        task.sources?.error &&
+        !task.sources.paths.some(existsSync) &&
+        this.#unfinishedBuilds(task).length === 0
+      )
+        this.#requireSource(task, tasks);
+  }
+
+  #requireSource(task: Task, tasks: readonly Task[]): void {
+    const { sources } = task;
+    if (!sources?.error || hasFailureHandling(task, tasks) || this.predictedWrites(task).length > 0) return;
+    const earlier = tasks.slice(0, tasks.indexOf(task));
+    const canCreate = (other: Task) => {
+      const write = this.context.writeOf(other);
+      return write && canAffect(write, sources);
+    };
+    // A guard stops the host, and explains why a source is missing.
+    if (earlier.some((other) => other.type === 'fail' || canCreate(other))) return;
+    if (!earlier.some((other) => other.continuation))
+      throw new PlayError({ ...sources.error.toTrouble(), kind: 'failed' });
+    warnOfMissingSource(sources.error, this.context.warn);
   }
 
   /** Whether the task must not be sent before its turn, because its sources may differ by then. */

@@ -4,6 +4,7 @@ import { isRescue } from '../../../model/flow/block.ts';
 import type { Task } from '../../../model/task.ts';
 import { isValidationError } from '../../../model/validate-task.ts';
 import { messageOf, type PlayError } from '../../../util/errors.ts';
+import { warnOfMissingSource } from '../../sources/missing-source.ts';
 import { type ControllerWrite, canAffect, omittedWrites, writeOf } from '../../sources/writes.ts';
 import type { Stage } from '../steps/stage.ts';
 import { hasCallback } from '../steps/task-cache.ts';
@@ -15,6 +16,13 @@ export class EarlierTasks {
   #hasUnknownTasks = false;
   /** Whether the run calls code of the playbook that may set the playbook's own variables. */
   #hasCallbacks = false;
+  /** The hosts that a guard stops. */
+  readonly #stopped = new Set<string>();
+  readonly #warn: (text: string) => void;
+
+  constructor(warn: (text: string) => void) {
+    this.#warn = warn;
+  }
 
   /** Records a step or a play whose tasks are not known before the run. */
   addUnknown(stage?: Stage): void {
@@ -29,14 +37,16 @@ export class EarlierTasks {
       // A guard stops the host, and explains why a source is missing.
       if (task.type === 'fail' && !isRescue(task) && !task.options.ignoreFailure) {
         this.addUnknown(stage);
+        this.#stopped.add(host.name);
         break;
       }
       // The task may have been created before the vault passwords were known.
       const { sources } = task.sources?.error ? task.sources.reread() : task;
       if (sources?.error) {
         const writes = [...this.#writes, ...omittedWrites().values()];
-        const canAppear = this.#hasUnknownTasks || writes.some((write) => canAffect(write, sources));
-        if (!canAppear || sources.paths.some(existsSync)) errors.push(sources.error);
+        const isBuilt = writes.some((write) => canAffect(write, sources));
+        if (!(isBuilt || this.#hasUnknownTasks) || sources.paths.some(existsSync)) errors.push(sources.error);
+        else if (!isBuilt && !this.#stopped.has(host.name)) warnOfMissingSource(sources.error, this.#warn);
         continue;
       }
       const write = writeOf(task, host, stage.options.inventory);

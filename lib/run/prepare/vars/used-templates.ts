@@ -37,7 +37,7 @@ export async function refuseUsedTemplates(
   isList = false,
 ): Promise<void> {
   const mistakes = new Mistakes();
-  const earlier = new EarlierTasks();
+  const earlier = new EarlierTasks(warn);
   for (const planned of plays) {
     const { play } = planned;
     if (foreignPlayOf(play)) earlier.addUnknown();
