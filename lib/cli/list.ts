@@ -32,6 +32,7 @@ export function listedTags(prepared: PreparedRun): Promise<readonly string[]> {
   return plannedTags(prepared, () =>
     prepared.warnings.add(
       'the list of tags may be incomplete, because some tasks are known only during a run',
+      'incomplete-list',
     ),
   );
 }

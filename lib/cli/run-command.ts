@@ -94,7 +94,7 @@ async function printPrepared(
     false,
     isList,
   );
-  const warn = isList ? (text: string) => prepared.warnings.add(text) : undefined;
+  const warn = isList ? (text: string) => prepared.warnings.add(text, 'incomplete-list') : undefined;
   const plays = listHosts && !listTasks ? [] : await listPlays(prepared, warn);
   const tags = listTags ? await listedTags(prepared) : [];
   const warnings = prepared.warnings.events.map(({ host, text }) =>

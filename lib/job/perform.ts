@@ -90,7 +90,7 @@ export async function perform(
       const onEvent = (event: RunEvent) => {
         // The command line prints this warning after the recap.
         const text = event.type === 'recap' && args.length === 0 && records.warning();
-        if (text) emit({ type: 'warning', text });
+        if (text) emit({ type: 'warning', code: 'journal', text });
         emit(mapEvent(event));
       };
       // Only plans and journals have hashes.

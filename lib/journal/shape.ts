@@ -42,7 +42,7 @@ function schemas(): Readonly<Record<RunEvent['type'] | 'journal', object>> {
     unreachable: event({ host: text, error }),
     gate: event({ ...all(text, 'play gate moment'), reasons: list(text), durationMs: number }),
     report: event(all(text, 'play role title text')),
-    warning: event({ text }, { host: text }),
+    warning: event({ text }, { host: text, code: text }),
     role: event({ ...all(text, 'play role host'), tasks: list(text) }, { step: text }),
     applying: event(ref),
     applied: event(ref),

@@ -19,8 +19,8 @@ export interface Findings {
 /** Warns about selections that have matched no task. @returns the exit code of the run */
 export function conclude({ exitCode, hasDrift, tags, mistake, foreign }: Findings, emit: Listener): number {
   for (const { option, what, next } of tags.hasSeenTasks ? tags.unknownTags : [])
-    emit({ type: 'warning', text: `${option}: ${what}; ${next}` });
-  if (mistake !== undefined) emit({ type: 'warning', text: mistake });
+    emit({ type: 'warning', code: 'unknown-tag', text: `${option}: ${what}; ${next}` });
+  if (mistake !== undefined) emit({ type: 'warning', code: 'unknown-start-task', text: mistake });
   if (foreign) return foreign.isSuccess ? (hasDrift ? EXIT.failed : EXIT.ok) : exitCode || EXIT.failed;
   if (exitCode !== EXIT.ok) return exitCode;
   if (tags.isWithoutMatch || mistake !== undefined) return EXIT.input;

@@ -11,7 +11,7 @@ import { jsonWithoutSecrets } from '../util/secrets/redact.ts';
 const NAMES = new Set(['type', 'id', 'play', 'plays', 'role', 'host', 'hosts', 'status', 'stream', 'kind']);
 
 /** At the top level of an event, also the user names, host names and hashes that `undo` and `resume` read from the journal. */
-const EVENT_NAMES = new Set([...NAMES, 'record', 'unfinished', 'made']);
+const EVENT_NAMES = new Set([...NAMES, 'record', 'unfinished', 'made', 'code']);
 
 /** Wraps a listener: known secrets are removed from the events that it receives. */
 export function redacting(listener: Listener, redactor: Redactor): Listener {

@@ -83,9 +83,10 @@ async function runPrepared(
     await closeRunning(running);
   }
   // Gates and the functions of task types run after the tasks were checked.
-  for (const text of [...conversionWarnings(), ...secretStringWarnings(), ...scriptWarnings()])
-    emit({ type: 'warning', text });
-  for (const text of temporaryStates().values()) emit({ type: 'warning', text });
+  for (const text of conversionWarnings()) emit({ type: 'warning', code: 'secret-as-text', text });
+  for (const text of secretStringWarnings()) emit({ type: 'warning', code: 'deprecated', text });
+  for (const text of scriptWarnings()) emit({ type: 'warning', code: 'script-quoting', text });
+  for (const text of temporaryStates().values()) emit({ type: 'warning', code: 'temporary-state', text });
   const stop = stopOf(options.signal);
   if (stop) emit({ type: 'error', error: eventError(stop) });
   const foreign = wholeRunOf(prepared.playbook)?.result;

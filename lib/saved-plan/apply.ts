@@ -57,7 +57,7 @@ export function runOfPlan(
       options.onEvent?.(isUnplanned ? { ...event, unplanned: true } : event);
       if (event.type === 'run')
         for (const text of [...(other?.warnings ?? []), ...warnings])
-          options.onEvent?.({ type: 'warning', text });
+          options.onEvent?.({ type: 'warning', code: 'plan-comparison', text });
     };
     const refused = refusals(remaining, predicted, now, other?.name, applied);
     const isDone = refused.size === 0 && predicted.size === 0;

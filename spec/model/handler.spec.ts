@@ -66,7 +66,7 @@ describe('handlers', () => {
 
     it('of a running step are left to it, and count for steps after its end', async () => {
       const order = new StepOrder();
-      const begin = () => new StepMarkers({ tasks: [task, handler] }, order, assert.fail);
+      const begin = () => new StepMarkers({ tasks: [task, handler] }, order, (text) => assert.fail(text));
       const [own, beside] = [begin(), begin()];
       await box().run(lines(own.before(task)));
       const reply = await box().run(handler.probe.script);

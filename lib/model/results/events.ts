@@ -116,7 +116,13 @@ export type RunEvent =
       /** The text states the role's result, including why its tasks fail. */
       readonly isOutcome?: boolean;
     }
-  | { readonly type: 'warning'; readonly host?: string | undefined; readonly text: string }
+  | {
+      readonly type: 'warning';
+      /** The stable name of the warning's kind, such as `unknown-group`. Missing in the journals of releases before 0.2.2. */
+      readonly code?: string | undefined;
+      readonly host?: string | undefined;
+      readonly text: string;
+    }
   /** A host begins a role or the next step of it. `tasks` has the titles of the step's tasks. */
   | {
       readonly type: 'role';

@@ -9,7 +9,7 @@ import type { Entry } from './task-list.ts';
 /** Determines the changes that the task needs, and shows its warnings. */
 export async function assess(entry: Entry, step: HostStep): Promise<Assessment> {
   const assessment = await reassess(entry, step);
-  for (const text of assessment.warnings ?? []) step.warn(text);
+  for (const text of assessment.warnings ?? []) step.warn(text, 'task');
   return assessment;
 }
 

@@ -34,7 +34,7 @@ export async function converge(tasks: readonly Task[], options: ConvergeOptions)
     step.markers.end();
     reportHeld(list);
     const warning = await step.recorder?.abandon();
-    if (warning !== undefined) step.warn(warning);
+    if (warning !== undefined) step.warn(warning, 'undo-record');
   }
 }
 

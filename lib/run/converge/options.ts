@@ -1,5 +1,6 @@
 import type { Shell } from '../../host/session.ts';
 import type { CallHost } from '../../model/call.ts';
+import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Apply, Change, ScriptResult, Task } from '../../model/task.ts';
 import type { StepRecords } from '../../undo/record/step-records.ts';
 import type { BasisOf } from '../predict/basis.ts';
@@ -49,6 +50,6 @@ export interface ConvergeOptions {
   readonly after?: (task: Task, result: ScriptResult, all: readonly Task[]) => Promise<readonly Task[]>;
   readonly onInsert?: (tasks: readonly Task[]) => void;
   readonly progressOf: (task: Task) => Progress;
-  readonly warn: (text: string) => void;
+  readonly warn: CodedWarn;
   readonly signal?: AbortSignal | undefined;
 }

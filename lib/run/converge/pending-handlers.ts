@@ -24,6 +24,7 @@ export function warnOfEarlyCheck(entry: Entry, { list, warn, check }: HostStep):
   if (place !== undefined && callerFile(place) === undefined) return;
   warn(
     `"${entry.task.title}" passed before the pending handler "${pending}" ran: put flushHandlers() before the check, or move the check before the tasks that notify the handler`,
+    'check-before-handler',
   );
 }
 
@@ -72,6 +73,7 @@ export async function runDeferredHandlers(entry: Entry, step: HostStep): Promise
     const why = [failure.error?.what, failure.error?.why].filter(Boolean).join(': ');
     step.warn(
       `"${handler.task.title}", pending from an earlier run, ran before "${entry.task.title}" and failed: ${why}. It runs again after the tasks that notify it.`,
+      'pending-handler',
     );
   }
 }

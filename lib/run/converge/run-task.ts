@@ -57,6 +57,7 @@ async function runWithRetries(entry: Entry, step: HostStep): Promise<Outcome> {
       entry.progress.applied();
       step.warn(
         `"${title}" failed: ${outcome.error?.what}; attempt ${attempt + 1} of ${limit} begins in ${delay} s`,
+        'retry',
       );
     }
   return entry.reply ? { ...outcome, reply: entry.reply } : outcome;

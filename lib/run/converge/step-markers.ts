@@ -1,6 +1,7 @@
 import type { Reply } from '../../model/fact.ts';
 import { type HandlerTask, isHandlerTask, notified, notifies } from '../../model/handler.ts';
 import { readMarkers } from '../../model/handler-marker.ts';
+import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
 import { randomHex } from '../../util/random-hex.ts';
 import { lines, quote, type Script } from '../../util/sh.ts';
@@ -33,10 +34,10 @@ export class StepMarkers {
   readonly #list: { readonly tasks: readonly Task[] };
   readonly #order: StepOrder;
   readonly #id: string;
-  readonly #warn: (text: string) => void;
+  readonly #warn: CodedWarn;
   readonly #named = new Set<string>();
 
-  constructor(list: { readonly tasks: readonly Task[] }, order: StepOrder, warn: (text: string) => void) {
+  constructor(list: { readonly tasks: readonly Task[] }, order: StepOrder, warn: CodedWarn) {
     this.#list = list;
     this.#order = order;
     this.#id = order.begin();
@@ -72,6 +73,7 @@ export class StepMarkers {
       this.#named.add(marker.path);
       this.#warn(
         `another handler named "${task.title}" is pending: run the play that has notified it, or discard it on the host: rm ${quote(marker.path)}`,
+        'pending-handler',
       );
     }
     return { ...reply, stdout };

@@ -5,6 +5,7 @@ import { isTemplateRefusal } from '../../inventory/vars/evaluation.ts';
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { foreignPlayOf } from '../../model/foreign.ts';
 import type { Playbook } from '../../model/play.ts';
+import { withCode } from '../../model/results/warning.ts';
 import { errorsIn, filePlace } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import type { RunOptions } from '../options.ts';
@@ -38,7 +39,7 @@ export async function checkInput(
   isList: boolean,
 ): Promise<CheckedInput> {
   const { inventory, extraVars: extra = noExtraVars } = options;
-  const warn = (text: string) => warnings.add(text);
+  const warn = warnings.add;
   const { plays, locked } = draftPlan(playbook, { inventory, extra, selection: options, warn, mistakes });
   if (options.basis) mistakes.attempt(() => rejectUnsupported(plays, 'plan'));
   const ofRun = isList ? new Mistakes() : mistakes;
@@ -46,8 +47,8 @@ export async function checkInput(
     await refuseUsedTemplates(plays, options, warn, isList).catch((thrown: unknown) => ofRun.add(thrown));
   // Only with right variables are the tasks known, and so their tags.
   if (!isChecked && mistakes.error === undefined)
-    await refuseUnknownTags({ playbook, plays, options }, warn).catch((thrown: unknown) =>
-      mistakes.add(thrown),
+    await refuseUnknownTags({ playbook, plays, options }, withCode(warn, 'unknown-tag')).catch(
+      (thrown: unknown) => mistakes.add(thrown),
     );
   for (const play of plays) mistakes.attempt(() => refuseStaticConflicts(play, options));
   const connections = mistakes.attempt(() => connectionsOf(playbook, options));
@@ -63,7 +64,7 @@ export async function checkInput(
   }
   for (const host of contacted) {
     const route = ofRun.attempt(() => connections.route(host));
-    for (const text of route?.warnings ?? []) warnings.add(text, host.name);
+    for (const text of route?.warnings ?? []) warnings.add(text, 'connection-setting', host.name);
   }
   const checkBecome = (host: InventoryHost, play: boolean | string | undefined) =>
     ofRun.attempt(() => becomeUser(host, play, { options, connections }));
@@ -72,7 +73,10 @@ export async function checkInput(
   for (const host of locked) checkBecome(host, true);
   mistakes.refuse();
   for (const { what, where, why } of ofRun.error ? errorsIn(ofRun.error) : [])
-    warn(`a run would be rejected: ${[filePlace(where), what, why].filter(Boolean).join(': ')}`);
+    warn(
+      `a run would be rejected: ${[filePlace(where), what, why].filter(Boolean).join(': ')}`,
+      'invalid-for-run',
+    );
   return { playbook, options, plays, locked, connections, contacted };
 }
 

@@ -1,13 +1,13 @@
 import { NAMES } from '../../connection/known-vars.ts';
 import { factBook } from '../../inventory/facts/book.ts';
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
-import type { Warn } from '../../inventory/patterns/patterns.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { numberWarnings } from '../../inventory/vars/templates.ts';
 import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
 import { foreignPlayOf, wholeRunOf } from '../../model/foreign.ts';
 import type { CheckedVars, HostView, RoleHost } from '../../model/host-view.ts';
 import type { Play, Playbook } from '../../model/play.ts';
+import { type CodedWarn, withCode } from '../../model/results/warning.ts';
 import type { RoleUse } from '../../model/role.ts';
 import { asInputError, inputError, type PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
@@ -78,10 +78,13 @@ export function plan(
   inventory: Inventory,
   extra: ExtraVars,
   selection: Selection,
-  warn: Warn = () => {},
+  warn: CodedWarn = () => {},
 ): readonly PlannedPlay[] {
   const planning = { inventory, extra, selection, warn, mistakes: new Mistakes() };
-  const { plays } = draftPlan(checkPlaybookOptions(playbook, warn, inventory.playbookFolder), planning);
+  const { plays } = draftPlan(
+    checkPlaybookOptions(playbook, withCode(warn, 'arguments'), inventory.playbookFolder),
+    planning,
+  );
   planning.mistakes.refuse();
   return plays;
 }
@@ -97,9 +100,9 @@ export interface PlanDraft {
 export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const { inventory, extra, selection, warn, mistakes } = planning;
   refuseMalformed(playbook);
-  for (const text of inventory.warnings ?? []) warn(text);
+  for (const text of inventory.warnings ?? []) warn(text, 'inventory');
   const uses = playbook.plays.flatMap((play) => play.roles ?? []);
-  for (const text of uses.flatMap(({ warnings = [] }) => warnings)) warn(text);
+  for (const text of uses.flatMap(({ warnings = [] }) => warnings)) warn(text, 'arguments');
   for (const role of selection.roles ?? []) mistakes.attempt(() => refuseUnknownRole(role, uses));
   const views = new HostViews(inventory, extra, new RunSelection(selection));
   const hosts = [...inventory.hosts.values()];
@@ -113,31 +116,34 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       if (selection.roles?.length) return [];
       return { name, play, hosts: foreign, ...paceOf(foreign, play), allHosts: [], roles: [], none, views };
     }
-    const matched = matching(play.hosts, () => playHosts(name, play.hosts, inventory, warn));
+    const matched = matching(play.hosts, () =>
+      playHosts(name, play.hosts, inventory, withCode(warn, 'host-pattern')),
+    );
     const fixed = inventory.fixedPlayHosts?.[index]?.map((host) => foreignHost(host, inventory));
     return (matched && mistakes.attempt(() => planPlay(play, name, matched, views, planning, fixed))) ?? [];
   });
   const { lock, formerParams = [] } = playbook;
-  const locked = (lock && matching(lock.hosts, () => lockHosts(lock, inventory, warn))) ?? [];
+  const locked =
+    (lock && matching(lock.hosts, () => lockHosts(lock, inventory, withCode(warn, 'host-pattern')))) ?? [];
   const taken = formerParams.map(({ variable }) => variable);
-  mistakes.attempt(() => refuseUnknownVars(uses, hosts, extra, taken, warn));
+  mistakes.attempt(() => refuseUnknownVars(uses, hosts, extra, taken, withCode(warn, 'misspelled-variable')));
   for (const { variable, param } of formerParams)
-    warn(`${variable} is now the parameter ${param}: replace it with -e ${param}=…`);
-  for (const text of renamedVars(uses, hosts, extra)) warn(text);
+    warn(`${variable} is now the parameter ${param}: replace it with -e ${param}=…`, 'deprecated');
+  for (const text of renamedVars(uses, hosts, extra)) warn(text, 'deprecated');
   for (const text of new Set(hosts.flatMap(({ vars }) => numberWarnings(vars))))
-    if (!playbook.plays.every(foreignPlayOf)) warn(text);
+    if (!playbook.plays.every(foreignPlayOf)) warn(text, 'variable-value');
   for (const play of plays) {
     const context = {
       playHosts: play.allHosts,
       group: (name: string) => views.group(name),
       designOnly: selection.designOnly ?? false,
-      warn,
+      warn: withCode(warn, 'role'),
       placeOf: (host: string, variable: string) => views.place(host, variable, 'the playbook'),
     };
     const selected = play.roles.flatMap(({ use, vars }) => (vars.size > 0 ? use : []));
     for (const text of mistakes.attempt(() => checkForeignRoles(selected, inventory.playbookFolder, isSet)) ??
       [])
-      warn(text);
+      warn(text, 'ansible');
     for (const { use, vars, usesFacts } of play.roles)
       try {
         if (!usesFacts && vars.size > 0) use.validate(hostsOf(play, vars), context);
@@ -174,7 +180,7 @@ interface Planning {
   readonly extra: ExtraVars;
   readonly selection: Selection;
   readonly mistakes: Mistakes;
-  readonly warn: Warn;
+  readonly warn: CodedWarn;
 }
 
 function planPlay(
@@ -186,10 +192,13 @@ function planPlay(
   fixed?: readonly InventoryHost[],
 ): PlannedPlay {
   const all = inOrder(matched, play);
-  if (none !== undefined && !isIntended) warn(`play "${name}" has no hosts: ${none}`);
-  if (isIdle(play)) warn(`play "${name}" has no roles, tasks or gates: it only connects to its hosts`);
+  if (none !== undefined && !isIntended) warn(`play "${name}" has no hosts: ${none}`, 'play-without-hosts');
+  if (isIdle(play))
+    warn(`play "${name}" has no roles, tasks or gates: it only connects to its hosts`, 'play-without-tasks');
   const limited = new Set(
-    fixed && selection.limit !== undefined ? fixed : withinLimit(all, selection.limit, inventory, warn),
+    fixed && selection.limit !== undefined
+      ? fixed
+      : withinLimit(all, selection.limit, inventory, withCode(warn, 'host-pattern')),
   );
   const isInLimit = (host: InventoryHost) => limited.has(host) || host === CONTROLLER;
   const selected = new Map(
@@ -201,11 +210,14 @@ function planPlay(
   const wanted = selection.roles ?? [];
   const isSelected = (host: InventoryHost) =>
     isInLimit(host) && (wanted.length === 0 || selected.get(host.name)?.length);
-  const hosts = (fixed ?? all.filter(isSelected)).map((host) => withPlayLogin(host, play, warn));
+  const hosts = (fixed ?? all.filter(isSelected)).map((host) =>
+    withPlayLogin(host, play, withCode(warn, 'connection-setting')),
+  );
   requireDecrypted(hosts);
   if (hosts.includes(CONTROLLER) && isOutsideLimit(play, selection))
     warn(
       `play "${name}" runs on localhost although --limit does not select it: add localhost to the limit, or skip the play with --skip-tags`,
+      'localhost-outside-limit',
     );
   // Not in the order of `order`: with `shuffle`, a role that numbers its hosts would change them in every run.
   const allHosts = names ? views.named(names) : matched.map((host) => views.of(host));
@@ -220,6 +232,7 @@ function planPlay(
     )
       warn(
         `${variable} in varsFiles of play "${name}" has no effect on connections: move it to the inventory`,
+        'connection-setting',
       );
   const roles = (play.roles ?? []).flatMap((use) => {
     const chosen = hosts.filter((host) => selected.get(host.name)?.includes(use));

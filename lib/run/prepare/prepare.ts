@@ -6,6 +6,7 @@ import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { renewed } from '../../model/flow/renewal.ts';
 import { wholeRunOf } from '../../model/foreign.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../../model/play.ts';
+import { withCode } from '../../model/results/warning.ts';
 import { sourceWarnings } from '../../model/slips/odd-texts.ts';
 import { inputError } from '../../util/errors.ts';
 import { interruptible } from '../../util/interrupt.ts';
@@ -36,7 +37,11 @@ import { workOf } from './work.ts';
 export interface Prepared {
   /** The plays that have hosts, in order. */
   readonly plays: readonly ListedPlay[];
-  readonly warnings: readonly { readonly host?: string | undefined; readonly text: string }[];
+  readonly warnings: readonly {
+    readonly code?: string | undefined;
+    readonly host?: string | undefined;
+    readonly text: string;
+  }[];
 }
 
 /**
@@ -88,11 +93,11 @@ export async function prepareRun(
     asked.drift ? { ...asked, check: true } : asked,
   );
   const warnings = new Warnings();
-  const warn = (text: string) => warnings.add(text);
+  const warn = warnings.add;
   const { playbook, inventory } = await withForeignPlays(
-    checkPlaybookOptions(written, warn, given.inventory.playbookFolder),
+    checkPlaybookOptions(written, withCode(warn, 'arguments'), given.inventory.playbookFolder),
     given,
-    warn,
+    withCode(warn, 'ansible'),
   );
   const extra = given.extraVars ?? noExtraVars;
   const mistakes = new Mistakes();
@@ -101,12 +106,12 @@ export async function prepareRun(
     ...given,
     inventory: inventory === given.inventory ? withExtraVars(inventory, extra.vars) : inventory,
   };
-  for (const text of sourceWarnings.get(requested) ?? []) warnings.add(text);
+  for (const text of sourceWarnings.get(requested) ?? []) warn(text, 'source-text');
   await loadUsedSecrets(playbook, options);
   const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, isList);
   if (!isChecked && (sourceWarnings.has(requested) || playbook.plays.some(hasUserCode))) {
-    const { variableWarnings } = await import('./slips/variables.ts');
-    for (const text of variableWarnings(requested, checked)) warn(text);
+    const { checkVariables } = await import('./slips/variables.ts');
+    checkVariables(requested, checked, warn);
   }
   const types = findTypesFile(options.inventory.playbookFolder);
   if (types !== undefined && !wholeRunOf(playbook)) {
@@ -114,10 +119,10 @@ export async function prepareRun(
     const uses = playbook.plays.flatMap(({ roles = [] }) => roles);
     const roles = uses.flatMap(({ source }) => (source?.files ? source : []));
     const stale = staleTypes(types, roles, asked.inventory);
-    if (stale !== undefined) warnings.add(stale);
+    if (stale !== undefined) warn(stale, 'stale-types');
     const ofPlays = playbook.plays.flatMap(({ vars }) => Object.keys(vars?.properties ?? {}));
     const declared = [...uses.flatMap(namesOf), ...ofPlays];
-    for (const text of textsInExtraVars(types, extra, declared)) warnings.add(text);
+    for (const text of textsInExtraVars(types, extra, declared)) warn(text, 'variable-value');
   }
   if (options.check && playbook.plays.some(workOf))
     throw inputError('this ad hoc command has no check mode', { next: 'remove the option check' });

@@ -1,20 +1,20 @@
 import type { RunEvent } from '../../model/results/events.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 
 /** Collects warnings before a run begins. The same warning for several hosts is shown once. */
 export class Warnings {
-  readonly #hosts = new Map<string, Set<string>>();
+  readonly #byText = new Map<string, { readonly code: string; readonly hosts: Set<string> }>();
 
-  add(text: string, host?: string): void {
-    const hosts = this.#hosts.get(text) ?? new Set();
-    this.#hosts.set(text, hosts);
+  readonly add = (text: string, code: string, host?: string): void => {
+    const { hosts } = getOrInsert(this.#byText, text, () => ({ code, hosts: new Set<string>() }));
     if (host !== undefined) hosts.add(host);
-  }
+  };
 
   get events(): readonly Extract<RunEvent, { type: 'warning' }>[] {
-    return [...this.#hosts].map(([text, hosts]) => {
+    return [...this.#byText].map(([text, { code, hosts }]) => {
       const [host, ...others] = hosts;
-      if (others.length > 0) return { type: 'warning', text: `${text} (${hosts.size} hosts)` };
-      return { type: 'warning', ...(host === undefined ? {} : { host }), text };
+      if (others.length > 0) return { type: 'warning', code, text: `${text} (${hosts.size} hosts)` };
+      return { type: 'warning', code, ...(host === undefined ? {} : { host }), text };
     });
   }
 }

@@ -2,6 +2,7 @@ import type { InventoryHost } from '../../inventory/inventory.ts';
 import { flatTasks } from '../../model/flow/task-list.ts';
 import { isHandlerTask, notifies } from '../../model/handler.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
+import type { CodedWarn } from '../../model/results/warning.ts';
 import { notePrinted } from '../../model/slips/odd-texts.ts';
 import type { Layout } from '../../model/step.ts';
 import type { Task } from '../../model/task.ts';
@@ -15,7 +16,7 @@ export function continuationsOf(
   step: Pick<StepCall, 'stage' | 'layout' | 'first'>,
   host: InventoryHost,
   ofStep: Reading,
-  warn: (text: string) => void,
+  warn: CodedWarn,
   withUser: (task: Task) => Task,
 ): NonNullable<ConvergeOptions['after']> {
   const { stage, first } = step;
@@ -37,7 +38,7 @@ export function continuationsOf(
     const call = { stage, layout, first, hosts: [host], tasks: new Map([[host.name, tasks]]) };
     const [slip] = (await taskSlips({ ...call, reading: () => reading }, warn)).values();
     if (slip) throw slip;
-    for (const text of resultWarnings(source, result, reads, tasks)) warn(text);
+    for (const text of resultWarnings(source, result, reads, tasks)) warn(text, 'task-result');
     for (const task of tasks) layouts.set(task, layout);
     return tasks;
   };

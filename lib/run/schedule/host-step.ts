@@ -1,6 +1,7 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
+import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Change, Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { groupBy } from '../../util/group-by.ts';
@@ -50,7 +51,7 @@ export async function runHostStep(
   const shown = { ...of, ...placeOf(stage) };
   const announce = (more: readonly Task[]) =>
     emit({ type: 'role', ...shown, tasks: more.map(({ title }) => title) });
-  const warn = (text: string) => emit({ type: 'warning', host: host.name, text });
+  const warn: CodedWarn = (text, code) => emit({ type: 'warning', code, host: host.name, text });
   announce(tasks);
   const finished = tasks.filter((task) => whyOmitted(host.name, task) === FINISHED && stage.selected(task));
   if (finished.length > 0) await made.compare(of, finished);
@@ -146,7 +147,7 @@ function sourcesOf(
         .filter((task) => task.options.once)
         .map((task) => ({ task, write: willRun(task) ? writeOnFirst(task) : undefined })),
     writeOf: (task) => writeOf(task, host, inventory),
-    warn: (text) => running.emit({ type: 'warning', text }),
+    warn: (text) => running.emit({ type: 'warning', code: 'missing-source', text }),
   });
 }
 
@@ -155,7 +156,7 @@ function historyOf(
   host: InventoryHost,
   tasks: readonly Task[],
   { running, planned }: PlayBatch,
-  warn: (text: string) => void,
+  warn: CodedWarn,
 ): (task: Task, changes: readonly Change[]) => void {
   const history = getOrInsert(running.histories, host.name, () => new TaskHistory());
   const play = running.playbook.plays.indexOf(planned.play);
@@ -163,7 +164,7 @@ function historyOf(
     // A play's `undo` tasks and `ts-play undo` revert other tasks on purpose.
     if (play < 0 || running.options.playbookName === 'undo') return;
     const warning = history.add(task, changes, play, () => tasks.slice(tasks.indexOf(task) + 1));
-    if (warning !== undefined) warn(warning);
+    if (warning !== undefined) warn(warning, 'task-order');
   };
 }
 

@@ -42,7 +42,7 @@ export class MadeChanges {
     const titles = tasks.filter((_, index) => !done[index]).map(({ title }) => `"${title}"`);
     if (titles.length === 0) return;
     const text = `skipped as finished, but the task or the host has changed since: ${someOf(titles, 3)}; run the playbook again instead of resuming it`;
-    emit({ type: 'warning', host: of.host, text });
+    emit({ type: 'warning', code: 'resume-skips-change', host: of.host, text });
   }
 
   /** @param isRecorded false for a journal without identities: then tasks that run every time count as done */

@@ -1,6 +1,7 @@
 import { orAborted } from '../../connection/abort.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Fact } from '../../model/fact.ts';
+import { type CodedWarn, withCode } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError, type PlayError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
@@ -67,6 +68,7 @@ export class PlayBatch {
   /** Whether a role has ended the play, so that no later batch starts. */
   endsPlay = false;
   readonly #claims = new Map<string, ClaimBook>();
+  readonly warn: CodedWarn = (text, code) => this.running.emit({ type: 'warning', code, text });
 
   constructor(play: PlannedPlay, hosts: readonly InventoryHost[], running: Running, how: BatchOptions = {}) {
     const forks = running.options.forks ?? (workOf(play.play) ? AD_HOC_FORKS : FORKS);
@@ -75,7 +77,10 @@ export class PlayBatch {
     this.options = how;
     this.hosts = new PlayHosts(play.name, hosts, running, Math.min(forks, play.play.throttle ?? forks));
     this.shells = new Shells(play, running);
-    this.facts = new PlayFacts(this.mode({ role: 'facts' }, this.shells));
+    this.facts = new PlayFacts({
+      ...this.mode({ role: 'facts' }, this.shells),
+      warn: withCode(this.warn, 'missing-facts'),
+    });
     this.made = new MadeChanges(this.shells, running);
     this.omits = running.omissions.forBatch(play);
   }
@@ -111,7 +116,7 @@ export class PlayBatch {
         );
       });
       const call = { stage, layout, first, tasks, reading, hosts: this.hosts.left, context };
-      for (const [host, error] of await taskSlips(call, context.warn))
+      for (const [host, error] of await taskSlips(call, this.warn))
         this.hosts.drop(host, error.at(placeOf(stage)));
       return { stage, tasks, layout, first, awaits };
     } catch (thrown) {
@@ -173,7 +178,7 @@ export class PlayBatch {
       query: async (hosts, fact) =>
         new Map((await Promise.all(hosts.map(({ name }) => read(name, fact)))).flat()),
       download: async ({ name }, path, to) => (await shells.of(name)).download(path, to),
-      warn: (text) => emit({ type: 'warning', text }),
+      warn: withCode(this.warn, 'role'),
       report: (report) => emit({ type: 'report', play: this.planned.name, role: place.role, ...report }),
     };
   }

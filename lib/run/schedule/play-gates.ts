@@ -54,7 +54,12 @@ export async function checkPlayGates(
   const holds = await checkGates(name, gates, context, running);
   // A gate sees only that an answer is missing, and no task follows that would report the cause.
   for (const [host, { what, why, next: remedy }] of holds ? [] : unread)
-    running.emit({ type: 'warning', host, text: [what, why, remedy].filter(Boolean).join('; ') });
+    running.emit({
+      type: 'warning',
+      code: 'gate-query',
+      host,
+      text: [what, why, remedy].filter(Boolean).join('; '),
+    });
   return holds;
 }
 

@@ -68,7 +68,8 @@ function judgeUnreachable({ planned: { name, play }, hosts, ignored, running }: 
     play.roles?.some((use) => use.selfContained || use.gates?.length);
   if (!play.anyErrorsFatal || isDecided) return;
   const text = `anyErrorsFatal of play "${name}" does not end the run for a host that is unreachable from the start: set maxFailed: 0 to stop, or ignoreUnreachable: true to continue`;
-  for (const host of hosts.unreachable) running.emit({ type: 'warning', host, text });
+  for (const host of hosts.unreachable)
+    running.emit({ type: 'warning', code: 'unreachable-not-fatal', host, text });
 }
 
 /** The selected tasks of all steps, for the hosts as they are now. None of them runs. */

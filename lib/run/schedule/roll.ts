@@ -38,7 +38,7 @@ export function warnOfStop(
 ): void {
   const names = waiting.filter(({ play }) => !play.always).map(({ name }) => name);
   const text = `the run stops after play "${after}"; plays not started: ${names.join(', ')}`;
-  if (names.length > 0) emit({ type: 'warning', text });
+  if (names.length > 0) emit({ type: 'warning', code: 'run-stopped', text });
 }
 
 /** Runs a play batch by batch. Stops if a gate does not hold or a host fails. */
@@ -131,7 +131,7 @@ export class Roll<Host extends { readonly name: string }> {
     const parts = [`play "${name}" stops: ${why}`];
     if (unfinished.length > 0) parts.push(`hosts not finished: ${unfinished.join(', ')}`);
     if (left.length > 0) parts.push(`hosts not changed: ${left.join(', ')}`);
-    this.#work.emit({ type: 'warning', text: parts.join('; ') });
+    this.#work.emit({ type: 'warning', code: 'play-stopped', text: parts.join('; ') });
     this.#work.emit({ type: 'play-end', play: name, ...(unfinished.length > 0 ? { unfinished } : {}) });
   }
 }

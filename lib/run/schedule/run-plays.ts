@@ -29,7 +29,12 @@ export async function runPlays(
   { removed = new Set(), isOver = false, reached = new Set(), later = [] }: Partial<OtherPlays> = {},
 ): Promise<boolean> {
   const holds = await preflight(plays, running);
-  if (!holds) running.emit({ type: 'warning', text: 'the run was refused before its first change' });
+  if (!holds)
+    running.emit({
+      type: 'warning',
+      code: 'run-refused',
+      text: 'the run was refused before its first change',
+    });
   const sections = sectionsOf(plays, ({ play }) => play.branches, running.options);
   const order: PlayOrder = { waiting: new Set([...plays, ...later]), isOver: isOver || !holds, reached };
   await runSections(sections, { ...running, removed, order }).finally(() => factBook().use(undefined));

@@ -97,7 +97,11 @@ describe('the rules of batches', () => {
 
   it('report the hosts of the play, and those that it has left', async () => {
     const end = { type: 'play-end', play: 'p' };
-    const stop = (text: string) => ({ type: 'warning', text: `play "p" stops: ${text}` });
+    const stop = (text: string) => ({
+      type: 'warning',
+      code: 'play-stopped',
+      text: `play "p" stops: ${text}`,
+    });
     assert.deepEqual((await rolled({ removed: 'ab' })).events, [
       { type: 'play', play: 'p', hosts: ['c', 'd'] },
       end,

@@ -54,7 +54,8 @@ export async function follow(reached: Reached, execution: Execution, how: Follow
     for (const event of held ?? []) merge.emit(event);
     held = undefined;
   };
-  const warn = (text: string) => (held === undefined ? merge.emit({ type: 'warning', text }) : undefined);
+  const warn = (text: string) =>
+    held === undefined ? merge.emit({ type: 'warning', code: 'temporal-waiting', text }) : undefined;
   const watch = new Watch(reached, execution.workflowId, how, warn, () => unsent.preserve());
   const pages = new Pages();
   let outline: Outline | undefined;
@@ -115,7 +116,13 @@ export async function follow(reached: Reached, execution: Execution, how: Follow
     }
     const error = watch.error;
     if (held !== undefined) throw error;
-    end(EXIT.aborted, [{ type: 'warning', text: [error.what, error.next].filter(Boolean).join('; ') }]);
+    end(EXIT.aborted, [
+      {
+        type: 'warning',
+        code: 'temporal-detached',
+        text: [error.what, error.next].filter(Boolean).join('; '),
+      },
+    ]);
   } finally {
     await watch.end();
   }

@@ -50,7 +50,7 @@ export class Merge {
     if (hasTexts) return events;
     const text =
       'the output of this run is encrypted for another user; to read it, set TS_PLAY_HASH_KEY to the key of that user';
-    const warnings = this.#isWithoutTexts ? [] : [{ type: 'warning', text } as const];
+    const warnings = this.#isWithoutTexts ? [] : [{ type: 'warning', code: 'missing-output', text } as const];
     this.#isWithoutTexts = true;
     return [...events.filter(({ type }) => type !== 'output' && type !== 'script'), ...warnings];
   }

@@ -119,7 +119,7 @@ export class Outbox {
   #withoutDetails(events: readonly RunEvent[]): readonly RunEvent[] {
     const text =
       "further diffs and output of some hosts are left out, because Temporal's history has no room for them";
-    const warnings = this.#hasWarned ? [] : [{ type: 'warning', text } as const];
+    const warnings = this.#hasWarned ? [] : [{ type: 'warning', code: 'missing-output', text } as const];
     this.#hasWarned = true;
     const kept = events.filter(({ type }) => type !== 'output' && type !== 'script');
     return [

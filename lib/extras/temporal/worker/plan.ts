@@ -58,7 +58,9 @@ export async function plan(
     ...prepared.warnings.events,
     ...inventoryWarnings(hostCount - job.options.inventory.hosts.size, workflowQueue),
     ...(isChecked ? routeWarnings(prepared) : []),
-    ...parallelismWarnings(outline, slice).map((text) => ({ type: 'warning', text }) as const),
+    ...parallelismWarnings(outline, slice).map(
+      (text) => ({ type: 'warning', code: 'temporal-parallelism', text }) as const,
+    ),
   ])
     emit(event);
   const result = {
@@ -83,13 +85,13 @@ function refuseRecords(request: RunRequest): void {
 function inventoryWarnings(missing: number, queue: string): readonly RunEvent[] {
   if (missing <= 0) return [];
   const text = `the run and its groups omit ${plural(missing, 'host')} of your inventory, because the inventory on the worker of queue ${queue} lists fewer hosts`;
-  return [{ type: 'warning', text }];
+  return [{ type: 'warning', code: 'temporal-inventory', text }];
 }
 
 function routeWarnings({ contacted, connections }: PreparedRun): readonly RunEvent[] {
   return [...contacted].flatMap((host) =>
     (connections.route(host).warnings ?? []).map(
-      (text) => ({ type: 'warning', host: host.name, text }) as const,
+      (text) => ({ type: 'warning', code: 'connection-setting', host: host.name, text }) as const,
     ),
   );
 }

@@ -23,17 +23,23 @@ export async function reported(
   const outbox = new Outbox(attempt, part, loaded.ticket.key);
   const listener = (event: RunEvent) => outbox.add(withQueue(event, attempt.info.queue));
   if (number > 1)
-    listener({ type: 'warning', text: `a worker was lost or has left; ${worker} continues its hosts` });
+    listener({
+      type: 'warning',
+      code: 'temporal-takeover',
+      text: `a worker was lost or has left; ${worker} continues its hosts`,
+    });
   if (number > 1 && !checkpoint.isSent) {
     const hosts = 'hosts' in part.work ? someOf(part.work.hosts, MOST_NAMES) : 'its hosts';
     listener({
       type: 'warning',
+      code: 'missing-output',
       text: `output and diffs of ${hosts} that the lost worker had not sent are missing`,
     });
   }
   if (loaded.missing.length > 0)
     listener({
       type: 'warning',
+      code: 'temporal-inventory',
       text: `the run started with hosts that the inventory of worker ${worker} does not list: ${someOf(loaded.missing, MOST_NAMES)}. That worker can't read their variables`,
     });
   outbox.recoverRecords();
@@ -46,7 +52,7 @@ export async function reported(
     ticket: part.ticket,
     checked: loaded.ticket.queues ?? [],
     stop: (reason) => attempt.stop(reason),
-    warn: (text) => listener({ type: 'warning', text }),
+    warn: (text) => listener({ type: 'warning', code: 'temporal-waiting', text }),
   });
   try {
     const zone = { queue: attempt.info.queue, defaultQueue: loaded.ticket.queue, relays };

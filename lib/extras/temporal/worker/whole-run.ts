@@ -57,6 +57,7 @@ async function emitRun(
   if (attempt.number > 1)
     emit({
       type: 'warning',
+      code: 'temporal-takeover',
       text: 'a worker was lost or has left; the output and diffs of its tasks are missing',
     });
   let hosts: Extract<RunEvent, { type: 'recap' }>['hosts'] = {};

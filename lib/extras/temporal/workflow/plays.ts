@@ -74,7 +74,7 @@ async function runSpan(
   const plays = outline.plays.slice(play, end);
   if (isOver && !plays.some((each) => each.play.always)) return true;
   const names = plays.map(({ name }) => `"${name}"`).join(', ');
-  if (!isReported) emit({ type: 'warning', text: unslicedWarning(plays, why) });
+  if (!isReported) emit({ type: 'warning', code: 'temporal-parallelism', text: unslicedWarning(plays, why) });
   const all = new Set(plays.flatMap((each) => hostsOf(each, outline).map(({ name }) => name)));
   const hosts = [...all];
   const removed = hosts.filter((host) => failed.has(host));

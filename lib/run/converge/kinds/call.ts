@@ -123,14 +123,17 @@ async function settle(entry: CallEntry, batch: Batch, step: HostStep): Promise<v
   const reply = await step.answers.send(entry, options, entry.index + 1).then((sent) => sent.reply, reasonOf);
   if (idle.length === 0 || (typeof reply === 'object' && reply.code === 0)) return;
   const why = typeof reply === 'string' ? reply : reply.stderr;
-  step.warn(`the handlers of "${idle[0]?.task.title}" stay pending, although it has changed nothing: ${why}`);
+  step.warn(
+    `the handlers of "${idle[0]?.task.title}" stay pending, although it has changed nothing: ${why}`,
+    'pending-handler',
+  );
 }
 
 /** Shows the warnings and the output of a call. @throws PlayError `failed` if it has failed */
 function accept(entry: CallEntry, result: Result, step: HostStep): Result {
   const { reply, warnings, failure } = result;
   entry.reply = reply;
-  for (const text of warnings) step.warn(`"${entry.task.title}": ${text}`);
+  for (const text of warnings) step.warn(`"${entry.task.title}": ${text}`, 'ansible');
   if (failure) throw failed(failure.what, failure);
   if (reply.stderr) for (const line of reply.stderr.split('\n')) entry.progress.line('stderr', line);
   return result;

@@ -15,6 +15,7 @@ export const state: Runner<'state'> = {
       if (hasEnded && batch?.members.some((later) => later.index > index && batch.hasReached(later)))
         step.warn(
           `later tasks have run: the function expects of the type ${task.type} accepts a wrong state`,
+          'wrong-expectation',
         );
       throw thrown;
     }

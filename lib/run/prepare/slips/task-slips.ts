@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { ArgumentError } from '../../../model/arguments/argument-error.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
+import { type CodedWarn, withCode } from '../../../model/results/warning.ts';
 import { SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
@@ -40,14 +41,15 @@ const shown = perRun(() => new Set<string>());
 /** Warns about unknown keys and Jinja in the tasks, once in a run. @returns by host, the error for a value that has become text */
 export async function taskSlips(
   { stage, context, layout, hosts, first, tasks, reading }: StepCall,
-  warn: (text: string) => void,
+  warn: CodedWarn,
 ): Promise<ReadonlyMap<string, PlayError>> {
   const known = shown();
-  const warnOnce = (text: string) => {
-    if (!known.has(text)) warn(text);
+  const warnOnce: CodedWarn = (text, code) => {
+    if (!known.has(text)) warn(text, code);
     known.add(text);
   };
-  for (const text of [...tasks.values()].flat().flatMap(({ warnings = [] }) => warnings)) warnOnce(text);
+  for (const text of [...tasks.values()].flat().flatMap(({ warnings = [] }) => warnings))
+    warnOnce(text, 'arguments');
   const selected = new Map([...tasks].map(([host, own]) => [host, own.filter(stage.selected)]));
   const layOutAgain = async (host: InventoryHost, again: typeof layout, onUnset: OnUnset) => {
     const watched: typeof layout = (view) => again(watchHost(view, onUnset));
@@ -73,14 +75,16 @@ export async function taskSlips(
     const odd = selected.get(host.name)?.filter((task) => task.odd) ?? [];
     if (odd.length === 0 || found.has(host.name)) continue;
     const vars = stage.vars(host);
-    for (const text of undefinedWarnings(odd, host, vars, !reading)) warnOnce(text);
+    for (const text of undefinedWarnings(odd, host, vars, !reading)) warnOnce(text, 'undefined-in-text');
     const error =
       (await findOddVar(odd, (onUnset) => layOutAgain(host, layout, onUnset), [vars as Vars, host.vars])) ??
-      judgeTexts(odd, host, vars, warnOnce);
+      judgeTexts(odd, host, vars, withCode(warnOnce, 'jinja-in-text'));
     if (error) found.set(host.name, error.at({ host: host.name }));
   }
-  if (hasDeferredSecrets()) for (const text of comparedSecrets(stage, hosts)) warnOnce(text);
-  for (const text of [...conversionWarnings(), ...scriptWarnings()]) warn(text);
+  if (hasDeferredSecrets())
+    for (const text of comparedSecrets(stage, hosts)) warnOnce(text, 'compared-secret');
+  for (const text of conversionWarnings()) warn(text, 'secret-as-text');
+  for (const text of scriptWarnings()) warn(text, 'script-quoting');
   return found;
 }
 

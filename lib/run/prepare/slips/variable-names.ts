@@ -4,6 +4,7 @@ import { readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { extraVarPlace, noExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { writtenVar } from '../../../inventory/vars/templates.ts';
+import type { CodedWarn } from '../../../model/results/warning.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { processPath } from '../../../util/working-directory.ts';
@@ -22,11 +23,12 @@ const MAX_DIRECTORIES = 500;
  * @param files the playbook's code
  * @param declared the variables of all schemas and roles
  */
-export function nameWarnings(
+export function checkNames(
   { options }: PlannedRun,
   files: readonly string[],
   declared: ReadonlySet<string>,
-): readonly string[] {
+  warn: CodedWarn,
+): void {
   const { inventory, extraVars = noExtraVars } = options;
   const code = files.map(sourceOf).join('\n');
   const hosts = [...inventory.hosts.values()];
@@ -58,7 +60,8 @@ export function nameWarnings(
       return `${relative('.', file)} reads the variable ${name}, which no host has: did you mean "${meant}"?`;
     }),
   );
-  return [...unread, ...misspelled];
+  for (const text of unread) warn(text, 'unused-extra-var');
+  for (const text of misspelled) warn(text, 'misspelled-variable');
 }
 
 /** Whether code has the name as a property, as a string, in a destructuring pattern or in Jinja's braces. */

@@ -1,19 +1,21 @@
 import { foreignPlayOf } from '../../../model/foreign.ts';
 import type { ParametricPlaybook, Playbook } from '../../../model/play.ts';
+import type { CodedWarn } from '../../../model/results/warning.ts';
 import { playbookFiles } from '../../../model/slips/odd-texts.ts';
 import type { PlannedRun } from '../plan.ts';
 import { playFiles } from '../vars/play-files.ts';
 import { namesInFiles } from '../vars/role-files.ts';
 import { acceptedNames } from '../vars/vars.ts';
 import { sourceOf } from './odd-texts.ts';
-import { isNamedIn, nameWarnings } from './variable-names.ts';
+import { checkNames, isNamedIn } from './variable-names.ts';
 import { valueWarnings } from './variable-values.ts';
 
-/** The warnings about variable names and values that no schema checks. */
-export function variableWarnings(
+/** Warns about variable names and values that no schema checks. */
+export function checkVariables(
   requested: Playbook | ParametricPlaybook,
   run: PlannedRun,
-): readonly string[] {
+  warn: CodedWarn,
+): void {
   const { plays } = run.playbook;
   const uses = plays.flatMap(({ roles = [] }) => roles);
   const schemas = [
@@ -48,5 +50,6 @@ export function variableWarnings(
     run.playbook.connections ||
     run.options.connections;
   const known = new Set([...declared, ...plays.map(playFiles).flatMap(namesInFiles)]);
-  return files === undefined || isOpen ? values : [...values, ...nameWarnings(run, files, known)];
+  for (const text of values) warn(text, 'variable-value');
+  if (files !== undefined && !isOpen) checkNames(run, files, known, warn);
 }

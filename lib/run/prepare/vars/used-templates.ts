@@ -3,6 +3,7 @@ import { factBook } from '../../../inventory/facts/book.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
 import { foreignPlayOf } from '../../../model/foreign.ts';
 import type { Play } from '../../../model/play.ts';
+import { type CodedWarn, withCode } from '../../../model/results/warning.ts';
 import { isSlipError } from '../../../model/slips/unknown-keys.ts';
 import type { Task } from '../../../model/task.ts';
 import { asInputError, PlayError } from '../../../util/errors.ts';
@@ -33,11 +34,11 @@ export const expectedFacts = perRun(() => new Map<Play, ReadonlySet<string>>());
 export async function refuseUsedTemplates(
   plays: readonly PlannedPlay[],
   options: RunOptions,
-  warn: (text: string) => void = () => {},
+  warn: CodedWarn = () => {},
   isList = false,
 ): Promise<void> {
   const mistakes = new Mistakes();
-  const earlier = new EarlierTasks(warn);
+  const earlier = new EarlierTasks(withCode(warn, 'missing-source'));
   for (const planned of plays) {
     const { play } = planned;
     if (foreignPlayOf(play)) earlier.addUnknown();
@@ -46,7 +47,8 @@ export async function refuseUsedTemplates(
     );
     for (const { use, vars } of planned.roles) {
       const host = hosts.find(({ name }) => vars.has(name));
-      for (const text of host ? jinjaInValues(use, host, vars.get(host.name) ?? {}) : []) warn(text);
+      for (const text of host ? jinjaInValues(use, host, vars.get(host.name) ?? {}) : [])
+        warn(text, 'jinja-in-text');
     }
     const expected = new Set(
       planned.roles.flatMap(({ usesFacts, vars }) => (usesFacts ? [...vars.keys()] : [])),

@@ -68,7 +68,8 @@ export class ForeignTasks {
         for (const host of hosts) this.halted.add(host);
       },
       warn(text, host) {
-        if (!warned().has(`${host} ${text}`)) running.emit({ type: 'warning', text, ...(host && { host }) });
+        if (!warned().has(`${host} ${text}`))
+          running.emit({ type: 'warning', code: 'ansible', text, ...(host && { host }) });
         warned().add(`${host} ${text}`);
       },
     };

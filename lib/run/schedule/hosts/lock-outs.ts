@@ -19,6 +19,7 @@ export async function warnOfLockOuts(running: Running): Promise<void> {
       if (!(login instanceof PlayError)) return;
       running.emit({
         type: 'warning',
+        code: 'lock-out',
         host: target.host.name,
         text: `you may be locked out: a new login fails after "${target.task}": ${login.what}; keep any open session, and repair the host there. In confirmed({ tasks }), the host reverts such a change by itself`,
       });

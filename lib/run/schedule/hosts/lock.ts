@@ -157,7 +157,13 @@ async function takeOn(session: HostSession, running: Locking, first?: Promise<He
     const holder = holderIn(taken.line);
     if (!(wait || follow) || holder === undefined) break;
     taken.release();
-    if (attempt === 1) running.emit({ type: 'warning', host: session.name, text: `waiting: ${holder}` });
+    if (attempt === 1)
+      running.emit({
+        type: 'warning',
+        code: 'waiting-for-lock',
+        host: session.name,
+        text: `waiting: ${holder}`,
+      });
     if (follow) await followHolder(running);
   }
   return taken;

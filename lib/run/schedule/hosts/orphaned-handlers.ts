@@ -56,7 +56,7 @@ export class OrphanedHandlers {
         if (marker.notifier === undefined || marker.hasHandler) continue;
         const { role, name } = namesOf(marker);
         const text = `the handler "${name}" (role ${role}) is pending from an earlier run, but did not run because "${marker.notifier}" no longer notifies it: restore the handler for one run, or perform it by hand and discard it on the host: rm ${quote(marker.path)}`;
-        emit({ type: 'warning', host, text });
+        emit({ type: 'warning', code: 'orphaned-handler', host, text });
       }
   }
 }

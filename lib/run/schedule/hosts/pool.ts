@@ -200,7 +200,7 @@ export class Pool {
     const started = performance.now();
     if (first) emit({ type: 'connecting', host: host.name });
     const connection = await this.#connection(host);
-    const warn = (text: string) => emit({ type: 'warning', host: host.name, text });
+    const warn = (code: string) => (text: string) => emit({ type: 'warning', code, host: host.name, text });
     const session = new HostSession(host.name, connection, redactor, {
       become,
       sudoPassword: () => sudoPassword?.(host),
@@ -213,8 +213,11 @@ export class Pool {
       resetConnection: () => this.reset(host.name),
       reconnectSeconds: run.reconnectSeconds ?? RENEW_SECONDS,
       patience: run.follow ? 'follow' : (run.wait ?? isLocal(host)) ? 'wait' : 'refuse',
-      notices: this.orphans.withMarkers(host.name, pendingTimers(customStore(run.undo), warn)),
-      onWait: warn,
+      notices: this.orphans.withMarkers(
+        host.name,
+        pendingTimers(customStore(run.undo), warn('rollback-timer')),
+      ),
+      onWait: warn('host-lease'),
       isPosixOnly: isPosixOnly(host, run),
       beforeChange,
     });
@@ -255,7 +258,7 @@ export class Pool {
       // Something else may have changed the host meanwhile.
       this.#epoch.value += 1;
       if ([...this.#restarts].some((restart) => restart.host === host.name)) return;
-      emit({ type: 'warning', host: host.name, text: `${what}; connecting again` });
+      emit({ type: 'warning', code: 'reconnect', host: host.name, text: `${what}; connecting again` });
     };
     this.attempts.pending += 1;
     const renewal = { open, onLoss, signal: run.signal, seconds: run.reconnectSeconds };

@@ -22,7 +22,8 @@ export async function stepRecords(
   const setting = undoSetting(options.undo);
   if (!UNDO[0](setting)) throw inputError(`TS_PLAY_UNDO must be ${UNDO[1]}, not '${setting}'`);
   const host = (on?: string) => hostLogin(target(on), running);
-  const warn = (text: string) => running.emit({ type: 'warning', host: target().host.name, text });
+  const warn = (text: string) =>
+    running.emit({ type: 'warning', code: 'undo-record', host: target().host.name, text });
   const unfinished = setting && tasks.some(isUnreported) ? await unfinishedRecords() : [];
   return new StepRecords({
     tasks,
