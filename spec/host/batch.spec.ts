@@ -91,7 +91,7 @@ inside`,
   ['is only a comment', sh`# nothing`, { code: 0 }],
 ];
 
-for (const shell of shells()) {
+for (const shell of shells('batches')) {
   describe(`a batch under ${shell.name}`, () => {
     const under = (parts: readonly Part[]) =>
       framesOf([...shell.command, '-c', 'eval "$(cat)"'], batchScript(MARK, parts).reveal());

@@ -21,7 +21,7 @@ import { ends } from './processes.ts';
 
 const sum = (text: string) => createHash('sha256').update(text).digest('hex');
 
-for (const shell of shells()) {
+for (const shell of shells('uploads')) {
   describe(`uploads, under ${shell.name}`, () => {
     let folder: string;
     let owner: ChildProcess;

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
+import { caseCount, IS_SAMPLE } from '../support/sample.ts';
 import { Ansible, missingAnsible } from './ansible.ts';
 import { unexplained } from './ask.ts';
 import type { Case } from './case.ts';
@@ -14,7 +15,7 @@ import { seeded } from './random.ts';
 import { shrink } from './shrink.ts';
 
 /** The number of random cases of all kinds together; `npm run fuzz` asks more. */
-const CASES = Number(process.env['TS_PLAY_ORACLE_CASES'] ?? 2_100);
+const CASES = caseCount('TS_PLAY_ORACLE_CASES', 2_100);
 /** With the same seed, the cases are the same. */
 const SEED = Number(process.env['TS_PLAY_ORACLE_SEED'] ?? 1);
 /** Cases that both programs work on at the same time. */
@@ -65,12 +66,14 @@ describe('the same answers as ansible-core', function () {
     });
   }
 
-  it('except for deliberate differences, all of which occur', () => {
-    assert.deepEqual(
-      deliberate.map(({ title }) => title).filter((title) => !seen.has(title)),
-      [],
-    );
-  });
+  // A sample is too small to meet every difference.
+  if (!IS_SAMPLE)
+    it('except for deliberate differences, all of which occur', () => {
+      assert.deepEqual(
+        deliberate.map(({ title }) => title).filter((title) => !seen.has(title)),
+        [],
+      );
+    });
 
   for (const kind of kinds.filter((each) => !each.active)) {
     it(`not yet for ${kind.name}`, async () => {

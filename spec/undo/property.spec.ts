@@ -1,12 +1,14 @@
 // TS_PLAY_UNDO_CASES=2000 npm run spec -- spec/undo/property.spec.ts runs more cases, and SEED=7 sets the first seed.
+
 import assert from 'node:assert/strict';
+import { caseCount } from '../support/sample.ts';
 import { Case, variantOf } from './generator/case.ts';
 import { violations } from './generator/guarantees.ts';
 import { webApplication } from './generator/scenarios.ts';
 import { eachWorld, saidIn } from './world.ts';
 
 const FIRST = Number(process.env['SEED'] ?? 1);
-const CASES = Number(process.env['TS_PLAY_UNDO_CASES'] ?? 30);
+const CASES = caseCount('TS_PLAY_UNDO_CASES', 30);
 
 describe('the rollback of a generated playbook', function () {
   this.timeout('2m');

@@ -6,9 +6,10 @@ import { undoPlaybook } from '../../lib/adhoc/index.ts';
 import { encryptVault, loadInventory, type Playbook, type RunEvent, run } from '../../lib/index.ts';
 import { Workplace } from '../cli/command.ts';
 import { seeded } from '../oracle/random.ts';
+import { caseCount } from '../support/sample.ts';
 import { PASSWORD, type Project, randomProject } from './random-role.ts';
 
-const CASES = Number(process.env['TS_PLAY_VAULT_CASES'] ?? 6);
+const CASES = caseCount('TS_PLAY_VAULT_CASES', 6);
 const FIRST_SEED = Number(process.env['SEED'] ?? 1);
 const LIBRARY = new URL('../../lib/index.js', import.meta.url).href;
 const vault = { passwords: ['example'] };

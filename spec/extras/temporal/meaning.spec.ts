@@ -5,12 +5,13 @@ import type { RunEvent } from '../../../lib/model/results/events.ts';
 import type { RunRequest } from '../../../lib/model/results/run-request.ts';
 import { type RequestResult, runRequest } from '../../../roles/project.ts';
 import { runOnTemporal } from '../../../roles/temporal.ts';
+import { caseCount } from '../../support/sample.ts';
 import { type Case, caseOf, INVENTORY, PLAYBOOK, ZONES } from './support/cases.ts';
 import { localHosts, UNBUNDLED, useFleet, workInProject } from './support/fleet.ts';
 import { until } from './support/server.ts';
 
 const FIRST = Number(process.env['TS_PLAY_FLEET_SEED'] ?? 1);
-const CASES = Number(process.env['TS_PLAY_FLEET_CASES'] ?? 5);
+const CASES = caseCount('TS_PLAY_FLEET_CASES', 5);
 /** With it, Temporal suggests a new history after a few parts. */
 const SHORT_HISTORIES = ['--dynamic-config-value', 'limit.historyCount.suggestContinueAsNew=60'];
 /** The warnings about limited parallelism, which a local run does not have. */

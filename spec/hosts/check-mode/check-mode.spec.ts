@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { seeded } from '../../oracle/random.ts';
+import { caseCount } from '../../support/sample.ts';
 import { labWithoutBrokers } from '../support/cluster.ts';
 import { lab } from '../support/lab.ts';
 import { type Case, printed } from './case.ts';
@@ -16,7 +17,7 @@ import { isValid } from './playbook.ts';
 import { shrink } from './shrink.ts';
 
 /** The number of random cases; `npm run fuzz` plays more. */
-const CASES = Number(process.env.TS_PLAY_CHECK_CASES ?? 150);
+const CASES = caseCount('TS_PLAY_CHECK_CASES', 150);
 /** With the same seed, the cases are the same. */
 const SEED = Number(process.env.TS_PLAY_ORACLE_SEED ?? 1);
 /** The number of the first case, to repeat a single one. */

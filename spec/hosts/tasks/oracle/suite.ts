@@ -5,13 +5,14 @@ import { lines } from '../../../../lib/index.ts';
 import { differences } from '../../../../lib/testing/host-snapshot.ts';
 import { packageRoot } from '../../../../lib/util/package.ts';
 import { seeded } from '../../../oracle/random.ts';
+import { caseCount } from '../../../support/sample.ts';
 import { folder, PREPARE, RESET } from '../world.ts';
 import type { Case, Difference, Kind } from './kind.ts';
 import { kinds } from './kinds.ts';
 import { Twins } from './twins.ts';
 
 /** The least number of cases of all kinds together; `npm run fuzz` asks for more. */
-const CASES = Number(process.env['TS_PLAY_TASK_CASES'] ?? 100);
+const CASES = caseCount('TS_PLAY_TASK_CASES', 100);
 const SEED = process.env['TS_PLAY_ORACLE_SEED'] ?? '1';
 /** Numbers of cases, as in `7,12`: only these run. */
 const ONLY = process.env['TS_PLAY_TASK_CASE']?.split(',').map(Number);
