@@ -6,12 +6,13 @@ import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { prepareClone } from '../lib/launch/setup.mjs';
-import { CHECKS, check, tool } from './runner/checks.mjs';
-import { needsHosts, root, specFiles, specName } from './runner/files.mjs';
-import { runOnLabs, whyNoHosts } from './runner/labs.mjs';
-import { runMocha } from './runner/mocha.mjs';
-import { NODE_LINES, nodeLine } from './runner/node-line.mjs';
-import { chosenHostSpecs, HOST_SPECS, isCore, isDefault, isQuick, partsOf } from './runner/parts.mjs';
+import { COVERAGE, checksOf } from './runner/checks.mjs';
+import { readDurations, slowerParts, writeDurations } from './runner/durations.mjs';
+import { needsHosts, root, specFiles } from './runner/files.mjs';
+import { runOnLab, whyNoHosts } from './runner/labs.mjs';
+import { recordLastRun } from './runner/last-runs.mjs';
+import { getPrograms, runMocha } from './runner/mocha.mjs';
+import { chosenHostSpecs, isCore, isQuick, partsOf } from './runner/parts.mjs';
 import { Progress } from './runner/progress.mjs';
 import { makeResult, recordSkip, summary } from './runner/results.mjs';
 
@@ -29,23 +30,24 @@ const args = process.argv.slice(2);
 const files = specFiles();
 const named = args.filter((word) => word.endsWith('.spec.ts')).map((file) => relative(root, file));
 const parts = chosenParts();
-const hostSpecs = chosenHostSpecs(parts, files.filter(needsHosts));
+const isSample = parts.includes('sample');
+if (isSample) process.env['TS_PLAY_TEST_SAMPLE'] = 'true';
+const durations = readDurations();
 const progress = parts.includes('rest') ? new Progress(join(root, '.ts-play/tests/rest.json')) : undefined;
-const commit = spawnSync('git', ['describe', '--always', '--dirty'], { encoding: 'utf8' }).stdout?.trim();
+const description = spawnSync('git', ['describe', '--always', '--dirty'], { encoding: 'utf8' });
+const commit = description.stdout?.trim() || 'an unknown commit';
 if (parts.includes('afresh')) progress?.clear();
 const results = progress?.read() ?? [];
 
 if (named.length > 0) results.push(...(await runMocha(named)));
-for (const [part, run] of Object.entries(CHECKS)) if (parts.includes(part)) results.push(...run());
-await (parts.includes('coverage') ? withCoverage(runStages) : runStages());
-if (parts.includes('quick')) await runWithoutHosts(`quick specs on Node.js ${process.version}`, isQuick);
-await runOnHosts(hostSpecs.filter(isOpen));
-if (parts.includes('node')) runOnOtherNodes();
+else await runParts();
 
 const hasPassed = results.every(({ failures }) => failures.length === 0);
 // A run that skipped whole specs, for example without root, is not finished.
 if (hasPassed && results.every(({ passed, skipped }) => passed > 0 || skipped === 0)) progress?.clear();
-console.log(`\n${summary(results, process.uptime())}`);
+const slower = parts.includes('ci') ? slowerParts(results, durations) : [];
+if (parts.includes('ci') && parts.includes('record')) writeDurations(results, process.uptime());
+console.log(`\n${summary(results, process.uptime(), slower)}`);
 // Exit explicitly, so that a leftover handle can't keep the process alive. A pipe must get the whole summary first.
 process.stdout.write('', () => process.exit(hasPassed ? 0 : 1));
 
@@ -68,6 +70,68 @@ function chosenParts() {
   }
 }
 
+/** One lab works from the start. A second lab joins it after the checks and the specs without hosts, which need the other core. */
+async function runParts() {
+  const waiting = runnableHostSpecs();
+  const checks = checksOf(parts).filter(({ name }) => isOpen(name));
+  const local = specsWithoutHosts();
+  if (waiting.length === 1 && checks.length + local.length === 0 && !parts.includes('record')) {
+    // A single spec shows its output while it runs.
+    results.push(...(await runMocha(waiting)));
+    return;
+  }
+  // The first start of a lab also uses apt, which allows only one process.
+  if (local.length > 0) getPrograms(local);
+  const runLab = async (/** @type {string} */ lab) => {
+    for (let file = waiting.shift(); file !== undefined; file = waiting.shift())
+      record(await runOnLab(file, lab));
+  };
+  const lab = process.env['TS_PLAY_TEST_LAB'] ?? 'e2e';
+  const runOthers = async () => {
+    for (const { run } of checks) record(await run());
+    if (local.length > 0) await runWithoutHosts(local);
+    await runLab(`${lab}1`);
+  };
+  await Promise.all([runLab(lab), runOthers()]);
+}
+
+/** The chosen specs on real hosts, or none if this machine can't run them. */
+function runnableHostSpecs() {
+  const chosen = chosenHostSpecs(parts, files.filter(needsHosts)).filter(isOpen);
+  const reason = whyNoHosts();
+  if (chosen.length === 0 || reason === undefined) return chosen;
+  console.log(`SKIPPED: the tests on real hosts were not run: ${reason}`);
+  const result = makeResult('on real hosts');
+  recordSkip(result, reason);
+  results.push(result);
+  return [];
+}
+
+/** The slowest files come first, so that all jobs end at about the same time. */
+function specsWithoutHosts() {
+  const isChosen = (/** @type {string} */ file) =>
+    parts.includes('specs') ||
+    parts.includes('coverage') ||
+    (parts.includes('core') && isCore(file)) ||
+    (parts.includes('quick') && isQuick(file));
+  return files
+    .filter((file) => !needsHosts(file) && isChosen(file))
+    .sort((a, b) => (durations[b] ?? 0) - (durations[a] ?? 0));
+}
+
+/** @param {readonly string[]} chosen */
+async function runWithoutHosts(chosen) {
+  console.log(`\n== specs without hosts, on Node.js ${process.version}`);
+  if (parts.includes('coverage')) {
+    rmSync('coverage', { recursive: true, force: true });
+    // The processes that run specs write to this directory.
+    process.env['NODE_V8_COVERAGE'] = join(root, 'coverage/raw');
+  }
+  results.push(...(await runMocha(chosen, { jobs: availableParallelism() })));
+  delete process.env['NODE_V8_COVERAGE'];
+  if (parts.includes('coverage')) results.push(await COVERAGE.run());
+}
+
 /** Whether a spec or check has no result yet, in this run or in the run that it continues. @param {string} name */
 function isOpen(name) {
   return results.every((result) => result.name !== name);
@@ -76,75 +140,6 @@ function isOpen(name) {
 /** @param {Result} result */
 function record(result) {
   results.push(result);
-  progress?.add(result, commit || 'an unknown commit');
-}
-
-/**
- * @param {string} title
- * @param {(file: string) => boolean} isWanted
- */
-async function runWithoutHosts(title, isWanted) {
-  console.log(`\n== ${title}`);
-  const chosen = files.filter((file) => !needsHosts(file) && isWanted(file));
-  results.push(...(await runMocha(chosen, { jobs: availableParallelism() })));
-}
-
-/** The first stage is plain `npm test`. CI runs the same stage, and then the remaining specs. */
-async function runStages() {
-  const hasCore = parts.includes('core');
-  if (hasCore) await runStage('core specs', isCore, isDefault);
-  if (parts.includes('specs') || parts.includes('coverage'))
-    await runStage('specs', (file) => !(hasCore && isCore(file)), isLight);
-}
-
-/** @param {() => Promise<void>} run */
-async function withCoverage(run) {
-  rmSync('coverage', { recursive: true, force: true });
-  // The processes that run specs write to this directory.
-  process.env['NODE_V8_COVERAGE'] = join(root, 'coverage/raw');
-  await run();
-  delete process.env['NODE_V8_COVERAGE'];
-  results.push(tool('coverage', 'c8/bin/c8.js', 'report', '--check-coverage'));
-}
-
-/** @param {string} file */
-function isLight(file) {
-  return HOST_SPECS[specName(file)]?.isLight === true;
-}
-
-/**
- * Runs host specs in one lab while the specs without hosts use the CPU time that the lab leaves idle.
- * @param {string} title
- * @param {(file: string) => boolean} isWanted selects the specs without hosts
- * @param {(file: string) => boolean} isAlongside selects the host specs
- */
-async function runStage(title, isWanted, isAlongside) {
-  const alongside = whyNoHosts() === undefined ? hostSpecs.filter(isAlongside) : [];
-  await Promise.all([
-    runWithoutHosts(title, isWanted),
-    alongside.length > 0 && runOnLabs(alongside, record, 1),
-  ]);
-}
-
-/** @param {readonly string[]} chosen */
-async function runOnHosts(chosen) {
-  if (chosen.length === 0) return;
-  console.log('\n== on real hosts');
-  const reason = whyNoHosts();
-  if (reason !== undefined) {
-    console.log(`SKIPPED: the tests on real hosts were not run: ${reason}`);
-    const result = makeResult('on real hosts');
-    recordSkip(result, reason);
-    results.push(result);
-  } else if (chosen.length > 1 || progress) await runOnLabs(chosen, record);
-  else results.push(...(await runMocha(chosen)));
-}
-
-/** The quick specs show differences between versions of Node.js. Specs that take minutes run only on the current version. */
-function runOnOtherNodes() {
-  const versions = parts.filter((word) => /^\d+$/.test(word));
-  for (const version of versions.length > 0 ? versions : NODE_LINES) {
-    const name = `quick specs on Node.js ${version}`;
-    if (isOpen(name)) record(check(name, nodeLine(root, version), 'spec/run.mjs', 'quick'));
-  }
+  progress?.add(result, commit);
+  if (parts.includes('record') && !isSample) recordLastRun(result, commit);
 }

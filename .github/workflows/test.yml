@@ -33,4 +33,4 @@ jobs:
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$PWD"
-      - run: npm test -- lint types scripts package api specs
+      - run: npm test -- lint types scripts package api newest-ansible specs

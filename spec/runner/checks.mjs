@@ -1,74 +1,93 @@
 // @ts-check
 // The checks that are single commands: each one passes or fails as a whole.
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { root } from './files.mjs';
+import { NODE_LINES, nodeLine } from './node-line.mjs';
 import { makeResult } from './results.mjs';
 
-/** @import { Result } from './results.mjs' */
+/** @typedef {{ name: string, run: () => Promise<import('./results.mjs').Result> }} Check */
 
 /**
  * @param {string} name
- * @param {string} command
- * @param {string[]} args
- * @returns {Result}
+ * @param {() => readonly string[]} prepare returns the command line
+ * @returns {Check}
  */
-export function check(name, command, ...args) {
-  console.log(`\n== ${name}`);
-  const started = performance.now();
-  const { status, signal, error } = spawnSync(command, args, { stdio: 'inherit' });
-  const outcome =
-    status === 0 ? { passed: 1 } : { failures: [error?.message ?? signal ?? `exit code ${status}`] };
-  return makeResult(name, { ...outcome, seconds: (performance.now() - started) / 1000 });
+function check(name, prepare) {
+  const run = async () => {
+    console.log(`\n== ${name}`);
+    const started = performance.now();
+    const [command = '', ...args] = prepare();
+    const failures = await once(spawn(command, args, { stdio: 'inherit' }), 'close').then(
+      ([status, signal]) => (status === 0 ? [] : [signal ?? `exit code ${status}`]),
+      (error) => [error.message],
+    );
+    const seconds = (performance.now() - started) / 1000;
+    return makeResult(name, { passed: failures.length === 0 ? 1 : 0, failures, seconds });
+  };
+  return { name, run };
 }
+
+/** @type {(name: string, ...args: string[]) => Check} */
+const script = (name, ...args) => check(name, () => [process.execPath, ...args]);
 
 /**
  * A check with a program of an installed package.
- * @type {(name: string, path: string, ...args: string[]) => Result}
+ * @type {(name: string, path: string, ...args: string[]) => Check}
  */
-export const tool = (name, path, ...args) =>
-  check(name, process.execPath, join('node_modules', path), ...args);
+const tool = (name, path, ...args) => script(name, join('node_modules', path), ...args);
 
 const TSC = 'typescript/bin/tsc';
+const PACKAGES = join(root, '.ts-play/tests');
+const TARBALL = join(
+  PACKAGES,
+  `ts-play-${JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version}.tgz`,
+);
 
-/** The checks of each part, in the order in which they run. @type {Readonly<Record<string, () => Result[]>>} */
-export const CHECKS = {
-  lint: () => [
+export const COVERAGE = tool('coverage', 'c8/bin/c8.js', 'report', '--check-coverage');
+
+/** The checks of each part, in the order in which they run. @type {Readonly<Record<string, readonly Check[]>>} */
+const CHECKS = {
+  lint: [
     tool('lint, format, floating promises', '@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.'),
-    check('layers and cycles', process.execPath, 'lib/dev/layers.mjs'),
+    script('layers and cycles', 'lib/dev/layers.mjs'),
     tool('unused files, exports and packages', 'knip/bin/knip.js', '--no-progress', '--no-config-hints'),
-    check('generated files', process.execPath, 'lib/dev/generate.mjs', '--check'),
+    script('generated files', 'lib/dev/generate.mjs', '--check'),
   ],
-  types: () => [
+  types: [
     tool('types', TSC, '-p', '.', '--noEmit'),
     tool('types of scripts with @ts-check', TSC, '-p', 'spec/tsconfig.scripts.json'),
     tool('types of code for browsers', TSC, '-p', 'lib/extras/html-report/client'),
   ],
-  scripts: () => [check('Python, shell scripts and workflows', process.execPath, 'spec/checks/scripts.mjs')],
-  'newest-ansible': () => [check('the newest Ansible', process.execPath, 'spec/checks/newest-ansible.mjs')],
-  package: checkPackage,
-  api: () => [check('API reference', 'npm', 'run', '--silent', 'api')],
+  scripts: [script('Python, shell scripts and workflows', 'spec/checks/scripts.mjs')],
+  // The tarball that would be published: its files, and its types for ESM, CommonJS and bundlers.
+  package: [
+    check('npm pack', () => {
+      mkdirSync(PACKAGES, { recursive: true });
+      return ['npm', 'pack', '--silent', '--ignore-scripts', '--pack-destination', PACKAGES];
+    }),
+    tool('content of the package', 'publint/src/cli.js', TARBALL, '--strict'),
+    tool('types resolve', '@arethetypeswrong/cli/dist/index.js', TARBALL, '--config-path', '.attw.json'),
+  ],
+  api: [check('API reference', () => ['npm', 'run', '--silent', 'api'])],
+  'newest-ansible': [script('the newest Ansible', 'spec/checks/newest-ansible.mjs')],
+  repetitions: [script('all shells and random cases', 'spec/run.mjs', 'specs')],
 };
 
-/** Checks the tarball that would be published: its files, and its types for ESM, CommonJS and bundlers. */
-function checkPackage() {
-  const directory = mkdtempSync(join(tmpdir(), 'ts-play-pack-'));
-  const packed = check(
-    'npm pack',
-    'npm',
-    'pack',
-    '--silent',
-    '--ignore-scripts',
-    '--pack-destination',
-    directory,
-  );
-  const tarball = join(directory, readdirSync(directory)[0] ?? 'none.tgz');
-  const results = [
-    packed,
-    tool('content of the package', 'publint/src/cli.js', tarball, '--strict'),
-    tool('types resolve', '@arethetypeswrong/cli/dist/index.js', tarball, '--config-path', '.attw.json'),
+/**
+ * The checks that the parts select. The quick specs show differences between versions of Node.js.
+ * @param {readonly string[]} parts
+ * @returns {readonly Check[]}
+ */
+export function checksOf(parts) {
+  const given = parts.filter((word) => /^\d+$/.test(word));
+  const versions = parts.includes('node') && given.length === 0 ? NODE_LINES : given;
+  return [
+    ...Object.entries(CHECKS).flatMap(([part, checks]) => (parts.includes(part) ? checks : [])),
+    ...versions.map((version) =>
+      check(`Node.js ${version}`, () => [nodeLine(root, version), 'spec/run.mjs', 'quick', 'sample']),
+    ),
   ];
-  rmSync(directory, { recursive: true, force: true });
-  return results;
 }

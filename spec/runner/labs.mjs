@@ -1,5 +1,5 @@
 // @ts-check
-// Runs specs on real hosts in two labs at the same time, because a single lab leaves a third of the CPU idle.
+// Runs a spec on real hosts in a process of its own, so that two labs can work at the same time.
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { makeResult } from './results.mjs';
 
 const LOGS = join(root, '.ts-play/tests');
 
-/** Holds the builds and lab snapshots for all stages of a run. @type {string | undefined} */
+/** Holds the builds and lab snapshots for all specs of a run. @type {string | undefined} */
 let sharedDirectory;
 
 /** Why this machine can't run real hosts; `undefined` when it can. */
@@ -24,26 +24,6 @@ export function whyNoHosts() {
   return undefined;
 }
 
-/**
- * Each file has its own process, whose output appears when it has ended. The files share compiled programs and snapshots of labs.
- * @param {readonly string[]} files in the order in which they start
- * @param {(result: Result) => void} onResult
- * @param {1 | 2} count how many labs run at the same time
- */
-export async function runOnLabs(files, onResult, count = 2) {
-  mkdirSync(LOGS, { recursive: true });
-  console.log(`The output of running specs is in ${LOGS}`);
-  const waiting = [...files];
-  sharedDirectory ??= temporaryDirectory();
-  const shared = sharedDirectory;
-  const work = async (/** @type {string} */ lab) => {
-    for (let file = waiting.shift(); file !== undefined; file = waiting.shift())
-      onResult(await runOnLab(file, lab, shared));
-  };
-  const lab = process.env['TS_PLAY_TEST_LAB'] ?? 'e2e';
-  await Promise.all([lab, `${lab}1`].slice(0, count).map(work));
-}
-
 /** Creates a directory that is removed when the runner exits. */
 function temporaryDirectory() {
   const directory = mkdtempSync(join(tmpdir(), 'ts-play-shared-'));
@@ -52,18 +32,21 @@ function temporaryDirectory() {
 }
 
 /**
+ * The spec's output appears when it has ended. All specs of a run share compiled programs and snapshots of labs.
  * @param {string} file
  * @param {string} lab
- * @param {string} shared the directory that all specs of this run share
  * @returns {Promise<Result>}
  */
-async function runOnLab(file, lab, shared) {
+export async function runOnLab(file, lab) {
+  mkdirSync(LOGS, { recursive: true });
+  sharedDirectory ??= temporaryDirectory();
   const name = specName(file);
-  const [log, playbookLog] = [join(LOGS, `${name}.log`), join(shared, `${name}.playbooks`)];
+  const [log, playbookLog] = [join(LOGS, `${name}.log`), join(sharedDirectory, `${name}.playbooks`)];
+  console.log(`\n== ${name} on real hosts, with its output in ${log}`);
   const output = openSync(log, 'w');
   const child = fork(new URL('./lab-worker.mjs', import.meta.url), [file], {
     env: {
-      TS_PLAY_TEST_CACHE: shared,
+      TS_PLAY_TEST_CACHE: sharedDirectory,
       ...process.env,
       // Only specs without hosts count for coverage.
       NODE_V8_COVERAGE: '',

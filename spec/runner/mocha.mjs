@@ -74,7 +74,7 @@ function collect(runner, results) {
  * Provides the programs that the specs need and that this machine may lack.
  * @param {readonly string[]} files
  */
-function getPrograms(files) {
+export function getPrograms(files) {
   const names = files.map(specName);
   if (names.includes('browser')) getChromium(root);
   if (names.includes('alerts') || names.includes('fronts')) getPrometheus(root);

@@ -6,28 +6,29 @@ import { specName } from './files.mjs';
 /**
  * @typedef {object} HostSpec
  * @property {'ci' | 'rare' | 'long'} part `long` specs take very long, or need packages that change, such as Debian testing
- * @property {boolean} [isLight] it has no brokers and mostly waits, so it runs beside the specs without hosts
+ * @property {boolean} [isSampled] CI runs a sample of its random cases, and `rest` runs them all
  * @property {readonly string[]} [playbooks] shipped playbooks that the spec runs to a successful end; the runner verifies this
  */
 
 /**
- * The specs on real hosts by name, in the order in which they start. Long specs come first, so that both labs end at about the same time.
+ * The specs on real hosts by name, in the order in which they start. In CI, specs without brokers run beside the specs without
+ * hosts. The longest specs follow, so that both labs end at about the same time.
  * @type {Readonly<Record<string, HostSpec>>}
  */
 export const HOST_SPECS = JSON.parse(readFileSync(new URL('../host-specs.json', import.meta.url), 'utf8'));
 
 /** What plain `npm test` runs. It must fit into ten minutes on a new machine with two cores. */
-const DEFAULT = ['lint', 'types', 'core', 'site'];
-const CI = [...DEFAULT, 'scripts', 'newest-ansible', 'package', 'api', 'coverage', 'ci'];
+const DEFAULT = ['lint', 'types', 'core', 'site', 'sample'];
+const CI = [...DEFAULT, 'scripts', 'package', 'coverage', 'ci'];
 /** The words that stand for several parts. @type {Readonly<Record<string, readonly string[]>>} */
 const GROUPS = {
   ci: CI,
-  all: [...CI, 'rare'],
-  rest: ['rest', 'rare', 'long', 'node'],
+  all: [...CI.filter((part) => part !== 'sample'), 'api', 'newest-ansible', 'rare'],
+  rest: ['rest', 'api', 'newest-ansible', 'repetitions', 'rare', 'long', 'node', 'record'],
   e2e: ['hosts'],
   life: ['hosts'],
 };
-const OTHERS = ['specs', 'quick', 'hosts', ...Object.keys(GROUPS)];
+const OTHERS = ['specs', 'quick', ...Object.keys(GROUPS)];
 
 /**
  * @param {readonly string[]} words
@@ -47,28 +48,15 @@ export function partsOf(words) {
 }
 
 /**
- * The specs on real hosts that the parts select by name, by part or by directory, in the order in which they start.
+ * The specs on real hosts that the parts select, in the order in which they start.
  * @param {readonly string[]} parts
  * @param {readonly string[]} files all specs on real hosts
  */
 export function chosenHostSpecs(parts, files) {
-  return Object.entries(HOST_SPECS).flatMap(([name, { part }]) =>
-    files.filter(
-      (file) =>
-        specName(file) === name &&
-        parts.some(
-          (word) => word === name || word === part || (part !== 'long' && file.startsWith(`spec/${word}/`)),
-        ),
-    ),
-  );
-}
-
-/**
- * Whether plain `npm test` runs this spec on real hosts.
- * @param {string} file
- */
-export function isDefault(file) {
-  return DEFAULT.includes(specName(file));
+  return Object.entries(HOST_SPECS).flatMap(([name, { part, isSampled }]) => {
+    const words = [name, part, part !== 'long' && 'hosts', isSampled && 'repetitions'];
+    return parts.some((word) => words.includes(word)) ? files.filter((file) => specName(file) === name) : [];
+  });
 }
 
 /**

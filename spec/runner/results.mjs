@@ -61,11 +61,13 @@ export function timeLine({ name, seconds, setupSeconds }) {
  * A table with the slowest results first, then each failure, and the totals in the last line.
  * @param {readonly Result[]} results
  * @param {number} seconds the duration of the run
+ * @param {readonly string[]} slower the parts that have become much slower
  */
-export function summary(results, seconds) {
+export function summary(results, seconds, slower) {
   const { passed, failures, skipped } = total('', results);
   return [
     results.length > 1 ? `${table(results)}\n\nThe run took ${minutes(seconds)} min.` : '',
+    slower.map((part) => `SLOWER: ${part}`).join('\n'),
     results.flatMap((each) => each.failures.map((failure) => `FAILED: ${each.name}: ${failure}`)).join('\n'),
     `${passed} passed, ${failures.length} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`,
   ]

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { packageRoot } from '../../lib/util/package.ts';
+import { packageRoot, version } from '../../lib/util/package.ts';
 
 /** Runs a copy of the runner on two small specs, which boot no lab. */
 describe('npm test -- rest', () => {
@@ -36,7 +36,7 @@ describe('npm test -- rest', () => {
     for (const path of ['package.json', 'lib/launch', 'spec/runner', 'spec/run.mjs'])
       cpSync(join(packageRoot, path), join(clone, path), { recursive: true });
     symlinkSync(join(packageRoot, 'node_modules'), join(clone, 'node_modules'));
-    write('spec/runner/node-line.mjs', 'export const NODE_LINES = [], nodeLine = String;');
+    write('spec/runner/checks.mjs', 'export const checksOf = () => [], COVERAGE = {};');
     write('spec/host-specs.json', '{ "one": { "part": "rare" }, "two": { "part": "long" } }');
     writeSpec('one');
     writeSpec('two');
@@ -67,6 +67,23 @@ describe('npm test -- rest', () => {
     assert.deepEqual([status, ran, totals], [0, ['two'], '2 passed, 0 failed']);
   });
 
+  it('records the version and the last result of each spec that has run', () => {
+    const recorded = () =>
+      Object.entries<{ version: string; passed: number; failed: number }>(
+        JSON.parse(readFileSync(join(clone, 'spec/last-runs.json'), 'utf8')).runs,
+      ).map(([name, run]) => [name, run.version, run.passed, run.failed]);
+    const one = ['one', version(), 1, 0];
+    writeSpec('two', 'this.skip()');
+    rest();
+    assert.deepEqual(recorded(), [one]);
+    writeSpec('two', "throw new Error('planted')");
+    rest();
+    assert.deepEqual(recorded(), [one, ['two', version(), 0, 1]]);
+    writeSpec('two');
+    rest();
+    assert.deepEqual(recorded(), [one, ['two', version(), 1, 0]]);
+  });
+
   it('continues with a spec that was skipped', () => {
     writeSpec('two', 'this.skip()');
     rest();
@@ -92,6 +109,6 @@ describe('npm test -- rest', () => {
 
   it('fails a spec that does not run a playbook which is listed for it', () => {
     write('spec/host-specs.json', '{ "one": { "part": "rare", "playbooks": ["site.ts"] } }');
-    assert.match(rest().stdout, /FAILED: spec\/life\/one\.spec\.ts: no run of site\.ts succeeded/);
+    assert.match(rest().stdout, /FAILED: spec\/hosts\/one\.spec\.ts: no run of site\.ts succeeded/);
   });
 });

@@ -1,0 +1,42 @@
+# Runs `npm test -- rest` every week. The artifact has the new spec/last-runs.json and support matrix, for a maintainer to commit.
+name: rest
+
+on:
+  schedule:
+    - cron: '17 2 * * 6'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: rest
+
+jobs:
+  rest:
+    # The lab needs root and Debian, and the run may exceed the six hours that hosted runners allow.
+    runs-on: [self-hosted, linux, x64]
+    timeout-minutes: 1200
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: npm test -- rest afresh
+      - if: ${{ !cancelled() }}
+        run: npm run generate
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v4
+        with:
+          name: last-runs
+          include-hidden-files: true
+          path: |
+            spec/last-runs.json
+            docs/reference/support.md
+            .ts-play/tests/*.log
