@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../launch/setup.mjs';
 import { apiReference } from './api-reference.mjs';
 import { benchmarkTable, publishedResults, speedTable } from './benchmark-results.mjs';
+import { withRecordedRuns } from './recorded-runs.mjs';
 import { allVariables, MAIN_ROLES, roleIndex, roleReadme, shippedFolders } from './role-index.mjs';
 import { argumentShapes, optionShapes } from './shapes.mjs';
 import { supportTable } from './support-table.mjs';
@@ -15,6 +16,7 @@ import { taskReference } from './task-reference.mjs';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const checkOnly = process.argv.includes('--check');
 const stale = [];
+const SUPPORT = 'docs/reference/support.md';
 const SHAPES = 'lib/tasks/support/argument-shapes.ts';
 const OPTION_SHAPES = 'lib/model/arguments/option-shapes.ts';
 
@@ -25,6 +27,8 @@ putTable('docs/reference/tasks.md', 'tasks', taskReference(root));
 putTable('docs/reference/api.md', 'api', apiReference(root));
 putTable('docs/measurements.md', 'benchmark', benchmarkTable(publishedResults()));
 putTable('README.md', 'speed', speedTable(publishedResults()));
+const read = (path) => readFileSync(join(root, path), 'utf8');
+put(SUPPORT, withRecordedRuns(read(SUPPORT), JSON.parse(read('spec/last-runs.json')).runs));
 // Schemas and descriptions are read from compiled code.
 if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
   await prepareClone({ specs: true });

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageRoot } from '../../lib/util/package.ts';
+
+const { withRecordedRuns } = await import(join(packageRoot, 'lib/dev/recorded-runs.mjs'));
+const { checksOf } = await import(join(packageRoot, 'spec/runner/checks.mjs'));
+const { HOST_SPECS, partsOf } = await import(join(packageRoot, 'spec/runner/parts.mjs'));
+
+describe('the support matrix', () => {
+  const row = (status: string) => `| 4.3 | <!-- runs: one, two -->${status}<!-- /runs --> |`;
+  const passed = (version: string) => ({ version, failed: 0 });
+
+  for (const [status, runs] of [
+    ['tested outside CI with ts-play 0.2.9', { one: passed('0.2.10'), two: passed('0.2.9') }],
+    ['failed outside CI with ts-play 0.3.0', { one: passed('0.2.9'), two: { version: '0.3.0', failed: 1 } }],
+    ['no recorded run', { one: passed('0.2.9') }],
+  ] as const)
+    it(`says "${status}" for such runs`, () =>
+      assert.equal(withRecordedRuns(row('tested'), runs), row(status)));
+
+  const page = readFileSync(join(packageRoot, 'docs/reference/support.md'), 'utf8');
+
+  it('refers only to specs that `rest` records', () => {
+    const recorded = [
+      ...checksOf(partsOf(['rest'])).map(({ name }: { name: string }) => name),
+      ...Object.keys(HOST_SPECS).filter((name) => HOST_SPECS[name].part !== 'ci'),
+    ];
+    const named = [...page.matchAll(/<!-- runs: (.+?) -->/g)].flatMap(([, names = '']) => names.split(', '));
+    assert.ok(named.length > 0);
+    assert.deepEqual(
+      named.filter((name) => !recorded.includes(name)),
+      [],
+    );
+  });
+
+  it('claims no test outside CI by hand', () => {
+    assert.doesNotMatch(page.replaceAll(/<!-- runs:.*?\/runs -->/g, ''), /^\|.*outside CI/m);
+  });
+});
