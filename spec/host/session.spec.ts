@@ -23,6 +23,7 @@ import { Redactor } from '../../lib/util/secrets/redact.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
 import { sh } from '../../lib/util/sh.ts';
 import { whileExists } from '../support/latch.ts';
+import { until } from '../support/polling.ts';
 import { rebasedLocal } from './hosts.ts';
 
 const sha256 = (text: string) => createHash('sha256').update(text).digest('hex');
@@ -295,9 +296,7 @@ describe('HostSession', () => {
     /** Another session on this machine: of another run, or of the same one. */
     const another = (author = makeAuthor('other.ts')) =>
       new HostSession('h', rebasedLocal('/var/tmp/', `${folder}/var/`), new Redactor(), { author });
-    const appears = async (name: string) => {
-      for (let i = 0; i < 500 && !existsSync(join(folder, name)); i += 1) await sleep(20);
-    };
+    const appears = (name: string) => until(() => existsSync(join(folder, name)), Boolean, 30);
 
     it('reports a probe that hangs and answers the others', async () => {
       const answers = await session.ask([

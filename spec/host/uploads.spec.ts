@@ -16,6 +16,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { claimScript, receiveScript, sweepScript } from '../../lib/host/uploads.ts';
 import type { Script } from '../../lib/util/sh.ts';
+import { until } from '../support/polling.ts';
 import { shells } from '../support/sandbox.ts';
 import { ends } from './processes.ts';
 
@@ -49,7 +50,11 @@ for (const shell of shells('uploads')) {
       const child = spawn(program, [...args, '-c', script], { detached: true });
       child.stdin.on('error', () => {});
       child.stdin.write('all');
-      for (let i = 0; i < 500 && readdirSync(to).length === 0; i += 1) await sleep(10);
+      await until(
+        () => readdirSync(to),
+        (names) => names.length > 0,
+        30,
+      );
       await sleep(50);
       return child;
     }
@@ -100,10 +105,10 @@ for (const shell of shells('uploads')) {
       const pid = Number(await once(owner.stdout ?? owner, 'data'));
       const to = run(claimScript('ab12ab12ab12'), `owner=${pid}`).stdout.trim();
       const isSleeping = () => readFileSync(`/proc/${owner.pid}/comm`, 'utf8').includes('sleep');
-      for (let i = 0; i < 500 && !isSleeping(); i += 1) await sleep(10);
+      await until(isSleeping, Boolean, 30);
       assert.ok(existsSync(to));
       process.kill(pid, 'SIGKILL');
-      await ends(pid, 5000);
+      assert.ok(await ends(pid, 5000), 'it is still running');
       sweep();
       assert.deepEqual(left(), []);
     });

@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdtemp, open, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { until } from '../support/polling.ts';
 import { labWithoutBrokers, scriptsAtWork } from './support/cluster.ts';
-import { lab, on, type Played, play, troubles, until } from './support/lab.ts';
+import { lab, on, type Played, play, troubles } from './support/lab.ts';
+import { assertKilled, succeeded } from './support/outcomes.ts';
 
 const HOST = 'hadoop001';
 
@@ -39,21 +41,18 @@ export default definePlaybook({ ${more} plays: [{ name: 'x', hosts: '${HOST}', t
   const counted = () => on(HOST, "tr -d '\\n' </root/counter");
   const underway = () => scriptsAtWork(HOST);
 
-  /** Waits until the script is running, then ends the run in this way. @returns its result, if it has one */
-  async function runUntil(
-    file: string,
-    act: (kill: (signal: NodeJS.Signals) => void) => void,
-  ): Promise<Played | undefined> {
+  /** Sends a signal to the run as soon as its script is running. */
+  function signalled(file: string, signal: NodeJS.Signals): Promise<Played> {
     return play(file, [], {
       onLine: (line, kill) => {
-        if (line.includes('"at 10"')) act(kill);
+        if (line.includes('"at 10"')) kill(signal);
       },
-    }).catch(() => undefined);
+    });
   }
   /** Ends the script, and waits until it has ended. */
   async function end(): Promise<void> {
     await on(HOST, ': >/root/end');
-    assert.equal(await until(underway, (pids) => pids === '', 60), '');
+    await until(underway, (pids) => pids === '', 60);
   }
   const who =
     /\\"count\\" of \S+counter\.ts, run by \S+@\S+ \(process \d+\), since 20\d\d-\S+; process \d+ on the host/;
@@ -64,7 +63,7 @@ export default definePlaybook({ ${more} plays: [{ name: 'x', hosts: '${HOST}', t
   ] as const) {
     it(`refuses the next run while the script of a killed one runs, ${how}`, async () => {
       const file = await playbook(count, more);
-      await runUntil(file, (kill) => kill('SIGKILL'));
+      await assertKilled(signalled(file, 'SIGKILL'));
       const refused = await play(file);
       assert.equal(refused.code, 2, troubles(refused));
       assert.match(JSON.stringify(refused.events), who);
@@ -79,7 +78,7 @@ export default definePlaybook({ ${more} plays: [{ name: 'x', hosts: '${HOST}', t
 
     it(`follows the same script of a killed run with --follow, and takes its result, ${how}`, async () => {
       const file = await playbook(count, more);
-      await runUntil(file, (kill) => kill('SIGKILL'));
+      await assertKilled(signalled(file, 'SIGKILL'));
       const next = await play(file, ['--follow'], {
         onLine: (line) => {
           if (line.includes('"at 20"')) void on(HOST, ': >/root/end');
@@ -127,7 +126,7 @@ export default definePlaybook({ ${more} plays: [{ name: 'x', hosts: '${HOST}', t
 
   it('waits for the script of a killed run with --wait, and then changes the host', async () => {
     const file = await playbook(count);
-    await runUntil(file, (kill) => kill('SIGKILL'));
+    await assertKilled(signalled(file, 'SIGKILL'));
     const next = await play(file, ['--wait'], {
       onLine: (line) => {
         if (line.includes('waiting for the end of')) void on(HOST, ': >/root/end');
@@ -171,7 +170,7 @@ file({ path: '/run/after', content: 'x' })`;
       events.flatMap((event) => (event.type === 'task' ? [[event.task, event.changes]] : []));
     const predicted = await play(await playbook(tasks), ['--check']);
     const played = await play(await playbook(tasks));
-    assert.deepEqual(changes(predicted), changes(played));
+    assert.deepEqual(changes(succeeded(predicted)), changes(succeeded(played)));
     assert.equal(played.code, 0, troubles(played));
     const after = await boot();
     assert.notEqual(after, before);
@@ -242,8 +241,8 @@ export default definePlaybook({ lock: { name: 'names', hosts: 'all' }, plays: [{
   });
 
   it('ends a script cleanly when its run gets SIGHUP', async () => {
-    const hungUp = await runUntil(await playbook(count), (kill) => kill('SIGHUP'));
-    assert.equal(hungUp?.code, 130);
+    const hungUp = await signalled(await playbook(count), 'SIGHUP');
+    assert.equal(hungUp.code, 130);
     assert.deepEqual(
       hungUp.recap.interrupted?.map(({ task }) => task),
       ['count'],
@@ -257,18 +256,19 @@ export default definePlaybook({ lock: { name: 'names', hosts: 'all' }, plays: [{
     const handle = await open(big, 'w');
     await handle.truncate(400 * 1024 * 1024);
     await handle.close();
+    let cutting: Promise<void> | undefined;
     const sending = play(await playbook(`file({ path: '/root/big', source: '${big}' })`), [], {
-      onLine: (line, kill) => {
-        if (line.includes('"applying"')) void cut(kill);
+      onLine: (_line, kill) => {
+        cutting ??= cut(kill);
       },
-    }).catch(() => undefined);
+    });
     const left = () => on(HOST, 'ls -d /var/tmp/ts-play-* 2>/dev/null || :');
     async function cut(kill: (signal: NodeJS.Signals) => void): Promise<void> {
-      const at = await until(() => on(HOST, 'ls /var/tmp/ts-play-*/*.part 2>/dev/null || :'), Boolean, 120);
-      assert.notEqual(at, '', 'nothing was sent');
+      await until(() => on(HOST, 'ls /var/tmp/ts-play-*/*.part 2>/dev/null || :'), Boolean, 120);
       kill('SIGKILL');
     }
-    await sending;
+    await assertKilled(sending);
+    await cutting;
     // The state after a run that was killed after its upload: the folder of a shell that has ended, with the uploaded
     // file.
     await on(HOST, 'mkdir /var/tmp/ts-play-1-1.ab12ab12ab12.abcdef; : >/var/tmp/ts-play-$(printf "%064d" 7)');

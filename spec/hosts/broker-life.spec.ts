@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BROKERS, type ClusterStatus, freshLab, mainPids, rabbit } from './support/cluster.ts';
 import { LAB, lab, on, type Played, play, tasksWith, troubles, tsPlay } from './support/lab.ts';
+import { assertAsPredicted, assertRejected, assertUnchanged, changedTasks } from './support/outcomes.ts';
 
 const PASSWORD = 'e2e $(id) ünï';
 const HIDDEN = [PASSWORD, 'e2e-admin-password', 'hidden-pass', 'hidden-term', 'PRIVATE KEY'];
@@ -114,8 +115,7 @@ describe("a broker's life cycle on real hosts", function () {
 
   it('begins with a cluster formed by peer discovery, as predicted', async () => {
     first = await run();
-    assert.equal(first.code, 0, troubles(first));
-    assert.deepEqual(tasksWith('changed', first), tasksWith('changed', predicted));
+    assertAsPredicted(first, predicted);
     for (const hidden of HIDDEN) assert.ok(!(first.stdout + first.stderr).includes(hidden), hidden);
     const status = await rabbit<ClusterStatus>('hadoop003', 'cluster_status');
     assert.deepEqual(
@@ -169,8 +169,7 @@ describe("a broker's life cycle on real hosts", function () {
   it('changes and restarts nothing in the second run', async () => {
     const before = await mainPids('rabbitmq-server', BROKERS);
     const second = await run();
-    assert.equal(second.code, 0, troubles(second));
-    assert.deepEqual(tasksWith('changed', second), []);
+    assertUnchanged(second);
     for (const counts of Object.values(second.recap.hosts)) assert.ok(counts.roundTrips <= 6);
     assert.deepEqual(await mainPids('rabbitmq-server', BROKERS), before);
   });
@@ -189,9 +188,9 @@ rabbitmqctl -q set_vhost_limits -p orders '{"max-connections": 7}'`,
       'permissions of app on orders',
       'user app',
     ].map(entity);
-    assert.deepEqual(tasksWith('changed', await run('--check')), drifted);
+    assert.deepEqual(changedTasks(await run('--check')), drifted);
     const repair = await run();
-    assert.deepEqual(tasksWith('changed', repair), drifted, troubles(repair));
+    assert.deepEqual(changedTasks(repair), drifted);
     const limits = await on('hadoop003', 'rabbitmqctl -q list_vhost_limits -p orders');
     assert.deepEqual(JSON.parse(limits), { 'max-connections': 7, 'max-queues': 50 });
     assert.match(
@@ -205,9 +204,8 @@ rabbitmqctl -q set_vhost_limits -p orders '{"max-connections": 7}'`,
       '-e',
       '{"rabbit_entities_queues": [{"name": "in", "vhost": "orders", "type": "classic"}]}',
     );
-    assert.equal(refused.code, 2);
+    assertRejected(refused);
     assert.match(troubles(refused), /type quorum, wanted classic/);
-    assert.deepEqual(tasksWith('changed', refused), []);
     const wrong = await run(
       '-e',
       '{"rabbit_config_settings": {"cluster_partition_handlin": "x"}}',
@@ -224,6 +222,6 @@ rabbitmqctl -q set_vhost_limits -p orders '{"max-connections": 7}'`,
     );
     assert.equal(invalid.code, 2);
     assert.match(troubles(invalid), /advanced.config is not valid: syntax error in line 1/);
-    assert.deepEqual(tasksWith('changed', await run('--check')), []);
+    assertUnchanged(await run('--check'));
   });
 });

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
 import { NEW, OLD, offerErlangUpdate, type Sources, serveSources } from './support/broker-sources.ts';
 import { BROKERS, brokerVersions, freshLab, rabbit } from './support/cluster.ts';
-import { LAB, lab, on, type Played, play, SITE, tasksWith, troubles } from './support/lab.ts';
+import { LAB, lab, on, type Played, play, SITE, troubles } from './support/lab.ts';
+import { assertRejected, changedTasks } from './support/outcomes.ts';
 
 const SINGLE = 'hadoop004';
 const HOSTS = [...BROKERS, SINGLE];
@@ -63,9 +64,7 @@ describe('a broker from another source than the distribution', function () {
   const upgrade = join(packageRoot, 'playbooks', 'upgrade-rolling.ts');
 
   async function succeeds(played: Promise<Played>): Promise<readonly string[]> {
-    const ended = await played;
-    assert.equal(ended.code, 0, troubles(ended) + gateReasons(ended));
-    return tasksWith('changed', ended);
+    return changedTasks(await played);
   }
 
   it('installs a version from a signed repository, holds it, and upgrades it one broker at a time', async () => {
@@ -77,7 +76,7 @@ describe('a broker from another source than the distribution', function () {
     });
     const refused = await run(SITE, BROKERS, from(sources.wrongKey, OLD));
     assert.match(gateReasons(refused), /NO_PUBKEY/);
-    assert.deepEqual(tasksWith('changed', refused), []);
+    assertRejected(refused);
 
     await succeeds(run(SITE, BROKERS, from(sources.key, OLD)));
     assert.deepEqual(await succeeds(run(SITE, BROKERS, from(sources.key, OLD))), []);
@@ -100,7 +99,7 @@ describe('a broker from another source than the distribution', function () {
     );
     const refused = await run(SITE, [SINGLE], {});
     assert.match(gateReasons(refused), /rabbitmq-server.*rabbit_source: \{ upstream: true \}/);
-    assert.deepEqual(tasksWith('changed', refused), []);
+    assertRejected(refused);
 
     const { url, fingerprint } = sources;
     const from = (version: string, fingerprints?: readonly string[]) => ({

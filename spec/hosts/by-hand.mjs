@@ -130,7 +130,9 @@ async function managed(inventory) {
     .join('\n')
     .split('\n')
     .filter((line) => !after.join('\n').split('\n').includes(line));
-  return first.code === 0 && /nothing changed/.test(second.stdout) && missing.length === 0;
+  return (
+    first.code === 0 && second.code === 0 && /nothing changed/.test(second.stdout) && missing.length === 0
+  );
 }
 
 await prepareClone({ specs: true });

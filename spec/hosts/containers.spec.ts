@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { hostCommand } from '../../lib/extras/lab/inside.ts';
 import { connectionContract, streamingContract } from '../connection/contract.ts';
 import { host, openConnection } from '../connection/host.ts';
-import { CONTAINER_PACKAGES, LAB, lab, on, tsPlay, until } from './support/lab.ts';
+import { until } from '../support/polling.ts';
+import { CONTAINER_PACKAGES, LAB, lab, on, tsPlay } from './support/lab.ts';
 
 const HOST = 'hadoop001';
 
@@ -59,7 +60,7 @@ describe('containers on real hosts', function () {
       const open = () => openConnection(host({ ansible_connection: type }));
       before(async () => {
         await on(HOST, start);
-        const opened = await until(
+        await until(
           () =>
             open().then(
               (connection) => connection.close().then(() => ''),
@@ -68,7 +69,6 @@ describe('containers on real hosts', function () {
           (error) => error === '',
           60,
         );
-        assert.equal(opened, '');
       });
       connectionContract(open);
       streamingContract(open);

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { BROKERS, type ClusterStatus, rabbit, vipHolder } from './support/cluster.ts';
-import { command, LAB, lab, play, SITE, tasksWith, troubles, tsPlay } from './support/lab.ts';
+import { command, LAB, lab, play, SITE, troubles, tsPlay } from './support/lab.ts';
+import { assertUnchanged } from './support/outcomes.ts';
 import { saveCluster } from './support/snapshot.ts';
 
 // Later specs start from a copy of this cluster, so these tests must not change it.
@@ -47,6 +48,6 @@ describe('npm run demo', function () {
     writeFileSync(inventory, filledIn);
     const checked = await play(SITE, [...connection, '--check'], { inventory });
     assert.equal(checked.code, 0, troubles(checked) + stdout);
-    assert.deepEqual([...tasksWith('changed', checked), ...tasksWith('unknown', checked)], []);
+    assertUnchanged(checked);
   });
 });

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
+import { until } from '../support/polling.ts';
 import {
   BROKERS,
   type ClusterStatus,
@@ -13,19 +14,8 @@ import {
   rabbit,
 } from './support/cluster.ts';
 import { copyPackages } from './support/debian-packages.ts';
-import {
-  LAB,
-  lab,
-  on,
-  type Played,
-  play,
-  SITE,
-  site,
-  tasksWith,
-  troubles,
-  tsPlay,
-  until,
-} from './support/lab.ts';
+import { LAB, lab, on, type Played, play, SITE, site, tasksWith, troubles, tsPlay } from './support/lab.ts';
+import { assertAsPredicted, assertRejected, assertUnchanged } from './support/outcomes.ts';
 
 const [FIRST, , LAST] = BROKERS;
 const COOKIE = 'sha256sum </var/lib/rabbitmq/.erlang.cookie';
@@ -88,11 +78,11 @@ describe('site.ts on existing brokers', function () {
       `set -e
 rabbitmq-plugins -q enable rabbitmq_management
 printf '%s\\n' app-password | rabbitmqctl -q add_user app
-for i in 1 2 3 4 5 6 7 8 9 10; do ${api('overview', '')} >/dev/null && break; sleep 1; done
+i=0; until ${api('overview', '')} >/dev/null; do i=$((i + 1)); [ $i -lt 60 ]; sleep 1; done
 ${api('queues/%2F/orders', `-X PUT -d '{"durable":true}'`)}
 for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.stringify(message)}'`)}; done`,
     );
-    await until(messages, (count) => count === 3, 10);
+    await until(messages, (count) => count === 3, 60);
     cookie = await on(LAST, COOKIE);
   });
   after(() => lab('down'));
@@ -142,8 +132,7 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
   it('joins brokers without data to the one with data, as predicted, with its cookie and without loss', async () => {
     const predicted = await site(['--check', ...JOINED]);
     const built = await site(JOINED);
-    assert.equal(built.code, 0, troubles(built));
-    assert.deepEqual(tasksWith('changed', built), tasksWith('changed', predicted));
+    assertAsPredicted(built, predicted);
     for (const host of BROKERS) {
       assert.equal(await on(host, COOKIE), cookie, host);
       assert.deepEqual(await runningNodes(host), [...BROKERS]);
@@ -152,8 +141,7 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
     assert.match(await on(FIRST, 'rabbitmqctl -q list_users'), /^app\t/m);
     assert.deepEqual(await backendsToBe(), [BROKERS.join(), BROKERS.join()]);
     const again = await site(JOINED);
-    assert.equal(again.code, 0, troubles(again));
-    assert.deepEqual(tasksWith('changed', again), []);
+    assertUnchanged(again);
     for (const [host, { roundTrips }] of Object.entries(again.recap.hosts)) {
       assert.ok(roundTrips <= 5, `${host}: ${roundTrips} round trips`);
     }
@@ -179,13 +167,12 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
     assert.deepEqual(apart, ['hadoop001', 'hadoop002']);
     await lab('heal', LAST);
     const partitions = () => on(LAST, "rabbitmqctl -q eval 'rabbit_node_monitor:partitions().'");
-    assert.notEqual(await until(partitions, (text) => text !== '[]', 60), '[]');
+    await until(partitions, (text) => text !== '[]', 60);
     const before = await Promise.all(BROKERS.map((host) => logsIn(host, OLD)));
     assert.deepEqual(before, [true, true, true]);
 
     const refused = await site([...JOINED, ...ROTATED]);
-    assert.equal(refused.code, 2, troubles(refused));
-    assert.deepEqual(tasksWith('changed', refused), []);
+    assertRejected(refused);
     const [, host = '', mend = ''] =
       /as root on (\w+): (systemctl restart [\w-]+)/.exec(gateReasons(refused)) ?? [];
     assert.equal(host, LAST, gateReasons(refused));
@@ -224,16 +211,11 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
     });
     // The lower priority can get the address first.
     const before = await until(state, ({ addresses: [one, two] }) => one !== '' && two === '', 30);
-    assert.deepEqual(
-      before.addresses.map((address) => address !== ''),
-      [true, false],
-    );
     const connections = tsPlay(['lab', 'enter', '--name', LAB, '--', ...client], { stdin: NEW });
 
     // Without that inventory, site.ts would replace their configuration.
     const refused = await site(ROTATED);
-    assert.equal(refused.code, 2, troubles(refused));
-    assert.deepEqual(tasksWith('changed', refused), []);
+    assertRejected(refused);
     for (const path of ['/etc/haproxy/haproxy.cfg', '/etc/keepalived/keepalived.conf'])
       assert.match(gateReasons(refused), new RegExp(`${path} on hadoop001.* was not written`));
 
@@ -245,8 +227,7 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
     writeFileSync(inventory, stdout.replace(/(rabbit_admin_password:) /, `$1 ${NEW} `));
     for (const check of [['--check'], []]) {
       const played = await play(SITE, [...connection, ...check], { inventory });
-      assert.equal(played.code, 0, troubles(played));
-      assert.deepEqual([...tasksWith('changed', played), ...tasksWith('unknown', played)], []);
+      assertUnchanged(played);
     }
     const seen = await play(join(packageRoot, 'playbooks', 'status.ts'), [...connection, ...UNREPLICATED], {
       inventory,

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
 import { BROKERS } from './support/cluster.ts';
 import { command, LAB, lab, on, type Played, site, tasksWith, troubles } from './support/lab.ts';
+import { assertUnchanged } from './support/outcomes.ts';
 
 const [FRESH, CUT_OFF, WITH_DATA] = BROKERS;
 const COOKIE = 'FIRSTBOOTSPEC0123456789ABCDEFGH';
@@ -108,7 +109,7 @@ systemctl start --no-block rabbitmq-server`,
     const status = await on(WITH_DATA, 'rabbitmqctl -q cluster_status --formatter json');
     assert.equal((JSON.parse(status) as { running_nodes: unknown[] }).running_nodes.length, 3);
     const again = await site(BROKER_ROLES);
-    assert.deepEqual(tasksWith('changed', again), [], troubles(again));
+    assertUnchanged(again);
   });
 });
 

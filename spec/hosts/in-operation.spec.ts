@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { until } from '../support/polling.ts';
 import {
   ADMIN_CURL,
   BROKERS,
@@ -10,19 +11,27 @@ import {
   partitionHandling,
   rabbit,
   underLoad,
+  untilBackendsUp,
   VIP,
   vipHolder,
   vipHolders,
 } from './support/cluster.ts';
 import { describeContents } from './support/contents.ts';
-import { lab, on, site, tasksWith, troubles, until } from './support/lab.ts';
+import { lab, on, site, troubles } from './support/lab.ts';
 import { describeLeftOut } from './support/left-out.ts';
+import {
+  assertAsPredicted,
+  assertRejected,
+  assertUnchanged,
+  changedTasks,
+  succeeded,
+} from './support/outcomes.ts';
 import { itNamesSabotages } from './support/sabotages.ts';
 import { clusterLab } from './support/snapshot.ts';
 import { describeWalk } from './support/walk/walk.ts';
 
 async function vipMovesTo(host: string): Promise<void> {
-  assert.deepEqual(await until(vipHolders, (hosts) => hosts.join() === host, 60), [host]);
+  await until(vipHolders, (hosts) => hosts.join() === host, 60);
 }
 
 describe('site.ts on a cluster in operation', function () {
@@ -46,12 +55,11 @@ describe('site.ts on a cluster in operation', function () {
     const haproxy = await mainPids('haproxy', PROXIES);
     const before = await Promise.all(BROKERS.map(fingerprint));
     const check = await site(['--check', '--diff']);
-    assert.deepEqual(tasksWith('changed', check), drifted, troubles(check));
+    assert.deepEqual(changedTasks(check), drifted);
     assert.deepEqual(await Promise.all(BROKERS.map(fingerprint)), before);
     assert.match(check.stdout, /-# by hand/);
     const repair = await site();
-    assert.equal(repair.code, 0, troubles(repair));
-    assert.deepEqual(tasksWith('changed', repair), drifted);
+    assert.deepEqual(changedTasks(repair), drifted);
     assert.deepEqual(await mainPids('haproxy', PROXIES), haproxy, 'reloaded, not restarted');
     assert.equal(await on('hadoop003', 'stat -c %a /var/lib/rabbitmq/.erlang.cookie'), '400');
     assert.match(await on('hadoop001', 'rabbitmqctl -q list_policies'), /ha-all/);
@@ -66,8 +74,7 @@ describe('site.ts on a cluster in operation', function () {
     const config = ['--role', 'rabbit-config'];
     const check = await site([...config, '--check']);
     const played = await site(config);
-    assert.equal(played.code, 0, troubles(played));
-    assert.deepEqual(tasksWith('changed', played), tasksWith('changed', check));
+    assertAsPredicted(played, check);
     assert.deepEqual(
       await partitionHandling(),
       BROKERS.map(() => 'autoheal'),
@@ -81,10 +88,10 @@ describe('site.ts on a cluster in operation', function () {
       await eachDoes(`cat ${conf}`),
       BROKERS.map(() => 'cluster_partition_handling = autoheal'),
     );
-    assert.deepEqual(tasksWith('changed', await site(config)), []);
+    assertUnchanged(await site(config));
     await eachDoes(`echo 'cluster_partition_handling = ignore' >${conf}`);
     const warned = await site(config);
-    assert.deepEqual(tasksWith('changed', warned), []);
+    assertUnchanged(warned);
     assert.match(
       JSON.stringify(warned.events.filter(({ type }) => type === 'warning')),
       /= ignore in .*pause_minority/,
@@ -105,7 +112,7 @@ describe('site.ts on a cluster in operation', function () {
     const played = await site(['-e', `{"keepalived_vips": ["${VIP}/24", "192.0.2.201/24"]}`]);
     await on('hadoop003', 'ip addr del 192.0.2.201/24 dev eth0');
     assert.match(troubles(played), /192\.0\.2\.201 belongs to another machine/);
-    assert.deepEqual(tasksWith('changed', played), []);
+    assertRejected(played);
   });
 
   it('warns in check mode about a policy that ends the mirroring of a queue', async () => {
@@ -124,7 +131,10 @@ describe('site.ts on a cluster in operation', function () {
       JSON.stringify({ rabbit_entities_policies: [ttl] }),
     ]);
     await queue('DELETE');
-    assert.match(played.stdout, /end the replication of a mirrored queue: invoices on \/ \(policy ttl\)/);
+    assert.match(
+      succeeded(played).stdout,
+      /end the replication of a mirrored queue: invoices on \/ \(policy ttl\)/,
+    );
   });
 
   itNamesSabotages();
@@ -149,14 +159,12 @@ describe('site.ts on a cluster in operation', function () {
       const login = ['-e', 'ansible_user=ops', '-e'];
       const mostRoundTrips = async () => {
         const played = await site([...login, `ansible_become_password=${password}`]);
-        assert.equal(played.code, 0, troubles(played));
-        assert.deepEqual(tasksWith('changed', played), []);
+        assertUnchanged(played);
         assert.ok(!`${played.stdout}${played.stderr}`.includes(password));
         return Math.max(...Object.values(played.recap.hosts).map(({ roundTrips }) => roundTrips));
       };
       // On a loaded machine the look-ahead may reach its time limit. Its probes then run again.
-      const most = await until(mostRoundTrips, (count) => count <= 12, 240);
-      assert.ok(most <= 12, `${most} round trips`);
+      await until(mostRoundTrips, (count) => count <= 12, 240);
       const wrong = await site([...login, 'ansible_become_password=nonsense', '--check']);
       assert.equal(wrong.code, 2);
       assert.match(troubles(wrong), /sudo refused to start a shell: wrong password/);
@@ -169,8 +177,7 @@ describe('site.ts on a cluster in operation', function () {
 
   it('works with passwordless sudo, and reports the reason for a user who may not use it', async () => {
     const sudoer = await site(['-e', 'ansible_user=ops', '--check']);
-    assert.equal(sudoer.code, 0, troubles(sudoer));
-    assert.deepEqual(tasksWith('changed', sudoer), []);
+    assertUnchanged(sudoer);
     const other = await site(['-e', 'ansible_user=plain', '--check']);
     assert.equal(other.code, 2);
     assert.match(troubles(other), /sudo refused/);
@@ -228,7 +235,9 @@ describe('site.ts on a cluster in operation', function () {
         (status) => status?.running_nodes.length === 3,
         180,
       );
-    const last = await site();
-    assert.equal(last.code, 0, troubles(last));
+    await untilBackendsUp();
+    await vipHolder();
+    assert.ok((await client(2)).confirmed > 0);
+    assertUnchanged(await site());
   });
 });

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BROKERS, type ClusterStatus, freshLab, mainPids, rabbit } from './support/cluster.ts';
 import { LAB, lab, on, play, tasksWith, troubles } from './support/lab.ts';
+import { assertAsPredicted, assertRejected, assertUnchanged } from './support/outcomes.ts';
 
 const PLAYBOOK = `import { definePlaybook } from 'ts-play';
 import { erlangCookie } from 'ts-play/roles/erlang-cookie';
@@ -69,8 +70,7 @@ describe('TLS between the nodes on real hosts', function () {
   it('is used to join the cluster, as predicted', async () => {
     const predicted = await run('--check');
     const first = await run();
-    assert.equal(first.code, 0, troubles(first));
-    assert.deepEqual(tasksWith('changed', first), tasksWith('changed', predicted));
+    assertAsPredicted(first, predicted);
     assert.ok(!(first.stdout + first.stderr).includes('PRIVATE KEY'));
     const status = await rabbit<ClusterStatus>('hadoop003', 'cluster_status');
     assert.deepEqual(
@@ -97,8 +97,7 @@ describe('TLS between the nodes on real hosts', function () {
   it('needs no changes in the second run', async () => {
     const before = await mainPids('rabbitmq-server', BROKERS);
     const second = await run();
-    assert.equal(second.code, 0, troubles(second));
-    assert.deepEqual(tasksWith('changed', second), []);
+    assertUnchanged(second);
     assert.deepEqual(await mainPids('rabbitmq-server', BROKERS), before);
   });
 
@@ -124,8 +123,7 @@ describe('TLS between the nodes on real hosts', function () {
 
   it('is not switched off while the cluster is running', async () => {
     const refused = await run('-e', '{"rabbit_config_tls_inter_node": false}');
-    assert.equal(refused.code, 2);
+    assertRejected(refused);
     assert.match(troubles(refused), /can't be turned off while the cluster runs/);
-    assert.deepEqual(tasksWith('changed', refused), []);
   });
 });

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { HostFacts } from '../../lib/model/vars/fact-types.ts';
 import { labWithoutBrokers, scriptsEnded } from './support/cluster.ts';
-import { INVENTORY, LAB, lab, on, play, tasksWith, troubles, tsPlay } from './support/lab.ts';
+import { INVENTORY, LAB, lab, on, play, troubles, tsPlay } from './support/lab.ts';
+import { assertKilled, assertUnchanged, changedTasks } from './support/outcomes.ts';
 
 /** Interrupted runs report the tasks that were running, and the next run completes them. */
 describe('a run on real hosts', function () {
@@ -67,18 +68,19 @@ export default definePlaybook({ plays: [{ name: 'x', hosts: 'hadoop001', tasks: 
   it('runs a pending handler in the next run when this one was killed before it', async () => {
     await on('hadoop001', 'rm -f /root/told /etc/owing');
     const file = "file({ path: '/etc/owing', content: 'new\\n' }, { notify: owed })";
-    const killed = await play(await playbook(`${file}, ${slow}`), [], {
-      onLine: (line, kill) => {
-        if (line.includes('"begun"')) kill('SIGKILL');
-      },
-    }).catch((error: unknown) => error);
-    assert.ok(killed instanceof Error, 'it was killed before it could say how it went');
+    await assertKilled(
+      play(await playbook(`${file}, ${slow}`), [], {
+        onLine: (line, kill) => {
+          if (line.includes('"begun"')) kill('SIGKILL');
+        },
+      }),
+    );
     assert.equal(
       await on('hadoop001', 'cat /etc/owing; cat /root/told 2>/dev/null || echo untold'),
       'new\nuntold',
     );
     const check = await play(await playbook(file), ['--check']);
-    assert.deepEqual(tasksWith('changed', check), ['hadoop001 | tasks | tell']);
+    assert.deepEqual(changedTasks(check), ['hadoop001 | tasks | tell']);
     const refused = await play(await playbook(file));
     assert.equal(refused.code, 2, 'the script of the killed run still runs');
     const [end = ''] = /kill -TERM -\d+/.exec(troubles(refused)) ?? [];
@@ -86,10 +88,10 @@ export default definePlaybook({ plays: [{ name: 'x', hosts: 'hadoop001', tasks: 
     await on('hadoop001', end);
     await scriptsEnded(['hadoop001']);
     const next = await play(await playbook(file));
-    assert.deepEqual(tasksWith('changed', next), ['hadoop001 | tasks | tell'], troubles(next));
+    assert.deepEqual(changedTasks(next), ['hadoop001 | tasks | tell']);
     assert.equal(await on('hadoop001', 'cat /root/told'), 'told');
     const last = await play(await playbook(file));
-    assert.deepEqual(tasksWith('changed', last), []);
+    assertUnchanged(last);
   });
 
   it('reports the running task when the connection is lost during a change', async () => {

@@ -4,12 +4,12 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import type { Duplex } from 'node:stream';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { labEndpoint } from '../../lib/connection/lab/endpoint.ts';
 import { labPaths } from '../../lib/connection/lab/paths.ts';
 import { parseHierarchy } from '../../lib/extras/lab/machine/cgroup.ts';
 import { killNow, readRecord } from '../../lib/extras/lab/machine/process.ts';
 import type { LabStatus } from '../../lib/extras/lab/status.ts';
+import { until } from '../support/polling.ts';
 import { CONTAINER_PACKAGES, PROFILE } from './support/lab.ts';
 
 const main = new URL('../../roles/program.js', import.meta.url).href;
@@ -198,7 +198,7 @@ describe('the built-in lab', function () {
   it('lets a host reboot', async () => {
     const [, before] = await inits();
     await ok(here('hadoop002', 'systemctl', 'reboot'));
-    for (let i = 0; i < 60 && [before, undefined].includes((await inits())[1]); i += 1) await sleep(500);
+    await until(inits, ([, init]) => init !== undefined && init !== before, 120);
     await ok(['up', '--name', name]);
     const [, after] = await inits();
     assert.ok(after !== undefined && after !== before);

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { describeBackups, describeRebootsForUpdates } from './support/chores.ts';
 import { ADMIN_CURL, BROKERS, mainPids, rabbit } from './support/cluster.ts';
 import { describeDrain } from './support/drain.ts';
-import { lab, on, tasksWith, troubles } from './support/lab.ts';
+import { lab, on, type Played, troubles } from './support/lab.ts';
+import { assertAsPredicted, assertUnchanged, endedWith, succeeded } from './support/outcomes.ts';
 import { itProtectsTheActiveProxy } from './support/proxy-changes.ts';
 import { completesKilledRestart, gateReasons, run } from './support/rolling.ts';
 import { clusterLab } from './support/snapshot.ts';
@@ -17,15 +18,14 @@ describe("a cluster's life cycle on real hosts", function () {
     await on('hadoop001', 'rabbitmqctl -q add_vhost lost');
     const predicted = await run('stop-cluster', ['--check']);
     const stopped = await run('stop-cluster');
-    assert.equal(stopped.code, 0, troubles(stopped));
-    assert.deepEqual(tasksWith('changed', stopped), tasksWith('changed', predicted));
+    assertAsPredicted(stopped, predicted);
     for (const host of BROKERS) {
       assert.equal(await on(host, 'systemctl is-active rabbitmq-server || :'), 'inactive');
       assert.deepEqual(JSON.parse(await on(host, 'cat /var/lib/ts-play/rabbitmq/stop-order.json')), {
         order: ['rabbit@hadoop002', 'rabbit@hadoop003', 'rabbit@hadoop001'],
       });
     }
-    assert.deepEqual(tasksWith('changed', await run('stop-cluster')), []);
+    assertUnchanged(await run('stop-cluster'));
   });
 
   it('starts all nodes again, and restore.ts puts back what is lost since the stop', async () => {
@@ -36,7 +36,7 @@ describe("a cluster's life cycle on real hosts", function () {
       'cluster_status',
     );
     assert.equal(running_nodes.length, 3);
-    assert.deepEqual(tasksWith('changed', await run('start-cluster')), []);
+    assertUnchanged(await run('start-cluster'));
     await on('hadoop001', 'rabbitmqctl -q clear_policy ha-all; rabbitmqctl -q delete_vhost lost');
     const restored = await run('restore');
     assert.equal(restored.code, 0, troubles(restored));
@@ -76,7 +76,7 @@ describe("a cluster's life cycle on real hosts", function () {
       'list_feature_flags state',
     );
     assert.ok(flags.length > 3 && flags.every(({ state }) => state === 'enabled'), JSON.stringify(flags));
-    assert.deepEqual(tasksWith('changed', await run('upgrade-rolling')), []);
+    assertUnchanged(await run('upgrade-rolling'));
   });
 
   itProtectsTheActiveProxy();
@@ -86,16 +86,22 @@ describe("a cluster's life cycle on real hosts", function () {
 
   // A suite, because the suites above run after all single tests.
   describe('after the loss of a host', () => {
+    /** The lost host is still in the inventory, so a run that does its work ends with exit code 4. */
+    function assertOnlyUnreachable(played: Played): void {
+      const { hadoop002, hadoop003 } = endedWith(4, played).recap.hosts;
+      for (const host of [hadoop002, hadoop003])
+        assert.deepEqual([host?.failed, host?.unreachable], [0, 0], troubles(played));
+    }
+
     it('reports which lost node it waits for, and starts after rabbit-forget has removed it', async () => {
-      await run('stop-cluster');
+      succeeded(await run('stop-cluster'));
       await lab('kill', 'hadoop001');
-      const blocked = await run('start-cluster');
-      assert.notEqual(blocked.code, 0);
+      const blocked = endedWith(4, await run('start-cluster'));
       assert.match(troubles(blocked), /can't start without rabbit@hadoop001/);
       assert.match(troubles(blocked), /forget_cluster_node --offline rabbit@hadoop001/);
       assert.equal(await on('hadoop003', 'systemctl is-active rabbitmq-server || :'), 'inactive');
-      await run('forget-node', ['-e', 'node=hadoop001', '-e', 'offline=true']);
-      await run('start-cluster');
+      assertOnlyUnreachable(await run('forget-node', ['-e', 'node=hadoop001', '-e', 'offline=true']));
+      assertOnlyUnreachable(await run('start-cluster'));
       const online = await run('forget-node', ['--node', 'hadoop001', '--limit', 'hadoop002,hadoop003']);
       assert.equal(online.code, 0, troubles(online));
       const { running_nodes, disk_nodes } = await rabbit<{

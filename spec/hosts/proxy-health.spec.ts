@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { until, waitAtMost } from '../support/polling.ts';
 import { backends, client, freshLab, PROXIES, vipHolders } from './support/cluster.ts';
-import { INVENTORY, lab, on, play, SITE, troubles, until } from './support/lab.ts';
+import { INVENTORY, lab, on, play, SITE, troubles } from './support/lab.ts';
 
 const [PROXY] = PROXIES;
 const BROKER = 'hadoop003';
@@ -42,7 +43,7 @@ describe('the health of proxies and their brokers on real hosts', function () {
 
   async function becomes(wanted: string): Promise<void> {
     const state = async () => (await backends(PROXY))[BROKER];
-    assert.equal(await until(state, (now) => now === wanted, 30), wanted);
+    await until(state, (now) => now === wanted, 30);
   }
 
   it('reaches a broker at its haproxy_backend_address', async () => {
@@ -58,7 +59,7 @@ describe('the health of proxies and their brokers on real hosts', function () {
     const others = PROXIES.filter((host) => host !== holder);
     await rule('add', holder);
     try {
-      assert.deepEqual(await until(vipHolders, (hosts) => hosts.join() === others.join(), 90), others);
+      await until(vipHolders, (hosts) => hosts.join() === others.join(), 90);
       assert.ok((await client(2)).confirmed > 0);
     } finally {
       await rule('del', holder);
@@ -69,9 +70,9 @@ describe('the health of proxies and their brokers on real hosts', function () {
     await Promise.all(PROXIES.map((proxy) => rule('add', proxy)));
     try {
       for (const end = Date.now() + 60_000; Date.now() < end; ) {
-        await until(vipHolders, (hosts) => hosts.length === 0, 5);
+        await waitAtMost(vipHolders, (hosts) => hosts.length === 0, 5);
         // It may be moving.
-        assert.notDeepEqual(await until(vipHolders, (hosts) => hosts.length > 0, 5), []);
+        await until(vipHolders, (hosts) => hosts.length > 0, 5);
       }
       for (const proxy of PROXIES)
         assert.deepEqual(Object.values(await backends(proxy)), ['DOWN', 'DOWN', 'DOWN']);

@@ -8,6 +8,7 @@ import type { HaproxyVars } from '../../roles/domain/settings/haproxy.ts';
 import { haproxyConfig } from '../../roles/haproxy-build/config.ts';
 import { brokers, haproxyWith } from '../roles/haproxy-build/hosts.ts';
 import { pem } from '../roles/haproxy-build/pem.ts';
+import { until } from '../support/polling.ts';
 import { describeClients, describeClientsWithTls } from './support/clients.ts';
 import {
   BROKERS,
@@ -19,7 +20,8 @@ import {
   vipHolders,
 } from './support/cluster.ts';
 import { describeDrain } from './support/drain.ts';
-import { LAB, lab, on, type Played, play, site, tasksWith, troubles, tsPlay, until } from './support/lab.ts';
+import { LAB, lab, on, type Played, play, site, tasksWith, troubles, tsPlay } from './support/lab.ts';
+import { assertAsPredicted, assertRejected, assertUnchanged } from './support/outcomes.ts';
 import { describeProxyChanges } from './support/proxy-changes.ts';
 import { describeFailedSettings, describeOneSide } from './support/shared-settings.ts';
 import { clusterLab } from './support/snapshot.ts';
@@ -104,21 +106,19 @@ sed -i "s|/etc/haproxy/front.pem|$d/front.pem|; s|/etc/haproxy/check-login.map|$
     const check = await site(['--check', '--diff', ...options, '-e', further]);
     assert.equal(check.code, 0, troubles(check));
     const run = await site(['--diff', ...options, '-e', further]);
-    assert.equal(run.code, 0, troubles(run));
-    assert.deepEqual(tasksWith('changed', run), tasksWith('changed', check));
+    assertAsPredicted(run, check);
     for (const { stdout, stderr } of [check, run]) {
       assert.doesNotMatch(stdout + stderr, /PRIVATE KEY|lab-admin-password/);
       assert.ok(!(stdout + stderr).includes(Buffer.from('admin:lab-admin-password').toString('base64')));
     }
     const again = await site([...options, '-e', further]);
-    assert.deepEqual(tasksWith('changed', again), []);
+    assertUnchanged(again);
   });
 
   it('checks brokers by their management API, and marks them as down with a wrong password', async () => {
     const all = (word: string) => (status: Readonly<Record<string, string>>) =>
       Object.values(status).length === 3 && Object.values(status).every((each) => each === word);
-    const up = await until(() => backends(PROXY), all('UP'), 20);
-    assert.ok(all('UP')(up), JSON.stringify(up));
+    await until(() => backends(PROXY), all('UP'), 60);
     assert.equal(
       await on(PROXY, 'stat -c %a /etc/haproxy/check-login.map /etc/haproxy/front.pem | uniq'),
       '600',
@@ -128,10 +128,9 @@ sed -i "s|/etc/haproxy/front.pem|$d/front.pem|; s|/etc/haproxy/check-login.map|$
       `cp -p /etc/haproxy/check-login.map /root/login
 sed -i 's/Basic .*/Basic eDp4/' /etc/haproxy/check-login.map; systemctl reload haproxy`,
     );
-    const down = await until(() => backends(PROXY), all('DOWN'), 20);
-    assert.ok(all('DOWN')(down), JSON.stringify(down));
+    await until(() => backends(PROXY), all('DOWN'), 60);
     await on(PROXY, 'mv /root/login /etc/haproxy/check-login.map; systemctl reload haproxy');
-    await until(() => backends(PROXY), all('UP'), 20);
+    await until(() => backends(PROXY), all('UP'), 60);
   });
 
   it('serves TLS, but no version below the minimum', async () => {
@@ -176,7 +175,7 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
       assert.equal(done.code, 0, troubles(done));
       assert.equal(tasksWith('changed', done).length, PROXIES.length);
       assert.equal(await state(), bits);
-      assert.deepEqual(tasksWith('changed', await run(word)), []);
+      assertUnchanged(await run(word));
     }
   });
 
@@ -269,7 +268,7 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
     const refused = await play(join(packageRoot, 'playbooks', 'restart-rolling.ts'));
     await set('ready');
     assert.match(troubles(refused), /hadoop001 is the last broker that gets clients.*status\.ts/);
-    assert.deepEqual([refused.code, tasksWith('changed', refused)], [2, []]);
+    assertRejected(refused);
     assert.deepEqual(await mainPids('rabbitmq-server', BROKERS), before);
   });
 
@@ -293,7 +292,7 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
       await switched([], '[false,60]');
     });
     assert.ok(report.confirmed > 100 && report.lost === 0, JSON.stringify(report));
-    assert.deepEqual(tasksWith('changed', await site()), []);
+    assertUnchanged(await site());
   });
 
   it('returns to an installed build without building it again', async () => {

@@ -5,9 +5,10 @@ import { dirname, join } from 'node:path';
 import { labPaths } from '../../lib/connection/lab/paths.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import type { Status } from '../../roles/rabbit-status/status.ts';
+import { until } from '../support/polling.ts';
 import { playbooksOn, reports } from './migration/support/playbooks.ts';
 import { BROKERS } from './support/cluster.ts';
-import { LAB, lab, on, troubles, tsPlay, until } from './support/lab.ts';
+import { LAB, lab, on, troubles, tsPlay } from './support/lab.ts';
 
 const REPLACEMENTS = Number(process.env.TS_PLAY_REPLACEMENTS ?? 1);
 const PROFILE = join(packageRoot, 'spec/hosts/redundancy/profile.yml');
@@ -31,8 +32,12 @@ let attempts = 0;
 async function assertServes(host: string, when: string): Promise<void> {
   const client = [process.execPath, CLIENT, `amqp://admin:${PASSWORD}@${addressOf(host)}`];
   const publish = () => tsPlay(['lab', 'enter', '--name', LAB, '--', ...client, 'first', `new${attempts++}`]);
-  const { code, stdout, stderr } = await until(publish, (ended) => ended.code === 0, 90);
-  assert.equal(code, 0, `${when}:\n${stdout}${stderr}`);
+  await until(
+    publish,
+    ({ code }) => code === 0,
+    90,
+    ({ stdout, stderr }) => `${when}:\n${stdout}${stderr}`,
+  );
 }
 
 /** Requires a healthy status, and cuts off each host in turn. */
@@ -55,12 +60,12 @@ async function assertRedundant(): Promise<void> {
       other,
       `rabbitmqctl -q eval '[rabbit_amqqueue:delete(Q, false, false, <<>>) || Q <- rabbit_amqqueue:list(), {_, _, _, <<"new", _/binary>>} <- [amqqueue:get_name(Q)]].'`,
     );
-    const healed = await until(
+    await until(
       () => run('status'),
       ({ code }) => code === 0,
       180,
+      (status) => `after the return of ${host}: ${troubles(status)}`,
     );
-    assert.equal(healed.code, 0, `after the return of ${host}: ${troubles(healed)}`);
   }
 }
 

@@ -12,7 +12,8 @@ import {
   labWithoutBrokers,
   rabbit,
 } from './support/cluster.ts';
-import { lab, on, play, tasksWith, troubles } from './support/lab.ts';
+import { lab, on, play, troubles } from './support/lab.ts';
+import { assertRejected, changedTasks } from './support/outcomes.ts';
 import { brokerRelease, onlyErlang } from './support/releases.ts';
 
 const [FIRST] = BROKERS;
@@ -43,9 +44,7 @@ describe('one inventory through four release series of RabbitMQ', function () {
 
   /** @returns what it changed */
   async function succeeds(playbook: string, version: string): Promise<readonly string[]> {
-    const played = await run(playbook, version);
-    assert.equal(played.code, 0, troubles(played));
-    return tasksWith('changed', played);
+    return changedTasks(await run(playbook, version));
   }
 
   /** Upgrades while clients publish to a queue of this type. */
@@ -75,7 +74,7 @@ describe('one inventory through four release series of RabbitMQ', function () {
     assert.deepEqual(await succeeds('site', '3.12.13'), []);
     const refused = await run('upgrade-rolling', '4.1.3');
     assert.match(troubles(refused), /upgrade to 3\.13 first/);
-    assert.deepEqual(tasksWith('changed', refused), []);
+    assertRejected(refused);
   });
 
   it('upgrades to 3.13, and loses no message of a mirrored queue', async () => {
@@ -86,14 +85,14 @@ describe('one inventory through four release series of RabbitMQ', function () {
   it('refuses 4.1 while a queue has mirrors', async () => {
     const refused = await run('upgrade-rolling', '4.1.3');
     assert.match(troubles(refused), /has no mirrored queues.*e2e\.client/);
-    assert.deepEqual(tasksWith('changed', refused), []);
+    assertRejected(refused);
   });
 
   it('refuses 4.1 while a policy for mirrors exists, and shows how to remove it', async () => {
     // The application accepts that its classic queue has no mirrors.
     await on(FIRST, `rabbitmqctl -q set_policy --priority 99 single '^e2e.client$' '{"max-length":100000}'`);
     const refused = await run('upgrade-rolling', '4.1.3');
-    assert.deepEqual(tasksWith('changed', refused), []);
+    assertRejected(refused);
     const [remove] = /rabbitmqctl clear_policy -p \/ ha-all/.exec(troubles(refused)) ?? [];
     assert.ok(remove, troubles(refused));
     await on(FIRST, remove);

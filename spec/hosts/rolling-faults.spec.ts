@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
-import { BROKERS, backends, mainPids, PROXIES, rabbit } from './support/cluster.ts';
+import { until } from '../support/polling.ts';
+import { BROKERS, mainPids, rabbit, untilBackendsUp } from './support/cluster.ts';
 import { api, CLASSIC, declarePair, deletePairs, QUORUM, withDeadLetters } from './support/dead-letters.ts';
-import { lab, on, site, tasksWith, troubles, until } from './support/lab.ts';
+import { lab, on, site, tasksWith, troubles } from './support/lab.ts';
+import { assertRejected, changedTasks } from './support/outcomes.ts';
 import { assertAllInService, gateReasons, restartsUnderLoad, run } from './support/rolling.ts';
 import { clusterLab } from './support/snapshot.ts';
 
@@ -38,7 +40,7 @@ describe('rolling restarts with dead letters, settings and faults on real hosts'
     await declarePair('alone', QUORUM, CLASSIC, 'hadoop003');
     const refused = await run('restart-rolling');
     assert.match(gateReasons(refused), /dead letters of alone .* only on rabbit@hadoop003.*at-least-once/);
-    assert.deepEqual([refused.code, tasksWith('changed', refused)], [2, []]);
+    assertRejected(refused);
     const allowed = await run('restart-rolling', ['--check', '-e', 'rabbit_allow_lost_dead_letters=true']);
     assert.equal(allowed.code, 0, troubles(allowed));
     // The next test has this remedy under load.
@@ -80,12 +82,7 @@ describe('rolling restarts with dead letters, settings and faults on real hosts'
     assert.deepEqual((await mainPids('rabbitmq-server', BROKERS)).slice(0, 2), before.slice(0, 2));
 
     // Until the proxies see the broker again, check mode can't know that they will.
-    for (const proxy of PROXIES)
-      await until(
-        () => backends(proxy),
-        (servers) => servers['hadoop003'] === 'UP',
-        120,
-      );
+    await untilBackendsUp();
     // Nor can it know that the mirrors will be synchronised.
     await until(
       () =>
@@ -107,7 +104,7 @@ describe('rolling restarts with dead letters, settings and faults on real hosts'
     );
     assert.deepEqual(
       tasksWith('changed', restarted).filter((task) => !unknown.includes(task)),
-      tasksWith('changed', predicted),
+      changedTasks(predicted),
     );
     assert.equal(
       await on('hadoop002', "rabbitmqctl -q eval 'application:get_env(rabbit, heartbeat).'"),

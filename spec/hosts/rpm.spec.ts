@@ -20,7 +20,8 @@ import { type TaskCase, taskContract } from '../../lib/testing/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { keepalivedSource } from '../../roles/keepalived-build/index.ts';
 import { BROKERS, rabbit } from './support/cluster.ts';
-import { LAB, lab, on, type Played, play, SITE, tasksWith, troubles } from './support/lab.ts';
+import { LAB, lab, on, type Played, play, SITE, troubles } from './support/lab.ts';
+import { assertRejected, changedTasks } from './support/outcomes.ts';
 import {
   ERLANG,
   HAS_5,
@@ -92,9 +93,7 @@ describe('hosts with dnf', function () {
   }
 
   async function changes(played: Promise<Played>): Promise<readonly string[]> {
-    const ended = await played;
-    assert.equal(ended.code, 0, troubles(ended));
-    return tasksWith('changed', ended);
+    return changedTasks(await played);
   }
 
   it('get packages in every wanted state, as check mode predicts', async () => {
@@ -126,7 +125,7 @@ describe('hosts with dnf', function () {
       SECOND,
       `touch /run/slow-tree
 dnf -y upgrade tree >/dev/null 2>&1 &
-for i in $(seq 300); do if pgrep -x sleep; then break; fi; sleep 0.1; done >/dev/null
+timeout 120 sh -c 'until pgrep -x sleep; do sleep 0.1; done' >/dev/null || exit
 pkill -9 -x dnf; rm /run/slow-tree; sleep 1`,
     );
     assert.equal(await installed(SECOND, 'tree'), 'tree 1.0\ntree 1.1');
@@ -278,7 +277,7 @@ printf '[zz]\nbaseurl=file:///tmp/noarch\nenabled=0\ngpgcheck=1\n' >/etc/yum.rep
   it('refuse what their repositories lack before any change, with the remedy', async () => {
     const refusal = async (vars: Readonly<Record<string, unknown>>) => {
       const played = await runFor(SITE, [FIRST], vars);
-      assert.deepEqual([played.code, tasksWith('changed', played)], [2, []]);
+      assertRejected(played);
       return played.events.flatMap((event) => (event.type === 'gate' ? event.reasons : [])).join('\n');
     };
     const bare = await refusal({ ...PROXY, keepalived_install: 'package' });

@@ -18,7 +18,8 @@ import {
   vipHolder,
   vipHolders,
 } from './support/cluster.ts';
-import { lab, type Options, on, type Played, tasksWith, troubles } from './support/lab.ts';
+import { lab, type Options, on, tasksWith, troubles } from './support/lab.ts';
+import { assertKilled, assertRejected, assertUnchanged } from './support/outcomes.ts';
 import { UserProject } from './support/project.ts';
 
 const SPARE = 'hadoop004';
@@ -63,7 +64,7 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
     const built = await site();
     assert.equal(built.code, 0, troubles(built));
     assert.ok(!(SPARE in built.recap.hosts), 'spares are left alone');
-    changesNothing(await site());
+    assertUnchanged(await site());
     await on(
       'hadoop001',
       'rabbitmqctl -q add_vhost plain && rabbitmqctl -q set_permissions -p plain admin ".*" ".*" ".*" && echo app-password | rabbitmqctl -q add_user app',
@@ -92,16 +93,17 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
   /** Runs the playbook, and kills it `after` milliseconds after the start of this task. */
   async function killed(way: 'in' | 'out', node: string, task: RegExp, after = 700): Promise<void> {
     let hit = false;
-    const ended = await scale(way, node, [], {
-      onLine(line, kill) {
-        const event = JSON.parse(line) as { type: string; task?: string };
-        if (hit || event.type !== 'applying' || !task.test(event.task ?? '')) return;
-        hit = true;
-        setTimeout(() => kill('SIGKILL'), after);
-      },
-    }).catch((error: unknown) => error);
+    await assertKilled(
+      scale(way, node, [], {
+        onLine(line, kill) {
+          const event = JSON.parse(line) as { type: string; task?: string };
+          if (hit || event.type !== 'applying' || !task.test(event.task ?? '')) return;
+          hit = true;
+          setTimeout(() => kill('SIGKILL'), after);
+        },
+      }),
+    );
     assert.ok(hit, `it never came to ${task}`);
-    assert.ok(ended instanceof Error, 'it was killed before it could say how it went');
     await scriptsEnded([...BROKERS, SPARE]);
   }
 
@@ -134,11 +136,6 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
           .sort()
           .join(),
       );
-
-  function changesNothing(played: Played): void {
-    assert.equal(played.code, 0, troubles(played));
-    assert.deepEqual(tasksWith('changed', played), []);
-  }
 
   it('has built the cluster without a login of root, from a downloaded source', async () => {
     assert.deepEqual(await members(), [...BROKERS]);
@@ -181,8 +178,7 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
     const route = '192.0.2.13';
     await on(SPARE, `ip route add blackhole ${route}`);
     const refused = await scale('out', SPARE).finally(() => on(SPARE, `ip route del blackhole ${route}`));
-    assert.equal(refused.code, 2);
-    assert.deepEqual(tasksWith('changed', refused), []);
+    assertRejected(refused);
     const reasons = refused.events.flatMap((event) => (event.type === 'gate' ? event.reasons : []));
     assert.match(reasons.join('\n'), /hadoop004 can't connect to ports 4369 and 25672 of hadoop003/);
   });
@@ -195,8 +191,7 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
     const refused = await scale('out', SPARE).finally(() =>
       Promise.all([SPARE, 'hadoop002'].map((host) => on(host, 'cat /root/hosts >/etc/hosts'))),
     );
-    assert.equal(refused.code, 2);
-    assert.deepEqual(tasksWith('changed', refused), []);
+    assertRejected(refused);
     const reasons = refused.events
       .flatMap((event) => (event.type === 'gate' ? event.reasons : []))
       .join('\n');
@@ -219,7 +214,7 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
     assert.deepEqual(await quorumMembers('stream'), [['hadoop001', 'hadoop002', SPARE].join()]);
     for (const proxy of PROXIES) assert.ok(SPARE in (await servers(proxy)), proxy);
     assert.deepEqual(await partitionHandling([...BROKERS, SPARE]), Array(4).fill('pause_minority'));
-    changesNothing(await scale('out', SPARE));
+    assertUnchanged(await scale('out', SPARE));
     assert.ok(report.confirmed > 200, JSON.stringify(report));
     assert.equal(report.lost + report.reconnects, 0, JSON.stringify(report));
     const moved = (await text()).split('\n');
@@ -236,7 +231,7 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
       reasons.join(),
       /the only copy of classic queue alone \(vhost plain\) is on rabbit@hadoop004/,
     );
-    assert.deepEqual(tasksWith('changed', refused), []);
+    assertRejected(refused);
     await on('hadoop001', 'rabbitmqctl -q delete_queue -p plain alone');
   });
 
@@ -290,7 +285,7 @@ mount --bind /root/drain ${tool}`,
     for (const proxy of PROXIES) assert.ok(!(SPARE in (await servers(proxy))), proxy);
     const unit = 'systemctl is-active rabbitmq-server; systemctl is-enabled rabbitmq-server; true';
     assert.equal(await on(SPARE, unit), 'inactive\ndisabled');
-    changesNothing(await scale('in', SPARE));
+    assertUnchanged(await scale('in', SPARE));
     assert.equal(report.lost, 0);
     assert.deepEqual((await text()).split('\n').sort(), original.split('\n').sort());
   });
@@ -309,7 +304,7 @@ mount --bind /root/drain ${tool}`,
       await on('hadoop003', 'rabbitmqctl -q list_queues; rabbitmqctl -q list_policies'),
       /bills[\s\S]*ha-all/,
     );
-    changesNothing(await restore());
+    assertUnchanged(await restore());
   });
 
   it('removes a dead node, resets it when it is back, and can add it again', async () => {
@@ -332,7 +327,7 @@ mount --bind /root/drain ${tool}`,
     }
     const tidied = await scale('in', SPARE);
     assert.equal(tidied.code, 0, troubles(tidied));
-    changesNothing(await scale('in', SPARE));
+    assertUnchanged(await scale('in', SPARE));
     const again = await scale('out', SPARE);
     assert.equal(again.code, 0, troubles(again));
     assert.deepEqual(await members(), [...BROKERS, SPARE]);
@@ -352,7 +347,7 @@ mount --bind /root/drain ${tool}`,
     );
     assert.ok(!(await members(other)).includes(holder));
     assert.equal(report.lost, 0);
-    changesNothing(await scale('in', holder));
+    assertUnchanged(await scale('in', holder));
     const last = await scale('in', other);
     assert.equal(last.code, 1);
     assert.match(troubles(last), /the last host of the group proxies/);

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { encodings, leaks } from '../support/encodings.ts';
 import {
   BROKERS,
-  backends,
   type ClusterStatus,
   curlAs,
   fingerprint,
@@ -16,10 +15,12 @@ import {
   STATS_CURL,
   STATS_PORT,
   underLoad,
+  untilBackendsUp,
   vipHolder,
   vipHolders,
 } from './support/cluster.ts';
-import { CACHE, lab, on, ownCache, type Played, site, tasksWith, troubles, until } from './support/lab.ts';
+import { CACHE, lab, on, ownCache, type Played, site, tasksWith, troubles } from './support/lab.ts';
+import { assertAsPredicted, assertUnchanged } from './support/outcomes.ts';
 import { ProcessWatch } from './support/process-watch.ts';
 import { countedSite, type RunCost } from './support/run-cost.ts';
 
@@ -75,7 +76,7 @@ describe('site.ts on real hosts', function () {
   });
 
   it('changes exactly what check mode predicted', () => {
-    assert.deepEqual(tasksWith('changed', first), tasksWith('changed', predicted));
+    assertAsPredicted(first, predicted);
     assert.deepEqual(tasksWith('unknown', predicted), []);
   });
 
@@ -145,13 +146,8 @@ describe('site.ts on real hosts', function () {
   });
 
   it('has all backends up on both proxies, and a stats page that requires a password', async () => {
+    await untilBackendsUp();
     for (const proxy of PROXIES) {
-      const up = await until(
-        () => backends(proxy),
-        (status) => Object.values(status).every((word) => word === 'UP'),
-        120,
-      );
-      assert.deepEqual(up, { hadoop001: 'UP', hadoop002: 'UP', hadoop003: 'UP' }, proxy);
       const url = `http://127.0.0.1:${STATS_PORT}/stats`;
       const code = (curl: string) => on(proxy, `${curl} -s -o /dev/null -w '%{http_code}' ${url}`);
       assert.equal(await code('curl'), '401');
@@ -188,11 +184,7 @@ describe('site.ts on real hosts', function () {
     const before = await pids();
     const { played: second, cost: counted } = await countedSite(BROKERS);
     cost = counted;
-    assert.equal(second.code, 0, troubles(second));
-    for (const [host, counts] of Object.entries(second.recap.hosts)) {
-      assert.equal(counts.changed, 0, host);
-      assert.equal(counts.failed + counts.unknown + counts.unreachable, 0, host);
-    }
+    assertUnchanged(second);
     assert.deepEqual(await pids(), before);
   });
 

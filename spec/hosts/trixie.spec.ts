@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { lines, sh } from '../../lib/index.ts';
 import { defineDiskMembers } from '../../roles/domain/rabbitmq/scripts/data-folder.ts';
 import { findBroker } from '../../roles/domain/rabbitmq/scripts/process.ts';
+import { until } from '../support/polling.ts';
 import {
   ADMIN_CURL,
   BROKERS,
@@ -14,19 +15,8 @@ import {
   rabbit,
   vipHolders,
 } from './support/cluster.ts';
-import {
-  INVENTORY,
-  LAB,
-  lab,
-  on,
-  type Played,
-  run,
-  SITE,
-  site,
-  tasksWith,
-  troubles,
-  until,
-} from './support/lab.ts';
+import { INVENTORY, LAB, lab, on, type Played, run, SITE, site, tasksWith, troubles } from './support/lab.ts';
+import { assertAsPredicted, assertUnchanged, changedTasks } from './support/outcomes.ts';
 
 interface QueueInfo {
   readonly name: string;
@@ -61,7 +51,7 @@ describe('site.ts on RabbitMQ 4.0 with the same inventory', function () {
     const first = await run(['apply', file]);
     assert.equal(first.code, 0, troubles(first));
     assert.deepEqual(tasksWith('unknown', predicted), []);
-    assert.deepEqual(tasksWith('changed', first), tasksWith('changed', predicted));
+    assertAsPredicted(first, predicted);
     assert.deepEqual(await policies(), [['ha-all', 'quorum_queues', DEFINITION]]);
     assert.equal(await defaultQueueType(), 'quorum');
     const { running_nodes, ram_nodes } = await rabbit<ClusterStatus>('hadoop003', 'cluster_status');
@@ -84,8 +74,7 @@ describe('site.ts on RabbitMQ 4.0 with the same inventory', function () {
 
   it('changes nothing in the second run, and reports no problem with the queue', async () => {
     const second = await site();
-    assert.equal(second.code, 0, troubles(second));
-    assert.deepEqual(tasksWith('changed', second), []);
+    assertUnchanged(second);
     assert.deepEqual(reports(second), []);
   });
 
@@ -93,10 +82,10 @@ describe('site.ts on RabbitMQ 4.0 with the same inventory', function () {
     await on('hadoop002', `rabbitmqctl -q set_policy ha-all '^x' '{"max-length":5}' --apply-to queues`);
     await on('hadoop003', 'rabbitmqctl -q update_vhost_metadata / --default-queue-type classic');
     const check = await site(['--check']);
-    assert.deepEqual(tasksWith('changed', check), [QUEUE_TYPE, POLICY], troubles(check));
+    assert.deepEqual(changedTasks(check), [QUEUE_TYPE, POLICY]);
     assert.equal(await defaultQueueType(), 'classic', 'check mode has left it alone');
     const repair = await site();
-    assert.deepEqual(tasksWith('changed', repair), [QUEUE_TYPE, POLICY], troubles(repair));
+    assert.deepEqual(changedTasks(repair), [QUEUE_TYPE, POLICY]);
     assert.deepEqual(await policies(), [['ha-all', 'quorum_queues', DEFINITION]]);
     assert.equal(await defaultQueueType(), 'quorum');
   });
@@ -112,15 +101,14 @@ describe('site.ts on RabbitMQ 4.0 with the same inventory', function () {
     const kept = /virtual host \/ stays classic.*2 durable classic queues \("app\.mails", "app\.orders"\)/;
     for (const args of [['--check'], []]) {
       const played = await site(['--role', 'ha-policy', ...args]);
-      assert.equal(played.code, 0, troubles(played));
-      assert.deepEqual(tasksWith('changed', played), []);
+      assertUnchanged(played);
       assert.match(warnings(played).join('|'), kept);
     }
     assert.equal(await defaultQueueType(), 'classic');
     assert.deepEqual(await declared('192.0.2.13', ['app.orders', 'app.mails']), ['ok', 'ok']);
     await on('hadoop001', 'for q in app.orders app.mails; do rabbitmqctl -q delete_queue $q; done');
     const later = await site(['--role', 'ha-policy']);
-    assert.deepEqual([tasksWith('changed', later), warnings(later)], [[QUEUE_TYPE], []], troubles(later));
+    assert.deepEqual([changedTasks(later), warnings(later)], [[QUEUE_TYPE], []], troubles(later));
     assert.equal(await defaultQueueType(), 'quorum');
   });
 
@@ -134,8 +122,8 @@ describe('site.ts on RabbitMQ 4.0 with the same inventory', function () {
     await declare('amq-like.but-fine', { durable: true });
     const predicted = await site(['--role', 'ha-policy', '--check']);
     const played = await site(['--role', 'ha-policy']);
-    assert.deepEqual(tasksWith('changed', played), [MEMBERS], troubles(played));
-    assert.deepEqual(tasksWith('changed', predicted), [MEMBERS]);
+    assert.deepEqual(changedTasks(played), [MEMBERS]);
+    assert.deepEqual(changedTasks(predicted), [MEMBERS]);
     assert.equal((await queues()).find(({ name }) => name === 'small')?.members.length, 3);
     const [text = '', ...more] = reports(played);
     assert.deepEqual(more, []);
@@ -147,9 +135,9 @@ describe('site.ts on RabbitMQ 4.0 with the same inventory', function () {
 
   it('gives a broker that lost its disk its queue members again in the run in which it joins', async () => {
     await on('hadoop003', 'systemctl stop rabbitmq-server && rm -rf /var/lib/rabbitmq/mnesia');
-    assert.ok(tasksWith('changed', await site(['--check'])).includes(MEMBERS));
+    assert.ok(changedTasks(await site(['--check'])).includes(MEMBERS));
     const played = await site();
-    assert.ok(tasksWith('changed', played).includes(MEMBERS), troubles(played));
+    assert.ok(changedTasks(played).includes(MEMBERS));
     assert.equal((await queues()).find(({ name }) => name === 'small')?.members.length, 3);
   });
 
@@ -194,12 +182,11 @@ describe('site.ts on RabbitMQ 4.0 with the same inventory', function () {
     assert.ok(report.confirmed > 20, JSON.stringify(report));
     assert.equal(report.lost, 0, JSON.stringify(report));
     await lab('start', 'hadoop003');
-    const { running_nodes } = await until(
+    await until(
       () => rabbit<ClusterStatus>('hadoop001', 'cluster_status'),
       (status) => status.running_nodes.length === 3,
       120,
     );
-    assert.equal(running_nodes.length, 3);
   });
 });
 

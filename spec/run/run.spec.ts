@@ -43,7 +43,8 @@ describe('run', () => {
   it('changes nothing in a second run', async () => {
     const site = new Site();
     await site.run([{ tasks: things(5) }]);
-    const { hosts } = await site.run([{ tasks: things(5) }]);
+    const { exitCode, hosts } = await site.run([{ tasks: things(5) }]);
+    assert.equal(exitCode, 0);
     for (const { ok, changed, roundTrips } of Object.values(hosts))
       assert.deepEqual([ok, changed, roundTrips], [5, 0, 1]);
   });

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { until } from '../../support/polling.ts';
 import { alertRules, inDocs, prometheusProgram } from '../../support/prometheus.ts';
 import { ADMIN_CURL, BROKERS } from '../support/cluster.ts';
-import { type Ended, lab, on, play, SITE, site, troubles, until } from '../support/lab.ts';
+import { type Ended, lab, on, play, SITE, site, troubles } from '../support/lab.ts';
 import { inLab, inventoryWith } from './support.ts';
 
 const [HOST, , KILLED] = BROKERS;
@@ -78,7 +79,7 @@ export function describeMonitoring(): void {
         (series) => series.length > 0,
         120,
       );
-      assert.deepEqual(await until(stillMissing, (left) => left.length === 0, 120), []);
+      await until(stillMissing, (left) => left.length === 0, 120);
     });
 
     it('reports the certificate, which expires in 20 days, and nothing else', async () => {
@@ -101,7 +102,6 @@ export function describeMonitoring(): void {
         (now) => now.includes(wanted),
         300,
       );
-      assert.ok(firing.includes(wanted), firing.join());
       assert.ok((await alerts('pending|firing')).includes(`HAProxyBrokerDown ${HOST}:8405`));
       assert.doesNotMatch(firing.join(), /NoMajority|VirtualIPDown|WithoutBroker/);
     });

@@ -4,11 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { SERVICES, type Service } from '../../../roles/domain/haproxy/names.ts';
+import { until } from '../../support/polling.ts';
 import { install } from '../migration/applications/application.ts';
 import { mqtt } from '../migration/applications/mqtt.ts';
 import { stomp } from '../migration/applications/stomp.ts';
 import { BROKERS, mainPids, STATS_CURL, STATS_PORT, VIP } from '../support/cluster.ts';
-import { command, lab, on, type Played, play, site, tasksWith, troubles, until } from '../support/lab.ts';
+import { command, lab, on, type Played, play, site, troubles } from '../support/lab.ts';
+import { assertUnchanged } from '../support/outcomes.ts';
 import { erlang } from '../support/sabotages.ts';
 import { inLab, inventoryWith } from './support.ts';
 
@@ -33,7 +35,7 @@ async function servers(): Promise<readonly string[]> {
 
 async function allAreUp(hosts: readonly string[]): Promise<void> {
   const wanted = SERVICES.flatMap((service) => hosts.map((host) => `${service} ${host} UP`));
-  assert.deepEqual(await until(servers, (now) => now.join() === wanted.join(), 60), wanted);
+  await until(servers, (now) => now.join() === wanted.join(), 60);
 }
 
 const workers = () => on(PROXY, 'pgrep -nx haproxy');
@@ -107,7 +109,7 @@ export function describeProtocols(): void {
       await succeeds('site.ts');
       await allAreUp(BROKERS);
       assert.deepEqual(await mainPids('rabbitmq-server', BROKERS), pids);
-      assert.deepEqual(tasksWith('changed', await succeeds('site.ts')), []);
+      assertUnchanged(await succeeds('site.ts'));
     });
 
     for (const service of SERVICES)

@@ -6,7 +6,8 @@ import { parse, stringify } from 'yaml';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { leftOut } from '../../support/left-out.ts';
 import { backends, FRONT_PORT, PROXIES, VIP } from '../support/cluster.ts';
-import { INVENTORY, LAB, lab, on, type Played, play, tasksWith, troubles, tsPlay } from '../support/lab.ts';
+import { INVENTORY, LAB, lab, on, type Played, play, troubles, tsPlay } from '../support/lab.ts';
+import { assertRejected, assertUnchanged } from '../support/outcomes.ts';
 import { buildEstate, ESTATE_PLUGIN, removeEstate, untouchedEstate, useEstate } from './support/estate.ts';
 import { FAULTS } from './support/faults.ts';
 import { killedRun } from './support/kills.ts';
@@ -112,14 +113,14 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
   it('is what migrate-queues.ts points to on this version', async () => {
     const refused = await run('migrate-queues');
     assert.match(troubles(refused), /RabbitMQ 3\.10\.\d+ can't migrate in place.*blue-green\.ts/);
-    assert.deepEqual(tasksWith('changed', refused), []);
+    assertRejected(refused);
   });
 
   it('changes nothing while a blocker is not accepted, and nothing with --check', async () => {
     await declare('strict', '{<<"x-overflow">>, longstr, <<"reject-publish-dlx">>}');
     const refused = await run('blue-green');
     assert.match(troubles(refused), /reject-publish-dlx.*--accept strict/);
-    assert.deepEqual(tasksWith('changed', refused), []);
+    assertRejected(refused);
     const report = reports(await succeeds('blue-green', '--check', '--accept', 'strict'));
     assert.match(report, /stays classic:\n {2}strict\n.*estimated pause/s);
     assert.equal(await inBroker(NEW, 'rabbit_amqqueue:list().'), '[]');
@@ -194,8 +195,8 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
     assert.doesNotMatch(await on(NEW, 'rabbitmqctl -q list_users'), /ts-play/);
     const { brokers, blue } = parse(readFileSync(inventory, 'utf8')).all.children;
     assert.deepEqual([Object.keys(brokers.hosts), Object.keys(blue.hosts)], [GREEN, BLUE]);
-    assert.deepEqual(tasksWith('changed', await succeeds('site')), []);
-    assert.deepEqual(tasksWith('changed', await succeeds('blue-green')), []);
+    assertUnchanged(await succeeds('site'));
+    assertUnchanged(await succeeds('blue-green'));
   });
 
   if (!(FAULTS > 0)) leftOut('going back after each fault', 'set TS_PLAY_MIGRATION_FAULTS');
@@ -251,7 +252,7 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
         return succeeds('blue-green');
       });
       assert.deepEqual(reordered, []);
-      assert.deepEqual(tasksWith('changed', await succeeds('site')), []);
+      assertUnchanged(await succeeds('site'));
     });
   }
 });

@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { progressStored } from '../../../roles/domain/migration/progress/progress.ts';
 import { leftOut } from '../../support/left-out.ts';
+import { until } from '../../support/polling.ts';
 import { BROKERS, brokerVersions, labWithoutBrokers } from '../support/cluster.ts';
-import { INVENTORY, lab, on, tasksWith, troubles, until } from '../support/lab.ts';
+import { INVENTORY, lab, on, tasksWith, troubles } from '../support/lab.ts';
+import { assertRejected, assertUnchanged } from '../support/outcomes.ts';
 import { brokerRelease, onlyErlang } from '../support/releases.ts';
 import { ESTATE_PLUGIN } from './support/estate.ts';
 import { guardsOfMessages } from './support/guards.ts';
@@ -95,7 +97,7 @@ describe('migrate-queues.ts on real brokers', function () {
     );
     const refused = await run('migrate-queues');
     assert.match(troubles(refused), /x-max-priority 5.*--accept urgent/);
-    assert.deepEqual(tasksWith('changed', refused), []);
+    assertRejected(refused);
     assert.match(
       reports(await succeeds('migrate-queues', '--check', '--accept', 'urgent')),
       /estimated pause/,
@@ -149,10 +151,10 @@ describe('migrate-queues.ts on real brokers', function () {
   }
 
   it('leaves nothing to do for itself and for site.ts', async () => {
-    assert.deepEqual(tasksWith('changed', await succeeds('migrate-queues')), []);
-    const changed = tasksWith('changed', await succeeds('site'));
+    assertUnchanged(await succeeds('migrate-queues'));
+    const again = await succeeds('site');
     // Further rounds have deleted what the inventory declares.
-    if (RUNS === 1) assert.deepEqual(changed, []);
+    if (RUNS === 1) assertUnchanged(again);
     assert.doesNotMatch(await on(FIRST, 'rabbitmqctl -q list_policies'), /ha-mode/);
   });
 
@@ -188,7 +190,7 @@ describe('migrate-queues.ts on real brokers', function () {
         const cut = run('migrate-queues');
         const shovels = () =>
           inBroker(FIRST, 'length(rabbit_runtime_parameters:list_component(<<"shovel">>)).');
-        assert.notEqual(await until(shovels, (count) => count !== '0', 240), '0');
+        await until(shovels, (count) => count !== '0', 240);
         await lab('kill', FIRST);
         assert.match(JSON.stringify((await cut).events), /the virtual host cut is closed: .*--open/);
         await lab('start', FIRST);

@@ -3,7 +3,8 @@ import { SMALL } from '../migration/support/model.ts';
 import { assertNothingLost, createVhosts, summary, underWorkload } from '../migration/support/workload.ts';
 import { brokerVersions, FRONT_PORT, VIP } from '../support/cluster.ts';
 import { useRelease } from '../support/debian-packages.ts';
-import { lab, on, tasksWith, troubles } from '../support/lab.ts';
+import { lab, on, troubles } from '../support/lab.ts';
+import { assertRejected, assertUnchanged } from '../support/outcomes.ts';
 import { packagedProject } from './project.ts';
 
 const [OLD, NEW] = ['hadoop001', 'hadoop002'];
@@ -22,24 +23,24 @@ describe('from Debian 12 to 13 on new hosts', function () {
     await createVhosts(OLD, SMALL);
   });
 
-  async function assertRejected(playbook: string, ...args: readonly string[]): Promise<void> {
+  async function assertIncompatible(playbook: string, ...args: readonly string[]): Promise<void> {
     const rejected = await run(playbook, ...args);
     assert.match(
       troubles(rejected),
       /hadoop002: its RabbitMQ 4\.0\.5 can't run in one cluster with RabbitMQ 3\.10\.8/,
     );
-    assert.deepEqual(tasksWith('changed', rejected), []);
+    assertRejected(rejected);
   }
 
   it('does not join a broker of Debian 13 to the old cluster', async () => {
     setGroups({ brokers: [OLD], proxies: [OLD], spares: [NEW] });
-    await assertRejected('scale-out', '--node', NEW);
+    await assertIncompatible('scale-out', '--node', NEW);
   });
 
   it('does not install a broker that could not join', async () => {
     await on(NEW, 'apt-get -qy purge rabbitmq-server');
     setGroups({ brokers: [NEW, OLD], proxies: [OLD] });
-    await assertRejected('site');
+    await assertIncompatible('site');
   });
 
   it('moves the broker and the proxy while clients work, and loses no message', async () => {
@@ -58,6 +59,6 @@ describe('from Debian 12 to 13 on new hosts', function () {
 
   it('pins the new series, and leaves nothing to do for site.ts', async () => {
     assert.match(await on(NEW, 'cat /etc/apt/preferences.d/ts-play-rabbitmq'), / 4\.0\.x.* 27\.x/s);
-    assert.deepEqual(tasksWith('changed', await succeeds('site')), []);
+    assertUnchanged(await succeeds('site'));
   });
 });

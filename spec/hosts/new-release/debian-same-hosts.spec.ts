@@ -5,7 +5,8 @@ import { packageRoot } from '../../../lib/util/package.ts';
 import { reports } from '../migration/support/playbooks.ts';
 import { ADMIN_CURL, brokerVersions, client } from '../support/cluster.ts';
 import { useRelease } from '../support/debian-packages.ts';
-import { lab, on, tasksWith, troubles, tsPlay } from '../support/lab.ts';
+import { lab, on, troubles, tsPlay } from '../support/lab.ts';
+import { assertRejected, assertUnchanged } from '../support/outcomes.ts';
 import { packagedProject } from './project.ts';
 
 const HOSTS = ['hadoop001', 'hadoop002'] as const;
@@ -62,7 +63,7 @@ describe('from Debian 12 to 13 on the same hosts', function () {
     const rejected = await run('upgrade-rolling');
     assert.match(troubles(rejected), /3\.10\.8 can't be upgraded directly to 4\.0\.5.*blue-green\.ts/);
     assert.doesNotMatch(troubles(rejected), /to 3\.1[123]|migrate-queues/);
-    assert.deepEqual(tasksWith('changed', rejected), []);
+    assertRejected(rejected);
   });
 
   it('keeps RabbitMQ and Erlang through a release upgrade', async () => {
@@ -115,6 +116,6 @@ describe('from Debian 12 to 13 on the same hosts', function () {
 
   it('pins the new series, and leaves nothing to do for site.ts', async () => {
     assert.match(await on(FIRST, 'cat /etc/apt/preferences.d/ts-play-rabbitmq'), / 4\.0\.x.* 27\.x/s);
-    assert.deepEqual(tasksWith('changed', await succeeds('site')), []);
+    assertUnchanged(await succeeds('site'));
   });
 });

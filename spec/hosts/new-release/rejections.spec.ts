@@ -7,7 +7,8 @@ import { askRuntime } from '../../../roles/operations/rabbit-restore/adapt.ts';
 import { askUsage, refusedBy } from '../../../roles/operations/rabbit-upgrade/refused.ts';
 import { inBroker, withOldClient } from '../migration/support/workload.ts';
 import { rabbit } from '../support/cluster.ts';
-import { lab, on, tasksWith } from '../support/lab.ts';
+import { lab, on } from '../support/lab.ts';
+import { assertUnchanged } from '../support/outcomes.ts';
 import { packagedProject } from './project.ts';
 
 const [OLD, NEW] = ['hadoop001', 'hadoop002'];
@@ -105,6 +106,6 @@ rabbitmqctl -q set_policy placed '^placed$' '{"queue-master-locator":"random"}'`
     );
     const queues = await on(NEW, 'rabbitmqctl -q list_queues name effective_policy_definition | sort');
     assert.match(queues, /^first\t.*77.*^placed\t.*77/ms);
-    assert.deepEqual(tasksWith('changed', await succeeds('restore', '--from', file, '--changed')), []);
+    assertUnchanged(await succeeds('restore', '--from', file, '--changed'));
   });
 });

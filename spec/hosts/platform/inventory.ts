@@ -1,7 +1,6 @@
-import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { INVENTORY, type Played, troubles } from '../support/lab.ts';
+import { INVENTORY } from '../support/lab.ts';
 import { folder } from '../tasks/world.ts';
 
 /** Writes the inventory of the lab without some hosts. @param numbers their last digits */
@@ -12,9 +11,4 @@ export function inventoryWithout(numbers: string): string {
     readFileSync(INVENTORY, 'utf8').replace(new RegExp(`^ {8}hadoop00[${numbers}]:\n( {10}.*\n)*`, 'gm'), ''),
   );
   return path;
-}
-
-export function succeeded(played: Played): Played {
-  assert.equal(played.code, 0, troubles(played));
-  return played;
 }

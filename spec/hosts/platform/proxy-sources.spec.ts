@@ -1,4 +1,5 @@
 // Not part of CI: node spec/run.mjs proxy-sources. It builds the versions that init writes, or the archives in SOURCES=FOLDER.
+
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -7,12 +8,14 @@ import { CURRENT } from '../../../roles/domain/build/current.ts';
 import { installVars } from '../../../roles/domain/settings/haproxy/install.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
 import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';
+import { until } from '../../support/polling.ts';
 import { makeAwkward, useBashAsSh } from '../support/awkward.ts';
 import { vipHolders } from '../support/cluster.ts';
-import { command, lab, on, play, SITE, tasksWith, until } from '../support/lab.ts';
+import { command, lab, on, play, SITE } from '../support/lab.ts';
+import { assertUnchanged, succeeded } from '../support/outcomes.ts';
 import { folder } from '../tasks/world.ts';
 import { currentSource, downloadCurrent } from './current-sources.ts';
-import { inventoryWithout, succeeded } from './inventory.ts';
+import { inventoryWithout } from './inventory.ts';
 
 const HOST = 'hadoop001';
 const { SOURCES } = process.env;
@@ -51,7 +54,19 @@ describe('proxies from the sources of other versions, on an awkward host', funct
     await lab('up', '--hosts', '1');
     await makeAwkward(HOST);
     await useBashAsSh(HOST);
-    await command(['openssl', 'req', '-x509', '-nodes', '-subj', '/CN=front', '-keyout', pem, '-out', pem]);
+    const created = await command([
+      'openssl',
+      'req',
+      '-x509',
+      '-nodes',
+      '-subj',
+      '/CN=front',
+      '-keyout',
+      pem,
+      '-out',
+      pem,
+    ]);
+    assert.equal(created.code, 0, created.stderr);
   });
   after(() => lab('down'));
 
@@ -81,7 +96,7 @@ describe('proxies from the sources of other versions, on an awkward host', funct
       writeFileSync(inventory, readFileSync(inventory, 'utf8').replaceAll(/^.*_sha256:.*\n/gm, ''));
       const site = async () => succeeded(await play(SITE, ['-e', JSON.stringify(vars)], { inventory }));
       const played = await site();
-      assert.deepEqual(tasksWith('changed', await site()), []);
+      assertUnchanged(await site());
       assert.doesNotMatch(played.stdout, /no AMQP greeting/);
       assert.deepEqual(await vipHolders([HOST]), [HOST]);
       const running = await on(
@@ -100,7 +115,7 @@ describe('proxies from the sources of other versions, on an awkward host', funct
         ['CONT', '00'],
       ]) {
         await on(HOST, `systemctl kill -s ${signal} rabbitmq-server`);
-        assert.equal(await until(checks, (now) => now === codes, 60), codes);
+        await until(checks, (now) => now === codes, 60);
       }
     });
   }

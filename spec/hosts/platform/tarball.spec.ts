@@ -4,9 +4,10 @@ import { join } from 'node:path';
 import { hostCommand } from '../../../lib/extras/lab/inside.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { FRONT_PORT, PROXIES, VIP, vipHolders } from '../support/cluster.ts';
-import { command, LAB, lab, on, play, tasksWith, troubles } from '../support/lab.ts';
+import { command, LAB, lab, on, play, troubles } from '../support/lab.ts';
+import { assertRejected, assertUnchanged, succeeded } from '../support/outcomes.ts';
 import { folder } from '../tasks/world.ts';
-import { inventoryWithout, succeeded } from './inventory.ts';
+import { inventoryWithout } from './inventory.ts';
 
 const [FIRST, SECOND] = PROXIES;
 const HOME = '/usr/app/rabbitmq';
@@ -36,7 +37,8 @@ async function installUfw(): Promise<void> {
   assert.equal(fetched.code, 0, fetched.stderr);
   for (const host of PROXIES) {
     const untar = await hostCommand(LAB, host, ['tar', '-xC', '/srv']);
-    await command(['sh', '-c', 'tar -cC "$0" . | nsenter "$@"', debs, ...untar]);
+    const copied = await command(['sh', '-c', 'tar -cC "$0" . | nsenter "$@"', debs, ...untar]);
+    assert.equal(copied.code, 0, copied.stderr);
     await on(host, 'dpkg -i /srv/*.deb && ufw allow 22/tcp && ufw default reject && ufw --force enable');
   }
 }
@@ -71,7 +73,7 @@ describe('brokers from a tarball, started by hand, behind firewalls', function (
       'runs as plain',
     ])
       assert.ok(troubles(played).includes(text), `${text}\n${troubles(played)}`);
-    assert.deepEqual(tasksWith('changed', played), []);
+    assertRejected(played);
   });
 
   it('joins them and sets the policy without a restart', async () => {
@@ -83,7 +85,7 @@ describe('brokers from a tarball, started by hand, behind firewalls', function (
       `HOME=/root ${HOME}/sbin/rabbitmqctl eval '{rabbit_nodes:all_running(), rabbit_policy:list()}.'`,
     );
     assert.match(said, /hare@hadoop002.*ha-mode/s);
-    assert.deepEqual(tasksWith('changed', succeeded(await run('site', managed))), []);
+    assertUnchanged(await run('site', managed));
   });
 
   it('opens only the front port to other machines', async () => {

@@ -3,10 +3,11 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { BROKERS, backends, PROXIES, scriptsEnded, underLoad, vipHolders } from './cluster.ts';
+import { BROKERS, PROXIES, scriptsEnded, underLoad, untilBackendsUp, vipHolders } from './cluster.ts';
 import { api, CLASSIC, QUORUM } from './dead-letters.ts';
 import { offerPackages } from './debian-packages.ts';
-import { type Options, on, play, tasksWith, troubles, until } from './lab.ts';
+import { type Options, on, play, troubles } from './lab.ts';
+import { assertKilled, assertUnchanged, changedTasks } from './outcomes.ts';
 import { erlang } from './sabotages.ts';
 
 const [FIRST, SECOND, THIRD] = BROKERS;
@@ -79,11 +80,8 @@ export default defineParametricPlaybook({
 
 async function assertInService(): Promise<void> {
   assert.deepEqual(await onAll('ls /var/lib/ts-play/rabbitmq/out 2>/dev/null || :'), ['', '', '']);
-  for (const proxy of PROXIES) {
-    const isUp = (servers: object) => Object.values(servers).every((state) => state === 'UP');
-    assert.ok(isUp(await until(() => backends(proxy), isUp, 60)), proxy);
-    await on(proxy, 'systemctl is-active -q keepalived');
-  }
+  await untilBackendsUp();
+  for (const proxy of PROXIES) await on(proxy, 'systemctl is-active -q keepalived');
   assert.equal((await vipHolders()).length, 1);
 }
 
@@ -123,7 +121,7 @@ export function describeRebootsForUpdates(): void {
     after(() => on(THIRD, 'dpkg -P zzlib erlang-zz; rm -rf /srv/zz /etc/apt/sources.list.d/zz.list'));
 
     it('changes nothing while no host needs it', async () => {
-      assert.deepEqual(tasksWith('changed', await succeeds('reboot-rolling.ts')), []);
+      assertUnchanged(await succeeds('reboot-rolling.ts'));
     });
 
     it("installs updates except Erlang's, reboots the host that then needs it, and balances the leaders", async () => {
@@ -155,9 +153,11 @@ export function describeRebootsOfProxies(): void {
       const predicted = await succeeds('reboot-rolling.ts', ...args, '--check');
       assert.deepEqual(await boots(), before);
       const report = await underLoad(async () => {
-        await shipped('reboot-rolling.ts', args, {
-          onLine: (line, kill) => void (/"applying".*"put back the broker"/.test(line) && kill('SIGKILL')),
-        }).catch(String);
+        await assertKilled(
+          shipped('reboot-rolling.ts', args, {
+            onLine: (line, kill) => void (/"applying".*"put back the broker"/.test(line) && kill('SIGKILL')),
+          }),
+        );
         await scriptsEnded(BROKERS);
         const between = await boots();
         assert.deepEqual(
@@ -170,10 +170,9 @@ export function describeRebootsOfProxies(): void {
           [true, false, true],
         );
         const ofSecond = (task: string) => task.startsWith(`${SECOND} | rabbit-reboot`);
-        assert.deepEqual(
-          tasksWith('changed', again).filter(ofSecond),
-          tasksWith('changed', predicted).filter(ofSecond),
-        );
+        const changed = changedTasks(again).filter(ofSecond);
+        assert.notDeepEqual(changed, []);
+        assert.deepEqual(changed, changedTasks(predicted).filter(ofSecond));
       });
       assert.ok(report.confirmed > 100 && report.lost === 0, JSON.stringify(report));
       await assertInService();

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { labPaths } from '../../../lib/connection/lab/paths.ts';
-import { command, LAB, lab, on, tsPlay, until } from './lab.ts';
+import { until } from '../../support/polling.ts';
+import { command, LAB, lab, on, tsPlay } from './lab.ts';
 
 export const BROKERS = ['hadoop001', 'hadoop002', 'hadoop003'] as const;
 export const PROXIES = ['hadoop001', 'hadoop002'] as const;
@@ -26,7 +28,6 @@ export async function vipHolders(hosts: readonly string[] = PROXIES): Promise<re
 /** The proxy with the virtual IP. While it moves, none or both have it. */
 export async function vipHolder(): Promise<string> {
   const holders = await until(vipHolders, (hosts) => hosts.length === 1, 60);
-  assert.equal(holders.length, 1, `the virtual IP is on ${holders.join(' and ') || 'no host'}`);
   return holders.join();
 }
 
@@ -61,6 +62,18 @@ export async function backends(proxy: string, curl = STATS_CURL): Promise<Readon
     ([, name, ...rest]) => name && !/^(FRONTEND|BACKEND|svname)$/.test(name) && rest[15],
   );
   return Object.fromEntries(servers.map(([, name = '', ...rest]) => [name, rest[15] ?? '']));
+}
+
+/** Waits until both proxies report all three brokers as up. */
+export async function untilBackendsUp(): Promise<void> {
+  const wanted = Object.fromEntries(BROKERS.map((host) => [host, 'UP']));
+  for (const proxy of PROXIES)
+    await until(
+      () => backends(proxy),
+      (servers) => isDeepStrictEqual(servers, wanted),
+      120,
+      (servers) => `${JSON.stringify(servers)} on ${proxy}`,
+    );
 }
 
 /** The main process ids of a unit on these hosts. */
@@ -151,7 +164,12 @@ export async function underLoad(
   );
   const confirms = async () => {
     const wanted = lines + 2;
-    assert.ok(await until(async () => lines >= wanted, Boolean, 180), 'the client gets no confirms');
+    await until(
+      () => lines >= wanted,
+      Boolean,
+      180,
+      () => 'the client gets no confirms',
+    );
   };
   await Promise.race([pid, report]);
   await work(confirms).finally(async () => process.kill(Number(await pid), 'SIGUSR2'));
@@ -182,14 +200,13 @@ export const scriptsAtWork = (host: string) =>
 
 /** Waits until the scripts of killed runs have ended, because the next run is refused before that. */
 export async function scriptsEnded(hosts: readonly string[]): Promise<void> {
-  for (const host of hosts) {
-    const left = await until(
+  for (const host of hosts)
+    await until(
       () => scriptsAtWork(host),
       (found) => found === '',
       120,
+      (found) => `${found} on ${host}`,
     );
-    assert.equal(left, '', host);
-  }
 }
 
 /** Creates new hosts, and waits until they have finished booting. */

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { askUsage, refusedBy } from '../../../roles/operations/rabbit-upgrade/refused.ts';
 import { rabbit } from './cluster.ts';
-import { on, site, tasksWith, troubles } from './lab.ts';
+import { on, site, troubles } from './lab.ts';
+import { assertAsPredicted, assertUnchanged, endedWith } from './outcomes.ts';
 import { erlang } from './sabotages.ts';
 
 /** Names and values that the broker accepts. */
@@ -88,8 +89,7 @@ export function describeContents(): void {
     it('creates unusual names and a handwritten file as predicted, with replicated queues', async () => {
       const predicted = await run(JSON.stringify(FILE), '--check');
       const played = await run(JSON.stringify(FILE));
-      assert.equal(played.code, 0, troubles(played));
-      assert.deepEqual(tasksWith('changed', played), tasksWith('changed', predicted));
+      assertAsPredicted(played, predicted);
       assert.match(played.stdout, /the inventory takes precedence over \S+ for: user guest/);
       const queues = await rabbit<readonly Record<string, string>[]>(
         'hadoop003',
@@ -111,8 +111,7 @@ export function describeContents(): void {
         await on('hadoop001', 'rabbitmqctl -q export_definitions -'),
       ]) {
         const played = await run(file);
-        assert.equal(played.code, 0, troubles(played));
-        assert.deepEqual(tasksWith('changed', played), []);
+        assertUnchanged(played);
       }
     });
 
@@ -128,7 +127,7 @@ export function describeContents(): void {
         '-e',
         JSON.stringify({ rabbit_entities_exchanges: exchanges }),
       ]);
-      assert.match(troubles(played), /11 exchanges.*x7.*null_not_allowed/);
+      assert.match(troubles(endedWith(2, played)), /11 exchanges.*x7.*null_not_allowed/);
     });
 
     it('finds the queue that 4.3 would refuse', async () => {

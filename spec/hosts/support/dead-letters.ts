@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { until } from '../../support/polling.ts';
 import { ADMIN_CURL, FRONT_PORT, VIP } from './cluster.ts';
-import { LAB, on, tsPlay, until } from './lab.ts';
+import { LAB, on, tsPlay } from './lab.ts';
 
 type Arguments = Readonly<Record<string, string | number>>;
 
@@ -72,7 +73,12 @@ export async function withDeadLetters(
     },
   );
   try {
-    await until(async () => isWorking, Boolean, 120);
+    await until(
+      () => isWorking,
+      Boolean,
+      120,
+      () => 'the client gets no confirms',
+    );
     await work();
   } finally {
     rmSync(folder, { recursive: true });

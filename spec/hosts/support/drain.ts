@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { backends, PROXIES, underLoad, vipHolders } from './cluster.ts';
-import { on, type Played, tasksWith, troubles } from './lab.ts';
+import { on, type Played, troubles } from './lab.ts';
+import { assertRejected, assertUnchanged } from './outcomes.ts';
 import { assertAllInService, gateReasons, run } from './rolling.ts';
 
 /** It is a broker and a proxy, and the host through which site.ts changes the cluster. */
@@ -34,7 +35,7 @@ export function describeDrain(isThorough = false): void {
     });
 
     it('is left alone by site.ts', async () => {
-      assert.deepEqual(tasksWith('changed', await succeeds('site')), []);
+      assertUnchanged(await succeeds('site'));
     });
 
     it('is shown by status.ts', async () => {
@@ -55,7 +56,7 @@ function itStaysDrained(): void {
   it('prevents the drain of a second broker', async () => {
     const rejected = await run('drain', ['--node', 'hadoop003']);
     assert.match(gateReasons(rejected), /no majority.*undrain\.ts/);
-    assert.deepEqual([rejected.code, tasksWith('changed', rejected)], [2, []]);
+    assertRejected(rejected);
   });
 
   it('stays drained after a reboot', async () => {

@@ -131,8 +131,13 @@ export async function run(args: readonly string[], options: Options = {}): Promi
   return playedOf(await tsPlay([...args, '--output', 'json'], options));
 }
 
+/** A signal ended a run before its recap. */
+export class KilledError extends Error {}
+
 /** Reads the output of `--output json`. */
 export function playedOf(ended: Ended): Played {
+  if (ended.code === null && !ended.stdout.includes('"type":"recap"'))
+    throw new KilledError(`the run was killed:\n${ended.stdout}\n${ended.stderr}`);
   const events = ended.stdout
     .split('\n')
     .filter(Boolean)
@@ -163,18 +168,4 @@ export function troubles({ events, stderr }: Played): string {
       : [],
   );
   return [...errors, stderr].join('\n');
-}
-
-/** Repeats a query until `holds` returns true, at most for `seconds`. @returns the last answer */
-export async function until<T>(
-  ask: () => Promise<T>,
-  holds: (answer: T) => boolean,
-  seconds: number,
-): Promise<T> {
-  const end = Date.now() + seconds * 1000;
-  for (;;) {
-    const answer = await ask();
-    if (holds(answer) || Date.now() > end) return answer;
-    await new Promise((resolve) => setTimeout(resolve, 500));
-  }
 }

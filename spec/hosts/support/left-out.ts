@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
+import { until } from '../../support/polling.ts';
 import { ADMIN_CURL, BROKERS, mainPids } from './cluster.ts';
-import { on, play, site, tasksWith, troubles, until } from './lab.ts';
+import { on, play, site, troubles } from './lab.ts';
+import { assertUnchanged } from './outcomes.ts';
 import { erlang } from './sabotages.ts';
 
 const STALE = 'hadoop003';
@@ -11,7 +13,7 @@ const [KEPT] = MAJORITY;
 
 const shipped = (name: string, ...args: readonly string[]) =>
   play(join(packageRoot, 'playbooks', name), args);
-const ask = (host: string, code: string) => on(host, erlang(code)).catch(String);
+const ask = (host: string, code: string) => on(host, erlang(code));
 const handle = (value: string) =>
   ask(STALE, `application:set_env(rabbit, cluster_partition_handling, ${value})`);
 const hasLoop = async (host: string) => /true/.test(await ask(host, 'is_pid(whereis(ts_play_rejoin))'));
@@ -36,10 +38,14 @@ async function getMessages(queue: string, { requeue = false } = {}): Promise<rea
 }
 
 async function becomes(host: string, code: string): Promise<void> {
-  const isTrue = (answer: string) => answer === '{ok, true}';
-  if (isTrue(await until(() => ask(host, code), isTrue, 180))) return;
-  const log = await on(host, "grep -hi 'mirror\\|partition' /var/log/rabbitmq/rabbit@*.log | tail -n 15");
-  assert.fail(`${host}: ${code}\n${log}`);
+  const log = () => on(host, "grep -hi 'mirror\\|partition' /var/log/rabbitmq/rabbit@*.log | tail -n 15");
+  await until(
+    // A broker that is restarting does not answer.
+    () => ask(host, code).catch(String),
+    (answer) => answer === '{ok, true}',
+    180,
+    async (answer) => `${answer}\n${host}: ${code}\n${await log()}`,
+  );
 }
 
 const ofQueue = (call: string) =>
@@ -101,7 +107,7 @@ export function describeLeftOut(): void {
       );
       const config = ['--role', 'rabbit-config'];
       const kept = await site([...config, '-e', 'rabbit_config_partition_handling=keep']);
-      assert.deepEqual([kept.code, tasksWith('changed', kept)], [0, []], troubles(kept));
+      assertUnchanged(kept);
       const played = await site(config);
       assert.equal(played.code, 0, troubles(played));
       assert.deepEqual(await Promise.all(BROKERS.map(hasLoop)), [true, true, true]);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { BROKERS } from './cluster.ts';
-import { on, type Played, site, tasksWith, troubles } from './lab.ts';
+import { on, type Played, site, troubles } from './lab.ts';
+import { assertAsPredicted } from './outcomes.ts';
 import { erlang } from './sabotages.ts';
 
 const MORE = {
@@ -89,7 +90,7 @@ export function describeLeftovers(): void {
         rabbit_misc:r(<<"/">>, queue, <<"left">>), []}, <<>>)`);
       const predicted = await succeeds({}, '--check');
       const played = await succeeds({});
-      assert.deepEqual(tasksWith('changed', played), tasksWith('changed', predicted));
+      assertAsPredicted(played, predicted);
       for (const list of ['users', 'vhosts', 'queues', 'exchanges'])
         assert.match(
           played.stdout,

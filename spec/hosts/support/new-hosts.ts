@@ -4,8 +4,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { labPaths } from '../../../lib/connection/lab/paths.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
+import { until } from '../../support/polling.ts';
 import { BROKERS, type ClusterStatus, rabbit } from './cluster.ts';
-import { INVENTORY, LAB, lab, on, type Played, play, tasksWith, troubles, until } from './lab.ts';
+import { INVENTORY, LAB, lab, on, type Played, play, troubles } from './lab.ts';
+import { assertAsPredicted, assertUnchanged } from './outcomes.ts';
 import {
   assertBecomes,
   type Configuration,
@@ -59,7 +61,7 @@ export function describeNewHosts(): void {
       await boot(FIRST, 3);
       await ends(0, 'site.ts');
       await assertBecomes(() => clusterConfiguration(BROKERS), before);
-      assert.deepEqual(tasksWith('changed', await ends(0, 'site.ts')), []);
+      assertUnchanged(await ends(0, 'site.ts'));
       await ends(0, 'status.ts');
     });
 
@@ -72,10 +74,7 @@ export function describeNewHosts(): void {
     it('has the record of the password, which is enough to rotate it', async () => {
       for (const host of BROKERS.slice(1)) await on(host, 'rm -r /var/lib/ts-play/rabbitmq/passwords');
       const predicted = await ends(0, 'site.ts', ...ROTATED, '--check');
-      assert.deepEqual(
-        tasksWith('changed', await ends(0, 'site.ts', ...ROTATED)),
-        tasksWith('changed', predicted),
-      );
+      assertAsPredicted(await ends(0, 'site.ts', ...ROTATED), predicted);
       await on(LAST, 'printf the-rotated-word | rabbitmqctl -q authenticate_user admin');
       await ends(0, 'site.ts');
     });
@@ -87,7 +86,7 @@ export function describeNewHosts(): void {
         JSON.stringify(await configurationOf(LAST)).replaceAll(LAST, SPARE),
       );
       await assertBecomes(() => configurationOf(SPARE), alike);
-      assert.deepEqual(tasksWith('changed', await ends(0, 'site.ts')), []);
+      assertUnchanged(await ends(0, 'site.ts'));
     });
 
     it('is named by status.ts if it differs from the others', async () => {

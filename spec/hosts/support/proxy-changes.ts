@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { PROXIES, scriptsEnded, underLoad, vipHolder, vipHolders } from './cluster.ts';
-import { type Options, on, type Played, site, tasksWith, troubles } from './lab.ts';
+import { type Options, on, type Played, site, troubles } from './lab.ts';
+import { assertAsPredicted } from './outcomes.ts';
 
 const SECOND_VIP = '192.0.2.201';
 const FILES = '/etc/haproxy/* /etc/keepalived/*';
@@ -53,7 +54,7 @@ export function describeProxyChanges(): void {
       const vars = { haproxy_health_port: 8111, keepalived_auth_pass: 'second' };
       const predicted = await change(vars, ['--check']);
       const report = await underLoad(async () => {
-        assert.deepEqual(tasksWith('changed', await succeeds(vars)), tasksWith('changed', predicted));
+        assertAsPredicted(await succeeds(vars), predicted);
       });
       assert.deepEqual([report.reconnects, report.lost], [0, 0]);
     });

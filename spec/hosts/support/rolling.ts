@@ -3,15 +3,16 @@ import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import {
   BROKERS,
-  backends,
   mainPids,
   PROXIES,
   rabbit,
   scriptsEnded,
   underLoad,
+  untilBackendsUp,
   vipHolder,
 } from './cluster.ts';
-import { type Options, on, type Played, play, site, tasksWith, troubles, until } from './lab.ts';
+import { type Options, on, type Played, play, site, troubles } from './lab.ts';
+import { assertKilled, assertRejected } from './outcomes.ts';
 
 /** Runs a shipped playbook. */
 export const run = (name: string, args: readonly string[] = [], options?: Options) =>
@@ -22,15 +23,8 @@ export const gateReasons = ({ events }: Played) =>
 
 /** Checks that a rolling run left nothing drained, in maintenance mode, stopped, or marked as such. */
 export async function assertAllInService(): Promise<void> {
-  for (const proxy of PROXIES) {
-    const words = await until(
-      () => backends(proxy),
-      (status) => Object.values(status).every((word) => word === 'UP'),
-      120,
-    );
-    assert.deepEqual(words, { hadoop001: 'UP', hadoop002: 'UP', hadoop003: 'UP' }, proxy);
-    assert.equal(await on(proxy, 'systemctl is-active keepalived'), 'active');
-  }
+  await untilBackendsUp();
+  for (const proxy of PROXIES) assert.equal(await on(proxy, 'systemctl is-active keepalived'), 'active');
   const { maintenance_status: states } = await rabbit<{
     readonly maintenance_status: Readonly<Record<string, string>>;
   }>('hadoop001', 'cluster_status');
@@ -60,9 +54,9 @@ export async function restartsUnderLoad(earlierRun?: () => Promise<void>): Promi
     assert.equal(rolled.code, 0, troubles(rolled));
   });
   const refused = await other;
-  assert.equal(refused?.code, 2, 'nobody else may work on the cluster meanwhile');
+  assert.ok(refused, 'the restart applied nothing');
   assert.match(gateReasons(refused), /runs \S+restart-rolling\.ts \(process \d+\), since 20/);
-  assert.deepEqual(tasksWith('changed', refused), []);
+  assertRejected(refused);
   const after = await mainPids('rabbitmq-server', BROKERS);
   for (const [i, host] of BROKERS.entries()) assert.notEqual(after[i], before[i], host);
   await assertAllInService();
@@ -82,9 +76,7 @@ export async function completesKilledRestart(): Promise<void> {
           kill('SIGKILL');
       },
     });
-    // The output of a killed run has no recap.
-    const ended = await killed.catch(() => undefined);
-    if (ended) assert.fail(`the run ended before it was killed: ${troubles(ended)}`);
+    await assertKilled(killed);
     await scriptsEnded(BROKERS);
     assert.match(await marksOn('hadoop002'), /server-hadoop002/);
     afterKill = await firstBrokerPid();

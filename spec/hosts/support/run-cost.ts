@@ -3,6 +3,7 @@ import type { Profiler } from 'node:inspector';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { on, type Played, site } from './lab.ts';
+import { succeeded } from './outcomes.ts';
 
 /** What a run costs, in counts that don't depend on the machine's speed. Of the hosts, the highest one counts. */
 export interface RunCost {
@@ -25,7 +26,7 @@ export async function countedSite(hosts: readonly string[]): Promise<{ played: P
   try {
     const started = performance.now();
     const before = await lastPids();
-    const played = await site([], { env: { NODE_V8_COVERAGE: folder } });
+    const played = succeeded(await site([], { env: { NODE_V8_COVERAGE: folder } }));
     const after = await lastPids();
     const own = Math.round((OWN_PROCESSES * (performance.now() - started)) / 1000);
     const scripts = scriptsIn(folder);

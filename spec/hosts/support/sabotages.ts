@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import type { Status } from '../../../roles/rabbit-status/status.ts';
+import { until } from '../../support/polling.ts';
 import { PROXIES, VIP, vipHolder } from './cluster.ts';
-import { on, play, until } from './lab.ts';
+import { on, play } from './lab.ts';
 
 /** Damage on one host, and the problem that status.ts must name for it. */
 interface Sabotage {
@@ -192,7 +193,7 @@ async function problems(): Promise<string> {
 
 /** Adds tests for a lab on which site.ts has built the cluster. They leave it healthy. */
 export function itNamesSabotages(): void {
-  const healthy = async () => assert.equal(await until(problems, (text) => text === '', 180), '');
+  const healthy = () => until(problems, (text) => text === '', 180);
   it('has no problems in status.ts', healthy);
   for (const round of ROUNDS) {
     it(`has problems in status.ts for ${round.map(({ what }) => what).join(', ')}`, async () => {
@@ -200,8 +201,13 @@ export function itNamesSabotages(): void {
       const hosts = { holder, standby: PROXIES.find((host) => host !== holder) ?? '', broker: 'hadoop003' };
       try {
         for (const each of round) await on(hosts[each.on], each.run);
-        const found = await until(problems, (text) => round.every(({ named }) => named.test(text)), 90);
-        for (const { named } of round) assert.match(found, named);
+        const missing = (text: string) => round.flatMap(({ named }) => (named.test(text) ? [] : [named]));
+        await until(
+          problems,
+          (text) => missing(text).length === 0,
+          90,
+          (text) => `${text}\nno match for ${missing(text).join(', ')}`,
+        );
       } finally {
         for (const each of round) await on(hosts[each.on], each.undo);
       }

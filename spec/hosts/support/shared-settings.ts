@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { BROKERS, backends, mainPids, PROXIES, STATS_PORT, underLoad } from './cluster.ts';
-import { on, type Played, site, tasksWith, troubles, until } from './lab.ts';
+import { BROKERS, mainPids, STATS_PORT, underLoad, untilBackendsUp } from './cluster.ts';
+import { on, type Played, site, troubles } from './lab.ts';
+import { assertKilled, assertRejected, assertUnchanged } from './outcomes.ts';
 
 const [FIRST, ...LATER] = BROKERS;
 const given = (vars: object) => ['-e', JSON.stringify(vars)];
@@ -21,13 +22,6 @@ const files = () =>
     ),
   );
 
-async function allServe(): Promise<void> {
-  for (const proxy of PROXIES) {
-    const states = async () => Object.values(await backends(proxy)).join();
-    assert.equal(await until(states, (now) => now === 'UP,UP,UP', 60), 'UP,UP,UP', proxy);
-  }
-}
-
 /** Runs site.ts so that it fails, and expects the cluster as it was. */
 async function takenBack(run: () => Promise<Played>, reason: RegExp): Promise<void> {
   const [before, pids] = [await files(), await mainPids('rabbitmq-server', LATER)];
@@ -36,7 +30,7 @@ async function takenBack(run: () => Promise<Played>, reason: RegExp): Promise<vo
   assert.match(troubles(played), reason);
   assert.match(troubles(played), new RegExp(`${FIRST} runs with its previous settings again`));
   assert.deepEqual([await files(), await mainPids('rabbitmq-server', LATER)], [before, pids]);
-  await allServe();
+  await untilBackendsUp();
 }
 
 /** Adds tests of runs that would change only one side, for a lab on which site.ts has built the cluster. They change nothing. */
@@ -59,7 +53,7 @@ export function describeOneSide(): void {
       it(`is refused before the first change with ${args.slice(2).join(' ')}`, async () => {
         const played = await site(args);
         assert.match(troubles(played), reason);
-        assert.deepEqual([played.code, tasksWith('changed', played)], [2, []]);
+        assertRejected(played);
       });
   });
 }
@@ -79,7 +73,7 @@ export function describeFailedSettings(): void {
         const onLine = (line: string, kill: (signal: NodeJS.Signals) => void) => {
           if (line.includes('"status":"rescued"')) kill('SIGKILL');
         };
-        await assert.rejects(site(TAKEN, { onLine }));
+        await assertKilled(site(TAKEN, { onLine }));
         return site(TAKEN);
       };
       await takenBack(killed, /did not start.*8100/);
@@ -93,7 +87,7 @@ export function describeFailedSettings(): void {
 
     it('leave nothing to do for the previous inventory', async () => {
       const played = await site();
-      assert.deepEqual([played.code, tasksWith('changed', played)], [0, []], troubles(played));
+      assertUnchanged(played);
     });
   });
 }

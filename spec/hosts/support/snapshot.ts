@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { labPaths, labsFolder } from '../../../lib/connection/lab/paths.ts';
 import { sshConfig } from '../../../lib/extras/lab/keys.ts';
 import { withLock } from '../../../lib/extras/lab/machine/lock.ts';
-import { BROKERS, backends, freshLab, PROXIES, vipHolder, waitForBoot } from './cluster.ts';
-import { CACHE, command, IS_CACHE_SHARED, LAB, lab, on, site, troubles, until } from './lab.ts';
+import { BROKERS, freshLab, untilBackendsUp, vipHolder, waitForBoot } from './cluster.ts';
+import { CACHE, command, IS_CACHE_SHARED, LAB, lab, on, site, troubles } from './lab.ts';
 
 /** A copy of a lab's directory, with the disks of hosts on which site.ts has built the cluster of the lab's inventory. */
 const SNAPSHOT = join(CACHE, 'cluster-snapshot');
@@ -46,10 +46,7 @@ async function restoreCluster(): Promise<void> {
   await lab('up');
   await waitForBoot(BROKERS);
   await on(RAM_NODE, 'systemctl enable --now rabbitmq-server');
-  for (const proxy of PROXIES) {
-    const states = async () => Object.values(await backends(proxy)).join();
-    assert.equal(await until(states, (text) => text === 'UP,UP,UP', 120), 'UP,UP,UP', proxy);
-  }
+  await untilBackendsUp();
   await vipHolder();
 }
 

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { labPaths } from '../../../lib/connection/lab/paths.ts';
 import { packageRoot, version } from '../../../lib/util/package.ts';
-import { command, type Ended, LAB, type Options, type Played, playedOf, tasksWith } from '../support/lab.ts';
+import { command, type Ended, LAB, type Options, type Played, playedOf } from '../support/lab.ts';
+import { assertUnchanged } from '../support/outcomes.ts';
 import { IN_LAB, NPM } from '../support/project.ts';
 
 /** A home directory with the packed package and the lab's SSH key. Commands run in the latest project. */
@@ -80,8 +81,7 @@ export class Workstation {
   /** Neither a run, a dry run nor `drift` finds anything to change, and no task is `unknown`. */
   async assertConverged(options = ''): Promise<void> {
     for (const args of ['site.ts', 'site.ts --check']) {
-      const played = await this.tsPlay(`${args} ${options}`);
-      assert.deepEqual([...tasksWith('changed', played), ...tasksWith('unknown', played)], [], args);
+      assertUnchanged(await this.tsPlay(`${args} ${options}`));
     }
     assert.match((await this.ok(`ts-play drift site.ts ${options}`)).stdout, /no drift/);
   }

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { lab, on, type Played, playedOf, tasksWith, troubles, until } from '../support/lab.ts';
+import { until } from '../../support/polling.ts';
+import { lab, on, type Played, playedOf, tasksWith, troubles } from '../support/lab.ts';
+import { assertUnchanged } from '../support/outcomes.ts';
 import { haveRebooted, onHosts, publish, versions } from './patch.ts';
 import { BALANCER, INVENTORY, REQUEST, withoutOutage } from './webapp.ts';
 import { Workstation } from './workstation.ts';
@@ -60,7 +62,7 @@ describe('the templates webapp and patch, on two zones and locally', function ()
   async function siteWithRestart(pattern: string): Promise<Played> {
     if (!zones) return site();
     const restart = async () => {
-      assert.ok(await until(() => on('hadoop001', `pgrep -f '${pattern}' || true`), Boolean, 180));
+      await until(() => on('hadoop001', `pgrep -f '${pattern}' || true`), Boolean, 180);
       await zones?.restartWorkers();
     };
     const [played] = await Promise.all([site(HANDOVER), restart()]);
@@ -90,7 +92,7 @@ describe('the templates webapp and patch, on two zones and locally', function ()
       await compare('deployed', await site());
       assert.equal(await on(BALANCER, REQUEST), 'We sell tea');
       // Only one of the workers has the build now.
-      assert.deepEqual(tasksWith('changed', await site()), []);
+      assertUnchanged(await site());
     });
 
     it('deploys a release with a migration, without an outage', async () => {

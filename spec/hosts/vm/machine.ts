@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { connectSsh } from '../../../lib/connection/ssh.ts';
 import type { Connection, Script } from '../../../lib/index.ts';
 import { capture } from '../../../lib/testing/index.ts';
+import { waitAtMost } from '../../support/polling.ts';
 import { FRONT_PORT, VIP } from '../support/cluster.ts';
-import { until } from '../support/lab.ts';
 import { ADDRESS, ensureDisk, HOST, VM_CACHE } from './image.ts';
 
 /** A running virtual machine. Its ports are on 127.0.0.1. */
@@ -67,7 +67,7 @@ export async function boot(): Promise<Machine & { stop(): Promise<void> }> {
     await ended;
   };
   const machine = { folder, sshPort, frontPort, stop };
-  const trouble = await until(
+  const trouble = await waitAtMost(
     () => logIn(machine, 120).then((connection) => connection.close(), String),
     (error) => !error || qemu.exitCode !== null,
     PATIENCE,

@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { connect } from 'amqplib';
 import { action, reboot, requireReboot, sh, waitForPort } from '../../../lib/index.ts';
-import { inventoryWithout, succeeded } from '../platform/inventory.ts';
+import { until } from '../../support/polling.ts';
+import { inventoryWithout } from '../platform/inventory.ts';
 import { FRONT_PORT, VIP } from '../support/cluster.ts';
-import { command, lab, play, SITE, tasksWith, until } from '../support/lab.ts';
+import { command, lab, play, SITE } from '../support/lab.ts';
+import { assertUnchanged, succeeded } from '../support/outcomes.ts';
 import { folder } from '../tasks/world.ts';
 import { ADDRESS, HOST } from './image.ts';
 import { stamp, wrongLabels } from './labels.ts';
@@ -81,12 +83,12 @@ for port in 6000, 6379, 6380:
     it('serves a client on the virtual IP', () => assertServed(machine(), 'classic'));
 
     it('changes nothing in a second run', async () => {
-      assert.deepEqual(tasksWith('changed', await site()), []);
+      assertUnchanged(await site());
     });
 
     it('restarts the broker with TLS and further protocols', async () => {
       const pem = join(folder, 'broker.pem');
-      await command([
+      const created = await command([
         'openssl',
         'req',
         '-x509',
@@ -98,6 +100,7 @@ for port in 6000, 6379, 6380:
         '-out',
         pem,
       ]);
+      assert.equal(created.code, 0, created.stderr);
       await site({
         rabbit_config_tls_certificate: pem,
         rabbit_config_tls_key: pem,
@@ -121,7 +124,7 @@ for port in 6000, 6379, 6380:
       assert.equal(played.exitCode, 0, errorsOf(played));
       // HAProxy needs some checks to notice the broker.
       const tried = () => assertServed(machine(), 'quorum').then(() => '', String);
-      assert.equal(await until(tried, (trouble) => trouble === '', 300), '');
+      await until(tried, (trouble) => trouble === '', 300);
     });
 
     it('causes no denial, with the broker confined', async () => {

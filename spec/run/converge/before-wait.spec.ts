@@ -185,7 +185,9 @@ describe('handlers before a task that waits', () => {
         id === 'apply' && code.includes('put more') ? how : undefined,
       );
       const play = [conf('81'), listens('81'), more('new')];
-      await convergeOn(host, play, { onResult: (line) => void results.push(line) }).catch(() => {});
+      const running = convergeOn(host, play, { onResult: (line) => void results.push(line) });
+      if (how === 'LOSE') await assert.rejects(running, { kind: 'unreachable' });
+      else assert.equal((await running).ok, false);
       assert.ok(results.includes('restart web changed'), `${how}: ${results}`);
       assert.equal(results.filter((line) => line.startsWith('restart')).length, 1);
     }

@@ -353,7 +353,9 @@ describe('converge', () => {
           values.set('t1', 'new');
           return how;
         });
-        await convergeOn(host, tasks).catch(() => {});
+        const running = convergeOn(host, tasks);
+        if (how === 'LOSE') await assert.rejects(running, { kind: 'unreachable' });
+        else assert.equal((await running).ok, false);
         assert.deepEqual(host.done, []);
         broken = false;
         // t1 needs no further change, but the handler that it notified still runs.

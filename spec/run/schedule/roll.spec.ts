@@ -212,8 +212,8 @@ describe('a play in batches', () => {
 
   it('does not run undo if nothing failed', async () => {
     const site = new Site();
-    await site.run([{ tasks, undo: [action({ name: 'undo' })] }]);
-    assert.deepEqual(site.host('h1').done, []);
+    const { exitCode } = await site.run([{ tasks, undo: [action({ name: 'undo' })] }]);
+    assert.deepEqual([exitCode, site.host('h1').done], [0, []]);
   });
 });
 

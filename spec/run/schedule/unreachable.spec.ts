@@ -86,7 +86,7 @@ describe('anyErrorsFatal with an unreachable host', () => {
 
   it('changes nothing with maxFailed: 0', async () => {
     const site = new Site(undefined, ['h1']);
-    await site.run([{ anyErrorsFatal: true, maxFailed: 0, tasks }]);
-    assert.deepEqual(changed(site), []);
+    const { exitCode } = await site.run([{ anyErrorsFatal: true, maxFailed: 0, tasks }]);
+    assert.deepEqual([exitCode, changed(site)], [4, []]);
   });
 });

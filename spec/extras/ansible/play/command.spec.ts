@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, existsSync, readdirSync, readFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { versionWarning } from '../../../../lib/extras/ansible/installation.ts';
 import { quote } from '../../../../lib/util/sh.ts';
 import { encrypt } from '../../../../lib/vault/cipher.ts';
@@ -10,6 +9,7 @@ import { formatEnvelope } from '../../../../lib/vault/envelope.ts';
 import { newKey } from '../../../connection/keys.ts';
 import { startSshd, whyNoSshd } from '../../../connection/sshd.ts';
 import { missingAnsible } from '../../../oracle/ansible.ts';
+import { until } from '../../../support/polling.ts';
 import { AnsibleProject, COLLECTION } from '../project.ts';
 
 const CONFIG = '[defaults]\ninventory = hosts\ngathering = explicit\ninterpreter_python = /usr/bin/python3\n';
@@ -340,7 +340,7 @@ module.exit_json()
     chmodSync(project.path('bin/docker'), 0o755);
     const run = (rest: string) => shell((tsPlay) => `PATH=$PWD/bin:$PATH ${tsPlay} ${rest}`);
     const other = run('other.yml');
-    for (let tries = 0; tries < 1200 && !existsSync(project.path('held')); tries += 1) await sleep(100);
+    await until(() => existsSync(project.path('held')), Boolean, 120);
     const { output } = await run(
       `site.yml 2>&1 | while read -r line; do echo "$line"; case $line in *waiting*) rm -f held ;; esac; done; rm -f held`,
     );

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunEvent } from '../../../../lib/index.ts';
 import { encrypt } from '../../../../lib/vault/cipher.ts';
 import { formatEnvelope } from '../../../../lib/vault/envelope.ts';
 import { missingAnsible } from '../../../oracle/ansible.ts';
+import { until } from '../../../support/polling.ts';
 import { AnsibleProject } from '../project.ts';
 import { ALL_KEYWORDS } from './all-keywords.ts';
 
@@ -216,7 +216,7 @@ describe('plays that Ansible runs', function () {
         'site.yml': '- { hosts: one, tasks: [{ raw: "sleep 600 & echo $! >new; mv new pid; wait" }] }',
       });
       const { child, ended } = project.start('site.yml');
-      for (let tries = 0; tries < 1200 && !existsSync(project.path('pid')); tries += 1) await sleep(100);
+      await until(() => existsSync(project.path('pid')), Boolean, 120);
       child.kill('SIGINT');
       assert.deepEqual([(await ended).code, existsSync(`/proc/${read('pid').trim()}/cwd`)], [130, false]);
     });

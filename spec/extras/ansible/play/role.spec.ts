@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { connectLocal } from '../../../../lib/connection/local.ts';
 import { type AnsibleRoleOptions, ansibleRole } from '../../../../lib/extras/ansible/index.ts';
 import { outlineOf } from '../../../../lib/extras/temporal/worker/outline.ts';
@@ -23,6 +22,7 @@ import { PlayError } from '../../../../lib/util/errors.ts';
 import { encrypt } from '../../../../lib/vault/cipher.ts';
 import { formatEnvelope } from '../../../../lib/vault/envelope.ts';
 import { missingAnsible } from '../../../oracle/ansible.ts';
+import { until } from '../../../support/polling.ts';
 import { AnsibleProject } from '../project.ts';
 
 const HOSTS = `all:
@@ -266,7 +266,7 @@ for i in $(seq 600); do [ -s log ] || exec "$@"; sleep 0.1; done`,
     const abort = new AbortController();
     const running = play(() => [{ roles: [role('slow')] }], { signal: abort.signal });
     const hasBegun = () => existsSync(project.path('pid')) && read('pid').endsWith('\n');
-    for (let tries = 0; tries < 3000 && !hasBegun(); tries += 1) await sleep(100);
+    await until(hasBegun, Boolean, 300);
     abort.abort();
     const { exitCode, interrupted } = await running;
     assert.deepEqual([exitCode, interrupted.map(({ task }) => task)], [130, ['wait']]);
@@ -281,8 +281,11 @@ for i in $(seq 600); do [ -s log ] || exec "$@"; sleep 0.1; done`,
       }
     };
     const pids = [worker, read('pid').trim()];
-    for (let tries = 0; tries < 300 && pids.some(isAlive); tries += 1) await sleep(100);
-    assert.deepEqual(pids.filter(isAlive), []);
+    await until(
+      () => pids.filter(isAlive),
+      (alive) => alive.length === 0,
+      30,
+    );
   });
 
   it('runs on the controller as Ansible does, and shows why an include has failed', async () => {

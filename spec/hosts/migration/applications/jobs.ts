@@ -1,8 +1,7 @@
-import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { until } from '../../../support/polling.ts';
 import { FRONT_PORT, VIP } from '../../support/cluster.ts';
-import { until } from '../../support/lab.ts';
 import type { Application } from './application.ts';
 import { Service } from './service.ts';
 
@@ -48,9 +47,9 @@ export class Jobs {
   }
 
   async #waitFor(what: () => string, holds: () => boolean): Promise<void> {
-    if (await until(async () => holds(), Boolean, PATIENCE)) return;
     const { VHOST, QUEUE } = this.#names;
-    assert.fail([`${VHOST}/${QUEUE}: ${what()}`, ...this.#lines('log').slice(-30)].join('\n'));
+    const explain = () => [`${VHOST}/${QUEUE}: ${what()}`, ...this.#lines('log').slice(-30)].join('\n');
+    await until(holds, Boolean, PATIENCE, explain);
   }
 
   /** The jobs that were sent and have not finished. */

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Message as Delivery } from 'amqplib';
-import { type Client, settled } from './client.ts';
+import { until } from '../../../support/polling.ts';
+import { type Client, PATIENCE, settled } from './client.ts';
 import type { Aspect, Estate, Observation, Queue } from './model.ts';
 
 /** More often than the default delivery limit. */
@@ -39,7 +40,8 @@ export async function build(client: Client, estate: Estate): Promise<void> {
   for (const message of estate.backlog) await client.publish(message);
   await client.publish({ id: 'ball', exchange: '', key: 'ping', options: { persistent: true } });
   for (const queue of ['ping', 'pong']) await rejectNext(client, queue);
-  await settled(async () => (await client.count('ping')) === 1 && (await client.count('timed')) === 0);
+  const counts = async () => ({ ping: await client.count('ping'), timed: await client.count('timed') });
+  await until(counts, ({ ping, timed }) => ping === 1 && timed === 0, PATIENCE);
 }
 
 async function rejectNext(client: Client, queue: string): Promise<void> {

@@ -1,13 +1,13 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ChannelModel, ConfirmChannel, Message as Delivery } from 'amqplib';
+import { waitAtMost } from '../../../support/polling.ts';
 import type { Message, Table } from './model.ts';
 
-/** How long a broker may take for what it has to do by itself, in milliseconds. */
-const PATIENCE = 30_000;
+/** How long a broker may take for what it has to do by itself, in seconds. */
+export const PATIENCE = 30;
 
-/** Waits for a condition, and gives up in silence: what is missing then shows as a difference. */
+/** Waits for a condition that may stay false: the caller records what is missing, which then shows as a difference. */
 export async function settled(holds: () => boolean | Promise<boolean>): Promise<void> {
-  for (const end = Date.now() + PATIENCE; Date.now() < end && !(await holds()); ) await sleep(20);
+  await waitAtMost(holds, Boolean, PATIENCE);
 }
 
 /** One channel, which is opened again when the broker has closed it. */

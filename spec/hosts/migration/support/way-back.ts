@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { troubles, until } from '../../support/lab.ts';
+import { until } from '../../../support/polling.ts';
+import { troubles } from '../../support/lab.ts';
 import { buildEstate, loseQueues, removeEstate, useEstate } from './estate.ts';
 import { type Kill, killedRun } from './kills.ts';
 import { playbooksOn, reports } from './playbooks.ts';
@@ -31,7 +32,7 @@ export async function backAfterLoss(given: Switch): Promise<void> {
   assert.ok(await killedRun({ ...kill, at: /"type":"task".*"move the messages"/ }));
   const isMoving = () =>
     inBroker(old, 'lists:any(fun erlang:is_process_alive/1, application:get_env(ts_play, jobs, [])).');
-  assert.equal(await until(isMoving, (answer) => answer === 'false', 600), 'false');
+  await until(isMoving, (answer) => answer === 'false', 600);
   await loseQueues(old, RETURNING, ['events', 'expiring']);
   assert.match(reports(await succeeds('blue-green', '--back')), /The old cluster has all clients/);
   assert.doesNotMatch(reports(await run('status')), /unfinished/);

@@ -1,6 +1,6 @@
-import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import { on, until } from '../lab.ts';
+import { until } from '../../../support/polling.ts';
+import { on } from '../lab.ts';
 import { erlang } from '../sabotages.ts';
 
 /** The lines of each part of a host's configuration, by its name. Parts without lines are missing. */
@@ -65,21 +65,30 @@ export async function assertBecomes(
   read: () => Promise<Configuration>,
   wanted: Configuration,
 ): Promise<void> {
-  const found = await until(read, (now) => isDeepStrictEqual(now, wanted), 60);
   const only = (sign: string, one: Configuration, other: Configuration) =>
     Object.entries(one).flatMap(([name, lines]) =>
       lines.filter((line) => !other[name]?.includes(line)).map((line) => `${sign} ${name}: ${line}`),
     );
-  const differences = [...only('missing', wanted, found), ...only('extra', found, wanted)];
-  assert.ok(differences.length === 0, `not as on fresh hosts:\n${differences.join('\n')}`);
-  assert.deepEqual(found, wanted);
+  const explain = (found: Configuration) => {
+    const differences = [...only('missing', wanted, found), ...only('extra', found, wanted)];
+    const reordered = Object.keys(wanted).filter((name) => !isDeepStrictEqual(found[name], wanted[name]));
+    return `not as on fresh hosts:\n${differences.join('\n') || `lines are reordered or repeated in ${reordered.join(', ')}`}`;
+  };
+  await until(read, (now) => isDeepStrictEqual(now, wanted), 60, explain);
 }
 
 /** Reads a cluster's configuration once HAProxy has finished its first checks. */
 export function settledConfiguration(hosts: readonly string[]): Promise<Configuration> {
-  const isSettled = (found: Configuration) =>
-    Object.entries(found).every(
-      ([name, lines]) => !name.endsWith(': servers') || !lines.some((line) => /,(DOWN|UP \d)/.test(line)),
+  const unsettled = (found: Configuration) =>
+    Object.entries(found).flatMap(([name, lines]) =>
+      name.endsWith(': servers')
+        ? lines.filter((line) => /,(DOWN|UP \d)/.test(line)).map((line) => `${name}: ${line}`)
+        : [],
     );
-  return until(() => clusterConfiguration(hosts), isSettled, 60);
+  return until(
+    () => clusterConfiguration(hosts),
+    (found) => unsettled(found).length === 0,
+    120,
+    (found) => unsettled(found).join('\n'),
+  );
 }

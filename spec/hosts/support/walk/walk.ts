@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { until } from '../../../support/polling.ts';
 import { ADMIN_CURL, BROKERS, VIP } from '../cluster.ts';
-import { command, on, tasksWith, until } from '../lab.ts';
+import { command, on } from '../lab.ts';
+import { assertUnchanged } from '../outcomes.ts';
 import { assertBecomes, clusterConfiguration, settledConfiguration } from './configuration.ts';
 import { siteWith, takeStep } from './step.ts';
 import { BACK_TO_START, type Stop } from './stops.ts';
@@ -89,9 +91,13 @@ export async function walk(stops: readonly Stop[]): Promise<number> {
     total += confirmed;
   }
   assert.ok(total > stops.length, `${total} confirmed messages`);
-  assert.deepEqual(tasksWith('changed', await siteWith(stops.at(-1)?.variables ?? {})), []);
+  assertUnchanged(await siteWith(stops.at(-1)?.variables ?? {}));
   const all = { count: BACKLOG.length + 1, ackmode: 'ack_requeue_false', encoding: 'auto' };
-  const taken = await until(() => api('POST', 'queues/%2F/backlog/get', all).catch(() => ''), Boolean, 60);
+  const taken = await until(
+    () => api('POST', 'queues/%2F/backlog/get', all).catch(String),
+    (answer) => answer.startsWith('['),
+    60,
+  );
   const messages: readonly { readonly payload: string }[] = JSON.parse(taken);
   assert.deepEqual(
     messages.map(({ payload }) => payload),
