@@ -1,27 +1,11 @@
-import { BECOME_METHODS } from '../host/become/become-user.ts';
 import type { InventoryData, InventoryFunction } from '../inventory/define-inventory.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { Reporter } from '../report/options.ts';
-import { RUN_OPTIONS, UNDO } from '../run/check-options.ts';
+import { kindsIn, RUN_OPTIONS } from '../run/option-table.ts';
 import type { RunOptions } from '../run/options.ts';
-import {
-  callback,
-  checkKinds,
-  count,
-  either,
-  filled,
-  flag,
-  having,
-  type Kinds,
-  listOf,
-  object,
-  oneOf,
-  someFilled,
-  text,
-  texts,
-} from '../util/kinds.ts';
+import { callback, checkKinds, either, filled, having, listOf, object } from '../util/kinds.ts';
 
 /** The options of a run that are no data, or that are secret. */
 const PASSED = [
@@ -61,49 +45,7 @@ export interface RequestContext extends Pick<RunOptions, (typeof PASSED)[number]
   readonly executor?: Executor | undefined;
 }
 
-export const FIELDS: Kinds<RunRequest> = {
-  version: [(value) => value === 1, '1, the only version that this ts-play reads'],
-  becomeMethod: oneOf(BECOME_METHODS),
-  journal: either(filled, [(value) => value === false, 'false']),
-  extraVars: [texts[0], "a list such as ['name=value']; vars takes an object"],
-  playbook: text,
-  limit: text,
-  vars: object,
-  forks: count,
-  startAtTask: filled,
-  resume: filled,
-  user: filled,
-  privateKey: filled,
-  becomeUser: filled,
-  report: filled,
-  junit: filled,
-  inventory: [
-    someFilled[0],
-    `${someFilled[1]}; an inventory from data goes into the argument after the request`,
-  ],
-  ownInventory: flag,
-  vaultId: someFilled,
-  vaultPasswordFile: someFilled,
-  ansibleArgs: texts,
-  roles: texts,
-  tags: texts,
-  skipTags: texts,
-  redacted: flag,
-  check: flag,
-  drift: flag,
-  diff: flag,
-  scripts: flag,
-  write: flag,
-  typeCheck: flag,
-  wait: flag,
-  undo: UNDO,
-  follow: flag,
-  acceptNew: flag,
-  become: flag,
-  askPass: flag,
-  askBecomePass: flag,
-  askVaultPass: flag,
-};
+export const FIELDS = kindsIn('request');
 
 export const CONTEXT = {
   ...Object.fromEntries(PASSED.map((key) => [key, RUN_OPTIONS[key]])),

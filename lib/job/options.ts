@@ -3,8 +3,10 @@
 import type { Inventory, Vars } from '../inventory/inventory.ts';
 import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
 import { overlay } from '../inventory/vars/templates.ts';
+import type { ProjectConfig } from '../model/config.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
+import { RUN_OPTIONS } from '../run/option-table.ts';
 import { defaultCacheDir, type RunOptions } from '../run/options.ts';
 import type { VaultOptions } from '../vault/identities.ts';
 import { fieldsIn } from './check-request.ts';
@@ -24,12 +26,14 @@ export function withSettings(asked: RunRequest, settings: object = {}): RunReque
   return { playbook: asked.playbook, ...defaults, ...fieldsIn(asked) };
 }
 
-export function optionsOf(request: RunRequest): Partial<RunOptions> {
-  const { limit, roles, tags, skipTags, startAtTask, drift, scripts, forks, wait, follow } = request;
-  const { user, acceptNew, becomeMethod, undo } = request;
+/** The options that the engine shares with a request or with the settings keep their names. The caller loads the inventory and `-e`. */
+export function optionsOf(request: RunRequest, settings: ProjectConfig = {}): Partial<RunOptions> {
+  const { drift } = request;
   const options = {
-    ...{ limit, roles, tags, skipTags, startAtTask, drift, scripts, forks, wait, follow },
-    ...{ user, acceptNew, becomeMethod, undo },
+    ...settings,
+    ...request,
+    inventory: undefined,
+    extraVars: undefined,
     playbookName: request.playbook,
     check: drift || request.check,
     write: drift ? false : request.write,
@@ -39,7 +43,14 @@ export function optionsOf(request: RunRequest): Partial<RunOptions> {
     privateKeyFile: request.privateKey,
     cacheDir: defaultCacheDir(),
   } satisfies { [K in keyof RunOptions]?: RunOptions[K] | undefined };
-  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
+  return pick(options, RUN_OPTIONS);
+}
+
+/** The values that are set and that a table of options has. */
+export function pick(values: object, kinds: object): object {
+  return Object.fromEntries(
+    Object.entries(values).filter(([name, value]) => name in kinds && value !== undefined),
+  );
 }
 
 export function vaultOf({

@@ -7,8 +7,8 @@ import { inPlaybook } from '../inventory/vars/templates.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { asRun } from '../run/as-run.ts';
-import { RUN_OPTIONS } from '../run/check-options.ts';
-import type { RunOptions } from '../run/options.ts';
+import { RUN_OPTIONS } from '../run/option-table.ts';
+import type { Offered, RunOptions } from '../run/options.ts';
 import { execute, type RunResult } from '../run/run.ts';
 import { inputError } from '../util/errors.ts';
 import { callback, checkKinds, either, type Kinds, object, someFilled, texts } from '../util/kinds.ts';
@@ -16,7 +16,7 @@ import { useWorkingDirectory, workingDirectory } from '../util/working-directory
 import { useRunPasswords } from '../vault/current.ts';
 import { CONTEXT, FIELDS, fieldsIn, type RequestContext } from './check-request.ts';
 import type { Job } from './job.ts';
-import { isLoaded, namesPasswords, optionsOf, vaultOf, withSettings, withVars } from './options.ts';
+import { isLoaded, namesPasswords, optionsOf, pick, vaultOf, withSettings, withVars } from './options.ts';
 import { performOpened } from './perform.ts';
 import type { Recorded } from './records.ts';
 
@@ -63,9 +63,12 @@ const INPUT: Kinds<RunOptions> = {
  */
 export function run(
   playbook: Playbook | ParametricPlaybook,
-  options: RunInput,
+  options: Offered<RunInput>,
 ): Promise<RunResult & Partial<Recorded>>;
-export function run(playbook: Playbook | ParametricPlaybook, options: RunOptions): Promise<RunResult>;
+export function run(
+  playbook: Playbook | ParametricPlaybook,
+  options: Offered<RunOptions>,
+): Promise<RunResult>;
 export function run(playbook: Playbook | ParametricPlaybook, input: RunInput): Promise<RunResult> {
   return asRun(async () => {
     checkKinds(input, 'a run', INPUT, 'inventory');
@@ -83,12 +86,6 @@ function needsNoJob(input: RunInput): input is RunOptions {
 
 function isTextList(value: unknown): value is readonly string[] {
   return texts[0](value);
-}
-
-function pick(input: object, kinds: object): object {
-  return Object.fromEntries(
-    Object.entries(input).filter(([name, value]) => name in kinds && value !== undefined),
-  );
 }
 
 async function jobOf(name: string, playbook: Playbook | ParametricPlaybook, input: RunInput): Promise<Job> {

@@ -1,38 +1,11 @@
 import type { ProjectConfig } from '../model/config.ts';
-import { UNDO } from '../run/check-options.ts';
+import { kindsIn } from '../run/option-table.ts';
 import { inputError, type Place } from '../util/errors.ts';
-import {
-  count,
-  filled,
-  flag,
-  isMap,
-  type Kinds,
-  misfitsOf,
-  oneOf,
-  someFilled,
-  texts,
-} from '../util/kinds.ts';
+import { isMap, misfitsOf } from '../util/kinds.ts';
 import { didYouMean } from '../util/text/nearest.ts';
 
-const OUTPUTS = ['live', 'plain', 'json'];
-
 /** Every setting of a project. */
-const SETTINGS: Kinds<ProjectConfig> = {
-  inventory: someFilled,
-  forks: [(value) => Number.isFinite(value) && count[0](value), count[1]],
-  user: filled,
-  privateKey: filled,
-  become: flag,
-  becomeUser: filled,
-  vaultId: someFilled,
-  publicVars: texts,
-  secretStringMethods: flag,
-  output: [oneOf(OUTPUTS)[0], OUTPUTS.join(', ')],
-  diff: flag,
-  acceptNew: flag,
-  undo: UNDO,
-  journal: [(value) => value === false || filled[0](value), 'a directory or false'],
-};
+const SETTINGS = kindsIn('config');
 export const settingNames = Object.keys(SETTINGS) as readonly (keyof ProjectConfig)[];
 
 /** The environment variable of a setting: `TS_PLAY_BECOME_USER` for `becomeUser`. */
@@ -40,14 +13,11 @@ export function variableOf(name: string): string {
   return `TS_PLAY_${name.replaceAll(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase()}`;
 }
 
-/** The value that the text of an environment variable stands for. */
+/** The first reading of an environment variable that its setting accepts. The commas of an inventory belong to a list of hosts. */
 function valueIn(text: string, name: keyof ProjectConfig): unknown {
-  if (name === 'inventory') return [text];
-  if (name === 'vaultId' || name === 'publicVars') return text.split(',').map((each) => each.trim());
-  if (name === 'forks') return Number(text);
-  if (name === 'undo') return { true: true, false: false }[text] ?? text;
-  if (name === 'journal' && text === 'false') return false;
-  return SETTINGS[name] === flag ? { true: true, false: false }[text] : text;
+  const list = name === 'inventory' ? [text] : text.split(',').map((each) => each.trim());
+  const [test] = SETTINGS[name];
+  return test(['item']) ? list : [{ true: true, false: false }[text], Number(text), text].find(test);
 }
 
 /** The settings in environment variables; empty ones don't count. @throws PlayError `input` for an invalid value */

@@ -41,8 +41,7 @@ export async function openJob(wanted: RunRequest, opening: Opening): Promise<Job
   const open = isYaml ? (await import('./yaml-playbook.ts')).openYamlPlaybook : openTypedPlaybook;
   const [playbook, { inventory, extra }] = await open(settled, usage, opening);
   const options: RunOptions = {
-    ...optionsOf(request),
-    ...(settled.settings.secretStringMethods === false && { secretStringMethods: false }),
+    ...optionsOf(request, settled.settings),
     inventory: inPlaybook(inventory, playbookFolder(given)),
     extraVars: withVars(extra, restoredVars(request, extra, origin, usage), playbook),
     ...(request.resume !== undefined && (await finishedBy(request.resume, given, request.journal))),

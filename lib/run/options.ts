@@ -110,6 +110,14 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly cacheDir?: string;
 }
 
+type InternalOption = 'basis' | 'basisOf' | 'earlierPlan' | 'refuse' | 'finished' | 'made' | 'hashKey';
+
+/**
+ * The options of a public function, with the `@internal` ones accepted but absent from completion. The compiler allows the
+ * properties of every member of a union, while editors skip a callable member.
+ */
+export type Offered<Options> = Omit<Options, InternalOption> | (Options & (() => never));
+
 /** The default directory for files that are kept between runs. */
 export function defaultCacheDir(): string {
   return process.env['TS_PLAY_CACHE'] ?? userCacheDirectory();

@@ -9,6 +9,7 @@ import {
   type RunResult,
   run,
 } from '../index.ts';
+import type { Offered } from '../run/options.ts';
 
 type Ran = RunResult['tasks'][number];
 
@@ -25,7 +26,7 @@ export interface ConvergedTwice {
  */
 export async function convergeTwice(
   playbook: Playbook | ParametricPlaybook,
-  options: RunOptions,
+  options: Offered<RunOptions>,
 ): Promise<ConvergedTwice> {
   const first = await run(playbook, options);
   assertEndsWell(first, 'the first run');

@@ -4,7 +4,7 @@ import { Secret } from './secrets/secret.ts';
 import { didYouMean } from './text/nearest.ts';
 
 /** What an option's value must be: a test, and its words for errors. */
-export type Kind = readonly [test: (value: unknown) => boolean, name: string];
+export type Kind = readonly [test: (value: unknown) => boolean, name: string, isInternal?: true];
 
 /** The kind of each option. The compiler refuses a table that lacks one. */
 export type Kinds<T> = Readonly<Record<keyof T, Kind>>;
@@ -36,6 +36,11 @@ export function isMap(value: unknown): value is Readonly<Record<string, unknown>
 
 export function having(name: string, ...keys: readonly string[]): Kind {
   return [(value) => isMap(value) && keys.every((key) => key in value), name];
+}
+
+/** For an option that works, but that errors do not suggest. */
+export function internal([test, name]: Kind): Kind {
+  return [test, name, true];
 }
 
 export function oneOf(choices: readonly string[]): Kind {
@@ -79,7 +84,7 @@ export function checkKinds(
   if (typeof given !== 'object' || given === null)
     throw inputError(`the options of ${owner} must be an object`);
   const mistakes = new Mistakes();
-  const names = Object.keys(kinds);
+  const names = Object.entries(kinds).flatMap(([name, [, , isInternal]]) => (isInternal ? [] : name));
   for (const [name, mustBe] of misfitsOf(given, kinds, required)) {
     if (mustBe !== undefined) mistakes.add(inputError(`the option ${name} of ${owner} must be ${mustBe}`));
     else if (/^(dry|noop|check)/i.test(name) && 'check' in kinds)

@@ -16,7 +16,8 @@ import {
 import { editText } from '../../vault/editor.ts';
 import { hasPasswords, openVault, type PasswordKind, withEnvironment } from '../../vault/identities.ts';
 import type { Identity, Vault } from '../../vault/vault.ts';
-import { addVaultOptions, several, type VaultFlags, vaultOptions } from '../options/vault-options.ts';
+import { several } from '../options/run-flags.ts';
+import { addVaultOptions, type VaultFlags, vaultOptions } from '../options/vault-options.ts';
 import { page } from '../process/page.ts';
 import { writeErr } from '../process/terminal.ts';
 

@@ -3,7 +3,7 @@ import type { Value } from '../../inventory/inventory.ts';
 import type { ParametricPlaybook } from '../../model/play.ts';
 import { fromText } from '../../model/vars/from-text.ts';
 import type { Schema, VarsSchema } from '../../model/vars/schema.ts';
-import { several } from './vault-options.ts';
+import { several } from './run-flags.ts';
 
 type Param = VarsSchema['properties'][string];
 

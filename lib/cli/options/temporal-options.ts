@@ -1,4 +1,5 @@
-import { type Command, InvalidArgumentError } from 'commander';
+import type { Command } from 'commander';
+import { positive } from './run-flags.ts';
 
 /** The flags of a run on Temporal, as commander gives them. */
 export interface TemporalFlags {
@@ -8,12 +9,6 @@ export interface TemporalFlags {
   readonly detach?: boolean;
   readonly slice?: number;
   readonly workerTimeout?: number;
-}
-
-export function positive(value: string): number {
-  const count = Number(value);
-  if (Number.isInteger(count) && count > 0) return count;
-  throw new InvalidArgumentError('It must be a positive whole number.');
 }
 
 /** Adds the options of a server to a command that always needs one. */

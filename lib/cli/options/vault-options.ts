@@ -1,5 +1,8 @@
 import { type Command, Option } from 'commander';
 import type { VaultOptions } from '../../vault/identities.ts';
+import { runFlags, several } from './run-flags.ts';
+
+const VAULT_FIELDS = ['vaultId', 'vaultPasswordFile', 'askVaultPass'];
 
 /** The flags, as commander gives them. */
 export interface VaultFlags {
@@ -12,15 +15,14 @@ export interface VaultFlags {
 
 /** Adds the options that say where vault passwords come from. */
 export function addVaultOptions(command: Command): Command {
+  for (const [name, option] of runFlags()) if (VAULT_FIELDS.includes(name)) command.addOption(option);
+  return addVaultAliases(command);
+}
+
+/** Adds Ansible's other spellings of the vault options. */
+export function addVaultAliases(command: Command): Command {
   return command
-    .option('--vault-id <id@source>', 'vault password: NAME@FILE, NAME@prompt or FILE; repeatable', several)
-    .option(
-      '--vault-password-file <file>',
-      'file with the vault password, or a program that prints it',
-      several,
-    )
     .addOption(new Option('--vault-pass-file <file>').argParser(several).hideHelp())
-    .option('-J, --ask-vault-pass', 'ask for the vault password')
     .addOption(new Option('--ask-vault-password').hideHelp());
 }
 
@@ -31,9 +33,4 @@ export function vaultOptions(flags: VaultFlags): VaultOptions {
     passwordFiles: [...(flags.vaultPasswordFile ?? []), ...(flags.vaultPassFile ?? [])],
     ask: flags.askVaultPass ?? flags.askVaultPassword ?? false,
   };
-}
-
-/** For repeatable options. */
-export function several(value: string, before: readonly string[] = []): string[] {
-  return [...before, value];
 }

@@ -19,7 +19,7 @@ import { loadSecrets } from '../../util/secrets/slow-secrets.ts';
 import { inheritPasswords, useRunPasswords } from '../../vault/current.ts';
 import { asRun } from '../as-run.ts';
 import { checkOptions } from '../check-options.ts';
-import type { RunOptions } from '../options.ts';
+import type { Offered, RunOptions } from '../options.ts';
 import { type CheckedInput, checkInput } from './check-input.ts';
 import { withForeignPlays } from './foreign-playbooks.ts';
 import { makePlaybook } from './make.ts';
@@ -48,7 +48,10 @@ export interface Prepared {
  * Validates a playbook, and lists its hosts and tasks. It contacts no host and writes nothing.
  * @throws PlayError `input` with all mistakes; `aborted` if the signal aborts
  */
-export function prepare(playbook: Playbook | ParametricPlaybook, options: RunOptions): Promise<Prepared> {
+export function prepare(
+  playbook: Playbook | ParametricPlaybook,
+  options: Offered<RunOptions>,
+): Promise<Prepared> {
   return asRun(async () => {
     checkOptions(options);
     return interruptible(options.signal, async () => {

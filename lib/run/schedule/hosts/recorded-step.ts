@@ -6,7 +6,7 @@ import { StepRecords } from '../../../undo/record/step-records.ts';
 import { unfinishedRecords } from '../../../undo/record/unfinished.ts';
 import { undoSetting } from '../../../undo/store/location.ts';
 import { inputError } from '../../../util/errors.ts';
-import { UNDO } from '../../check-options.ts';
+import { UNDO } from '../../option-table.ts';
 import { isPosixOnly } from '../../prepare/posix-controller.ts';
 import type { LoginTarget, Running } from '../running.ts';
 import { logIn, userOf, withLogin } from './login.ts';
