@@ -29,7 +29,7 @@ const ALLOWED = {
   job: 'vault inventory connection model host report journal run undo',
   index: 'job facts vault inventory connection model deprecated host tasks run lint adhoc',
   ansible: 'template vault inventory connection model host tasks run',
-  testing: 'inventory connection model host run index',
+  testing: 'inventory connection model host tasks run index',
   load: 'vault inventory model tasks run ansible index',
   'saved-plan': 'model report journal run load',
   request: 'job vault inventory connection model host report journal run load saved-plan adhoc undo',

@@ -14,7 +14,7 @@ import {
   type ValidateContext,
 } from './role.ts';
 import { checkKeys } from './slips/unknown-keys.ts';
-import type { Step, StepBody } from './step.ts';
+import type { Step, WrittenStep } from './step.ts';
 import type { GivenParams, VarsOf, VarsSchema } from './vars/schema.ts';
 import { checkValues } from './vars/values.ts';
 
@@ -70,7 +70,7 @@ export interface Operation<S extends VarsSchema> {
  * error.
  */
 export function defineOperation<const S extends VarsSchema>(
-  definition: OperationDefinition<S, StepBody<NoVars>>,
+  definition: OperationDefinition<S, WrittenStep<NoVars>>,
 ): Operation<S> {
   const { name, params: schema } = definition;
   const warnings = checkKeys(definition, { keys: KEYS, subject: `operation ${name}` });
@@ -116,7 +116,7 @@ export function defineOperation<const S extends VarsSchema>(
 /** Adds steps to a play without defining a role: `roles: [playSteps('greeting', [step])]`. */
 export function playSteps(
   name: string,
-  steps: readonly StepBody<NoVars>[],
+  steps: readonly WrittenStep<NoVars>[],
   options: RoleOptions = {},
 ): RoleUse {
   const warnings = checkKeys(options, { keys: keysOf<RoleOptions>({ selfContained: true }), subject: name });
@@ -126,7 +126,7 @@ export function playSteps(
 
 function partOf(
   name: string,
-  bodies: readonly StepBody<NoVars>[],
+  bodies: readonly WrittenStep<NoVars>[],
   rest: Pick<RoleUse, 'tags' | 'validate' | 'params' | 'gates' | 'warnings' | 'selfContained'>,
 ): RoleUse {
   const steps = bodies as readonly Step<NoVars>[];

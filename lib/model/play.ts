@@ -4,7 +4,7 @@ import type { PositiveInteger } from './arguments/scalars.ts';
 import type { Environment } from './environment.ts';
 import type { BranchPart } from './flow/branch.ts';
 import type { Gate } from './flow/gate.ts';
-import type { TaskFunction, TaskList } from './flow/task-list.ts';
+import type { OptionalTasks, TaskFunction, TaskList } from './flow/task-list.ts';
 import type { CheckedVars, RoleHost } from './host-view.ts';
 import type { RoleUse } from './role.ts';
 import { withOrigin } from './slips/unknown-keys.ts';
@@ -103,7 +103,7 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
 }
 
 /** A play as it is written: its lists of tasks may be nested, and its functions `async`. */
-export type WrittenPlay = Play<TaskList | TaskFunction<TaskHost>>;
+export type WrittenPlay = Play<TaskList | TaskFunction<TaskHost, OptionalTasks>>;
 
 /** The name of the play that runs the `undo` of a play. */
 export function undoName(play: string): string {
@@ -171,7 +171,7 @@ export function definePlaybook(playbook: Playbook<WrittenPlay>): Playbook {
 type PlayVars<S> = S extends VarsSchema ? (VarsSchema extends S ? HostVars : VarsOf<S>) : HostVars;
 
 /** Tasks of a play: a list, or a function of each host. */
-type TasksOf<S> = TaskList | TaskFunction<TaskHost<PlayVars<S>>>;
+type TasksOf<S> = TaskList | TaskFunction<TaskHost<PlayVars<S>>, OptionalTasks>;
 
 /**
  * Defines a play with typed variables for its tasks:

@@ -7,14 +7,14 @@ import { OPTION_SHAPES } from './arguments/option-shapes.ts';
 import { pickFields } from './arguments/shape.ts';
 import type { BranchPart } from './flow/branch.ts';
 import { GATE_KEYS, type Gate } from './flow/gate.ts';
-import type { TaskFunction, TaskList } from './flow/task-list.ts';
+import type { OptionalTasks, TaskFunction, TaskList } from './flow/task-list.ts';
 import type { Foreign } from './foreign.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from './host-view.ts';
 import { keysOf } from './keys.ts';
 import { inRoleFolder } from './local-path.ts';
 import type { Finding, Spot } from './results/finding.ts';
 import { checkKeys } from './slips/unknown-keys.ts';
-import type { Step, StepBody, StepContext } from './step.ts';
+import type { Step, StepContext, WrittenStep } from './step.ts';
 import type { HostFacts } from './vars/fact-types.ts';
 import { roleSchema } from './vars/role-schema.ts';
 import { locate, type RoleSource, rolesWithFiles, type VarsFiles } from './vars/role-source.ts';
@@ -98,9 +98,9 @@ interface RoleRules<V> extends RoleOptions {
 /** The parts of a role that use its variables, which have the type `V`. */
 interface RoleBehaviour<V> extends RoleRules<V> {
   /** For work that needs several hosts, or an order between them. All hosts finish a step before the next one begins. */
-  readonly steps?: readonly StepBody<V>[];
+  readonly steps?: readonly WrittenStep<V>[];
   /** The tasks of each host. They run after the steps. */
-  readonly tasks?: TaskList | TaskFunction<RoleTaskHost<V>>;
+  readonly tasks?: TaskList | TaskFunction<RoleTaskHost<V>, OptionalTasks>;
 }
 
 /** What {@link defineRole} takes. Only the name is required. The type parameters are inferred. */

@@ -3,16 +3,17 @@ import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import type { Fact } from './fact.ts';
 import type { HandoffContext } from './flow/handoff.ts';
-import type { TaskFunction } from './flow/task-list.ts';
+import type { OptionalTasks, TaskFunction, TaskList } from './flow/task-list.ts';
 import type { HostView, RoleHost } from './host-view.ts';
 import type { Change, Pending, Task } from './task.ts';
+import type { HostVars } from './vars/role-types.ts';
 
 /** What a step can see and do before it returns tasks. */
-export interface StepContext<V> extends HandoffContext {
+export interface StepContext<V, Hosts = readonly HostView[]> extends HandoffContext {
   /** The play's hosts, in its order, without those that have failed. */
   readonly hosts: readonly RoleHost<V>[];
   /** All hosts that the play's pattern matches, in the inventory's order, also those that a limit, a batch or a failure excludes. */
-  readonly playHosts: readonly HostView[];
+  readonly playHosts: Hosts;
   readonly check: boolean;
   /** @deprecated Set only by the option `earlierPlan` of a run. A step wants the same with every plan. */
   readonly earlierPlan?: ReadonlyMap<string, readonly Change[]> | undefined;
@@ -30,7 +31,7 @@ export interface StepContext<V> extends HandoffContext {
     | (() => ReadonlyMap<string, { readonly given: readonly Task[] }> | undefined)
     | undefined;
   /** All hosts of a group, also those outside the play. Empty for an unknown group. */
-  group(name: string): readonly HostView[];
+  group(name: string): Hosts;
   /**
    * Reads a fact from hosts in parallel, also from those outside the play. The result maps host names to values, in the order of
    * `hosts`. If a host can't be read, it is missing from the result; a host of the play is also removed from the play.
@@ -70,10 +71,18 @@ export type Layout<V> = (host: RoleHost<V>) => readonly Task[];
 export type Step<V> = (context: StepContext<V>) => Layout<V> | Promise<Layout<V>>;
 
 /** A step as it is written. If it returns nothing, no host gets tasks. */
-export type StepBody<V> = (context: StepContext<V>) => Returned<V> | Promise<Returned<V>>;
+export type StepBody<V, Hosts = readonly HostView[], Tasks = TaskList> = (
+  context: StepContext<V, Hosts>,
+) => Returned<V, Tasks> | Promise<Returned<V, Tasks>>;
+
+/**
+ * A step as a role takes it. In `group()` and `playHosts`, `vars` has a host's variables from the inventory and `-e`, like
+ * Ansible's `hostvars`. The second list type lets methods such as `includes` accept any host.
+ */
+export type WrittenStep<V> = StepBody<V, readonly RoleHost<HostVars>[] & readonly HostView[], OptionalTasks>;
 
 // biome-ignore lint/suspicious/noConfusingVoidType: a function without `return` has this type
-type Returned<V> = TaskFunction<RoleHost<V>> | void;
+type Returned<V, Tasks> = TaskFunction<RoleHost<V>, Tasks> | void;
 
 /** A name must fit into a line beside those of its host and its role. */
 const LONGEST_NAME = 60;
@@ -83,7 +92,7 @@ const LONGEST_NAME = 60;
  * (context) => …)`.
  * @throws PlayError `input` if the name is not one short line, or the body is not a function
  */
-export function step<V>(name: string, body: StepBody<V>): Step<V> {
+export function step<V>(name: string, body: WrittenStep<V>): Step<V> {
   const fault = faultOf(name, body);
   if (fault !== undefined)
     throw inputError(fault, {
@@ -91,7 +100,8 @@ export function step<V>(name: string, body: StepBody<V>): Step<V> {
       next: "write step('start the service', (context) => (host) => [ … tasks … ])",
     });
   const named: Step<V> = (context) => {
-    const layout = body(context);
+    // The engine gives every host its variables.
+    const layout = body(context as Parameters<typeof body>[0]);
     return isPromise(layout) ? layout.then(orNoTasks) : orNoTasks(layout);
   };
   // The length tells the engine whether the step looks at its context.
@@ -104,7 +114,7 @@ export function nameOfStep(given: object): string | undefined {
 }
 
 /** What a step has returned, with nothing as no tasks. */
-export function orNoTasks<V>(layout: Awaited<ReturnType<StepBody<V>>>): Layout<V> {
+export function orNoTasks<V>(layout: Awaited<ReturnType<WrittenStep<V>>>): Layout<V> {
   // The engine awaits and flattens what the function returns.
   return layout === undefined ? () => [] : (layout as Layout<V>);
 }

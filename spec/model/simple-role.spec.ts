@@ -106,13 +106,21 @@ describe('a role with only defaults and tasks', () => {
   for (const [vars, what, next, line] of [
     ['web_port: http', 'web_port of role web must be number', 'correct', 4],
     ['web_prot: 81', 'unknown variable web_prot', '"web_port"', 4],
-    ['web_tls:\n  enabled: true\n  prot: 1', 'web_tls.prot of role web is an unknown key', '"port"', 6],
-    ['web_tls:\n  enabled: true', 'must have required property', 'add port', 4],
-    ['web_sites:\n- name: a\n- name: b\n  colour: red', 'web_sites.1.colour', 'the keys are: name, alias', 7],
+    ['web_tls:\n  enabled: true\n  port: https', 'web_tls.port of role web must be number', 'correct', 6],
     ['web_sites:\n- name: a\n- 5', 'web_sites.1 of role web must be object', 'correct', 6],
   ] as const)
     it(`refuses ${JSON.stringify(vars)} at its line`, () =>
       assertRefused(() => varsOf(web(), vars), { what, next, where: { line } }));
+
+  it('accepts other keys in a map, and requires none', async () => {
+    const given = { web_tls: { port: 8443, ciphers: 'HIGH' }, web_sites: [{ root: '/srv' }] };
+    for (const vars of [await varsOf(web(given)), await varsOf(web(), JSON.stringify(given))]) {
+      const { web_tls, web_sites } = Object(vars);
+      assert.deepEqual({ web_tls, web_sites }, given);
+    }
+    // @ts-expect-error a known key keeps its type
+    await assertRefused(() => varsOf(web({ web_tls: { port: 'x' } })), { what: 'must be number' });
+  });
 
   it('has types that refuse a wrong value of a playbook, and so does a run', async () => {
     // @ts-expect-error a number

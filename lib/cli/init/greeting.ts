@@ -61,15 +61,30 @@ export const greeting = defineRole({
   defaults: {
     greeting_text: 'Hello',
     greeting_path: '/etc/motd',
-    greeting_notes: [] as string[],
+  },
+  // With a schema, a missing or misspelled key of an item is an error.
+  vars: {
+    type: 'object',
+    properties: {
+      greeting_contacts: {
+        type: 'array',
+        default: [],
+        items: {
+          type: 'object',
+          required: ['name'],
+          additionalProperties: false,
+          properties: { name: { type: 'string' }, team: { type: 'string', default: 'operations' } },
+        },
+      },
+    },
   },
   tasks: ({ vars }) => [template({ source: 'greeting.j2', path: vars.greeting_path, mode: '0644' })],
 });
 `;
 
 const TEMPLATE = `{{ greeting_text }} to {{ inventory_hostname }}
-{% for note in greeting_notes %}
-- {{ note }}
+{% for contact in greeting_contacts %}
+- {{ contact.name }} ({{ contact.team }})
 {% endfor %}
 `;
 
@@ -105,12 +120,12 @@ web:
 const HOSTLESS_SPEC = `import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseInventory } from 'ts-play';
-import { layOut } from 'ts-play/testing';
+import { fileContent, layOut } from 'ts-play/testing';
 import { greeting } from './index.ts';
 
-test('has a task for the greeting', async () => {
+test('renders the greeting', async () => {
   const inventory = parseInventory('all: { hosts: { web1: } }', 'hosts.yml');
-  const { titles } = await layOut(greeting({ greeting_text: 'Welcome' }), { inventory });
-  assert.deepEqual(titles, { web1: ['template /etc/motd'] });
+  const laidOut = await layOut(greeting({ greeting_text: 'Welcome' }), { inventory });
+  assert.equal(fileContent(laidOut, 'web1', '/etc/motd'), 'Welcome to web1\\n');
 });
 `;

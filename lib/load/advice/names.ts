@@ -55,7 +55,7 @@ const unknownKey: Rule = (complaint) => {
       what: 'an object is used where a string is expected',
       next: 'write JSON.stringify(value, null, 2), or use a template',
     };
-  if (/\bTaskList\b/.test(type) && !/^(?:Omit<)?Play/.test(type) && !type.includes('{'))
+  if (/\b(?:TaskList|OptionalTasks)\b/.test(type) && !/^(?:Omit<)?Play/.test(type) && !type.includes('{'))
     return {
       what: 'a task must be a function call, not an object',
       next: "write packages({ names: ['nginx'] }, { title: '…' })",
@@ -147,7 +147,11 @@ const missingKey: Rule = ({ said, call, code }) => {
   if (name === undefined) return undefined;
   if (code.startsWith('['))
     return { what: `${call} takes an object, not a list`, next: `write ${call}({ ${name}: [ … ] })` };
-  const owner = /type '(?:Written)?Play\b/.test(said) ? 'a play' : /'Task'|TaskList/.test(said) ? '' : call;
+  const owner = /type '(?:Written)?Play\b/.test(said)
+    ? 'a play'
+    : /'Task'|TaskList|OptionalTasks/.test(said)
+      ? ''
+      : call;
   return owner !== '' && { what: `${owner} needs "${name}"`, next: `add ${name}: …` };
 };
 

@@ -9,7 +9,7 @@ const CONDITION =
 /** The compiler points at `tasks:` for a wrong item in the list that a function returns. */
 const notTask: Rule = ({ said, given, wanted, code, placeOf }) => {
   if (
-    !/^(?:(?:(?:""|0|false) \| )+Task \| TaskList|TaskList|Promise<TaskList> \| TaskList|TasksOf<.*|(?:readonly )?Task(?:\[\])?|TaskFunction<.*)$/.test(
+    !/^(?:(?:(?:""|0|false) \| )+Task \| TaskList|TaskList|Promise<TaskList> \| TaskList|(?:Promise<OptionalTasks> \| )?OptionalTasks(?: \| Promise<OptionalTasks>)?|TasksOf<.*|(?:readonly )?Task(?:\[\])?|TaskFunction<.*)$/.test(
       wanted,
     )
   )
@@ -125,7 +125,7 @@ const byKey: Rule = ({ key, given, wanted, said, text }) => {
       'import the role, and write roles: [web()]',
     ],
     [
-      /^(?:StepBody<|Promise<Returned<|Returned<)/.test(wanted),
+      /^(?:StepBody<|WrittenStep<|Promise<Returned<|Returned<)/.test(wanted),
       'a step must return a function of the host',
       'write tasks: ({ vars }) => [ … ] in place of steps, or steps: [() => ({ vars }) => [ … ]]',
     ],

@@ -2,7 +2,7 @@ import { callerPlace } from '../../util/caller.ts';
 import { inputError } from '../../util/errors.ts';
 import type { ScriptResult, Task, TaskWithData } from '../task.ts';
 import { isUnmade } from './renewal.ts';
-import type { TaskList } from './task-list.ts';
+import type { OptionalTasks } from './task-list.ts';
 
 type ResultOf<T> = T extends TaskWithData<infer Data> ? ScriptResult & { readonly data: Data } : ScriptResult;
 
@@ -15,7 +15,7 @@ type ResultOf<T> = T extends TaskWithData<infer Data> ? ScriptResult & { readonl
  */
 export function withResult<T extends Task>(
   task: T,
-  next: (result: ResultOf<T>) => TaskList | Promise<TaskList>,
+  next: (result: ResultOf<T>) => OptionalTasks | Promise<OptionalTasks>,
 ): readonly Task[] {
   const isTask = isUnmade(task) || task?.probe !== undefined;
   if (!isTask || task.continuation !== undefined || typeof next !== 'function')

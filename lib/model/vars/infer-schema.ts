@@ -7,14 +7,9 @@ import { jsonType } from './schema-parts.ts';
 
 /** How the samples are read. */
 export interface Inference {
-  /** Whether a map may lack keys of the samples, and have others. */
-  readonly isOpen?: boolean;
   /** The samples that a text stands for, if it is a template. `undefined` among them is a value of any type. */
   readonly resolve?: (text: string) => readonly unknown[];
 }
-
-/** The keys of a map that is a record of settings. Others, as in `{ 'vm.swappiness': 1 }` or `{ LANG: 'C' }`, are data. */
-const FIELD = /^[a-z_]\w*$/;
 
 /** The schema of all values that are like these. Nothing is known of an empty list, an empty map or null. */
 export function inferSchema(given: readonly unknown[], how: Inference = {}): Schema {
@@ -43,12 +38,11 @@ function memberOf(type: string, samples: readonly unknown[], how: Inference): Sc
   return type === 'string' || type === 'number' || type === 'boolean' || type === 'null' ? { type } : {};
 }
 
+/** A map may lack keys of the samples, and have others. */
 function mapOf(samples: readonly Readonly<Record<string, unknown>>[], how: Inference): Schema {
   const keys = [...new Set(samples.flatMap(Object.keys))];
   if (keys.length === 0) return { type: 'object' };
   const valuesOf = (key: string) => samples.flatMap((each) => (key in each ? [each[key]] : []));
   const properties = Object.fromEntries(keys.map((key) => [key, inferSchema(valuesOf(key), how)]));
-  if (how.isOpen || !keys.every((key) => FIELD.test(key))) return { type: 'object', properties };
-  const required = keys.filter((key) => samples.every((each) => each[key] !== undefined));
-  return { type: 'object', properties, required, additionalProperties: false };
+  return { type: 'object', properties };
 }

@@ -13,11 +13,16 @@ declare global {
 /** All variables of a host. Those that `ts-play types` has seen have their types. */
 export type HostVars = Vars & TsPlayVars;
 
-/** The schema of a role whose variables have the type `V`. Its tasks see `Seen`. The keys with `~` exist only as types. */
-export interface SchemaOf<V, Seen = V> {
+/**
+ * The schema of a role whose variables have the type `V`. Its tasks see `Seen`. The variables in `Inferred` have no schema of their
+ * own. The keys with `~` exist only as types.
+ */
+export interface SchemaOf<V, Seen = V, Inferred = never> {
   readonly type: 'object';
   readonly properties: {
-    readonly [K in keyof V]-?: { readonly '~type': V[K]; readonly default: unknown };
+    readonly [K in keyof V]-?: { readonly '~type': V[K]; readonly default: unknown } & (K extends Inferred
+      ? { readonly '~given'?: Open<V[K]> }
+      : unknown);
   };
   readonly '~type': Seen;
 }
@@ -43,6 +48,17 @@ type Like<T> = [T] extends [null | undefined]
         ? [keyof T] extends [never]
           ? Vars
           : { readonly [K in keyof T]: undefined extends T[K] ? T[K] : Like<T[K]> }
+        : T;
+
+/** The values that may replace a default: a map may lack keys, and have others. */
+type Open<T> = [Value] extends [T]
+  ? T
+  : T extends Secret
+    ? Secret | string
+    : T extends readonly (infer I)[]
+      ? readonly Open<I>[]
+      : T extends object
+        ? { readonly [K in keyof T]?: Open<T[K]> } & Readonly<Record<string, unknown>>
         : T;
 
 type IsFiles<D, F> = [F] extends [never]
@@ -78,7 +94,13 @@ type Declared<S extends VarsSchema, Z> = [Z] extends [never]
     : VarsOf<S>
   : Z;
 
-type WithFiles<V> = SchemaOf<V, V & Omit<TsPlayVars, keyof V>>;
+type WithFiles<Own, Other> = WithDefaults<Own, Other, Omit<TsPlayVars, keyof Both<Own, Other>>>;
+
+type WithDefaults<Own, Other, More = unknown> = SchemaOf<
+  Both<Own, Other>,
+  Both<Own, Other> & More,
+  Exclude<keyof Other, keyof Own>
+>;
 
 /**
  * The schema of a role. It does not depend on the form of `S`, so that generic functions can define roles.
@@ -94,9 +116,9 @@ type Only<T> = [T][T extends unknown ? 0 : never];
 
 type Resolved<S extends VarsSchema, Z, D, F, N> =
   IsFiles<D, F> extends true
-    ? WithFiles<Both<Declared<S, Z>, OfFiles<N> & Inline<D>>>
+    ? WithFiles<Declared<S, Z>, OfFiles<N> & Inline<D>>
     : IsInline<D> extends true
-      ? SchemaOf<Both<Declared<S, Z>, Inline<D>>>
+      ? WithDefaults<Declared<S, Z>, Inline<D>>
       : [Z] extends [never]
         ? S
         : SchemaOf<Flat<Z>>;

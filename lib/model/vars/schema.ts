@@ -146,6 +146,11 @@ type GivenOf<T> = T extends Secret ? Secret | string : T;
 export type GivenVars<S extends VarsSchema> = {
   readonly [K in keyof S['properties'] as K | FormerOf<S['properties'][K]>]?:
     | GivenOf<TypeOf<S['properties'][K]>>
+    | (S['properties'][K] extends { readonly '~given'?: infer T; readonly '~type': unknown }
+        ? unknown extends T
+          ? never
+          : T
+        : never)
     | undefined;
 };
 

@@ -47,7 +47,7 @@ export function asLayout(layout: unknown, step: string): Layout<CheckedVars> {
 
 /** Checks the tasks for a host. @throws PlayError `failed` if they are not a list of tasks */
 export function asTasks(tasks: unknown, step: string): readonly Task[] {
-  const why = notTasks(tasks);
+  const why = isNoTask(tasks) ? undefined : notTasks(tasks);
   if (why === undefined) return flatTasks(tasks as TaskList);
   throw malformed(`${step} returns ${why}`, Array.isArray(tasks) ? LIST : undefined);
 }

@@ -4,7 +4,7 @@ export type Mistake = readonly [code: string, what: string, next: string];
 
 /** What stands before the mistakes. */
 export const PRELUDE = `import { action, block, check, command, cron, debug, defineFact, definePlay, definePlaybook, defineRole, download, fail, file, line, link, packages, restart, service, sh, template, user, withResult } from 'ts-play';
-const web = defineRole({ name: 'web', defaults: { web_port: 80, web_users: [{ name: 'a', limit: 1 }] } });
+const web = defineRole({ name: 'web', defaults: { web_port: 80 }, vars: { type: 'object', properties: { web_users: { type: 'array', items: { type: 'object', properties: { name: { type: 'string' }, limit: { type: 'integer' } } } } } } });
 const kernel = defineFact({ name: 'kernel', script: sh\`uname\`, parse: ({ stdout }) => stdout }); // it's a /comment/
 const quoted = /['"]/.test(\`\${{ a: '}' }.a}\`);`;
 

@@ -51,7 +51,7 @@ export function typesOf(
     const [, filter = ''] = /^[\w.]+(?:\s*\|\s*(\w+)(?:\([^()]*\))?)+$/.exec(name) ?? [];
     return [FILTERS.find(([names]) => names.test(filter))?.[1]];
   };
-  const how = { isOpen: true, resolve: withoutLoops(resolve) };
+  const how = { resolve: withoutLoops(resolve) };
   return new Map([...samples].map(([name, values]) => [name, inferSchema([...values], how)]));
 }
 

@@ -56,6 +56,9 @@ export class HostViews {
       },
       groups: host.groups,
       inventoryVars: host.vars,
+      get vars() {
+        return varsForCode(host.vars);
+      },
       // The schema check guarantees the type.
       setting: (of, name) => this.#setting(host, of, name) as SettingOf<typeof of.vars, typeof name>,
       selection: () => this.selection.of(host.name),
@@ -70,7 +73,7 @@ export class HostViews {
   /** A host with its variables for one role. */
   withVars(host: InventoryHost, vars: CheckedVars): RoleHost<CheckedVars> {
     // Spreading an object that has a getter is slow.
-    return Object.assign({ vars: varsForCode(vars) }, this.of(host));
+    return Object.assign({}, this.of(host), { vars: varsForCode(vars) });
   }
 
   /** What templates see on a host. @param role one of the play's roles; none for the play's own tasks */
