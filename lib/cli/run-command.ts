@@ -15,7 +15,7 @@ import { listPlays } from '../run/prepare/steps/listing.ts';
 import { ansibleTerminal, ansibleVerbosity } from '../util/ansible-program.ts';
 import { inputError, PlayError } from '../util/errors.ts';
 import { askSecret } from '../util/secrets/ask-secret.ts';
-import { withoutSecrets } from '../util/secrets/redact.ts';
+import { maskedMessage, withoutSecrets } from '../util/secrets/redact.ts';
 import { quote } from '../util/sh.ts';
 import { listWithAnsible } from './ansible-listing.ts';
 import { confirmer } from './confirm.ts';
@@ -103,7 +103,7 @@ async function printPrepared(
   // Ansible has variables and filters that ts-play's templates lack.
   if (!isList && !isAnsiblePlaybook(options.playbookName ?? ''))
     warnings.push(...unreadable(prepared.options.inventory));
-  for (const text of warnings) writeErr(`warning: ${withoutSecrets(text)}\n`);
+  for (const text of warnings) writeErr(`warning: ${maskedMessage(text)}\n`);
   const lines = [
     ...(listHosts ? hostLines(prepared) : []),
     ...(listTasks ? taskLines(plays) : []),

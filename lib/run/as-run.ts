@@ -1,7 +1,7 @@
 import { messageOf, PlayError } from '../util/errors.ts';
 import { releasePatches } from '../util/run-patch.ts';
 import { inNewScope } from '../util/run-scope.ts';
-import { withoutSecrets } from '../util/secrets/redact.ts';
+import { maskedMessage } from '../util/secrets/redact.ts';
 
 /** Calls `work` with secrets, caches and vault passwords of its own. The error that it throws has none of its secrets. */
 export function asRun<T>(work: () => Promise<T>): Promise<T> {
@@ -18,15 +18,15 @@ function cleaned(error: PlayError): PlayError {
   const { what, why, next, others, cause } = error;
   return new PlayError({
     ...error.toTrouble(),
-    what: withoutSecrets(what),
-    why: why && withoutSecrets(why),
-    next: next && withoutSecrets(next),
+    what: maskedMessage(what),
+    why: why && maskedMessage(why),
+    next: next && maskedMessage(next),
     others: others?.map(cleaned),
     cause: cleanedCause(cause),
   });
 }
 
 function cleanedCause(cause: unknown): unknown {
-  const message = withoutSecrets(messageOf(cause));
+  const message = maskedMessage(messageOf(cause));
   return message === messageOf(cause) ? cause : new Error(message);
 }

@@ -2,7 +2,7 @@ import type { EventError, Listener, RunEvent } from '../model/results/events.ts'
 import { exitCodeOf } from '../model/results/exit-code.ts';
 import { describePlace, errorsIn, MOST_ERRORS, type PlayError, sourceLine } from '../util/errors.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
-import { jsonWithoutSecrets } from '../util/secrets/redact.ts';
+import { jsonWithoutSecrets, maskedMessage } from '../util/secrets/redact.ts';
 
 /**
  * Fields that are not redacted. They contain only fixed words and names from the playbook and the inventory, never output of
@@ -15,7 +15,13 @@ const EVENT_NAMES = new Set([...NAMES, 'record', 'unfinished', 'made', 'code']);
 
 /** Wraps a listener: known secrets are removed from the events that it receives. */
 export function redacting(listener: Listener, redactor: Redactor): Listener {
-  return (event) => listener(cleaned(event, redactor, EVENT_NAMES) as RunEvent);
+  const maskText = (text: string) => redactor.clean(text);
+  const maskMessage = (text: string) => maskedMessage(text, redactor);
+  return (event) => {
+    const copy = cleaned(event, event.type === 'warning' ? maskMessage : maskText, EVENT_NAMES) as RunEvent;
+    const error = 'error' in event && event.error && { error: cleaned(event.error, maskMessage) };
+    listener(Object.assign(copy, error));
+  };
 }
 
 /** Converts an error to its form in events. */
@@ -32,12 +38,12 @@ export function eventError(error: PlayError): EventError {
   };
 }
 
-function cleaned(value: unknown, redactor: Redactor, names = NAMES): unknown {
-  if (typeof value === 'string') return redactor.clean(value);
-  if (Array.isArray(value)) return value.map((item) => cleaned(item, redactor));
+function cleaned(value: unknown, mask: (text: string) => string, names = NAMES): unknown {
+  if (typeof value === 'string') return mask(value);
+  if (Array.isArray(value)) return value.map((item) => cleaned(item, mask));
   if (typeof value !== 'object' || value === null) return value;
   const copy: Record<string, unknown> = { ...value };
-  for (const key of Object.keys(copy)) if (!names.has(key)) copy[key] = cleaned(copy[key], redactor);
+  for (const key of Object.keys(copy)) if (!names.has(key)) copy[key] = cleaned(copy[key], mask);
   return copy;
 }
 

@@ -1,4 +1,4 @@
-import { decryptedSecret, isDecrypted, originOf } from '../util/secrets/decrypted-secret.ts';
+import { decryptedSecret, secretOrigin } from '../util/secrets/decrypted-secret.ts';
 import { Secret } from '../util/secrets/secret.ts';
 import { budgeted, called } from './budget.ts';
 import { encryptedTemplates } from './errors.ts';
@@ -56,8 +56,7 @@ function resultOf(written: string, scope: Scope): unknown {
   parsed.set(written, template);
   const pieces = piecesOf(template, mayChangeValues(written) ? withCopies(scope) : scope, USUAL);
   const value = pieces.length === 1 ? pieces[0] : textOf(pieces);
-  if (value instanceof Secret)
-    return withSecrecy(withBreaks(written, value.reveal()), isDecrypted(value) ? originOf(value) : 'marked');
+  if (value instanceof Secret) return withSecrecy(withBreaks(written, value.reveal()), secretOrigin(value));
   return typeof value === 'string' ? withBreaks(written, value) : value;
 }
 

@@ -1,5 +1,5 @@
 import { inputError, type PlayError } from '../util/errors.ts';
-import { decryptedSecret, isDecrypted, originOf } from '../util/secrets/decrypted-secret.ts';
+import { decryptedSecret, namedSecret, secretOrigin } from '../util/secrets/decrypted-secret.ts';
 import { type Origin, strongerOrigin } from '../util/secrets/origin.ts';
 import { findOrigin } from '../util/secrets/plain-values.ts';
 import { Secret } from '../util/secrets/secret.ts';
@@ -123,8 +123,8 @@ export function entriesOf(map: MapValue): readonly (readonly [string, unknown])[
   return keys.map((key) => [key, copied(map.read(key))]);
 }
 
-/** Which secrets a template has used: none, only strings of encrypted files, or also values that are marked as secret. */
-type Secrecy = false | Origin | 'marked';
+/** The strongest origin of the secrets that a template has used, or false if it has used none. */
+type Secrecy = false | Origin;
 
 /** The secrets whose text was used since the last {@link watchSecrets} began. */
 let used: Secrecy = false;
@@ -145,7 +145,7 @@ export function watchSecrets<T>(code: () => T): { readonly result: T; readonly s
 /** A text as the kind of secret that it was made of. */
 export function withSecrecy(value: string, secrecy: Secrecy): string | Secret {
   if (!secrecy) return value;
-  return secrecy === 'marked' ? new Secret(value) : decryptedSecret(value, secrecy);
+  return secrecy.isMarked ? namedSecret(new Secret(value), secrecy.name) : decryptedSecret(value, secrecy);
 }
 
 /** The value, of a secret its text. @throws PlayError `input` for an undefined value */
@@ -156,10 +156,9 @@ export function plain(value: unknown): unknown {
   if (value instanceof WholeFloat) return value.value;
   // A numeric password keeps its type, so only its value identifies it.
   const origin = typeof value === 'number' && value >= 100_000 ? findOrigin(String(value)) : undefined;
-  if (origin?.isCredential && used !== 'marked') used = origin;
+  if (origin?.isCredential) used = strongerOrigin(used || undefined, origin);
   if (!(value instanceof Secret)) return value;
-  used =
-    used !== 'marked' && isDecrypted(value) ? strongerOrigin(used || undefined, originOf(value)) : 'marked';
+  used = strongerOrigin(used || undefined, secretOrigin(value));
   const revealed = value.reveal();
   spend(revealed.length);
   return revealed;
@@ -181,7 +180,7 @@ export function finished(value: unknown, secrecy: Secrecy): unknown {
   if (isMap(value)) {
     return mapFrom(pairsOf(value).map(([key, item]) => [key, finished(item, secrecy)]));
   }
-  if (secrecy === 'marked' && (typeof value === 'number' || value instanceof WholeFloat))
+  if (secrecy !== false && secrecy.isMarked && (typeof value === 'number' || value instanceof WholeFloat))
     return new Secret(text(value));
   return typeof value === 'string' ? withSecrecy(value, secrecy) : value;
 }

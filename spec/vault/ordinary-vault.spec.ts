@@ -22,7 +22,8 @@ import { maskedDiff } from '../../lib/util/secrets/masked-diff.ts';
 import { eachWorld } from '../undo/world.ts';
 
 const vault = { passwords: ['example'] };
-const VARS = 'db_user: shop\ndb_password: k7-example\npin: 48151623\nstripe: sk-live-4711\n';
+const VARS =
+  'db_user: shop\ndb_password: k7-example\npin: 48151623\nstripe: sk-live-4711\nstage: production\nadmin_pass: admin\n';
 
 describe('a vault with words and credentials', function () {
   this.timeout(60_000);
@@ -57,27 +58,37 @@ describe('a vault with words and credentials', function () {
     };
   }
 
-  const NAMED = /\/f gets mode 0600 because .* variable db_user:/;
+  const restricted = (to: string, name: string) =>
+    new RegExp(`/f gets mode 0${to} because .* variable ${name}:`);
+  const readable = (name: string) =>
+    new RegExp(`all users can read .* variable ${name}: .* add '${name}' to`);
   for (const [kind, text, before, after, warning] of [
     ['file', 'Our workshop', '', '644', /^$/],
-    ['file', 'user=shop', '', '600', NAMED],
-    ['file', 'user=shop', '644', '644', /all users can read .* variable db_user:/],
+    ['file', 'user=shop', '', '644', readable('db_user')],
+    ['file', 'user=shop', '644', '644', readable('db_user')],
+    ['file', 'Our production site', '', '644', readable('stage')],
+    ['file', 'production', '', '644', readable('stage')],
+    ['file', 'Ask the admin', '', '600', restricted('600', 'admin_pass')],
+    ['file', 'Ask the admin', '644', '644', readable('admin_pass')],
+    ['file', 'key=sk-live-4711', '', '600', restricted('600', 'stripe')],
     ['file', 'mysql -pk7-example shop', '', '600', /^$/],
-    ['file', 'p=k7-example', '644', '640', /^$/],
+    ['file', 'p=k7-example', '644', '640', restricted('640', 'db_password')],
     ['file', 'user=shop', '600', '600', /^$/],
-    ['line', 'user=shop', '', '600', NAMED],
+    ['line', 'user=shop', '', '644', readable('db_user')],
+    ['line', 'p=admin', '', '600', restricted('600', 'admin_pass')],
     ['template', 'Welcome to the shop', '', '644', /^$/],
-    ['template', '{{ db_user | upper }}', '', '600', NAMED],
-    ['template', '{{ db_user }}:{{ db_password | upper }}', '644', '640', /^$/],
-    ['file', 'shop:k7-example', '644', '640', /^$/],
-    ['template', 'code {{ pin }}', '644', '640', /^$/],
+    ['template', '{{ db_user | upper }}', '', '600', restricted('600', 'db_user')],
+    ['template', '{{ admin_pass }}', '644', '640', restricted('640', 'admin_pass')],
+    ['template', '{{ db_user }}:{{ db_password | upper }}', '644', '640', restricted('640', 'db_password')],
+    ['file', 'shop:k7-example', '644', '640', restricted('640', 'db_password')],
+    ['template', 'code {{ pin }}', '644', '640', restricted('640', 'pin')],
   ] as const)
     it(`gives ${before ? 'an existing' : 'a new'} file mode ${after} for the ${kind} "${text}"`, async () => {
       if (before) world().sh(`echo old >f; chmod ${before} f`);
       const tasks: Play['tasks'] = ({ vars }) => {
         assert.deepEqual(
-          [vars['db_user'], vars['db_password'], vars['pin']],
-          ['shop', 'k7-example', 48151623],
+          ['db_user', 'db_password', 'pin', 'stripe', 'stage', 'admin_pass'].map((name) => vars[name]),
+          ['shop', 'k7-example', 48151623, 'sk-live-4711', 'production', 'admin'],
         );
         if (kind === 'template') return render(text);
         return [
@@ -118,11 +129,35 @@ describe('a vault with words and credentials', function () {
     template: () => render('{{ secrets.domain }}'),
     file: ({ vars }) => [file({ path: path(), content: JSON.stringify(vars['secrets']) })],
   }))
-    it(`warns when ${name} restricts a file for secrets.domain, unless publicVars lists the map`, async () => {
+    it(`keeps the mode when ${name} writes secrets.domain, and warns unless publicVars lists the map`, async () => {
       write('group_vars/all.yml', await encryptVault('secrets: { domain: www.example.org }', vault));
       assert.deepEqual([(await deploy({ tasks }, {}, ['secrets'])).said, mode()], ['', '644']);
-      assert.match((await deploy({ tasks })).said, /gets mode 0640 because .* variable secrets.domain:/);
+      write('f', 'old');
+      assert.match((await deploy({ tasks })).said, readable('secrets.domain'));
+      assert.equal(mode(), '644');
     });
+
+  for (const map of ['secrets', 'passwords'])
+    it(`keeps a new file private for a plain word under any key of ${map}`, async () => {
+      write('group_vars/all.yml', await encryptVault(`${map}: { anna: hunter }`, vault));
+      await deploy({ tasks: ({ vars }) => [file({ path: path(), content: JSON.stringify(vars[map]) })] });
+      assert.equal(mode(), '600');
+    });
+
+  it('names the !secret variable for which a template removes access', async () => {
+    write('group_vars/all.yml', 'maps: { api_key: !secret k7-example }');
+    world().sh('echo old >f; chmod 644 f');
+    assert.match(
+      (await deploy({ tasks: render('key={{ maps.api_key }}') })).said,
+      restricted('640', 'maps.api_key'),
+    );
+  });
+
+  it('treats a plain word that a template reads from a role variable as certain', async () => {
+    const app = defineRole({ name: 'app', defaults: { stage: '' }, tasks: () => render('{{ stage }}!') });
+    await deploy({ roles: [app()] });
+    assert.equal(mode(), '600');
+  });
 
   it('hides the old password that a line replaces in a world-readable file', async () => {
     write('f', 'relay old-4711\n');
@@ -154,15 +189,37 @@ describe('a vault with words and credentials', function () {
     assert.equal(results[0], 'k7-example sk-live-4711');
   });
 
-  it('stores a command line that has an encrypted word, but no credential', async () => {
-    const extraVars = await parseExtraVars(['app=shop']);
-    let stored: string[] = [];
-    const tasks: Play['tasks'] = ({ vars }) => {
-      stored = [`app=${vars['db_user']}`, 'a=k7-example'].map(hider({ plays: [] }, extraVars));
-      return [];
+  it('stores the names and ordinary values of a command line, but no credential', async () => {
+    const kept = ['app=shop', 'version=1.4.2', 'site=www.example.org', 'admin=1', '--admin-port'];
+    const masked = {
+      'a=k7-example': 'a=***',
+      'admin_token=admin_2:x': 'admin_token=***',
+      'api_token=version=7x': 'api_token=***',
+      'url=db://u:admin@h': 'url=db://u:***@h',
+      '{"admin": "k7-example"}': '{"admin": "***"}',
     };
+    const args = [...kept, ...Object.keys(masked)];
+    const extraVars = await parseExtraVars(args.filter((arg) => !arg.startsWith('-')));
+    const simple = await parseExtraVars(['dir=/srv/admin']);
+    let stored: string[] = [];
+    const store = withResult(action({ title: 'wait', run: sh`:` }), () => {
+      stored = args.map(hider({ plays: [] }, extraVars));
+      stored.push(hider({ plays: [] }, simple)('dir=/srv/admin'));
+      return [];
+    });
+    const tasks = [
+      ...render('p={{ db_password }}\nversion={{ version }}\n{{ site }}\n{{ db_user }}\n'),
+      ...store,
+    ];
     await deploy({ tasks }, { extraVars });
-    assert.deepEqual(stored, ['app=shop', 'a=***']);
+    assert.deepEqual(stored, [...kept, ...Object.values(masked), 'dir=/srv/admin']);
+  });
+
+  it('masks a word in an error, but not within the name of a variable or an option', async () => {
+    const tasks = () => {
+      throw new Error('set admin_port or --admin-port for u:admin@h, -padmin and x_k7-example');
+    };
+    await assert.rejects(deploy({ tasks }), /admin_port or --admin-port for u:\*{3}@h, -p\*{3} and x_\*{3}/);
   });
 
   it('requires the password of a group whose hosts or variables are used', async () => {

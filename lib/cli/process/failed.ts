@@ -2,7 +2,7 @@ import { exitCodeOf } from '../../model/results/exit-code.ts';
 import type { Output } from '../../report/options.ts';
 import { lastEvents } from '../../run/emit.ts';
 import { asPlayError, formatError, type PlayError } from '../../util/errors.ts';
-import { withoutSecrets } from '../../util/secrets/redact.ts';
+import { maskedMessage } from '../../util/secrets/redact.ts';
 import { stackLines } from '../../util/stack.ts';
 import { writeErr, writeOut } from './terminal.ts';
 
@@ -40,5 +40,5 @@ export function printError(error: PlayError, text = formatError(error)): void {
     if (shown.stacks) lines.push(stackLines(error.cause));
     else if (error.kind !== 'input' && error.next === undefined) lines.push('  next: -vvv shows the stack');
   }
-  writeErr(`${withoutSecrets(lines.filter(Boolean).join('\n'))}\n`);
+  writeErr(`${maskedMessage(lines.filter(Boolean).join('\n'))}\n`);
 }

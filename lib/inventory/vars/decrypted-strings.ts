@@ -2,7 +2,8 @@ import { isTemplate } from '../../template/template.ts';
 import { isMap, mapFrom, pairsOf } from '../../template/values.ts';
 import { isInRun, perRun } from '../../util/run-scope.ts';
 import { decryptedSecret } from '../../util/secrets/decrypted-secret.ts';
-import { isDistinctive, type Origin, SECRET_NAME, strongerOrigin } from '../../util/secrets/origin.ts';
+import { encryptedNames } from '../../util/secrets/names.ts';
+import { isDistinctive, type Origin, strongerOrigin, variableOrigin } from '../../util/secrets/origin.ts';
 import { recordPlainValue } from '../../util/secrets/plain-values.ts';
 import { runRedactor } from '../../util/secrets/redact.ts';
 import { announce } from '../../util/secrets/secret.ts';
@@ -24,9 +25,7 @@ export function isPublicVar(keys: readonly string[]): boolean {
 export function decryptedScalar(value: Value, keys: readonly string[]): Value {
   if ((typeof value !== 'string' && typeof value !== 'number') || value === '' || isPublicVar(keys))
     return value;
-  const name = keys.join('.');
-  const isUncertain = /(?:user|name|host|domain|email|env|public_key)$/i.test(name);
-  const origin = { name, isCredential: keys.some((key) => SECRET_NAME.test(key)), isUncertain };
+  const origin = variableOrigin(keys, String(value));
   register(origin, value);
   return typeof value === 'number' ? value : decryptedSecret(value, origin);
 }
@@ -44,10 +43,16 @@ export function maskLoadedValues(owner: object): void {
 function register(origin: Origin, value: string | number): void {
   loaded().set(value, strongerOrigin(loaded().get(value), origin));
   if (!isInRun()) return;
+  encryptedNames().add(origin.name);
   if (typeof value === 'number') {
     if (origin.isCredential && value >= 100_000) recordPlainValue(String(value), origin);
   } else if (!isTemplate(value) && (origin.isCredential || (isDistinctive(value) && !value.includes('\n'))))
     announce(value);
+}
+
+/** The variable of a loaded encrypted file that has this value. */
+export function loadedOrigin(value: string): Origin | undefined {
+  return loaded().get(value);
 }
 
 /** Masks data that is stored to be used again. The text is unchanged if it only shares ordinary values with an encrypted file. */

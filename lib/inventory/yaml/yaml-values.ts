@@ -13,6 +13,7 @@ import {
 import { mapFrom } from '../../template/values.ts';
 import { inputError, type Place, PlayError } from '../../util/errors.ts';
 import { LIMITS } from '../../util/limits.ts';
+import { namedSecret } from '../../util/secrets/decrypted-secret.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { isSecretTag } from '../../vault/tags.ts';
@@ -103,7 +104,8 @@ export class YamlValues {
     try {
       const made = this.#secrets.get(node) ?? secretValue(node, tag, this.#place(node), node === this.#root);
       this.#secrets.set(node, made);
-      return isPublicVar(variableKeys(this.#keys)) ? publicValue(made) : made;
+      const keys = variableKeys(this.#keys);
+      return isPublicVar(keys) ? publicValue(made) : namedSecret(made, keys.join('.'));
     } catch (error) {
       if (!(error instanceof PlayError)) throw error;
       this.mistakes.push(error);

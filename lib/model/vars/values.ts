@@ -2,10 +2,10 @@ import type { ValidateFunction } from 'ajv';
 import { quickAjv } from '../../util/ajv.ts';
 import { isMap } from '../../util/kinds.ts';
 import { isPlainlyValid } from '../../util/plainly-valid.ts';
-import { isDecrypted, originOf } from '../../util/secrets/decrypted-secret.ts';
+import { isDecrypted, namedSecret, originOf } from '../../util/secrets/decrypted-secret.ts';
 import type { Origin } from '../../util/secrets/origin.ts';
 import { recordPlainValue } from '../../util/secrets/plain-values.ts';
-import { Secret, secret } from '../../util/secrets/secret.ts';
+import { Secret, secret, secretsIn } from '../../util/secrets/secret.ts';
 import type { CheckedVars } from '../host-view.ts';
 import { fromText } from './from-text.ts';
 import type { Schema, VarsSchema } from './schema.ts';
@@ -71,7 +71,7 @@ export function checkValues(
     const value = plain(isSet ? written : property.default, property, name);
     if (value === undefined) continue;
     const error = isSet || needsDefaults(value, property) ? firstError(value, property) : undefined;
-    if (error === undefined) values[name] = withSecrets(value, property);
+    if (error === undefined) values[name] = withNamedSecrets(value, property, name);
     else problems.push(problemOf(name, property, error, written));
     if (list && error === undefined) validLists?.set(list, { property, checked: copyOf(values[name]) });
   }
@@ -176,6 +176,12 @@ function isCoercible(value: unknown): boolean {
 function recordStrings(value: unknown, origin: Origin): void {
   if (typeof value === 'string') recordPlainValue(value, origin);
   else mapParts(value, (part) => recordStrings(part, origin));
+}
+
+function withNamedSecrets(value: unknown, schema: Schema, name: string): unknown {
+  const wrapped = withSecrets(value, schema);
+  for (const each of secretsIn(wrapped)) if (!isDecrypted(each)) namedSecret(each, name);
+  return wrapped;
 }
 
 /** A copy in which every secret of the schema is wrapped, at any depth, even if the value is not a string. */

@@ -1,11 +1,11 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
-import { isDecrypted, originOf, restoredSecret } from '../../util/secrets/decrypted-secret.ts';
+import { restoredSecret, secretOrigin } from '../../util/secrets/decrypted-secret.ts';
 import { changedSettings } from '../../util/secrets/masked-diff.ts';
-import { UNKNOWN_ORIGIN } from '../../util/secrets/origin.ts';
+import { type Origin, UNKNOWN_ORIGIN } from '../../util/secrets/origin.ts';
 import { findOrigin } from '../../util/secrets/plain-values.ts';
-import { reveal, type Secret } from '../../util/secrets/secret.ts';
+import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { expectedEntry } from '../support/expected.ts';
@@ -18,6 +18,7 @@ import {
   type Attributes,
   accountsOf,
   attributeChanges,
+  octal,
   setChanged,
   validateAttributes,
 } from './support/attributes.ts';
@@ -26,7 +27,7 @@ import { type Content, DIFF_LIMIT, isLarge, localContent, textContent } from './
 import { type Entry, exists, isPrivate } from './support/entry.ts';
 import { modeAfter } from './support/mode.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
-import { modeWarnings, type Secrecy, secretMode } from './support/secret-mode.ts';
+import { modeWarnings, secretMode } from './support/secret-mode.ts';
 import { exposureWarnings } from './support/source-file.ts';
 import { jointWrite } from './support/write-many.ts';
 
@@ -169,11 +170,7 @@ function validate(want: FileWant): void {
     throw new Error(`file ${want.path} can't be absent with update: false`);
   // Reports an unreadable source.
   contentOf(want);
-  if (
-    secrecyOf(want) === 'marked' &&
-    want.mode !== undefined &&
-    (modeAfter(want.mode, 0o600) & 0o007) !== 0
-  ) {
+  if (secrecyOf(want)?.isMarked && want.mode !== undefined && (modeAfter(want.mode, 0o600) & 0o007) !== 0) {
     throw new Error(`file ${want.path} is secret, but mode ${want.mode} gives permissions to all users`);
   }
 }
@@ -259,11 +256,13 @@ function showsSettings(want: FileWant): boolean {
   return rendered.has(want) && !want.secret && content?.secret === true && content.size <= DIFF_LIMIT;
 }
 
-function secrecyOf(want: FileWant): Secrecy {
+function secrecyOf(want: FileWant): Origin | undefined {
   const content = contentOf(want);
   if (content?.isDecrypted && !want.secret) return UNKNOWN_ORIGIN;
-  if (content?.secret)
-    return want.secret || !isDecrypted(content.inline) ? 'marked' : originOf(content.inline);
+  if (content?.secret) {
+    const origin = content.inline instanceof Secret ? secretOrigin(content.inline) : UNKNOWN_ORIGIN;
+    return want.secret ? { name: origin.name, isCredential: true, isMarked: true } : origin;
+  }
   return typeof want.content === 'string' && !rendered.has(want) ? findOrigin(want.content) : undefined;
 }
 
@@ -279,7 +278,10 @@ function warnings({ entry, sha256 }: FileState, want: FileWant): readonly string
 /** The attributes that were given, and the defaults for the others. */
 function wantedAttributes(want: FileWant, entry: Entry): Attributes {
   const { owner, group } = want;
-  const mode = secretMode(want.mode, entry, secrecyOf(want));
+  const chosen = secretMode(want.mode, entry, secrecyOf(want));
+  // Hidden content would otherwise get 0600, even if it only equals a word of an encrypted file.
+  const isNewAndHidden = !exists(entry) && contentOf(want)?.secret && !secrecyOf(want)?.isMarked;
+  const mode = isNewAndHidden ? octal(modeAfter(chosen ?? '0644', 0o644)) : chosen;
   return {
     ...(owner === undefined ? {} : { owner }),
     ...(group === undefined ? {} : { group }),

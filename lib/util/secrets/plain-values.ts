@@ -1,8 +1,8 @@
 // Code gets some secret variables as ordinary strings, so that it can compare and combine them. The run remembers these values: output
-// hides them, and a new file that contains one is private.
+// hides them, and they affect the mode of a file that contains one.
 import { perRun } from '../run-scope.ts';
 import { sharedValue } from '../shared.ts';
-import { isDistinctive, type Origin, strongerOrigin, UNKNOWN_ORIGIN } from './origin.ts';
+import { isDistinctive, type Origin, searchedOrigin, strongerOrigin, UNKNOWN_ORIGIN } from './origin.ts';
 import { Redactor, runRedactor } from './redact.ts';
 import { secretLines, spellings } from './spellings.ts';
 
@@ -33,7 +33,7 @@ export function recordPlainValue(value: string, origin = UNKNOWN_ORIGIN): void {
   values.beforeUse?.();
   // Short lines, such as PEM headers, also occur in unrelated files.
   const line = secretLines(value).reduce((a, b) => (b.length > a.length ? b : a), '');
-  const own = { ...origin, isUncertain: origin.isUncertain || /^\p{L}\p{Ll}{0,15}$/u.test(line) };
+  const own = searchedOrigin(origin, line);
   if (strongerOrigin(values.origins.get(line), own) === own)
     for (const spelling of spellings(line)) values.origins.set(spelling, own);
 }

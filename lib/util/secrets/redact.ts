@@ -1,6 +1,7 @@
 import { perRun } from '../run-scope.ts';
 import { sharedValue } from '../shared.ts';
 import { escapeRegex } from '../text/glob.ts';
+import { isPartOfName, type Match } from './names.ts';
 import { spellings } from './spellings.ts';
 
 /** Characters by which values are found. Shorter values would match in ordinary words. */
@@ -33,8 +34,21 @@ export class Redactor {
     for (const spelling of spellings(value)) this.#addSpelling(spelling);
   }
 
-  /** The text with every secret replaced with `***`. @param onMatch gets each secret, and whether it is a whole word */
-  clean(text: string, onMatch?: (spelling: string, isWord: boolean) => void): string {
+  /** The values that were learned. */
+  values(): readonly string[] {
+    return [...this.#known];
+  }
+
+  /**
+   * The text with every secret replaced with `***`.
+   * @param onMatch gets each secret, and whether it is a whole word
+   * @param isKept selects the matches that are not replaced
+   */
+  clean(
+    text: string,
+    onMatch?: (spelling: string, isWord: boolean) => void,
+    isKept?: (match: Match) => boolean,
+  ): string {
     if (this.#known.size === 0) return text;
     let cleaned = '';
     let end = 0;
@@ -46,7 +60,7 @@ export class Redactor {
       const found = this.#beginningWith(text.slice(at, at + START)).find((value) =>
         text.startsWith(value, at),
       );
-      if (found === undefined) continue;
+      if (found === undefined || isKept?.({ text, start: at, end: at + found.length })) continue;
       onMatch?.(found, isBoundary(text, at) && isBoundary(text, at + found.length));
       // Secrets that overlap are one.
       if (at >= end) cleaned += `${text.slice(end, at)}***`;
@@ -55,7 +69,10 @@ export class Redactor {
     if (onMatch && this.#short.size > 0)
       for (const [word] of text.matchAll(this.#pattern())) onMatch(word, true);
     const long = end === 0 ? text : cleaned + text.slice(end);
-    return this.#short.size === 0 ? long : long.replaceAll(this.#pattern(), '***');
+    if (this.#short.size === 0) return long;
+    return long.replaceAll(this.#pattern(), (word, at: number) =>
+      isKept?.({ text: long, start: at, end: at + word.length }) ? word : '***',
+    );
   }
 
   #addSpelling(value: string): void {
@@ -108,9 +125,14 @@ export function withoutSecrets(text: string): string {
   return runRedactor().clean(text);
 }
 
-/** A value as JSON without the secrets of the current run. Its fixed words and its keys stay. */
+/** A warning or an error without secrets. The names of variables and options stay readable. */
+export function maskedMessage(text: string, redactor = runRedactor()): string {
+  return redactor.clean(text, undefined, isPartOfName);
+}
+
+/** Messages as JSON without the secrets of the current run. Fixed words and keys stay. */
 export function jsonWithoutSecrets(value: object): string {
   return JSON.stringify(value, (key, item: unknown) =>
-    typeof item === 'string' && key !== 'type' && key !== 'kind' ? withoutSecrets(item) : item,
+    typeof item === 'string' && key !== 'type' && key !== 'kind' ? maskedMessage(item) : item,
   );
 }

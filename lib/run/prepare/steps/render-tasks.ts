@@ -14,6 +14,7 @@ import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask, type TemplatedTask } from '../../../model/vars/templated-task.ts';
 import { asPlayError, inputError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
+import { isDecrypted, originOf } from '../../../util/secrets/decrypted-secret.ts';
 import { findOrigin, hasPlainValues } from '../../../util/secrets/plain-values.ts';
 import { secretsIn } from '../../../util/secrets/secret.ts';
 
@@ -114,7 +115,16 @@ export function withRestoredSecrets<T extends object>(vars: T, original?: (name:
   for (const [name, slot] of Object.entries(slots)) {
     const restore = (value: Value) => {
       const restored = withDecryptedStrings(value, findOrigin);
-      return secretsIn(restored).length > 0 && isDeepStrictEqual(original?.(name), value) ? value : restored;
+      if (secretsIn(restored).length === 0) return restored;
+      const before = original?.(name);
+      if (isDeepStrictEqual(before, value)) return value;
+      // The variable's own secrets are certain, unlike the words that a search finds.
+      const own = new Map(
+        secretsIn(before)
+          .filter(isDecrypted)
+          .map((each) => [each.reveal(), originOf(each)]),
+      );
+      return withDecryptedStrings(value, (text) => own.get(text) ?? findOrigin(text));
     };
     const { get, value } = slot;
     // A getter may need facts, so it must not run yet.

@@ -4,29 +4,35 @@ import { type Attributes, octal } from './attributes.ts';
 import { type Entry, exists, isPrivate } from './entry.ts';
 import { isSymbolic, modeAfter } from './mode.ts';
 
-/** Why content is secret: it is explicitly marked, or it contains an encrypted variable. */
-export type Secrecy = 'marked' | Origin | undefined;
-
-/** The mode to set; undefined keeps the mode of an existing file, and gives a new file the default mode. */
-export function secretMode(mode: Attributes['mode'], entry: Entry, secrecy: Secrecy): Attributes['mode'] {
-  if (secrecy === undefined) return mode;
-  if (secrecy === 'marked' && mode !== undefined) return isSymbolic(mode) ? `${mode},o=` : mode;
-  if (!exists(entry)) return octal(modeAfter(mode ?? '0600', 0o600));
-  const isCredential = secrecy === 'marked' || secrecy.isCredential;
-  return mode ?? (isCredential && (entry.mode & 0o007) !== 0 ? octal(entry.mode & ~0o007) : undefined);
+/**
+ * The mode to set; undefined keeps the mode of an existing file, and gives a new file the default mode.
+ * @param origin of the secret in the content, if it has one
+ */
+export function secretMode(
+  mode: Attributes['mode'],
+  entry: Entry,
+  origin: Origin | undefined,
+): Attributes['mode'] {
+  if (origin === undefined) return mode;
+  const { isMarked, isCredential, isUncertain } = origin;
+  if (isMarked && mode !== undefined) return isSymbolic(mode) ? `${mode},o=` : mode;
+  if (!exists(entry)) return isCredential || !isUncertain ? octal(modeAfter(mode ?? '0600', 0o600)) : mode;
+  const removesAccess = isCredential && !isUncertain && (entry.mode & 0o007) !== 0;
+  return mode ?? (removesAccess ? octal(entry.mode & ~0o007) : undefined);
 }
 
-/** Explains the mode of a file that is about to change, unless its task sets a mode or clearly writes a credential. */
+/** Explains the mode of a file that is about to change, unless its task sets a mode or creates it for a certain credential. */
 export function modeWarnings(
   { path, mode }: Attributes & { readonly path: string },
   entry: Entry,
-  secrecy: Secrecy,
+  origin: Origin | undefined,
 ): readonly string[] {
-  if (mode !== undefined || typeof secrecy !== 'object') return [];
-  const { name, isCredential, isUncertain } = secrecy;
-  if ((isCredential && !isUncertain) || isPrivate(entry)) return [];
-  const chosen = secretMode(mode, entry, secrecy);
+  if (mode !== undefined || origin === undefined) return [];
+  const { name, isMarked, isCredential, isUncertain } = origin;
+  const chosen = secretMode(mode, entry, origin);
+  if (exists(entry) ? isPrivate(entry) && !chosen : isCredential && !isUncertain) return [];
   const effect = chosen ? `${path} gets mode ${chosen} because it` : `all users can read ${path}, which`;
+  if (isMarked) return [`${effect} contains ${name ? `the secret variable ${name}` : 'a secret'}: set mode`];
   return [
     name === ''
       ? `${effect} contains an encrypted value: set mode`
