@@ -18,7 +18,7 @@ describe('--ask-pass', function () {
       methods: ['password'],
       authenticate: (context) => context.method === 'password' && context.password === 'hunter2',
     });
-    place = new Workplace();
+    place = new Workplace({ typeCheck: false });
     place.write({
       known_hosts: `[127.0.0.1]:${server.port} ${hostKey.line}\n`,
       'hosts.yml': [

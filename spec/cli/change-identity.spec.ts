@@ -14,7 +14,7 @@ export default definePlaybook({ plays: [
 
 describe('the identity of a change', function () {
   this.timeout('2m');
-  const place = new Workplace();
+  const place = new Workplace({ typeCheck: false });
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
   const set = (given: object) => {
     const vars = {

@@ -18,7 +18,11 @@ export interface CommandOutput {
 export class Workplace {
   readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'ts-play-cli-')));
 
-  constructor() {
+  readonly #hasTypeCheck: boolean;
+
+  /** @param typeCheck `false` halves the time of a run, for specs whose playbooks have no types to test */
+  constructor({ typeCheck = true } = {}) {
+    this.#hasTypeCheck = typeCheck;
     mkdirSync(this.path('cache'));
   }
 
@@ -41,6 +45,7 @@ export class Workplace {
       // Applies of another test run on this machine must not block this one.
       TS_PLAY_APPLY_NAME: `tsp${process.pid}`,
       NO_COLOR: '1',
+      ...(!this.#hasTypeCheck && { TS_PLAY_TYPE_CHECK: 'false' }),
     };
     return { argv, options: { cwd: this.folder, env } };
   }

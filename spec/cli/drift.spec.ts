@@ -19,7 +19,7 @@ export default definePlaybook({
 `;
 
 describe('ts-play drift', () => {
-  const place = new Workplace();
+  const place = new Workplace({ typeCheck: false });
   before(() => place.write({ 'hosts.yml': INVENTORY, 'site.ts': PLAYBOOK(place.folder) }));
   after(() => place.dispose());
 

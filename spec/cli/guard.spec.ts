@@ -35,7 +35,7 @@ describe('a playbook that tries to end the process', function () {
   this.timeout(60_000);
   let place: Workplace;
   beforeEach(() => {
-    place = new Workplace();
+    place = new Workplace({ typeCheck: false });
     place.write({ 'hosts.yml': INVENTORY });
   });
   afterEach(() => place.dispose());

@@ -20,7 +20,7 @@ const HOSTS =
 
 describe('the journals of the command line', function () {
   this.timeout(60_000);
-  const place = new Workplace();
+  const place = new Workplace({ typeCheck: false });
   const site = ['site.ts', '-i', 'hosts.yml'];
   before(() => place.write({ 'site.ts': SITE, 'hosts.yml': HOSTS }));
   after(() => place.dispose());

@@ -20,7 +20,7 @@ export default definePlaybook({ plays: [{ name: 'brokers', hosts: 'brokers', rol
 
 describe('ts-play lint', function () {
   this.timeout(60_000);
-  const place = new Workplace();
+  const place = new Workplace({ typeCheck: false });
   before(() =>
     place.write({
       'site.ts': PLAYBOOK,

@@ -53,7 +53,7 @@ describe("places in the user's files", function () {
 
   let place: Workplace;
   before(() => {
-    place = new Workplace();
+    place = new Workplace({ typeCheck: false });
     mkdirSync(place.path('project/roles'), { recursive: true });
     place.write({
       'hosts.yml': HOSTS,

@@ -23,7 +23,7 @@ export default definePlaybook({
 
 describe('a plan', function () {
   this.timeout(120_000);
-  const place = new Workplace();
+  const place = new Workplace({ typeCheck: false });
   const hosts = (names: string, vars = '') =>
     `all:\n  vars: { ansible_connection: local, ansible_become: false, folder: ${place.folder}${vars} }\n  hosts: { ${names} }\n`;
   const plan = (...args: readonly string[]) =>

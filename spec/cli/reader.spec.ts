@@ -18,7 +18,7 @@ export default definePlaybook({ plays: [{ name: 'talk', hosts: 'all', tasks }] }
 describe('a program that reads the output and ends', function () {
   this.timeout('1m');
 
-  const place = new Workplace();
+  const place = new Workplace({ typeCheck: false });
   before(() =>
     place.write({
       'hosts.yml': HOSTS,

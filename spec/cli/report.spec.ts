@@ -29,7 +29,7 @@ export default definePlaybook({
 describe('the report of a run', function () {
   this.timeout(60_000);
 
-  const place = new Workplace();
+  const place = new Workplace({ typeCheck: false });
   before(() => {
     place.write({
       'site.ts': SITE,
@@ -51,7 +51,7 @@ describe('the report of a run', function () {
 
   it('is written when the run is interrupted', async () => {
     const args = ['site.ts', '-i', 'hosts.yml', '-e', 'seconds=60', '--report', 'interrupted.html'];
-    const begun = new Workplace();
+    const begun = new Workplace({ typeCheck: false });
     const { child, ended } = place.start(...args, '-e', `folder=${begun.folder}`);
     while (!existsSync(begun.path('begun')) && child.exitCode === null) await sleep(50);
     child.kill('SIGINT');

@@ -21,7 +21,7 @@ export default definePlaybook({
 
 describe('a run that failed', function () {
   this.timeout(60_000);
-  const place = new Workplace();
+  const place = new Workplace({ typeCheck: false });
   const site = ['site.ts', '-i', 'hosts.yml'];
   const done = () => {
     const log = place.path('log');

@@ -30,7 +30,7 @@ describe('the command line', function () {
 
   let place: Workplace;
   before(() => {
-    place = new Workplace();
+    place = new Workplace({ typeCheck: false });
     place.write(FILES);
   });
   after(() => place.dispose());

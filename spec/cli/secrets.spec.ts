@@ -62,7 +62,7 @@ const ENCODINGS = `export function encodings(secret: string): Record<string, str
 describe('the secrets of a run', function () {
   this.timeout(60_000);
 
-  const place = new Workplace();
+  const place = new Workplace({ typeCheck: false });
   const env = process.env['LEAKY_SECRET'];
   before(async () => {
     process.env['LEAKY_SECRET'] = SECRETS.environment;

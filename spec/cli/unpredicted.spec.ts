@@ -4,7 +4,7 @@ import { Workplace } from './command.ts';
 
 describe('tasks after a command with unpredicted effects', function () {
   this.timeout(60_000);
-  const place = new Workplace();
+  const place = new Workplace({ typeCheck: false });
   const conf = place.path('conf');
   const site = ['site.mjs', '-i', 'hosts.ini'];
   before(() =>

@@ -10,7 +10,7 @@ const PLAIN = 'db_password: hunter2\n';
 describe('ts-play vault', function () {
   this.timeout(60_000);
 
-  const place = new Workplace();
+  const place = new Workplace({ typeCheck: false });
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
   const vault = async (...args: string[]) => {
     const ended = await place.run('vault', ...args);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodings, leaks } from '../support/encodings.ts';
+import { until } from '../support/polling.ts';
 import {
   BROKERS,
   type ClusterStatus,
@@ -23,6 +24,7 @@ import { CACHE, lab, on, ownCache, type Played, site, tasksWith, troubles } from
 import { assertAsPredicted, assertUnchanged } from './support/outcomes.ts';
 import { ProcessWatch } from './support/process-watch.ts';
 import { countedSite, type RunCost } from './support/run-cost.ts';
+import { passwordRotation } from './support/secrets.ts';
 
 /** A little more than a converged run needs. Before you raise one, measure: `npm run bench -- --only floor`. */
 const MOST: RunCost = { roundTrips: 2, processes: 160, codeBytes: 1_326_000, calls: 413_000 };
@@ -189,13 +191,15 @@ describe('site.ts on real hosts', function () {
   });
 
   it('needs few round trips, processes and little code for a run without changes', async () => {
-    const excess = () =>
-      (Object.keys(MOST) as (keyof RunCost)[]).flatMap((name) =>
-        cost[name] > MOST[name] ? `${name}: ${cost[name]}, more than ${MOST[name]}` : [],
-      );
-    // On a loaded machine the look-ahead may reach its time limit. Its probes then run again.
-    for (const end = Date.now() + 300_000; Date.now() < end && excess().length > 0; )
-      ({ cost } = await countedSite(BROKERS));
-    assert.deepEqual(excess(), []);
+    // On a loaded machine the look-ahead may reach its time limit. Its probes then run again, in further round trips.
+    const recount = async () => (await countedSite(BROKERS)).cost;
+    const hasFewRoundTrips = ({ roundTrips }: RunCost) => roundTrips <= MOST.roundTrips;
+    const counted = hasFewRoundTrips(cost) ? cost : await until(recount, hasFewRoundTrips, 300);
+    const excess = (Object.keys(MOST) as (keyof RunCost)[]).flatMap((name) =>
+      counted[name] > MOST[name] ? `${name}: ${counted[name]}, more than ${MOST[name]}` : [],
+    );
+    assert.deepEqual(excess, []);
   });
+
+  describe('new passwords from a vault', passwordRotation);
 });

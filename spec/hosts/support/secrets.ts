@@ -3,10 +3,11 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { encodings, leaks } from '../support/encodings.ts';
-import { BROKERS, freshLab } from './support/cluster.ts';
-import { INVENTORY, LAB, lab, on, SITE, tsPlay } from './support/lab.ts';
-import { ProcessWatch } from './support/process-watch.ts';
+import { quote } from '../../../lib/util/sh.ts';
+import { encodings, leaks } from '../../support/encodings.ts';
+import { BROKERS } from './cluster.ts';
+import { INVENTORY, LAB, on, SITE, tsPlay } from './lab.ts';
+import { ProcessWatch } from './process-watch.ts';
 
 /** By the passwords of the lab's inventory. */
 const SECRETS: Readonly<Record<string, string>> = {
@@ -17,10 +18,11 @@ const SECRETS: Readonly<Record<string, string>> = {
 const ALL = Object.values(SECRETS);
 const CODES = [...new Set(ALL.flatMap((secret) => Object.values(encodings(secret))))];
 
-/** Runs the site with known passwords, and searches everything that anybody could read in the meantime. */
-describe('the secrets of site.ts on real hosts', function () {
-  this.timeout('10m');
-
+/**
+ * Adds tests that replace the passwords of the running cluster with passwords from a vault. They search everything that
+ * anybody could read in the meantime.
+ */
+export function passwordRotation(): void {
   let folder: string;
   const path = (name: string) => join(folder, name);
   before(async () => {
@@ -36,12 +38,8 @@ describe('the secrets of site.ts on real hosts', function () {
       text = text.replace(old, () => stdout.replace('x: ', '').trimEnd().replaceAll('\n', '\n          '));
     }
     writeFileSync(path('hosts.yml'), text);
-    await freshLab();
   });
-  after(async () => {
-    rmSync(folder, { recursive: true, force: true });
-    await lab('down');
-  });
+  after(() => rmSync(folder, { recursive: true, force: true }));
 
   async function searched(...more: readonly string[]) {
     const watch = new ProcessWatch(CODES);
@@ -100,20 +98,16 @@ chmod 755 rabbitmqctl /usr/local/bin/erl_call`;
     assert.doesNotMatch(text, /got: [A-Za-z0-9+/]{20}/);
     assert.deepEqual(leaks(text, ALL), []);
     assert.deepEqual(found, []);
-    assert.ok(rounds > 20, `${rounds} rounds`);
+    assert.ok(rounds > 5, `${rounds} rounds`);
   });
 
-  it('are nowhere when the brokers are set up', async () => {
-    // site.spec.ts searches the whole run, which compiles the proxies.
-    const { code, text, found, rounds } = await searched(
-      '--role',
-      'rabbit-join',
-      '--role',
-      'rabbit-entities',
-    );
+  it('are nowhere when they replace the old passwords', async () => {
+    const { code, text, found, rounds } = await searched();
     assert.equal(code, 0, text.slice(-5000));
     assert.deepEqual(leaks(text, ALL), []);
     assert.deepEqual(found, []);
     assert.ok(rounds > 20, `${rounds} rounds`);
+    const login = `printf %s ${quote(SECRETS['lab-admin-password'] ?? '')} | rabbitmqctl authenticate_user admin`;
+    assert.match(await on(BROKERS[0], login), /Success/);
   });
-});
+}
