@@ -18,6 +18,8 @@ export interface ProjectConfig {
   readonly publicVars?: readonly string[];
   /** False turns off the deprecated `.reveal()` and `instanceof Secret` for strings from encrypted files. Default `true`. */
   readonly secretStringMethods?: boolean;
+  /** Warnings that almost always mean a mistake are errors, before the change that they concern. Default `false`. */
+  readonly strict?: boolean;
   /** How a run is shown. */
   readonly output?: 'live' | 'plain' | 'json';
   /** Show the changes in text files. */

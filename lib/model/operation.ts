@@ -5,6 +5,7 @@ import { didYouMean } from '../util/text/nearest.ts';
 import type { Gate } from './flow/gate.ts';
 import type { HostView } from './host-view.ts';
 import { keysOf } from './keys.ts';
+import { checkAllow } from './results/strict.ts';
 import {
   asRoleUse,
   checkUseOptions,
@@ -46,6 +47,7 @@ const KEYS = keysOf<OperationDefinition<VarsSchema>>({
   gates: true,
   steps: true,
   selfContained: true,
+  allow: true,
 });
 
 type Options = { readonly tags?: readonly string[] };
@@ -75,6 +77,7 @@ export function defineOperation<const S extends VarsSchema>(
   const { name, params: schema } = definition;
   const warnings = checkKeys(definition, { keys: KEYS, subject: `operation ${name}` });
   const selfContained = isSelfContained(definition, `operation ${name}`);
+  const allow = checkAllow(definition, `operation ${name}`);
   const use = (...given: Given<S>): RoleUse => {
     const [values = {}, givenOptions] = given as readonly [NoVars?, Options?];
     const options = checkUseOptions(givenOptions, name);
@@ -104,6 +107,7 @@ export function defineOperation<const S extends VarsSchema>(
     return partOf(name, definition.steps(params), {
       params: schema,
       selfContained,
+      allow,
       tags: options.tags,
       warnings: [...warnings, ...options.warnings],
       gates: definition.gates?.(params) ?? [],
@@ -119,15 +123,24 @@ export function playSteps(
   steps: readonly WrittenStep<NoVars>[],
   options: RoleOptions = {},
 ): RoleUse {
-  const warnings = checkKeys(options, { keys: keysOf<RoleOptions>({ selfContained: true }), subject: name });
+  const warnings = checkKeys(options, {
+    keys: keysOf<RoleOptions>({ selfContained: true, allow: true }),
+    subject: name,
+  });
   const selfContained = isSelfContained(options, name);
-  return partOf(name, steps, { tags: [], validate: () => {}, warnings, selfContained });
+  return partOf(name, steps, {
+    tags: [],
+    validate: () => {},
+    warnings,
+    selfContained,
+    allow: checkAllow(options, name),
+  });
 }
 
 function partOf(
   name: string,
   bodies: readonly WrittenStep<NoVars>[],
-  rest: Pick<RoleUse, 'tags' | 'validate' | 'params' | 'gates' | 'warnings' | 'selfContained'>,
+  rest: Pick<RoleUse, 'tags' | 'validate' | 'params' | 'gates' | 'warnings' | 'selfContained' | 'allow'>,
 ): RoleUse {
   const steps = bodies as readonly Step<NoVars>[];
   return asRoleUse({ kind: 'operation', name, prefix: '', schema: NO_VARS, given: {}, steps, ...rest });

@@ -13,6 +13,7 @@ import type { CheckedVars, HostView, RoleHost, RoleSettings } from './host-view.
 import { keysOf } from './keys.ts';
 import { inRoleFolder } from './local-path.ts';
 import type { Finding, Spot } from './results/finding.ts';
+import { type AllowOption, checkAllow } from './results/strict.ts';
 import { checkKeys } from './slips/unknown-keys.ts';
 import type { Step, StepContext, WrittenStep } from './step.ts';
 import type { HostFacts } from './vars/fact-types.ts';
@@ -52,7 +53,7 @@ export interface LintContext {
 }
 
 /** Options of roles, operations and `playSteps`. */
-export interface RoleOptions {
+export interface RoleOptions extends AllowOption {
   /**
    * Declares that the role accounts for all effects of its changes. Check mode then assumes that its scripts affect no other task,
    * and that its packages affect no self-contained role. `ts-play undo --force` cannot skip the gates or the lock of a playbook
@@ -181,6 +182,7 @@ const KEYS = keysOf<AnyRole>({
   varsFiles: true,
   source: true,
   selfContained: true,
+  allow: true,
   runsWith: true,
 });
 
@@ -218,11 +220,13 @@ export function defineRole<
   const definition = fullForm(written, callerPlace(defineRole));
   const { name, prefix, otherPrefixes = [], vars: schema, source, validate, gates = [], steps } = definition;
   const selfContained = isSelfContained(written, `role ${name}`);
+  const allow = checkAllow(written, `role ${name}`);
   const use = (given: CheckedVars = {}, options: { readonly tags?: readonly string[] } = {}): RoleUse => {
     const checked = checkUseOptions(options, name);
     return asRoleUse({
       name,
       selfContained,
+      allow,
       ...(written.runsWith && { runsWith: written.runsWith }),
       prefix,
       otherPrefixes,

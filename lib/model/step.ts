@@ -30,11 +30,12 @@ export interface StepContext<V, Hosts = readonly HostView[]> extends HandoffCont
   readonly earlierTasks?:
     | (() => ReadonlyMap<string, { readonly given: readonly Task[] }> | undefined)
     | undefined;
-  /** All hosts of a group, also those outside the play. Empty for an unknown group. */
+  /** All hosts of a group, also those outside the play. An unknown group is empty, with the warning `unknown-group`. */
   group(name: string): Hosts;
   /**
    * Reads a fact from hosts in parallel, also from those outside the play. The result maps host names to values, in the order of
-   * `hosts`. If a host can't be read, it is missing from the result; a host of the play is also removed from the play.
+   * `hosts`. If a host can't be read, it is missing from the result, with the warning `incomplete-query`; a host of the
+   * play is also removed from the play.
    */
   query<T>(hosts: readonly { readonly name: string }[], fact: Fact<T>): Promise<ReadonlyMap<string, T>>;
   /** Copies a file from a host to the controller and returns its hex sha256. An interrupted copy leaves no partial file. */

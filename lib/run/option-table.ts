@@ -162,6 +162,7 @@ export const OPTIONS: { readonly [Name in OptionName]: Row<Name> } = {
   scripts: ['request run', flag, false],
   journal: ['request config', JOURNAL, false],
   undo: ['request run config', UNDO, false],
+  strict: ['request run config', flag, false],
   output: ['config', [oneOf(OUTPUTS)[0], OUTPUTS.join(', ')]],
   publicVars: ['config', texts],
   secretStringMethods: ['run config', flag],

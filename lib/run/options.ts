@@ -93,6 +93,8 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly acceptNew?: boolean;
   /** False turns off the deprecated `.reveal()` and `instanceof Secret` for strings from encrypted files. Default `true`. */
   readonly secretStringMethods?: boolean;
+  /** Warnings that almost always mean a mistake are errors, before the change that they concern. Default `false`. */
+  readonly strict?: boolean;
   /**
    * How long to try to connect again after a connection was lost, in seconds. Default 30. A change continues on its host
    * meanwhile, and the run then waits for its end.

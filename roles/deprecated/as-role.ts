@@ -1,4 +1,5 @@
 // The first release had its operations as roles, with variables instead of parameters.
+
 import {
   type CheckedVars,
   defineRole,
@@ -14,6 +15,7 @@ import {
   step,
   type VarsSchema,
 } from '../../lib/index.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { varsOf } from '../domain/vars-of.ts';
 
 /** A schema whose names have a prefix. */
@@ -103,7 +105,7 @@ function build(
   return (define as (definition: object) => Role<VarsSchema>)({
     ...settings,
     description,
-    selfContained: true,
+    ...CLUSTER_ROLE,
     validate,
     gates,
     steps,

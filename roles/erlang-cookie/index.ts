@@ -9,6 +9,7 @@ import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { installation, validateInstallation } from '../domain/rabbitmq/install/tasks.ts';
 import { keepsData, locationTasks } from '../domain/rabbitmq/location/index.ts';
 import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { cookieSettings } from '../domain/settings/rabbitmq/cookie.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { cookie } from './cookie.ts';
@@ -21,7 +22,7 @@ import { sharedCookie } from './shared.ts';
 /** Sets the same Erlang cookie on every node. */
 export const erlangCookie = defineRole({
   ...cookieSettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Installs RabbitMQ, and sets the same Erlang cookie on all nodes of the cluster.',
   validate(hosts, { playHosts }) {
     for (const host of hosts) validateInstallation(host, host.vars.erlang_packages);

@@ -2,6 +2,7 @@ import { defineRole, step } from '../../lib/index.ts';
 import { noMigrationInPlace } from '../domain/migration/progress/unfinished.ts';
 import { clusterStep, firstHostOr } from '../domain/rabbitmq/cluster-step.ts';
 import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { policySettings } from '../domain/settings/rabbitmq/policy.ts';
 import { keepsAll } from './intent.ts';
 import { lintPolicies } from './lint.ts';
@@ -16,7 +17,7 @@ export { policiesAfterMigration } from './migrated.ts';
 /** Replicates queues by policy, so that they survive the loss of nodes. */
 export const haPolicy = defineRole({
   ...policySettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description:
     'Replicates queues across brokers, with mirrored queues on RabbitMQ 3 and quorum queues on RabbitMQ 4.',
   validate(hosts, { playHosts }) {

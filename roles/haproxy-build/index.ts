@@ -5,6 +5,7 @@ import { haproxyNeeds } from '../domain/firewall/proxies.ts';
 import { switchedTo } from '../domain/haproxy/tasks/held.ts';
 import { versionedVars } from '../domain/haproxy/versions.ts';
 import { noSwitch } from '../domain/migration/progress/switch.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
@@ -28,7 +29,7 @@ const available = packagesAvailable(haproxySettings, haproxyOrigin, managesHapro
 /** Installs and configures HAProxy in front of the brokers. A new configuration or version needs only a reload. */
 export const haproxyBuild = defineRole({
   ...haproxySettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Installs HAProxy in front of the brokers, built from source or as a package.',
   appliesTo: managesHaproxy,
   validate: validateHaproxy,
@@ -61,7 +62,7 @@ export const haproxyBuild = defineRole({
  */
 export const haproxySource = defineRole({
   ...haproxySettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Compiles HAProxy for the role haproxy-build.',
   appliesTo: managesHaproxy,
   steps: [step('download and compile', build.make)],
@@ -70,7 +71,7 @@ export const haproxySource = defineRole({
 /** Like `haproxyBuild`, but only updates existing HAProxy installations. */
 export const haproxyUpdate = defineRole({
   ...haproxyBuild.definition,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Updates the proxies that have HAProxy already.',
   gates: haproxyBuild.definition.gates?.filter((gate) => gate !== available) ?? [],
   steps: haproxyBuild.definition.steps.map(onExisting),
@@ -83,7 +84,7 @@ export const haproxyUpdate = defineRole({
  */
 export const haproxySwitch = defineRole({
   ...haproxySettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Writes the configuration for another cluster.',
   appliesTo: managesHaproxy,
   steps: [

@@ -2,6 +2,7 @@ import { defineRole, step } from '../../lib/index.ts';
 import { packagesAvailable } from '../domain/build/available.ts';
 import { openFirewalls } from '../domain/firewall/gate.ts';
 import { keepalivedNeeds } from '../domain/firewall/proxies.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { formerProxiesCanStop, stopFormerProxies } from './former-proxies.ts';
@@ -15,7 +16,7 @@ import { validateKeepalived } from './validate.ts';
 /** Installs and configures Keepalived, which keeps the virtual IPs on a host whose HAProxy works. */
 export const keepalivedBuild = defineRole({
   ...keepalivedSettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Installs Keepalived for the virtual IPs of the proxies, built from source or as a package.',
   appliesTo: managesKeepalived,
   validate: validateKeepalived,
@@ -48,7 +49,7 @@ export const keepalivedBuild = defineRole({
  */
 export const keepalivedSource = defineRole({
   ...keepalivedSettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Compiles Keepalived for the role keepalived-build.',
   appliesTo: managesKeepalived,
   steps: [step('download and compile', build.make)],

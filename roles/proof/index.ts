@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { action, defineOperation, sh, step } from '../../lib/index.ts';
 import { noDrainedHosts } from '../domain/rabbitmq/gates/drained.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { undoFaults } from './fault.ts';
 import { runName } from './ledger/record.ts';
 import { runParams } from './params.ts';
@@ -20,7 +21,7 @@ export { proofVerdict } from './verdict.ts';
 /** Runs one fault-injection scenario once. It is played on `localhost`. */
 export const proofRun = defineOperation({
   name: 'rabbit-prove',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description:
     'Runs clients under load, injects a fault, and records confirmed messages, lost messages and outages.',
   params: runParams,

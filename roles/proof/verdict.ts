@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { check, defineOperation, file, inputError, PlayError, sh, step } from '../../lib/index.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { ledgerOf } from './ledger/ledger.ts';
 import { renderPage } from './ledger/page.ts';
 import type { RunRecord } from './ledger/record.ts';
@@ -10,7 +11,7 @@ import { unstartedRuns } from './run/unstarted.ts';
 /** Writes the test report, and checks that no message was lost. */
 export const proofVerdict = defineOperation({
   name: 'rabbit-prove-verdict',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description:
     'Writes the results of the fault-injection test as a report, as JSON and as a web page. Fails when a message was lost.',
   params: verdictParams,

@@ -5,6 +5,7 @@ import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
 import { askInstalled } from '../domain/rabbitmq/install/installed.ts';
 import { askPin } from '../domain/rabbitmq/install/series-pin.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { adopt, sourceOf } from './adopt.ts';
 import { askTopology, lookupsFor } from './entities/topology.ts';
 import { askInstallation } from './installation.ts';
@@ -14,7 +15,7 @@ import { render } from './render.ts';
 /** Generates an inventory that matches an existing cluster. Changes nothing itself. */
 export const rabbitAdopt = defineRole({
   name: 'rabbit-adopt',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Writes the inventory of a cluster that ts-play did not build. Changes nothing.',
   prefix: 'rabbit_adopt_',
   vars: { type: 'object', additionalProperties: false, properties: {} },

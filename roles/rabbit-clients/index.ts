@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { action, defineRole, file, inputError, sh, step, type Task } from '../../lib/index.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { clientsSettings } from '../domain/settings/clients.ts';
 import { verdict } from '../domain/verdict.ts';
 import { dueOf, FAILED, lookFirst } from './due.ts';
@@ -13,7 +14,7 @@ const NEXT =
  */
 export const rabbitClients = defineRole({
   ...clientsSettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Checks after a change that clients can log in on every virtual IP and port.',
   runsWith: 'all',
   validate(hosts) {

@@ -11,6 +11,7 @@ import { keepingPrevious } from '../domain/rabbitmq/rollback/previous-settings.t
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { chooseFounder, founderView } from '../domain/rabbitmq/rules/founding-node.ts';
 import { lastRestarts, postponedRestarts, restartSteps } from '../domain/rolling/brokers/restart-steps.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { hasFastFailover } from '../domain/settings/failover.ts';
 import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
@@ -85,7 +86,7 @@ function withFreed(
 /** Configures brokers: rabbitmq.conf, TLS, and cluster formation by peer discovery. */
 export const rabbitConfig = defineRole({
   ...configSettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description:
     'Configures brokers: rabbitmq.conf, TLS for clients and between nodes, cluster formation by peer discovery.',
   validate,
@@ -164,7 +165,7 @@ export const rabbitConfig = defineRole({
 /** Updates only RabbitMQ's partition handling setting when a playbook adds or removes brokers. */
 export const rabbitPartitions = defineRole({
   ...configSettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   name: 'rabbit-partitions',
   description: 'Sets how brokers handle network partitions, depending on their number.',
   steps: [
@@ -187,7 +188,7 @@ export const rabbitPartitions = defineRole({
  */
 export const rabbitRestarts = defineRole({
   ...configSettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   name: 'rabbit-restarts',
   description: 'Restarts brokers for changed settings, if that had to wait until the cluster was complete.',
   steps: [...postponedRestarts<Vars>(), ...balanceSteps<Vars>(false)],
@@ -199,7 +200,7 @@ export const rabbitRestarts = defineRole({
  */
 export const rabbitLastRestarts = defineRole({
   ...configSettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   name: 'rabbit-last-restarts',
   runsWith: [configSettings.name],
   description: 'Restarts brokers for changed settings, if that had to wait until the proxies had changed.',

@@ -25,6 +25,7 @@ import { hasLogin } from '../domain/rabbitmq/entities/user.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
 import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { lintUsers } from './lint.ts';
@@ -37,7 +38,7 @@ import { administrators, type Circumstances, hasEntities, wantedEntities, wanted
 /** Manages the objects in a cluster: virtual hosts, users, queues and so on. */
 export const rabbitEntities = defineRole({
   ...entitiesSettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description:
     'Manages virtual hosts, users, permissions, limits, parameters, exchanges, queues, bindings, plugins, feature flags.',
   validate,
@@ -56,7 +57,7 @@ export const rabbitEntities = defineRole({
  */
 export const rabbitVhosts = defineRole({
   ...entitiesSettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   name: 'rabbit-vhosts',
   description: 'Creates the virtual hosts of rabbit_entities_vhosts, without anything in them.',
   validate,

@@ -8,6 +8,7 @@ import { canInstall, compatibleVersions, isOffered } from '../domain/rabbitmq/in
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { keepsData } from '../domain/rabbitmq/location/index.ts';
 import { restartSteps } from '../domain/rolling/brokers/restart-steps.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
@@ -25,7 +26,7 @@ export { withOptionalProxies } from '../domain/cluster-groups.ts';
 /** Starts brokers and joins them to one cluster. */
 export const rabbitJoin = defineRole({
   ...joinSettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description:
     'Installs the brokers, joins them into one cluster, creates an administrator and removes the guest user.',
   validate,
@@ -56,7 +57,7 @@ export const rabbitJoin = defineRole({
 /** Updates firewall rules and SELinux port labels; use it in playbooks that add or remove brokers. */
 export const rabbitPorts = defineRole({
   ...joinSettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   name: 'rabbit-ports',
   description: 'Opens the ports of the brokers to their current peers.',
   appliesTo: managesFirewall,

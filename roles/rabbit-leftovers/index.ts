@@ -2,6 +2,7 @@ import { defineRole, type Gate, type StepBody, step } from '../../lib/index.ts';
 import { askProxyServices } from '../domain/former-proxies/fact.ts';
 import { askMade, HOST_RECORD } from '../domain/ownership/on-host.ts';
 import { removesLeftovers } from '../domain/ownership/recording.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { leftoversSettings, type Vars } from '../domain/settings/leftovers.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { inCluster } from './cluster.ts';
@@ -35,7 +36,7 @@ function unlessKept(body: StepBody<Vars>): StepBody<Vars> {
  */
 export const rabbitLeftovers = defineRole({
   ...leftoversSettings,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Removes resources that ts-play created and the inventory no longer lists.',
   validate([first], { group }) {
     if (first === undefined) return;

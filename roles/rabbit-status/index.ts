@@ -20,6 +20,7 @@ import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.t
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { chooseFounder, founderView, ordered } from '../domain/rabbitmq/rules/founding-node.ts';
 import { peersOf } from '../domain/rabbitmq/rules/peers.ts';
+import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { verdict } from '../domain/verdict.ts';
 import { askAdmission } from './admission.ts';
 import { adviceFor } from './advice.ts';
@@ -40,7 +41,7 @@ import { vars } from './vars.ts';
 /** Shows the cluster, its proxies and its virtual IPs on one screen. Changes nothing. */
 export const rabbitStatus = defineRole({
   name: 'rabbit-status',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Shows the cluster on one screen: nodes, alarms, queues, proxies, virtual IPs.',
   prefix: 'rabbit_status_',
   vars,

@@ -55,6 +55,17 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ nam
   });
   after(() => place.dispose());
 
+  it('rejects the run with strict for each misspelled name', async () => {
+    mkdirSync(place.path('strict'));
+    place.write({
+      'strict/ts-play.config.json': '{ "strict": true }',
+      'strict/site.mjs': VALUES.replace('./roles', '../roles'),
+    });
+    const { code, stderr } = await place.run('strict/site.mjs', '-i', 'hosts', '-e', 'relase=2');
+    assert.deepEqual([code, existsSync(place.path('a'))], [1, false], stderr);
+    assert.match(stderr, /-e relase has no effect.*unused-extra-var.*with_tsl.*misspelled-variable/s);
+  });
+
   it('gets one warning for each misspelled name and each changed value', async () => {
     const { code, stdout, stderr } = await place.run(
       'values.mjs',

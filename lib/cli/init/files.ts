@@ -30,7 +30,9 @@ export function configFile(vaultId?: string): Project['files'] {
 /** Defaults for the options of ts-play. */
 export default defineConfig({
   inventory: 'inventory.yml',
-${vault}  // Turns off the deprecated additions to String.prototype, which only older playbooks need.
+${vault}  // Warnings that almost always mean a mistake, such as an unknown group, are errors.
+  strict: true,
+  // Turns off the deprecated additions to String.prototype, which only older playbooks need.
   secretStringMethods: false,
 });
 `;

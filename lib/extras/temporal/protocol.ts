@@ -176,6 +176,8 @@ export interface Outline {
   readonly plays: readonly PlayOutline[];
   readonly forks: number;
   readonly isCheck: boolean;
+  /** Whether hosts wait for the results of the tasks with `once`. */
+  readonly hasOnceBarriers?: boolean;
   /** The upper limit for the default size of a slice. */
   readonly maxSlice?: number;
   /** Set if it was read from pages. */
@@ -208,6 +210,9 @@ export function positionsOf({ hosts }: PlayOutline): readonly number[] {
   });
 }
 
+/** Only with `strict`: by key, whether a task with `once`, or its step, has succeeded. */
+export type OnceResults = Readonly<Record<string, boolean>>;
+
 /** A play on a slice of its hosts. `survey` only looks for tasks that tie hosts together. */
 export interface SliceWork {
   readonly kind: 'steps' | 'undo' | 'survey';
@@ -221,6 +226,8 @@ export interface SliceWork {
   readonly isRest?: boolean;
   /** The steps for which this slice runs the tasks with `once`. */
   readonly leads?: readonly number[];
+  /** The results of the tasks with `once` in earlier parts of the play. */
+  readonly once?: OnceResults | undefined;
   /** Its hosts to which other slices delegate tasks. */
   readonly delegates?: readonly string[];
 }
@@ -264,6 +271,7 @@ export interface PartResult {
   readonly tags: { readonly known: readonly string[]; readonly hasSeenTasks: boolean };
   readonly isOver?: boolean | undefined;
   readonly mistake?: string | undefined;
+  readonly once?: OnceResults | undefined;
   /** What a survey has found. */
   readonly tie?: string | undefined;
   /** The last events. */

@@ -92,6 +92,7 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
                   },
                 ],
                 check: ['function'],
+                allow: ['unknown'],
               },
               required: ['name', 'check'],
             },

@@ -1,5 +1,6 @@
 import type { HostView } from '../host-view.ts';
 import { keysOf } from '../keys.ts';
+import type { AllowOption } from '../results/strict.ts';
 import type { StepContext } from '../step.ts';
 import type { HandoffContext } from './handoff.ts';
 
@@ -25,7 +26,7 @@ export interface GateContext
 }
 
 /** A condition that must hold for the whole play, not for one host: the next batch starts only if it does. */
-export interface Gate {
+export interface Gate extends AllowOption {
   /** As in `no network partition`. */
   readonly name: string;
   /** Seconds to wait until the condition holds; it is checked again every 2 seconds. Default 0. */
@@ -36,4 +37,4 @@ export interface Gate {
   check(context: GateContext): Promise<readonly string[]> | readonly string[];
 }
 
-export const GATE_KEYS = keysOf<Gate>({ name: true, within: true, at: true, check: true });
+export const GATE_KEYS = keysOf<Gate>({ name: true, within: true, at: true, allow: true, check: true });

@@ -57,6 +57,8 @@ export interface RunRequest {
   readonly journal?: string | false;
   /** False: hosts keep no records for `ts-play undo`. An absolute path: the folder for them on the hosts. */
   readonly undo?: boolean | string;
+  /** Warnings that almost always mean a mistake are errors, before the change that they concern. Default `false`. */
+  readonly strict?: boolean;
   /** The file for the HTML page of the run. */
   readonly report?: string;
   /** The file for its JUnit report. */

@@ -1,4 +1,5 @@
 // Schemas of other libraries, through Standard JSON Schema: https://standardschema.dev/json-schema
+
 import { inputError, messageOf, type Place } from '../../util/errors.ts';
 import { isMap } from '../../util/kinds.ts';
 import { Mistakes } from '../../util/mistakes.ts';
@@ -6,6 +7,7 @@ import { Secret } from '../../util/secrets/secret.ts';
 import type { CheckedVars, RoleHost } from '../host-view.ts';
 import type { VarsSchema } from './schema.ts';
 import { mapParts } from './schema-parts.ts';
+import { UnsetSecret } from './unset-secret.ts';
 
 type Convert = (options: { readonly target: 'draft-07' }) => Record<string, unknown>;
 
@@ -112,5 +114,6 @@ export function issuesOf(
 }
 
 function revealed(value: unknown): unknown {
+  if (value instanceof UnsetSecret) return '';
   return value instanceof Secret ? value.reveal() : mapParts(value, revealed);
 }

@@ -6,7 +6,7 @@ import type { StepRecords } from '../../undo/record/step-records.ts';
 import type { BasisOf } from '../predict/basis.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
 import type { HostSources } from '../sources/host-sources.ts';
-import type { AroundStep } from './outcome.ts';
+import type { AroundStep, Outcome } from './outcome.ts';
 import type { Progress } from './progress.ts';
 import type { Turns } from './turns.ts';
 
@@ -46,6 +46,11 @@ export interface ConvergeOptions {
   /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */
   readonly records?: (() => Promise<StepRecords>) | undefined;
   readonly around?: AroundStep | undefined;
+  /** Coordinates the tasks with `once` between hosts. */
+  readonly once?: {
+    record(task: Task, work: () => Promise<Outcome>): Promise<Outcome>;
+    pass(task: Task): Promise<Outcome | undefined>;
+  };
   /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
   readonly after?: (task: Task, result: ScriptResult, all: readonly Task[]) => Promise<readonly Task[]>;
   readonly onInsert?: (tasks: readonly Task[]) => void;

@@ -7,6 +7,7 @@ import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
 import { foreignPlayOf, wholeRunOf } from '../../model/foreign.ts';
 import type { CheckedVars, HostView, RoleHost } from '../../model/host-view.ts';
 import type { Play, Playbook } from '../../model/play.ts';
+import { checkAllow, strictly } from '../../model/results/strict.ts';
 import { type CodedWarn, withCode } from '../../model/results/warning.ts';
 import type { RoleUse } from '../../model/role.ts';
 import { asInputError, inputError, type PlayError } from '../../util/errors.ts';
@@ -103,6 +104,8 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   for (const text of inventory.warnings ?? []) warn(text, 'inventory');
   const uses = playbook.plays.flatMap((play) => play.roles ?? []);
   for (const text of uses.flatMap(({ warnings = [] }) => warnings)) warn(text, 'arguments');
+  for (const gate of [...playbook.plays, ...uses].flatMap(({ gates }) => gates ?? []))
+    mistakes.attempt(() => checkAllow(gate, `gate "${gate.name}"`));
   for (const role of selection.roles ?? []) mistakes.attempt(() => refuseUnknownRole(role, uses));
   const views = new HostViews(inventory, extra, new RunSelection(selection));
   const hosts = [...inventory.hosts.values()];
@@ -135,7 +138,6 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   for (const play of plays) {
     const context = {
       playHosts: play.allHosts,
-      group: (name: string) => views.group(name),
       designOnly: selection.designOnly ?? false,
       warn: withCode(warn, 'role'),
       placeOf: (host: string, variable: string) => views.place(host, variable, 'the playbook'),
@@ -146,7 +148,8 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       warn(text, 'ansible');
     for (const { use, vars, usesFacts } of play.roles)
       try {
-        if (!usesFacts && vars.size > 0) use.validate(hostsOf(play, vars), context);
+        const group = (name: string) => views.group(name, strictly(warn, false, use));
+        if (!usesFacts && vars.size > 0) use.validate(hostsOf(play, vars), { ...context, group });
       } catch (thrown) {
         mistakes.add(asInputError(thrown, { role: use.name }));
       }

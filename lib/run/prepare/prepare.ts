@@ -8,6 +8,7 @@ import { wholeRunOf } from '../../model/foreign.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../../model/play.ts';
 import { withCode } from '../../model/results/warning.ts';
 import { sourceWarnings } from '../../model/slips/odd-texts.ts';
+import { UnsetSecret, watchUnsetSecrets } from '../../model/vars/unset-secret.ts';
 import { inputError } from '../../util/errors.ts';
 import { interruptible } from '../../util/interrupt.ts';
 import { Mistakes, validateAll } from '../../util/mistakes.ts';
@@ -95,6 +96,7 @@ export async function prepareRun(
     requested,
     asked.drift ? { ...asked, check: true } : asked,
   );
+  watchUnsetSecrets(given.strict === true && !isList);
   const warnings = new Warnings();
   const warn = warnings.add;
   const { playbook, inventory } = await withForeignPlays(
@@ -138,7 +140,9 @@ export async function prepareRun(
         .map((own) => (role.usesFacts ? withoutTemplates(own as Vars) : own)),
     ),
   );
-  for (const secret of secretsIn([vars, options.password])) runRedactor().add(secret);
+  for (const secret of secretsIn([vars, options.password]))
+    if (!(secret instanceof UnsetSecret)) runRedactor().add(secret);
+  if (options.strict && !isList) warnings.refuseStrictCodes();
   return { ...checked, extra, warnings };
 }
 

@@ -1,5 +1,7 @@
 import type { RunEvent } from '../../model/results/events.ts';
+import { isStrictCode, strictError } from '../../model/results/strict.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
+import { Mistakes } from '../../util/mistakes.ts';
 
 /** Collects warnings before a run begins. The same warning for several hosts is shown once. */
 export class Warnings {
@@ -9,6 +11,14 @@ export class Warnings {
     const { hosts } = getOrInsert(this.#byText, text, () => ({ code, hosts: new Set<string>() }));
     if (host !== undefined) hosts.add(host);
   };
+
+  /** @throws PlayError `input` with all warnings that are errors with `strict` */
+  refuseStrictCodes(): void {
+    const mistakes = new Mistakes();
+    for (const [text, { code }] of this.#byText)
+      if (isStrictCode(code)) mistakes.add(strictError(text, code));
+    mistakes.refuse();
+  }
 
   get events(): readonly Extract<RunEvent, { type: 'warning' }>[] {
     return [...this.#byText].map(([text, { code, hosts }]) => {

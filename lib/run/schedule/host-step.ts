@@ -1,6 +1,8 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isRescue } from '../../model/flow/block.ts';
+import { isOnceBarrier } from '../../model/flow/once.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
+import { strictly } from '../../model/results/strict.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Change, Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
@@ -15,6 +17,7 @@ import type { StepBuilds } from '../sources/step-builds.ts';
 import { writeOf } from '../sources/writes.ts';
 import { continuationsOf, followedTitles } from './continuations.ts';
 import type { Shells } from './hosts/shells.ts';
+import { OnceTasks } from './once-tasks.ts';
 import { type LaidOutStage, type PlayBatch, placeOf } from './play-batch.ts';
 import { shownTitle, taskEvents } from './task-events.ts';
 
@@ -50,8 +53,12 @@ export async function runHostStep(
   let shell = isInProcess ? noShell : await shells.forTasks(host.name, selected);
   const shown = { ...of, ...placeOf(stage) };
   const announce = (more: readonly Task[]) =>
-    emit({ type: 'role', ...shown, tasks: more.map(({ title }) => title) });
-  const warn: CodedWarn = (text, code) => emit({ type: 'warning', code, host: host.name, text });
+    emit({ type: 'role', ...shown, tasks: more.flatMap((task) => (isOnceBarrier(task) ? [] : task.title)) });
+  const warn = strictly(
+    (text, code) => emit({ type: 'warning', code, host: host.name, text }),
+    options.strict,
+    stage.use,
+  );
   announce(tasks);
   const finished = tasks.filter((task) => whyOmitted(host.name, task) === FINISHED && stage.selected(task));
   if (finished.length > 0) await made.compare(of, finished);
@@ -72,6 +79,7 @@ export async function runHostStep(
   });
   const branch = [running.branch, ...(stage.use?.branches ?? []).map((part) => part.branch)].join();
   const around = running.around?.({ ...of, branch }, selected);
+  const once = new OnceTasks(host.name, laid, running, builds);
   const ok = await converge(tasks, {
     shell: (on) => shell(on),
     records: () => shells.records(host.name, tasks, () => shell(undefined), selected),
@@ -105,6 +113,7 @@ export async function runHostStep(
       };
     },
     around,
+    once,
     async after(task, result, known) {
       const more = await tasksAfter(task, result, known);
       sources.checkRemaining([...more, ...known.slice(known.indexOf(task) + 1)].filter(isSelected));
@@ -121,6 +130,7 @@ export async function runHostStep(
     warn,
     signal: options.signal,
   });
+  once.end(ok);
   running.pool.orphans.addStep(of, [...tasks, ...selected]);
   around?.ended?.(ok);
   if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...made.summary(of) });

@@ -1,6 +1,7 @@
 import { orAborted } from '../../connection/abort.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Fact } from '../../model/fact.ts';
+import { strictly } from '../../model/results/strict.ts';
 import { type CodedWarn, withCode } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError, type PlayError } from '../../util/errors.ts';
@@ -20,6 +21,7 @@ import { MadeChanges } from './made-changes.ts';
 import { FORKS, PlayHosts } from './play-hosts.ts';
 import { differingTasks, readFact } from './read-facts.ts';
 import type { Running } from './running.ts';
+import { completeQuery, strictWarn } from './strict-context.ts';
 
 /**
  * The default for the maximum number of hosts in parallel. It is higher than for playbooks: an ad hoc command mostly
@@ -96,9 +98,11 @@ export class PlayBatch {
     const tasks = new Map<string, readonly Task[]>();
     let awaits = false;
     try {
-      const mode = this.mode(placeOf(stage), shells);
+      const unread = new Map<string, PlayError>();
+      const mode = this.mode(placeOf(stage), shells, unread);
       const context = stepContext(this.view(stage), {
         ...mode,
+        query: completeQuery(mode.query, unread, strictWarn(this.running, stage.use)),
         differing: (host, own) => differingTasks(mode, host, own.filter(stage.selected)),
       });
       const layout = await orAborted(this.facts.step(stage, context), options.signal);
@@ -116,7 +120,7 @@ export class PlayBatch {
         );
       });
       const call = { stage, layout, first, tasks, reading, hosts: this.hosts.left, context };
-      for (const [host, error] of await taskSlips(call, this.warn))
+      for (const [host, error] of await taskSlips(call, strictly(this.warn, options.strict, stage.use)))
         this.hosts.drop(host, error.at(placeOf(stage)));
       return { stage, tasks, layout, first, awaits };
     } catch (thrown) {
@@ -155,7 +159,7 @@ export class PlayBatch {
           .map((host) => this.planned.views.withVars(host, stage.vars(host))),
       playHosts: this.planned.allHosts,
       pending: (name) => this.running.pendingChanges(name).pending,
-      group: (name) => this.planned.views.group(name),
+      group: (name) => this.planned.views.group(name, strictWarn(this.running, stage.use)),
     };
   }
 

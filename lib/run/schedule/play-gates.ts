@@ -11,6 +11,7 @@ import { checkGates } from './gates.ts';
 import { PlayBatch } from './play-batch.ts';
 import { readAhead } from './play-run.ts';
 import type { Running } from './running.ts';
+import { completeQuery, strictWarn } from './strict-context.ts';
 
 /**
  * Checks the gates of a play and of its roles.
@@ -27,13 +28,23 @@ export async function checkPlayGates(
   waits = true,
   earlier: readonly PlannedPlay[] = [],
 ): Promise<boolean> {
-  const gates = gatesOf(planned).map((gate) => (waits ? gate : { ...gate, within: 0 }));
+  const unread = new Map<string, PlayError>();
+  const gates = gatesOf(planned).map((gate): Gate => {
+    const owners = [gate, ...planned.roles.flatMap(({ use }) => (use.gates?.includes(gate) ? use : []))];
+    const warn = strictWarn(running, { allow: owners.flatMap(({ allow = [] }) => allow) });
+    const group = (name: string) => planned.views.group(name, warn);
+    return {
+      ...gate,
+      ...(!waits && { within: 0 }),
+      check: (context) =>
+        gate.check({ ...context, group, query: completeQuery(context.query, unread, warn) }),
+    };
+  });
   taskCache().hasUntrackedState ||= gates.length > 0;
   const check = running.options.check ?? false;
   // Check mode changes nothing, so a gate can't judge the state after a batch. Only the first checks are useful.
   if (gates.length === 0 || (check && (moment === 'between' || moment === 'after'))) return true;
   const { name, roles, views, allHosts } = planned;
-  const unread = new Map<string, PlayError>();
   const batch = new PlayBatch(planned, [], running);
   const context = {
     ...handoffContext(running.handoffs),

@@ -73,6 +73,10 @@ export interface Running extends PreparedRun {
   readonly ids: { last: number };
   /** The changes that check mode predicted, by host. */
   readonly pendingChanges: (host: string) => PendingChanges;
+  /** The warnings about steps and gates that the run has shown. Their code may be called many times. */
+  readonly shownWarnings: Set<string>;
+  /** With `strict`: whether the tasks with `once` have succeeded. */
+  readonly onceResults: Map<string, boolean>;
   /** The finished tasks, by host. */
   readonly histories: Map<string, TaskHistory>;
   /** The values that steps and gates handed on. Each play has its own store. */

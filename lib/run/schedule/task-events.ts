@@ -1,3 +1,4 @@
+import { isOnceBarrier } from '../../model/flow/once.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import type { Task } from '../../model/task.ts';
@@ -21,9 +22,9 @@ export function taskEvents(
 ): Progress {
   const { emit, ids, options } = running;
   const newRef = (): TaskRef => ({ id: `${of.play}/${++ids.last}`, ...of, task: shownTitle(task) });
-  let current: TaskRef | undefined = newRef();
+  let current: TaskRef | undefined = isOnceBarrier(task) ? undefined : newRef();
   const ref = (): TaskRef => {
-    // A handler that runs again after its result is a new task for reporters.
+    // A handler that runs again after its result is a new task for reporters, and so is a barrier that fails.
     if (current === undefined) emit({ type: 'role', ...of, tasks: [task.title] });
     current ??= newRef();
     return current;
@@ -39,6 +40,7 @@ export function taskEvents(
     transfer: (transfer) =>
       emit({ type: 'output', stream: 'stderr', line: transferBar(transfer), transfer, ...ref() }),
     done(outcome) {
+      if (isOnceBarrier(task) && !outcome.error) return;
       const { error } = outcome;
       const isAdvised = error && (task.options.as ?? task.options.on) === undefined && canBecome();
       const shown = isAdvised ? { ...outcome, error: adviseBecome(error) } : outcome;

@@ -26,19 +26,24 @@ export class StepBuilds {
       await work();
     } finally {
       this.#working.delete(host);
-      this.#wake();
+      this.wake();
     }
   }
 
   finish(task: Task, isOk: boolean): void {
     this.results.set(task, isOk);
-    this.#wake();
+    this.wake();
   }
 
   /** Waits until the host has run the task, or has stopped. */
   async hasSucceeded(task: Task, host: string): Promise<boolean> {
-    while (!this.results.has(task) && this.#working.has(host)) await this.#change();
+    await this.waitFor(host, () => this.results.has(task));
     return this.results.get(task) === true;
+  }
+
+  /** Waits until the condition holds, or the host has stopped. Whoever changes the condition calls {@link StepBuilds.wake}. */
+  async waitFor(host: string, isMet: () => boolean): Promise<void> {
+    while (!isMet() && this.#working.has(host)) await this.#change();
   }
 
   /** Runs work while no task has the other kind of access to the controller's files. */
@@ -49,7 +54,7 @@ export class StepBuilds {
       return await work();
     } finally {
       this.#holders[access] -= 1;
-      this.#wake();
+      this.wake();
     }
   }
 
@@ -57,7 +62,7 @@ export class StepBuilds {
     return orAborted(new Promise<void>((wake) => this.#waiting.push(wake)), this.#signal);
   }
 
-  #wake(): void {
+  wake(): void {
     for (const wake of this.#waiting.splice(0)) wake();
   }
 }

@@ -40,11 +40,15 @@ export function undoPlays(
 }
 
 function playOf(name: string, target: Target, step: (context: Context) => Promise<TasksByHost>): Play {
-  const role = playSteps('undo', [
-    async (context) => {
-      const tasks = await step(context);
-      return (host) => tasks.get(host.name) ?? [];
-    },
-  ]);
+  const role = playSteps(
+    'undo',
+    [
+      async (context) => {
+        const tasks = await step(context);
+        return (host) => tasks.get(host.name) ?? [];
+      },
+    ],
+    { allow: ['incomplete-query'] },
+  );
   return { name, ...target, roles: [role] };
 }

@@ -15,6 +15,7 @@ import { answersFact } from '../../domain/haproxy/facts/answers.ts';
 import { hasWorkingServer } from '../../domain/haproxy/facts/servers.ts';
 import { virtualAddresses } from '../../domain/keepalived/instances.ts';
 import { awaitVips } from '../../domain/keepalived/vip.ts';
+import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/settings/haproxy.ts';
 import { forgetDrain } from '../support/drain-forgotten.ts';
 import { refuseInPlay } from '../support/leaving.ts';
@@ -23,7 +24,7 @@ import { params } from './params.ts';
 /** Stops a proxy after moving its virtual IPs to another proxy. For a play on the proxies that stay. */
 export const proxyLeave = defineOperation({
   name: 'proxy-leave',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description:
     'Moves the virtual IPs of a proxy to the remaining proxies, then stops HAProxy and Keepalived on that host.',
   params,
@@ -60,6 +61,7 @@ function stopped(name: string, on: string, reachable: boolean): Layout<NoVars> {
 /** A gate that checks that another proxy can take over the virtual IPs. */
 export const anotherProxyIsReady: Gate = {
   name: 'another proxy is ready to take over',
+  allow: PARTIAL_CLUSTER,
   at: ['before'],
   async check(context) {
     const ready = await Promise.all(context.playHosts.map((host) => isReady(context, host)));

@@ -11,6 +11,7 @@ import {
 } from '../../../lib/index.ts';
 import { clusterOf } from '../../domain/rabbitmq/cluster-step.ts';
 import { printDefinitions } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { backupsIn, saveBackup, tagOf } from '../support/backups.ts';
 import { sourceOf } from './source.ts';
 import { roundedKeys, verifyBackup } from './verify.ts';
@@ -18,7 +19,7 @@ import { roundedKeys, verifyBackup } from './verify.ts';
 /** Saves virtual hosts, users, permissions, policies, queues and so on in a new file on the controller. Changes no host. */
 export const rabbitBackup = defineOperation({
   name: 'rabbit-backup',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Saves the definitions of the cluster in a new file on the controller.',
   params: {
     type: 'object',

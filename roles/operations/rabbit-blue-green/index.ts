@@ -2,7 +2,7 @@ import { defineOperation, type Play, type RoleUse, step } from '../../../lib/ind
 import { few } from '../../domain/few.ts';
 import { askAdmission, clientsAdmitted, switchedTo } from '../../domain/haproxy/tasks/held.ts';
 import { SWITCH_OPERATION } from '../../domain/migration/progress/switch.ts';
-import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
+import { CLUSTER_ROLE, selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { backPlays } from './back.ts';
 import { admittedAt, finishPlays, restPlay } from './finish.ts';
 import { NEW, PROXIES, type Replacement } from './inventory.ts';
@@ -22,7 +22,7 @@ export { definitionsCopied } from './prepare.ts';
  */
 export const rabbitBlueGreen = defineOperation({
   name: SWITCH_OPERATION,
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Moves clients and messages to a new cluster with quorum queues, behind the same proxies.',
   params,
   validate(_params, hosts, { playHosts }) {

@@ -13,7 +13,7 @@ import { noDrainedHosts } from '../../domain/rabbitmq/gates/drained.ts';
 import { askInstalled } from '../../domain/rabbitmq/install/installed.ts';
 import { wantedBroker } from '../../domain/rabbitmq/install/source.ts';
 import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
-import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
+import { PARTIAL_CLUSTER, selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/settings/haproxy.ts';
 import { configSettings } from '../../domain/settings/rabbitmq/config.ts';
 import { policySettings, type Vars } from '../../domain/settings/rabbitmq/policy.ts';
@@ -72,6 +72,7 @@ const allInService = noDrainedHosts(async (context) =>
 
 const canBegin: Gate = {
   name: 'both clusters and the proxies are ready for a switch',
+  allow: PARTIAL_CLUSTER,
   at: ['before'],
   async check(context) {
     const { group, query } = context;

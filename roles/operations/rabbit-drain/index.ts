@@ -8,6 +8,7 @@ import {
   type RoleUse,
   type VarsOf,
 } from '../../../lib/index.ts';
+import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { drainGates } from './gates.ts';
 import { params } from './params.ts';
 import { drainSteps, undrainSteps } from './steps.ts';
@@ -20,7 +21,7 @@ type Params = VarsOf<typeof params>;
  */
 export const rabbitDrain = defineOperation({
   name: 'rabbit-drain',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Takes a broker or proxy out of service for maintenance, and moves its virtual IPs away.',
   params,
   validate,
@@ -31,7 +32,7 @@ export const rabbitDrain = defineOperation({
 /** Tests a drained host and returns it to service. For a play on that host, see {@link onNode}. */
 export const rabbitUndrain = defineOperation({
   name: 'rabbit-undrain',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Tests a drained broker or proxy, and returns it to service.',
   params,
   validate,

@@ -7,13 +7,14 @@ import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { forgotten } from '../../domain/rabbitmq/tasks/forgotten.ts';
 import { withoutMembers } from '../../domain/rabbitmq/tasks/without-members.ts';
+import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { forgottenOffline } from './offline.ts';
 import { params } from './params.ts';
 
 /** Makes the remaining nodes forget a lost node. */
 export const rabbitForget = defineOperation({
   name: 'rabbit-forget',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Removes a dead node from its cluster, even while the whole cluster is down.',
   params,
   steps: ({ node: name, offline, queues: withQueues }) => [

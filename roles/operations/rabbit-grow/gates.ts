@@ -3,6 +3,7 @@ import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
 import { noDrainedPlayHosts } from '../../domain/rabbitmq/gates/drained.ts';
 import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
+import { PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 
 /**
  * A gate that checks the cluster's health before a host joins. The new host itself is ignored: a killed run may have
@@ -11,6 +12,7 @@ import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
 export function readyToGrow(host: string): Gate {
   return {
     name: `the cluster is healthy before ${host} joins`,
+    allow: PARTIAL_CLUSTER,
     at: ['before'],
     async check(context) {
       const drained = await noDrainedPlayHosts.check(context);

@@ -14,6 +14,7 @@ import { getsFirstLeader } from '../../domain/rabbitmq/leaders/balance.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { afterJoining } from '../../domain/rabbitmq/rules/queue-members.ts';
 import { type MembersWant, membersComplete } from '../../domain/rabbitmq/tasks/members-complete.ts';
+import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { warnAboutOthers } from '../../domain/settings/haproxy.ts';
 import { params } from './params.ts';
 
@@ -23,7 +24,7 @@ export { readyToGrow } from './gates.ts';
 /** Adds queue replicas to a new cluster member. */
 export const rabbitGrow = defineOperation({
   name: 'rabbit-grow',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Adds queue replicas to a new broker, and waits until they are synchronized.',
   params,
   validate({ node }, _hosts, { playHosts }) {

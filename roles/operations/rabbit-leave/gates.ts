@@ -7,6 +7,7 @@ import {
 import type { Health } from '../../domain/rabbitmq/facts/health.ts';
 import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
+import { PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { findLeavingNode, type LeavingNode } from './leaver.ts';
 import { reasonsAgainst } from './reasons.ts';
 
@@ -18,6 +19,7 @@ import { reasonsAgainst } from './reasons.ts';
 export function mayLeave(host: string, lose: readonly string[] = []): Gate {
   return {
     name: `${host} can leave the cluster without a loss`,
+    allow: PARTIAL_CLUSTER,
     at: ['before'],
     async check(context) {
       const state = await readLeavingNode(context, host);

@@ -23,7 +23,7 @@ import { maintenance } from '../../domain/rabbitmq/tasks/maintenance.ts';
 import { membersReady } from '../../domain/rabbitmq/tasks/members-complete.ts';
 import { withoutMembers } from '../../domain/rabbitmq/tasks/without-members.ts';
 import { notTheLastServer } from '../../domain/rolling/brokers/last-server.ts';
-import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
+import { CLUSTER_ROLE, selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { warnAboutOthers } from '../../domain/settings/haproxy.ts';
 import { forgetDrain } from '../support/drain-forgotten.ts';
 import { refuseInPlay } from '../support/leaving.ts';
@@ -62,7 +62,7 @@ const actingHost = defineHandoff<string | undefined>({
 /** Removes a running or lost node from its cluster. For a play on the brokers that stay. */
 export const rabbitLeave = defineOperation({
   name: 'rabbit-leave',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Removes a running or dead broker from its cluster.',
   params,
   gates: ({ node, proxy_group }) => [

@@ -2,6 +2,7 @@ import type { Gate } from '../../../lib/index.ts';
 import { progressOf } from '../../domain/migration/progress/progress.ts';
 import { describeUnderway } from '../../domain/migration/progress/unfinished.ts';
 import { brokersOf } from '../../domain/rabbitmq/brokers.ts';
+import { PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { compareVersions } from '../../domain/versions.ts';
 
 /** The first version with policies for one type of queues, and with a default queue type that can change. */
@@ -25,6 +26,7 @@ function versionProblems(versions: readonly string[]): readonly string[] {
 
 export const canMigrate: Gate = {
   name: 'the cluster can migrate its queues in place',
+  allow: PARTIAL_CLUSTER,
   at: ['preflight'],
   async check(context) {
     const { playHosts, next } = context;

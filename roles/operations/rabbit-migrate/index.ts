@@ -2,7 +2,7 @@ import { defineOperation, type Play, type RoleUse, type VarsOf } from '../../../
 import { noBlockers } from '../../domain/migration/report/gate.ts';
 import { healthy } from '../../domain/rabbitmq/gates/cluster.ts';
 import { noDrainedHosts } from '../../domain/rabbitmq/gates/drained.ts';
-import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
+import { CLUSTER_ROLE, selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { canMigrate } from './gates.ts';
 import { params } from './params.ts';
 import { finish, finishEarlier, migrate, prepare, report } from './steps.ts';
@@ -10,7 +10,7 @@ import { finish, finishEarlier, migrate, prepare, report } from './steps.ts';
 /** Replaces durable classic queues with quorum queues. It runs after the report of {@link migrationPlays}. */
 export const rabbitMigrate = defineOperation({
   name: 'rabbit-migrate',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Replaces durable classic queues with quorum queues, one virtual host at a time.',
   params,
   steps: (given) => (given.open ? [finish(given)] : [prepare, migrate, finish(given)]),

@@ -11,6 +11,7 @@ import {
 import { putBack } from '../../domain/markers/out-of-service.ts';
 import { keepalived } from '../../domain/rolling/brokers/components.ts';
 import { rollOver } from '../../domain/rolling/brokers/operation-plays.ts';
+import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { proxyGates } from '../support/proxy-gates.ts';
 import { haproxy, turnRecord } from './components.ts';
 import { params } from './params.ts';
@@ -19,7 +20,7 @@ import { type Job, rebootSteps } from './steps.ts';
 const operationWith = (own: Pick<Job, 'tasks' | 'reboot'>) =>
   defineOperation({
     name: 'rabbit-reboot',
-    selfContained: true,
+    ...CLUSTER_ROLE,
     description: 'Updates and reboots brokers and proxies one at a time, draining each one first.',
     params,
     gates: ({ proxy_group }) => proxyGates(proxy_group),

@@ -3,6 +3,7 @@ import { putBack, takeOut } from '../../domain/markers/out-of-service.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { whileDown } from '../../domain/rolling/brokers/components.ts';
 import { rollingStep } from '../../domain/rolling/brokers/operation-step.ts';
+import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { params } from './params.ts';
 import { rolled, rolledHosts } from './progress.ts';
 
@@ -11,7 +12,7 @@ export { type Roll, rollOver } from '../../domain/rolling/brokers/operation-play
 /** Drains and restarts one broker at a time. For a play with `serial: 1`, see {@link rollOver}. */
 export const rabbitRestart = defineOperation({
   name: 'rabbit-restart',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Restarts brokers one at a time, draining each one first.',
   params,
   steps: ({ proxy_group }) => [
@@ -39,7 +40,7 @@ export const rabbitRestart = defineOperation({
  */
 export const rabbitRolled = defineOperation({
   name: 'rabbit-rolled',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Removes the records of a rolling restart from the hosts when it is complete.',
   params: {
     type: 'object',

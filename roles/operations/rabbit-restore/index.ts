@@ -14,6 +14,7 @@ import { definitions } from '../../domain/rabbitmq/entities/definitions.ts';
 import { askEntities, entityTask } from '../../domain/rabbitmq/entities/entity.ts';
 import { completeCluster } from '../../domain/rabbitmq/gates/one-cluster.ts';
 import { BEFORE_RESTORE, definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { readRestorable } from '../support/backup-reader.ts';
 import { adaptDefinitions, askRuntime } from './adapt.ts';
 import { recordAdministrator } from './administrator.ts';
@@ -26,7 +27,7 @@ import { onController, onHosts } from './source.ts';
 /** Restores virtual hosts, users, permissions, policies, queues and so on from saved definitions. */
 export const rabbitRestore = defineOperation({
   name: 'rabbit-restore',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Restores missing users, queues and other definitions from a manual or automatic backup.',
   params,
   gates: () => completeCluster,

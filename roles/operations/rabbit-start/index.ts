@@ -3,6 +3,7 @@ import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence
 import { disksMounted } from '../../domain/rabbitmq/location/mounts.ts';
 import { blockedBy, isForgotten, isRam, membersOf, minorityOf } from '../../domain/rabbitmq/rules/blocked.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
+import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { blockedError } from './advice.ts';
 import { params } from './params.ts';
 import { stopStaleSide } from './rejoin.ts';
@@ -18,7 +19,7 @@ const forgottenHosts = defineHandoff<readonly string[]>({
 /** Starts a stopped cluster: checks each node's data, then starts all nodes at once. */
 export const rabbitStart = defineOperation({
   name: 'rabbit-start',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Starts all nodes of a stopped cluster at the same time.',
   params,
   gates: () => [disksMounted],

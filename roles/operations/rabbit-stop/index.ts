@@ -14,13 +14,14 @@ import { healthOf, runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { type Placed, splits, stopOrder } from './order.ts';
 import { params } from './params.ts';
 
 /** Stops a whole cluster, one node at a time, and records the order. */
 export const rabbitStop = defineOperation({
   name: 'rabbit-stop',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Stops a whole cluster, one node at a time, and records the order.',
   params,
   gates: () => [restartable()],
@@ -54,6 +55,7 @@ export const rabbitStop = defineOperation({
 /** A gate that rejects a partitioned cluster, which would stay partitioned after a restart. */
 export const noPartition: Gate = {
   name: 'no network partition',
+  allow: PARTIAL_CLUSTER,
   at: ['before'],
   check: async (context) => splits([...(await healthOf(context)).values()]),
 };

@@ -5,6 +5,7 @@ import { noDrainedPlayHosts } from '../../domain/rabbitmq/gates/drained.ts';
 import { isErlangRuntime } from '../../domain/rabbitmq/install/installed.ts';
 import { isRejected, type Runtime } from '../../domain/rabbitmq/rules/rejections.ts';
 import { pathProblem } from '../../domain/rabbitmq/rules/upgrade-path.ts';
+import { PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { joinSettings } from '../../domain/settings/rabbitmq/join.ts';
 import { compareVersions, plainVersion } from '../../domain/versions.ts';
 import { askFlags, type Flags } from './flags.ts';
@@ -20,6 +21,7 @@ import { askUsage, refusedBy } from './refused.ts';
 export function canUpgrade(packageName: string | readonly string[], version: string | undefined): Gate {
   return {
     name: 'the upgrade to the new version is possible',
+    allow: PARTIAL_CLUSTER,
     at: ['before'],
     async check(context) {
       const drained = await noDrainedPlayHosts.check(context);

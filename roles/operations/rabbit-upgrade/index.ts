@@ -11,6 +11,7 @@ import { askPin, seriesPin } from '../../domain/rabbitmq/install/series-pin.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { whileDown } from '../../domain/rolling/brokers/components.ts';
 import { rollingStep } from '../../domain/rolling/brokers/operation-step.ts';
+import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { warnOfErlangUpdate } from './erlang-update.ts';
 import { params } from './params.ts';
 import { type Target, targetsOf } from './target.ts';
@@ -31,7 +32,7 @@ const areSaved = defineHandoff<boolean>({
 /** Drains and upgrades one broker at a time. For a play with `serial: 1` and the gate {@link canUpgrade}. */
 export const rabbitUpgrade = defineOperation({
   name: 'rabbit-upgrade',
-  selfContained: true,
+  ...CLUSTER_ROLE,
   description: 'Upgrades brokers one at a time, draining each one first.',
   params,
   steps({ packages, version, proxy_group }) {

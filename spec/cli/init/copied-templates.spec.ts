@@ -16,9 +16,9 @@ describe('the templates that ts-play init copies', function () {
     return { read, decrypted };
   }
 
-  it('turn off the additions to String.prototype', () => {
+  it('are strict, and turn off the additions to String.prototype', () => {
     for (const name of Object.keys(COPIED_TEMPLATES))
-      assert.match(create(name).read('ts-play.config.ts'), /secretStringMethods: false/);
+      assert.match(create(name).read('ts-play.config.ts'), /strict: true,.*secretStringMethods: false/s);
   });
 
   it('give each webapp its own encrypted password and key', () => {

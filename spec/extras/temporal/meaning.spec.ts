@@ -133,6 +133,22 @@ describe('a run through workers', function () {
     assert.deepEqual(unsliced, []);
   });
 
+  it('stops the other slices and batches with strict after a task with once has failed', async () => {
+    const play = (failing: string) => ({
+      hosts: 'up',
+      serial: 4,
+      maxFailed: 6,
+      tasks: [item('migrate', failing), item('log')],
+    });
+    const { same, unsliced } = await compare(fixed([play('none'), play('h1')], { strict: true }));
+    assert.equal(same.log.filter((line) => line.startsWith('p0own')).length, 7);
+    assert.deepEqual(
+      same.log.filter((line) => line.startsWith('p1own')),
+      ['p1own h1 migrate'],
+    );
+    assert.deepEqual(unsliced, []);
+  });
+
   it('changes no host if more than maxFailed are unreachable, and starts no slice after too many failures', async () => {
     const absent = await compare(fixed([{ hosts: 'all', maxFailed: 0, tasks: [item('log')] }]));
     assert.deepEqual(absent.same.log, []);

@@ -2,6 +2,7 @@ import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { undoName } from '../../../model/play.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
 import type { PreparedRun } from '../../../run/prepare/prepare.ts';
+import { hasOnceBarriers } from '../../../run/prepare/steps/stage.ts';
 import { rejectUnsupported } from '../../../run/prepare/unsupported.ts';
 import { FORKS } from '../../../run/schedule/play-hosts.ts';
 import {
@@ -73,6 +74,7 @@ export async function outlineOf(
     forks,
     maxSlice: forks * Math.ceil(MAX_SLICE / forks),
     isCheck: options.check ?? false,
+    ...(hasOnceBarriers(options) && { hasOnceBarriers: true }),
   };
 }
 

@@ -14,7 +14,9 @@ import type { Identity } from './attempt.ts';
 import { Delegates, synchronize } from './delegates.ts';
 import { callbackTie, tieOf } from './ties.ts';
 
-export type Found = Partial<Pick<PartResult, 'failed' | 'ignored' | 'unfinished' | 'isOver' | 'tie'>>;
+export type Found = Partial<
+  Pick<PartResult, 'failed' | 'ignored' | 'unfinished' | 'isOver' | 'tie' | 'once'>
+>;
 
 interface SliceContext {
   readonly code: CodeTraits;
@@ -50,7 +52,14 @@ export async function runSlice(
     { ...running, removed: new Set(work.removed) },
     { steps, mayFail, hasFirst },
   );
-  if (kind === 'steps') return runBatch(batch);
+  if (kind === 'steps') {
+    const { onceResults } = running;
+    for (const [key, isOk] of Object.entries(work.once ?? {})) onceResults.set(key, isOk);
+    const result = await runBatch(batch);
+    return leads.length > 0 && onceResults.size > 0
+      ? { ...result, once: Object.fromEntries(onceResults) }
+      : result;
+  }
   const tasks = [
     ...(await selectedTasks(batch)),
     ...(running.options.check ? [] : await selectedTasks(undo)),

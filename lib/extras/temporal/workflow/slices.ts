@@ -94,7 +94,7 @@ export async function jobsOf(
     const delegates = job.hosts.filter((host) => targets.has(host));
     return {
       ...job,
-      isFirst: led.some(({ isCertain }) => isCertain),
+      isFirst: led.some(({ isCertain }) => isCertain || waves.outline.hasOnceBarriers),
       work: { ...job.work, leads: led.map(({ step }) => step), delegates },
     };
   });

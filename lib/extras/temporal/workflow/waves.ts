@@ -36,7 +36,7 @@ export interface Job {
 }
 
 /** The results of the parts of a wave, together. */
-export type WaveResult = Pick<PartResult, 'failed' | 'ignored' | 'unfinished' | 'isOver' | 'tie'> & {
+export type WaveResult = Pick<PartResult, 'failed' | 'ignored' | 'unfinished' | 'isOver' | 'tie' | 'once'> & {
   /** Whether one of the failed hosts had answered before. */
   readonly hasReached?: boolean;
 };
@@ -128,7 +128,8 @@ export class Waves {
     const canStart = ({ queue }: Job) => {
       const others = [...running.keys()];
       // With a failure limit, the hosts must start as in a local run, so that a failure stops the same hosts.
-      if (mayFail === undefined && others.some(({ isFirst }) => isFirst)) return false;
+      const waits = mayFail === undefined || this.outline.hasOnceBarriers;
+      if (waits && others.some(({ isFirst }) => isFirst)) return false;
       const hosts = others.reduce((sum, each) => sum + each.hosts.length, 0);
       // A local run can lose as many hosts before it stops.
       if (hosts >= this.outline.forks + (room() ?? Number.POSITIVE_INFINITY)) return false;
@@ -183,11 +184,12 @@ export class Waves {
 
   #start(summary: string, { queue, hosts, work }: Job, share: number, mayFail?: number): Promise<PartResult> {
     this.#parts += 1;
+    const once = Object.assign({}, ...Object.values(this.#results).map((result) => result.once));
     const part = {
       version: VERSION,
       ticket: ticketName(this.outline),
       number: this.#parts,
-      work: { ...work, mayFail },
+      work: { ...work, mayFail, ...(work.kind === 'steps' && this.outline.hasOnceBarriers && { once }) },
       drifted: work.kind === 'span' ? [...this.drifted] : hosts.filter((host) => this.drifted.has(host)),
       share,
       events: this.takeEvents(),
@@ -202,8 +204,8 @@ export class Waves {
     this.tags.merge(part.tags);
     this.exitCode = Math.max(this.exitCode, part.exitCode);
     this.mistake ??= part.mistake;
-    const { failed, ignored = [], unfinished, isOver, tie } = part;
-    if (failed.length + unfinished.length === 0 && !isOver && tie === undefined) return;
+    const { failed, ignored = [], unfinished, isOver, tie, once } = part;
+    if (failed.length + unfinished.length === 0 && !isOver && tie === undefined && !once) return;
     const known = this.#results[wave] ?? NOTHING;
     this.#results[wave] = {
       failed: [...known.failed, ...failed],
@@ -212,6 +214,7 @@ export class Waves {
       hasReached: known.hasReached || failed.some((host) => this.reached.has(host)),
       tie: tie === RESULT_TIE ? tie : (known.tie ?? tie),
       isOver,
+      ...((known.once || once) && { once: { ...known.once, ...once } }),
     };
   }
 

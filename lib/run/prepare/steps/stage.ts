@@ -1,6 +1,7 @@
 import { isPromise } from 'node:util/types';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { withGuards } from '../../../model/flow/guards.ts';
+import { isAwaitedOnce, onceBarrier } from '../../../model/flow/once.ts';
 import { renewed } from '../../../model/flow/renewal.ts';
 import { flatTasks, type HostQuery } from '../../../model/flow/task-list.ts';
 import { continuationTitle, following } from '../../../model/flow/with-result.ts';
@@ -157,6 +158,11 @@ export function joined(
   return groups;
 }
 
+/** Whether the other hosts wait for the tasks with `once`. Check mode changes nothing that they could depend on. */
+export function hasOnceBarriers({ strict, check }: RunOptions, use?: RoleUse): boolean {
+  return strict === true && !check && !use?.allow?.includes('failed-once');
+}
+
 interface Source extends Omit<Stage, 'step' | 'layOut' | 'layOutReading'>, Omit<Staging, 'tags'> {
   /** The name for errors. */
   readonly title: string;
@@ -179,9 +185,11 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
       if (options.drift && driftSupportOf(task) === 'skipped') {
         const write = writeOf(task, host, options.inventory);
         if (write) omittedWrites().set(write.title, write);
-      } else if (task.options.once && !isFirst) onceCount += 1;
-      else {
-        own.push(task);
+      } else {
+        const isElsewhere = task.options.once && !isFirst;
+        if (isElsewhere) onceCount += 1;
+        if (isElsewhere && !(hasOnceBarriers(options, use) && isAwaitedOnce(task))) continue;
+        own.push(isElsewhere ? onceBarrier(task) : task);
         onceBefore.push(after ? (after.source.onceTasksBefore ?? 0) : onceCount);
       }
     }

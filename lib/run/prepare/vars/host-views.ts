@@ -3,12 +3,14 @@ import { findHost } from '../../../inventory/missing-hosts.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from '../../../model/host-view.ts';
 import type { Play } from '../../../model/play.ts';
+import type { CodedWarn } from '../../../model/results/warning.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import { valueForCode, varsForCode } from '../../../model/vars/decrypted-vars.ts';
 import type { SettingOf, VarsSchema } from '../../../model/vars/schema.ts';
 import type { Place } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
+import { didYouMean } from '../../../util/text/nearest.ts';
 import { RunSelection } from '../selection.ts';
 import { playFiles } from './play-files.ts';
 import { RoleScope } from './role-scope.ts';
@@ -92,8 +94,13 @@ export class HostViews {
   }
 
   /** All hosts of a group. Empty for an unknown group. */
-  group(name: string): readonly HostView[] {
-    return this.named(this.#inventory.groups.get(name) ?? []);
+  group(name: string, warn?: CodedWarn): readonly HostView[] {
+    const { groups } = this.#inventory;
+    if (warn && !groups.has(name)) {
+      const advice = didYouMean(String(name), groups.keys());
+      warn(`the inventory has no group "${name}"${advice ? ` (${advice})` : ''}`, 'unknown-group');
+    }
+    return this.named(groups.get(name) ?? []);
   }
 
   named(names: readonly string[]): readonly HostView[] {
@@ -132,6 +139,7 @@ export class HostViews {
       tags: [],
       steps: [],
       validate: () => {},
+      allow: own.flatMap(({ allow = [] }) => allow),
       selfContained: own.every(({ selfContained }) => selfContained),
     };
     const reader = use ?? own.at(-1) ?? role;

@@ -1,4 +1,5 @@
 // The variables that templates see in a role or in the tasks of a play, with Ansible's precedence.
+
 import type { Entry } from '../../../inventory/entry.ts';
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { Inventory, InventoryHost, Vars } from '../../../inventory/inventory.ts';
@@ -10,6 +11,7 @@ import { boundVars, isTemplate, writtenVar } from '../../../inventory/vars/templ
 import type { HostView } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { RoleSource } from '../../../model/vars/role-source.ts';
+import { withUnsetSecrets } from '../../../model/vars/unset-secret.ts';
 import { withSecrets } from '../../../model/vars/values.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { isMap } from '../../../util/kinds.ts';
@@ -124,7 +126,9 @@ export class RoleScope {
       const slot = () => {
         if (former !== undefined) return Object.getOwnPropertyDescriptor(host.vars, former);
         const value = role.defaults?.(view)[name] ?? schema.default;
-        return value === undefined ? undefined : slotOf(withSecrets(value, schema));
+        return value === undefined
+          ? undefined
+          : slotOf(withUnsetSecrets(withSecrets(value, schema), name, role));
       };
       if (former === undefined && role.defaults === undefined && !('default' in schema)) continue;
       slots.set(name, switching(slot));

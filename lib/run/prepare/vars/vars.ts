@@ -10,6 +10,7 @@ import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import { fromText } from '../../../model/vars/from-text.ts';
 import type { Schema, VarsSchema } from '../../../model/vars/schema.ts';
+import { withUnsetSecrets } from '../../../model/vars/unset-secret.ts';
 import {
   checkValues,
   type Property,
@@ -40,6 +41,7 @@ export function roleVars(reading: Reading, defaults: CheckedVars = {}): CheckedV
   const mistakes = new Mistakes();
   const given: Record<string, unknown> = {};
   const late: PropertyDescriptorMap = {};
+  const unset: string[] = [];
   for (const [name, schema] of Object.entries(role.schema.properties)) {
     const read = () => factBook().attempt(() => givenValue(name, schema, reading));
     const get = () => {
@@ -50,6 +52,7 @@ export function roleVars(reading: Reading, defaults: CheckedVars = {}): CheckedV
       const { value, missing } = read();
       if (missing) late[name] = { get, enumerable: true, configurable: true };
       else given[name] = value === undefined ? defaults[name] : value;
+      if (!missing && value === undefined) unset.push(name);
     });
   }
   const { values = {}, problems = [] } =
@@ -58,6 +61,8 @@ export function roleVars(reading: Reading, defaults: CheckedVars = {}): CheckedV
   const isUnread = (name: string) => name in role.schema.properties && !(name in given);
   for (const problem of problems) if (!isUnread(problem.name)) mistakes.add(variableError(reading, problem));
   mistakes.refuse();
+  for (const name of unset)
+    if (name in values) Object.assign(values, { [name]: withUnsetSecrets(values[name], name, role) });
   const checked = Object.defineProperties(values, late);
   if (role.source?.files === undefined) return checked;
   return withFileVars(checked, {

@@ -1,4 +1,5 @@
 import { defineHandoff, type Gate, type StepContext, type VarsSchema } from '../../../../lib/index.ts';
+import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import { judge } from './judge.ts';
 import type { Judgement, Target } from './model.ts';
 import { blockersOf, reportOf } from './render.ts';
@@ -42,6 +43,7 @@ export function showReport(
 /** Ends the run after {@link showReport}, also in check mode. It holds if no report was shown, as when a migration continues. */
 export const noBlockers: Gate = {
   name: 'nothing blocks the migration',
+  allow: PARTIAL_CLUSTER,
   at: ['before'],
   check: ({ received }) => received(blockers, () => []),
 };

@@ -1,4 +1,5 @@
 import type { Gate, GateContext, HostView } from '../../../../lib/index.ts';
+import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { askHealth, type QueueHealth } from '../facts/health.ts';
 import { AT_LEAST_ONCE, lostDeadLetters } from './losses.ts';
@@ -41,6 +42,7 @@ export async function deadLettersAtRisk(
 /** No restart drops dead letters. The preflight looks at all hosts, so that a run does not end half-way. */
 export const keepsDeadLetters: Gate = {
   name: 'no dead letters are lost',
+  allow: PARTIAL_CLUSTER,
   at: ['preflight', 'between'],
   async check(context) {
     const reasons = await deadLettersAtRisk(context.query, context.next);

@@ -1,4 +1,5 @@
 import type { Gate, GateContext } from '../../../../lib/index.ts';
+import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import { askHealth, type Health } from '../facts/health.ts';
 import { clusterProblems, lossOfRestart } from '../rules/safety.ts';
 
@@ -7,6 +8,7 @@ import { clusterProblems, lossOfRestart } from '../rules/safety.ts';
  */
 export const healthy: Gate = {
   name: 'the cluster is healthy',
+  allow: PARTIAL_CLUSTER,
   within: 300,
   at: ['between', 'after'],
   check: async (context) => clusterProblems([...(await healthOf(context)).values()]),
@@ -21,6 +23,7 @@ export const healthyNow: Gate = { ...healthy, within: 0, at: ['before'] };
  */
 export const survives: Gate = {
   name: 'no quorum is lost while the next node is down',
+  allow: PARTIAL_CLUSTER,
   within: 300,
   at: ['before', 'between'],
   async check(context) {

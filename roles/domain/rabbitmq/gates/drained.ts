@@ -1,5 +1,6 @@
 import type { Gate, GateContext, HostView } from '../../../../lib/index.ts';
 import { drainStates } from '../../markers/drained.ts';
+import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 
 /** A gate for operations that need all of these hosts in service. */
 export function noDrainedHosts(
@@ -7,6 +8,7 @@ export function noDrainedHosts(
 ): Gate {
   return {
     name: 'no host is drained',
+    allow: PARTIAL_CLUSTER,
     at: ['before'],
     async check(context) {
       const states = await drainStates(context, await hostsOf(context));

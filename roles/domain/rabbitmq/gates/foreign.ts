@@ -1,4 +1,5 @@
 import { defineFact, type Gate, sh } from '../../../../lib/index.ts';
+import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { foreignIn, foreignText, printForeign } from '../facts/foreign.ts';
 import { askBroker } from '../facts/snapshot.ts';
@@ -37,6 +38,7 @@ systemctl is-active -q ${BROKER_SERVICE} || ${printForeign}`,
 export function restartable(only?: string): Gate {
   return {
     name: `the service ${BROKER_SERVICE} can stop and start the brokers`,
+    allow: PARTIAL_CLUSTER,
     at: ['preflight'],
     async check({ next, query }) {
       const found = await query(only === undefined ? next : [{ name: only }], askWithoutUnit);

@@ -15,6 +15,7 @@ import {
   tryRoutes,
 } from '../../routes/links.ts';
 import { accepts, askListeners, CONF } from '../../routes/listeners.ts';
+import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import { afterProxies } from './both-sides.ts';
 import { serverOn } from './components.ts';
 
@@ -115,6 +116,7 @@ export function currentAddresses(routes: readonly Route[], on: string): readonly
 export function noHalfSwitch(proxyGroup: string): Gate {
   return {
     name: 'brokers and proxies agree on the port and the PROXY protocol after the restart',
+    allow: PARTIAL_CLUSTER,
     at: ['preflight'],
     async check(context) {
       const routes = await routesTo(context, proxyGroup, context.next);

@@ -52,6 +52,7 @@ export default defineParametricPlaybook({
           case 'hosts': return [template({ source: 'hosts.j2', path: home + '-hosts' })];
           case 'tagged': return [action({ title, run: log }, { tags: ['some'] })];
           case 'once': return [action({ title, run: log }, { once: true })];
+          case 'migrate': return [failing({ once: true })];
           case 'on': return [action({ title, run: log }, { on: 'h2' })];
           case 'turns': return [action({ title, run: log }, turn)];
           case 'count': return [action({ title, run: sh\`n=$(cat \${out}/count 2>/dev/null || echo 0); sleep 0.2; echo $((n + 1)) > \${out}/count\` }, { on: 'h2' })];

@@ -1,0 +1,39 @@
+// `group` and `query` for steps and gates. A result that lacks hosts is a warning, or an error with `strict`.
+import type { Fact } from '../../model/fact.ts';
+import { type AllowOption, strictly, withDeclaration } from '../../model/results/strict.ts';
+import type { CodedWarn } from '../../model/results/warning.ts';
+import type { PlayError } from '../../util/errors.ts';
+import { someOf } from '../../util/text/some-of.ts';
+import type { StepMode } from '../prepare/steps/step-context.ts';
+import type { Running } from './running.ts';
+
+/** The most hosts that a warning names. */
+const MOST_NAMES = 10;
+
+/** The function that reports the warnings of a role or a gate, each once in a run. */
+export function strictWarn({ shownWarnings, emit, options }: Running, owner?: AllowOption): CodedWarn {
+  const show: CodedWarn = (text, code) => {
+    if (!shownWarnings.has(text)) emit({ type: 'warning', code, text: withDeclaration(text, code) });
+    shownWarnings.add(text);
+  };
+  return strictly(show, options.strict, owner);
+}
+
+/** Adds the warning `incomplete-query` to a query. @param unread where the query stores its errors, by host */
+export function completeQuery(
+  query: StepMode['query'],
+  unread: ReadonlyMap<string, PlayError>,
+  warn: CodedWarn,
+): StepMode['query'] {
+  return async <T>(hosts: readonly { readonly name: string }[], fact: Fact<T>) => {
+    const answers = await query(hosts, fact);
+    const missing = hosts.flatMap(({ name }) => (answers.has(name) ? [] : name));
+    const cause = unread.get(missing[0] ?? '')?.what;
+    if (missing.length > 0)
+      warn(
+        `the result of the query "${fact?.name}" lacks ${someOf(missing, MOST_NAMES)}: ${cause}`,
+        'incomplete-query',
+      );
+    return answers;
+  };
+}

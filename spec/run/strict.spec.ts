@@ -1,0 +1,226 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { block } from '../../lib/model/flow/block.ts';
+import type { Gate } from '../../lib/model/flow/gate.ts';
+import { withResult } from '../../lib/model/flow/with-result.ts';
+import { playSteps } from '../../lib/model/operation.ts';
+import type { Play } from '../../lib/model/play.ts';
+import type { StrictCode } from '../../lib/model/results/strict.ts';
+import { defineRole, type RoleOptions } from '../../lib/model/role.ts';
+import { template } from '../../lib/tasks/files/template.ts';
+import { secret } from '../../lib/util/secrets/secret.ts';
+import { sh } from '../../lib/util/sh.ts';
+import { names, Site } from './site.ts';
+import { action, thing, thingValue } from './things.ts';
+
+const STRICT = { strict: true };
+const fact = thingValue('x', sh`get x`);
+const written = (site: Site) => names.filter((name) => site.host(name).values.has('t'));
+const codes = (site: Site) => site.of('warning').map(({ code }) => code);
+
+interface Mistake {
+  readonly code: StrictCode;
+  readonly message: RegExp;
+  play(options: RoleOptions): Partial<Play>;
+}
+
+const MISTAKES: Readonly<Record<string, Mistake>> = {
+  'a query of a host that is down': {
+    code: 'incomplete-query',
+    message: /"value of x" lacks h9: no route/,
+    play: (options) => ({
+      roles: [
+        playSteps(
+          'r',
+          [
+            async ({ group, query }) => {
+              const answers = await query(group('all'), fact);
+              return () => [thing({ name: 't', value: [...answers.keys()].join() })];
+            },
+          ],
+          options,
+        ),
+      ],
+    }),
+  },
+  'a query of a host that is down, in a gate': {
+    code: 'incomplete-query',
+    message: /"value of x" lacks h9: no route/,
+    play({ allow }) {
+      const check: Gate['check'] = async ({ group, query }) => [...(await query(group('rest'), fact)).keys()];
+      return { gates: [{ name: 'g', allow, check }], tasks: [thing({ name: 't', value: 'v' })] };
+    },
+  },
+  'an unknown group in a step': {
+    code: 'unknown-group',
+    message: /no group "webs" \(did you mean "web"/,
+    play: (options) => ({
+      roles: [
+        playSteps(
+          'r',
+          [
+            ({ group }) =>
+              () => [thing({ name: 't', value: `n${group('webs').length}` })],
+          ],
+          options,
+        ),
+      ],
+    }),
+  },
+  'an unknown group in validate': {
+    code: 'unknown-group',
+    message: /no group "webs"/,
+    play: (options) => ({
+      roles: [
+        defineRole({
+          name: 'r',
+          ...options,
+          validate: (_, { group }) => void group('webs'),
+          tasks: [thing({ name: 't', value: 'v' })],
+        })(),
+      ],
+    }),
+  },
+  'a secret that is used while unset': {
+    code: 'unset-secret',
+    message: /variable r_db.password is used, but not set/,
+    play: (options) => ({
+      roles: [
+        defineRole({
+          name: 'r',
+          ...options,
+          defaults: { r_db: { password: secret('') } },
+          tasks: ({ vars }) => [thing({ name: 't', value: `p${secret`${vars.r_db.password}`.reveal()}` })],
+        })(),
+      ],
+    }),
+  },
+};
+
+describe('strict', () => {
+  for (const [what, { code, message, play }] of Object.entries(MISTAKES)) {
+    it(`stops ${what} before the change`, async () => {
+      const site = new Site(undefined, ['h9']);
+      const outcome = await site.run([play({})], STRICT).catch(({ what }) => ({ exitCode: 1, what }));
+      assert.notEqual(outcome.exitCode, 0);
+      assert.match(JSON.stringify([outcome, site.events]).replaceAll('\\"', '"'), message);
+      assert.deepEqual(written(site), []);
+    });
+
+    it(`is off by default: ${what} is one warning`, async () => {
+      const site = new Site(undefined, ['h9']);
+      assert.equal((await site.run([play({})])).exitCode, 0);
+      assert.deepEqual([codes(site), written(site)], [[code], names]);
+      assert.match(site.of('warning')[0]?.text ?? '', message);
+    });
+
+    it(`accepts ${what} with allow`, async () => {
+      const site = new Site(undefined, ['h9']);
+      assert.equal((await site.run([play({ allow: [code] })], STRICT)).exitCode, 0);
+      assert.deepEqual([codes(site), written(site)], [[], names]);
+    });
+  }
+
+  it('accepts an unset secret that is not used, and a secret that is set to be empty', async () => {
+    const role = defineRole({
+      name: 'r',
+      defaults: { r_used: secret(''), r_unused: secret('') },
+      tasks: ({ vars: { r_used, r_unused: _ } }) => [thing({ name: 't', value: `p${r_used.reveal()}` })],
+    });
+    const site = new Site();
+    await site.run([{ roles: [role({ r_used: '' })] }], STRICT);
+    assert.deepEqual([codes(site), written(site)], [[], names]);
+  });
+
+  it('names an unset secret that a template uses', async () => {
+    const source = join(mkdtempSync(join(tmpdir(), 'ts-play-strict-')), 'env.j2');
+    writeFileSync(source, 'p={{ r_password }}');
+    const tasks = [template({ source, path: '/env' })];
+    const role = defineRole({ name: 'r', defaults: { r_password: secret('') }, tasks });
+    await assert
+      .rejects(new Site().run([{ roles: [role()] }], STRICT), { what: /r_password is used, but not set/ })
+      .finally(() => rmSync(dirname(source), { recursive: true }));
+  });
+
+  it("leaves a step's own warning a warning", async () => {
+    const site = new Site();
+    const { exitCode } = await site.run([{ roles: [playSteps('r', [({ warn }) => warn('old')])] }], STRICT);
+    assert.deepEqual([exitCode, codes(site)], [0, ['role']]);
+  });
+
+  it('rejects an unknown code in allow', () => {
+    const allow = ['unknown-groups'] as unknown as StrictCode[];
+    assert.throws(() => playSteps('r', [], { allow }), { next: /the codes are: .*unknown-group,/ });
+  });
+});
+
+describe('a task with once', () => {
+  const migrate = action({ name: 'migrate' }, { once: true });
+  const deploy = thing({ name: 't', value: 'new' });
+  const failing = () =>
+    new Site((host, { code }) => (host === 'h1' && code.includes('do migrate') ? { code: 1 } : undefined));
+  const check = (once: boolean) => action({ name: 'check' }, { once });
+
+  const PLAYS: Readonly<Record<string, Partial<Play>>> = {
+    'in the same list': { tasks: [migrate, deploy] },
+    'one host at a time': { throttle: 1, tasks: [migrate, deploy] },
+    'in later batches': { serial: 1, maxFailed: 2, tasks: [migrate, deploy] },
+    'in a later step': { roles: [playSteps('r', [() => () => [migrate], () => () => [deploy]])] },
+    'with the free strategy': { strategy: 'free', preTasks: [migrate], tasks: [deploy] },
+    'as a follow-up task': { tasks: [...withResult(check(false), () => [migrate]), deploy] },
+    'through its follow-up task': {
+      tasks: [...withResult(check(true), () => [action({ name: 'migrate' })]), deploy],
+    },
+    'because an earlier task has failed': { tasks: [action({ name: 'migrate' }), check(true), deploy] },
+  };
+  for (const [how, play] of Object.entries(PLAYS))
+    it(`stops the other hosts with strict if it does not succeed, ${how}`, async () => {
+      const site = failing();
+      assert.equal((await site.run([play], STRICT)).exitCode, 2);
+      assert.deepEqual(written(site), []);
+      const stopped = site.of('task').find(({ host, status }) => host === 'h2' && status === 'failed');
+      assert.match(stopped?.error?.what ?? '', /runs only once, and has not succeeded/);
+    });
+
+  for (const [how, play] of Object.entries(PLAYS))
+    it(`has the same results with and without strict if it succeeds, ${how}`, async () => {
+      const resultsOf = async (strict: boolean) =>
+        (await new Site().run([play], { strict })).tasks
+          .map(({ host, task, status }) => `${host} ${task} ${status}`)
+          .sort();
+      assert.deepEqual(await resultsOf(true), await resultsOf(false));
+    });
+
+  it('sends all hosts to the rescue of its block with strict', async () => {
+    const site = failing();
+    const tasks = block({ tasks: [migrate, deploy], rescue: [thing({ name: 'rescued', value: 'v' })] });
+    assert.equal((await site.run([{ tasks }], STRICT)).exitCode, 0);
+    assert.deepEqual(
+      [written(site), names.filter((name) => site.host(name).values.has('rescued'))],
+      [[], names],
+    );
+  });
+
+  it("does not stop a play's undo with strict", async () => {
+    const site = failing();
+    await site.run([{ tasks: [migrate], undo: [migrate, deploy] }], STRICT);
+    assert.deepEqual(written(site), ['h2', 'h3']);
+  });
+
+  it('lets all hosts continue with ignoreFailure', async () => {
+    const site = failing();
+    await site.run(
+      [{ tasks: [action({ name: 'migrate' }, { once: true, ignoreFailure: true }), deploy] }],
+      STRICT,
+    );
+    assert.deepEqual([codes(site), written(site)], [[], names]);
+  });
+
+  it('lets the other hosts continue without strict, with a warning', async () => {
+    const site = failing();
+    await site.run([{ tasks: [migrate, deploy] }]);
+    assert.deepEqual([codes(site), written(site)], [['failed-once'], ['h2', 'h3']]);
+  });
+});
