@@ -148,6 +148,7 @@ export {
   type Judge,
   type Pending,
   type ScriptResult,
+  type SecretTask,
   type Task,
   type TaskOptions,
   type TaskType as FactTaskType,

@@ -7,7 +7,7 @@ import { Declarations } from './declarations.mjs';
 /** @typedef {import('./declarations.mjs').Form} Form */
 
 /** The function of a task type, as opposed to a handler or a fact. */
-const TASK = /^\w+ = defineTask\b|^function \w+\([^)]*\): Task\b/;
+const TASK = /^\w+ = defineTask\b|^function \w+(?:<[^>]*>)?\([^)]*\): (?:Script)?Task\b/;
 /** The sentence of a doc comment that gives the default. */
 const DEFAULT = / ?\bDefault:? (.*?)\.(?= |$)/;
 /** Maps a task type to a related type, whose section describes the arguments that both have in common. */

@@ -206,12 +206,26 @@ export class HostChanges {
     return reply;
   }
 
-  async #read(other: Underway, options: BatchOptions): Promise<Followed | undefined> {
+  async #read(
+    other: Underway,
+    options: BatchOptions & Partial<Pick<ChangeOptions, 'identify'>>,
+  ): Promise<Followed | undefined> {
     const { log = '', mark = '', run, task } = other;
     const { onWait } = this.#options;
     if (!isLog(log) || !/^\w+$/.test(mark)) return undefined;
     onWait(`following ${describeUnderway(other)}`);
-    const { frames } = (await this.#batches.join({ log, mark }, options)) ?? {};
+    let isSameChange = false;
+    let isFirstHidden = true;
+    const onLine: BatchOptions['onLine'] = (id, stream, line) => {
+      // This run would get the output of an identical change from its own script, too.
+      if (id === IDENTITY) isSameChange ||= line === options.identify?.(run);
+      if (other.isPublic || (isSameChange && id === 'apply')) options.onLine?.(id, stream, line);
+      else if (isFirstHidden && id.startsWith('apply')) {
+        isFirstHidden = false;
+        onWait(`the output of "${task}" is not shown, because it may contain that run's secrets`);
+      }
+    };
+    const { frames } = (await this.#batches.join({ log, mark }, { ...options, onLine })) ?? {};
     const reply = frames?.reply('apply');
     const change = frames?.reply(IDENTITY)?.stdout;
     if (change !== undefined) return reply && { run, task, change, reply };

@@ -29,7 +29,7 @@ export class Look {
       const key = this.#keys[i] ?? '';
       const answer = known(key);
       if (answer) this.#answers.set(key, answer);
-      else this.#unknown.set(key, probe);
+      else if (!this.#unknown.get(key)?.isPrivate) this.#unknown.set(key, probe);
     }
   }
 
@@ -92,7 +92,8 @@ function groups(probes: ReadonlyMap<string, Probe>): readonly (readonly [string,
 }
 
 function toScript(id: string, group: readonly [string, Probe][]): ProbeScript {
-  const [[, { script, as, joint, isPrivate = false }]] = group as readonly [[string, Probe]];
+  const [[, { script, as, joint }]] = group as readonly [[string, Probe]];
+  const isPrivate = group.some(([, probe]) => probe.isPrivate);
   const keys = group.map(([key]) => key);
   if (joint === undefined || group.length === 1)
     return { part: { id, script, as, isPrivate }, keys, read: (reply) => [reply] };

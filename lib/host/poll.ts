@@ -25,7 +25,7 @@ export async function* poll(
     lookSeconds,
     onScript,
   }: { batches: HostBatches; lookSeconds: number; onScript: OnScript | undefined },
-  { script, as }: Probe,
+  { script, as, isPrivate }: Probe,
   { every, within, signal }: PollOptions,
 ): AsyncGenerator<Answer> {
   // The batch's time limit must still end a probe that hangs.
@@ -50,7 +50,7 @@ export async function* poll(
   try {
     const received: AsyncIterable<{ answer: Answer }> = answers.iterator({ destroyOnReturn: false });
     for await (const { answer } of received) {
-      onScript?.({ script, as }, typeof answer === 'object' ? answer : undefined);
+      if (!isPrivate) onScript?.({ script, as }, typeof answer === 'object' ? answer : undefined);
       yield answer;
     }
     await sent;

@@ -24,6 +24,8 @@ export interface ApplyOptions {
   /** The task's title, for other runs that find this apply on the host. */
   readonly title: string;
   readonly apply: Apply;
+  /** No listener gets the script's output, also in another run. */
+  readonly hasSecretOutput?: boolean | undefined;
   readonly as?: string | undefined;
   readonly timeLimit?: number | undefined;
   /** A script that runs as the play's user directly before the apply. The apply only runs if it succeeds. */

@@ -204,16 +204,21 @@ export class HostSession {
    * @throws PlayError `failed`, before anything is changed, when an apply of another run is running on the host
    */
   async apply(options: ApplyOptions, probes: readonly Probe[]): Promise<Applied> {
-    const { apply, as, before, series, recording, onTransfer } = options;
+    const { apply, as, before, series, recording, onTransfer, hasSecretOutput = false } = options;
     const isSeries = series !== undefined && series.changeCount > 1;
     const title = isSeries ? `${options.title} (first of ${series.changeCount} changes)` : options.title;
-    const onLine = this.#linesOfApply(options);
+    const onLine = hasSecretOutput ? () => {} : this.#linesOfApply(options);
     const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (isSeries ? SERIES_SECONDS : 0);
     const uploads = apply.uploads ?? [];
     // The title may contain a secret that is known only from this script.
     this.#redactor.add(...apply.script.secrets);
-    const identify = (run: string) => identifyChange({ ...apply, user: as }, run);
-    const record = makeRecord(this.#author, this.#redactor.clean(title), identify(this.#author.run));
+    // A task that shows its output must not take the result of a secret one.
+    const identify = (run: string) =>
+      identifyChange({ ...apply, user: as }, run) + (hasSecretOutput ? '-secret' : '');
+    const record = {
+      ...makeRecord(this.#author, this.#redactor.clean(title), identify(this.#author.run)),
+      isPublic: !hasSecretOutput && this.#redactor.isEmpty,
+    };
     const look = new Look(probes);
     let folder: UploadFolder | undefined;
     this.#countChange();
@@ -225,7 +230,13 @@ export class HostSession {
       const steps: Part[] = [
         ...(folder?.handOver ?? []),
         ...(before ? [{ id: 'before', script: before, apply: true }] : []),
-        { id: 'apply', script: folder?.resolve(apply.script) ?? apply.script, as, apply: true },
+        {
+          id: 'apply',
+          script: folder?.resolve(apply.script) ?? apply.script,
+          as,
+          apply: true,
+          isPrivate: hasSecretOutput,
+        },
       ];
       const records: Part[] = [
         ...(recording ? [{ id: 'record', script: recording.before, aside: 'now' } as const] : []),

@@ -64,6 +64,7 @@ export function defineTask<Want, State>(
       always: type.always ?? false,
       wait: type.wait?.(want),
       judge: type.judge?.(want),
+      ...(type.hasSecretOutput?.(want) && { hasSecretOutput: true }),
       ...(type.call && { call: type.call(want) }),
       download: type.download?.(want),
       ...(searches.size > 0 && {
@@ -173,6 +174,7 @@ function draftOf<Want, State>(
     type: type.name,
     title,
     always: type.always ?? false,
+    ...(type.hasSecretOutput?.(want) && { hasSecretOutput: true }),
     options,
     warnings,
     odd: oddTexts([given, options]),

@@ -1,4 +1,5 @@
 import type { Script } from '../util/sh.ts';
+import { maskOutput, type WithSecrets, withHiddenErrors, withSecretStrings } from './secret-output.ts';
 
 /** The result of one script on a host. Text is UTF-8; the final newline of each stream is removed. */
 export interface Reply {
@@ -61,8 +62,20 @@ export interface Joint {
 /**
  * Defines a fact that steps, gates and task types can query:
  * ``const kernel = defineFact({ name: 'kernel', script: sh`uname -r`, parse: ({ stdout }) => stdout })``.
- * For a fact with arguments, write a function that returns one.
+ * For a fact with arguments, write a function that returns one. With `secret: true`, the output is neither shown nor
+ * recorded, and each string in the result of `parse` becomes a `Secret`.
  */
-export function defineFact<T>(fact: Fact<T>): Fact<T> {
-  return fact;
+export function defineFact<T, IsSecret extends boolean = false>(
+  fact: Fact<T> & { readonly secret?: IsSecret | undefined },
+): IsSecret extends true ? Fact<WithSecrets<NoInfer<T>>> : Fact<T>;
+export function defineFact(fact: Fact<unknown> & { readonly secret?: boolean | undefined }): Fact<unknown> {
+  if (!fact?.secret) return fact;
+  return {
+    ...fact,
+    isPrivate: true,
+    parse(reply) {
+      maskOutput(reply);
+      return withSecretStrings(withHiddenErrors(`parsing "${fact.name}"`, () => fact.parse(reply)));
+    },
+  };
 }

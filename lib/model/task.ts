@@ -127,6 +127,8 @@ export interface TaskType<Want, State> {
   wait?(want: Want): Wait;
   /** For a type whose script says by its result whether it has failed, or has changed something. */
   judge?(want: Want): Judge | undefined;
+  /** @internal Whether the script's output must not be shown or recorded. */
+  hasSecretOutput?(want: Want): boolean;
   /** @internal For a type with `always` whose program on the host decides what to change. It replaces the fact and the script. */
   call?(want: Want): Call<Change>;
   /** For a type whose change is a copy from the host to the controller. It is made after the script. */
@@ -329,6 +331,8 @@ export interface Task {
   readonly wait?: Wait | undefined;
   /** Set if the result of its script needs more than the exit code. */
   readonly judge?: Judge | undefined;
+  /** @internal Whether the script's output must not be shown or recorded. */
+  readonly hasSecretOutput?: boolean | undefined;
   /** @internal Set for a task whose program on the host decides what to change. */
   readonly call?: Call<Change> | undefined;
   /** Set for a task that copies a file to the controller. */
@@ -397,6 +401,11 @@ export interface TaskWithData<Data> extends Task {
   readonly dataType?: Data;
   /** Tells it from other tasks. */
   readonly hasData: true;
+}
+
+/** A `command` or an `action` with `secret: true`. `withResult` gets its output as secrets. */
+export interface SecretTask extends Task {
+  readonly hasSecretOutput: true;
 }
 
 /** A state that check mode predicts. Only tasks of the type that made it can read it. */

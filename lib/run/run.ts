@@ -5,6 +5,7 @@ import type { Listener } from '../model/results/events.ts';
 import { EXIT, exitCodeOf } from '../model/results/exit-code.ts';
 import { asPlayError } from '../util/errors.ts';
 import { unlessAborted } from '../util/interrupt.ts';
+import { printedSecretWarnings } from '../util/secrets/printed-output.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
 import { repeatScriptWarnings, scriptWarnings } from '../util/shell/warnings.ts';
 import { checkOptions } from './check-options.ts';
@@ -84,6 +85,7 @@ async function runPrepared(
   }
   // Gates and the functions of task types run after the tasks were checked.
   for (const text of conversionWarnings()) emit({ type: 'warning', code: 'secret-as-text', text });
+  for (const text of printedSecretWarnings()) emit({ type: 'warning', code: 'printed-secret', text });
   for (const text of secretStringWarnings()) emit({ type: 'warning', code: 'deprecated', text });
   for (const text of scriptWarnings()) emit({ type: 'warning', code: 'script-quoting', text });
   for (const text of temporaryStates().values()) emit({ type: 'warning', code: 'temporary-state', text });

@@ -141,6 +141,31 @@ describe('the lease of a run on a host', () => {
     });
   }
 
+  for (const [kind, known, hasSecretOutput, own, shown] of [
+    ['a run without secrets', 'k7', false, 'another', ['k7-example']],
+    ['a run with a secret', secret('k7-example'), false, 'another', []],
+    ['an identical task with a secret', secret('k7-example'), false, 'the same', ['***']],
+    ['a secret task, even if the script is identical', 'k7', true, 'the same', []],
+  ] as const)
+    it(`${shown.length > 0 ? 'shows' : 'hides'} the output when it follows ${kind}`, async () => {
+      const script = sh`: ${known}; ${latch()}; echo k7-example`;
+      const first = start('one.ts');
+      const options = { title: 'a task', apply: { script }, hasSecretOutput, onLine() {} };
+      const ended = first.apply(options, []).then(() => first.close());
+      await begun();
+      lines.length = 0;
+      const following = change(start('two.ts', { patience: 'follow' }), own === 'the same' ? script : sh`:`);
+      await until(() => waits.length > 0);
+      rmSync(file('begun'));
+      const [{ reply }] = await Promise.all([following, ended]);
+      assert.deepEqual(lines, shown);
+      assert.equal(
+        waits.some((text) => text.includes('is not shown')),
+        shown.length === 0,
+      );
+      if (hasSecretOutput) assert.equal(reply, 'outdated');
+    });
+
   /** A run whose host notices a lost connection. It connects again when the file `down` is gone. */
   function reconnecting(reconnectSeconds: number) {
     const local = connectLocal();

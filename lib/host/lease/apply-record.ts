@@ -33,11 +33,13 @@ export interface ApplyRecord extends Author {
   readonly task: string;
   /** The identity of the change, with the run's id as the key. Only the private log has it. */
   readonly change: string;
+  /** Whether other runs may show its output. They can't mask this run's secrets, so it must have none. */
+  readonly isPublic?: boolean | undefined;
   readonly terms?: LeaseTerms;
 }
 
 /** What another run has on a host: an apply that is running, or, without a task, its lease. */
-export interface Underway extends Author {
+export interface Underway extends Author, Pick<ApplyRecord, 'isPublic'> {
   readonly task?: string | undefined;
   /** Where the host keeps what it prints, and the mark of its batch there. */
   readonly log?: string | undefined;
@@ -71,7 +73,7 @@ export function makeRecord(author: Author, title: string, change: string): Apply
 /** The argument by which other runs recognise a shell. */
 function recordWord(
   { run, who, process, playbook, lock, since }: Author,
-  apply?: Pick<Underway, 'task' | 'log' | 'mark'>,
+  apply?: Pick<Underway, 'task' | 'log' | 'mark' | 'isPublic'>,
 ): string {
   return `${applyName()} ${run} ${JSON.stringify({ version: VERSION, who, process, playbook, lock, since, ...apply })}`;
 }
@@ -82,7 +84,7 @@ function recordWord(
  */
 export function recordedShell(record: ApplyRecord, mark: string, log?: string, isFirst = false): Script {
   const lease = isFirst ? sh`"$lease"` : sh`"$PPID"`;
-  return sh`/bin/sh -c 'eval "$(cat)"' /bin/sh ${lease} ${recordWord(record, { task: record.task, log, mark })}`;
+  return sh`/bin/sh -c 'eval "$(cat)"' /bin/sh ${lease} ${recordWord(record, { task: record.task, log, mark, isPublic: record.isPublic })}`;
 }
 
 /**
@@ -192,6 +194,7 @@ export function readUnderway(printed: string): readonly Underway[] {
       since: field('since') ?? '?',
       log: field('log'),
       mark: field('mark'),
+      ...(given['isPublic'] === true && { isPublic: true }),
       isAbandoned: abandoned === '1',
     };
   });

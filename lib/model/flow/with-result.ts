@@ -1,10 +1,16 @@
 import { callerPlace } from '../../util/caller.ts';
 import { inputError } from '../../util/errors.ts';
-import type { ScriptResult, Task, TaskWithData } from '../task.ts';
+import type { WithSecrets } from '../secret-output.ts';
+import type { ScriptResult, SecretTask, Task, TaskWithData } from '../task.ts';
 import { isUnmade } from './renewal.ts';
 import type { OptionalTasks } from './task-list.ts';
 
-type ResultOf<T> = T extends TaskWithData<infer Data> ? ScriptResult & { readonly data: Data } : ScriptResult;
+type ResultOf<T> =
+  T extends TaskWithData<infer Data>
+    ? ScriptResult & { readonly data: Data }
+    : T extends SecretTask
+      ? WithSecrets<ScriptResult>
+      : ScriptResult;
 
 /**
  * Passes a task's result to a function that returns follow-up tasks, like Ansible's `register`. Example:

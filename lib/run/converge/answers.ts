@@ -55,8 +55,8 @@ export class Answers {
 
   /** Reads the state of one task now, with its own script. */
   async alone({ task: { probe, options } }: Entry): Promise<Answer> {
-    const { script, as } = probe;
-    const [answer] = await this.#hosts.shell(options.on).ask([{ script, as }], { fresh: true });
+    const { script, as, isPrivate } = probe;
+    const [answer] = await this.#hosts.shell(options.on).ask([{ script, as, isPrivate }], { fresh: true });
     return answer;
   }
 

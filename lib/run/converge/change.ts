@@ -1,6 +1,7 @@
 // What all kinds with a probe and a script have in common.
 import type { Reply } from '../../model/fact.ts';
 import { isRepeatable } from '../../model/resources/reversible.ts';
+import { HIDDEN_OUTPUT, maskOutput } from '../../model/secret-output.ts';
 import type { Assessment } from '../../model/task.ts';
 import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
@@ -79,13 +80,15 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   const assessment = await withConsequences(task, found, step.shell(task.options.on), false);
   const { changes } = assessment;
   if (changes.length === 0) return OK;
-  const { failure = exitFailure, hasChanged = () => true } = task.judge ?? {};
+  const { failure, hasChanged = () => true } = task.judge ?? {};
   if (hasChanged !== false && (await step.confirm?.(task, changes)) === false) return NOT_CONFIRMED;
   const reply = await runScript(entry, assessment, step);
   if (reply === 'outdated') return change(entry, step, finish);
   entry.reply = reply;
-  const what = failure(reply);
-  if (what !== undefined) throw failed(what, { why: lastLines(reply) });
+  if (task.hasSecretOutput) maskOutput(reply);
+  const shown = task.hasSecretOutput ? { code: reply.code, stdout: '', stderr: HIDDEN_OUTPUT } : reply;
+  const what = failure ? failure(reply) : exitFailure(shown);
+  if (what !== undefined) throw failed(what, { why: lastLines(shown) });
   await finish?.(entry, step);
   checkUntil(task, reply);
   if (hasChanged !== false && hasChanged(reply)) return { status: 'changed', changes };

@@ -4,6 +4,7 @@ import { isRefusal } from '../../host/shell/frame.ts';
 import type { Reply } from '../../model/fact.ts';
 import { notFoundIn } from '../../model/programs.ts';
 import { rejectionByConfirmed } from '../../model/resources/reversible.ts';
+import { HIDDEN_OUTPUT, withHiddenErrors } from '../../model/secret-output.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError, PlayError, type Trouble } from '../../util/errors.ts';
 import type { Outcome } from './outcome.ts';
@@ -70,9 +71,11 @@ export function checkReversible(task: Task): void {
 }
 
 /** @throws PlayError `failed` if the task's `retry.until` rejects the reply */
-export function checkUntil({ options }: Task, reply: Reply): void {
-  const verdict = options.retry?.until?.(reply) ?? true;
-  if (verdict !== true) throw failed('the condition of retry.until is false', { why: verdict });
+export function checkUntil({ options, hasSecretOutput }: Task, reply: Reply): void {
+  const ask = () => options.retry?.until?.(reply) ?? true;
+  const verdict = hasSecretOutput ? withHiddenErrors('retry.until', ask) : ask();
+  if (verdict !== true)
+    throw failed('the condition of retry.until is false', { why: hasSecretOutput ? HIDDEN_OUTPUT : verdict });
 }
 
 /** The error of a script that has ended, if its exit code is not 0. */

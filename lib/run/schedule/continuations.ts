@@ -3,9 +3,12 @@ import { flatTasks } from '../../model/flow/task-list.ts';
 import { isHandlerTask, notifies } from '../../model/handler.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
+import { withSecretStrings } from '../../model/secret-output.ts';
 import { notePrinted } from '../../model/slips/odd-texts.ts';
 import type { Layout } from '../../model/step.ts';
-import type { Task } from '../../model/task.ts';
+import type { ScriptResult, Task } from '../../model/task.ts';
+import { recordPrintedOutput } from '../../util/secrets/printed-output.ts';
+import { isCondition } from '../converge/continuation.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
 import { type StepCall, taskSlips } from '../prepare/slips/task-slips.ts';
 import type { Reading } from '../prepare/steps/stage.ts';
@@ -24,9 +27,13 @@ export function continuationsOf(
   const layouts = new Map<Task, Layout<CheckedVars>>();
   return async (source, result, all) => {
     notePrinted(result);
+    if (!source.hasSecretOutput && !source.call && !isCondition(source))
+      for (const text of [result.stdout, result.stderr]) recordPrintedOutput(text, `"${source.title}"`);
+    // `withResult` declares the type of a secret result.
+    const passed = source.hasSecretOutput ? (withSecretStrings(result) as ScriptResult) : result;
     const reads = new Set<string>();
     const given =
-      source.options.on || isWithoutOutput(source, result) ? watchedResult(result, reads) : result;
+      source.options.on || isWithoutOutput(source, result) ? watchedResult(passed, reads) : passed;
     const reading = { ...ofStep, after: { source, tasks: all } };
     const next = (task: Task | undefined) => task?.continuation?.(given) as readonly Task[];
     const tasks = (await stage.layOutReading(host, () => next(source), first, reading)).map(withUser);

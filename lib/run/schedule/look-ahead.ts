@@ -77,8 +77,8 @@ class ProbeQueue {
   readonly #answers = new Map<Probe['script'], Map<string, Answer>>();
   #reuses = 0;
 
-  add(host: string, { script, as, joint }: Probe): Promise<Answer> {
-    return new Promise((done) => this.#queued.push({ host, script, as, joint, done }));
+  add(host: string, { script, as, joint, isPrivate }: Probe): Promise<Answer> {
+    return new Promise((done) => this.#queued.push({ host, script, as, joint, isPrivate, done }));
   }
 
   async read<T>(host: string, fact: Fact<T>): Promise<T> {

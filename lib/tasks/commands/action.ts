@@ -1,10 +1,10 @@
 import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
 import { defineFact } from '../../model/fact.ts';
-import type { TaskType } from '../../model/task.ts';
+import type { TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
-import { type Judged, judgeOf } from './judged.ts';
+import { type Judged, judgeOf, type ScriptTask } from './judged.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
 /** An action is not idempotent. To run a script only when needed, use `command`. */
@@ -22,6 +22,7 @@ export const actionType: TaskType<ActionWant, null> = {
   name: 'action',
   argumentShape: SHAPES.ActionWant,
   judge: judgeOf,
+  hasSecretOutput: ({ secret }) => secret === true,
   warnings: (_, { env }) => unexpandedReferences(env),
   sideEffects: () => 'anything',
   always: true,
@@ -40,4 +41,7 @@ export const actionType: TaskType<ActionWant, null> = {
  * @example
  * action({ title: 'empty the cache', run: sh`bin/console cache:clear`, cwd: '/srv/app' })
  */
-export const action = defineTask(actionType);
+export const action = defineTask(actionType) as <IsSecret extends boolean = false>(
+  want: ActionWant & { readonly secret?: IsSecret | undefined },
+  options?: WrittenTaskOptions,
+) => ScriptTask<IsSecret>;

@@ -3,13 +3,14 @@ import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { wishesOf } from '../../model/resources/wishes.ts';
-import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import { HIDDEN_OUTPUT } from '../../model/secret-output.ts';
+import type { Change, Pending, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { shortenedTitle } from '../../util/secrets/plain-values.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
-import { type Judged, judgeOf } from './judged.ts';
+import { type Judged, judgeOf, type ScriptTask } from './judged.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
 interface CommandBase extends ScriptContext, Judged {
@@ -57,6 +58,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
   name: 'command',
   argumentShape: SHAPES.CommandWant,
   judge: judgeOf,
+  hasSecretOutput: ({ secret }) => secret === true,
   warnings: (_, { env }) => unexpandedReferences(env),
   sideEffects: () => 'anything',
   title: ({ run }) => `command ${firstLine(run)}`,
@@ -80,9 +82,11 @@ export const commandType: TaskType<CommandWant, CommandState> = {
         unless && unlessProbe(inContext(unless, { cwd, env })),
         sh`echo asked`,
       ),
+      isPrivate: want.secret,
       parse({ stdout, stderr }) {
         const open = stdout.split('\n');
-        if (open.pop() !== 'asked') throw new Error(`the guard failed: ${stderr}`);
+        if (open.pop() !== 'asked')
+          throw new Error(`the guard failed: ${want.secret ? HIDDEN_OUTPUT : stderr}`);
         return { open };
       },
     });
@@ -117,9 +121,12 @@ const unguarded = defineTask({ ...commandType, always: true, diff: () => [{ what
  * @example
  * command({ run: sh`make install`, cwd: '/usr/src/app', env: { PREFIX: '/opt/app' }, creates: '/opt/app' })
  */
-export function command(want: CommandWant, options?: WrittenTaskOptions): Task {
-  const { value } = checkTaskArguments(want, commandType);
-  return (hasGuard(value) ? guarded : unguarded)(want, options);
+export function command<IsSecret extends boolean = false>(
+  want: CommandWant & { readonly secret?: IsSecret | undefined },
+  options?: WrittenTaskOptions,
+): ScriptTask<IsSecret> {
+  const { value } = checkTaskArguments<CommandWant>(want, commandType);
+  return (hasGuard(value) ? guarded : unguarded)(want, options) as ScriptTask<IsSecret>;
 }
 
 function withAbsoluteGuards(want: CommandWant): CommandWant {

@@ -34,6 +34,10 @@ export class Redactor {
     for (const spelling of spellings(value)) this.#addSpelling(spelling);
   }
 
+  get isEmpty(): boolean {
+    return this.#known.size === 0;
+  }
+
   /** The values that were learned. */
   values(): readonly string[] {
     return [...this.#known];

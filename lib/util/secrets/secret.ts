@@ -5,6 +5,7 @@ import { isInRun } from '../run-scope.ts';
 import { UnsetValue } from '../unset-value.ts';
 import { MASK, recordConversion } from './conversions.ts';
 import { plainValues } from './plain-values.ts';
+import { checkNotPrinted } from './printed-output.ts';
 import { runRedactor } from './redact.ts';
 
 /** Tells the current run about a value that is no longer hidden in a {@link Secret}. */
@@ -69,7 +70,10 @@ export function secret(
   value: string | Secret | TemplateStringsArray,
   ...values: (string | number | Secret)[]
 ): Secret {
-  if (typeof value === 'string') return new Secret(value);
+  if (typeof value === 'string') {
+    checkNotPrinted(value);
+    return new Secret(value);
+  }
   if (value instanceof Secret) return value;
   if ([value, ...values].some((part) => part === undefined)) throw new UnsetValue('a value in a secret');
   const objects = values.filter((part) => typeof part === 'object' && !(part instanceof Secret));
@@ -78,6 +82,8 @@ export function secret(
       'a value in a secret must be a string, a number or a secret: convert it, or write a default with ??',
     );
   const texts = values.map((part) => (part instanceof Secret ? part : String(part)));
+  // If the text contains a secret, its other values need not be secret.
+  if (texts.every((part) => typeof part === 'string')) texts.forEach(checkNotPrinted);
   // The secrets in a list or a script have just become masks.
   if (objects.some((part) => String(part).includes(MASK))) recordConversion(secret);
   return new ComposedSecret(texts, () => {

@@ -156,7 +156,7 @@ export class Finished {
           // If a lost worker has made the change, only that has seen the reply.
           const isKnown = done.reply !== undefined || earlier === undefined;
           if (task.continuation && isKnown && done.status !== 'skipped')
-            replies.keep(`${prefix} ${key}`, task.call ? done.reply : replyOf(done));
+            replies.keep(`${prefix} ${key}`, storedReply(task, done));
           return done;
         };
         current.set(task, key);
@@ -242,4 +242,10 @@ function withoutRecord({ task, isBehind }: Once): AroundStep {
 
 function keyOf(parts: readonly unknown[]): string {
   return digest(JSON.stringify(parts)).slice(0, 10);
+}
+
+/** The reply that a later attempt gives to `withResult`. Secret output is never stored. */
+function storedReply(task: Task, outcome: Outcome): Outcome['reply'] {
+  if (task.hasSecretOutput && outcome.reply) return undefined;
+  return task.call ? outcome.reply : replyOf(outcome);
 }

@@ -76,6 +76,7 @@ function startBatch(entry: Entry, sent: TaskChange, step: HostStep): Batch {
   const plain: ApplyOptions = {
     title: task.title,
     apply: sent.apply,
+    hasSecretOutput: task.hasSecretOutput,
     as: task.options.as,
     timeLimit: task.options.timeLimit,
     before: step.markers.before(task),

@@ -12,6 +12,7 @@ import { pendingTimers } from '../../../undo/confirmed/pending.ts';
 import { customStore } from '../../../undo/store/location.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
+import { recordPrintedOutput } from '../../../util/secrets/printed-output.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
 import { revealValue, type Secret } from '../../../util/secrets/secret.ts';
 import type { Connect, RunOptions } from '../../options.ts';
@@ -232,7 +233,8 @@ export class Pool {
   }
 
   #scriptListener(host: string): OnScript {
-    return ({ script, as }, reply) =>
+    return ({ script, as }, reply) => {
+      recordPrintedOutput(reply?.stdout ?? '', 'a script that -vvv shows');
       this.#options.emit({
         type: 'script',
         host,
@@ -242,6 +244,7 @@ export class Pool {
         stdout: withoutContent(reply?.stdout ?? '', script),
         stderr: reply?.stderr ?? '',
       });
+    };
   }
 
   #connection(host: InventoryHost): Promise<RenewableConnection> {
