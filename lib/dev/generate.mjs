@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../launch/setup.mjs';
 import { apiReference } from './api-reference.mjs';
-import { benchmarkTable, publishedResults, speedTable } from './benchmark-results.mjs';
+import { benchmarkTable, publishedResults, speedSentence } from './benchmark-results.mjs';
 import { withRecordedRuns } from './recorded-runs.mjs';
 import { allVariables, MAIN_ROLES, roleIndex, roleReadme, shippedFolders } from './role-index.mjs';
 import { argumentShapes, optionShapes } from './shapes.mjs';
@@ -26,7 +26,7 @@ put(OPTION_SHAPES, tidy(OPTION_SHAPES, optionShapes(root)));
 putTable('docs/reference/tasks.md', 'tasks', taskReference(root));
 putTable('docs/reference/api.md', 'api', apiReference(root));
 putTable('docs/measurements.md', 'benchmark', benchmarkTable(publishedResults()));
-putTable('README.md', 'speed', speedTable(publishedResults()));
+putTable('README.md', 'speed', speedSentence(publishedResults()));
 const read = (path) => readFileSync(join(root, path), 'utf8');
 put(SUPPORT, withRecordedRuns(read(SUPPORT), JSON.parse(read('spec/last-runs.json')).runs));
 // Schemas and descriptions are read from compiled code.

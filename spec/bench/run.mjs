@@ -2,6 +2,7 @@
 //   --only NAME   one of the parts below (repeatable)
 //   --pairs N     rounds of each comparison; each part has its own default
 //   --baseline DIRECTORY   a built clone of another version, which queues, floor, floor-far and converged measure too
+//   --commit COMMIT   a commit of this repository, which install measures too
 //   --prepare     only builds the clusters for queues, floor, floor-far and converged, and keeps them; the machine need not be idle
 //   --keep        leaves the labs running, so that the next benchmark reuses these clusters; queues always removes its lab
 //   --save        stores each part's rows in results.json, from which `npm run generate` writes the tables
@@ -28,6 +29,7 @@ import { ansiblePlaybook, ansibleRole } from './parts/ansible-role.mjs';
 import { againstFloor, converged, rounds as convergedRounds } from './parts/converged.mjs';
 import { firstRun, rounds as firstRunRounds } from './parts/first-run.mjs';
 import { growth, rounds as growthRounds } from './parts/growth.mjs';
+import { install } from './parts/install.mjs';
 import { latency, rounds as latencyRounds } from './parts/latency.mjs';
 import { manyHosts, rounds as manyHostsRounds, someHosts } from './parts/many-hosts.mjs';
 import { queueCluster, queues } from './parts/queues.mjs';
@@ -58,6 +60,7 @@ const parts = {
   'fleet-large': { measure: largeFleet, rounds: 1 },
   growth: { measure: growth, rounds: growthRounds },
   size: { measure: size, rounds: 1, lab: true },
+  install: { measure: install, rounds: 1 },
   version: { measure: startUp, rounds: versionRounds },
   loading: { measure: loading, rounds: loadingRounds },
 };
@@ -66,7 +69,7 @@ const say = (text) => process.stderr.write(`bench: ${text}\n`);
 
 function usage(text) {
   process.stderr.write(
-    `${text}\nusage: npm run bench -- [--only ${Object.keys(parts).join('|')}]… [--pairs N] [--baseline DIRECTORY] [--prepare] [--keep] [--save]\n`,
+    `${text}\nusage: npm run bench -- [--only ${Object.keys(parts).join('|')}]… [--pairs N] [--baseline DIRECTORY] [--commit COMMIT] [--prepare] [--keep] [--save]\n`,
   );
   process.exit(1);
 }
@@ -78,6 +81,7 @@ function options() {
         only: { type: 'string', multiple: true, default: [] },
         pairs: { type: 'string' },
         baseline: { type: 'string' },
+        commit: { type: 'string' },
         prepare: { type: 'boolean' },
         keep: { type: 'boolean' },
         save: { type: 'boolean' },
@@ -93,7 +97,7 @@ function options() {
   }
 }
 
-const { only, pairs, baseline, prepare, keep = prepare, save } = options();
+const { only, pairs, baseline, commit, prepare, keep = prepare, save } = options();
 try {
   lock();
 } catch (error) {
@@ -142,11 +146,11 @@ async function measureParts(bench) {
       say(`${what}: ${figure}; ${measured}; ${against}`);
     if (save)
       saveResult(name, { ...about, rows: rows.map(({ met: _met, target: _target, ...kept }) => kept) });
-    all.push(...rows);
+    all.push({ ...about, name, rows });
   }
-  process.stdout.write(`${benchmarkTable([{ ...about, rows: all }])}\n`);
+  process.stdout.write(`${benchmarkTable(all)}\n`);
   if (save) say('saved in spec/bench/results.json; update the tables with: npm run generate');
-  return all;
+  return all.flatMap(({ rows }) => rows);
 }
 
 try {
@@ -156,7 +160,7 @@ try {
   if (chosen.some(([, { peer }]) => peer)) await ensureAnsible(say);
   // Node.js would parse these certificates at each start, which is no cost of ts-play.
   delete process.env.NODE_EXTRA_CA_CERTS;
-  const bench = { ...labs, baseline: baseline && resolve(baseline), temp, say };
+  const bench = { ...labs, baseline: baseline && resolve(baseline), commit, temp, say };
   const rows = prepare ? await prepareClusters(bench) : await measureParts(bench);
   for (const { what, figure, target } of rows.filter(({ met }) => !met)) {
     say(`${what}: ${figure}, but it must be ${target}`);

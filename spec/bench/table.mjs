@@ -16,11 +16,10 @@ export function times(values) {
 
 /**
  * @param {{ what: string, measured: string, against: string, figure: number, bound: 'least' | 'most', target: number,
- *   unit: string, rounds?: number, headline?: string }} given `bound` says which side of the target is good. `headline` is the
- *   row's title in the README
+ *   unit: string, rounds?: number }} given `bound` says which side of the target is good
  * @returns a row; `figure` and `target` are in `unit`
  */
-export function row({ what, measured, against, figure, bound, target, unit, rounds, headline }) {
+export function row({ what, measured, against, figure, bound, target, unit, rounds }) {
   const met = bound === 'least' ? figure >= target : figure <= target;
   return {
     what,
@@ -30,7 +29,6 @@ export function row({ what, measured, against, figure, bound, target, unit, roun
     target: `${bound === 'least' ? '≥' : '≤'} ${target}${unit}`,
     met,
     rounds,
-    headline,
   };
 }
 

@@ -125,7 +125,6 @@ export async function converged(bench) {
   const against = (name, target, own = took.own, suffix = '') =>
     row({
       what: `Converged rerun against ${name}${suffix}`,
-      ...(suffix === '' && { headline: 'run it again, without changes' }),
       measured: times(own),
       against: `${name}: ${times(took[name])}`,
       figure: ratio(took[name], own),

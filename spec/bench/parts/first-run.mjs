@@ -78,10 +78,7 @@ export async function firstRun({ lab, peerLab, temp, rounds: count, say }) {
       unit: '× faster',
     });
   return [
-    {
-      ...compare('First run on fresh hosts', took.built, 2.5),
-      headline: 'build the cluster, with two programs compiled from source',
-    },
+    compare('First run on fresh hosts', took.built, 2.5),
     row({
       what: 'First run, compared with its compilation alone',
       measured: times(took.built),

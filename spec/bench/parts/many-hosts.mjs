@@ -166,7 +166,6 @@ export async function someHosts({ bareLab: lab, temp, rounds: count }, hosts = 1
   return [
     row({
       what: `${TASKS} converged tasks on ${hosts} hosts`,
-      headline: `${TASKS} tasks without changes on ${hosts} hosts, simulated by one sshd`,
       measured: times(took.tsPlay),
       against: `Ansible: ${times(took.ansible)}`,
       figure: ratio(took.ansible, took.tsPlay),
