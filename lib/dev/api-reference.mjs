@@ -1,11 +1,25 @@
 // @ts-check
 // The reference in docs/reference/api.md: the functions, classes and constants of each entry point.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { Declarations } from './declarations.mjs';
 import { prose, table, taskTypes } from './task-reference.mjs';
 
 /** @typedef {ReturnType<Declarations['find']>} Found */
+
+const MAIN_NAMES =
+  'definePlaybook definePlay defineRole defineTask block withResult sh secret loadInventory run';
+/** The sections of the module `ts-play`. An export is in the first section that matches its source file below lib/. */
+const PURPOSES = Object.entries({
+  'Plays, roles and steps': /^model\/(flow\/|play|operation|step|config)|^tasks\/commands\//,
+  'Facts and handlers': /^facts\/|^model\/fact|^tasks\/(?!support\/|.*(replace|transaction)\.ts)/,
+  'Secrets and Ansible Vault': /^util\/secrets\/|^vault\//,
+  'Inventories and variables': /^inventory\/|^adhoc\//,
+  'Validation and errors': /^(run|lint)\/|^model\/keys|^util\/(errors|mistakes|text\/nearest)/,
+  'Shell code and custom task types': /^(tasks|model)\/|^util\/sh/,
+  Connections: /^connection\//,
+  Utilities: /./,
+});
 
 /** @param {string} root */
 export function apiReference(root) {
@@ -23,17 +37,25 @@ export function apiReference(root) {
       if (!existsSync(path) || (module && `./${module}` in entries)) return [];
       return exportsOf(path).map((each) => ({ ...each, module }));
     });
-    const rows = exports
-      .filter(({ name, isType }) => !isType && name !== 'default' && !tasks.has(name))
-      .map(({ module, heading, summary }) => [
-        ...(module ? [`\`${module}\``] : []),
-        `\`${heading}\``,
-        summary,
-      ]);
-    return [
-      `## ts-play${specifier.slice(1).replace('*', 'NAME')}`,
-      table([...(rest === undefined ? [] : ['NAME']), 'export', 'description'], rows),
-    ];
+    const listed = exports.filter(({ name, isType }) => !isType && name !== 'default' && !tasks.has(name));
+    const tableOf = (/** @type {typeof listed} */ group) =>
+      table(
+        [...(rest === undefined ? [] : ['NAME']), 'export', 'description'],
+        group.map(({ module, heading, summary }) => [
+          ...(module ? [`\`${module}\``] : []),
+          `\`${heading}\``,
+          summary,
+        ]),
+      );
+    if (specifier !== '.') return [`## ts-play${specifier.slice(1).replace('*', 'NAME')}`, tableOf(listed)];
+    const main = MAIN_NAMES.split(' ').flatMap((name) => listed.filter((each) => each.name === name));
+    const purposeOf = (/** @type {string} */ path) =>
+      PURPOSES.find(([, files]) => files.test(relative(join(root, 'lib'), path)))?.[0];
+    const groups = PURPOSES.flatMap(([title]) => [
+      `### ${title}`,
+      tableOf(listed.filter((each) => !main.includes(each) && purposeOf(each.path) === title)),
+    ]);
+    return ['## ts-play', '### Main functions', tableOf(main), ...groups];
   });
   return sections.join('\n\n');
 }
@@ -48,7 +70,7 @@ function exportsOf(path) {
       if (text === '') throw new Error(`${path}: the export ${name} needs a doc comment`);
       const [summary = text] = text.split(/(?<=\.) (?=[A-Z`])/);
       const isType = ['TSInterfaceDeclaration', 'TSTypeAliasDeclaration'].includes(found.node.type);
-      return { name, heading: headingOf(name, found), summary, isType };
+      return { name, heading: headingOf(name, found), summary, isType, path: found.file.path };
     });
 }
 
