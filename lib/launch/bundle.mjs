@@ -29,13 +29,13 @@ const LAZY_MODULES = /^dist\/(?!lib\/(cli\/process|extras\/temporal)\/)/;
  * Writes `dist/bundle` of the checkout at `root`: the programs in `roles/programs.json` and the exports of
  * package.json. The program `cli` is the command line.
  */
-export async function bundle(root) {
+export async function bundle(root, { sourcemap = true } = {}) {
   const common = {
     outdir: join(root, 'dist/bundle'),
     bundle: true,
     platform: 'node',
     target: 'node20',
-    sourcemap: true,
+    sourcemap,
     absWorkingDir: root,
     metafile: true,
     logLevel: 'error',

@@ -57,13 +57,17 @@ async function build(extras) {
   const include = [...PRODUCT, ...extras].map((name) => `../${name}`);
   mkdirSync(join(root, 'dist'), { recursive: true });
   writeFileSync(project, JSON.stringify({ extends: '../tsconfig.json', include }));
-  step('compiling', process.execPath, [tsc, '-p', project, '--incremental', '--tsBuildInfoFile', buildInfo]);
+  // npm packs its temporary clone and deletes it, so nobody reads type errors or source maps there.
+  const options = isClonedByNpm
+    ? ['--noCheck', '--sourceMap', 'false', '--inlineSources', 'false']
+    : ['--incremental', '--tsBuildInfoFile', buildInfo];
+  step('compiling', process.execPath, [tsc, '-p', project, ...options]);
   const { describeTypes } = await import('./describe-types.mjs');
   describeTypes(join(root, 'dist', 'roles'));
   if (!isBundled) {
     rmSync(join(root, 'dist', 'bundle'), { recursive: true, force: true });
     const { bundle } = await import('./bundle.mjs');
-    await bundle(root);
+    await bundle(root, { sourcemap: !isClonedByNpm });
     writeFileSync(stamp, '');
   }
   for (const name of extras) writeFileSync(`${stamp}-${name}`, '');

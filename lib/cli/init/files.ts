@@ -72,6 +72,8 @@ function manifest(name: string, tsPlay: string, scripts: Project['scripts']): ob
     },
     dependencies: { 'ts-play': tsPlay },
     devDependencies: { '@types/node': nodeTypes, jiti, typescript },
+    // npm then skips compiling their optional native code, which ts-play does not need.
+    allowScripts: { 'cpu-features': false, ssh2: false },
   };
 }
 

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { existsSync, lstatSync } from 'node:fs';
+import { cp, mkdtemp, readdir, readFile, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -61,10 +61,13 @@ async function packed(root: string, name: string): Promise<Buffer> {
         cwd: root,
       });
     } else {
-      // A copy has none of pnpm's hard links, which npm would not unpack.
-      const filter = (path: string) => path !== join(root, 'node_modules') && !path.includes('/cli.cjs.v');
-      await cp(root, join(work, 'package'), { recursive: true, filter });
-      await run('tar', ['-czf', name, 'package'], {
+      // tar would keep pnpm's hard links, which npm does not unpack. A copy has none, but takes seconds.
+      const all = (await readdir(root, { recursive: true })).map((path) => lstatSync(join(root, path)));
+      if (all.some((each) => each.isFile() && each.nlink > 1))
+        await cp(root, join(work, 'package'), { recursive: true });
+      else await symlink(root, join(work, 'package'));
+      const entries = (await readdir(root)).filter((entry) => entry !== 'node_modules');
+      await run('tar', ['-czf', name, '--exclude=cli.cjs.v*', ...entries.map((each) => `package/${each}`)], {
         cwd: work,
         env: { ...process.env, COPYFILE_DISABLE: '1' },
       });

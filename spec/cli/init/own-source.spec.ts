@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { linkSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, linkSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ownSource } from '../../../lib/cli/init/own-source.ts';
@@ -12,7 +12,6 @@ describe('the dependency of a new project on ts-play', () => {
     mkdirSync(join(root, 'node_modules/other'), { recursive: true });
     for (const name of ['a.js', 'cli.cjs.v20.0.0-x64', 'node_modules/other/b.js'])
       writeFileSync(join(root, name), 'x');
-    linkSync(join(root, 'a.js'), join(root, 'same.js'));
   });
   after(() => rmSync(home, { recursive: true }));
 
@@ -22,20 +21,28 @@ describe('the dependency of a new project on ts-play', () => {
     return ownSource(root, '1.2.3');
   }
 
-  it('is a tarball in the project, without other packages, cached code or hard links', async () => {
-    for (const { dependency, files } of [
-      await ownSource(root, '1.2.3'),
-      await installedFrom('file:../gone.tgz'),
-    ]) {
-      assert.equal(dependency, 'file:vendor/ts-play-1.2.3.tgz');
-      const list = execFileSync('tar', ['-tvzf', '-'], {
-        input: files['vendor/ts-play-1.2.3.tgz'],
-        encoding: 'utf8',
-      });
-      const regular = [...list.matchAll(/^-.* (\S+)$/gm)].map(([, name]) => name);
-      assert.deepEqual(regular.sort(), ['package/a.js', 'package/same.js']);
-    }
-  });
+  for (const [kind, create] of [
+    ['copies', copyFileSync],
+    ['hard links', linkSync],
+  ] as const) {
+    it(`is a tarball of regular files, without other packages or cached code, if the installed files are ${kind}`, async () => {
+      rmSync(join(root, 'same.js'), { force: true });
+      create(join(root, 'a.js'), join(root, 'same.js'));
+      for (const { dependency, files } of [
+        await ownSource(root, '1.2.3'),
+        await installedFrom('file:../gone.tgz'),
+      ]) {
+        assert.equal(dependency, 'file:vendor/ts-play-1.2.3.tgz');
+        const list = execFileSync('tar', ['-tvzf', '-'], {
+          input: files['vendor/ts-play-1.2.3.tgz'],
+          encoding: 'utf8',
+        });
+        const regular = [...list.matchAll(/^-.* (\S+)$/gm)].map(([, name]) => name);
+        assert.deepEqual(regular.sort(), ['package/a.js', 'package/same.js']);
+      }
+      assert.ok(existsSync(join(root, 'a.js')));
+    });
+  }
 
   for (const [url, shown] of [
     ['git+ssh://git@example.com/ts-play.git#1f', 'git+ssh://git@example.com/ts-play.git#1f'],
