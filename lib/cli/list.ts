@@ -18,9 +18,7 @@ export function taskLines(plays: readonly ListedPlay[]): readonly string[] {
     ...roles.flatMap((role) => [
       ['preTasks', 'tasks'].includes(role.name) ? `  ${role.name}` : `  role ${role.name}`,
       ...(role.steps ?? [{ tasks: role.tasks }]).flatMap(({ name: step, tasks }) => {
-        const titles = tasks.map(
-          (title) => `    ${title ?? '(more tasks, which depend on facts of the hosts)'}`,
-        );
+        const titles = tasks.map((title) => `    ${title ?? '(more tasks, which only a run knows)'}`);
         return step === undefined ? titles : [`    step: ${step}`, ...titles.map((title) => `  ${title}`)];
       }),
     ]),

@@ -92,10 +92,10 @@ async function printPrepared(
     playbook,
     { ...options, designOnly: true, syntaxCheck: true },
     false,
-    isList,
+    listTasks ? 'tasks' : isList ? 'hosts' : 'check',
   );
-  const warn = isList ? (text: string) => prepared.warnings.add(text, 'incomplete-list') : undefined;
-  const plays = listHosts && !listTasks ? [] : await listPlays(prepared, warn);
+  const warn = (text: string) => prepared.warnings.add(text, 'incomplete-list');
+  const plays = listTasks ? await listPlays(prepared, warn) : [];
   const tags = listTags ? await listedTags(prepared) : [];
   const warnings = prepared.warnings.events.map(({ host, text }) =>
     host === undefined ? text : `${host}: ${text}`,
@@ -108,7 +108,7 @@ async function printPrepared(
     ...(listHosts ? hostLines(prepared) : []),
     ...(listTasks ? taskLines(plays) : []),
     ...(listTags ? [`tags: ${withoutSecrets(tags.join(', '))}`] : []),
-    ...(isList ? [] : syntaxLines(plays, options)),
+    ...(isList ? [] : syntaxLines(prepared, options)),
   ];
   writeOut(`${lines.join('\n')}\n`);
   return EXIT.ok;

@@ -4,16 +4,18 @@ import { isAnsiblePlaybook } from '../load/find-playbook.ts';
 import { isTypeScript } from '../load/import-code.ts';
 import { isTypeCheckOn } from '../load/type-check-switch.ts';
 import type { RunOptions } from '../run/options.ts';
-import type { ListedPlay } from '../run/prepare/steps/listing.ts';
+import type { CheckedInput } from '../run/prepare/check-input.ts';
+import { stepLabel } from '../run/prepare/steps/step-check.ts';
 import { filePlace, PlayError } from '../util/errors.ts';
+import { withoutSecrets } from '../util/secrets/redact.ts';
 import { plural } from '../util/text/plural.ts';
 
 /** The most warnings about variables that can't be read. */
 const MOST = 10;
 
-/** What `--syntax-check` has checked. */
+/** What `--syntax-check` has checked, and the steps that only a run can check. */
 export function syntaxLines(
-  plays: readonly ListedPlay[],
+  { plays, steps }: CheckedInput,
   { inventory, playbookName }: RunOptions,
 ): readonly string[] {
   // The inventory of a YAML playbook is empty here, because Ansible reads it.
@@ -23,10 +25,12 @@ export function syntaxLines(
     `no errors in ${playbookName}; no host was contacted`,
     `  ${codeLine(playbookName ?? '')}`,
     `  inventory: ${inventory.sources.join(', ') || 'a list of hosts'}${count}`,
-    ...plays.map(
-      ({ name, hosts }) =>
-        `  play ${name}: variables and connection settings of ${plural(hosts.length, 'host')}`,
-    ),
+    ...plays.flatMap(({ name, hosts }) => [
+      `  play ${name}: variables and connection settings of ${plural(hosts.length, 'host')}`,
+      ...steps
+        .filter(({ stage, unchecked }) => unchecked && stage.planned.hosts === hosts)
+        .map((step) => withoutSecrets(`    not fully checked: ${stepLabel(step)}: ${step.unchecked}`)),
+    ]),
   ];
 }
 

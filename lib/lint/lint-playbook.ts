@@ -7,7 +7,6 @@ import { asRun } from '../run/as-run.ts';
 import type { RunOptions } from '../run/options.ts';
 import { hostsOf, type PlannedPlay } from '../run/prepare/plan.ts';
 import { prepareRun } from '../run/prepare/prepare.ts';
-import { listPlays } from '../run/prepare/steps/listing.ts';
 import { inputError, messageOf } from '../util/errors.ts';
 
 /** A subset of the options of a run. */
@@ -33,8 +32,7 @@ export async function findingsOf(
   given: Playbook | ParametricPlaybook,
   { limit, ...options }: LintOptions,
 ): Promise<readonly Finding[]> {
-  const prepared = await prepareRun(given, { ...options, write: false, designOnly: true });
-  await listPlays(prepared);
+  const prepared = await prepareRun(given, { ...options, write: false, designOnly: true }, false, 'check');
   const { plays } = prepared;
   const { inventory } = prepared.options;
   const at = (host: string, variable: string): Spot => ({

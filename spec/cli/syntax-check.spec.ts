@@ -32,6 +32,10 @@ describe('--syntax-check', () => {
       'site.ts': PLAYBOOK,
       'site.mjs': PLAYBOOK,
       'types.ts': PLAYBOOK.replace("hosts: 'web'", 'hosts: 3'),
+      'item.mjs': `import { definePlaybook, defineRole, group } from 'ts-play';
+const tasks = ({ vars }) => vars.users.map(({ name }) => group({ name }));
+const role = defineRole({ name: 'r', defaults: { users: [{ username: 'bob' }] }, tasks });
+export default definePlaybook({ plays: [{ name: 'p', hosts: 'web', roles: [role()] }] });`,
       'throws.ts': PLAYBOOK.replace(
         '[file(',
         '[...[undefined as unknown as string].map((text) => file({ path: text.trim() })), file(',
@@ -101,6 +105,7 @@ describe('--syntax-check', () => {
       [['site.ts', '-e', 'port=many'], /variable port of play web must be integer/],
       [['site.ts', '-e', 'ansible_port=many'], /ansible_port must be a whole number/],
       [['site.ts', '-e', 'ansible_hots=a'], /did you mean "ansible_host"/],
+      [['item.mjs'], /not set: users\.0\.name/],
       [['throws.ts'], /throws\.ts:\d+:\d+/],
     ] as const) {
       const [playbook, ...more] = args;

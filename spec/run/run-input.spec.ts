@@ -17,7 +17,7 @@ describe('the claims of a run', () => {
 
   it('in conflict are refused before anything changes', async () => {
     const site = new Site();
-    const result = await site.run([{ tasks: () => both([]) }]);
+    const result = await site.run([{ tasks: async () => both([]) }] as never);
     assert.equal(result.exitCode, 2);
     assert.match(site.of('host-failed')[0]?.error.what ?? '', /two tasks want different states of thing x/);
     assert.deepEqual(site.host('h1').applied, []);

@@ -11,15 +11,17 @@ import { Mistakes } from '../../util/mistakes.ts';
 import type { RunOptions } from '../options.ts';
 import { becomeUser } from './become.ts';
 import { draftPlan, type PlanDraft, type PlannedPlay, type PlannedRun } from './plan.ts';
-import { refuseStaticConflicts } from './static-conflicts.ts';
+import { checkSteps } from './steps/check-steps.ts';
+import type { CheckedStep, Purpose } from './steps/step-check.ts';
 import { refuseUnknownTags } from './steps/unknown-tags.ts';
 import { rejectUnsupported } from './unsupported.ts';
-import { refuseUsedTemplates } from './vars/used-templates.ts';
 import type { Warnings } from './warnings.ts';
 
 /** What a run needs of its input, which has no mistakes. */
 export interface CheckedInput extends PlanDraft, PlannedRun {
   readonly connections: Connections;
+  /** None if another process has checked them. */
+  readonly steps: readonly CheckedStep[];
   /** The hosts of the plays and of the lock. */
   readonly contacted: ReadonlySet<InventoryHost>;
 }
@@ -27,7 +29,7 @@ export interface CheckedInput extends PlanDraft, PlannedRun {
 /**
  * Checks the plays against the inventory.
  * @param isChecked another process has checked the tasks and the connections of all hosts
- * @param isList mistakes in tasks and connections are warnings: the real run may get more variables
+ * @param purpose for a list, mistakes in tasks and connections are warnings: the real run may get more variables
  * @throws PlayError `input` with all mistakes, also those that were found earlier
  */
 export async function checkInput(
@@ -36,21 +38,25 @@ export async function checkInput(
   mistakes: Mistakes,
   warnings: Warnings,
   isChecked: boolean,
-  isList: boolean,
+  purpose: Purpose,
 ): Promise<CheckedInput> {
+  const isList = purpose === 'hosts' || purpose === 'tasks';
   const { inventory, extraVars: extra = noExtraVars } = options;
   const warn = warnings.add;
   const { plays, locked } = draftPlan(playbook, { inventory, extra, selection: options, warn, mistakes });
   if (options.basis) mistakes.attempt(() => rejectUnsupported(plays, 'plan'));
   const ofRun = isList ? new Mistakes() : mistakes;
-  if (!isChecked)
-    await refuseUsedTemplates(plays, options, warn, isList).catch((thrown: unknown) => ofRun.add(thrown));
+  const steps = isChecked
+    ? []
+    : await checkSteps(plays, options, { mistakes: ofRun, warn, purpose }).catch((thrown: unknown) => {
+        ofRun.add(thrown);
+        return [];
+      });
   // Only with right variables are the tasks known, and so their tags.
   if (!isChecked && mistakes.error === undefined)
     await refuseUnknownTags({ playbook, plays, options }, withCode(warn, 'unknown-tag')).catch(
       (thrown: unknown) => mistakes.add(thrown),
     );
-  for (const play of plays) mistakes.attempt(() => refuseStaticConflicts(play, options));
   const connections = mistakes.attempt(() => connectionsOf(playbook, options));
   if (connections === undefined) throw mistakes.error;
   const hostsOf = ({ hosts, play }: PlannedPlay) =>
@@ -60,7 +66,7 @@ export async function checkInput(
   const contacted = new Set([...plays.flatMap(hostsOf), ...locked]);
   if (isChecked) {
     mistakes.refuse();
-    return { playbook, options, plays, locked, connections, contacted };
+    return { playbook, options, plays, locked, connections, contacted, steps };
   }
   for (const host of contacted) {
     const route = ofRun.attempt(() => connections.route(host));
@@ -77,7 +83,7 @@ export async function checkInput(
       `a run would be rejected: ${[filePlace(where), what, why].filter(Boolean).join(': ')}`,
       'invalid-for-run',
     );
-  return { playbook, options, plays, locked, connections, contacted };
+  return { playbook, options, plays, locked, connections, contacted, steps };
 }
 
 /** Whether a connection variable has a template that only the program of a play may be able to evaluate. */

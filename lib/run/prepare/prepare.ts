@@ -26,6 +26,7 @@ import { withForeignPlays } from './foreign-playbooks.ts';
 import { makePlaybook } from './make.ts';
 import { checkPlaybookOptions } from './slips/playbook-options.ts';
 import { type ListedPlay, listPlays } from './steps/listing.ts';
+import type { Purpose } from './steps/step-check.ts';
 import { declaredVars } from './vars/file-vars.ts';
 import { loadUsedSecrets, staticTasks } from './vars/load-secrets.ts';
 import { refuseUnknownExtraVars } from './vars/play-vars.ts';
@@ -56,7 +57,7 @@ export function prepare(
   return asRun(async () => {
     checkOptions(options);
     return interruptible(options.signal, async () => {
-      const prepared = await prepareRun(playbook, { ...options, write: false });
+      const prepared = await prepareRun(playbook, { ...options, write: false }, false, 'check');
       return { plays: await listPlays(prepared), warnings: prepared.warnings.events };
     });
   });
@@ -71,14 +72,15 @@ export interface PreparedRun extends CheckedInput {
 /**
  * The checks of {@link prepare}, within the current run. Runs, plans, lint, syntax check and lists all begin here.
  * @param isChecked another process has checked the tasks and the connections of all hosts
- * @param isList only hosts or tasks are listed, so what a run needs beyond that gets a warning
+ * @param purpose for a list of `hosts` or `tasks`, what a run needs beyond that gets a warning
  */
 export async function prepareRun(
   requested: Playbook | ParametricPlaybook,
   asked: RunOptions,
   isChecked = false,
-  isList = false,
+  purpose: Purpose = asked.syntaxCheck ? 'check' : 'run',
 ): Promise<PreparedRun> {
+  const isList = purpose === 'hosts' || purpose === 'tasks';
   checkOptions(asked);
   if (typeof requested !== 'object' || requested === null)
     throw inputError('the playbook must be the result of definePlaybook', {
@@ -113,7 +115,7 @@ export async function prepareRun(
   };
   for (const text of sourceWarnings.get(requested) ?? []) warn(text, 'source-text');
   await loadUsedSecrets(playbook, options);
-  const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, isList);
+  const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, purpose);
   if (!isChecked && (sourceWarnings.has(requested) || playbook.plays.some(hasUserCode))) {
     const { checkVariables } = await import('./slips/variables.ts');
     checkVariables(requested, checked, warn);

@@ -6,8 +6,9 @@ import type { Play, PlayHost } from '../../../lib/model/play.ts';
 import { defineRole, type RoleUse } from '../../../lib/model/role.ts';
 import type { Selection } from '../../../lib/run/options.ts';
 import { type PlannedPlay, plan } from '../../../lib/run/prepare/plan.ts';
-import { refuseUsedTemplates } from '../../../lib/run/prepare/vars/used-templates.ts';
+import { checkSteps } from '../../../lib/run/prepare/steps/check-steps.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
+import { Mistakes } from '../../../lib/util/mistakes.ts';
 import { Secret, secret } from '../../../lib/util/secrets/secret.ts';
 
 const inventory = parseInventory(
@@ -363,6 +364,11 @@ describe('plan', () => {
         'all: { hosts: { h: { a: "{{ x }}", b: 1 }, g: { a: 1, b: 1 } } }',
         'f',
       );
+      const check = async (plays: ReturnType<typeof plan>) => {
+        const mistakes = new Mistakes();
+        await checkSteps(plays, { inventory: templated }, { mistakes, warn: () => {}, purpose: 'run' });
+        mistakes.refuse();
+      };
       const use = (tasks: Play['tasks'], extra = noExtra) => {
         const plays = plan(
           { plays: [{ name: 'p', hosts: 'all', tasks: tasks ?? [] }] },
@@ -370,7 +376,7 @@ describe('plan', () => {
           extra,
           {},
         );
-        return refuseUsedTemplates(plays, { inventory: templated });
+        return check(plays);
       };
       const reads = (name: string) => (host: PlayHost) => {
         assert.ok(host.vars[name] !== undefined, 'some other error');
@@ -389,7 +395,7 @@ describe('plan', () => {
         noExtra,
         {},
       );
-      await assert.rejects(refuseUsedTemplates(undo, { inventory: templated }), /variable a/);
+      await assert.rejects(check(undo), /variable a/);
     });
 
     it('with a leading zero are a warning', () => {

@@ -57,6 +57,16 @@ export class EarlierTasks {
     return errors;
   }
 
+  /**
+   * Whether no code of the playbook that the run calls before the step can change what the step returns.
+   * @param mayReadFiles also counts the files that earlier tasks write on the controller
+   */
+  isSettled({ planned: { play } }: Stage, mayReadFiles: boolean): boolean {
+    const hasGates = play.gates?.length || play.roles?.some((use) => use.gates?.length && !use.selfContained);
+    const hasWrites = mayReadFiles && this.#writes.length > 0;
+    return !(this.#hasUnknownTasks || this.#hasCallbacks || hasGates || hasWrites);
+  }
+
   /** Whether a step that has thrown this error before the run would also throw it during the run. */
   isCertain(thrown: unknown, { use, index, planned: { play } }: Stage): boolean {
     const isInvalid = isValidationError(thrown);

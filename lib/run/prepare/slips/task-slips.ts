@@ -125,7 +125,8 @@ export function layOutEarly(
       where: { host: host.name, ...ownPlace(thrown) },
       why: `not set: ${[...unset].join(', ')}`,
       next,
-      cause: SLIP,
+      // With another copy of the library, as under the command line, released playbooks may fall back to a later value.
+      cause: Object.getPrototypeOf(thrown) === UnsetValue.prototype ? SLIP : thrown,
     });
   }
 }

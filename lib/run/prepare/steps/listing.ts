@@ -2,13 +2,15 @@ import type { Warn } from '../../../inventory/patterns/patterns.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
 import { type ForeignPlay, foreignPlayOf } from '../../../model/foreign.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
+import type { Task } from '../../../model/task.ts';
 import { asInputError, messageOf, PlayError } from '../../../util/errors.ts';
 import { groupAdjacent } from '../../../util/group-adjacent.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
-import type { PlannedRun } from '../plan.ts';
+import type { CheckedInput } from '../check-input.ts';
 import { watchHost } from '../slips/watch.ts';
 import { layOutOffline } from './offline-layout.ts';
-import { type Stage, stagesOf } from './stage.ts';
+import type { Stage } from './stage.ts';
+import type { CheckedStep } from './step-check.ts';
 
 /** A play, with what is known of it before a run. */
 export interface ListedPlay {
@@ -17,8 +19,8 @@ export interface ListedPlay {
   /** The hosts within the limit, in order. */
   readonly hosts: readonly string[];
   /**
-   * The play's own tasks are the role `tasks`. `tasks` has titles, and `null` in place of those that depend on facts of
-   * the hosts.
+   * The play's own tasks are the role `tasks`. `tasks` has titles, and `null` in place of the tasks that only a run
+   * knows.
    */
   readonly roles: readonly {
     readonly name: string;
@@ -29,18 +31,19 @@ export interface ListedPlay {
 }
 
 /**
- * Calls the functions that return tasks.
- * @param warn with it, a function that fails without a variable is called again, with `{{ NAME }}` as the value
- * @throws PlayError `input` if that of a play throws: it would stop a run half-way
+ * Lists the tasks that the checks have seen.
+ * @param warn with it, a play's function that fails without a variable is called again, with `{{ NAME }}` as the value
+ * @throws PlayError `input` if that function fails for another reason
  */
-export function listPlays({ plays, options }: PlannedRun, warn?: Warn): Promise<readonly ListedPlay[]> {
+export function listPlays({ plays, steps: all }: CheckedInput, warn?: Warn): Promise<readonly ListedPlay[]> {
   return Promise.all(
     plays.map(async (play) => {
       const foreign = foreignPlayOf(play.play);
       const roles = foreign ? [...foreignRoles(foreign)] : [];
       let steps: { readonly name?: string; readonly tasks: readonly (string | null)[] }[] = [];
-      for (const stage of stagesOf(play, { options })) {
-        const titles = await titlesOf(stage, warn);
+      for (const step of all.filter(({ stage }) => stage.planned === play)) {
+        const { stage } = step;
+        const titles = await titlesOf(step, warn);
         steps.push({ ...(stage.name && { name: withoutSecrets(stage.name) }), tasks: titles });
         if (!stage.last) continue;
         const tasks = steps.flatMap((each) => each.tasks);
@@ -61,27 +64,21 @@ function foreignRoles({ roles, tasks }: ForeignPlay): ListedPlay['roles'] {
   }));
 }
 
-/** Each title once. Handlers are left out, because they run only after a change. */
-async function titlesOf(stage: Stage, warn?: Warn): Promise<readonly (string | null)[]> {
-  try {
-    const titles = new Set<string>();
-    const { needsFacts } = await layOutOffline(stage, (task) => {
-      if (stage.selected(task) && !isHandlerTask(task)) titles.add(task.title);
-    });
-    return [...new Set([...titles].map((title) => withoutSecrets(title))), ...(needsFacts ? [null] : [])];
-  } catch (thrown) {
-    if (stage.use) return [null];
-    const error = asInputError(thrown);
-    if (warn === undefined) throw error;
+async function titlesOf(step: CheckedStep, warn?: Warn): Promise<readonly (string | null)[]> {
+  const { stage, error } = step;
+  const titles = new Set(step.titles);
+  let { hasMore } = step;
+  if (warn && error !== undefined && !stage.use) {
     const reasons = new Set<string>();
-    const titles = await titlesOf(withNames(stage, reasons)).catch((again: unknown) => {
+    const add = (task: Task) => stage.selected(task) && !isHandlerTask(task) && titles.add(task.title);
+    const again = await layOutOffline(withNames(stage, reasons), add).catch((thrown: unknown) => {
       // No variable is the cause.
-      if (reasons.size === 0 || messageOf(again) === messageOf(error)) throw error;
-      return [];
+      if (reasons.size === 0 || messageOf(thrown) === messageOf(error)) throw asInputError(error);
     });
+    hasMore = again?.needsFacts;
     warn(`the play "${stage.planned.name}" may have other tasks in a run: ${[...reasons].join('; ')}`);
-    return titles;
   }
+  return [...new Set([...titles].map((title) => withoutSecrets(title))), ...(hasMore ? [null] : [])];
 }
 
 /** The stage with `{{ NAME }}` for each variable that is not set, and without the hosts whose templates need one. */

@@ -1,6 +1,9 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
+import type { CheckedVars } from '../../../model/host-view.ts';
+import type { CodedWarn } from '../../../model/results/warning.ts';
+import type { StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import type { PlannedPlay } from '../plan.ts';
 import { Handoffs, handoffContext } from './handoffs.ts';
@@ -53,32 +56,66 @@ export async function layOutOffline(stage: Stage, onTask?: (task: Task) => void)
 
 /** Calls a step without contacting a host: queries return nothing. @param onAsked is called if it asks for facts or handoffs */
 export function offlineStep(stage: Stage, onAsked = () => {}): ReturnType<Stage['step']> {
-  const { hosts, allHosts, views } = stage.planned;
-  const included = hosts.filter(stage.includes);
+  const ask = (what: string) => what !== RUN_STATE && onAsked();
+  return stage.step(offlineContext(stage, stage.planned.hosts, { ask }));
+}
+
+const RUN_STATE = 'the state of a run';
+
+/** How a step is answered if no host is contacted. */
+interface Offline {
+  /** Is called when the step asks for something that only a run has. */
+  ask(what: string): unknown;
+  /** Whether the step then never continues. Otherwise its queries return nothing. */
+  readonly stops?: boolean;
+  readonly warn?: CodedWarn;
+}
+
+/** The context of a step for one batch, if no host is contacted. */
+export function offlineContext(
+  stage: Stage,
+  batch: readonly InventoryHost[],
+  { ask, stops, warn }: Offline,
+): StepContext<CheckedVars> {
+  const { allHosts, views } = stage.planned;
+  const included = batch.filter(stage.includes);
   // The step of a play's own tasks asks only whether there is a host.
-  const seen = !stage.use && !stage.hasContext ? included.slice(0, 1) : included;
-  return stage.step({
+  const seen = stage.hasContext || stage.use ? included : included.slice(0, 1);
+  const answer = <T>(what: string, guess: () => Promise<T>) => {
+    ask(what);
+    return stops ? new Promise<never>(() => {}) : guess();
+  };
+  const ofRun = <T>(value: T) => {
+    ask(RUN_STATE);
+    return value;
+  };
+  return {
     hosts: seen.map((host) => views.withVars(host, stage.vars(host))),
     playHosts: allHosts,
-    check: true,
-    cacheDir: stage.options.cacheDir ?? '',
-    pending: () => [],
-    group: (name) => views.group(name),
-    query: async () => {
-      onAsked();
-      return new Map();
+    get check() {
+      return ofRun(true);
     },
-    download: async () => {
-      throw new Error('downloads need a run');
+    get cacheDir() {
+      return ofRun(stage.options.cacheDir ?? '');
     },
+    get hasChanged() {
+      return ofRun(undefined);
+    },
+    get differing() {
+      return ofRun(undefined);
+    },
+    pending: () => ofRun([]),
+    group: (name) => views.group(name, warn),
+    query: () => answer('facts', async () => new Map()),
+    download: () => answer('a download', () => Promise.reject(new Error('downloads need a run'))),
     handOff: () => {},
-    received: (handoff, otherwise) => {
-      onAsked();
-      return handoffContext(new Handoffs()).received(handoff, otherwise);
-    },
+    received: (handoff, otherwise) =>
+      answer(`the value "${handoff.name}"`, () =>
+        handoffContext(new Handoffs()).received(handoff, otherwise),
+      ),
     warn: () => {},
     report: () => {},
-  });
+  };
 }
 
 /** Lets the run know the secret files of later plays. A step that reads facts adds its own when its play looks ahead. */

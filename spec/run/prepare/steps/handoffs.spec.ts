@@ -161,10 +161,6 @@ describe('a step that needs a missing value', () => {
   it('is listed without task titles', async () => {
     const playbook = { plays: [{ name: 'p', hosts: 'web', roles: [role('giving', gives, needs)()] }] };
     const list = taskLines((await prepare(playbook, { inventory })).plays);
-    assert.deepEqual(list, [
-      'play p (web)',
-      '  role giving',
-      '    (more tasks, which depend on facts of the hosts)',
-    ]);
+    assert.deepEqual(list, ['play p (web)', '  role giving', '    (more tasks, which only a run knows)']);
   });
 });

@@ -1,0 +1,53 @@
+// The one pass over all steps without hosts. A run, the syntax check and the lists begin with it.
+import { foreignPlayOf } from '../../../model/foreign.ts';
+import type { Play } from '../../../model/play.ts';
+import { withCode } from '../../../model/results/warning.ts';
+import { perRun } from '../../../util/run-scope.ts';
+import type { RunOptions } from '../../options.ts';
+import type { PlannedPlay } from '../plan.ts';
+import { EarlierTasks } from '../slips/earlier-tasks.ts';
+import { jinjaInValues } from '../slips/odd-texts.ts';
+import { taskVars } from '../vars/play-vars.ts';
+import { Conflicts } from './conflicts.ts';
+import { stagesOf } from './stage.ts';
+import { type CheckedStep, type Pass, StepCheck } from './step-check.ts';
+import { TagBook } from './tag-book.ts';
+
+/** For each play, the hosts whose facts it is known to use. */
+export const expectedFacts = perRun(() => new Map<Play, ReadonlySet<string>>());
+
+/**
+ * Calls the steps, and adds the mistakes in their templates, secrets and arguments, and their conflicts, to `mistakes`. The errors
+ * therefore come before an earlier play has changed anything.
+ */
+export async function checkSteps(
+  plays: readonly PlannedPlay[],
+  options: RunOptions,
+  given: Pick<Pass, 'mistakes' | 'warn' | 'purpose'>,
+): Promise<readonly CheckedStep[]> {
+  const { mistakes, warn } = given;
+  const earlier = new EarlierTasks(withCode(warn, 'missing-source'));
+  const steps: CheckedStep[] = [];
+  for (const planned of plays) {
+    const { play } = planned;
+    if (foreignPlayOf(play)) earlier.addUnknown();
+    const hosts = planned.hosts.filter(
+      (host) => play.vars === undefined || mistakes.attempt(() => taskVars(play, host, planned.views)),
+    );
+    for (const { use, vars } of planned.roles) {
+      const host = hosts.find(({ name }) => vars.has(name));
+      for (const text of host ? jinjaInValues(use, host, vars.get(host.name) ?? {}) : [])
+        warn(text, 'jinja-in-text');
+    }
+    const expected = new Set(
+      planned.roles.flatMap(({ usesFacts, vars }) => (usesFacts ? [...vars.keys()] : [])),
+    );
+    expectedFacts().set(play, expected);
+    const pass = { ...given, earlier, hosts, expected, conflicts: new Conflicts() };
+    for (const stage of stagesOf(planned, { options })) steps.push(await new StepCheck(stage, pass).run());
+    const undo = play.undo && { ...planned, roles: [], play: { ...play, tasks: play.undo } };
+    for (const stage of undo ? stagesOf(undo, { options, tags: new TagBook() }) : [])
+      steps.push(await new StepCheck(stage, { ...pass, isUndo: true }).run());
+  }
+  return steps;
+}
