@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { MAX_DEPTH } from '../../lib/connection/ssh/config/config-file.ts';
 import { MAX_OUTPUT } from '../../lib/host/shell/shell.ts';
 import { MAX_HOSTS } from '../../lib/inventory/sources/ranges.ts';
-import { MAX_VALUES } from '../../lib/inventory/yaml/yaml-values.ts';
 import { CONTENT_LIMIT, DIFF_LIMIT } from '../../lib/tasks/files/support/content.ts';
 import { MAX_ENTRIES } from '../../lib/tasks/transfers/tree/source.ts';
 import { LIMITS } from '../../lib/util/limits.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { MAX_LINES } from '../../lib/util/text/diff.ts';
+import { MAX_VALUES } from '../../lib/util/yaml-limits.ts';
 
 const ALL = {
   ...LIMITS,

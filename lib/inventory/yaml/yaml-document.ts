@@ -1,5 +1,6 @@
 import { type Document, isCollection, isScalar, LineCounter, parseDocument, visit } from 'yaml';
 import { inputError, type Place } from '../../util/errors.ts';
+import { checkYamlLimits } from '../../util/yaml-limits.ts';
 import { combineMistakes } from '../mistakes.ts';
 import { noBreakSpace, refuseCarriageReturns, refuseFence } from '../sources/pasted-text.ts';
 import { YAML_OPTIONS, yamlSlips } from './yaml-slips.ts';
@@ -32,6 +33,7 @@ export function parseYaml(text: string, file: string): Parsed {
 }
 
 function parse(text: string, file: string): Parsed {
+  checkYamlLimits(text, file);
   const lineCounter = new LineCounter();
   return {
     text,

@@ -16,6 +16,7 @@ import { LIMITS } from '../../util/limits.ts';
 import { namedSecret } from '../../util/secrets/decrypted-secret.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
+import { MAX_VALUES } from '../../util/yaml-limits.ts';
 import { isSecretTag } from '../../vault/tags.ts';
 import { type Entry, typedKey } from '../entry.ts';
 import type { Value } from '../inventory.ts';
@@ -27,9 +28,6 @@ import { isTemplate, markTemplates } from '../vars/templates.ts';
 import { duplicateKeys } from './duplicate-keys.ts';
 import { booleanWord, isMergeKey, keyText } from './scalars.ts';
 import { nameIn, publicValue, secretValue, variableKeys } from './secret-values.ts';
-
-/** Nested aliases can expand a small file to gigabytes; no real inventory has this many values. */
-export const MAX_VALUES = 1_000_000;
 
 /** Converts YAML nodes to plain values; collects mistakes instead of stopping at the first. */
 export class YamlValues {

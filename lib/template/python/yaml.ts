@@ -1,5 +1,6 @@
 import { parseDocument, type ScalarTag } from 'yaml';
 import { inputError } from '../../util/errors.ts';
+import { checkYamlLimits } from '../../util/yaml-limits.ts';
 import { isMap, mapFrom, pairsOf, plain, text, WholeFloat } from '../values.ts';
 import { order } from './compare.ts';
 import { YamlLines } from './yaml-lines.ts';
@@ -162,6 +163,7 @@ const WORDS: ScalarTag = {
 export function fromYaml(value: unknown): unknown {
   const written = plain(value);
   if (typeof written !== 'string') return value;
+  checkYamlLimits(written);
   const document = parseDocument(written, {
     schema: 'failsafe',
     customTags: (tags) => [...tags, WORDS],

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { inputError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
+import { checkYamlLimits } from '../../../util/yaml-limits.ts';
 import type { Module } from '../catalog/module.ts';
 import { findAnsible } from '../installation.ts';
 import { importsOf } from './imports.ts';
@@ -100,6 +101,7 @@ function redirectsIn(file: string): Redirects {
   // The whole file can have thousands of entries.
   const section = /^( +)module_utils:.*(?:\r?\n(?:\1 .*| *#.*| *$))*/m;
   const [text] = section.exec(existsSync(file) ? readFileSync(file, 'utf8') : '') ?? [];
+  checkYamlLimits(text ?? '', file);
   const read = (text && parse(text)?.module_utils) || {};
   routings().set(file, read);
   return read;
