@@ -4,10 +4,11 @@ import { sha256Of } from '../files/support/checksum.ts';
 import { findRecords, recordFile, writeRecord } from './records.ts';
 
 export const OTHER_URL = 'other URL';
+export const MODIFIED = 'modified after a download from another URL';
 
 /**
- * Prints {@link OTHER_URL} if the file `$p` with the checksum `$sum` came from another URL. An edited file counts as the latest
- * download.
+ * Prints {@link OTHER_URL} if the file `$p` with the checksum `$sum` came from another URL. Prints {@link MODIFIED} if no download
+ * had this checksum, and the latest download came from another URL.
  */
 export function originProbe(path: string, url: string): Script {
   return sh`${findRecords}
@@ -17,7 +18,9 @@ if [ -f "$p" ] && [ -n "$records" ] && [ -f ${recordFile(path)} ]; then
     latest=$url
     if [ "$content" = "\${sum%% *}" ] && [ "$origin" != ${sha256Of(url)} ]; then origin=$url; fi
   done <${recordFile(path)}
-  [ "\${origin:-$latest}" = ${sha256Of(url)} ] || echo ${OTHER_URL}
+  if [ "\${origin:-$latest}" = ${sha256Of(url)} ]; then :
+  elif [ -n "$origin" ]; then echo ${OTHER_URL}
+  else echo ${MODIFIED}; fi
 fi`;
 }
 

@@ -21,7 +21,7 @@ import { fingerprint } from '../support/fingerprint.ts';
 import { fetchedResource, fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { forChanges } from '../support/programs.ts';
-import { OTHER_URL, originProbe, recordOrigin } from './download-origin.ts';
+import { MODIFIED, OTHER_URL, originProbe, recordOrigin } from './download-origin.ts';
 import {
   absoluteSource,
   knownSum,
@@ -38,7 +38,7 @@ import {
 
 /**
  * A new file gets mode 0644, but a copy of an `onHost` file gets the original's mode. Without `sha256`, a URL is
- * downloaded if the file does not exist, or if ts-play downloaded it from another URL.
+ * downloaded if the file does not exist, or if ts-play downloaded it from another URL and it has not been modified since.
  */
 export interface DownloadWant extends Sourced, Attributes {
   /** Absolute path on the host; missing parents are created. */
@@ -59,6 +59,8 @@ interface DownloadState {
   readonly served?: string;
   /** Set if the file was downloaded from another URL. */
   readonly isFromOtherUrl?: true;
+  /** Set instead if the file was modified after that download. */
+  readonly isModified?: true;
 }
 
 export const downloadType: TaskType<DownloadWant, DownloadState> = {
@@ -83,6 +85,8 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
   ],
   predict(now, { to }, pending) {
     const { entry, sha256 = '' } = pathAfter(pending, to, now);
+    const { isFromOtherUrl, ...rest } = now;
+    if (isFromOtherUrl && sha256 !== now.sha256) return { ...rest, entry, sha256, isModified: true };
     return { ...now, entry, sha256 };
   },
   undo: ({ to }) => ({ files: [fetchedResource(to, 'file')] }),
@@ -111,8 +115,7 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
     ),
   accounts: accountsOf,
   programs: (want) => sourcePrograms(want, isAskedAgain(want) ? undefined : forChanges('file')),
-  warnings: ({ entry }, want) =>
-    want.update !== false && localSource(want)?.decrypted ? exposureWarnings(want.to, entry, want.mode) : [],
+  warnings,
   diff,
   apply,
 };
@@ -123,6 +126,16 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
  * download({ source: { url: 'https://example.org/tool-1.4' }, to: '/opt/tool-1.4', mode: '0755' })
  */
 export const download = defineTask(downloadType);
+
+function warnings({ entry, isModified }: DownloadState, want: DownloadWant): readonly string[] {
+  if (isModified && exists(entry))
+    return [
+      `${want.to} is not downloaded from its new URL, because the file was modified after its download: set update: true to replace it, or update: false to keep it`,
+    ];
+  return want.update !== false && localSource(want)?.decrypted
+    ? exposureWarnings(want.to, entry, want.mode)
+    : [];
+}
 
 function isAskedAgain({ update, source, sha256 }: DownloadWant): boolean {
   return update === true && 'url' in source && sha256 === undefined;
@@ -148,6 +161,7 @@ function parse({ stdout, stderr }: Reply, to: string): DownloadState {
   if (entry.kind === 'other') throw new Error(`${to} is not a regular file`);
   if (entry.kind === 'broken') throw new Error(`${to} is a dangling symbolic link`);
   if (served === 'failed') throw new Error(`can't download the source of ${to}: ${stderr}`);
+  if (served === MODIFIED) return { entry, sha256: sum.slice(0, 64), isModified: true };
   if (served === OTHER_URL) return { entry, sha256: sum.slice(0, 64), isFromOtherUrl: true };
   return { entry, sha256: sum.slice(0, 64), ...source, ...(served && { served: served.slice(0, 64) }) };
 }

@@ -58,7 +58,7 @@ inEveryShell('download', (box) => {
     await assert.rejects(look(box(), download({ ...want, update: true })), /can't download/);
   });
 
-  it('downloads again after the URL changes, but keeps a file of unknown origin', async () => {
+  it('downloads again after the URL changes, but keeps a modified file and a file of unknown origin', async () => {
     const to = box().path('file');
     const fetch = async (version: string, update?: boolean): Promise<string> => {
       box().standIn('curl', `while [ "$1" != -o ]; do shift; done; printf ${version} >"$2"`);
@@ -74,7 +74,10 @@ inEveryShell('download', (box) => {
     writeFileSync(to, '1');
     assert.equal(await fetch('2'), '2');
     writeFileSync(to, 'edited');
-    assert.deepEqual([await fetch('2'), await fetch('1')], ['edited', '1']);
+    assert.deepEqual([await fetch('2'), await fetch('1')], ['edited', 'edited']);
+    const { warnings } = await look(box(), download({ source: { url: 'http://127.0.0.1/1' }, to }));
+    assert.match(String(warnings), /modified after its download: set update: true/);
+    assert.equal(await fetch('1', true), '1');
   });
 
   it('keeps the old file if the downloaded one has another checksum', async () => {
