@@ -86,14 +86,15 @@ export function defineTask<Want, State>(
       predicts: type.predict !== undefined,
       accounts: type.accounts?.(want),
       probe,
-      assess(answer, pending, predicted, step) {
+      assess(answer, pending, predicted, step, origin) {
         const [reply, possible] = checkPrograms<Change>(programs, answer);
         const whole = type.after && pending.length > 0 && predictedOf(pending, WHOLE_STATE, stateId());
         // The id keeps the states of each task type apart.
         const left = predicted ?? (whole ? (whole['whole'] as Predicted) : undefined);
         const read = left ? (left.state as State) : fact.parse(reply);
         const found = type.predict && pending.length > 0 ? type.predict(read, want, pending) : read;
-        const state = type.beside && step ? type.beside(found, want, step) : found;
+        const inStep = type.beside && step ? type.beside(found, want, step) : found;
+        const state = type.withOrigin && origin ? type.withOrigin(inStep, want, origin) : inStep;
         const assessment = (changes: readonly Change[]): Assessment => ({
           // Stored plans have a hash of the arguments as they were written.
           want: args.revealed.length === 0 ? written : want,

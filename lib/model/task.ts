@@ -14,6 +14,7 @@ import type { Pending } from './resources/pending.ts';
 import type { Resource, SideEffects } from './resources/resource.ts';
 import type { Undo } from './resources/undo.ts';
 import type { OddTexts } from './slips/odd-texts.ts';
+import type { TaskOrigin } from './task-origin.ts';
 import type { VarsSchema } from './vars/schema.ts';
 import type { StandardSchema } from './vars/standard-schema.ts';
 
@@ -152,6 +153,8 @@ export interface TaskType<Want, State> {
    * @param step returns the resources of the step's tasks for the host, in order, also its own
    */
   beside?(state: State, want: Want, step: () => readonly Resource[]): State;
+  /** @internal Adds to the state what follows from the task's place in the playbook. */
+  withOrigin?(state: State, want: Want, origin: () => TaskOrigin): State;
   /** What the user should know although the task succeeds, also in check mode. */
   warnings?(state: State, want: Want): readonly string[];
   /**
@@ -392,6 +395,7 @@ export interface Task {
     pending: readonly Pending[],
     predicted?: Predicted,
     step?: () => readonly Resource[],
+    /** @internal */ origin?: () => TaskOrigin,
   ): Assessment;
 }
 

@@ -75,6 +75,9 @@ export interface Resource<Kind extends string = string> {
   removes?(id: string, other: PropertiesOf<Kind>): boolean;
 }
 
+/** The kind of a path that a change removes, and may create again with unknown content. Only for `leaves`. */
+export const DISCARDED_FILE = 'discarded file';
+
 /** What a change may do beside its resources: add files, accounts, units and packages, and start them; or anything. */
 export type SideEffects = 'additions' | 'anything';
 

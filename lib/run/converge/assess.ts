@@ -39,8 +39,10 @@ export function assessAnswer(answer: Answer, entry: Entry, step: HostStep): Asse
   const reply = step.markers.visible(task, answer);
   if (task.continuation && isCondition(task)) entry.reply = reply;
   const resources = () => resourcesBeside(task, step.list.tasks.filter(step.selected));
+  const { originOf } = step;
+  const origin = originOf && (() => originOf(task, step.list.tasks));
   try {
-    return task.assess(reply, step.prediction.pending(task), undefined, resources);
+    return task.assess(reply, step.prediction.pending(task), undefined, resources, origin);
   } catch (thrown) {
     // A missing user explains the failure better than the probe's empty output.
     refuseWithoutUser(answer, task, false);

@@ -2,6 +2,7 @@ import type { Shell } from '../../host/session.ts';
 import type { CallHost } from '../../model/call.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Apply, Change, ScriptResult, Task } from '../../model/task.ts';
+import type { TaskOrigin } from '../../model/task-origin.ts';
 import type { StepRecords } from '../../undo/record/step-records.ts';
 import type { BasisOf } from '../predict/basis.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
@@ -41,6 +42,7 @@ export interface ConvergeOptions {
   readonly hasDiffs?: boolean;
   /** The host on which a task runs. */
   readonly hostOf?: (task: Task) => CallHost;
+  readonly originOf?: (task: Task, all: readonly Task[]) => TaskOrigin;
   /** Called when a change is sent to its host. */
   readonly onApply?: (task: Task, apply: Apply) => void;
   /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */

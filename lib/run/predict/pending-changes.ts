@@ -1,4 +1,5 @@
 import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
+import { DISCARDED_FILE } from '../../model/resources/resource.ts';
 import { type Wish, wishesOf } from '../../model/resources/wishes.ts';
 import type { Assessment, Change, Pending, Task } from '../../model/task.ts';
 import { isSameValue } from './claims.ts';
@@ -75,6 +76,16 @@ export class PendingChanges {
     return causesOfDoubt(causes, this.#pending, task, assessment)
       .slice(-MAX_CAUSES)
       .map(({ title }) => title);
+  }
+
+  /** The earlier task that would discard one of the task's files, unless a task in between writes the file again. */
+  discarder(task: Task): string | undefined {
+    if (pendingWishes(this.#pending, DISCARDED_FILE).length === 0) return undefined;
+    const lastAt = (kind: string, id: string) => pendingWishes(this.#pending, kind, id).at(-1)?.at ?? -1;
+    const lost = wishesOf(task).find(
+      ({ kind, id }) => kind === 'file' && lastAt(DISCARDED_FILE, id) > lastAt('file', id),
+    );
+    return lost && this.#pending[lastAt(DISCARDED_FILE, lost.id)]?.task;
   }
 
   /** Records a task that would make these changes. Without them, it might change something. */

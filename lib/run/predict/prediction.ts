@@ -68,6 +68,8 @@ export class Prediction {
 
   /** A task that matches the host now is `ok`. Its outcome names the earlier tasks that may change that. */
   unchanged(task: Task, found?: Assessment): Outcome {
+    const discarder = this.#of(task).discarder(task);
+    if (discarder !== undefined) return this.unknown(task, `"${discarder}" would remove or replace its file`);
     // Without an assessment nobody knows what the task reads, so any earlier change may affect it.
     const causes = found
       ? this.#of(task).doubt(task, found, this.#isSelfContained)

@@ -20,6 +20,7 @@ import type { Shells } from './hosts/shells.ts';
 import { OnceTasks } from './once-tasks.ts';
 import { type LaidOutStage, type PlayBatch, placeOf } from './play-batch.ts';
 import { shownTitle, taskEvents } from './task-events.ts';
+import { originOf } from './task-origin.ts';
 
 /** Runs the tasks of one step on one host. @returns false if the host failed */
 export async function runHostStep(
@@ -112,6 +113,7 @@ export async function runHostStep(
         variable: (name) => decryptedValue(play.views.scope(target, play.play).vars[name]),
       };
     },
+    originOf: (task, all) => originOf(task, all, host.name, stage, running),
     around,
     once,
     async after(task, result, known) {

@@ -196,7 +196,11 @@ function isDoubted({ status, reason = '', dependsOn }: TaskEvent): boolean {
 /** Today's change may name what it replaces, where the plan does not, or mask more. That follows from the host's state, which is compared. */
 function asNamedToday(was: Change, is: Change | undefined): Change {
   const isVague =
-    was.from === undefined || /^(?:present|number \d+)$/.test(was.from) || isMaskOf(was.from, is?.from ?? '');
+    was.from === undefined ||
+    // Before 0.2.2, a merging archive did not name its previous version.
+    (was.what === 'archive' && was.from === 'absent') ||
+    /^(?:present|number \d+)$/.test(was.from) ||
+    isMaskOf(was.from, is?.from ?? '');
   return isVague && is?.what === was.what && is.to === was.to ? { ...was, from: is.from } : was;
 }
 

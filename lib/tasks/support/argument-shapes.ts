@@ -504,6 +504,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
     fields: {
       to: ['string'],
       merge: ['boolean'],
+      restore: ['boolean'],
       owner: ['string'],
       group: ['string'],
       mode: ['Mode'],

@@ -1,4 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
+import { DISCARDED_FILE, parentsOf, type Resource } from '../../model/resources/resource.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { someOf } from '../../util/text/some-of.ts';
@@ -19,6 +20,7 @@ import { losses, MOST_NAMED } from '../support/losses.ts';
 import { fetchedResource, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { isParent } from '../support/pending.ts';
+import { lineageOf, type Predecessor } from './archive/lineage.ts';
 import { recordMembers, unintended } from './archive/members.ts';
 import { mergeArchive } from './archive/merge.ts';
 import { type ArchiveState, archiveFact } from './archive/state.ts';
@@ -26,7 +28,7 @@ import { type ArchiveWant, isMerged, stampOf } from './archive/want.ts';
 import { archivePrograms } from './archive-programs.ts';
 import { newLocalFiles, remadeBy, writeStamp } from './local-files.ts';
 import { replaceTree } from './replace-tree.ts';
-import { absoluteSource, obtain, sourceName, sourceSum, validateSource } from './source.ts';
+import { absoluteSource, knownSum, obtain, sourceName, sourceSum, validateSource } from './source.ts';
 import { unpack, validateUnpacking } from './unpack.ts';
 
 export type { ArchiveWant } from './archive/want.ts';
@@ -55,8 +57,10 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
             claim: `archive ${fingerprint(stampOf(want), want.owner, want.group, want.mode)}`,
           },
         ],
-  leaves: (_state, want) =>
-    isMerged(want) ? [pathResource(want.to, { type: 'directory', content: 'archive' })] : [],
+  leaves: (state, want) =>
+    isMerged(want)
+      ? [pathResource(want.to, { type: 'directory', content: 'archive' })]
+      : discarded(state, want),
   beside(now, { to }, step) {
     if (now.missing) {
       const missing = new Set(unintended(now.missing, to, step()));
@@ -65,6 +69,17 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
     const remade = now.local ? remadeBy(step(), hostPath(to), now.local) : [];
     return remade.length > 0 ? { ...now, remade } : now;
   },
+  withOrigin(now, want, origin) {
+    if (!isMerged(want)) return now;
+    const { stamps = [], ...rest } = now;
+    return { ...rest, lineage: lineageOf(want, now.stamp, stamps, origin()) };
+  },
+  warnings: ({ missing = [] }, { to, restore }) =>
+    missing.length > 0 && restore === undefined
+      ? [
+          `${to} lacks members of its archive, so the task extracts them again: ${someOf(missing, MOST_NAMED)}. If a handler, another play or the application deletes them, set restore: false; otherwise, set restore: true`,
+        ]
+      : [],
   undo: (want, { stamp, source, missing = [] }) =>
     isMerged(want)
       ? { files: [pathResource(want.to, {})] }
@@ -106,7 +121,18 @@ function validate(want: ArchiveWant): void {
 }
 
 function diff(
-  { entry, stamp, full: isFull, mounts, source, local = [], remade, missing = [], contents }: ArchiveState,
+  {
+    entry,
+    stamp,
+    full: isFull,
+    mounts,
+    source,
+    local = [],
+    remade,
+    missing = [],
+    contents,
+    lineage,
+  }: ArchiveState,
   want: ArchiveWant,
   pending: readonly Pending[],
 ): readonly Change[] {
@@ -120,7 +146,7 @@ function diff(
     const repair = { what: 'members', from: `missing: ${someOf(missing, MOST_NAMED)}`, to: 'present' };
     return [...(missing.length > 0 ? [repair] : []), ...attributeChanges(entry, directoryAttributes(want))];
   }
-  if (isMerged(want)) return [{ what: 'archive', from: 'absent', to: wanted.slice(0, 12) }];
+  if (isMerged(want)) return mergeChanges(wanted, lineage?.predecessors ?? []);
   refuseMounts(
     hostPath(want.to),
     mounts?.filter((point) => point !== '.'),
@@ -145,11 +171,30 @@ function diff(
   ];
 }
 
-function apply(
-  want: ArchiveWant,
-  changes: readonly Change[],
-  { mounts = [], source, removed }: ArchiveState,
-): Script | Apply {
+/** Which members are obsolete is known only after the new archive is extracted. */
+function mergeChanges(wanted: string, predecessors: readonly Predecessor[]): readonly Change[] {
+  const previous = predecessors.find(({ isCertain }) => isCertain);
+  const condition = previous ? '' : ', if the new archive overwrites it';
+  const obsolete = {
+    what: `previous archive${condition}`,
+    from: 'unmodified obsolete members',
+    to: 'removed',
+  };
+  return [
+    { what: 'archive', from: previous?.stamp.slice(0, 12) ?? 'absent', to: wanted.slice(0, 12) },
+    ...(predecessors.length > 0 ? [obsolete] : []),
+  ];
+}
+
+/** The local files that a new archive removes or overwrites, and their directories. */
+function discarded({ stamp, source, local = [] }: ArchiveState, want: ArchiveWant): readonly Resource[] {
+  if (stamp === stampOf(want, knownSum(want) ?? source?.sha256)) return [];
+  const names = new Set(local.flatMap((name) => [`/${name}`, ...parentsOf(`/${name}`)]));
+  return [...names].map((name) => ({ kind: DISCARDED_FILE, id: hostPath(want.to) + name, state: {} }));
+}
+
+function apply(want: ArchiveWant, changes: readonly Change[], state: ArchiveState): Script | Apply {
+  const { mounts = [], source } = state;
   const { owner, group, mode } = directoryAttributes(want);
   const path = hostPath(want.to);
   if (!changes.some(({ what }) => what === 'archive')) {
@@ -160,13 +205,13 @@ function apply(
       setAttributes(whole, { mode: directoryMode(mode) }),
     );
     if (!changes.some(({ what }) => what === 'members')) return attributes;
-    const repair = mergeArchive(want, sourceSum(want, source, []), true, removed);
+    const repair = mergeArchive(want, sourceSum(want, source, []), true, state);
     // A new owner applies to the whole directory, which is then recorded as a whole.
     const hasNewOwner = changes.some(({ what }) => what === 'owner' || what === 'group');
     return hasNewOwner ? { ...repair, script: lines(repair.script, attributes), staged: undefined } : repair;
   }
   const sha256 = sourceSum(want, source, []);
-  if (isMerged(want)) return mergeArchive(want, sha256, false);
+  if (isMerged(want)) return mergeArchive(want, sha256, false, state);
   const stamp = stampOf(want, sha256);
   const { script, uploads } = obtain(want, sha256, sh`"$file"`);
   const fill = lines(script, unpack(want), sh`${writeStamp(stamp)}${recordMembers(want, stamp)}`);

@@ -4,7 +4,7 @@ import { type Script, sh } from '../../util/sh.ts';
 import { STAMP } from './replace-tree.ts';
 
 /** The second line of a stamp, with the version of its format. The size and the time of each member follow, but no names: a web server may serve it. */
-const MEMBERS = 'members 1';
+export const MEMBERS = 'members 1';
 
 function listed(format: string): Script {
   return sh`TZ=UTC0 find . -xdev ! -type d ! -path ./${STAMP} -exec stat -c ${format} {} + 2>/dev/null`;
@@ -23,6 +23,10 @@ else
   if [ -n "$stamp" ]; then set -- -newer ${STAMP}; else set --; fi
   find . -xdev ! -type d "$@" 2>/dev/null
 fi | sort | sed -n 's|^\./|local |p')`;
+
+/** Prints the files in the working directory that still have a size and a time from its stamp, as in `./bin/run`. */
+export const listUnmodifiedFiles = sh`{ sed 1,2d ${STAMP}; ${listed('%s %y %n')}; } | sort |
+  sed -n '/\//!{h;d;}; G; /^\([^/]*\)\.\/.*\n\1$/!d; s|^[^/]*|.|; P'`;
 
 /** The `unmanaged` script of an archive: the files that an application has written since it was unpacked. */
 export function newLocalFiles(path: string): Script {

@@ -1,14 +1,23 @@
 import assert from 'node:assert/strict';
-import { type ArchiveWant, archive, command, directory, file, sh, type Task } from '../../../lib/index.ts';
+import {
+  type ArchiveWant,
+  archive,
+  command,
+  definePlaybook,
+  directory,
+  file,
+  sh,
+  type Task,
+} from '../../../lib/index.ts';
 import { isSharedDirectory } from '../../../lib/tasks/transfers/archive/want.ts';
-import { eachWorld, IS_ROOT } from '../../undo/world.ts';
+import { eachWorld, IS_ROOT, withBusyBox } from '../../undo/world.ts';
 
 describe('the members of an archive', function () {
   this.timeout('2m');
   const world = eachWorld();
   const pack = (name: string, files: string, want: Partial<ArchiveWant> = {}): Task => {
     world().sh(
-      `mkdir -p ../${name}/bin; cd ../${name}; for f in ${files}; do echo ${name} >$f; done; tar -cf ../${name}.tar .`,
+      `mkdir -p ../${name}/bin; cd ../${name}; for f in ${files}; do case $f in */*) mkdir -p "\${f%/*}" ;; esac; echo ${name} >$f; done; tar -cf ../${name}.tar .`,
     );
     return archive({
       source: { onHost: `${world().top}/${name}.tar` },
@@ -62,6 +71,96 @@ describe('the members of an archive', function () {
       ['ok', 'changed', 'changed'],
     );
     assert.equal(read('bin/go'), 'v1');
+  });
+
+  const tree = (): string =>
+    world().sh(`cd opt; find . -mindepth 1 ! -name '.ts-play*' | cut -c3- | sort | tr '\\n' ' '`);
+
+  for (const shell of ['sh', 'BusyBox'])
+    it(`are removed if only the previous archive had them, unless they were modified (${shell})`, async () => {
+      const options = shell === 'sh' ? {} : { connect: async () => withBusyBox(world()) };
+      world().sh('mkdir -p ../v1; ln -s old ../v1/link');
+      await world().change(
+        [pack('v1', String.raw`bin/go old 'a\b *' edited lib/x/y data/old type`)],
+        options,
+      );
+      world().sh('cd opt; echo v9 >edited; touch -r old edited; touch data/new');
+      const [before, v2] = [world().state(), pack('v2', 'bin/go type/file')];
+      const { events } = await world().change([v2], { ...options, check: true });
+      assert.match(JSON.stringify(events), /"from":"unmodified obsolete members","to":"removed"/);
+      await world().change([v2], options);
+      assert.equal(tree(), 'bin bin/go data data/new edited type type/file');
+      assert.equal((await world().undo({}, options)).exitCode, 0);
+      assert.equal(world().state(), before);
+    });
+
+  it('are removed by the next archive of the same task that has no file in common', async () => {
+    for (const version of ['v1', 'v2']) await world().change([pack(version, `app-${version}/run`)]);
+    assert.equal(tree(), 'app-v2 app-v2/run bin');
+  });
+
+  it('are not removed by another task of the list, even if tags exclude their own task', async () => {
+    const tagged = (task: Task) => ({ ...task, options: { tags: ['go'] } });
+    const jq = pack('jq', 'bin/jq LICENSE');
+    await world().change([jq]);
+    await world().change([tagged(pack('go1', 'bin/go old LICENSE')), jq], { tags: ['go'] });
+    await world().change([pack('go2', 'bin/go'), jq]);
+    assert.equal(tree(), 'LICENSE bin bin/go bin/jq');
+  });
+
+  it('are not removed by an overlay in another play, even if both plays have the same name', async () => {
+    const tasks = [pack('base', 'index base'), pack('overlay', 'index overlay')];
+    await world().plays(tasks);
+    assert.equal(tree(), 'base bin index overlay');
+    world().sh('rm -r opt');
+    await world().run(
+      definePlaybook({ plays: tasks.map((task) => ({ name: 'p', hosts: 'all', tasks: [task] })) }),
+    );
+    assert.equal(tree(), 'base bin index overlay');
+  });
+
+  it('are removed if a stamp of 0.2.1 lists them, and the new archive overwrites that archive', async () => {
+    const v1 = pack('v1', 'bin/go old edited');
+    await world().change([v1]);
+    world().sh(`cd opt; sed -i '2s/2/1/; 3,$ { /^[.]/!d; }' .ts-play-archive.*; touch -d tomorrow edited`);
+    await world().change([pack('jq', 'bin/jq')], { playbookName: 'jq.ts' });
+    await world().change([pack('v2', 'bin/go')]);
+    assert.equal(tree(), 'bin bin/go bin/jq edited');
+  });
+
+  it('are not removed outside of the directory, whatever the stamp says', async () => {
+    await world().change([pack('v1', 'old')]);
+    world().sh(`cd opt; mv old ..; sed -i 's|[.]/old$|./../old|' .ts-play-archive.*`);
+    await world().change([pack('v2', 'new')]);
+    assert.equal(world().sh('cat old'), 'v1');
+  });
+
+  it('cause a warning when they are restored, unless the task has `restore`', async () => {
+    await world().change([pack('v1', 'bin/go install')]);
+    const outcomes = [];
+    for (const restore of [undefined, true, false]) {
+      world().sh('rm opt/install');
+      const { said } = await world().change([
+        archive({ source: { onHost: `${world().top}/v1.tar` }, to: world().at('opt'), merge: true, restore }),
+      ]);
+      outcomes.push([/install.*restore: false/.test(said), tree().includes('install')]);
+    }
+    assert.deepEqual(outcomes, [
+      [true, true],
+      [false, true],
+      [false, false],
+    ]);
+  });
+
+  it('make the dry run of a task unknown if they replace its file or directory', async () => {
+    const local = [
+      directory({ path: world().at('opt/etc') }),
+      file({ path: world().at('opt/etc/local'), content: 'x' }),
+    ];
+    await world().change([pack('v1', 'bin/go', { merge: false }), ...local]);
+    const tasks = [pack('v2', 'bin/go', { merge: false }), ...local];
+    assert.equal(await statuses(tasks, true), 'would change,unknown,unknown');
+    assert.equal(await statuses(tasks), 'changed,changed,changed');
   });
 
   it('get their owner in an existing directory, unlike other files', async function () {

@@ -10,7 +10,10 @@ import { besideName, hostPath } from '../../support/paths.ts';
 import { defineRemove, STAMP } from '../replace-tree.ts';
 import { obtain, sourceName } from '../source.ts';
 import { unpack } from '../unpack.ts';
+import { authorLine, type Lineage } from './lineage.ts';
 import { listMembers, recordMembers } from './members.ts';
+import { defineChecksums, FORMAT, findObsolete, removeObsolete } from './obsolete.ts';
+import type { ArchiveState } from './state.ts';
 import {
   type ArchiveWant,
   extractionId,
@@ -20,8 +23,6 @@ import {
   stampOf,
 } from './want.ts';
 
-/** The second line of a merged archive's stamp, with the version of its format. The names of the members follow. */
-const FORMAT = 'names 1';
 /** Directories, and files that unrelated archives have in common. */
 const COMMON_NAMES = '/((readme|licen[cs]e|copying|notice|change(log|s)|authors)[^/]*)?$';
 
@@ -30,7 +31,7 @@ export function mergeArchive(
   want: ArchiveWant,
   sha256: string | undefined,
   isRepair: boolean,
-  removed: readonly string[] = [],
+  { removed = [], lineage }: Pick<ArchiveState, 'removed' | 'lineage'>,
 ): Apply {
   const stamp = stampOf(want, sha256);
   const { script: fetch, uploads } = obtain(want, sha256, sh`"$file"`);
@@ -42,17 +43,18 @@ stamp=$path/${STAMP}.${extractionId(want, sh`${stamp}`)}
 trap 'code=$?; [ -z "$stage" ] || remove "$stage"; exit "$code"' EXIT
 trap 'exit 143' HUP INT TERM`,
     defineWalk(isRepair, removed),
+    defineChecksums,
     defineStamps(want, isRepair),
   );
-  const extraction = lines(setup, extract(want, fetch));
-  const installation = install(want, stamp);
+  const extraction = lines(setup, extract(want, fetch, lineage));
+  const installation = install(want, stamp, lineage);
   const finish = (stdout: string) => {
     const [first = '', ...rows] = Buffer.from(stdout, 'base64').toString().split('\0');
     if (!first.startsWith('stage /')) throw new Error(`can't list the members of ${sourceName(want)}`);
     return {
       script: lines(setup, sh`stage=${first.slice('stage '.length)}; new=$stage/tree`, installation),
       undo: {
-        files: rows
+        files: [...new Set(rows)]
           .filter(Boolean)
           .map((row) => pathResource(row.slice(2), row.startsWith('w') ? { exists: false } : {})),
       },
@@ -69,8 +71,8 @@ trap 'exit 143' HUP INT TERM`,
   };
 }
 
-/** Fills `$new`, and lists in `$stage/plan` the paths that will be written (`w`) or may get other attributes (`a`). */
-function extract(want: ArchiveWant, fetch: Script): Script {
+/** Fills `$new`, and lists in `$stage/plan` the paths that will be written or removed (`w`), or may get other attributes (`a`). */
+function extract(want: ArchiveWant, fetch: Script, lineage: Lineage | undefined): Script {
   const prefix = `${besideName(hostPath(want.to))}merge.`;
   return lines(
     sh`dir=$path
@@ -84,7 +86,10 @@ mkdir -- "$new"; : >"$file"
     unpack(want),
     sh`} >&2
 rm -f -- "$new"/${STAMP} "$new"/${STAMP}.*
-${listMembers} >"$stage/names"`,
+${listMembers} >"$stage/names"
+grep -viE ${COMMON_NAMES} "$stage/names" >"$stage/files" || :`,
+    isMerged(want) && sh`(cd "$new"; in_batches checksums <"$stage/names") >"$stage/checksums"`,
+    findObsolete(lineage?.predecessors ?? []),
     setTreeAttributes(sh`"$new"`, { ...want, mode: undefined }),
     sh`on_directory() { ${hasOwner(want) ? sh`printf 'a %s\0' "$1"` : sh`:`}; }
 on_entries() { for entry; do printf 'w %s\0' "$path\${entry#"$new"}"; done; }
@@ -93,13 +98,14 @@ on_entries() { for entry; do printf 'w %s\0' "$path\${entry#"$new"}"; done; }
   if [ -d "$path/" ]; then
     ${want.mode === undefined ? sh`:` : sh`printf 'a %s/\0' "$path"`}
     walk ''; stamps printf 'w %s\0'
+    while IFS= read -r name; do printf 'w %s\0' "$path\${name#.}"; done <"$stage/removed"
   else printf 'w %s\0' "$path"; fi
 } >"$stage/plan"`,
   );
 }
 
 /** The stamp comes last, so that the next run finishes an interrupted run. */
-function install(want: ArchiveWant, stamp: string): Script {
+function install(want: ArchiveWant, stamp: string, lineage: Lineage | undefined): Script {
   const { owner, group, mode } = want;
   const chown = (target: Script) => setAttributes(target, { owner, group }) ?? sh`:`;
   return lines(
@@ -118,12 +124,13 @@ if [ ! -d "$path/" ]; then
   ${chown(sh`"$path"`)}
 fi
 sync -f "$new" 2>/dev/null || :
+${removeObsolete}
 stamps rm -f --`,
     !isMerged(want) && recordMembers(want, stamp),
     sh`walk ''`,
     setAttributes(sh`${hostPath(want.to)}`, { mode: directoryMode(mode) }),
     isMerged(want) &&
-      sh`(umask 077; { printf '%s\n' ${stamp} ${FORMAT}; cat -- "$stage/names"; } >"$stage/stamp")
+      sh`(umask 077; { printf '%s\n' ${stamp} ${FORMAT} ${authorLine(want, lineage?.author)}; cat -- "$stage/names" "$stage/checksums"; } >"$stage/stamp")
 mv -fT -- "$stage/stamp" "$stamp"`,
   );
 }
@@ -140,6 +147,7 @@ function defineWalk(isRepair: boolean, removed: readonly string[]): Script {
   const existing = isRepair
     ? sh`if is_directory "$from" && is_directory "$to"; then walk "\${from#"$new"}"; fi`
     : sh`if ! is_directory "$from" && ! is_directory "$to"; then set -- "$@" "$from"
+      elif ! { is_directory "$from" && is_directory "$to"; } && grep -qFx ".\${from#"$new"}" "$stage/removed"; then set -- "$@" "$from"
       elif is_directory "$from" && [ -d "$to" ] && is_trusted "$to"; then on_directory "$to"; walk "\${from#"$new"}"
       else printf '%s has another file type in the archive: remove it, or exclude the member\n' "$to" >&2; exit 1; fi`;
   return sh`is_directory() { [ -d "$1" ] && [ ! -L "$1" ]; }
@@ -169,8 +177,9 @@ function defineStamps(want: ArchiveWant, isRepair: boolean): Script {
   return lines(
     sh`stamps() {
   "$@" "$stamp"
-  grep -viE ${COMMON_NAMES} "$stage/names" >"$stage/files" || return 0
   is_upgrade=
+  while IFS= read -r other; do is_upgrade=1; "$@" "$path/$other"; done <"$stage/previous"
+  [ -s "$stage/files" ] || return 0
   for other in "$path"/${STAMP}.*; do
     if [ -f "$other" ] && grep -qsFx -f "$stage/files" "$other"; then is_upgrade=1; "$@" "$other"; fi
   done`,

@@ -9,6 +9,7 @@ import { listLocalFiles } from '../local-files.ts';
 import { findRecords } from '../records.ts';
 import { STAMP } from '../replace-tree.ts';
 import { knownSum, parseSource, type SourceState, sourceProbe } from '../source.ts';
+import { type Lineage, parseAuthor, type StampHeader } from './lineage.ts';
 import { listMissing, memberRecord } from './members.ts';
 import { type ArchiveWant, extractionId, isMerged, isSharedDirectory, stampOf } from './want.ts';
 
@@ -31,6 +32,10 @@ export interface ArchiveState {
   readonly removed?: readonly string[];
   /** What a replacement deletes besides the local files: all files if they are few, or else the top-level entries. */
   readonly contents?: readonly string[];
+  /** The stamps of other archives in a shared directory, if the wanted archive is not there. */
+  readonly stamps?: readonly StampHeader[];
+  /** For a merging task in a run. It replaces `stamps`. */
+  readonly lineage?: Lineage;
 }
 
 export function archiveFact(want: ArchiveWant): Fact<ArchiveState> {
@@ -57,8 +62,21 @@ function mergedProbe(want: ArchiveWant): Script {
   stamp=; names=$p/${STAMP}.${extractionId(want, sh`"$wanted"`)}
   ${isSharedDirectory(want.to) ? sh`[ -f "$names" ] || names=$p/${STAMP}` : sh`:`}
   if [ -f "$names" ] && [ -r "$names" ]; then IFS= read -r stamp <"$names"; fi
-  if [ "$stamp" = "$wanted" ]; then printf 'full\n%s\n' "$stamp"; ${listMissing}; fi
+  if [ "$stamp" = "$wanted" ]; then printf 'full\n%s\n' "$stamp"; ${missingProbe(want)}
+  else
+    printf 'empty\n\n'
+    for f in ${isSharedDirectory(want.to) ? sh`"$p"/${STAMP}` : sh``} "$p"/${STAMP}.*; do
+      case \${f##*/${STAMP}} in *[!.0-9a-f]*) continue ;; esac
+      [ -f "$f" ] && [ -r "$f" ] || continue
+      stamp= author=; { read -r stamp; read -r author; read -r author; } <"$f"
+      printf 'stamp %s\t%s\t%s\n' "\${f##*/}" "$stamp" "$author"
+    done
+  fi
 fi`;
+}
+
+function missingProbe({ restore }: ArchiveWant): Script {
+  return restore === false ? sh`:` : listMissing;
 }
 
 const listContents = sh`(cd "$p" || exit 0
@@ -81,7 +99,7 @@ function directoryProbe(want: ArchiveWant): Script {
   fi
   if [ "$stamp" = "$wanted" ]; then
     ${findRecords}
-    if [ -n "$records" ]; then names=${memberRecord(want, sh`"$wanted"`)}; ${listMissing}; fi
+    if [ -n "$records" ]; then names=${memberRecord(want, sh`"$wanted"`)}; ${missingProbe(want)}; fi
   elif [ -n "$stamp" ]; then ${listContents}; fi
 fi`;
 }
@@ -100,6 +118,7 @@ function parse({ stdout }: Reply, to: string): ArchiveState {
       .filter((name) => !spared.some((start) => name.startsWith(start)));
   const [local, missing] = [named('local '), named('missing ')];
   const contents = named('contains ').filter((name) => !local.includes(name));
+  const stamps = named('stamp ').map(parseHeader);
   return {
     entry: parseEntry(first, to),
     full: full === 'full',
@@ -109,5 +128,12 @@ function parse({ stdout }: Reply, to: string): ArchiveState {
     ...(local.length > 0 && { local }),
     ...(missing.length > 0 && { missing }),
     ...(contents.length > 0 && { contents }),
+    ...(stamps.length > 0 && { stamps }),
   };
+}
+
+function parseHeader(row: string): StampHeader {
+  const [file = '', stamp = '', line = ''] = row.split('\t');
+  const author = parseAuthor(line);
+  return { file, stamp, ...(author && { author }) };
 }

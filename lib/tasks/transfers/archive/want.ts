@@ -6,7 +6,7 @@ import { knownSum, type Sourced } from '../source.ts';
 import { tarArguments, type Unpacking } from '../unpack.ts';
 
 /**
- * A missing member is extracted again; an edited member is kept.
+ * An edited member is kept until the archive changes.
  * The host needs `tar` and the program that decompresses the archive: `gzip`, `bzip2`, `xz`, `zstd` or `unzip`. The
  * task will not replace a directory that has a file system mounted inside it. Setuid bits are kept only if every
  * setuid file in the archive belongs to the user who runs the task. Setgid bits are kept only if every setgid file
@@ -17,10 +17,16 @@ export interface ArchiveWant extends Sourced, Unpacking {
   /** Absolute path; missing parents are created. */
   readonly to: string;
   /**
-   * If true, the task writes only the archive's members, and deletes nothing. If false, a new archive replaces the whole
+   * If true, the task writes only the archive's members. A new archive removes the unmodified members that only the task's
+   * previous archive had. If false, a new archive replaces the whole
    * directory. Default: true in shared directories, such as `/opt`, `/usr/local/bin` and home directories.
    */
   readonly merge?: boolean | undefined;
+  /**
+   * If true, the task extracts missing members again, unless another task in the same list removes them. Set it to false if a
+   * handler or the application deletes members. Default: true, with a warning.
+   */
+  readonly restore?: boolean | undefined;
   /** The owner of the extracted files. Default: the task's user. */
   readonly owner?: string | undefined;
   /** The group of the extracted files. Default: the group of the task's user. */

@@ -1,0 +1,106 @@
+// The members that only the previous archive of a merging task had. Modified files and the files of other archives stay.
+import { lines, type Script, sh } from '../../../util/sh.ts';
+import { MOST_NAMED } from '../../support/losses.ts';
+import { listUnmodifiedFiles, MEMBERS } from '../local-files.ts';
+import { STAMP } from '../replace-tree.ts';
+import type { Predecessor } from './lineage.ts';
+import { SHARED_DIRECTORY } from './want.ts';
+
+/** The second line of a merged archive's stamp. Its author, the names of its members, and their checksums follow. */
+export const FORMAT = 'names 2';
+/** In 0.2.1, only the names followed. */
+const FORMAT_WITHOUT_CHECKSUMS = 'names 1';
+
+/**
+ * Defines `in_batches COMMAND`, which passes the existing files and links that its input names to the command, and `checksums`,
+ * which prints `CHECKSUM  NAME` for each argument. The checksum of a link covers its target's name.
+ */
+export const defineChecksums = sh`in_batches() {
+  action=$1; set --
+  while IFS= read -r name; do
+    if [ -L "$name" ] || [ -f "$name" ]; then set -- "$@" "$name"; fi
+    if [ $# = 200 ]; then "$action" "$@"; set --; fi
+  done
+  [ $# = 0 ] || "$action" "$@"
+}
+checksums() {
+  for name; do
+    shift
+    if [ ! -L "$name" ]; then set -- "$@" "$name"
+    else sum=$(readlink -- "$name" | sha256sum); printf '%s  %s\n' "0\${sum%% *}" "$name"; fi
+  done
+  [ $# = 0 ] || sha256sum -- "$@" 2>/dev/null | sed '/^[\]/{s///;s/[\][\]/\\/g;}'
+}`;
+
+/** Defines `members STAMP`, which prints the names of a stamp, and `unmodified STAMP`, which filters the names in its input. */
+const defineStampReaders = sh`format_of() { sed -n '2{p;q;}' "$1"; }
+members() { if [ "$(format_of "$1")" = ${MEMBERS} ]; then ${listUnmodifiedFiles}; else grep '^\./' "$1"; fi; }
+not_newer() { find "$@" -prune ! -newer "$record"; }
+unmodified() {
+  record=$1
+  case $(format_of "$record") in
+    ${FORMAT}) in_batches checksums | grep -Fx -f "$record" | sed 's/^[0-9a-f]*  //' ;;
+    ${FORMAT_WITHOUT_CHECKSUMS}) in_batches not_newer ;;
+    ${MEMBERS}) cat ;;
+  esac
+}`;
+
+/** A user who owns the directory can edit a stamp, so a name must not lead out of the directory. */
+const withinDirectory = sh`grep -v -e '/\.\./' -e ${`^\\./\\${STAMP}`} | while IFS= read -r name; do
+  parent=\${name%/*}
+  while [ "$parent" != . ] && is_trusted "$parent"; do parent=\${parent%/*}; done
+  [ "$parent" != . ] || printf '%s\n' "$name"
+done`;
+
+/**
+ * Writes three lists of relative names to `$stage`: the stamps of the predecessors to `previous`, the obsolete files to `obsolete`,
+ * and the topmost obsolete files and directories to `removed`. It needs the new members in `names`, and their files in `files`.
+ */
+export function findObsolete(predecessors: readonly Predecessor[]): Script {
+  const create = sh`for list in previous obsolete removed; do : >"$stage/$list"; done`;
+  if (predecessors.length === 0) return create;
+  return lines(
+    create,
+    sh`(set +e; export LC_ALL=C; cd "$path/" || exit 0`,
+    defineStampReaders,
+    sh`overlaps() { [ -s "$stage/files" ] && members "$1" | grep -qFx -f "$stage/files"; }`,
+    ...predecessors.map(
+      ({ file, isCertain }) =>
+        sh`[ -f ${file} ] && ${isCertain ? sh`:` : sh`overlaps ${file}`} && printf '%s\n' ${file} >>"$stage/previous"`,
+    ),
+    sh`[ -s "$stage/previous" ] || exit 0
+cp -- "$stage/names" "$stage/kept"
+for other in ${STAMP} ${STAMP}.*; do
+  if [ -r "$other" ] && ! grep -qFx -- "$other" "$stage/previous"; then members "$other" >>"$stage/kept"; fi
+done
+while IFS= read -r old; do members "$old" | grep -vFx -f "$stage/kept" | unmodified "$old"; done <"$stage/previous" |
+  ${withinDirectory} | sort -u >"$stage/obsolete"
+{
+  sed -n -e :a -e 's|/[^/]*/\{0,1\}$|/|; /^\.\/$/d; p; ba' "$stage/obsolete"
+  while IFS= read -r old; do grep '^\./.*/$' "$old"; done <"$stage/previous"
+} | grep -vFx -f "$stage/kept" | ${withinDirectory} | sort -u - "$stage/obsolete" >"$stage/candidates"
+removed=//
+while IFS= read -r name; do
+  case $name in "$removed"*) continue ;; */)
+    name=\${name%/}
+    is_directory "$name" && ! printf '%s\n' "$path\${name#.}" | grep -qE ${SHARED_DIRECTORY} || continue
+    if { find "$name" -type d | sed 's|$|/|'; find "$name" ! -type d; } 2>&1 | grep -qvFx -f "$stage/candidates"; then continue; fi
+    removed=$name/ ;;
+  esac
+  printf '%s\n' "$name"
+done <"$stage/candidates" >"$stage/removed"
+exit 0)`,
+  );
+}
+
+/** Removes what {@link findObsolete} has listed. A directory that has got another file since then stays. */
+export const removeObsolete = sh`[ ! -s "$stage/removed" ] || (cd "$path/"
+delete() { rm -f -- "$@"; }
+while IFS= read -r name; do
+  if is_directory "$name"; then find "$name" -type d -exec chmod u+w {} + 2>/dev/null || :; fi
+done <"$stage/removed"
+in_batches delete <"$stage/obsolete"
+while IFS= read -r name; do
+  if is_directory "$name"; then find "$name" -depth -type d -exec rmdir {} + 2>/dev/null || :; fi
+done <"$stage/removed"
+sed ${`s|^\\./|removed |; ${MOST_NAMED}q`} "$stage/removed")`;
