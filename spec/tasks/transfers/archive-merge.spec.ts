@@ -10,7 +10,7 @@ import {
   type Task,
 } from '../../../lib/index.ts';
 import { isSharedDirectory } from '../../../lib/tasks/transfers/archive/want.ts';
-import { eachWorld, IS_ROOT, withBusyBox } from '../../undo/world.ts';
+import { eachWorld, IS_ROOT, rewriting, withBusyBox } from '../../undo/world.ts';
 
 describe('the members of an archive', function () {
   this.timeout('2m');
@@ -126,6 +126,20 @@ describe('the members of an archive', function () {
     await world().change([pack('jq', 'bin/jq')], { playbookName: 'jq.ts' });
     await world().change([pack('v2', 'bin/go')]);
     assert.equal(tree(), 'bin bin/go bin/jq edited');
+  });
+
+  it('are removed from a home directory that 0.2.0 has filled', async () => {
+    const to = '/home/ts-play-spec';
+    const options = { undo: false, connect: async () => rewriting(world(), [[to, world().at('opt')]]) };
+    const release = (name: string, merge?: false) => {
+      const task = pack(name, `bin/go ${name}/x`, { to, merge });
+      world().sh(`tar --mtime=@1 -C ../${name} -cf ../${name}.tar .`);
+      return task;
+    };
+    await world().change([release('v1', false)], options);
+    world().sh('echo mine >opt/mine');
+    await world().change([release('v2')], options);
+    assert.equal(tree(), 'bin bin/go mine v2 v2/x');
   });
 
   it('are not removed outside of the directory, whatever the stamp says', async () => {

@@ -55,6 +55,7 @@ done`;
 /**
  * Writes three lists of relative names to `$stage`: the stamps of the predecessors to `previous`, the obsolete files to `obsolete`,
  * and the topmost obsolete files and directories to `removed`. It needs the new members in `names`, and their files in `files`.
+ * A stamp of 0.2.0 has only sizes and times, which the new files in `$stage` may have too.
  */
 export function findObsolete(predecessors: readonly Predecessor[]): Script {
   const create = sh`for list in previous obsolete removed; do : >"$stage/$list"; done`;
@@ -74,7 +75,7 @@ for other in ${STAMP} ${STAMP}.*; do
   if [ -r "$other" ] && ! grep -qFx -- "$other" "$stage/previous"; then members "$other" >>"$stage/kept"; fi
 done
 while IFS= read -r old; do members "$old" | grep -vFx -f "$stage/kept" | unmodified "$old"; done <"$stage/previous" |
-  ${withinDirectory} | sort -u >"$stage/obsolete"
+  grep -vF "/\${stage##*/}/" | ${withinDirectory} | sort -u >"$stage/obsolete"
 {
   sed -n -e :a -e 's|/[^/]*/\{0,1\}$|/|; /^\.\/$/d; p; ba' "$stage/obsolete"
   while IFS= read -r old; do grep '^\./.*/$' "$old"; done <"$stage/previous"
