@@ -143,5 +143,5 @@ async function readLayer(folder: string, path: string, draft: Draft): Promise<La
 
 /** Whether a YAML file has no variables. */
 export function isEmpty(text: string): boolean {
-  return text.split('\n').every((line) => /^\s*(?:#.*|---|\.\.\.|\{\})?\s*$/.test(line));
+  return !/^(?![^\S\n]*(?:#.*|---|\.\.\.|\{\})?[^\S\n]*$)/m.test(text);
 }

@@ -5,6 +5,8 @@ import { maskedLine } from '../secrets/mask.ts';
 const WIDTH = 100;
 /** Larger files are not read again for an error. */
 const MAX_BYTES = 20_000_000;
+/** Later lines are not shown, because splitting such a file takes too long. */
+const MAX_LINE = 100_000;
 /** Playbooks and roles. */
 export const CODE = /\.[cm]?[jt]sx?$/;
 /** Characters that a terminal draws twice as wide. */
@@ -24,7 +26,7 @@ export function excerpt(place: {
   readonly column?: number | undefined;
 }): string | undefined {
   const { file, line, column } = place;
-  if (file === undefined || line === undefined || column === undefined) return undefined;
+  if (file === undefined || line === undefined || column === undefined || line > MAX_LINE) return undefined;
   const lines = linesOf(file);
   const whole = lines?.[line - 1];
   if (lines === undefined || whole === undefined || whole.trim() === '') return undefined;
