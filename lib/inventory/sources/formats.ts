@@ -37,7 +37,7 @@ export function textPart(text: string, file: string): Part {
       next: 'read the file with loadInventory, which decrypts it',
     });
   }
-  if (text.split('\n').every((line) => /^\s*(?:[#;].*|---|\.\.\.)?\s*$/.test(line))) {
+  if (!/^(?![^\S\n]*(?:[#;].*|---|\.\.\.)?[^\S\n]*$)/m.test(text)) {
     return { kind: 'YAML', file, isEmpty: true, addTo: () => {} };
   }
   if (isIni(text)) {
@@ -111,6 +111,8 @@ export function refuse(mistakes: readonly PlayError[]): void {
  * colon, and an INI file has none: there `name=value` comes before any colon.
  */
 function isIni(text: string): boolean {
+  // The usual YAML file is recognized without splitting it, because it may be huge.
+  if (!/^[^\S\n]*\[/m.test(text) && /(?:^|\n) *[\w.-]+:(?:\s|$)/.test(text)) return false;
   const lines = text
     .split('\n')
     .filter((line) => /^\s*[^\s#;]/.test(line))

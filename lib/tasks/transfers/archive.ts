@@ -174,10 +174,10 @@ function diff(
 /** Which members are obsolete is known only after the new archive is extracted. */
 function mergeChanges(wanted: string, predecessors: readonly Predecessor[]): readonly Change[] {
   const previous = predecessors.find(({ isCertain }) => isCertain);
-  const condition = previous ? '' : ', if the new archive overwrites it';
+  const condition = previous ? '' : ' (if both archives have a file in common)';
   const obsolete = {
-    what: `previous archive${condition}`,
-    from: 'unmodified obsolete members',
+    what: 'previous archive',
+    from: `unmodified obsolete members${condition}`,
     to: 'removed',
   };
   return [
