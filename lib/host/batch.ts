@@ -138,13 +138,13 @@ function partScript(
 ): Script {
   if (aside === 'notices') return script;
   if (aside === 'now') return sh`( here ${script.quoted()} ) </dev/null >/dev/null 2>&1`;
-  if (aside === 'exit')
-    return sh`aside() { ( here ${script.quoted()} ) </dev/null 2>/dev/null | while read -r line; do [ -z "$line" ] || mark notice "$line"; done; }
-trap aside EXIT`;
   if (mustPrint)
     return sh`answer ${id} ${script.quoted()} || exit 0; case $answer in (${mustPrint}) ;; *) exit 0 ;; esac`;
   const code = apply ? lines(sh`set -eu`, script) : script;
   const run = as === undefined ? sh`here ${code.quoted()}` : callAs(as, code.quoted(), password);
+  if (aside === 'exit')
+    return sh`${`exit_${id}`}() { ( ${run} ) </dev/null 2>/dev/null | while read -r line; do [ -z "$line" ] || mark notice "$line"; done; }
+at_exit="\${at_exit-}"${` exit_${id};`}; trap 'eval "$at_exit"' EXIT`;
   if (hasHostSettings) return sh`frame ${id} with_host_settings ${run}`;
   if (repetition) return repetition.script(run);
   return apply ? sh`frame ${id} ${run}; [ "$code" = 0 ] || exit 0` : sh`frame ${id} ${run}`;

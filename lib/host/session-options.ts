@@ -36,6 +36,8 @@ export interface ApplyOptions {
     take(id: string, stream: 'stdout' | 'stderr', line: string, raw: string): boolean;
   };
   readonly recording?: Recording | undefined;
+  /** A script that runs as the task's user when the batch ends, also after a failure. `onNotice` gets the lines that it prints. */
+  readonly atExit?: { readonly script: Script; onNotice(line: string): void } | undefined;
   readonly onTransfer?: (transfer: Transfer) => void;
   readonly onLine: (stream: 'stdout' | 'stderr', line: string) => void;
 }

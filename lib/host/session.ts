@@ -204,7 +204,7 @@ export class HostSession {
    * @throws PlayError `failed`, before anything is changed, when an apply of another run is running on the host
    */
   async apply(options: ApplyOptions, probes: readonly Probe[]): Promise<Applied> {
-    const { apply, as, before, series, recording, onTransfer, hasSecretOutput = false } = options;
+    const { apply, as, before, series, recording, atExit, onTransfer, hasSecretOutput = false } = options;
     const isSeries = series !== undefined && series.changeCount > 1;
     const title = isSeries ? `${options.title} (first of ${series.changeCount} changes)` : options.title;
     const onLine = hasSecretOutput ? () => {} : this.#linesOfApply(options);
@@ -241,6 +241,7 @@ export class HostSession {
       const records: Part[] = [
         ...(recording ? [{ id: 'record', script: recording.before, aside: 'now' } as const] : []),
         ...(recording?.after ? [{ id: 'recorded', script: recording.after, aside: 'exit' } as const] : []),
+        ...(atExit ? [{ id: 'finish', script: atExit.script, as, aside: 'exit' } as const] : []),
       ];
       const all = [...records, ...steps, ...(series?.parts ?? folder?.removal ?? []), ...look.parts];
       const { restartSeconds } = apply;
@@ -250,7 +251,8 @@ export class HostSession {
             await this.#changes.make(all, timeLimit, options)
           : await this.#changes.restart(all, restartSeconds, options);
       if (result === undefined) return { reply: { code: 0, stdout: '', stderr: '' }, answers: [] };
-      for (const notice of result.frames.notices) recording?.onNotice?.(notice);
+      for (const notice of result.frames.notices)
+        for (const listener of [recording, atExit]) listener?.onNotice?.(notice);
       const failed = steps.map(({ id }) => result.frames.reply(id)).find((r) => r && r.code !== 0);
       const reply = failed ?? result.frames.reply('apply') ?? cutIn(result);
       if (folder?.removal.every(({ id }) => result.frames.reply(id))) folder = undefined;

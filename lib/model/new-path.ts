@@ -47,7 +47,8 @@ export function addition(code: Script): Script {
   return labelling(sh``, code);
 }
 
-function labelling(make: Script, whole: Script): Script {
+/** Returns `whole`, for which {@link withoutLabels} returns `make`. */
+export function labelling(make: Script, whole: Script): Script {
   makers.set(whole, make);
   return whole;
 }

@@ -57,7 +57,8 @@ export interface RoleOptions extends AllowOption {
   /**
    * Declares that the role accounts for all effects of its changes. Check mode then assumes that its scripts affect no other task,
    * and that its packages affect no self-contained role. `ts-play undo --force` cannot skip the gates or the lock of a playbook
-   * with such a role. Its steps must read only their context and their hosts, so that a run can reuse their tasks. Default: false.
+   * with such a role. Its steps must read only their context and their hosts, so that a run can reuse their tasks. The role
+   * must reload systemd itself after it changes a unit file. Default: false.
    */
   readonly selfContained?: boolean;
 }

@@ -29,6 +29,8 @@ export interface ResourceKinds {
     readonly hasHome?: true | undefined;
     readonly shell?: string | undefined;
     readonly comment?: string | undefined;
+    /** A date or `never`. */
+    readonly expires?: string | undefined;
     /** Identifies the password. */
     readonly password?: string | undefined;
   };

@@ -1,4 +1,4 @@
-import { notified } from '../../model/handler.ts';
+import { posix } from 'node:path';
 import { parentsOf } from '../../model/resources/resource.ts';
 import { type Wish, wishesOf } from '../../model/resources/wishes.ts';
 import type { Change, Task } from '../../model/task.ts';
@@ -16,8 +16,6 @@ interface Earlier {
   readonly line: string | undefined;
 }
 
-const UNIT_FILE = /\/systemd\/system\/([^/]+?)(?:\.service)?(?:\.d\/[^/]+\.conf)?$/;
-
 /** The finished tasks of one host. It detects changes that leave work for the next run, because they affect an earlier task. */
 export class TaskHistory {
   readonly #earlier = new Map<string, Earlier[]>();
@@ -25,25 +23,19 @@ export class TaskHistory {
 
   /**
    * Adds a task that has succeeded.
-   * @param later returns the remaining tasks of its step
    * @returns a warning, if its changes affect an earlier task
    */
-  add(
-    task: Task,
-    changes: readonly Change[],
-    play: number,
-    later: () => readonly Task[],
-  ): string | undefined {
+  add(task: Task, changes: readonly Change[], play: number): string | undefined {
     this.#count += 1;
     // These tasks usually set or end a temporary state.
     if (task.always || task.follows || task.options.on || task.blocks?.some(({ part }) => part !== 'tasks'))
       return undefined;
     const wishes = wishesOf(task);
+    const created = createdPaths(wishes, changes);
     const [problem] = (changes.length > 0 ? wishes : []).flatMap(
       (wish) =>
         this.#reverted(wish, changes, play) ??
-        this.#lateFile(wish, changes) ??
-        this.#lateUnit(wish, task, later) ??
+        (created.has(wish.id) ? this.#lateFile(wish) : undefined) ??
         [],
     );
     const own = { title: task.title, play, index: this.#count, line: requiredLine(task) };
@@ -76,11 +68,7 @@ export class TaskHistory {
     );
   }
 
-  #lateFile({ kind, id, name, state }: Wish, changes: readonly Change[]): string | undefined {
-    const isCreated = changes.some(
-      ({ what, from }) => from === 'absent' && /^(?:file|directory)\b/.test(what),
-    );
-    if (kind !== 'file' || !isCreated) return undefined;
+  #lateFile({ id, name, state }: Wish): string | undefined {
     const recursive = parentsOf(id)
       .flatMap((path) => this.#of(`file ${path}`))
       .filter(({ wish }) => wish.state['recurse']);
@@ -94,17 +82,17 @@ export class TaskHistory {
     }
     return undefined;
   }
+}
 
-  #lateUnit({ kind, id }: Wish, task: Task, later: () => readonly Task[]): string | undefined {
-    const unit = kind === 'file' ? UNIT_FILE.exec(id)?.[1] : undefined;
-    const service = unit === undefined ? undefined : this.#of(`service ${unit}`).at(-1);
-    if (!service || !(service.wish.state['running'] ?? service.wish.state['enabled'])) return undefined;
-    const mayReload = (each: Task) =>
-      ['command', 'action', 'reboot'].includes(each.type) ||
-      wishesOf(each).some(({ name }) => name === service.wish.name);
-    if (notified(task).length > 0 || later().some(mayReload)) return undefined;
-    return `changes a unit file after "${service.title}", so systemd reloads it only in the next run: swap the tasks, or add notify: restart('${unit}')`;
-  }
+/** A task with several paths names each new path in its change, relative to its first path. */
+function createdPaths(wishes: readonly Wish[], changes: readonly Change[]): ReadonlySet<string> {
+  const root = wishes.find(({ kind }) => kind === 'file')?.id;
+  return new Set(
+    changes.flatMap(({ what, from }) => {
+      const found = from === 'absent' && /^(?:file|directory)(?: (.+))?$/s.exec(what);
+      return found && root !== undefined ? posix.resolve(root, found[1] ?? '') : [];
+    }),
+  );
 }
 
 function requiredLine(task: Task): string | undefined {

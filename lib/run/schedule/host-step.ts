@@ -127,7 +127,7 @@ export async function runHostStep(
       return more;
     },
     onInsert: announce,
-    ...(!stage.isSelfContained && { onSuccess: historyOf(host, selected, batch, warn) }),
+    ...(!stage.isSelfContained && { onSuccess: historyOf(host, batch, warn) }),
     progressOf: (task) => taskEvents(task, shown, running, () => shells.canBecome(host)),
     warn,
     signal: options.signal,
@@ -166,7 +166,6 @@ function sourcesOf(
 /** Returns a function that adds a finished task to the host's history, and shows the resulting warning. */
 function historyOf(
   host: InventoryHost,
-  tasks: readonly Task[],
   { running, planned }: PlayBatch,
   warn: CodedWarn,
 ): (task: Task, changes: readonly Change[]) => void {
@@ -175,7 +174,7 @@ function historyOf(
   return (task, changes) => {
     // A play's `undo` tasks and `ts-play undo` revert other tasks on purpose.
     if (play < 0 || running.options.playbookName === 'undo') return;
-    const warning = history.add(task, changes, play, () => tasks.slice(tasks.indexOf(task) + 1));
+    const warning = history.add(task, changes, play);
     if (warning !== undefined) warn(warning, 'task-order');
   };
 }

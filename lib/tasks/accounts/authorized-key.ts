@@ -32,7 +32,7 @@ export interface AuthorizedKeyWant {
   readonly options?: string | undefined;
   /** The comment at the end of each key's line. Default: taken from `key`. */
   readonly comment?: string | undefined;
-  /** Remove all keys that are not in `key`. The output lists the removed keys. */
+  /** Remove all keys that are not in `key`; with `key: []`, remove every key. The output lists the removed keys. */
   readonly exclusive?: boolean | undefined;
   /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
@@ -48,7 +48,7 @@ const authorizedKeyType: TaskType<AuthorizedKeyWant, KeyFile> = {
   argumentShape: SHAPES.AuthorizedKeyWant,
   title(want) {
     const names = wantedKeys(want).map((key) => key.comment || describeKey(key));
-    return `key ${want.state === 'absent' ? 'absent for' : 'of'} ${want.user}: ${names.join(', ')}`;
+    return `key ${want.state === 'absent' ? 'absent for' : 'of'} ${want.user}: ${names.join(', ') || 'none'}`;
   },
   validate(want) {
     const { user = '', state, exclusive } = want;
@@ -56,7 +56,10 @@ const authorizedKeyType: TaskType<AuthorizedKeyWant, KeyFile> = {
     if (want.path !== undefined) hostPath(want.path);
     if (exclusive && state === 'absent')
       throw new Error(`key of ${user} takes either exclusive or state: 'absent'`);
-    if (wantedKeys(want).length === 0) throw new Error(`key of ${user} is empty`);
+    // An empty text is more likely an unset variable or an empty file than a decision.
+    const revokesAll = exclusive && Array.isArray(want.key) && want.key.length === 0;
+    if (wantedKeys(want).length === 0 && !revokesAll)
+      throw new Error(`key of ${user} is empty: to remove all keys, set key: [] and exclusive: true`);
   },
   resources: (want) => [...resources(want), ...(want.path === undefined ? [] : [editedResource(want.path)])],
   leaves: (state, want) => keyFileLeaves(state, edited(state.text, want), want),
@@ -161,7 +164,7 @@ function withKeyLines(text: string, data: string, [first, ...others]: readonly s
 
 function diff(state: KeyFile, want: AuthorizedKeyWant, pending: readonly Pending[]): readonly Change[] {
   const changes = keyChanges(keysIn(state.text), keysIn(edited(state.text, want)));
-  if (want.state === 'absent') return changes;
+  if (want.state === 'absent' || wantedKeys(want).length === 0) return changes;
   if (want.path !== undefined) {
     requireParent(state.entry, hostPath(want.path), pending);
     return changes;
@@ -183,7 +186,7 @@ function warnings(
     found.push(
       `this run logs in as ${want.user}, who loses the keys ${lost.map(describeKey).join(', ')}: if it uses one of them, the next login fails`,
     );
-  if (isHomeOpen && want.state !== 'absent')
+  if (isHomeOpen && want.state !== 'absent' && after.length > 0)
     found.push(
       `sshd ignores the keys of ${want.user}, because others can write to ${account?.home}: add permissions({ path: '${account?.home}', mode: 'go-w' })`,
     );

@@ -1,6 +1,7 @@
 import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
 import { sh } from '../../util/sh.ts';
 import { passwordProbe, removalProbe } from './account.ts';
+import { expiryProbe, parseExpiry } from './expiry.ts';
 import type { UserState, UserWant } from './user-state.ts';
 
 /** The account, and what else the task needs to know for its arguments. */
@@ -18,6 +19,7 @@ if u=$(getent passwd ${name}); then
   if [ -d ${home} ]; then echo home; else echo homeless; fi
   ${want.state === 'absent' && want.removeHome ? removalProbe(name, sh`${home}`) : sh`:`}
   ${want.passwordHash === undefined ? sh`:` : passwordProbe(name, want.passwordHash)}
+  ${want.expires === undefined || want.state === 'absent' ? sh`:` : expiryProbe(name)}
 else echo absent; fi
 for g in ${groupsOf(want)}; do
   case $ids in *"($g)"*) ;; *) 
@@ -64,8 +66,18 @@ function parse({ stdout }: Reply, name: string): UserState {
   );
   const mounts = rows.filter((row) => row.startsWith('.'));
   const hasHome = home === 'home';
+  const expires = parseExpiry(stdout, name);
   return {
-    account: { uid: Number(uid), comment, home: dir, shell, group: primary ?? gid, groups, hasHome },
+    account: {
+      uid: Number(uid),
+      comment,
+      home: dir,
+      shell,
+      group: primary ?? gid,
+      groups,
+      hasHome,
+      ...(expires && { expires }),
+    },
     missing,
     ...(aliases.size > 0 && { aliases }),
     ...(mounts.length > 0 && { mounts }),

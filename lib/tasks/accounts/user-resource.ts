@@ -2,6 +2,7 @@ import { pendingWishes } from '../../model/resources/predicted.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { Pending } from '../../model/task.ts';
 import { fingerprint } from '../support/fingerprint.ts';
+import { expiryOf } from './expiry.ts';
 import type { Account, UserState, UserWant } from './user-state.ts';
 
 /** The resource of a `user` task. Tasks that only add groups agree. */
@@ -11,11 +12,11 @@ export function userResource(want: UserWant): Resource<'user'> {
   const groups = want.groups && [...new Set(want.groups)].sort();
   const onlyGroups = (groups && want.onlyGroups) || undefined;
   const hasHome = want.createHome || undefined;
-  const password = passwordOf(want);
+  const [password, expires] = [passwordOf(want), expiryOf(want)];
   return {
     kind: 'user',
     id,
-    state: { exists: true, uid, group, groups, onlyGroups, home, hasHome, shell, comment, password },
+    state: { exists: true, uid, group, groups, onlyGroups, home, hasHome, shell, comment, password, expires },
     tolerates: (property, { groups: others = [] }) =>
       property === 'groups' && (!onlyGroups || others.every((each) => groups?.includes(each))),
   };
@@ -50,11 +51,21 @@ export function userAfter(now: UserState, want: UserWant, pending: readonly Pend
     group = want.name,
     groups = [],
     hasHome = false,
+    expires,
   } = known;
   return {
     ...now,
     hasOtherPassword,
-    account: { uid, comment, home, shell, group, groups: [group, ...groups], hasHome },
+    account: {
+      uid,
+      comment,
+      home,
+      shell,
+      group,
+      groups: [group, ...groups],
+      hasHome,
+      ...(expires && { expires }),
+    },
   };
 }
 

@@ -26,6 +26,11 @@ export interface UserWant {
    * unchanged.
    */
   readonly passwordHash?: string | Secret | undefined;
+  /**
+   * The date on which the account is disabled, as `'YYYY-MM-DD'`, or `'never'`. As in Ansible, a number is a Unix time in
+   * seconds, and a negative number means never. Default: unchanged.
+   */
+  readonly expires?: string | number | undefined;
   /** For a new user: take a uid from the system's range, without password aging. */
   readonly system?: boolean | undefined;
   /** The desired state. Default `'present'`. */
@@ -47,6 +52,8 @@ export interface Account {
   readonly groups: readonly string[];
   /** Whether the wanted home directory exists; without a wanted one, the current one. */
   readonly hasHome: boolean;
+  /** A date or `never`. It is read only for a task that sets it. */
+  readonly expires?: string | undefined;
 }
 
 /** `account` is undefined if the user does not exist. */

@@ -10,6 +10,7 @@ import { ACCOUNT, validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
 import { forChanges } from '../support/programs.ts';
 import { accountProgram, makeHome, setPassword, validatePasswordHash } from './account.ts';
+import { expiryOf, expiryOption } from './expiry.ts';
 import { groupsOf, userFact } from './user-fact.ts';
 import { removeUser } from './user-removal.ts';
 import { userAfter, userResource } from './user-resource.ts';
@@ -35,7 +36,7 @@ export const userType: TaskType<UserWant, UserState> = {
   validate,
   programs: ({ state, passwordHash }) => [
     accountProgram(state === 'absent' ? 'userdel' : 'useradd', forChanges('user')),
-    accountProgram('usermod', forChanges('uid', 'group', 'groups', 'home', 'shell', 'comment')),
+    accountProgram('usermod', forChanges('uid', 'group', 'groups', 'home', 'shell', 'comment', 'expires')),
     ...(passwordHash === undefined || state === 'absent'
       ? []
       : [accountProgram('chpasswd', forChanges('user', 'password'))]),
@@ -62,6 +63,7 @@ function validate(want: UserWant): void {
   for (const name of groupsOf(want)) if (!/^\d+$/.test(name)) validateName('group', name, ACCOUNT);
   if (want.passwordHash !== undefined) validatePasswordHash(want.name, want.passwordHash);
   if (want.home !== undefined) hostPath(want.home);
+  expiryOf(want);
   for (const text of [want.home, want.shell, want.comment]) {
     if (text !== undefined && /[:\n]/.test(text))
       throw new Error(`user ${want.name}: '${text}' contains a colon or a newline`);
@@ -103,6 +105,7 @@ function diff(
   if (isHomeChanged(account, want)) compare('home', account.home, want.home);
   compare('shell', account.shell, want.shell);
   compare('comment', account.comment, want.comment);
+  compare('expires', account.expires ?? 'never', expiryOf(want));
   if (hasOtherPassword) changes.push({ what: 'password' });
   if (isHomeWanted(account, want) && !account.hasHome)
     changes.push({ what: 'home directory', from: 'absent', to: 'present' });
@@ -133,7 +136,9 @@ function apply(want: UserWant, changes: readonly Change[], { account }: UserStat
     shell: '-s',
     comment: '-c',
   };
-  const args = changes.flatMap(({ what, to = '' }) => (flags[what] ? [flags[what], to] : []));
+  const args = changes.flatMap(({ what, to = '' }) =>
+    what === 'expires' ? expiryOption(to) : flags[what] ? [flags[what], to] : [],
+  );
   // `id` also lists the groups of a directory, and does not say whether the primary group is a supplementary one, too.
   if (want.groups && changes.some(({ what }) => what === 'groups' || what === 'group')) {
     const added = want.groups.filter((each) => each === account.group || !account.groups.includes(each));
@@ -151,6 +156,7 @@ function apply(want: UserWant, changes: readonly Change[], { account }: UserStat
 function create(want: UserWant): Script {
   const { name, uid, group, groups, home, shell, comment, system } = want;
   const makesHome = want.createHome ?? !system;
+  const expiry = expiryOf(want);
   const args = [
     system ? ['-r'] : [],
     makesHome ? ['-m'] : ['-M'],
@@ -160,6 +166,7 @@ function create(want: UserWant): Script {
     home === undefined ? [] : ['-d', home],
     shell === undefined ? [] : ['-s', shell],
     comment === undefined ? [] : ['-c', comment],
+    expiry === undefined ? [] : expiryOption(expiry),
   ].flat();
   // useradd refuses to create the user's own group if a group of that name exists.
   const add =

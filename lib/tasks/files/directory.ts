@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { newPath, relabel } from '../../model/new-path.ts';
+import { relabel } from '../../model/new-path.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -21,13 +21,17 @@ import {
 } from './support/attributes.ts';
 import { changedContents, removedContents } from './support/contents.ts';
 import { type Entry, type Existing, entryProbe, exists, newEntry, parseEntry } from './support/entry.ts';
+import { newPathWithParents } from './support/home-parents.ts';
 import { jointEntry } from './support/joint-paths.ts';
 import { directoryMode, isSymbolic } from './support/mode.ts';
 import { listMounts, refuseMounts, requireNoMounts } from './support/mounts.ts';
 import { withOwnerAliases } from './support/owner-aliases.ts';
 import { parseTree, setTreeAttributes, treeChanges, treeProbe } from './support/tree.ts';
 
-/** Missing parent directories are created with mode 0755. A symbolic link to a directory is treated as a directory. */
+/**
+ * Missing parent directories are created with mode 0755. In a user's home directory, they belong to that user. A
+ * symbolic link to a directory is treated as a directory.
+ */
 export interface DirectoryWant extends Attributes {
   /** Absolute path. */
   readonly path: string;
@@ -201,5 +205,9 @@ function apply(want: DirectoryWant, _changes: readonly Change[], now: DirectoryS
       ? sh`(umask 022; mkdir -p -- ${path})`
       : sh`(umask 022; mkdir -p -- ${posix.dirname(path)})
 [ -d ${path} ] || mkdir -m 0700 -- ${path}`;
-  return lines(now.kind === 'orphan' ? newPath(path, make) : make, attributes, relabel(sh`${path}`));
+  return lines(
+    now.kind === 'orphan' ? newPathWithParents(path, make) : make,
+    attributes,
+    relabel(sh`${path}`),
+  );
 }

@@ -1,8 +1,9 @@
 import type { PositiveInteger } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
-import { newPath, withSelinux } from '../../model/new-path.ts';
+import { withSelinux } from '../../model/new-path.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { newPathWithParents } from '../files/support/home-parents.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { losses } from '../support/losses.ts';
 import { validateName } from '../support/names.ts';
@@ -152,7 +153,7 @@ function apply(want: GitWant, _changes: readonly Change[], { target }: Checkout)
   return lines(
     gitEnvironment(want),
     sh`p=${path} made=
-[ -d "$p" ] || { ${newPath(sh`"$p"`)}; made=1; }
+[ -d "$p" ] || { ${newPathWithParents(hostPath(path), sh`mkdir -p -- ${sh`"$p"`}`)}; made=1; }
 cd "$p"
 if [ ! -e .git ]; then
   trap 'rm -rf -- "$p/.git"; [ -z "$made" ] || rmdir -- "$p"' EXIT

@@ -1,11 +1,11 @@
 import type { NonNegativeInteger } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { newPath } from '../../model/new-path.ts';
 import { predicted } from '../../model/resources/predicted.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { type HostText, parseText, shownTexts, textProbe, writeText } from '../edits/host-text.ts';
+import { newPathWithParents } from '../files/support/home-parents.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -253,7 +253,7 @@ function apply(want: MountWant, changes: readonly Change[], state: MountState): 
     // With nofail, mount succeeds without the device.
     has('mount') &&
       sh`made=
-[ -e ${path} ] || { ${newPath(path, sh`(umask 022; mkdir -p -- ${path})`)}; made=1; }
+[ -e ${path} ] || { ${newPathWithParents(path, sh`(umask 022; mkdir -p -- ${path})`)}; made=1; }
 if ! { ${mountCommand(entryOf(want), fstab === FSTAB)} && findmnt -M ${path} >/dev/null; }; then
   [ -z "$made" ] || rmdir -- ${path}
   ${abort(`${source} was not mounted, and ${fstab} was not changed`)}

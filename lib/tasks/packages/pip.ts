@@ -2,11 +2,11 @@ import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { newPath } from '../../model/new-path.ts';
 import { predicted } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { inContext, type ScriptContext, validateContext } from '../commands/script-context.ts';
+import { newPathWithParents } from '../files/support/home-parents.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { requireUnchanged } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -92,7 +92,7 @@ const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
       rowsOf(want).length > 0 && callPip(want),
       forPaths('record'),
     );
-    return inContext(state ? all : newPath(virtualenv, all), want);
+    return inContext(state ? all : newPathWithParents(virtualenv, all), want);
   },
 };
 

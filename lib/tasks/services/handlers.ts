@@ -27,7 +27,7 @@ esac`,
   );
 }
 
-/** Makes systemd read all unit files again. A service task does this itself. */
+/** Makes systemd read all unit files again. A task that changes a unit file does not need it, but a script does. */
 export const daemonReload: Handler = {
   name: 'daemon-reload',
   script: sh`systemctl daemon-reload </dev/null`,

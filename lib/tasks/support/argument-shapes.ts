@@ -80,6 +80,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
       shell: ['string'],
       comment: ['string'],
       passwordHash: ['string', 'Secret'],
+      expires: ['string', 'number'],
       system: ['boolean'],
       state: [{ literal: 'present' }, { literal: 'absent' }],
       removeHome: ['boolean'],

@@ -1,7 +1,5 @@
-import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { newPath } from '../../model/new-path.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import {
@@ -13,6 +11,7 @@ import {
   withOctalMode,
 } from '../files/support/attributes.ts';
 import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
+import { newParents } from '../files/support/home-parents.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { replaceFile } from '../files/support/replace.ts';
 import { exposureWarnings } from '../files/support/source-file.ts';
@@ -190,7 +189,7 @@ function apply(want: DownloadWant, changes: readonly Change[], { entry, source }
   const { script, uploads } = obtain(want, sourceSum(want, source, []), sh`"$candidate"`);
   const content = lines(script, sh`[ "$from" = "$candidate" ] || cat <"$from" >"$candidate"`);
   const attributes = exists(entry) ? want : newAttributes(want, source);
-  const write = lines(newPath(posix.dirname(path)), replaceFile({ path, content, attributes }));
+  const write = lines(newParents(path), replaceFile({ path, content, attributes }));
   return {
     script: 'url' in want.source ? sh`${write}${recordOrigin(path, want.source.url)}` : write,
     uploads,

@@ -1,7 +1,7 @@
-import { posix } from 'node:path';
-import { newPath, relabel } from '../../model/new-path.ts';
+import { relabel } from '../../model/new-path.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { type Attributes, setAttributes } from '../files/support/attributes.ts';
+import { newParents } from '../files/support/home-parents.ts';
 import { directoryMode } from '../files/support/mode.ts';
 import { requireNoMounts } from '../files/support/mounts.ts';
 import { setTreeAttributes } from '../files/support/tree.ts';
@@ -32,7 +32,7 @@ export function replaceTree({ path, fill, attributes, isMountPoint }: TreeReplac
 umask 022
 ${defineRemove}
 path=${path}
-${newPath(posix.dirname(path))}
+${newParents(path)}
 if [ -L "$path" ]; then path=$(readlink -f -- "$path"); fi
 dir=${isMountPoint ? sh`$path` : sh`\${path%/*}`}/
 old=$dir${`${beside}old`}

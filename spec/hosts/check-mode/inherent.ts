@@ -62,7 +62,7 @@ export const inherent: readonly Inherent[] = [
   },
   {
     title: '`service` can predict a `daemon-reload` that the real run does not need',
-    reason: 'an earlier handler may already have reloaded systemd',
+    reason: 'an earlier task or handler may already have reloaded systemd',
     is: ({ task, changes, status }, made) =>
       /^service /.test(task) &&
       status === 'would change' &&

@@ -131,6 +131,12 @@ export const services: readonly TaskCase[] = [
     }),
   ),
   {
+    title: 'systemd reads a changed unit file that no service task names',
+    given: sh`${plain}; systemctl start zz`,
+    tasks: file({ path: '/lib/systemd/system/zz.service', content: `[Unit]\nDescription=new\n${SLEEPS}` }),
+    shows: [sh`systemctl show -P Description zz`, 'new'],
+  },
+  {
     title: 'restart uses a changed unit file, and reload starts no stopped service',
     given: sh`${plain}; systemctl start zz; ${unit(LOGS, 'zzoff.service')}`,
     tasks: file(

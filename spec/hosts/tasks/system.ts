@@ -1,4 +1,4 @@
-import { alternative, group, reboot, sh, sysctl, user } from '../../../lib/index.ts';
+import { alternative, directory, group, reboot, sh, sysctl, user } from '../../../lib/index.ts';
 import type { TaskCase } from '../../../lib/testing/index.ts';
 import { ROOT } from './world.ts';
 
@@ -96,6 +96,31 @@ stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
       changes: [...FILES, 'user zzu', 'group zzmore', `content ${home}2*`],
     }),
   ),
+  ...(
+    [
+      ['creates an account that expires', sh`:`, '2030-01-01', '21915'],
+      ['sets an expiry date', account, '2030-01-01', '21915'],
+      ['removes an expiry date', sh`${account}; usermod -e 2030-01-01 zzu`, 'never', ''],
+    ] as const
+  ).map(
+    ([title, given, expires, days]): TaskCase => ({
+      title: `user ${title}`,
+      given,
+      tasks: user({ name: 'zzu', createHome: false, expires }),
+      shows: [sh`getent shadow zzu | cut -d: -f1,8`, `zzu:${days}`],
+      changes: [...FILES, 'user zzu', 'group zzu'],
+    }),
+  ),
+  {
+    title: 'directory gives new parents to a user only in the home directory',
+    given: sh`${account}; install -d -o zzu -g zzold ${home} ${ROOT}/other`,
+    tasks: [home, `${ROOT}/other`].map((top) => directory({ path: `${top}/a b/c/d` })),
+    shows: [
+      sh`cd ${home}; stat -c %U:%G:%a 'a b' 'a b/c' 'a b/c/d' '../other/a b'`,
+      'zzu:zzold:755\nzzu:zzold:755\nroot:root:755\nroot:root:755',
+    ],
+    changes: [`content ${ROOT}/*/a b*`],
+  },
   {
     title: 'user creates a system account without a home, in the group of its name',
     given: sh`groupadd zzu`,

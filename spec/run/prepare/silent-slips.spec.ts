@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import {
   action,
   command,
@@ -10,16 +10,14 @@ import {
   replace,
   run,
   sh,
-  type Task,
   type TaskList,
+  tree,
   withResult,
 } from '../../../lib/index.ts';
 import { flatTasks } from '../../../lib/model/flow/task-list.ts';
 import type { Play } from '../../../lib/model/play.ts';
 import type { RunOptions } from '../../../lib/run/options.ts';
-import { TaskHistory } from '../../../lib/run/predict/task-history.ts';
 import { resultWarnings } from '../../../lib/run/schedule/result-slips.ts';
-import { restart, service } from '../../../lib/tasks/index.ts';
 import { emptyFolder } from '../../support/local-contract.ts';
 
 async function warningsOf(
@@ -102,18 +100,14 @@ describe('a playbook that succeeds with an unintended result', function () {
     );
   });
 
-  it('warns if a unit file changes after its service task, and nothing reloads systemd', () => {
-    const started = service({ name: 'app', state: 'started' });
-    const unit = { path: '/etc/systemd/system/app.service.d/limits.conf', content: '' };
-    const warning = (first: Task, second: Task, later: Task[] = []) => {
-      const history = new TaskHistory();
-      history.add(first, [], 0, () => []);
-      return history.add(second, [{ what: 'content' }], 0, () => later) ?? '';
-    };
-    assert.match(warning(started, file(unit)), /add notify: restart\('app'\)/);
-    assert.equal(warning(started, file(unit, { notify: restart('app') })), '');
-    assert.equal(warning(started, file(unit), [started]), '');
-    assert.equal(warning(service({ name: 'app', state: 'stopped' }), file(unit)), '');
+  it('warns only about the paths that a tree creates', async () => {
+    const source = `${root}/source`;
+    mkdirSync(source);
+    writeFileSync(`${source}/a`, '');
+    const into = (path: string, recurse: boolean) =>
+      plays([directory({ path, mode: '0750', recurse }), tree({ source, path })]);
+    assert.equal(await into(`${root}/plain`, false), '');
+    assert.match(await into(`${root}/recursive`, true), /gets its mode from the earlier task/);
   });
 
   it('warns if a play on localhost runs outside the limit', async () => {

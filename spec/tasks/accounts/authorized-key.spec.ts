@@ -31,6 +31,12 @@ describe('authorizedKey', () => {
         `from="a" ${key}\nfrom="b" ${key}\n${other}\n`,
       ],
       [
+        'removes the last key',
+        `# kept\n${key}\n`,
+        authorizedKey({ ...want, key: [], exclusive: true }),
+        '# kept\n',
+      ],
+      [
         'writes a repeated line once',
         undefined,
         authorizedKey({ ...want, key: `no-pty ${key}\n${key}\nno-pty ${key}` }),

@@ -22,6 +22,17 @@ describe('user', () => {
     ]);
   });
 
+  it('compares the expiry date, given as a date or as a time', () => {
+    const changes = (expires: string | number, days: string) =>
+      assess({ expires }, `${ann}\nexpires ${days}`).changes;
+    assert.deepEqual(changes('2030-01-01', ''), [{ what: 'expires', from: 'never', to: '2030-01-01' }]);
+    assert.deepEqual(changes(-1, '21915'), [{ what: 'expires', from: '2030-01-01', to: 'never' }]);
+    for (const same of ['2030-01-01', 1_893_499_200]) assert.deepEqual(changes(same, '21915'), []);
+    assert.throws(() => changes('never', 'unreadable'), /needs root/);
+    for (const wrong of ['2030-02-30', '1.1.2030', '', 1_893_499_200_000])
+      assert.throws(() => changes(wrong, ''), /expires must be a date/);
+  });
+
   it('keeps other groups unless onlyGroups is set', () => {
     assert.deepEqual(assess({ groups: ['adm'] }).changes, [
       { what: 'groups', from: 'sudo,users', to: 'adm,sudo,users' },

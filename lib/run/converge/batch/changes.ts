@@ -7,6 +7,7 @@ import type { TaskChange } from '../../../undo/engine.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
+import { unitReload } from '../unit-reloads.ts';
 import { Batch } from './batch.ts';
 import { seriesCandidates } from './members.ts';
 
@@ -80,6 +81,7 @@ function startBatch(entry: Entry, sent: TaskChange, step: HostStep): Batch {
     as: task.options.as,
     timeLimit: task.options.timeLimit,
     before: step.markers.before(task),
+    atExit: unitReload([entry, ...later.flatMap((each) => (each.sent ? each.entry : []))], step),
     onTransfer: (transfer) => progress.transfer?.(transfer),
     onLine: progress.line,
   };

@@ -1,8 +1,10 @@
 // Extracts an archive into a private directory, and then renames its members into a directory that has other files.
-import { newPath, withSelinux } from '../../../model/new-path.ts';
+
+import { withSelinux } from '../../../model/new-path.ts';
 import type { Apply } from '../../../model/task.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { setAttributes } from '../../files/support/attributes.ts';
+import { newPathWithParents } from '../../files/support/home-parents.ts';
 import { directoryMode } from '../../files/support/mode.ts';
 import { setTreeAttributes } from '../../files/support/tree.ts';
 import { pathResource } from '../../support/path-resource.ts';
@@ -120,7 +122,7 @@ function install(want: ArchiveWant, stamp: string, lineage: Lineage | undefined)
   ${withSelinux(sh`for entry; do restorecon -R "$path\${entry#"$new"}"; done`)}
 }
 if [ ! -d "$path/" ]; then
-  ${newPath(sh`"$path"`)}
+  ${newPathWithParents(hostPath(want.to), sh`mkdir -p -- ${sh`"$path"`}`)}
   ${chown(sh`"$path"`)}
 fi
 sync -f "$new" 2>/dev/null || :

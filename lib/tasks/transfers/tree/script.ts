@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
-import { newPath, relabel } from '../../../model/new-path.ts';
+import { relabel } from '../../../model/new-path.ts';
 import type { Apply } from '../../../model/task.ts';
 import { lines, Script, sh } from '../../../util/sh.ts';
 import { escapeBytes, printfWord } from '../../../util/text/bytes.ts';
 import { octal } from '../../files/support/attributes.ts';
+import { newPathWithParents } from '../../files/support/home-parents.ts';
 import { portions } from '../../files/support/joint-paths.ts';
 import { directoryMode, modeAfter } from '../../files/support/mode.ts';
 import { keepOld, replaceFile } from '../../files/support/replace.ts';
@@ -49,7 +50,7 @@ export function treeApply({ updates, removals }: Comparison, want: TreeWant, has
         );
   const renamed = all.filter(({ into, now }) => into !== undefined && !now?.isShared);
   const script = lines(
-    sh`${newPath(path)}; cd ${path}
+    sh`${newPathWithParents(path)}; cd ${path}
 unstage() { :
 ${forAll(stages, (some) => sh`rm -rf ${some}`)}
 }

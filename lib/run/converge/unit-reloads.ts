@@ -1,0 +1,73 @@
+// systemd keeps the units that it has loaded, so a changed unit file has no effect until systemd is reloaded.
+import type { ApplyOptions } from '../../host/session-options.ts';
+import { notified } from '../../model/handler.ts';
+import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import type { HostStep } from './step.ts';
+import type { Entry } from './task-list.ts';
+
+/** A path in a directory of the unit search path. `home` is set for the units of one user. */
+const UNIT_PATH =
+  /^(?:(?:\/etc|\/run|(?:\/usr(?:\/local)?)?\/lib)\/systemd\/(?<scope>system|user)|(?<home>.*)\/\.(?:config|local\/share)\/systemd\/user)(?:$|\/(?<unit>[^/]+?)(?:\.service)?(?:\.d)?(?:$|\/))/;
+
+const FAILED = 'reload failed: ';
+
+/**
+ * Reloads systemd at the end of a batch that changes unit files. The host does that by itself, so the reload also happens if a
+ * later task fails or the controller is lost. A self-contained role chooses the time of its reloads.
+ */
+export function unitReload(entries: readonly Entry[], step: HostStep): ApplyOptions['atExit'] {
+  const scripts = (step.isSelfContained ? [] : entries).flatMap((entry) =>
+    (entry.task.resources ?? []).flatMap((resource) => {
+      const found = canChangeUnit(resource) && UNIT_PATH.exec(resource.id)?.groups;
+      if (!found || isReloadedLater(entry, found['unit'], step)) return [];
+      return found['scope'] === 'system' ? reloadSystem : reloadUsers(found['home']);
+    }),
+  );
+  if (scripts.length === 0) return undefined;
+  return {
+    script: lines(
+      sh`reload() { error=$("$@" daemon-reload 2>&1) || printf '%s%s\n' ${FAILED} "$error"; }`,
+      ...new Map(scripts.map((script) => [script.reveal(), script])).values(),
+    ),
+    onNotice(text) {
+      if (!text.startsWith(FAILED)) return;
+      step.warn(
+        `systemd could not be reloaded after a unit file changed (${text.slice(FAILED.length)}): run systemctl daemon-reload on the host`,
+        'daemon-reload-failed',
+      );
+    },
+  };
+}
+
+/** False for a task that only creates a directory or sets attributes. */
+function canChangeUnit({ kind, state }: Resource): boolean {
+  const { exists, content }: ResourceKinds['file'] = typeof state === 'string' ? { content: state } : state;
+  return kind === 'file' && (exists === false || content !== undefined);
+}
+
+/** Whether a handler of the task or a later `service` task reloads systemd for this unit. */
+function isReloadedLater({ task, index }: Entry, unit: string | undefined, { list }: HostStep): boolean {
+  const handlers = ['daemon-reload', `restart ${unit}`, `reload ${unit}`];
+  const isService = (later: Entry) =>
+    list.willRun(later) &&
+    later.task.options.on === task.options.on &&
+    later.task.resources?.some(({ kind, id }) => kind === 'service' && id.split(' ')[0] === unit);
+  return (
+    notified(task).some(({ name }) => handlers.includes(name)) ||
+    list.entries.slice(index + 1).some(isService)
+  );
+}
+
+const reloadSystem = sh`[ ! -d /run/systemd/system ] || reload systemctl --no-ask-password`;
+
+/** Reloads the running manager of the user with this home directory, or the managers of all users. */
+function reloadUsers(home: string | undefined): Script {
+  return sh`for runtime in /run/user/*; do
+  [ -e "$runtime/systemd/private" ] && row=$(getent passwd "\${runtime##*/}") || continue
+  home=\${row%:*}
+  ${home === undefined ? sh`:` : sh`[ "\${home##*:}" -ef ${`${home}/`} ] || continue`}
+  set -- env -u DBUS_SESSION_BUS_ADDRESS XDG_RUNTIME_DIR="$runtime" systemctl --user
+  if [ -O "$runtime" ]; then reload "$@"; else reload runuser -u "\${row%%:*}" -- "$@"; fi
+done`;
+}

@@ -1,0 +1,33 @@
+import { posix } from 'node:path';
+import { labelling, newPath } from '../../../model/new-path.ts';
+import { lines, type Script, sh } from '../../../util/sh.ts';
+
+/** Like `newPath`, but new parents in a home directory belong to its user. */
+export function newPathWithParents(path: string, make = sh`mkdir -p -- ${path}`): Script {
+  return labelling(make, newPath(path, lines(homeParents(path), make)));
+}
+
+/** Creates only the missing parents of a path, in the same way. */
+export function newParents(path: string): Script {
+  const make = sh`mkdir -p -- ${posix.dirname(path)}`;
+  return labelling(make, newPath(posix.dirname(path), lines(homeParents(path), make)));
+}
+
+/**
+ * Creates the missing parents of a path in a user's home directory for that user, who could not write to them otherwise. They get
+ * the owner and group of the nearest existing directory. It does nothing elsewhere, and leaves errors to the `mkdir` that follows.
+ * The user can replace a directory with a link at any time, so the owner of each directory is checked after entering it.
+ */
+function homeParents(path: string): Script {
+  return sh`(
+umask 022; at=${posix.dirname(path)} missing=
+while [ ! -e "$at/" ] && [ "$at" != "\${at%/*}" ]; do missing=\${at##*/}/$missing at=\${at%/*}; done
+[ -n "$missing" ] && [ "$(id -u)" = 0 ] && cd -P "$at/" && ids=$(stat -c %u:%g .) && [ "\${ids%:*}" != 0 ] || exit 0
+row=$(getent passwd "\${ids%:*}") && row=\${row%:*} && home=$(cd -P "\${row##*:}" && pwd) || exit 0
+case $PWD/ in "$home"/*) ;; *) exit 0 ;; esac
+while [ -n "$missing" ] && [ "$(stat -c %u:%g .)" = "$ids" ]; do
+  name=./\${missing%%/*} missing=\${missing#*/}
+  mkdir "$name" && chown -h "$ids" "$name" && cd -P "$name" || exit 0
+done
+) 2>/dev/null`;
+}

@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import {
+  daemonReload,
+  defineRole,
+  directory,
+  file,
+  iniSetting,
+  type Play,
+  parseInventory,
+  run,
+  service,
+  sh,
+  type Task,
+} from '../../../lib/index.ts';
+import { rewriting, World } from '../../undo/world.ts';
+
+const UNITS = '/etc/systemd/system';
+
+describe('a task that changes a unit file', function () {
+  this.timeout(60_000);
+  let world: World;
+  beforeEach(() => {
+    world = new World();
+    // This systemd has loaded `job.service` as it was at the last reload.
+    const systemctl = `#!/bin/sh
+cd ${world.top}
+case $* in
+  *daemon-reload) [ ! -e broken ] || { echo no bus >&2; exit 1; }; echo "reload $(cat units/job.service units/*.d/* 2>/dev/null)" >>log ;;
+  *) printf 'LoadState=loaded\\nActiveState=active\\n'; [ -s log ] || echo NeedDaemonReload=yes ;;
+esac`;
+    world.sh(
+      sh`cd ${world.top}; mkdir bin units; : >log; printf %s ${systemctl} >bin/systemctl; chmod +x bin/*`.reveal(),
+    );
+  });
+  afterEach(() => world.remove());
+
+  /** @returns the reloads, with the text that each has loaded, and the warnings */
+  async function reloads(tasks: readonly Task[], play: Partial<Play> = { tasks }): Promise<string> {
+    const { top } = world;
+    const warnings: string[] = [];
+    await run(
+      { plays: [{ name: 'units', hosts: 'all', ...play }] },
+      {
+        inventory: parseInventory('all: { hosts: { h: } }', 'hosts.yml'),
+        connect: async () =>
+          rewriting(world, [
+            [UNITS, join(top, 'units')],
+            ['/run/systemd/system', top],
+            ['LC_ALL=C PATH=', `LC_ALL=C PATH=${top}/bin:`],
+          ]),
+        onEvent: (event) => void (event.type === 'warning' && warnings.push(event.text)),
+      },
+    );
+    return [world.sh(`cd ${top}; cat log; : >log`), ...warnings].join('');
+  }
+  const job = { path: `${UNITS}/job.service`, content: 'new' };
+
+  it('reloads systemd once for several files, and not again without a change', async () => {
+    const tasks = [file({ path: `${UNITS}/job.timer`, content: '' }), file(job)];
+    assert.equal(await reloads(tasks), 'reload new');
+    assert.equal(await reloads(tasks), '');
+  });
+
+  it('reloads it after a drop-in or a removal, but not after a new directory', async () => {
+    assert.equal(await reloads([directory({ path: `${job.path}.d` })]), '');
+    const path = `${job.path}.d/nice.conf`;
+    assert.equal(await reloads([iniSetting({ path, key: 'Nice', value: 3 })]), 'reload Nice = 3');
+    assert.match(await reloads([file({ path, state: 'absent' })]), /^reload ?$/);
+  });
+
+  it('reloads it although the next task fails', async () => {
+    const invalid = file({ path: `${UNITS}/other`, content: '', validate: () => sh`false` });
+    assert.equal(await reloads([file(job), invalid]), 'reload new');
+  });
+
+  it('leaves the reload to its handler, to a later service task, or to a self-contained role', async () => {
+    assert.equal(await reloads([file({ ...job, content: 'a' }, { notify: daemonReload })]), 'reload a');
+    assert.equal(await reloads([file(job), service({ name: 'job', state: 'started' })]), 'reload new');
+    const tasks = [file({ ...job, content: 'b' })];
+    assert.equal(await reloads([], { roles: [defineRole({ name: 'r', selfContained: true, tasks })()] }), '');
+  });
+
+  it('warns if the reload fails', async () => {
+    world.sh(`: >${world.top}/broken`);
+    assert.match(await reloads([file(job)]), /could not be reloaded .*no bus/);
+  });
+});
