@@ -82,6 +82,7 @@ export function defineTask<Want, State>(
       resources,
       sideEffects: type.sideEffects && ((changes) => type.sideEffects?.(want, changes)),
       isVerifiable: expects !== undefined,
+      ...(type.deferral && { deferralKey: () => type.deferral?.key(want) }),
       hasUndo: type.undo !== undefined,
       predicts: type.predict !== undefined,
       accounts: type.accounts?.(want),
@@ -109,6 +110,10 @@ export function defineTask<Want, State>(
             return more && { ...more, parse: (later) => assessment([...changes, ...more.parse(later)]) };
           },
           after: () => type.after && { state: type.after(state, want, changes) },
+          deferred() {
+            const next = type.deferral?.after(state, want);
+            return next === undefined ? undefined : { state: next };
+          },
           expected: () => expects?.(state),
           undo: () => type.undo?.(want, state),
           leaves: () => [

@@ -217,6 +217,14 @@ export interface TaskType<Want, State> {
    * a pattern of the shell's `case` that the fact's output matches only in the wanted state.
    */
   expects?(want: Want): ((state: State) => Script) | undefined;
+  /** @internal Lets a task leave its change to the script of the next task, if both have the same key and the same fact. */
+  readonly deferral?:
+    | {
+        key(want: Want): string | undefined;
+        /** The state after the change, for which `apply` also makes this change. Undefined if it can't be deferred. */
+        after(state: State, want: Want): State | undefined;
+      }
+    | undefined;
 }
 
 /** How the result of a change's script counts. */
@@ -381,6 +389,8 @@ export interface Task {
   readonly predicts?: boolean;
   /** Whether the host can verify its change, with the assessment's `expected`. */
   readonly isVerifiable?: boolean;
+  /** @internal The `key` of its type's `deferral`. */
+  readonly deferralKey?: (() => string | undefined) | undefined;
   /** The accounts that its changes need, as in `user app`. */
   readonly accounts?: readonly string[] | undefined;
   /** The script that reads its state. */
@@ -432,6 +442,8 @@ export interface Assessment {
   consequences?(): Fact<Assessment> | undefined;
   /** Returns the state after the changes, if the task type can predict it. */
   after?(): Predicted | undefined;
+  /** @internal Returns the state for the next task, whose script then also makes these changes. */
+  deferred?(): Predicted | undefined;
   /** Returns all that is known of the task's resources after the changes. */
   leaves?(): readonly Resource[];
   /** Returns the pattern for the output of the probe after the changes. */

@@ -6,6 +6,7 @@
 //   --prepare     only builds the clusters for queues, floor, floor-far and converged, and keeps them; the machine need not be idle
 //   --keep        leaves the labs running, so that the next benchmark reuses these clusters; queues always removes its lab
 //   --save        stores each part's rows in results.json, from which `npm run generate` writes the tables
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import os from 'node:os';
 import { join, resolve } from 'node:path';
@@ -14,6 +15,7 @@ import { benchmarkTable, saveResult } from '../../lib/dev/benchmark-results.mjs'
 import { prepareClone } from '../../lib/launch/setup.mjs';
 import { Ansible, ensureAnsible } from './ansible.mjs';
 import { ansibleModules } from './changes/ansible-modules.mjs';
+import { edits } from './changes/edits.mjs';
 import { filesAgainstTree, fileTasks } from './changes/file-tasks.mjs';
 import { largeFile } from './changes/large-file.mjs';
 import { smallFiles } from './changes/tree.mjs';
@@ -42,6 +44,7 @@ const parts = {
   'large-file': { measure: largeFile, rounds: 3, lab: true },
   'files-and-tree': { measure: filesAgainstTree, rounds: 5, lab: true },
   'file-tasks': { measure: fileTasks, rounds: 1, peer: true, lab: true },
+  edits: { measure: edits, rounds: 3 },
   'ansible-modules': { measure: ansibleModules, rounds: 5, lab: true },
   'ansible-role': { measure: ansibleRole, rounds: 5, peer: true, lab: true },
   'ansible-playbook': { measure: ansiblePlaybook, rounds: 3, peer: true, lab: true },

@@ -15,6 +15,7 @@ export async function assess(entry: Entry, step: HostStep): Promise<Assessment> 
 
 /** If this fails, the task is probed once more, alone: the other probes may have used up the time, or the answer may be outdated. */
 export async function reassess(entry: Entry, step: HostStep): Promise<Assessment> {
+  if (entry.assessments?.[0]) return entry.assessments[0];
   const answer = await step.answers.of(entry);
   try {
     return assessAnswer(answer, entry, step);

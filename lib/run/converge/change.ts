@@ -70,7 +70,7 @@ export async function verify(entry: Entry, step: HostStep): Promise<void> {
 function needsNewProbe(entry: Entry, step: HostStep): boolean {
   // A plain script has no state. Where progress is stored before each change, taking turns would cost one write for each host.
   if (step.around && isRepeatable(entry.task)) return false;
-  return step.answers.isStale(entry) && !entry.batch?.hasReached(entry);
+  return step.answers.isStale(entry) && !entry.batch?.hasReached(entry) && !entry.assessments?.length;
 }
 
 async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Assessment): Promise<Outcome> {

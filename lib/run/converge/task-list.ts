@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Reply } from '../../model/fact.ts';
 import { byHandlerOrder } from '../../model/handler.ts';
 import { type Kind, kindOf } from '../../model/kinds/kind.ts';
-import type { Task } from '../../model/task.ts';
+import type { Assessment, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { Member } from './batch/batch.ts';
 import type { ConvergeOptions } from './options.ts';
@@ -20,6 +20,10 @@ export interface Entry<Name extends Kind['name'] = Kind['name']> extends Member 
   reply?: Reply | null;
   /** For a call: its answer in check mode, if that arrived with an earlier call's. */
   checked?: string | undefined;
+  /** For an edit that shares a write with other edits: its assessments before and after its change, which replace its probes. */
+  assessments?: Assessment[];
+  /** Set after a shared write has failed. */
+  editsAlone?: boolean;
   /** For a handler: true from a notification until it has run. Undefined while only its markers can tell. */
   isDue?: boolean;
   /** Whether it has a result. After an `interim` result, a handler may run again. */

@@ -129,6 +129,8 @@ const cronFileType: TaskType<CronWant, HostText> = {
   // The warning of an edit asks for `mode`, which this type does not have.
   warnings: () => [],
   undo: () => ({}),
+  // Its script does more than write the file.
+  deferral: undefined,
   // A removal may take the file with it.
   expects: (want) => (want.state === 'absent' ? undefined : editedFile.expects?.(want)),
   accounts,

@@ -33,15 +33,31 @@ export function withoutLine(text: string, { line, match }: Edit): string {
 
 /** The lines of a text, without their endings. */
 export function linesOf(text: string): readonly string[] {
-  return split(text).map((row) => row.text);
+  const all = text.split(text.includes('\r') ? /\r?\n/ : '\n');
+  if (all.at(-1) === '') all.pop();
+  return all;
 }
 
 /** Returns the text with other lines in place of `count` lines from the index `at`. */
 export function spliced(text: string, at: number, count: number, added: readonly string[]): string {
-  const rows = split(text);
-  const end = usualEnd(rows);
-  const above = rows.slice(0, at).map((row) => ({ ...row, end: row.end || end }));
-  return join([...above, ...added.map((line) => ({ text: line, end })), ...rows.slice(at + count)]);
+  const end = usualEnd(text);
+  const start = lineStart(text, at);
+  const above = text.slice(0, start);
+  const inserted = added.map((line) => line + end).join('');
+  return (
+    above +
+    (above === '' || above.endsWith('\n') ? '' : end) +
+    inserted +
+    text.slice(lineStart(text, count, start))
+  );
+}
+
+/** The offset after this many lines, or the end of the text. */
+function lineStart(text: string, count: number, from = 0): number {
+  let offset = from;
+  for (let left = count; left > 0 && offset < text.length; left -= 1)
+    offset = text.indexOf('\n', offset) + 1 || text.length;
+  return offset;
 }
 
 /** Returns the text with each line changed, or removed for undefined. The endings stay. */
@@ -80,9 +96,9 @@ function join(rows: readonly Row[]): string {
 }
 
 /** The ending of a new line: the one that most lines have. */
-function usualEnd(rows: readonly Row[]): string {
-  const count = (end: string) => rows.filter((row) => row.end === end).length;
-  return count('\r\n') > count('\n') ? '\r\n' : '\n';
+function usualEnd(text: string): string {
+  const windows = text.split('\r\n').length - 1;
+  return windows > 0 && 2 * windows > text.split('\n').length - 1 ? '\r\n' : '\n';
 }
 
 /** The index that a new line gets. */

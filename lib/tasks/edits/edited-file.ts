@@ -5,6 +5,7 @@ import type { Origin } from '../../util/secrets/origin.ts';
 import { findOrigin, hasPlainValues } from '../../util/secrets/plain-values.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { callerFile } from '../../util/stack.ts';
+import { bytesOf } from '../../util/text/bytes.ts';
 import {
   type Attributes,
   accountsOf,
@@ -23,7 +24,7 @@ import { editedResource, leftText, textAfter } from '../support/path-resource.ts
 import { hostPath } from '../support/paths.ts';
 import { requireParent, willExist } from '../support/pending.ts';
 import { type HostText, parseText, shownTexts, textProbe, writeText } from './host-text.ts';
-import { lostLines } from './lost-lines.ts';
+import { addedLines, lostLines } from './lost-lines.ts';
 
 /** The arguments of every task type that changes a part of a file. */
 export interface EditedFile extends Attributes, BackupLocation {
@@ -71,6 +72,11 @@ export interface EditType<Want> extends TaskType<Want, HostText> {
   apply(want: Want, changes: readonly Change[], state: HostText): Script;
 }
 
+/** For a state with deferred edits: the text that the host still has. */
+const hostTexts = new WeakMap<HostText, string>();
+/** The last edit of each state. Several functions of a task type need the result, which is slow to compute for a large file. */
+const lastEdits = new WeakMap<HostText, { readonly want: unknown; readonly next: string }>();
+
 /** The task type for a kind of edit. */
 export function editType<Want>(
   own: Pick<TaskType<Want, HostText>, 'name' | 'argumentShape' | 'title' | 'validate'>,
@@ -82,20 +88,32 @@ export function editType<Want>(
     if (containsRevealedSecret(text, want)) return { name: '', isCredential: true };
     return ofUser.has(Object(want)) ? findOrigin(text) : undefined;
   };
-  /** The edit, with a private mode if it creates a file with a secret that code has got as a string. */
-  const editOn = (want: Want, { entry, text }: HostText): FileEdit => {
+  const editFor = (want: Want, state: HostText): FileEdit => {
     const edit = editOf(want);
+    const cached = () => {
+      const known = lastEdits.get(state);
+      const next = known && known.want === want ? known.next : edit.edit(state.text);
+      lastEdits.set(state, { want, next });
+      return next;
+    };
+    return { ...edit, edit: cached };
+  };
+  /** The edit, with a private mode if it creates a file with a secret that code has got as a string. */
+  const editOn = (want: Want, state: HostText): FileEdit => {
+    const { entry, text } = state;
+    const edit = editFor(want, state);
     const origin = exists(entry) || isHidden(edit) ? undefined : originIn(want, edit.edit(text));
     return origin
       ? { ...edit, file: { ...edit.file, mode: secretMode(edit.file.mode, entry, origin) } }
       : edit;
   };
-  const secretWarnings = ({ entry, text }: HostText, want: Want): readonly string[] => {
-    const edit = editOf(want);
+  const secretWarnings = (state: HostText, want: Want): readonly string[] => {
+    const { entry, text } = state;
+    const edit = editFor(want, state);
     const isPublic = exists(entry) && (entry.mode & 0o004) !== 0;
     const isCreated = !exists(entry) && edit.ifMissing === 'create' && !isHidden(edit);
     if (edit.file.mode !== undefined || !(isPublic || isCreated)) return [];
-    const added = addedLines(text, edit.edit(text));
+    const added = addedLines(text, edit.edit(text)).join('\n');
     if (added === '') return [];
     const origin = originIn(want, added);
     if (isCreated || !(edit.hasSecret || origin?.isCredential)) return modeWarnings(edit.file, entry, origin);
@@ -126,7 +144,7 @@ export function editType<Want>(
       );
     },
     accounts: (want) => accountsOf(editOf(want).file),
-    diff: (state, want, pending) => diff(state, editOf(want), pending),
+    diff: (state, want, pending) => diff(state, editFor(want, state), pending),
     warnings(state, want) {
       const { file } = editOf(want);
       return [...secretWarnings(state, want), ...backupWarnings(file, [file.path])];
@@ -149,8 +167,26 @@ export function editType<Want>(
       return [leftText(edit.file, state.entry, edit.edit(state.text), isHidden(edit))];
     },
     expects: (want) => (state) =>
-      expectedText(state.entry, editOn(want, state).file, editOf(want).edit(state.text)),
+      expectedText(state.entry, editOn(want, state).file, editFor(want, state).edit(state.text)),
     predict: (now, want, pending) => textAfter(pending, editOf(want).file.path, now),
+    deferral: {
+      key(want) {
+        const edit = editOf(want);
+        const { owner, group, mode, validate, backup } = edit.file;
+        const check = validate?.(sh`"$candidate"`).reveal();
+        return backup ? undefined : JSON.stringify([owner, group, mode, isHidden(edit), check]);
+      },
+      after(state, want) {
+        const { entry, text } = state;
+        const edit = editFor(want, state);
+        if (!exists(entry) || attributeChanges(entry, edit.file).length > 0) return undefined;
+        // Each write to a kernel file has an effect. The size of such a file is not the size of its text.
+        if (!hostTexts.has(state) && entry.size !== bytesOf(text).length) return undefined;
+        const next = { entry, text: edit.edit(text) };
+        hostTexts.set(next, hostTexts.get(state) ?? text);
+        return next;
+      },
+    },
     apply: (want, changes, state) => apply(editOn(want, state), changes, state),
   };
 }
@@ -181,7 +217,7 @@ function apply(edit: FileEdit, changes: readonly Change[], state: HostText): Scr
   if (!changes.some(({ what }) => what === 'file' || what === edit.change.what))
     return setChanged(sh`${path}`, edit.file, changes);
   const attributes = { owner, group, mode };
-  return writeText(state, edit.edit(state.text), {
+  return writeText({ ...state, text: hostTexts.get(state) ?? state.text }, edit.edit(state.text), {
     path,
     attributes,
     validate,
@@ -189,15 +225,6 @@ function apply(edit: FileEdit, changes: readonly Change[], state: HostText): Scr
     backupDirectory,
     isSecret: isHidden(edit),
   });
-}
-
-function addedLines(before: string, after: string): string {
-  if (before === after) return '';
-  const old = new Set(before.split('\n'));
-  return after
-    .split('\n')
-    .filter((line) => !old.has(line))
-    .join('\n');
 }
 
 function isHidden({ file, hasSecret }: FileEdit): boolean {

@@ -12,7 +12,7 @@ export interface IniLine {
   readonly key?: string | undefined;
   readonly value?: string | null;
   /** Set for `key: value`. */
-  readonly separator?: string;
+  readonly separator?: string | undefined;
   /** Some programs read the line as a part of the value of this earlier setting. */
   readonly maybePartOf?: IniLine | undefined;
 }
@@ -27,16 +27,24 @@ const WITH_SINGLE_LINES = /\.cnf$|\/php[^/]*\.ini$|\/php\//;
 export function iniLines(text: string, path: string, wanted: string | undefined): readonly IniLine[] {
   const hasBackslash = WITH_BACKSLASH.test(path);
   const isKnown = hasBackslash || WITH_SINGLE_LINES.test(path);
-  let place = { section: '', header: -1 };
+  let [section, header] = ['', -1];
   let above: IniLine | undefined;
   /** The setting whose quote or bracket is open, with its text so far. */
   let open: { readonly setting: IniLine; readonly text: string } | undefined;
   let isContinued = false;
   return linesOf(text).map((line, at): IniLine => {
     const indent = line.slice(0, line.length - line.trimStart().length);
-    if (/^\s*(?:[#;]|$)/.test(line)) {
+    const first = line.charAt(indent.length);
+    if (first === '' || first === '#' || first === ';') {
       isContinued &&= line.trim() !== '';
-      return { at, indent, ...place, kind: 'comment', key: /^\s*[#;]([^=]+)=/.exec(line)?.[1]?.trim() };
+      return {
+        at,
+        indent,
+        section,
+        header,
+        kind: 'comment',
+        key: /^\s*[#;]([^=]+)=/.exec(line)?.[1]?.trim(),
+      };
     }
     const follows = isContinued;
     isContinued = line.endsWith('\\');
@@ -44,17 +52,28 @@ export function iniLines(text: string, path: string, wanted: string | undefined)
     open = open && isOpen(open.text + line) ? { ...open, text: open.text + line } : undefined;
     const isDeeper = !isKnown && above !== undefined && indent.length > above.indent.length;
     const maybePartOf = inside ?? (isDeeper || (follows && !isKnown) ? above : undefined);
-    const continuation = { at, indent, ...place, kind: 'continuation', key: above?.key } as const;
+    const continuation = { at, indent, section, header, kind: 'continuation', key: above?.key } as const;
     if (follows && (hasBackslash || isDeeper)) return continuation;
-    const name = /^\[(.*?)\]\s*(?:[#;].*)?$/.exec(line.trim())?.[1];
+    const name = first === '[' ? /^\[(.*?)\]\s*(?:[#;].*)?$/.exec(line.trim())?.[1] : undefined;
     if (name !== undefined) {
-      place = { section: name.trim(), header: at };
+      [section, header] = [name.trim(), at];
       [above, open] = [undefined, undefined];
-      return { at, indent, ...place, kind: 'header', maybePartOf };
+      return { at, indent, section, header, kind: 'header', maybePartOf };
     }
     const setting = settingOf(line, isKnown ? undefined : wanted);
     if (above && isDeeper && isPartOfValue(setting, indent, above)) return continuation;
-    const found: IniLine = { at, indent, ...place, kind: 'setting', ...setting, maybePartOf };
+    const { key, value, separator } = setting;
+    const found: IniLine = {
+      at,
+      indent,
+      section,
+      header,
+      kind: 'setting',
+      key,
+      value,
+      separator,
+      maybePartOf,
+    };
     // All deeper lines may belong to the same setting.
     if (!isDeeper) above = found;
     if (!inside && isOpen(setting.value ?? '')) open = { setting: found, text: setting.value ?? '' };
@@ -66,10 +85,13 @@ type Setting = Pick<IniLine, 'separator'> & { readonly key: string; readonly val
 
 /** @param wanted undefined if a colon separates nothing */
 function settingOf(line: string, wanted: string | undefined): Setting {
-  const [key = '', value = null] = line.split(/=(.*)/s, 2).map((part) => part.trim());
+  const equals = line.indexOf('=');
+  const key = (equals < 0 ? line : line.slice(0, equals)).trim();
+  const value = equals < 0 ? null : line.slice(equals + 1).trim();
+  if (wanted === undefined || key === wanted || !key.includes(':')) return { key, value };
   // Without a space, `a:b = c` may be the key `a:b`.
   const colon = (value === null ? /^\s*([^:]+?)(\s*:\s*)(.*)$/ : /^\s*([^:=]+?)(\s*:\s+)(.*)$/).exec(line);
-  if (!colon || wanted === undefined || key === wanted) return { key, value };
+  if (!colon) return { key, value };
   return { key: colon[1] ?? '', separator: colon[2] ?? '', value: colon[3]?.trim() ?? '' };
 }
 
@@ -83,6 +105,7 @@ function isPartOfValue({ key, value, separator }: Setting, indent: string, above
 
 /** Whether a value begins with a quote or a bracket that it does not close. */
 function isOpen(value: string): boolean {
+  if (!/^[[{("']/.test(value)) return false;
   const count = (char: string) => value.replaceAll(/\\./g, '').split(char).length - 1;
   const first = value.charAt(0);
   const closing = { '[': ']', '{': '}', '(': ')' }[first];

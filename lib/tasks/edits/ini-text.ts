@@ -1,4 +1,4 @@
-import { mapLines, spliced } from './edit.ts';
+import { spliced } from './edit.ts';
 import { type IniLine, iniLines } from './ini-lines.ts';
 
 /** One key of an INI file, or without a key a whole section. The section above the first header is `''`. */
@@ -30,8 +30,7 @@ export function withSetting(text: string, edit: IniEdit): string {
     throw new Error(`${edit.path} looks like JSON, XML or YAML, not like INI: use replace() or template()`);
   if (key === undefined) refuseSubsections(all, own, edit);
   else refuseUnclear(all, own, edit);
-  const removed = new Set(gone.map(({ at }) => at));
-  const rest = mapLines(text, (line, at) => (removed.has(at) ? undefined : line));
+  const rest = withoutLines(text, gone);
   if (values.length === 0) return rest;
   const [first] = own;
   const separator = first?.separator ?? edit.separator;
@@ -52,6 +51,18 @@ export function withSetting(text: string, edit: IniEdit): string {
       `line ${similar.at + 1} of ${edit.path} has the section [${similar.section}], which many programs treat as [${section}]: spell the section as the file does, or use textBlock()`,
     );
   return spliced(text, all.length, 0, [`[${section}]`, ...wanted()]);
+}
+
+/** Removes each run of adjacent lines at once, from the last to the first. */
+function withoutLines(text: string, gone: readonly IniLine[]): string {
+  const removed = new Set(gone.map(({ at }) => at));
+  return gone
+    .filter(({ at }) => !removed.has(at - 1))
+    .reduceRight((rest, { at }) => {
+      let count = 1;
+      while (removed.has(at + count)) count += 1;
+      return spliced(rest, at, count, []);
+    }, text);
 }
 
 /** The lines to remove, and the values to write. */

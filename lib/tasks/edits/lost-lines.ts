@@ -12,9 +12,8 @@ const NAME = /^[A-Za-z_.#;-]+(?:\s*[=:](?=\s*[^=\s])|(?=\s))/;
 /** The lines that an edit removes or overwrites, for its changes. Empty lines don't count. */
 export function lostLines(before: string, after: string, shown: Shown): readonly string[] {
   const [old, kept] = [linesOf(before), linesOf(after)];
-  const known = new Set(old);
   // A new secret usually replaces an old one.
-  const hasNewSecret = kept.some((line) => !known.has(line) && withoutSecrets(line) !== line);
+  const hasNewSecret = newLines(old, kept).some((line) => withoutSecrets(line) !== line);
   return lostIndexes(old, kept).flatMap((at) => {
     const text = escapeBytes(old[at]?.trim() ?? '');
     if (text === '') return [];
@@ -24,12 +23,32 @@ export function lostLines(before: string, after: string, shown: Shown): readonly
   });
 }
 
-/** A line is also lost if an equal one stays elsewhere, as in another section. One that only moves is not. */
-function lostIndexes(old: readonly string[], kept: readonly string[]): readonly number[] {
+/** The lines of the new text that the old text has nowhere. */
+export function addedLines(before: string, after: string): readonly string[] {
+  return before === after ? [] : newLines(before.split('\n'), after.split('\n'));
+}
+
+function newLines(old: readonly string[], kept: readonly string[]): readonly string[] {
+  const [head, tail] = commonEnds(old, kept);
+  const changed = kept.slice(head, kept.length - tail);
+  // For a few lines, a search is faster than building a set.
+  if (changed.length < 20) return changed.filter((line) => !old.includes(line));
+  const known = new Set(old);
+  return changed.filter((line) => !known.has(line));
+}
+
+/** The numbers of equal lines at the start and at the end. */
+function commonEnds(old: readonly string[], kept: readonly string[]): readonly [number, number] {
   const shorter = Math.min(old.length, kept.length);
   let [head, tail] = [0, 0];
   while (head < shorter && old[head] === kept[head]) head += 1;
   while (head + tail < shorter && old.at(-1 - tail) === kept.at(-1 - tail)) tail += 1;
+  return [head, tail];
+}
+
+/** A line is also lost if an equal one stays elsewhere, as in another section. One that only moves is not. */
+function lostIndexes(old: readonly string[], kept: readonly string[]): readonly number[] {
+  const [head, tail] = commonEnds(old, kept);
   const counts = new Map<string | undefined, number>();
   for (const line of kept.slice(head, kept.length - tail)) counts.set(line, (counts.get(line) ?? 0) + 1);
   return [...old.keys()].slice(head, old.length - tail).filter((at) => {

@@ -9,6 +9,7 @@ import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
 import { unitReload } from '../unit-reloads.ts';
 import { Batch } from './batch.ts';
+import { sendEdits } from './edits.ts';
 import { seriesCandidates } from './members.ts';
 
 /** The characters of scripts at which a batch ends. */
@@ -26,7 +27,11 @@ interface Planned extends Member {
 /** Makes a task's change, if possible in a batch with the next ones, unless an earlier task's batch has started it. */
 export async function sendChange(entry: Entry, sent: TaskChange, step: HostStep): Promise<Applied['reply']> {
   if (sent.apply.staged && step.recorder) return sendStaged(entry, sent, sent.apply.staged, step);
-  const batch = entry.batch?.hasReached(entry) ? entry.batch : startBatch(entry, sent, step);
+  if (entry.assessments?.shift()) return { code: 0, stdout: '', stderr: '' };
+  const started = entry.batch?.hasReached(entry) ? entry.batch : undefined;
+  const edited = started ? undefined : await sendEdits({ entry, assessment: sent.assessment }, step);
+  if (edited) return edited;
+  const batch = started ?? startBatch(entry, sent, step);
   const reply = await batch.take(entry);
   if (reply) return reply;
   const ended = await batch.ended;

@@ -8,10 +8,8 @@ export function seriesCandidates(list: TaskList, from: number): readonly Entry[]
   const found: Entry[] = [];
   const [taken, above] = [new Set<string>(), new Set<string>()];
   for (const entry of list.adjacent(from)) {
-    const { task, kind } = entry;
-    const { on, as = task.probe.as } = task.options;
-    if (kind.name !== 'state' || !task.isVerifiable || task.judge || (on ?? as) !== undefined) break;
-    if (runsAlone(task) || needsResult(task)) break;
+    const { task } = entry;
+    if (!canShareBatch(entry)) break;
     if (task.sources?.paths.some((path) => taken.has(`file ${path}`) || list.hasOutdatedSources(entry)))
       break;
     const names = (task.resources ?? []).map((resource) => `${resource.kind} ${resource.id}`);
@@ -23,6 +21,13 @@ export function seriesCandidates(list: TaskList, from: number): readonly Entry[]
     found.push(entry);
   }
   return found;
+}
+
+/** Whether the change of a task may be made before its turn. */
+export function canShareBatch({ task, kind }: Entry): boolean {
+  const { on, as = task.probe.as } = task.options;
+  if (kind.name !== 'state' || !task.isVerifiable || task.judge || (on ?? as) !== undefined) return false;
+  return !runsAlone(task) && !needsResult(task);
 }
 
 export type Calls = readonly [Entry<'call'>, ...Entry<'call'>[]];

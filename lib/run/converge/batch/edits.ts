@@ -1,0 +1,104 @@
+// Consecutive edits of one file. The controller computes the text after each, and the host writes only the last text.
+
+import { isDeepStrictEqual } from 'node:util';
+import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
+import { exportsOf } from '../../../model/environment.ts';
+import { handlersOf, notifies } from '../../../model/handler.ts';
+import type { Apply, Predicted } from '../../../model/task.ts';
+import type { TaskChange } from '../../../undo/engine.ts';
+import { lines } from '../../../util/sh.ts';
+import type { HostStep } from '../step.ts';
+import type { Entry } from '../task-list.ts';
+import { unitReload } from '../unit-reloads.ts';
+import { canShareBatch } from './members.ts';
+
+interface Edit extends Pick<TaskChange, 'assessment'> {
+  readonly entry: Entry;
+}
+
+/**
+ * Makes the change of a task together with the next edits of its file. The later tasks then take their turns without a round trip,
+ * and the last one verifies the file. If the write fails, the file is unchanged, and each task runs alone to find the faulty edit.
+ * @returns undefined if no other edit can join
+ */
+export async function sendEdits(first: Edit, step: HostStep): Promise<Applied['reply'] | undefined> {
+  const { entry } = first;
+  const edits = planEdits(first, step);
+  const last = edits.at(-1);
+  const apply = last && last !== first ? applyOf(last) : undefined;
+  if (!last || !apply) return undefined;
+  const changing = edits.filter(({ assessment }) => assessment.changes.length > 0).map((each) => each.entry);
+  const tasks = changing.map(({ task }) => task);
+  const output: Parameters<ApplyOptions['onLine']>[] = [];
+  const marks = tasks.flatMap((task) => step.markers.before(task) ?? []);
+  const plain: ApplyOptions = {
+    title: `${entry.task.title} (first of ${tasks.length} changes)`,
+    apply,
+    before: marks.length > 0 ? lines(...marks) : undefined,
+    atExit: unitReload(changing, step),
+    onLine: (...line) => void output.push(line),
+  };
+  // A record has one state of each path before and after its batch, so it is the record of one task with all handlers.
+  const notify = handlersOf(step.list.tasks).filter(({ name }) => tasks.some((task) => notifies(task, name)));
+  const task = { ...entry.task, options: { ...entry.task.options, notify } };
+  const options = step.recorder?.around([{ task, assessment: first.assessment, apply }], plain) ?? plain;
+  const { reply } = await step.answers.send(entry, options, last.entry.index);
+  if (typeof reply !== 'object') return reply;
+  if (reply.code !== 0) {
+    for (const each of edits) each.entry.editsAlone = true;
+    const script = lines(...tasks.map((each) => step.markers.withdraw(each)));
+    if (marks.length > 0)
+      await step.answers.send(entry, { title: task.title, apply: { script }, onLine() {} }, entry.index);
+    return 'outdated';
+  }
+  for (const line of output) entry.progress.line(...line);
+  const converged = { state: undefined, changes: [], apply: () => apply };
+  for (const each of edits) {
+    const before = each === first ? [] : [{ ...each.assessment, apply: () => apply }];
+    each.entry.assessments = each === last ? before : [...before, converged];
+  }
+  return reply;
+}
+
+/** The edits from the first one to the last one that changes something. Each is compared with the text that the earlier ones leave. */
+function planEdits(first: Edit, step: HostStep): readonly Edit[] {
+  const key = keyOf(first.entry);
+  const edits: Edit[] = [];
+  // A task that is given a state does not read the reply.
+  const reply = { code: 0, stdout: '', stderr: '' };
+  let left: Predicted | undefined;
+  try {
+    for (const entry of key ? step.list.adjacent(first.entry.index) : []) {
+      const { task } = entry;
+      if (!isDeepStrictEqual(keyOf(entry), key)) break;
+      const assessment = left ? task.assess(reply, [], left) : first.assessment;
+      if (assessment.changes.length > 0) {
+        left = assessment.deferred?.();
+        if (!left || !step.isConfirmed(task, assessment.changes)) break;
+        // The file never has this text, so no probe can verify the edit.
+        if (task.assess(reply, [], left).changes.length > 0) break;
+      }
+      edits.push(entry === first.entry ? first : { entry, assessment });
+    }
+  } catch {
+    // The task reports the error in its turn.
+  }
+  return edits.slice(0, edits.findLastIndex(({ assessment }) => assessment.changes.length > 0) + 1);
+}
+
+/** Equal for the tasks that can share a write. */
+function keyOf(entry: Entry): readonly unknown[] | undefined {
+  const { deferralKey, prelude, probe, options, confirmed } = entry.task;
+  const key = entry.editsAlone || prelude || !canShareBatch(entry) ? undefined : deferralKey?.();
+  if (key === undefined) return undefined;
+  return [key, lines(probe.script, ...exportsOf(options.env ?? {})).reveal(), confirmed?.of];
+}
+
+/** The script has the texts of all edits, and so the secrets of any of them. Undefined if the text is too large. */
+function applyOf({ assessment }: Edit): Apply | undefined {
+  try {
+    return { ...assessment.apply(), hasPlainSecrets: true };
+  } catch {
+    return undefined;
+  }
+}
