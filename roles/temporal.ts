@@ -2,6 +2,6 @@
 import { setUpLoader } from '../lib/load/loader.ts';
 import { lazyModules } from './modules.ts';
 
-export * from '../lib/extras/temporal/index.ts';
+export * from '../lib/extras/temporal/api.ts';
 
 setUpLoader(lazyModules);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { Writable } from 'node:stream';
 import { SshConfig } from '../lib/connection/ssh/config/config.ts';
-import { htmlPage } from '../lib/extras/html-report/assets.ts';
+import { htmlPage } from '../lib/extras/html-report/api.ts';
 import { loadInventory, PlayError } from '../lib/index.ts';
 import { selectHosts } from '../lib/inventory/patterns/patterns.ts';
 import { eventLine, headLine } from '../lib/journal/format.ts';

@@ -95,12 +95,12 @@ export const COMMANDS: readonly CommandEntry[] = [
     name: 'worker',
     description: () =>
       'serves runs of this project from a Temporal server: ts-play worker --temporal HOST:PORT',
-    load: async () => (await import('./commands/temporal/worker.ts')).workerCommand,
+    load: async () => (await import('../extras/temporal/commands/worker.ts')).workerCommand,
   },
   {
     name: 'attach',
     description: () => 'follows a run on Temporal: ts-play attach ID',
-    load: async () => (await import('./commands/temporal/attach.ts')).attachCommand,
+    load: async () => (await import('../extras/temporal/commands/attach.ts')).attachCommand,
   },
   {
     name: 'init',
@@ -121,7 +121,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: 'ansible',
     description: () => "writes the types of Ansible's modules: ts-play ansible add MODULE",
-    load: async () => (await import('./commands/ansible.ts')).ansibleCommand,
+    load: async () => (await import('../extras/ansible/commands/ansible.ts')).ansibleCommand,
   },
   {
     name: 'completion',
@@ -143,12 +143,12 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: 'lab',
     description: () => 'boots real systemd hosts on this machine, for experiments',
-    load: async () => (await import('./commands/lab.ts')).labCommand,
+    load: async () => (await import('../extras/lab/commands/lab.ts')).labCommand,
   },
   {
     name: 'demo',
     description: ({ demo }) => demo?.description,
-    load: async () => (await import('./commands/demo.ts')).demoCommand,
+    load: async () => (await import('../extras/lab/commands/demo.ts')).demoCommand,
   },
 ];
 

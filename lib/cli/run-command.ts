@@ -52,7 +52,7 @@ export async function runCommand(playbook: string, flags: RunFlags, command: Run
     const fleet =
       flags.temporal === undefined || isListed
         ? undefined
-        : (await import('./temporal.ts')).onTemporal(flags, command.args);
+        : (await import('../extras/temporal/commands/run.ts')).onTemporal(flags, command.args);
     const job = await (fleet?.open ?? command.open ?? openJob)(
       { playbook, ...requestFields(flags) },
       {

@@ -16,7 +16,7 @@ export interface RunDocument {
 
 /** The HTML page of a run. */
 export function pageAt(path: string): RunDocument {
-  return { path, text: async (run) => (await import('../extras/html-report/assets.ts')).htmlPage(run) };
+  return { path, text: async (run) => (await import('../extras/html-report/api.ts')).htmlPage(run) };
 }
 
 /** The JUnit report of a run. */

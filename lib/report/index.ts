@@ -10,7 +10,7 @@ import { plainReporter as plain } from './plain.ts';
 import { canRedraw, hasColour } from './reporter.ts';
 import { forTerminal } from './text/printable.ts';
 
-export { htmlPage as htmlReport } from '../extras/html-report/assets.ts';
+export { htmlPage as htmlReport } from '../extras/html-report/api.ts';
 export { junitReport } from './junit.ts';
 export type { Reporter, ReporterOptions };
 

@@ -1,5 +1,5 @@
-import { recordOf } from '../extras/html-report/record.ts';
-import { endOf, type Item, itemsOf } from '../extras/html-report/view/item.ts';
+import { recordOf } from './record/record.ts';
+import { endOf, type Item, itemsOf } from './record/item.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import { counted } from '../util/counted.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { taskLines } from '../../lib/cli/list.ts';
-import { Results } from '../../lib/extras/html-report/results.ts';
+import { Results } from '../../lib/report/record/results.ts';
 import { step } from '../../lib/index.ts';
 import type { RunEvent } from '../../lib/model/results/events.ts';
 import { frame } from '../../lib/report/live/frame.ts';

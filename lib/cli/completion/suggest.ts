@@ -35,8 +35,8 @@ const SOURCES: Readonly<Record<string, Source>> = {
       : (await project.variables()).map((name) => `${name}=`),
   playbook: playbooks,
   playbooks,
-  modules: async () => (await import('./modules.ts')).installedModules(),
-  added: async () => (await import('./modules.ts')).addedModules(),
+  modules: async () => (await import('../../extras/ansible/commands/completion.ts')).installedModules(),
+  added: async () => (await import('../../extras/ansible/commands/completion.ts')).addedModules(),
 };
 
 /**

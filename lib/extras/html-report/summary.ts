@@ -6,7 +6,7 @@ import { duration } from '../../report/text/numbers.ts';
 import { clean, oneLine } from '../../report/text/text.ts';
 import { plural } from '../../util/text/plural.ts';
 import { html, type Markup } from './markup.ts';
-import type { RunRecord } from './record.ts';
+import type { RunRecord } from '../../report/record/record.ts';
 
 /** The result of a run in a few words, and whether it is good. */
 export function resultOf({ recap, start: { check }, problems }: RunRecord): {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
-import { ansibleModule } from '../../../lib/extras/ansible/index.ts';
+import { ansibleModule } from '../../../lib/extras/ansible/api.ts';
 import { definePlaybook, loadInventory, run, withResult } from '../../../lib/index.ts';
 import { missingAnsible, PYTHON } from '../../oracle/ansible.ts';
 import { AnsibleProject } from './project.ts';

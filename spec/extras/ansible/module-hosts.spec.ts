@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { ModuleOptions } from '../../../lib/extras/ansible/index.ts';
+import type { ModuleOptions } from '../../../lib/extras/ansible/api.ts';
 import { findAnsible } from '../../../lib/extras/ansible/installation.ts';
 import { definePlaybook, parseInventory, withResult } from '../../../lib/index.ts';
 import { callerFile } from '../../../lib/util/stack.ts';

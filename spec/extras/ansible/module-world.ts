@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { ansibleModule, type ModuleOptions } from '../../../lib/extras/ansible/index.ts';
+import { ansibleModule, type ModuleOptions } from '../../../lib/extras/ansible/api.ts';
 import type { RunOptions, Task } from '../../../lib/index.ts';
 import { type Played, World } from '../../undo/world.ts';
 import { AnsibleProject } from './project.ts';

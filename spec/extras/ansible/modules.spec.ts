@@ -9,7 +9,7 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { ansibleModule, type ModuleResult } from '../../../lib/extras/ansible/index.ts';
+import { ansibleModule, type ModuleResult } from '../../../lib/extras/ansible/api.ts';
 import { block, confirmed, file, parseInventory, secret, sh, withResult } from '../../../lib/index.ts';
 import { callsFrom } from '../../../lib/run/converge/batch/members.ts';
 import type { Entry } from '../../../lib/run/converge/task-list.ts';

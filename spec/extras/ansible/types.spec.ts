@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
-import { ansibleCommand } from '../../../lib/cli/commands/ansible.ts';
-import { addedModules, installedModules } from '../../../lib/cli/completion/modules.ts';
+import { ansibleCommand } from '../../../lib/extras/ansible/commands/ansible.ts';
+import { addedModules, installedModules } from '../../../lib/extras/ansible/commands/completion.ts';
 import { moduleTypes } from '../../../lib/load/module-types.ts';
 import { typeCheck } from '../../../lib/load/type-check.ts';
 import { outputOf } from '../../cli/in-process.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { htmlPage } from '../../../lib/extras/html-report/assets.ts';
+import { htmlPage } from '../../../lib/extras/html-report/api.ts';
 import type { RunEvent, TaskRef } from '../../../lib/model/results/events.ts';
 import type { RecordedRun } from '../../../lib/model/results/recorded-run.ts';
 import { BrowserPage, whyNoBrowser } from '../../support/browser.ts';

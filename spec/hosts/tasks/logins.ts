@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ansibleModule, ansiblePlaybook, ansibleRole } from '../../../lib/extras/ansible/index.ts';
+import { ansibleModule, ansiblePlaybook, ansibleRole } from '../../../lib/extras/ansible/api.ts';
 import {
   action,
   definePlaybook,

@@ -1,6 +1,6 @@
 // Samples for each row of the support table. A sample that changes something creates the file `out`.
 import { inventoryPlay } from '../../../lib/adhoc/inventory-play.ts';
-import { ansibleModule, ansibleRole } from '../../../lib/extras/ansible/index.ts';
+import { ansibleModule, ansibleRole } from '../../../lib/extras/ansible/api.ts';
 import {
   action,
   command,

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { htmlPage } from '../../../extras/html-report/assets.ts';
+import { htmlPage } from '../../../extras/html-report/api.ts';
 import { readRun } from '../../../journal/read.ts';
 import { pageAt, refuseUnwritable, writeDocument } from '../../../report/documents.ts';
 import { runsFolder } from '../../../request/runs-folder.ts';

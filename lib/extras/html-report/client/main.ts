@@ -1,4 +1,4 @@
-import type { PageData } from '../page-data.ts';
+import type { PageData } from '../../../report/record/page-data.ts';
 import { ResultsView } from './results.ts';
 
 /** The script of the page. Without it, the page shows the summary and the counts of the hosts. */

@@ -1,4 +1,4 @@
-import { type PageStatus, STATUSES } from '../page-data.ts';
+import { type PageStatus, STATUSES } from '../../../report/record/page-data.ts';
 import type { Selection } from './select.ts';
 import { GROUPINGS, type Grouping } from './tree.ts';
 

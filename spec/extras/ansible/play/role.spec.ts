@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { connectLocal } from '../../../../lib/connection/local.ts';
-import { type AnsibleRoleOptions, ansibleRole } from '../../../../lib/extras/ansible/index.ts';
+import { type AnsibleRoleOptions, ansibleRole } from '../../../../lib/extras/ansible/api.ts';
 import { outlineOf } from '../../../../lib/extras/temporal/worker/outline.ts';
 import {
   environmentSecret,

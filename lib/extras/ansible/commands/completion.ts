@@ -1,7 +1,7 @@
-import { foldersBelow } from '../../extras/ansible/catalog/folders.ts';
-import { moduleNames } from '../../extras/ansible/catalog/names.ts';
-import { MODULE_TYPES_FILE } from '../../extras/ansible/types/types-file.ts';
-import { modulesIn } from '../../extras/ansible/types/types-text.ts';
+import { foldersBelow } from '../catalog/folders.ts';
+import { moduleNames } from '../catalog/names.ts';
+import { MODULE_TYPES_FILE } from '../types/types-file.ts';
+import { modulesIn } from '../types/types-text.ts';
 
 /** The modules of the user's Ansible; none without it. */
 export function installedModules(): readonly string[] {

@@ -1,7 +1,7 @@
 import type { RunEvent } from '../../model/results/events.ts';
 import type { RecordedRun, RunStart } from '../../model/results/recorded-run.ts';
-import { predictionNotes } from '../../report/notes.ts';
-import type { RecapEvent } from '../../report/state.ts';
+import { predictionNotes } from '../notes.ts';
+import type { RecapEvent } from '../state.ts';
 import type { PageData, PageError } from './page-data.ts';
 import { cleanError, Results } from './results.ts';
 

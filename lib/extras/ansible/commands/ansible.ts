@@ -1,14 +1,14 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Command } from 'commander';
-import { findAnsible } from '../../extras/ansible/installation.ts';
-import { MODULE_TYPES_FILE as FILE } from '../../extras/ansible/types/types-file.ts';
-import { modulesIn, resolveAll, staleModules, typesText } from '../../extras/ansible/types/types-text.ts';
-import { EXIT } from '../../model/results/exit-code.ts';
-import { inputError, messageOf } from '../../util/errors.ts';
-import { didYouMean } from '../../util/text/nearest.ts';
-import type { CommandContext } from '../context.ts';
-import { writeErr, writeOut } from '../process/terminal.ts';
+import { findAnsible } from '../installation.ts';
+import { MODULE_TYPES_FILE as FILE } from '../types/types-file.ts';
+import { modulesIn, resolveAll, staleModules, typesText } from '../types/types-text.ts';
+import { EXIT } from '../../../model/results/exit-code.ts';
+import { inputError, messageOf } from '../../../util/errors.ts';
+import { didYouMean } from '../../../util/text/nearest.ts';
+import type { CommandContext } from '../../../cli/context.ts';
+import { writeErr, writeOut } from '../../../cli/process/terminal.ts';
 
 const EXAMPLES = `
 Examples:

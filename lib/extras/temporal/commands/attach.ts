@@ -1,15 +1,15 @@
 import { Command } from 'commander';
-import { attachedJob } from '../../../extras/temporal/client/runs.ts';
+import { attachedJob } from '../client/runs.ts';
 import { fieldsIn } from '../../../job/check-request.ts';
 import { argsFor } from '../../../journal/temporal-runs.ts';
 import { projectSettings } from '../../../load/configuration.ts';
 import { driftReporter } from '../../../report/drift.ts';
-import type { CommandContext, RunFlags } from '../../context.ts';
-import { runProgram } from '../../options/program.ts';
-import { addServerOptions } from '../../options/temporal-options.ts';
-import { failedCommand } from '../../process/failed.ts';
-import { outputOf, runJob } from '../../run-command.ts';
-import { whenHungUp } from '../../temporal.ts';
+import type { CommandContext, RunFlags } from '../../../cli/context.ts';
+import { runProgram } from '../../../cli/options/program.ts';
+import { addServerOptions } from '../../../cli/options/temporal-options.ts';
+import { failedCommand } from '../../../cli/process/failed.ts';
+import { outputOf, runJob } from '../../../cli/run-command.ts';
+import { whenHungUp } from './run.ts';
 
 /** The options of a run that say how it is shown. */
 const SHARED: readonly string[] = ['--diff', '--verbose', '--output', '--report', '--junit'];

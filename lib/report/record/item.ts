@@ -1,4 +1,4 @@
-import { type Detail, type PageData, type PageStatus, STATUSES } from '../page-data.ts';
+import { type Detail, type PageData, type PageStatus, STATUSES } from './page-data.ts';
 
 /** One task on one host, as the page shows it. */
 export interface Item {
