@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { PlayError } from '../util/errors.ts';
+import { orUndefined } from '../util/or-undefined.ts';
 import { guardedListener, onAbort } from './abort.ts';
 import type { CommandOptions, Connection, Exit } from './connection.ts';
 import { feed } from './feed.ts';
@@ -119,9 +120,5 @@ function endTree(child: ChildProcess): void {
 
 /** Sends a signal to a process group; false when the group has no process any more. */
 export function killGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
-  try {
-    return process.kill(-pid, signal);
-  } catch {
-    return false;
-  }
+  return orUndefined(() => process.kill(-pid, signal)) ?? false;
 }

@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { inputError, messageOf, PlayError } from '../util/errors.ts';
 import { LIMITS } from '../util/limits.ts';
+import { orUndefined } from '../util/or-undefined.ts';
 
 /**
  * Calls `take` with each line of a journal, or each item of a plan, and its number. A run that was killed may have written only a
@@ -34,7 +35,7 @@ export async function eachLine(file: string, take: (line: string, number: number
     });
   }
   if (isList) for (const [index, item] of itemsOf(rest, file).entries()) take(item, index + 1);
-  else if (isJson(rest)) take(rest, count + 1);
+  else if (orUndefined(() => JSON.parse(rest)) !== undefined) take(rest, count + 1);
 }
 
 function itemsOf(text: string, file: string): readonly string[] {
@@ -42,14 +43,5 @@ function itemsOf(text: string, file: string): readonly string[] {
     return (JSON.parse(text) as readonly unknown[]).map((each) => JSON.stringify(each));
   } catch {
     throw inputError('the file is incomplete or not valid JSON', { where: { file } });
-  }
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
   }
 }

@@ -2,6 +2,7 @@ import { readdir, stat } from 'node:fs/promises';
 import type { RecordedEvent, RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import { inputError, messageOf } from '../util/errors.ts';
 import { LIMITS } from '../util/limits.ts';
+import { orUndefined } from '../util/or-undefined.ts';
 import { processPath } from '../util/working-directory.ts';
 import { idsIn, runFile } from './folder.ts';
 import { FORMAT, type JournalHead, readEventLine } from './format.ts';
@@ -49,7 +50,7 @@ export async function runIds(folder: string): Promise<readonly number[]> {
 
 /** Reads the first line of a journal. @throws PlayError `input` */
 export function readStart(line: string, file: string): RunStart {
-  const start = parsed(() => JSON.parse(line) as Partial<JournalHead> | null);
+  const start = orUndefined(() => JSON.parse(line) as Partial<JournalHead> | null);
   if (start?.type !== 'journal' || typeof start.version !== 'number') {
     throw inputError(`not the journal of a run: ${file}`, { next: 'ts-play runs lists the runs' });
   }
@@ -81,12 +82,4 @@ async function knownFile(run: string | undefined, folder: string): Promise<strin
   throw inputError(run === undefined ? `no runs in ${folder}` : `no run ${run} in ${folder}`, {
     next: run === undefined ? 'every run of a playbook writes a journal' : 'ts-play runs lists the runs',
   });
-}
-
-function parsed<T>(parse: () => T): T | undefined {
-  try {
-    return parse();
-  } catch {
-    return undefined;
-  }
 }

@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { RunRequest } from '../model/results/run-request.ts';
+import { orUndefined } from '../util/or-undefined.ts';
 import { workingDirectory } from '../util/working-directory.ts';
 import { defaultRunsFolder } from './folder.ts';
 
@@ -77,18 +78,12 @@ function store(id: string, run: KnownRun): void {
 }
 
 function knownIds(): readonly string[] {
-  try {
-    return readdirSync(folder()).map((name) => decodeURIComponent(basename(name, '.json')));
-  } catch {
-    return [];
-  }
+  return (
+    orUndefined(() => readdirSync(folder()).map((name) => decodeURIComponent(basename(name, '.json')))) ?? []
+  );
 }
 
 function recordOf(id: string): KnownRun {
-  try {
-    const record = JSON.parse(readFileSync(fileOf(id), 'utf8'));
-    return record.version === VERSION ? record : {};
-  } catch {
-    return {};
-  }
+  const record = orUndefined(() => JSON.parse(readFileSync(fileOf(id), 'utf8')));
+  return record?.version === VERSION ? record : {};
 }

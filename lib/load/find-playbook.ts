@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
+import { orUndefined } from '../util/or-undefined.ts';
 import { packageRoot } from '../util/package.ts';
 import { nearest } from '../util/text/nearest.ts';
 import { absolutePath, processPath } from '../util/working-directory.ts';
@@ -55,12 +56,7 @@ function projectDirectories(directory = processPath('.')): readonly string[] {
 
 /** Also true for a broken link. */
 function isThere(path: string): boolean {
-  try {
-    lstatSync(processPath(path));
-    return true;
-  } catch {
-    return false;
-  }
+  return orUndefined(() => lstatSync(processPath(path))) !== undefined;
 }
 
 /**

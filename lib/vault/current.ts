@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
 import type { Place } from '../util/errors.ts';
 import { perRun } from '../util/run-scope.ts';
 import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
+import { sha256Of } from '../util/sha256.ts';
 import { sharedValue } from '../util/shared.ts';
 import { isVaultText } from './envelope.ts';
 import {
@@ -78,24 +78,20 @@ export class VaultedSecret extends DeferredSecret {
 export async function plainText(text: string, file: string): Promise<string> {
   if (!isVaultText(text)) return text;
   const plain = (await currentVault().openLater(text, 'the file', { file })).asText();
-  decryptedTexts.add(hashOf(plain));
+  decryptedTexts.add(sha256Of(plain));
   return plain;
 }
 
 /** Decrypts a file like {@link plainText}, for callers that can't wait. */
 export function plainTextNow(text: string, file: string): string {
   const plain = currentVault().open(text, 'the file', { file }).asText();
-  decryptedTexts.add(hashOf(plain));
+  decryptedTexts.add(sha256Of(plain));
   return plain;
 }
 
 /** Whether {@link plainText} has decrypted this text: no error may quote it. */
 export function wasEncrypted(text: string): boolean {
-  return decryptedTexts.size > 0 && decryptedTexts.has(hashOf(text));
-}
-
-function hashOf(text: string): string {
-  return createHash('sha256').update(text).digest('base64');
+  return decryptedTexts.size > 0 && decryptedTexts.has(sha256Of(text));
 }
 
 /** The passwords of the current run. */

@@ -3,20 +3,10 @@ import type { RunEvent } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { driftReporter, isUnchecked } from '../../report/drift.ts';
 import type { CommandContext, RunFlags } from '../context.ts';
-import { withOptionsOfRun } from '../options/run-options.ts';
+import { NOT_IN_CHECKS, withOptionsOfRun } from '../options/run-options.ts';
 import { addTemporalOptions } from '../options/temporal-options.ts';
 import { withYamlArguments } from '../options/yaml-arguments.ts';
 import { runCommand } from '../run-command.ts';
-
-/** Options of a run that make no sense for a look that changes nothing. */
-const LEFT_OUT = new Set([
-  '--check',
-  '--no-write',
-  '--list-hosts',
-  '--list-tasks',
-  '--list-tags',
-  '--syntax-check',
-]);
 
 const HELP = `
 Changes nothing. Exit codes: 0 no drift, 2 drift or failed hosts, 4 unreachable hosts.
@@ -38,7 +28,7 @@ export function driftCommand({ args, exit }: CommandContext): Command {
       exit(await runCommand(given, { ...flags, drift: true, journal: false }, how));
     });
   return addTemporalOptions(
-    withOptionsOfRun(withYamlArguments(command), (long) => LEFT_OUT.has(long)),
+    withOptionsOfRun(withYamlArguments(command), (long) => NOT_IN_CHECKS.includes(long)),
     args,
   );
 }

@@ -1,6 +1,7 @@
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expandHome } from '../../util/files/home.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { playbooksIn } from '../project/playbooks.ts';
 
 /** Files and folders whose path begins with a text. A folder ends with `/`. */
@@ -20,7 +21,7 @@ export function playbooksFor(start: string): readonly string[] {
 
 function entriesFor(start: string): readonly { readonly path: string; readonly name: string }[] {
   const { folder, real, name: begun } = splitPath(start);
-  return entriesOf(real)
+  return (orUndefined(() => readdirSync(real, { withFileTypes: true })) ?? [])
     .filter(({ name }) => name.startsWith(begun) && (begun !== '' || !name.startsWith('.')))
     .map((entry) => ({
       path: `${folder}${entry.name}${isFolder(entry, real) ? '/' : ''}`,
@@ -33,14 +34,6 @@ function splitPath(start: string) {
   const folder = start.slice(0, start.lastIndexOf('/') + 1);
   const real = resolve(expandHome(folder) || '.');
   return { folder, real, name: start.slice(folder.length) };
-}
-
-function entriesOf(folder: string): readonly Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch {
-    return [];
-  }
 }
 
 function isFolder(entry: Dirent, folder: string): boolean {

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { inputError } from '../../util/errors.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 
 /** The npm commands that pass arguments to a program. */
 const NPM_COMMANDS = /^(?:run|run-script|exec|start|stop|restart|test)$/;
@@ -119,9 +120,5 @@ function logOf(pid: number): string {
 }
 
 function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
+  return orUndefined(() => readFileSync(path, 'utf8')) ?? '';
 }

@@ -1,17 +1,8 @@
 import type { Command } from 'commander';
-import { withOptionsOfRun } from './run-options.ts';
+import { NOT_IN_CHECKS, withOptionsOfRun } from './run-options.ts';
 
 /** Options of a run that a plan can't have. */
-const LEFT_OUT = new Set([
-  '--check',
-  '--no-write',
-  '--step',
-  '--resume',
-  '--list-hosts',
-  '--list-tasks',
-  '--list-tags',
-  '--syntax-check',
-]);
+const LEFT_OUT = new Set([...NOT_IN_CHECKS, '--step', '--resume']);
 /** Options that select tasks: a plan has its own. */
 const SELECTING = new Set(['--role', '--tags', '--skip-tags', '--start-at-task']);
 

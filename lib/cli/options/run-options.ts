@@ -2,6 +2,16 @@ import type { Command } from 'commander';
 import { refuseOption, runProgram } from './program.ts';
 import { addVaultOptions } from './vault-options.ts';
 
+/** The options of a run that no command with its own check mode has. */
+export const NOT_IN_CHECKS = [
+  '--check',
+  '--no-write',
+  '--list-hosts',
+  '--list-tasks',
+  '--list-tags',
+  '--syntax-check',
+];
+
 /**
  * Adds the options of a run to a command, except those that it has already. A new option of a run is added by itself,
  * but not `--temporal`.

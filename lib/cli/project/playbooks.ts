@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { entriesOf } from '../../util/files/folders.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 
 /** Where playbooks usually are, relative to the project. */
 const FOLDERS = ['.', 'playbooks'];
@@ -19,14 +20,6 @@ export function playbooksIn(project: string, folder: string): readonly string[] 
   return entriesOf(join(project, folder))
     .filter((name) => CODE.test(name))
     .map((name) => join(folder, name))
-    .filter((path) => isPlaybookFile(join(project, path)))
+    .filter((path) => orUndefined(() => PLAYBOOK.test(readFileSync(join(project, path), 'utf8'))))
     .sort();
-}
-
-function isPlaybookFile(path: string): boolean {
-  try {
-    return PLAYBOOK.test(readFileSync(path, 'utf8'));
-  } catch {
-    return false;
-  }
 }

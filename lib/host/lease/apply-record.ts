@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hostname, userInfo } from 'node:os';
 import { defineOwn } from '../../model/host-state.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { lines, quote, type Script, sh } from '../../util/sh.ts';
 
 /** A run, as it is described to other runs. */
@@ -202,18 +203,10 @@ export function readUnderway(printed: string): readonly Underway[] {
 
 /** Falls back to the uid: in some containers the user has no name. */
 function userName(): string {
-  try {
-    return userInfo().username;
-  } catch {
-    return `user ${process.getuid?.() ?? '?'}`;
-  }
+  return orUndefined(() => userInfo().username) ?? `user ${process.getuid?.() ?? '?'}`;
 }
 
 function fields(json: string): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(json);
-    return typeof value === 'object' && value !== null ? { ...value } : {};
-  } catch {
-    return {};
-  }
+  const value: unknown = orUndefined(() => JSON.parse(json));
+  return typeof value === 'object' && value !== null ? { ...value } : {};
 }

@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { LOCKS } from '../../model/host-state.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { sha256Of } from '../../util/sha256.ts';
 import { type Author, applyName, defineUnderway } from './apply-record.ts';
 
 /** Separates the records, because they must be on one line. */
@@ -16,7 +16,7 @@ const TRIES = 20;
  * lost connection of this host. If it serves another name of the machine, both hold the lock.
  */
 export function holdScript(name: string, host: string, { run, who, process, playbook }: Author): Script {
-  const lock = `${applyName()}-lock-2 ${word(name)} `;
+  const lock = `${applyName()}-lock-2 ${sha256Of(name, 16)} `;
   const holder = `${who} runs ${playbook} (process ${process}), since ${new Date().toISOString()}`;
   const code = sh`${defineUnderway()}
 file=${`${LOCKS}/ts-play-${name.replaceAll('/', '%2f')}`} opened= tries=0
@@ -34,7 +34,7 @@ while :; do
   for pid in $locks; do
     line=; IFS= read -r line <"/proc/$pid/cmdline"
     case $line in
-      *${`${lock}${run} ${word(host)} `}*) kill "$pid" ;;
+      *${`${lock}${run} ${sha256Of(host, 16)} `}*) kill "$pid" ;;
       *${`${lock}${run} `}*) take ;;
       *${lock}*) line=\${line#*${lock}* * }; printf 'busy %s\n' "$line"; exit ;;
     esac
@@ -50,14 +50,10 @@ if [ -n "$all" ]; then all=$(printf %s "$all" | tr '\n' ${RECORD_END}); fi
 printf 'held %s\n' "$all"
 while read -r line; do :; done`;
   return sh`code=${code.quoted()}; export code
-exec /bin/sh -c 'eval "$code"' ${`${lock}${run} ${word(host)} ${holder}`}`;
+exec /bin/sh -c 'eval "$code"' ${`${lock}${run} ${sha256Of(host, 16)} ${holder}`}`;
 }
 
 /** Who holds the lock, if the script's line says `busy`. Earlier releases wrote their run and their process before that. */
 export function holderIn(line: string): string | undefined {
   return /^busy (?:[0-9a-f]{12} \d+ )?(.*)$/s.exec(line)?.[1]?.replaceAll(/\p{Cc}+/gu, ' ');
-}
-
-function word(name: string): string {
-  return createHash('sha256').update(name).digest('hex').slice(0, 16);
 }

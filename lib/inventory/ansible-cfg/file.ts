@@ -2,6 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { inputError, type Place } from '../../util/errors.ts';
 import { expandHome } from '../../util/files/home.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { noBreakSpace, refuseCarriageReturns, refuseFence } from '../sources/pasted-text.ts';
 
 /** What decides which `ansible.cfg` counts, and what overrides it. */
@@ -40,11 +41,7 @@ export function findFile(
 }
 
 function read(file: string): ReturnType<typeof findFile> {
-  try {
-    return { file, text: readFileSync(file, 'utf8') };
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => ({ file, text: readFileSync(file, 'utf8') }));
 }
 
 /** An absolute path, with `~`, `$NAME` and `{{CWD}}` replaced. */

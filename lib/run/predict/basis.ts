@@ -4,6 +4,7 @@ import type { InventoryHost } from '../../inventory/inventory.ts';
 import { identifyChange, needsKey } from '../../model/change-identity.ts';
 import type { Basis } from '../../model/results/events.ts';
 import type { Apply, Assessment, Task } from '../../model/task.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 
 /** Hashes what a predicted change rests on. */
 export type BasisOf = (assessment: Assessment, task: Task) => Basis;
@@ -71,9 +72,5 @@ export function keyedHash(key: string, text: string): string {
 
 /** Undefined if the change needs something that check mode did not make, such as a build. */
 export function applyOf({ apply }: Assessment): Apply | undefined {
-  try {
-    return apply();
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => apply());
 }

@@ -1,4 +1,5 @@
 import type { Traced } from '../../util/caller.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import { Script } from '../../util/sh.ts';
 import { isEngineError } from '../../util/stack.ts';
 
@@ -14,9 +15,7 @@ const known = new WeakMap<Traced, boolean>();
 
 /** Whether the template that made a script stands in ts-play or in one of its roles. */
 function isOurs(place: Traced): boolean {
-  const found = known.get(place) ?? isEngineError(place);
-  known.set(place, found);
-  return found;
+  return getOrInsert(known, place, () => isEngineError(place));
 }
 
 export function authorsOf(script: Script): Authors {

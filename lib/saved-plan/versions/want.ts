@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { isPlainObject } from '../../model/slips/unknown-keys.ts';
@@ -7,6 +6,7 @@ import { applyOf, hashOf, keyedHash, type PredictedChange } from '../../run/pred
 import { isUntypedValue } from '../../util/secrets/plain-values.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
+import { sha256Of } from '../../util/sha256.ts';
 import { authorsOf } from './authors.ts';
 
 /** The content of a larger source is never part of a script. It counts as an upload. In bytes. */
@@ -86,8 +86,4 @@ export function wantOf(
   if (secrets.length === 0 && !apply?.hasPlainSecrets) return { hash, rendered, isComplete };
   const keyed = (text: string) => (key === undefined ? undefined : keyedHash(key, text));
   return { hash: keyed(hash), rendered: keyed(rendered), isComplete };
-}
-
-function sha256Of(bytes: Uint8Array): string {
-  return createHash('sha256').update(bytes).digest('hex');
 }

@@ -3,6 +3,7 @@ import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../util/sh.ts';
 import { bytesOf, textOf } from '../../util/text/bytes.ts';
@@ -193,11 +194,7 @@ function lineOf({
 
 /** The line that a removal describes, if any. Its schedule need not be valid. */
 function removedLine(want: CronWant): string | undefined {
-  try {
-    return want.run === undefined ? undefined : lineOf({ ...want, state: 'present' });
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => (want.run === undefined ? undefined : lineOf({ ...want, state: 'present' })));
 }
 
 interface TableEdit extends Omit<FileEdit, 'file' | 'ifMissing'> {

@@ -1,13 +1,10 @@
 import { readdirSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { orUndefined } from '../or-undefined.ts';
 
 /** The names in a folder; none if it can't be read. */
 export function entriesOf(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
+  return orUndefined(() => readdirSync(folder)) ?? [];
 }
 
 /** False for a path that does not exist: reading it gives the better error. */

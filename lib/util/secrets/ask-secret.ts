@@ -2,6 +2,7 @@ import { closeSync, openSync, readSync, writeSync } from 'node:fs';
 import { ReadStream } from 'node:tty';
 import { inputError, PlayError } from '../errors.ts';
 import { orInterrupted } from '../interrupt.ts';
+import { orUndefined } from '../or-undefined.ts';
 import { Secret } from './secret.ts';
 
 /** Characters that were typed before the next question was asked. */
@@ -62,11 +63,7 @@ export function hasTerminal(): boolean {
 }
 
 function openTerminal(): number | undefined {
-  try {
-    return openSync('/dev/tty', 'r+');
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => openSync('/dev/tty', 'r+'));
 }
 
 function readAnswer(input: ReadStream): Promise<string> {

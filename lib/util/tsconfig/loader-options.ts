@@ -1,10 +1,10 @@
 // Applies a tsconfig.json to jiti, the loader of the user's code.
-import { createHash } from 'node:crypto';
 import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { JitiOptions } from 'jiti';
 import { privateFolder, writePrivate } from '../files/private-file.ts';
+import { sha256Of } from '../sha256.ts';
 import type { Aliases } from './aliases.ts';
 import type { Tsconfig } from './read.ts';
 import { emitOptions, transpiler, withBabel } from './transpile.ts';
@@ -23,7 +23,7 @@ export function loaderOptions(tsconfig: Tsconfig | undefined, cache: string | fa
 
 /** Differs for settings that compile the same source differently. */
 export function loaderKey({ options }: Tsconfig): string {
-  return digest(JSON.stringify(emitOptions(options)));
+  return sha256Of(JSON.stringify(emitOptions(options)), 16);
 }
 
 /** jiti takes wildcard aliases only from a tsconfig.json, which it parses again for each module: this one has nothing else. */
@@ -34,7 +34,7 @@ function aliasFolder(aliases: Aliases, parent: string): string {
   ]);
   const paths = { ...Object.fromEntries(withCode), '/*': [], 'ts-play/playbooks/*': [] };
   const text = JSON.stringify({ compilerOptions: { paths } });
-  const file = join(parent, `aliases-${digest(text)}`, 'tsconfig.json');
+  const file = join(parent, `aliases-${sha256Of(text, 16)}`, 'tsconfig.json');
   if (!existsSync(file)) {
     privateFolder(dirname(file));
     // Another process may read it at the same time.
@@ -53,8 +53,4 @@ function temporaryFolder(): string {
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
   temporary = folder;
   return folder;
-}
-
-function digest(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }

@@ -5,6 +5,7 @@ import ssh2, {
   type SignCallback,
   type SigningRequestOptions,
 } from 'ssh2';
+import { orUndefined } from '../../../util/or-undefined.ts';
 import { keyType } from '../host-keys/known-hosts.ts';
 import { certifiedKey, RSA_HASH } from '../ssh2-internals/user-certificate.ts';
 import { type Identity, listIdentities } from './agent-list.ts';
@@ -48,7 +49,7 @@ export async function agentKeys(socket: string): Promise<HeldKeys> {
 
 /** Undefined for a type of key that ssh2 does not support. */
 function agentKey(agent: BaseAgent, { blob, comment }: Identity): AgentKey | undefined {
-  const plain = plainKey(blob);
+  const plain = orUndefined(() => parseCertificate(blob)?.key ?? blob);
   const key = plain && ssh2.utils.parseKey(plain);
   if (!key || key instanceof Error) return undefined;
   const isCertificate = plain !== blob;
@@ -64,14 +65,6 @@ function agentKey(agent: BaseAgent, { blob, comment }: Identity): AgentKey | und
     withCertificate: (certificate) => new SingleKeyAgent(agent, key, certifiedKey(key, certificate)),
     refused: () => single.refusal,
   };
-}
-
-function plainKey(blob: Buffer): Buffer | undefined {
-  try {
-    return parseCertificate(blob)?.key ?? blob;
-  } catch {
-    return undefined;
-  }
 }
 
 function withPublicPart(key: ParsedKey, blob: Buffer): ParsedKey {

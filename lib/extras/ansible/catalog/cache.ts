@@ -4,6 +4,7 @@ import { readFileSync, renameSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { privateFolder, writePrivate } from '../../../util/files/private-file.ts';
+import { orUndefined } from '../../../util/or-undefined.ts';
 
 /** Raise it when the shape or the meaning of an entry changes. */
 const FORMAT = 1;
@@ -59,10 +60,6 @@ function fileOf(key: unknown): string {
 
 /** An installer can keep a file's time of modification, but not that of its inode. */
 function stampOf(path: string): string {
-  try {
-    const found = statSync(path, { throwIfNoEntry: false });
-    return found === undefined ? '' : `${found.ino} ${found.size} ${found.ctimeMs}`;
-  } catch {
-    return '';
-  }
+  const found = orUndefined(() => statSync(path, { throwIfNoEntry: false }));
+  return found === undefined ? '' : `${found.ino} ${found.size} ${found.ctimeMs}`;
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { inputError } from '../../../util/errors.ts';
+import { orUndefined } from '../../../util/or-undefined.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { type Computed, recall, store } from './cache.ts';
 import { DESCRIBE } from './describe-script.ts';
@@ -64,10 +65,6 @@ function keyOf(folders: readonly string[], name: string): unknown {
 
 /** The modules that a file names literally. */
 function namesIn(file: string | undefined): readonly string[] {
-  try {
-    const calls = readFileSync(file ?? '', 'utf8').matchAll(/\bansibleModule\(\s*['"`]([\w.]+)['"`]/g);
-    return [...calls].flatMap(([, name]) => name ?? []);
-  } catch {
-    return [];
-  }
+  const source = orUndefined(() => readFileSync(file ?? '', 'utf8')) ?? '';
+  return [...source.matchAll(/\bansibleModule\(\s*['"`]([\w.]+)['"`]/g)].flatMap(([, name]) => name ?? []);
 }

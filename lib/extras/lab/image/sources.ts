@@ -1,9 +1,9 @@
-import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { sourcesFolder } from '../../../connection/lab/paths.ts';
 import { PlayError } from '../../../util/errors.ts';
+import { sha256Of } from '../../../util/sha256.ts';
 import { command } from '../machine/command.ts';
 import { withLock } from '../machine/lock.ts';
 import type { Say } from '../say.ts';
@@ -65,7 +65,7 @@ export async function listSources(): Promise<SourceArchive[]> {
   const archives: SourceArchive[] = [];
   for (const { file, sha256 } of parseSums(sums)) {
     const path = join(sourcesFolder, file);
-    if (existsSync(path) && (await sha256Of(path)) === sha256) archives.push({ path, sha256 });
+    if (existsSync(path) && sha256Of(await readFile(path)) === sha256) archives.push({ path, sha256 });
   }
   return archives;
 }
@@ -121,7 +121,7 @@ async function keep(
   for (const file of await readdir(folder)) {
     const name = stableName(file);
     if (name === undefined) continue;
-    sums.push(`${await sha256Of(join(folder, file))}  ${name}`);
+    sums.push(`${sha256Of(await readFile(join(folder, file)))}  ${name}`);
     fetched.push(name);
     await rename(join(folder, file), join(sourcesFolder, name));
   }
@@ -133,10 +133,4 @@ async function keep(
     });
   }
   await writeFile(join(sourcesFolder, 'SHA256SUMS'), `${sums.sort().join('\n')}\n`);
-}
-
-async function sha256Of(path: string): Promise<string> {
-  return createHash('sha256')
-    .update(await readFile(path))
-    .digest('hex');
 }

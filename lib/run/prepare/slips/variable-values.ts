@@ -6,6 +6,7 @@ import { numberSource, TRAILING_ZERO } from '../../../inventory/vars/special-num
 import { hasTemplates } from '../../../inventory/vars/templates.ts';
 import { isPlainObject } from '../../../model/slips/unknown-keys.ts';
 import { filePlace, type Place } from '../../../util/errors.ts';
+import { orUndefined } from '../../../util/or-undefined.ts';
 
 /** A template or a specially written number, at any depth of a variable. */
 interface Written {
@@ -76,9 +77,5 @@ function listAsString({ path, value }: Written, vars: Vars): string | undefined 
 
 /** A variable that cannot be evaluated is reported by the task that uses it. */
 function attempt<T>(read: () => T): T | undefined {
-  try {
-    return factBook().attempt(read).value;
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => factBook().attempt(read).value);
 }

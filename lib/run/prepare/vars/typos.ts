@@ -4,6 +4,7 @@ import { distance } from 'fastest-levenshtein';
 import type { RoleUse } from '../../../model/role.ts';
 import type { RoleSource } from '../../../model/vars/role-source.ts';
 import { filePlace, inputError, type Place } from '../../../util/errors.ts';
+import { orUndefined } from '../../../util/or-undefined.ts';
 
 /** Whether two names differ in one letter, or in the order of two. `web_host` is no typo of `web_port`, nor is `web_port2`. */
 export function isNear(name: string, meant: string): boolean {
@@ -44,19 +45,11 @@ export function refuseTypo(
 /** Whether the code, a template or a file of variables of the role mentions the name, as for an optional variable. */
 function isUsedBy({ folder, place }: RoleSource, name: string): boolean {
   const files = ['templates', 'defaults', 'vars'].flatMap((part) =>
-    ifReadable(() => readdirSync(join(folder, part), { recursive: true, encoding: 'utf8' })).map((file) =>
-      join(folder, part, file),
+    (orUndefined(() => readdirSync(join(folder, part), { recursive: true, encoding: 'utf8' })) ?? []).map(
+      (file) => join(folder, part, file),
     ),
   );
   const mentions = (file: string, names: RegExp): boolean =>
-    ifReadable(() => readFileSync(file, 'utf8').match(names) ?? []).includes(name);
+    orUndefined(() => readFileSync(file, 'utf8').match(names))?.includes(name) ?? false;
   return files.some((file) => mentions(file, /\w+/g)) || mentions(place.file ?? '', /(?<=\.|\[['"])\w+/g);
-}
-
-function ifReadable(read: () => readonly string[]): readonly string[] {
-  try {
-    return read();
-  } catch {
-    return [];
-  }
 }

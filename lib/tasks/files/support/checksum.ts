@@ -43,10 +43,7 @@ export function inspectFile(path: string, stats?: Stats): LocalFile & Digest {
   }
 }
 
-/** Hex sha256 of a text's UTF-8 or of bytes. */
-export function sha256Of(content: string | Uint8Array): string {
-  return createHash('sha256').update(content).digest('hex');
-}
+export { sha256Of } from '../../../util/sha256.ts';
 
 /** Throws if the string is not a sha256 in hex. */
 export function validateSha256(sha256: string): void {

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type Upload, uploadedPath } from '../../../model/task.ts';
 import { HASH_STDIN } from '../../../util/files/host-hash.ts';
+import { orUndefined } from '../../../util/or-undefined.ts';
 import { reveal, Secret } from '../../../util/secrets/secret.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 import { bytesOf, escapeBytes, printfWord, textOf } from '../../../util/text/bytes.ts';
@@ -67,11 +68,7 @@ export function isLarge({ size, secret }: Content): boolean {
 
 /** The bytes as a string; undefined if they are not valid UTF-8. */
 export function utf8(bytes: Uint8Array): string | undefined {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes));
 }
 
 /**

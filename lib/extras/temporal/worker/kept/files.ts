@@ -4,6 +4,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { defaultRunsFolder } from '../../../../journal/folder.ts';
 import { defaultCacheDir } from '../../../../run/options.ts';
 import { PlayError } from '../../../../util/errors.ts';
+import { orUndefined } from '../../../../util/or-undefined.ts';
 import { runSources } from '../../../../util/run-sources.ts';
 import { Writing } from './writing.ts';
 
@@ -198,9 +199,5 @@ export class KeptFiles {
 }
 
 function liveStats(path: string, stat: (path: string) => Stats = statSync): Stats | undefined {
-  try {
-    return stat(path);
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => stat(path));
 }

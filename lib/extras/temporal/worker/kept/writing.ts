@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
+import { orUndefined } from '../../../../util/or-undefined.ts';
 import { lastMove } from './checkout.ts';
 
 /** The clock of files is behind by up to so many milliseconds. */
@@ -73,9 +74,5 @@ export class Writing {
 
 /** The project may be named through a link, such as `current`. */
 function real(path: string): string {
-  try {
-    return fs.realpathSync.native(path);
-  } catch {
-    return path;
-  }
+  return orUndefined(() => fs.realpathSync.native(path)) ?? path;
 }
