@@ -1,4 +1,7 @@
 import type { Command } from 'commander';
+import { loadAnsibleCommand } from '../extras/ansible/index.ts';
+import { loadDemoCommand, loadLabCommand } from '../extras/lab/index.ts';
+import { loadAttachCommand, loadWorkerCommand } from '../extras/temporal/index.ts';
 import type { CommandContext } from './context.ts';
 import { groupOfCommand, withFoldedHelp } from './options/help.ts';
 import type { Shipped } from './shipped.ts';
@@ -13,7 +16,7 @@ export interface CommandEntry {
   readonly hidden?: true;
 }
 
-/** All commands except the one that runs a playbook, in the order of `ts-play --help`. Each is a file in `commands/`. */
+/** All commands except the one that runs a playbook, in the order of `ts-play --help`. Each is a file in `commands/`, here or in an extra. */
 export const COMMANDS: readonly CommandEntry[] = [
   {
     name: 'exec',
@@ -95,12 +98,12 @@ export const COMMANDS: readonly CommandEntry[] = [
     name: 'worker',
     description: () =>
       'serves runs of this project from a Temporal server: ts-play worker --temporal HOST:PORT',
-    load: async () => (await import('../extras/temporal/commands/worker.ts')).workerCommand,
+    load: loadWorkerCommand,
   },
   {
     name: 'attach',
     description: () => 'follows a run on Temporal: ts-play attach ID',
-    load: async () => (await import('../extras/temporal/commands/attach.ts')).attachCommand,
+    load: loadAttachCommand,
   },
   {
     name: 'init',
@@ -121,7 +124,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: 'ansible',
     description: () => "writes the types of Ansible's modules: ts-play ansible add MODULE",
-    load: async () => (await import('../extras/ansible/commands/ansible.ts')).ansibleCommand,
+    load: loadAnsibleCommand,
   },
   {
     name: 'completion',
@@ -143,12 +146,12 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: 'lab',
     description: () => 'boots real systemd hosts on this machine, for experiments',
-    load: async () => (await import('../extras/lab/commands/lab.ts')).labCommand,
+    load: loadLabCommand,
   },
   {
     name: 'demo',
     description: ({ demo }) => demo?.description,
-    load: async () => (await import('../extras/lab/commands/demo.ts')).demoCommand,
+    load: loadDemoCommand,
   },
 ];
 

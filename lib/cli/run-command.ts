@@ -1,46 +1,22 @@
-import type { RequestContext } from '../job/check-request.ts';
+import { loadTemporalRun } from '../extras/temporal/index.ts';
 import type { Job } from '../job/job.ts';
-import type { RequestResult } from '../job/perform.ts';
-import { perform } from '../job/perform.ts';
-import { expectedDurations } from '../journal/expected.ts';
 import { isAnsiblePlaybook } from '../load/find-playbook.ts';
-import type { RunEvent } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
-import type { RunRequest } from '../model/results/run-request.ts';
-import type { Output, Verbosity } from '../report/options.ts';
-import type { Opening } from '../request/job.ts';
 import { openJob } from '../request/job.ts';
 import { prepareRun } from '../run/prepare/prepare.ts';
 import { listPlays } from '../run/prepare/steps/listing.ts';
-import { ansibleTerminal, ansibleVerbosity } from '../util/ansible-program.ts';
-import { inputError, PlayError } from '../util/errors.ts';
-import { askSecret } from '../util/secrets/ask-secret.ts';
+import { PlayError } from '../util/errors.ts';
 import { maskedMessage, withoutSecrets } from '../util/secrets/redact.ts';
-import { quote } from '../util/sh.ts';
 import { listWithAnsible } from './ansible-listing.ts';
-import { confirmer } from './confirm.ts';
 import type { RunFlags } from './context.ts';
 import { hostLines, listedTags, taskLines } from './list.ts';
 import { rejectParamsTakenByNpm } from './options/npm-options.ts';
 import { requestFields } from './options/request.ts';
-import { terminalForAnsible, warningsReporter, withoutPrintedReason } from './process/ansible-terminal.ts';
-import { failedCommand, printError } from './process/failed.ts';
+import { withoutPrintedReason } from './process/ansible-terminal.ts';
+import { failedCommand } from './process/failed.ts';
 import { writeErr, writeOut } from './process/terminal.ts';
-import type { ReportedOptions } from './reported.ts';
-import { reported } from './reported.ts';
+import { outputOf, type RunCommand, runJob } from './run-job.ts';
 import { syntaxLines, unreadable } from './syntax-check.ts';
-
-/** In what a command differs from others that run a playbook. */
-export interface RunCommand extends Pick<RequestContext, 'playbook' | 'executor'>, Pick<Opening, 'usage'> {
-  /** The words of the command line, for the journal and the reports. */
-  readonly args: readonly string[];
-  /** Shows the run on a terminal or in a log, instead of the usual reporter. */
-  readonly reporter?: ReportedOptions['reporter'];
-  /** Replaces each event before it is shown or recorded. */
-  mapEvent?(event: RunEvent): RunEvent;
-  /** Default: {@link openJob}. */
-  open?(request: RunRequest, opening: Opening): Promise<Job>;
-}
 
 /** Makes a request of the flags, has the library perform it, and prints. @returns the exit code */
 export async function runCommand(playbook: string, flags: RunFlags, command: RunCommand): Promise<number> {
@@ -50,9 +26,7 @@ export async function runCommand(playbook: string, flags: RunFlags, command: Run
     if (isListed && flags.output === 'ansible' && isAnsiblePlaybook(playbook))
       return await listWithAnsible(playbook, flags, command);
     const fleet =
-      flags.temporal === undefined || isListed
-        ? undefined
-        : (await import('../extras/temporal/commands/run.ts')).onTemporal(flags, command.args);
+      flags.temporal === undefined || isListed ? undefined : (await loadTemporalRun())(flags, command.args);
     const job = await (fleet?.open ?? command.open ?? openJob)(
       { playbook, ...requestFields(flags) },
       {
@@ -72,15 +46,6 @@ export async function runCommand(playbook: string, flags: RunFlags, command: Run
       return failedCommand(new PlayError(withoutPrintedReason(thrown.toTrouble())), output);
     return failedCommand(thrown, output);
   }
-}
-
-/** The live view has no room for scripts. Without a terminal it is the same as plain. */
-export function outputOf({ output: given, verbose = 0, step }: RunFlags, setting?: Output): Output {
-  if (given === 'ansible') return 'plain';
-  const output = given ?? setting;
-  // It would draw over the questions.
-  if (step && output !== 'json') return 'plain';
-  return output ?? (verbose >= 3 ? 'plain' : 'live');
 }
 
 async function printPrepared(
@@ -112,69 +77,4 @@ async function printPrepared(
   ];
   writeOut(`${lines.join('\n')}\n`);
   return EXIT.ok;
-}
-
-/** Performs a job, and shows it. @returns the exit code */
-export async function runJob(
-  given: Job,
-  flags: RunFlags,
-  output: Output,
-  { args, reporter, executor, mapEvent }: RunCommand,
-): Promise<number> {
-  const { request, playbook, options } = given;
-  // With questions, hosts take turns: the output of others would be between them.
-  const job = flags.step
-    ? { ...given, options: { ...options, confirm: confirmer(options.check), forks: 1 } }
-    : given;
-  const showsAnsible = flags.output === 'ansible';
-  if (showsAnsible && !isAnsiblePlaybook(request.playbook))
-    throw inputError('--output ansible needs a YAML playbook', { next: 'use --output plain' });
-  ansibleTerminal().current = terminalForAnsible(showsAnsible);
-  const passwords = await askPasswords(request);
-  ansibleVerbosity().level = flags.verbose ?? 0;
-  const shown = {
-    output,
-    verbosity: Math.min(flags.verbose ?? 0, 3) as Verbosity,
-    diff: request.diff ?? false,
-    printsReports: playbook.printsReports,
-    reporter: showsAnsible ? warningsReporter : reporter,
-    expected: expectedDurations(request.journal, request.playbook),
-  };
-  return reported(shown, async (view, signal) => {
-    const result = await perform(job, { ...passwords, executor, reporters: [view], signal }, args, mapEvent);
-    printRecords(job, result);
-    return result.exitCode;
-  });
-}
-
-async function askPasswords({ askPass, askBecomePass }: RunRequest): Promise<RequestContext> {
-  const password = askPass
-    ? await askSecret('SSH password: ', 'set ansible_password in the inventory instead of -k', true)
-    : undefined;
-  const becomePassword = askBecomePass
-    ? await askSecret(
-        // As in Ansible.
-        password === undefined ? 'BECOME password: ' : 'BECOME password [defaults to SSH password]: ',
-        'set ansible_become_password in the inventory instead of -K',
-        true,
-        password,
-      )
-    : undefined;
-  const ask = (question: string) =>
-    askSecret(question, 'use an agent, or set ansible_ssh_private_key_passphrase');
-  return {
-    ...(password && { password }),
-    ...(becomePassword && { becomePassword }),
-    ...(process.stdin.isTTY && process.stderr.isTTY && { ask }),
-  };
-}
-
-function printRecords({ appliesPlan }: Job, { journal, retryFile, warning, unwritten }: RequestResult): void {
-  if (warning !== undefined) writeErr(`warning: ${warning}\n`);
-  // Logs and programs don't continue runs.
-  if (journal && retryFile && process.stderr.isTTY && !appliesPlan)
-    writeErr(
-      `to continue: ts-play resume ${journal.id}; only the unfinished hosts: --limit ${quote(`@${retryFile}`)}\n`,
-    );
-  for (const error of unwritten) printError(error);
 }

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { parseSync } from 'oxc-parser';
 
 /**
- * What each folder of lib/ may import, besides `util`. `index` is lib/index.ts.
+ * What each folder of lib/ and lib/extras/ may import, besides `util`. `index` is lib/index.ts.
  * @type {Readonly<Record<string, string>>}
  */
 const ALLOWED = {
@@ -14,13 +14,12 @@ const ALLOWED = {
   vault: '',
   inventory: 'template vault',
   connection: 'inventory',
-  lab: 'inventory connection',
   model: 'inventory connection',
   deprecated: 'inventory model',
   host: 'connection model',
   facts: 'template inventory model',
   tasks: 'vault model',
-  report: 'model',
+  report: 'model html-report',
   journal: 'model',
   undo: 'model host tasks',
   run: 'deprecated template facts vault inventory connection model host journal undo',
@@ -28,13 +27,16 @@ const ALLOWED = {
   adhoc: 'facts inventory model host tasks run undo',
   job: 'vault inventory connection model host report journal run undo',
   index: 'job facts vault inventory connection model deprecated host tasks run lint adhoc',
-  ansible: 'template vault inventory connection model host tasks run',
   testing: 'inventory connection model host tasks run index',
   load: 'vault inventory model tasks run ansible index',
   'saved-plan': 'model report journal run load',
-  request: 'job vault inventory connection model host report journal run load saved-plan adhoc undo',
+  request: 'job vault inventory connection model host report journal run load saved-plan adhoc undo temporal',
+  cli: 'job request load saved-plan vault inventory connection model host report journal run lint adhoc index undo ansible temporal lab html-report',
+  // The extras. Their `commands/` may also import everything that `cli` may import.
+  ansible: 'template vault inventory connection model host tasks run',
   temporal: 'job vault inventory connection model host journal run load request',
-  cli: 'job temporal request load saved-plan vault inventory lab connection model host report journal run lint adhoc ansible index undo',
+  lab: 'inventory connection',
+  'html-report': 'model report',
 };
 
 /**
@@ -71,7 +73,11 @@ function domainObjection(file, target) {
 }
 
 /** @param {string} file */
-const layerOf = (file) => /^lib\/(?:extras\/)?([^/.]+)/.exec(file)?.[1]?.replace('html-', '');
+const layerOf = (file) => /^lib\/(?:extras\/)?([^/.]+)/.exec(file)?.[1];
+/** @param {string} file */
+const extraOf = (file) => /^lib\/extras\/([^/]+)\//.exec(file)?.[1];
+/** @param {string} file */
+const isExtraIndex = (file) => file === `lib/extras/${extraOf(file)}/index.ts`;
 /** @param {string} file */
 const roleOf = (file) => /^roles\/((?:operations\/)?[^/]+)\//.exec(file)?.[1];
 
@@ -83,12 +89,12 @@ const roleOf = (file) => /^roles\/((?:operations\/)?[^/]+)\//.exec(file)?.[1];
 function objection(file, target) {
   if (target === 'amqplib' && !file.startsWith('roles/proof/client/')) return 'only the proof speaks AMQP';
   if (!/^(lib|roles|playbooks|spec)\//.test(target)) return undefined;
-  // This entry point, which nothing in lib/ imports, also rolls back runs on Temporal.
-  if (file === 'lib/request/index.ts' && target === 'lib/extras/temporal/client/rollback.ts')
-    return undefined;
   const layer = layerOf(file);
   if (layer !== undefined) {
-    const allowed = `${layer} util ${ALLOWED[layer] ?? ''}`.split(' ');
+    if (extraOf(target) && extraOf(target) !== extraOf(file) && !isExtraIndex(target))
+      return 'an extra is reached only through its index.ts';
+    const ofCommand = extraOf(file) && file.includes('/commands/') ? `cli ${ALLOWED.cli}` : '';
+    const allowed = `${layer} util ${ALLOWED[layer] ?? ''} ${ofCommand}`.split(' ');
     return allowed.includes(layerOf(target) ?? target) ? undefined : 'not in the table of lib/dev/layers.mjs';
   }
   const role = roleOf(file);
@@ -99,16 +105,15 @@ function objection(file, target) {
     : 'a role imports only lib/index.ts and roles/domain';
 }
 
-/** @param {string} file */
+/** @param {string} file @returns {{ eager: string[], all: string[] }} `eager` lacks the targets of `import()` */
 function importsOf(file) {
   const text = readFileSync(file, 'utf8');
   const { staticImports, staticExports, dynamicImports } = parseSync(file, text).module;
   const requests = [...staticImports, ...staticExports.flatMap(({ entries }) => entries)];
-  const names = [
-    ...requests.flatMap(({ moduleRequest }) => moduleRequest?.value ?? []),
-    ...dynamicImports.map(({ moduleRequest: { start, end } }) => text.slice(start + 1, end - 1)),
-  ];
-  return [...new Set(names)].map((name) => (name.startsWith('.') ? join(dirname(file), name) : name));
+  const pathOf = (/** @type {string} */ name) => (name.startsWith('.') ? join(dirname(file), name) : name);
+  const eager = requests.flatMap(({ moduleRequest }) => moduleRequest?.value ?? []).map(pathOf);
+  const lazy = dynamicImports.map(({ moduleRequest: { start, end } }) => text.slice(start + 1, end - 1));
+  return { eager, all: [...new Set([...eager, ...lazy.map(pathOf)])] };
 }
 
 /** @param {ReadonlyMap<string, readonly string[]>} imports */
@@ -128,10 +133,11 @@ const files = ['lib', 'roles']
   .flatMap((top) => readdirSync(top, { recursive: true, encoding: 'utf8' }).map((file) => join(top, file)))
   .filter((file) => file.endsWith('.ts'));
 const imports = new Map(files.map((file) => [file, importsOf(file)]));
-const problems = cyclesOf(imports);
-for (const [file, targets] of imports)
-  for (const target of targets) {
-    const reason = objection(file, target);
+const problems = cyclesOf(new Map([...imports].map(([file, { all }]) => [file, all])));
+for (const [file, { eager, all }] of imports)
+  for (const target of all) {
+    const isEager = isExtraIndex(file) && eager.includes(target);
+    const reason = isEager ? 'the index of an extra may use only import()' : objection(file, target);
     if (reason !== undefined) problems.push(`${file} imports ${target}: ${reason}`);
   }
 for (const problem of problems) console.error(problem);

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { loadYamlPlaceholder } from '../extras/ansible/index.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import { ownFiles, playbookFiles, sourceWarnings } from '../model/slips/odd-texts.ts';
 import { defaultCacheDir } from '../run/options.ts';
@@ -67,6 +68,6 @@ function isPlaybook(value: unknown): value is Playbook | ParametricPlaybook {
 
 /** A playbook that consists of one `ansible-playbook` command. @throws PlayError `input` */
 export async function wholeYamlPlaybook(given: string, command: AnsibleCommand): Promise<Playbook> {
-  const { placeholderOf } = await import('../extras/ansible/play/ansible-playbook.ts');
+  const placeholderOf = await loadYamlPlaceholder();
   return { plays: [placeholderOf(isCollectionPlaybook(given) ? given : findPlaybook(given), command)] };
 }

@@ -1,6 +1,8 @@
-import { readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { findModuleTypes } from '../extras/ansible/types/types-file.ts';
+import { existsSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { loadStaleModules } from '../extras/ansible/index.ts';
+import { MODULE_TYPES_FILE } from '../util/ansible-program.ts';
+import { workingDirectory } from '../util/working-directory.ts';
 import { loader } from './loader.ts';
 
 /**
@@ -8,11 +10,11 @@ import { loader } from './loader.ts';
  * it is stale.
  */
 export async function moduleTypes(playbook: string, files: readonly string[]): Promise<readonly string[]> {
-  const file = findModuleTypes(dirname(playbook));
+  const folders = [resolve(playbook, '..'), resolve(playbook, '../..'), workingDirectory()];
+  const file = folders.map((folder) => resolve(folder, MODULE_TYPES_FILE)).find(existsSync);
   const usesModules = (each: string) => /\b[aA]nsibleModule/.test(readFileSync(each, 'utf8'));
   if (file === undefined || !files.some(usesModules)) return [];
-  const { staleModules } = await import('../extras/ansible/types/types-text.ts');
-  const stale = staleModules(file);
+  const stale = (await loadStaleModules())(file);
   if (stale !== undefined) loader().notice(stale);
   return [file];
 }

@@ -1,5 +1,6 @@
 import { accessSync, constants, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { loadHtmlPage } from '../extras/html-report/index.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import { inputError, messageOf, type PlayError } from '../util/errors.ts';
 import { writePrivate } from '../util/files/private-file.ts';
@@ -16,7 +17,7 @@ export interface RunDocument {
 
 /** The HTML page of a run. */
 export function pageAt(path: string): RunDocument {
-  return { path, text: async (run) => (await import('../extras/html-report/api.ts')).htmlPage(run) };
+  return { path, text: async (run) => (await loadHtmlPage())(run) };
 }
 
 /** The JUnit report of a run. */

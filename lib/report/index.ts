@@ -1,4 +1,4 @@
-/** `ts-play/reporters`: the views of the command line. A reporter shows one run, by default on the streams of the process. */
+/** The views of the command line. A reporter shows one run, by default on the streams of the process. */
 import type { Kinds } from '../util/kinds.ts';
 import { callback, checkKinds, flag, having } from '../util/kinds.ts';
 import { adHocReporter as adHoc } from './ad-hoc.ts';
@@ -10,7 +10,6 @@ import { plainReporter as plain } from './plain.ts';
 import { canRedraw, hasColour } from './reporter.ts';
 import { forTerminal } from './text/printable.ts';
 
-export { htmlPage as htmlReport } from '../extras/html-report/api.ts';
 export { junitReport } from './junit.ts';
 export type { Reporter, ReporterOptions };
 

@@ -1,7 +1,7 @@
-import { recordOf } from './record/record.ts';
-import { endOf, type Item, itemsOf } from './record/item.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import { counted } from '../util/counted.ts';
+import { endOf, type Item, itemsOf } from './record/item.ts';
+import { recordOf } from './record/record.ts';
 
 /** Statuses of tasks that JUnit does not call passed. */
 const ENDS: Readonly<Partial<Record<Item['status'], string>>> = {

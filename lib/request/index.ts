@@ -110,8 +110,6 @@ export function undoRun(
       login,
       within,
       temporal,
-      throughWorkers: async (...args) =>
-        (await import('../extras/temporal/client/rollback.ts')).throughWorkers(...args),
     }),
   );
 }

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { loadTemporalRollback } from '../extras/temporal/index.ts';
 import { fieldsIn, type RequestContext } from '../job/check-request.ts';
 import { isHidden } from '../job/hidden.ts';
 import type { Job } from '../job/job.ts';
@@ -28,20 +29,9 @@ const ACCESS =
   `inventory user privateKey become becomeUser becomeMethod askPass askBecomePass vaultId vaultPasswordFile
   askVaultPass undo`.split(/\s+/);
 
-/** How to reach the hosts of a run on Temporal. */
-export interface FleetRollback {
-  readonly temporal: NonNullable<RunStart['temporal']>;
-  /** Whether the operator has asked for Temporal. */
-  readonly isExplicit: boolean;
-  /** The queue of the worker that was the run's `localhost`. */
-  readonly controllerQueue: string | undefined;
-}
-
 interface Undoing extends Opening, Omit<UndoOptions, 'id' | 'store'>, Pick<RequestContext, 'executor'> {
   /** Overrides the run's settings. With `false`, this machine connects to the hosts. */
   readonly temporal?: RunStart['temporal'] | false;
-  /** Comes from the entry point, because Temporal is a higher layer. */
-  throughWorkers(job: Job, fleet: FleetRollback): Promise<Job>;
 }
 
 /**
@@ -52,7 +42,7 @@ interface Undoing extends Opening, Omit<UndoOptions, 'id' | 'store'>, Pick<Reque
 export async function openUndoing(
   run: number | string | undefined,
   changes: Partial<RunRequest>,
-  { approve, force, login, within, temporal, throughWorkers, ...opening }: Undoing,
+  { approve, force, login, within, temporal, ...opening }: Undoing,
 ): Promise<Job> {
   const name = run?.toString();
   const isId = name !== undefined && /^[0-9a-f]{12,}$/.test(name);
@@ -83,7 +73,7 @@ export async function openUndoing(
   const recorded = journal && !hasOwnAccess ? temporalOf(journal.start) : undefined;
   if (temporal === false || !(temporal ?? recorded)) return direct;
   const overrides = Object.entries(temporal ?? {}).filter(([, value]) => value !== undefined);
-  return throughWorkers(direct, {
+  return (await loadTemporalRollback())(direct, {
     temporal: { ...recorded, ...Object.fromEntries(overrides) },
     isExplicit: temporal !== undefined,
     controllerQueue: places.find(({ queue }) => queue)?.queue,

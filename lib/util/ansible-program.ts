@@ -62,3 +62,6 @@ export interface AnsibleCommand {
   /** The run's extra variables that `args` already contains. */
   readonly parsedVars?: readonly string[];
 }
+
+/** What `ts-play ansible add` writes. */
+export const MODULE_TYPES_FILE = 'ts-play-ansible.d.ts';

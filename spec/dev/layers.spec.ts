@@ -31,6 +31,27 @@ describe('the check of layers', () => {
       assert.match(checked({ [file]: text }), new RegExp(`^1 ${file} imports`));
     });
 
+  it('accepts an extra that the core loads through its index, and whose command uses the core', () => {
+    const output = checked({
+      'lib/cli/a.ts': "import { load } from '../extras/lab/index.ts';",
+      'lib/extras/lab/index.ts': "export const load = () => import('./commands/b.ts');",
+      'lib/extras/lab/commands/b.ts': "import '../../../cli/context.ts';",
+    });
+    assert.equal(output, '0 ');
+  });
+
+  for (const [file, text, reason] of [
+    ['lib/cli/a.ts', "await import('../extras/lab/lab.ts');", 'only through its index.ts'],
+    ['lib/request/index.ts', "import '../extras/temporal/client/rollback.ts';", 'only through its index.ts'],
+    ['lib/extras/temporal/a.ts', "import '../ansible/api.ts';", 'only through its index.ts'],
+    ['lib/run/a.ts', "import '../extras/temporal/index.ts';", 'not in the table'],
+    ['lib/extras/lab/a.ts', "import '../../cli/b.ts';", 'not in the table'],
+    ['lib/extras/lab/index.ts', "export { labUp } from './lab.ts';", 'may use only import'],
+  ] as const)
+    it(`refuses ${text} in ${file}`, () => {
+      assert.match(checked({ [file]: text }), new RegExp(`^1 ${file} imports .*${reason}`));
+    });
+
   it('finds a cycle of types', () => {
     const output = checked({
       'lib/run/a.ts': "import type { B } from './b.ts';",

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { runsTable } from '../../lib/cli/runs/table.ts';
 import type { HostRecap, RunEvent } from '../../lib/model/results/events.ts';
+import type { TaskEvent } from '../../lib/report/state.ts';
+import { describeChanges } from '../../lib/report/text/describe.ts';
+import { fold, widthOf } from '../../lib/report/text/fold.ts';
+import { hostList } from '../../lib/report/text/host-list.ts';
+import { painter } from '../../lib/report/text/paint.ts';
 import {
   adHocReporter,
   driftReporter,
@@ -9,12 +14,7 @@ import {
   plainReporter,
   type Reporter,
   type ReporterOptions,
-} from '../../lib/report/index.ts';
-import type { TaskEvent } from '../../lib/report/state.ts';
-import { describeChanges } from '../../lib/report/text/describe.ts';
-import { fold, widthOf } from '../../lib/report/text/fold.ts';
-import { hostList } from '../../lib/report/text/host-list.ts';
-import { painter } from '../../lib/report/text/paint.ts';
+} from '../../roles/reporters.ts';
 import { FakeTerminal } from '../support/fake-terminal.ts';
 import { NO_TASKS } from '../support/recorded-events.ts';
 

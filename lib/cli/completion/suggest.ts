@@ -1,4 +1,5 @@
 import type { Argument, Command, Option } from 'commander';
+import { loadAddedModules, loadInstalledModules } from '../../extras/ansible/index.ts';
 import { addParams } from '../options/params.ts';
 import type { Shipped } from '../shipped.ts';
 import { filesFor, playbooksFor } from './files.ts';
@@ -35,8 +36,8 @@ const SOURCES: Readonly<Record<string, Source>> = {
       : (await project.variables()).map((name) => `${name}=`),
   playbook: playbooks,
   playbooks,
-  modules: async () => (await import('../../extras/ansible/commands/completion.ts')).installedModules(),
-  added: async () => (await import('../../extras/ansible/commands/completion.ts')).addedModules(),
+  modules: async () => (await loadInstalledModules())(),
+  added: async () => (await loadAddedModules())(),
 };
 
 /**

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { RecordedRun } from '../../model/results/recorded-run.ts';
+import { recordOf } from '../../report/record/record.ts';
 import { oneLine } from '../../report/text/text.ts';
 import { html, json, Markup } from './markup.ts';
 import { problemsSection } from './problems.ts';
-import { recordOf } from '../../report/record/record.ts';
 import { header, notes, recapTable, resultOf } from './summary.ts';
 
 /** The script and the style of the page, which are built from `client/`. */

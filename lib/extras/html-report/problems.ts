@@ -1,7 +1,7 @@
+import type { Problem } from '../../report/record/record.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { plural } from '../../util/text/plural.ts';
 import { html, type Markup } from './markup.ts';
-import type { Problem } from '../../report/record/record.ts';
 
 /** Lines of output below the first problem; the details of its task have all. */
 const OUTPUT_LINES = 30;

@@ -1,12 +1,12 @@
 import type { HostRecap } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { recapColumns } from '../../report/recap-table.ts';
+import type { RunRecord } from '../../report/record/record.ts';
 import { countTroubled, countUnknown, type RecapEvent } from '../../report/state.ts';
 import { duration } from '../../report/text/numbers.ts';
 import { clean, oneLine } from '../../report/text/text.ts';
 import { plural } from '../../util/text/plural.ts';
 import { html, type Markup } from './markup.ts';
-import type { RunRecord } from '../../report/record/record.ts';
 
 /** The result of a run in a few words, and whether it is good. */
 export function resultOf({ recap, start: { check }, problems }: RunRecord): {

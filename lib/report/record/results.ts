@@ -1,7 +1,7 @@
 import type { EventError, RunEvent, TaskRef } from '../../model/results/events.ts';
+import { LIMITS } from '../../util/limits.ts';
 import { describeChanges } from '../text/describe.ts';
 import { clean, oneLine, outputLine } from '../text/text.ts';
-import { LIMITS } from '../../util/limits.ts';
 import type { Detail, PageData, PageError, PageStatus, ResultRow, Section } from './page-data.ts';
 import { Table } from './table.ts';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { reportPage } from '../../../lib/extras/html-report/page.ts';
-import type { PageData } from '../../../lib/report/record/page-data.ts';
-import { recordOf } from '../../../lib/report/record/record.ts';
 import type { RunEvent, TaskRef } from '../../../lib/model/results/events.ts';
 import type { RecordedRun } from '../../../lib/model/results/recorded-run.ts';
+import type { PageData } from '../../../lib/report/record/page-data.ts';
+import { recordOf } from '../../../lib/report/record/record.ts';
 import { largeRun } from '../../support/large-run.ts';
 import {
   checkRun,

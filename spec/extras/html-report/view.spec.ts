@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import type { Detail, PageStatus } from '../../../lib/report/record/page-data.ts';
 import { addressOf, toggled, viewAt } from '../../../lib/extras/html-report/view/address.ts';
-import type { Item } from '../../../lib/report/record/item.ts';
 import { moveOf } from '../../../lib/extras/html-report/view/keys.ts';
 import { segmentsOf, ticksOf } from '../../../lib/extras/html-report/view/segments.ts';
 import { selected } from '../../../lib/extras/html-report/view/select.ts';
 import { type Grouping, keysOf, rowsOf, treeOf } from '../../../lib/extras/html-report/view/tree.ts';
+import type { Item } from '../../../lib/report/record/item.ts';
+import type { Detail, PageStatus } from '../../../lib/report/record/page-data.ts';
 
 let last = 0;
 

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { htmlPage } from '../../../extras/html-report/api.ts';
+import { loadHtmlPage } from '../../../extras/html-report/index.ts';
 import { readRun } from '../../../journal/read.ts';
 import { pageAt, refuseUnwritable, writeDocument } from '../../../report/documents.ts';
 import { runsFolder } from '../../../request/runs-folder.ts';
@@ -23,7 +23,7 @@ To write the page at the end of a run: ts-play site.ts -i inventory.yml --report
         });
       if (out !== undefined) refuseUnwritable(pageAt(out));
       const run = await readRun(given, await runsFolder());
-      if (out === undefined) process.stdout.write(htmlPage(run));
+      if (out === undefined) process.stdout.write((await loadHtmlPage())(run));
       else await writeDocument(pageAt(out), run);
     });
 }

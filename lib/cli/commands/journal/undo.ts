@@ -81,8 +81,6 @@ export function undoCommand({ args, exit }: CommandContext): Command {
             login,
             approve: yes ? undefined : approve,
             temporal,
-            throughWorkers: async (...both) =>
-              (await import('../../../extras/temporal/client/rollback.ts')).throughWorkers(...both),
           }),
       });
       const unasked = () =>

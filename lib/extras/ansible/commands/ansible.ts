@@ -1,14 +1,14 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Command } from 'commander';
-import { findAnsible } from '../installation.ts';
-import { MODULE_TYPES_FILE as FILE } from '../types/types-file.ts';
-import { modulesIn, resolveAll, staleModules, typesText } from '../types/types-text.ts';
-import { EXIT } from '../../../model/results/exit-code.ts';
-import { inputError, messageOf } from '../../../util/errors.ts';
-import { didYouMean } from '../../../util/text/nearest.ts';
 import type { CommandContext } from '../../../cli/context.ts';
 import { writeErr, writeOut } from '../../../cli/process/terminal.ts';
+import { EXIT } from '../../../model/results/exit-code.ts';
+import { MODULE_TYPES_FILE as FILE } from '../../../util/ansible-program.ts';
+import { inputError, messageOf } from '../../../util/errors.ts';
+import { didYouMean } from '../../../util/text/nearest.ts';
+import { findAnsible } from '../installation.ts';
+import { modulesIn, resolveAll, staleModules, typesText } from '../types/types-text.ts';
 
 const EXAMPLES = `
 Examples:

@@ -1,6 +1,6 @@
+import type { Item } from '../../../report/record/item.ts';
 import { duration } from '../../../report/text/numbers.ts';
 import { addressOf } from '../view/address.ts';
-import type { Item } from '../../../report/record/item.ts';
 import { element } from './element.ts';
 import { nameOf } from './row.ts';
 

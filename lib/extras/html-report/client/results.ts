@@ -1,6 +1,6 @@
+import { countsOf, type Item, itemsOf } from '../../../report/record/item.ts';
 import type { PageData } from '../../../report/record/page-data.ts';
 import { addressOf, type View, viewAt } from '../view/address.ts';
-import { countsOf, type Item, itemsOf } from '../../../report/record/item.ts';
 import { moveOf } from '../view/keys.ts';
 import { isEverything, selected } from '../view/select.ts';
 import { type Group, keysOf, type Row, rowsOf, treeOf } from '../view/tree.ts';

@@ -1,6 +1,6 @@
-import { duration } from '../../../report/text/numbers.ts';
-import type { PageStatus } from '../../../report/record/page-data.ts';
 import { countsOf, endOf, type Item } from '../../../report/record/item.ts';
+import type { PageStatus } from '../../../report/record/page-data.ts';
+import { duration } from '../../../report/text/numbers.ts';
 import { segmentsOf } from '../view/segments.ts';
 import type { Row } from '../view/tree.ts';
 import { element } from './element.ts';

@@ -1,6 +1,6 @@
+import { countsOf, type Item } from '../../../report/record/item.ts';
 import { duration } from '../../../report/text/numbers.ts';
 import { toggled, type View } from '../view/address.ts';
-import { countsOf, type Item } from '../../../report/record/item.ts';
 import { ticksOf } from '../view/segments.ts';
 import { GROUPINGS } from '../view/tree.ts';
 import { buttons, element } from './element.ts';

@@ -1,5 +1,5 @@
-import { type PageStatus, STATUSES } from '../../../report/record/page-data.ts';
 import type { Item } from '../../../report/record/item.ts';
+import { type PageStatus, STATUSES } from '../../../report/record/page-data.ts';
 
 /** A bar of a timeline, in parts of the run's duration from 0 to 1. */
 export interface Segment {

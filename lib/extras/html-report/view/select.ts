@@ -1,5 +1,5 @@
-import type { Detail, PageStatus } from '../../../report/record/page-data.ts';
 import type { Item } from '../../../report/record/item.ts';
+import type { Detail, PageStatus } from '../../../report/record/page-data.ts';
 
 export interface Selection {
   /** Words that must all occur, in any text of a task. */

@@ -1,5 +1,5 @@
-import { groupBy } from '../../../util/group-by.ts';
 import type { Item } from '../../../report/record/item.ts';
+import { groupBy } from '../../../util/group-by.ts';
 
 export const GROUPINGS = ['host', 'role'] as const;
 

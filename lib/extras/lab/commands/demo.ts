@@ -1,15 +1,17 @@
 import { join, relative } from 'node:path';
 import { Command } from 'commander';
+import type { CommandContext } from '../../../cli/context.ts';
+import { print } from '../../../cli/process/terminal.ts';
+import { reported } from '../../../cli/reported.ts';
+import type { Demo, Shipped } from '../../../cli/shipped.ts';
 import { loadInventory } from '../../../inventory/load.ts';
 import { loadPlaybook } from '../../../load/load-playbook.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { execute, type RunResult } from '../../../run/run.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { packageRoot } from '../../../util/package.ts';
-import type { CommandContext } from '../../../cli/context.ts';
-import { print } from '../../../cli/process/terminal.ts';
-import { reported } from '../../../cli/reported.ts';
-import type { Demo, Shipped } from '../../../cli/shipped.ts';
+import { readProfile } from '../image/profile.ts';
+import { labUp } from '../lab.ts';
 
 /** `ts-play demo`. */
 export function demoCommand({ shipped, exit }: CommandContext): Command {
@@ -26,10 +28,6 @@ export function demoCommand({ shipped, exit }: CommandContext): Command {
  * @returns 0 only if all steps succeed and the second run changes nothing
  */
 async function runDemo(lab: string, demo: Demo, shipped: Shipped): Promise<number> {
-  const [{ labUp }, { readProfile }] = await Promise.all([
-    import('../lab.ts'),
-    import('../image/profile.ts'),
-  ]);
   heading(`1. The lab: three Debian hosts with systemd, in their own network`);
   const profile = await readProfile(join(packageRoot, demo.profile));
   await labUp({ name: lab, profile, say: print });

@@ -1,17 +1,15 @@
 import { Command, Option } from 'commander';
-import { nameOption } from '../../../connection/lab/names.ts';
-import {
-  bare,
-  type Profile,
-  packagesOnly,
-  profileFiles,
-  profileIn,
-  readProfile,
-} from '../image/profile.ts';
-import { type Release, releases } from '../image/recipe.ts';
 import { print } from '../../../cli/process/terminal.ts';
+import { nameOption, parseHostCount } from '../../../connection/lab/names.ts';
+import { labDown } from '../down.ts';
+import { cutHost, delayLab, healHost, killLabHost, parseDelay, startLabHost } from '../faults.ts';
+import { bare, type Profile, packagesOnly, profileFiles, profileIn, readProfile } from '../image/profile.ts';
+import { type Release, releases } from '../image/recipe.ts';
+import { enterLab, execInHost } from '../inside.ts';
+import { labUp } from '../lab.ts';
+import { formatStatus, labStatus } from '../status.ts';
 
-/** `ts-play lab …`. Each subcommand loads its own code, so that the others start fast. */
+/** `ts-play lab …`. */
 export function labCommand(): Command {
   const lab = new Command('lab').description('real hosts on this machine, in their own network');
 
@@ -34,10 +32,6 @@ export function labCommand(): Command {
     )
     .option('--bare', 'install only what the lab itself needs, instead of a profile')
     .action(async (options: UpFlags) => {
-      const [{ labUp }, { parseHostCount }] = await Promise.all([
-        import('../lab.ts'),
-        import('../../../connection/lab/names.ts'),
-      ]);
       const hosts = options.hosts === undefined ? undefined : parseHostCount(options.hosts);
       const profile = await profileOf(options);
       const found = profile === undefined ? await profileIn(process.cwd()) : undefined;
@@ -55,7 +49,6 @@ export function labCommand(): Command {
   named(lab.command('down'))
     .description('stop the lab and delete its disks, whatever state it is in')
     .action(async ({ name }: Named) => {
-      const { labDown } = await import('../down.ts');
       print((await labDown(name)) ? `lab ${name} was removed` : `there is no lab ${name}`);
     });
 
@@ -70,7 +63,6 @@ export function labCommand(): Command {
     .argument('<host>')
     .argument('<command...>')
     .action(async (host: string, command: string[], { name }: Named) => {
-      const { execInHost } = await import('../inside.ts');
       process.exitCode = await execInHost(name, host, command);
     });
 
@@ -79,27 +71,22 @@ export function labCommand(): Command {
     .usage('[--name <lab>] -- <command...>')
     .argument('<command...>')
     .action(async (command: string[], { name }: Named) => {
-      const { enterLab } = await import('../inside.ts');
       process.exitCode = await enterLab(name, command);
     });
 
   onHost(lab, 'cut', 'disconnect a host from the network', async (name, host) => {
-    const { cutHost } = await import('../faults.ts');
     await cutHost(name, host);
     return `${host} is disconnected; ts-play lab heal ${host}${nameOption(name)} connects it again`;
   });
   onHost(lab, 'heal', 'connect a host to the network again', async (name, host) => {
-    const { healHost } = await import('../faults.ts');
     await healHost(name, host);
     return `${host} is connected`;
   });
   onHost(lab, 'kill', 'power a host off without a shutdown', async (name, host) => {
-    const { killLabHost } = await import('../faults.ts');
     await killLabHost(name, host);
     return `${host} is powered off; ts-play lab start ${host}${nameOption(name)} boots it again`;
   });
   onHost(lab, 'start', 'boot a host again with the same disk, and wait for SSH', async (name, host) => {
-    const { startLabHost } = await import('../faults.ts');
     await startLabHost(name, host);
     return `${host} is running`;
   });
@@ -108,7 +95,6 @@ export function labCommand(): Command {
     .description('add latency between the controller and the hosts; 0 removes it')
     .argument('<ms>', 'milliseconds added to each round trip')
     .action(async (text: string, { name }: Named) => {
-      const { delayLab, parseDelay } = await import('../faults.ts');
       print(`round trips in lab ${name} take ${await delayLab(name, parseDelay(text))} ms longer`);
     });
 
@@ -151,7 +137,6 @@ function onHost(
 }
 
 async function printStatus(name: string, json?: true): Promise<void> {
-  const { formatStatus, labStatus } = await import('../status.ts');
   const status = await labStatus(name);
   print(json ? JSON.stringify(status) : formatStatus(status));
 }

@@ -4,7 +4,7 @@ import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { hider, storedRequest } from '../../../job/hidden.ts';
 import type { Job } from '../../../job/job.ts';
 import { warnOnce } from '../../../load/loader.ts';
-import type { FleetRollback } from '../../../request/undo.ts';
+import type { RunStart } from '../../../model/results/recorded-run.ts';
 import type { Connect } from '../../../run/options.ts';
 import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
 import { execute } from '../../../run/run.ts';
@@ -21,6 +21,15 @@ import { pack, publicKeyOf, userKey } from '../sealed.ts';
 import { isController, queueOf } from '../zones.ts';
 import { type Reached, withServer } from './reach.ts';
 import { requestForWorkers } from './submit.ts';
+
+/** How to reach the hosts of a run on Temporal. */
+interface FleetRollback {
+  readonly temporal: NonNullable<RunStart['temporal']>;
+  /** Whether the operator has asked for Temporal. */
+  readonly isExplicit: boolean;
+  /** The queue of the worker that was the run's `localhost`. */
+  readonly controllerQueue: string | undefined;
+}
 
 const DIRECT = 'if this machine can reach the hosts, add --no-temporal instead';
 

@@ -1,14 +1,14 @@
 import { Command } from 'commander';
-import { attachedJob } from '../client/runs.ts';
-import { fieldsIn } from '../../../job/check-request.ts';
-import { argsFor } from '../../../journal/temporal-runs.ts';
-import { projectSettings } from '../../../load/configuration.ts';
-import { driftReporter } from '../../../report/drift.ts';
 import type { CommandContext, RunFlags } from '../../../cli/context.ts';
 import { runProgram } from '../../../cli/options/program.ts';
 import { addServerOptions } from '../../../cli/options/temporal-options.ts';
 import { failedCommand } from '../../../cli/process/failed.ts';
-import { outputOf, runJob } from '../../../cli/run-command.ts';
+import { outputOf, runJob } from '../../../cli/run-job.ts';
+import { fieldsIn } from '../../../job/check-request.ts';
+import { argsFor } from '../../../journal/temporal-runs.ts';
+import { projectSettings } from '../../../load/configuration.ts';
+import { driftReporter } from '../../../report/drift.ts';
+import { attachedJob } from '../client/runs.ts';
 import { whenHungUp } from './run.ts';
 
 /** The options of a run that say how it is shown. */

@@ -1,14 +1,14 @@
+import type { RunFlags } from '../../../cli/context.ts';
+import { writeErr, writeOut } from '../../../cli/process/terminal.ts';
+import type { Executor } from '../../../job/check-request.ts';
+import type { Job } from '../../../job/job.ts';
+import type { openJob } from '../../../request/job.ts';
+import { checkKinds } from '../../../util/kinds.ts';
 import { openForWorkers } from '../client/open.ts';
 import { detach, executorOn } from '../client/runs.ts';
 import { refuseLocal } from '../client/submit.ts';
 import { FLEET_OPTIONS, type FleetOptions } from '../options.ts';
 import { sdk } from '../sdk.ts';
-import type { Executor } from '../../../job/check-request.ts';
-import type { Job } from '../../../job/job.ts';
-import type { openJob } from '../../../request/job.ts';
-import { checkKinds } from '../../../util/kinds.ts';
-import type { RunFlags } from '../../../cli/context.ts';
-import { writeErr, writeOut } from '../../../cli/process/terminal.ts';
 
 /** What `--temporal` changes in a command that runs a playbook. @throws PlayError `input` */
 export function onTemporal(

@@ -1,16 +1,16 @@
 import { setFlagsFromString } from 'node:v8';
 import { Command } from 'commander';
-import { isRunProcess } from '../worker/process/run-process.ts';
-import { serveRun } from '../worker/process/serve-run.ts';
-import { runWorker } from '../worker/serve.ts';
-import { EXIT } from '../../../model/results/exit-code.ts';
-import { inputError } from '../../../util/errors.ts';
-import { openVault } from '../../../vault/identities.ts';
 import { positive } from '../../../cli/options/run-flags.ts';
 import { addServerOptions, type TemporalFlags } from '../../../cli/options/temporal-options.ts';
 import { addVaultOptions, type VaultFlags, vaultOptions } from '../../../cli/options/vault-options.ts';
 import { whileUnderWay } from '../../../cli/process/guard.ts';
 import { writeErr, writeOut } from '../../../cli/process/terminal.ts';
+import { EXIT } from '../../../model/results/exit-code.ts';
+import { inputError } from '../../../util/errors.ts';
+import { openVault } from '../../../vault/identities.ts';
+import { isRunProcess } from '../worker/process/run-process.ts';
+import { serveRun } from '../worker/process/serve-run.ts';
+import { runWorker } from '../worker/serve.ts';
 
 interface WorkerFlags extends TemporalFlags, VaultFlags {
   readonly slots?: number;
