@@ -21,12 +21,19 @@ interface Edit extends Pick<TaskChange, 'assessment'> {
  * and the last one verifies the file. If the write fails, the file is unchanged, and each task runs alone to find the faulty edit.
  * @returns undefined if no other edit can join
  */
-export async function sendEdits(first: Edit, step: HostStep): Promise<Applied['reply'] | undefined> {
-  const { entry } = first;
+export function sendEdits(first: Edit, step: HostStep): Promise<Applied['reply']> | undefined {
   const edits = planEdits(first, step);
   const last = edits.at(-1);
   const apply = last && last !== first ? applyOf(last) : undefined;
-  if (!last || !apply) return undefined;
+  return last && apply ? writeEdits(edits, { first, last, apply }, step) : undefined;
+}
+
+async function writeEdits(
+  edits: readonly Edit[],
+  { first, last, apply }: { readonly first: Edit; readonly last: Edit; readonly apply: Apply },
+  step: HostStep,
+): Promise<Applied['reply']> {
+  const { entry } = first;
   const changing = edits.filter(({ assessment }) => assessment.changes.length > 0).map((each) => each.entry);
   const tasks = changing.map(({ task }) => task);
   const output: Parameters<ApplyOptions['onLine']>[] = [];
