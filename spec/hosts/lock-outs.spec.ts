@@ -70,7 +70,8 @@ async function goesBack(tasks: Parameters<typeof play>[0], shows: string): Promi
 }
 
 describe('undo and confirmed on a real host', function () {
-  this.timeout('5m');
+  // The set-up may build an image while other specs load the machine.
+  this.timeout('15m');
   before(async () => {
     await lab('down');
     await lab('up', '--hosts', '1', '--profile', `${packageRoot}/spec/hosts/tasks/tasks.profile.yml`);

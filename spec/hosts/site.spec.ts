@@ -174,8 +174,6 @@ describe('site.ts on real hosts', function () {
     assert.equal(queues.find(({ name }) => name === 'e2e.client')?.slave_pids.length, 2);
   });
 
-  let cost: RunCost;
-
   it('changes and restarts nothing in the second run', async () => {
     const pids = () =>
       Promise.all([
@@ -184,17 +182,15 @@ describe('site.ts on real hosts', function () {
         mainPids('keepalived', PROXIES),
       ]);
     const before = await pids();
-    const { played: second, cost: counted } = await countedSite(BROKERS);
-    cost = counted;
-    assertUnchanged(second);
+    // This run also fills the caches of compiled code for the next test.
+    assertUnchanged(await site());
     assert.deepEqual(await pids(), before);
   });
 
   it('needs few round trips, processes and little code for a run without changes', async () => {
     // On a loaded machine the look-ahead may reach its time limit. Its probes then run again, in further round trips.
-    const recount = async () => (await countedSite(BROKERS)).cost;
     const hasFewRoundTrips = ({ roundTrips }: RunCost) => roundTrips <= MOST.roundTrips;
-    const counted = hasFewRoundTrips(cost) ? cost : await until(recount, hasFewRoundTrips, 300);
+    const counted = await until(() => countedSite(BROKERS), hasFewRoundTrips, 300);
     const excess = (Object.keys(MOST) as (keyof RunCost)[]).flatMap((name) =>
       counted[name] > MOST[name] ? `${name}: ${counted[name]}, more than ${MOST[name]}` : [],
     );

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import type { Profiler } from 'node:inspector';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { on, type Played, site } from './lab.ts';
+import { on, site } from './lab.ts';
 import { succeeded } from './outcomes.ts';
 
 /** What a run costs, in counts that don't depend on the machine's speed. Of the hosts, the highest one counts. */
@@ -20,7 +20,7 @@ export interface RunCost {
 const OWN_PROCESSES = 3;
 
 /** Runs site.ts, and counts. */
-export async function countedSite(hosts: readonly string[]): Promise<{ played: Played; cost: RunCost }> {
+export async function countedSite(hosts: readonly string[]): Promise<RunCost> {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-cost-'));
   const lastPids = () => Promise.all(hosts.map(async (host) => Number(await on(host, 'echo $$'))));
   try {
@@ -30,13 +30,12 @@ export async function countedSite(hosts: readonly string[]): Promise<{ played: P
     const after = await lastPids();
     const own = Math.round((OWN_PROCESSES * (performance.now() - started)) / 1000);
     const scripts = scriptsIn(folder);
-    const cost = {
+    return {
       roundTrips: Math.max(...Object.values(played.recap.hosts).map(({ roundTrips }) => roundTrips)),
       processes: Math.max(...after.map((pid, i) => pid - (before[i] ?? 0))) - own,
       codeBytes: sum(scripts.map(bytesThatRan)),
       calls: sum(scripts.flatMap(({ functions }) => functions.map(({ ranges }) => ranges[0]?.count ?? 0))),
     };
-    return { played, cost };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

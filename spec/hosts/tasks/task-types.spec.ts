@@ -23,7 +23,7 @@ const HOST = 'hadoop001';
 const open = () => openHost(HOST);
 
 describe('task types on a host with a history', function () {
-  this.timeout('5m');
+  this.timeout('15m');
   before(async () => {
     await lab('down');
     await lab('up', '--hosts', '2', '--profile', `${packageRoot}/spec/hosts/tasks/tasks.profile.yml`);
