@@ -53,7 +53,8 @@ describe('the identity of a change', function () {
     await apply(2);
     assert.equal(read('conf'), 'odd');
     place.write({ conf: 'old' });
-    assert.doesNotMatch(await apply(0), /warning/);
+    const warnings = (await apply(0)).match(/warning.*/g) ?? [];
+    assert.match(warnings.join('\n'), /^warning: .*conf gets mode 0640 .*$/);
     assert.equal(read('conf'), 'server=staging password=geheim7');
   });
 
