@@ -23,7 +23,8 @@ function homeParents(path: string): Script {
 umask 022; at=${posix.dirname(path)} missing=
 while [ ! -e "$at/" ] && [ "$at" != "\${at%/*}" ]; do missing=\${at##*/}/$missing at=\${at%/*}; done
 [ -n "$missing" ] && [ "$(id -u)" = 0 ] && cd -P "$at/" && ids=$(stat -c %u:%g .) && [ "\${ids%:*}" != 0 ] || exit 0
-row=$(getent passwd "\${ids%:*}") && row=\${row%:*} && home=$(cd -P "\${row##*:}" && pwd) || exit 0
+if command -v getent >/dev/null; then row=$(getent passwd "\${ids%:*}"); else row=$(grep -m 1 "^[^:]*:[^:]*:\${ids%:*}:" /etc/passwd); fi || exit 0
+row=\${row%:*} && home=$(cd -P "\${row##*:}" && pwd) || exit 0
 case $PWD/ in "$home"/*) ;; *) exit 0 ;; esac
 while [ -n "$missing" ] && [ "$(stat -c %u:%g .)" = "$ids" ]; do
   name=./\${missing%%/*} missing=\${missing#*/}
