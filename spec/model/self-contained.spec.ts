@@ -50,7 +50,7 @@ describe('the option selfContained', () => {
       const code = readFileSync(join(root, path), 'utf8');
       return (
         code.split(/\b(?:defineRole|defineOperation|playSteps)\(/).length >
-        code.split('selfContained:').length
+        code.split(/selfContained:|\.\.\.CLUSTER_ROLE/).length
       );
     });
     assert.deepEqual(undeclared, []);
