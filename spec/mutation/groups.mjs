@@ -57,7 +57,7 @@ export const GROUPS = {
       'lib/extras/temporal/worker/ties.ts',
       'lib/extras/temporal/workflow/waves.ts',
     ],
-    specs: ['temporal/once', 'temporal/ties', 'temporal/waves'],
+    specs: ['extras/temporal/once', 'extras/temporal/ties', 'extras/temporal/waves'],
   },
   plans: {
     code: ['lib/saved-plan/apply.ts#refusals,guard', 'lib/saved-plan/compare.ts'],

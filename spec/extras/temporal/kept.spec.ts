@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { Workplace } from '../../cli/command.ts';
 
-const lib = (path: string) => new URL(`../../lib/${path}.js`, import.meta.url).href;
+const lib = (path: string) => new URL(`../../../lib/${path}.js`, import.meta.url).href;
 
 /** `pull` stands for a program that does not belong to the run. Each line of the result is what one call gives. */
 const PROGRAM = `import { execSync, exec } from 'node:child_process';
@@ -15,8 +15,8 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { readPassword } from '${lib('vault/passwords')}';
 import { runSources } from '${lib('util/run-sources')}';
-import { KeptFiles } from '${lib('temporal/worker/kept/files')}';
-import { redirectReads } from '${lib('temporal/worker/kept/redirect')}';
+import { KeptFiles } from '${lib('extras/temporal/worker/kept/files')}';
+import { redirectReads } from '${lib('extras/temporal/worker/kept/redirect')}';
 const [real, pause] = [execSync, () => new Promise((done) => setTimeout(done, 60))];
 const pull = (script) => real(script);
 await pause();
@@ -54,8 +54,8 @@ console.log(JSON.stringify(results));
 /** Reads files that have changed during a task on the worker: without a pull, before one, and with one. */
 const PULLED = `import { execSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { KeptFiles } from '${lib('temporal/worker/kept/files')}';
-import { redirectReads } from '${lib('temporal/worker/kept/redirect')}';
+import { KeptFiles } from '${lib('extras/temporal/worker/kept/files')}';
+import { redirectReads } from '${lib('extras/temporal/worker/kept/redirect')}';
 const [real, pause] = [execSync, () => new Promise((done) => setTimeout(done, 60))];
 const files = new KeptFiles(process.argv[2]);
 redirectReads(files);
@@ -74,7 +74,7 @@ console.log(JSON.stringify(['built', 'same', 'pulled', 'late'].map(read)));
 const UPDATED = `import { execSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { runSources } from '${lib('util/run-sources')}';
-import { KeptFiles } from '${lib('temporal/worker/kept/files')}';
+import { KeptFiles } from '${lib('extras/temporal/worker/kept/files')}';
 const pause = () => new Promise((done) => setTimeout(done, 60));
 const results = [];
 runSources().add(process.cwd() + '/www');
