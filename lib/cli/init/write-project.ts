@@ -22,20 +22,12 @@ export async function writeProject(
   shipped: Shipped,
 ): Promise<readonly string[]> {
   const folder = resolve(given);
+  // Packing takes seconds, so most conflicts are reported before it.
+  refuseExisting(given, [...Object.keys(projectFiles(nameFor(folder), '', project)), ...SCHEMAS]);
   const own = await ownSource(packageRoot, version());
   const files = { ...projectFiles(nameFor(folder), own.dependency, project), ...own.files };
   const paths = [...Object.keys(files), ...SCHEMAS];
-  const existing = paths.filter((path) => existsSync(join(folder, path)));
-  if (existing.length > 0) {
-    throw inputError(
-      `the directory has ${existing.length === 1 ? 'a file' : 'files'} that would be overwritten`,
-      {
-        where: { file: given },
-        why: existing.join('\n'),
-        next: 'use another directory: ts-play init my-site',
-      },
-    );
-  }
+  refuseExisting(given, paths);
   for (const [path, text] of Object.entries(files))
     await write(join(folder, path), text, path in (project.privateFiles ?? {}));
   const used = await usedBy([join(folder, 'site.ts')], shipped);
@@ -58,4 +50,14 @@ function nameFor(folder: string): string {
     .replaceAll(/[^a-z0-9-]+/g, '-')
     .replaceAll(/^-+|-+$/g, '');
   return name === '' || name === 'ts-play' ? 'site' : name;
+}
+
+function refuseExisting(directory: string, paths: readonly string[]): void {
+  const existing = paths.filter((path) => existsSync(join(directory, path)));
+  if (existing.length === 0) return;
+  throw inputError(`the directory has ${existing.length === 1 ? 'a file' : 'files'} that would be overwritten`, {
+    where: { file: directory },
+    why: existing.join('\n'),
+    next: 'use another directory: ts-play init my-site',
+  });
 }
