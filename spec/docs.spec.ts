@@ -15,9 +15,7 @@ import { MAIN_ROLES, manual, manualPages } from './support/manual.ts';
 import { follow } from './support/walkthrough.ts';
 
 /** Checks that the TypeScript examples in the documentation compile, and that the first playbook works. */
-describe('the examples in the documentation', function () {
-  this.timeout(60_000);
-
+describe('the examples in the documentation', () => {
   let folder: string;
   const place = new Workplace();
   before(() => {

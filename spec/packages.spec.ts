@@ -15,9 +15,7 @@ interface Ended {
 /**
  * A project of a user: ts-play and roles are installed from their tarballs, and each role has its own copy of ts-play.
  */
-describe('a role from an npm package', function () {
-  this.timeout('3m');
-
+describe('a role from an npm package', () => {
   let project: string;
   /** The folder that the role writes to. The host is this machine. */
   let etc: string;

@@ -70,7 +70,7 @@ function chosenParts() {
   }
 }
 
-/** One lab works from the start. A second lab joins it after the checks and the specs without hosts, which need the other core. */
+/** Labs wait for brokers and timers half of the time, so the checks and the specs without hosts run beside both of them. */
 async function runParts() {
   const waiting = runnableHostSpecs();
   const checks = checksOf(parts).filter(({ name }) => isOpen(name));
@@ -90,9 +90,8 @@ async function runParts() {
   const runOthers = async () => {
     for (const { run } of checks) record(await run());
     if (local.length > 0) await runWithoutHosts(local);
-    await runLab(`${lab}1`);
   };
-  await Promise.all([runLab(lab), runOthers()]);
+  await Promise.all([runLab(lab), runLab(`${lab}1`), runOthers()]);
 }
 
 /** The chosen specs on real hosts, or none if this machine can't run them. */

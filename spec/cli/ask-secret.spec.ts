@@ -5,9 +5,7 @@ import { newKey } from '../connection/keys.ts';
 import { type SshServer, startSshServer } from '../connection/ssh-server.ts';
 import { Workplace } from './command.ts';
 
-describe('--ask-pass', function () {
-  this.timeout(60_000);
-
+describe('--ask-pass', () => {
   const hostKey = newKey();
   let server: SshServer;
   let place: Workplace;

@@ -45,9 +45,7 @@ const inputs = Object.entries(badInputs).flatMap(([subject, cases]) =>
   cases.map((input) => ({ ...input, title: `${subject}: ${input.title}` })),
 );
 
-describe('bad input', function () {
-  this.timeout(120_000);
-
+describe('bad input', () => {
   const place = new Workplace();
   const results = new Map<string, Result>();
   // Every host of the inventories is at this address.

@@ -12,8 +12,7 @@ export default definePlaybook({ plays: [
 ] });
 `;
 
-describe('the identity of a change', function () {
-  this.timeout('2m');
+describe('the identity of a change', () => {
   const place = new Workplace({ typeCheck: false });
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
   const set = (given: object) => {

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
+import { WITHOUT_EXTRA_CERTIFICATES } from '../support/certificates-env.ts';
 
 /** The program as users start it: the bundle loads twice as fast as the separate modules. */
 const BIN = join(packageRoot, 'lib', 'bin.mjs');
@@ -39,6 +40,7 @@ export class Workplace {
     const argv = [process.execPath, BIN, ...args];
     const env = {
       ...process.env,
+      ...WITHOUT_EXTRA_CERTIFICATES,
       TS_PLAY_CACHE: this.path('cache'),
       TS_PLAY_JOURNAL: '',
       TS_PLAY_STATE: this.path('state'),

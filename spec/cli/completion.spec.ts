@@ -33,9 +33,7 @@ describe('wordsOf', () => {
   });
 });
 
-describe('completion', function () {
-  this.timeout('1m');
-
+describe('completion', () => {
   const place = new Workplace();
   before(() => {
     place.write({

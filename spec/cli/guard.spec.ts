@@ -31,8 +31,7 @@ const parametric = (make: string) =>
 /** A playbook whose line 3 is `line`. */
 const book = (line: string, rest = QUIET) => `${IMPORTS}${line}\n${rest}`;
 
-describe('a playbook that tries to end the process', function () {
-  this.timeout(60_000);
+describe('a playbook that tries to end the process', () => {
   let place: Workplace;
   beforeEach(() => {
     place = new Workplace({ typeCheck: false });

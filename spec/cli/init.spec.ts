@@ -7,9 +7,7 @@ import { manual } from '../support/manual.ts';
 import { type CommandOutput, Workplace } from './command.ts';
 import { LanguageServer } from './language-server.ts';
 
-describe('a project that ts-play init creates', function () {
-  this.timeout('2m');
-
+describe('a project that ts-play init creates', () => {
   const place = new Workplace();
   const project = place.path('my site');
   const read = (path: string) => readFileSync(join(project, path), 'utf8');

@@ -50,9 +50,7 @@ const MISTAKES = [
   /ansible_become must be true or false/,
 ];
 
-describe('many mistakes in the input', function () {
-  this.timeout('1m');
-
+describe('many mistakes in the input', () => {
   const place = new Workplace();
   before(() => place.write({ 'site.mjs': SITE, 'hosts.yml': HOSTS }));
   after(() => place.dispose());

@@ -18,8 +18,7 @@ export default definePlaybook({
 const HOSTS =
   'all: { vars: { ansible_connection: local, ansible_become: false }, hosts: { one: , two: { code: 3 } } }\n';
 
-describe('the journals of the command line', function () {
-  this.timeout(60_000);
+describe('the journals of the command line', () => {
   const place = new Workplace({ typeCheck: false });
   const site = ['site.ts', '-i', 'hosts.yml'];
   before(() => place.write({ 'site.ts': SITE, 'hosts.yml': HOSTS }));

@@ -18,8 +18,7 @@ import { rabbitJoin } from 'ts-play/roles/rabbit-join';
 export default definePlaybook({ plays: [{ name: 'brokers', hosts: 'brokers', roles: [rabbitJoin()] }] });
 `;
 
-describe('ts-play lint', function () {
-  this.timeout(60_000);
+describe('ts-play lint', () => {
   const place = new Workplace({ typeCheck: false });
   before(() =>
     place.write({

@@ -4,8 +4,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { quote } from '../../lib/util/sh.ts';
 import { Workplace } from './command.ts';
 
-describe('options that npm consumes', function () {
-  this.timeout(60_000);
+describe('options that npm consumes', () => {
   const place = new Workplace();
   const { argv, options } = place.commandLine('site.mjs', '-i', 'hosts.ini');
   const play = argv.map(quote).join(' ');

@@ -48,9 +48,7 @@ export default definePlaybook({
 });
 `;
 
-describe("places in the user's files", function () {
-  this.timeout('1m');
-
+describe("places in the user's files", () => {
   let place: Workplace;
   before(() => {
     place = new Workplace({ typeCheck: false });

@@ -21,8 +21,7 @@ export default definePlaybook({
 });
 `;
 
-describe('a plan', function () {
-  this.timeout(120_000);
+describe('a plan', () => {
   const place = new Workplace({ typeCheck: false });
   const hosts = (names: string, vars = '') =>
     `all:\n  vars: { ansible_connection: local, ansible_become: false, folder: ${place.folder}${vars} }\n  hosts: { ${names} }\n`;

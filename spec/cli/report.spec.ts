@@ -26,9 +26,7 @@ export default definePlaybook({
 });
 `;
 
-describe('the report of a run', function () {
-  this.timeout(60_000);
-
+describe('the report of a run', () => {
   const place = new Workplace({ typeCheck: false });
   before(() => {
     place.write({

@@ -19,8 +19,7 @@ export default definePlaybook({
 });
 `;
 
-describe('a run that failed', function () {
-  this.timeout(60_000);
+describe('a run that failed', () => {
   const place = new Workplace({ typeCheck: false });
   const site = ['site.ts', '-i', 'hosts.yml'];
   const done = () => {

@@ -25,9 +25,7 @@ export default definePlaybook({ plays: [web] });
 `,
 };
 
-describe('the command line', function () {
-  this.timeout('1m');
-
+describe('the command line', () => {
   let place: Workplace;
   before(() => {
     place = new Workplace({ typeCheck: false });

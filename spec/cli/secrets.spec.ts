@@ -59,9 +59,7 @@ const ENCODINGS = `export function encodings(secret: string): Record<string, str
 }
 `;
 
-describe('the secrets of a run', function () {
-  this.timeout(60_000);
-
+describe('the secrets of a run', () => {
   const place = new Workplace({ typeCheck: false });
   const env = process.env['LEAKY_SECRET'];
   before(async () => {

@@ -24,8 +24,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'one', roles: [db()]
   vars.optional !== undefined && Boolean(vars.with_tsl) && [],
 ] }] });`;
 
-describe('a slip on the command line or in a variable', function () {
-  this.timeout(120_000);
+describe('a slip on the command line or in a variable', () => {
   const place = new Workplace();
   const site = ['site.mjs', '-i', 'hosts'];
   const inSubdirectory = (...args: string[]) => {

@@ -4,8 +4,7 @@ import { Workplace } from './command.ts';
 
 const HOSTS = 'all: { hosts: { h: { ansible_connection: local } } }';
 
-describe('what the command line shows and records', function () {
-  this.timeout(120_000);
+describe('what the command line shows and records', () => {
   let place: Workplace;
   beforeEach(() => {
     place = new Workplace();

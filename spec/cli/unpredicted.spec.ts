@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { Workplace } from './command.ts';
 
-describe('tasks after a command with unpredicted effects', function () {
-  this.timeout(60_000);
+describe('tasks after a command with unpredicted effects', () => {
   const place = new Workplace({ typeCheck: false });
   const conf = place.path('conf');
   const site = ['site.mjs', '-i', 'hosts.ini'];

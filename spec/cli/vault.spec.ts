@@ -7,9 +7,7 @@ import { Workplace } from './command.ts';
 
 const PLAIN = 'db_password: hunter2\n';
 
-describe('ts-play vault', function () {
-  this.timeout(60_000);
-
+describe('ts-play vault', () => {
   const place = new Workplace({ typeCheck: false });
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
   const vault = async (...args: string[]) => {

@@ -3,8 +3,7 @@ import { cpus, release } from 'node:os';
 import { defineRole, file, type Play } from '../../lib/index.ts';
 import { TemplateSite } from './site.ts';
 
-describe('facts in a play', function () {
-  this.timeout(60_000);
+describe('facts in a play', () => {
   let site: TemplateSite;
   beforeEach(() => {
     site = new TemplateSite();

@@ -45,8 +45,7 @@ function mounted(code: string): Connection {
 }
 
 const reason = whyNoMachine();
-describe(`an awkward host${reason ? ` (skipped: ${reason})` : ''}`, function () {
-  this.timeout(60_000);
+describe(`an awkward host${reason ? ` (skipped: ${reason})` : ''}`, () => {
   const sessions: HostSession[] = [];
   const machines: Machine[] = [];
   let folder = '';

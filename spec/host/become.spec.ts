@@ -23,8 +23,7 @@ const METHODS = ['sudo', 'su', 'doas'] as const;
 const SEARCH = sh`grep -ls 'a [$]ecret' /proc/[0-9]*/cmdline /proc/[0-9]*/environ; echo searched`;
 
 const reason = whyNoMachine();
-describe(`becoming another user${reason ? ` (skipped: ${reason})` : ''}`, function () {
-  this.timeout('2m');
+describe(`becoming another user${reason ? ` (skipped: ${reason})` : ''}`, () => {
   const open: HostSession[] = [];
   const machines: Machine[] = [];
   let usual: Machine;

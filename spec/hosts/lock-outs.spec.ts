@@ -15,6 +15,7 @@ import {
   sysctl,
 } from '../../lib/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
+import { itInRest } from '../support/sample.ts';
 import { lab, on, tsPlay } from './support/lab.ts';
 import { folder } from './tasks/world.ts';
 import { describeServices, describeUsers } from './undo/guarantees.ts';
@@ -130,21 +131,23 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
   });
 
   it('revert a lock-out by sshd', () => locksOut({ tasks: [sshd('AllowUsers nobody')] }));
-  it('revert a lock-out by a task that restarts sshd', () =>
+  itInRest('revert a lock-out by a task that restarts sshd', () =>
     locksOut({
       tasks: [
         file({ path: SSHD, content: 'AllowUsers nobody\n' }),
         service({ name: 'ssh', state: 'restarted' }),
       ],
-    }));
+    }),
+  );
   it('revert a lock-out by sudoers', () =>
     locksOut({ tasks: [file({ path: '/etc/sudoers.d/ops', state: 'absent' })] }));
-  it('revert a lock-out by PAM', () =>
-    locksOut({ within, tasks: [line({ path: '/etc/pam.d/sshd', line: 'account required pam_deny.so' })] }));
+  itInRest('revert a lock-out by PAM', () =>
+    locksOut({ within, tasks: [line({ path: '/etc/pam.d/sshd', line: 'account required pam_deny.so' })] }),
+  );
   it('revert a lock-out by keys', () =>
     locksOut({ tasks: [authorizedKey({ user: 'ops', key: KEY, exclusive: true })] }));
 
-  it('revert a lock-out by an address', async () => {
+  itInRest('revert a lock-out by an address', async () => {
     const [device = '', address = ''] = (
       await on(HOST, "ip -4 -o addr show scope global | awk '{ print $2, $4 }'")
     ).split(' ');
@@ -184,7 +187,7 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
     await isOpen();
   });
 
-  it('revert if the link is cut, and tell when it is back', async () => {
+  itInRest('revert if the link is cut, and tell when it is back', async () => {
     const script = sh`echo cut; timeout 10 sh -c 'until ip link | grep -q NO-CARRIER; do sleep 0.1; done' || :`;
     let fault: Promise<unknown> | undefined;
     const tasks = [file({ path: SSHD, content: '# harmless\n' }, { notify: { name: 'wait', script } })];
@@ -228,7 +231,7 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
       await on(HOST, 'ufw disable; ufw delete allow 22/tcp; ufw delete allow 81/tcp');
     });
 
-    it('revert a lock-out by its start', async () => {
+    itInRest('revert a lock-out by its start', async () => {
       const rules = line({
         path: '/etc/ufw/before.rules',
         match: /^-A ufw-before-input -i lo /,

@@ -17,8 +17,7 @@ function runOn(node: string, line: string): readonly [number | null, string] {
   return [status, stdout + stderr];
 }
 
-describe('the version of Node.js', function () {
-  this.timeout('1m');
+describe('the version of Node.js', () => {
   const { engines, scripts } = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8'));
   const oldest = String(/\d+\.\d+/.exec(engines.node));
   const REFUSED = [

@@ -2,9 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { Workplace } from '../cli/command.ts';
 
-describe('loading TypeScript in a program', function () {
-  this.timeout(60_000);
-
+describe('loading TypeScript in a program', () => {
   it('leaves the fields of Error unchanged', async () => {
     const place = new Workplace();
     try {

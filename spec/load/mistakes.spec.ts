@@ -8,8 +8,7 @@ import { explained } from '../../lib/load/type-errors.ts';
 import { Tree } from '../inventory/tree.ts';
 import { PRELUDE, TYPED } from './mistakes/typed.ts';
 
-describe('a mistake that the compiler finds', function () {
-  this.timeout(120_000);
+describe('a mistake that the compiler finds', () => {
   const first = PRELUDE.split('\n').length + 1;
   const SPREAD =
     "definePlay({ name: 'a', hosts: 'a', tasks: ({ vars }) => [\n  debug(1),\n  vars.a && debug(2),\n] });";
@@ -42,8 +41,7 @@ describe('a mistake that the compiler finds', function () {
   });
 });
 
-describe('a mistake that no compiler finds', function () {
-  this.timeout(120_000);
+describe('a mistake that no compiler finds', () => {
   const inventory = parseInventory(
     "all: {hosts: {h: {ansible_connection: local, port: 80, db: {name: a}, users: [{name: a}], none: , js: '[object Date]'}}}",
     'hosts.yml',

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { Workplace } from '../cli/command.ts';
 
-describe('--no-type-check', function () {
-  this.timeout('2m');
+describe('--no-type-check', () => {
   let place: Workplace;
   const plays = (content: string): string =>
     `[{ name: 'p', hosts: 'all', tasks: [file({ path: '${place.path('out')}', content: ${content} })] }]`;

@@ -24,8 +24,7 @@ const PACKAGE: Files = {
 };
 const FIELDS = 'class A { a = 1; b?: number }\nexport default Object.keys(new A());';
 
-describe("a project's tsconfig.json", function () {
-  this.timeout('2m');
+describe("a project's tsconfig.json", () => {
   const { notice } = loader();
   let project: TemporaryProject;
   let notices: string[];

@@ -99,8 +99,7 @@ export default definePlaybook({
 });
 `;
 
-describe('the type check', function () {
-  this.timeout(60_000);
+describe('the type check', () => {
   const place = new Workplace();
   after(() => place.dispose());
 

@@ -8,9 +8,7 @@ import { packageRoot } from '../../lib/util/package.ts';
 import { Workplace } from '../cli/command.ts';
 import { manual } from '../support/manual.ts';
 
-describe('the programs in docs/guide/library.md', function () {
-  this.timeout(120_000);
-
+describe('the programs in docs/guide/library.md', () => {
   const place = new Workplace();
   const { cwd, env } = place.commandLine().options;
   const options = { cwd, env: { ...env, VAULT_PASSWORD: 'open sesame', PORT: '0' } };

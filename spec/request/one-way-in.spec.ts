@@ -5,9 +5,7 @@ import { debug, encryptVault, type RunEvent, run, secret } from '../../lib/index
 import { applyPlan, loadPlaybook, resumeRun, runRequest, savePlan, undoRun } from '../../roles/project.ts';
 import { Workplace } from '../cli/command.ts';
 
-describe('a project in another directory, run by the library', function () {
-  this.timeout(60_000);
-
+describe('a project in another directory, run by the library', () => {
   let place: Workplace;
   let cwd: string;
   const read = (name: string) => readFileSync(place.path(name), 'utf8');

@@ -5,9 +5,7 @@ import { defineInventory, loadInventory, moveHost, parseInventory, Secret, secre
 import { applyPlan, type RunRequest, resumeRun, runRequest, savePlan } from '../../roles/project.ts';
 import { Workplace } from '../cli/command.ts';
 
-describe('an inventory from data', function () {
-  this.timeout(60_000);
-
+describe('an inventory from data', () => {
   let place: Workplace;
   let request: RunRequest;
   const read = (name: string) => readFileSync(place.path(name), 'utf8');

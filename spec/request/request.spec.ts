@@ -18,9 +18,7 @@ import {
 } from '../../roles/project.ts';
 import { Workplace } from '../cli/command.ts';
 
-describe('a request', function () {
-  this.timeout(60_000);
-
+describe('a request', () => {
   let place: Workplace;
   let request: RunRequest;
   const read = (name: string) => readFileSync(place.path(name), 'utf8');

@@ -17,9 +17,7 @@ import {
 import { type RequestContext, type RunRequest, runRequest } from '../../roles/project.ts';
 import { Workplace } from '../cli/command.ts';
 
-describe('the signal of a run', function () {
-  this.timeout(60_000);
-
+describe('the signal of a run', () => {
   let place: Workplace;
   /** A script whose child outlasts the spec. */
   let slow: string;

@@ -14,9 +14,7 @@ async function site(text: string) {
   return prepare(playbook, { inventory: parseInventory(text, 'inventory') });
 }
 
-describe('the inventory of a cluster', function () {
-  this.timeout('2m');
-
+describe('the inventory of a cluster', () => {
   it('needs no group of proxies', async () => {
     const { plays, warnings } = await site(`brokers: ${HOSTS}`);
     assert.deepEqual(

@@ -23,9 +23,7 @@ import {
 } from '../../lib/index.ts';
 import { Workplace } from '../cli/command.ts';
 
-describe('runs in one process', function () {
-  this.timeout(60_000);
-
+describe('runs in one process', () => {
   let place: Workplace;
   beforeEach(() => {
     place = new Workplace();

@@ -21,8 +21,7 @@ import { sha256Of } from '../../lib/tasks/files/support/checksum.ts';
 import { TemplateSite } from '../facts/site.ts';
 import { Site } from './site.ts';
 
-describe('sources that an earlier task builds', function () {
-  this.timeout(120_000);
+describe('sources that an earlier task builds', () => {
   let site: TemplateSite;
   beforeEach(() => {
     site = new TemplateSite();

@@ -3,9 +3,7 @@ import { action, file, loadInventory, run, secret, sh, type Task } from '../../l
 import { LIMITS } from '../../lib/util/limits.ts';
 import { Workplace } from '../cli/command.ts';
 
-describe('the result of a task', function () {
-  this.timeout(60_000);
-
+describe('the result of a task', () => {
   const resultsOf = async (...tasks: Task[]) => {
     const inventory = await loadInventory({ all: { hosts: { here: { ansible_connection: 'local' } } } });
     const result = await run({ plays: [{ name: 'p', hosts: 'all', tasks }] }, { inventory });

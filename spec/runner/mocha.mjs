@@ -28,8 +28,8 @@ export async function runMocha(files, { jobs = 1 } = {}) {
   // A fresh clone has no packages yet when this module is loaded.
   const { default: Mocha } = await import('mocha');
   const parallel = jobs > 1 && files.length > 1;
-  const require = [join(root, 'spec/runner/source-maps.mjs')];
-  const mocha = new Mocha({ timeout: 60_000, reporter: 'spec', forbidOnly: true, parallel, jobs, require });
+  const require = ['source-maps.mjs', 'root-hooks.mjs'].map((name) => join(root, 'spec/runner', name));
+  const mocha = new Mocha({ timeout: 300_000, reporter: 'spec', forbidOnly: true, parallel, jobs, require });
   for (const file of files) mocha.addFile(compiledPath(file));
   if (!parallel) await mocha.loadFilesAsync();
   /** @type {Map<string, Result>} */

@@ -6,13 +6,13 @@ import { specName } from './files.mjs';
 /**
  * @typedef {object} HostSpec
  * @property {'ci' | 'rare' | 'long'} part `long` specs take very long, or need packages that change, such as Debian testing
- * @property {boolean} [isSampled] CI runs a sample of its random cases, and `rest` runs them all
+ * @property {boolean} [isSampled] CI runs a sample of its tests, and `rest` runs them all
  * @property {readonly string[]} [playbooks] shipped playbooks that the spec runs to a successful end; the runner verifies this
  */
 
 /**
- * The specs on real hosts by name, in the order in which they start. In CI, specs without brokers run beside the specs without
- * hosts. The longest specs follow, so that both labs end at about the same time.
+ * The specs on real hosts by name, in the order in which they start. `site` compiles the proxies, and `demo` saves the
+ * cluster, for later specs. Short specs come last, so that both labs end at about the same time.
  * @type {Readonly<Record<string, HostSpec>>}
  */
 export const HOST_SPECS = JSON.parse(readFileSync(new URL('../host-specs.json', import.meta.url), 'utf8'));

@@ -38,8 +38,7 @@ const GIVEN = {
 };
 const hosts = (word: string) => `all: { hosts: { here: { ansible_connection: local, word: ${word} } } }`;
 
-describe('the plan of a ts-play that spells every script in another way', function () {
-  this.timeout(180_000);
+describe('the plan of a ts-play that spells every script in another way', () => {
   const place = new Workplace();
   const reset = () => {
     for (const name of ['host', 'files']) {
@@ -121,8 +120,7 @@ describe('the plan of a ts-play that spells every script in another way', functi
   }
 });
 
-describe('the plan of a ts-play that quotes values differently', function () {
-  this.timeout(180_000);
+describe('the plan of a ts-play that quotes values differently', () => {
   const place = new Workplace();
   let plan = '';
   const apply = async (text: string) => {
@@ -160,8 +158,7 @@ describe('the plan of a ts-play that quotes values differently', function () {
   });
 });
 
-describe('a plan that is older than the shipped playbooks and roles', function () {
-  this.timeout(180_000);
+describe('a plan that is older than the shipped playbooks and roles', () => {
   const place = new Workplace();
   let plan = '';
   const apply = async (fields: Readonly<Record<string, string>>) => {
@@ -217,8 +214,7 @@ describe('the state in the plan of another ts-play', () => {
   });
 });
 
-describe('the plan of a ts-play for which the strings of encrypted files were Secret objects', function () {
-  this.timeout(180_000);
+describe('the plan of a ts-play for which the strings of encrypted files were Secret objects', () => {
   const place = new Workplace();
   after(() => place.dispose());
 

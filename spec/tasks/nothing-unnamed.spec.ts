@@ -4,8 +4,7 @@ import { describeChange } from '../../lib/run/converge/outcome.ts';
 import { runHere, statuses } from '../support/local-contract.ts';
 import { eachWorld } from '../undo/world.ts';
 
-describe('a task on a whole directory', function () {
-  this.timeout('1m');
+describe('a task on a whole directory', () => {
   const world = eachWorld();
   const told = async (task: Task, check: boolean) =>
     (await runHere([task], { check })).tasks[0]?.changes.slice(1).map(describeChange);

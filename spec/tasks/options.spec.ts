@@ -20,8 +20,7 @@ import {
 } from '../../lib/index.ts';
 import { type TaskCase, taskContract } from '../../lib/testing/index.ts';
 
-describe('options of task types that need no root', function () {
-  this.timeout('1m');
+describe('options of task types that need no root', () => {
   const root = mkdtempSync(join(tmpdir(), 'ts-play-options-'));
   after(() => rmSync(root, { recursive: true }));
   const [path, other] = [join(root, 'f'), join(root, 'other')];

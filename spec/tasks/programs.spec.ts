@@ -30,8 +30,7 @@ describe('the reply of a probe that lacks its own program', () => {
   });
 });
 
-describe('on a host that lacks a program', function () {
-  this.timeout('2m');
+describe('on a host that lacks a program', () => {
   const world = eachWorld();
   const at = (name: string) => world().at(name);
   const connect = async () => rewriting(world(), [[`PATH=${PATH}`, `PATH=${world().top}/bin`]]);

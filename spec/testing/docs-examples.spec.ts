@@ -9,8 +9,7 @@ import { packageRoot } from '../../lib/util/package.ts';
 import { manual } from '../support/manual.ts';
 
 /** The examples of specs in docs/guide/testing.md as files in a user's project with ts-play installed. */
-describe('the examples of specs in docs/guide/testing.md', function () {
-  this.timeout(60_000);
+describe('the examples of specs in docs/guide/testing.md', () => {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-testing-'));
   before(() => {
     mkdirSync(join(folder, 'node_modules'));

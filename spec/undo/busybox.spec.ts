@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { link, type Task, tree } from '../../lib/index.ts';
 import { eachWorld, withBusyBox } from './world.ts';
 
-describe('undo with BusyBox', function () {
-  this.timeout('1m');
+describe('undo with BusyBox', () => {
   const world = eachWorld();
   const options = { connect: async () => withBusyBox(world()) };
 

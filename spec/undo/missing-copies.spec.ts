@@ -15,8 +15,7 @@ import {
 import { makeRemote } from '../support/git-remote.ts';
 import { eachWorld, rewriting } from './world.ts';
 
-describe('undo without the copy of a file', function () {
-  this.timeout('1m');
+describe('undo without the copy of a file', () => {
   const world = eachWorld();
   const at = (name: string) => world().at(name);
   /** Lowers the limit for a file to 8 KiB. */

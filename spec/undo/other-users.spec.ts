@@ -15,8 +15,7 @@ import { asNobody, eachWorld, IS_ROOT, rewriting, saidIn } from './world.ts';
 
 const SUDO = /sudo -n -H -u nobody -- /;
 
-describe('undo of a run with and without become', function () {
-  this.timeout('1m');
+describe('undo of a run with and without become', () => {
   const world = eachWorld();
   before(function () {
     if (!IS_ROOT) this.skip();

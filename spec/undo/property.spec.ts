@@ -10,8 +10,7 @@ import { eachWorld, saidIn } from './world.ts';
 const FIRST = Number(process.env['SEED'] ?? 1);
 const CASES = caseCount('TS_PLAY_UNDO_CASES', 30);
 
-describe('the rollback of a generated playbook', function () {
-  this.timeout('2m');
+describe('the rollback of a generated playbook', () => {
   const cases: Case[] = [];
   // This hook also runs after a timeout. It unmounts the small disk, so it must precede the removal of the world.
   afterEach(() => cases.pop()?.dispose());

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { command, directory, file, git, link, sh, tree } from '../../lib/index.ts';
 import { eachWorld } from './world.ts';
 
-describe('undo and references outside its records', function () {
-  this.timeout('1m');
+describe('undo and references outside its records', () => {
   const world = eachWorld();
 
   for (const [force, content] of [

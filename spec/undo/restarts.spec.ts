@@ -3,8 +3,7 @@ import { command, confirmed, file, service, sh } from '../../lib/index.ts';
 import { fakeSystemd } from './service.ts';
 import { eachWorld, rewriting } from './world.ts';
 
-describe('a restart by a task', function () {
-  this.timeout('1m');
+describe('a restart by a task', () => {
   const world = eachWorld();
   beforeEach(() => void world().sh('mkdir app; echo old | tee app/conf ../app.loaded app/key token'));
   const options = { connect: async () => rewriting(world(), fakeSystemd(world())) };

@@ -25,8 +25,7 @@ const vault = { passwords: ['example'] };
 const VARS =
   'db_user: shop\ndb_password: k7-example\npin: 48151623\nstripe: sk-live-4711\nstage: production\nadmin_pass: admin\n';
 
-describe('a vault with words and credentials', function () {
-  this.timeout(60_000);
+describe('a vault with words and credentials', () => {
   const world = eachWorld();
   const path = () => world().at('f');
   const mode = () => world().sh('stat -c %a f');

@@ -29,8 +29,7 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: ({ vars: { password }
   action({ title: 'script', run: sh\`: \${'p=' + password}\` }),
 ] }] };`;
 
-describe('a plan with secrets that are ordinary strings', function () {
-  this.timeout(120_000);
+describe('a plan with secrets that are ordinary strings', () => {
   const place = new Workplace();
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
   const bases = (name: string) =>
@@ -68,8 +67,7 @@ describe('a plan with secrets that are ordinary strings', function () {
   });
 });
 
-describe('a file that gets a secret as an ordinary string', function () {
-  this.timeout(60_000);
+describe('a file that gets a secret as an ordinary string', () => {
   const world = eachWorld();
   const path = () => world().at('f');
   const modeAndText = () => world().sh('stat -c %a f; cat f');

@@ -9,8 +9,7 @@ import { seal } from '../../lib/vault/vault.ts';
 import { readPem } from '../../roles/domain/certificates/pem.ts';
 import { TemplateSite } from '../facts/site.ts';
 
-describe('encrypted files on the controller', function () {
-  this.timeout(60_000);
+describe('encrypted files on the controller', () => {
   let site: TemplateSite;
   beforeEach(() => {
     site = new TemplateSite();

@@ -5,9 +5,7 @@ import { projectFiles } from '../../../lib/cli/init/files.ts';
 import { decrypt } from '../../../lib/vault/cipher.ts';
 import { parseEnvelope } from '../../../lib/vault/envelope.ts';
 
-describe('the templates that ts-play init copies', function () {
-  this.timeout('1m');
-
+describe('the templates that ts-play init copies', () => {
   function create(name: string) {
     const files = projectFiles(name, 'file:ts-play.tgz', COPIED_TEMPLATES[name]?.() ?? assert.fail(name));
     const read = (path: string) => files[path] ?? assert.fail(`${path} is missing`);

@@ -17,9 +17,7 @@ describe('the role of ts-play init', () => {
   });
 });
 
-describe('the project of ts-play init on a machine that can’t be a host', function () {
-  this.timeout('3m');
-
+describe('the project of ts-play init on a machine that can’t be a host', () => {
   const place = new Workplace();
   after(() => place.dispose());
 

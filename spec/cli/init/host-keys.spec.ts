@@ -11,9 +11,7 @@ import { newKey } from '../../connection/keys.ts';
 import { type SshServer, startSshServer } from '../../connection/ssh-server.ts';
 import { Workplace } from '../command.ts';
 
-describe('the host keys that ts-play init offers', function () {
-  this.timeout('3m');
-
+describe('the host keys that ts-play init offers', () => {
   const place = new Workplace();
   const [key, jumpKey] = [newKey(), newKey()];
   const file = place.path('known_hosts');

@@ -13,9 +13,7 @@ import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
 import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';
 import { Workplace } from '../command.ts';
 
-describe('ts-play init --template rabbitmq', function () {
-  this.timeout('2m');
-
+describe('ts-play init --template rabbitmq', () => {
   const place = new Workplace();
   after(() => place.dispose());
 

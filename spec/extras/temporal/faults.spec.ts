@@ -3,7 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { BUNDLED, localHosts, type Program, useFleet } from './support/fleet.ts';
+import { itInRest } from '../../support/sample.ts';
+import { localHosts, type Program, useFleet } from './support/fleet.ts';
 import { ownWorker } from './support/own-worker.ts';
 import { until } from './support/server.ts';
 
@@ -62,7 +63,7 @@ function stateOf(pid: number | string | undefined): string | undefined {
 
 describe('a run through workers, with faults', function () {
   this.timeout(600_000);
-  const fleet = useFleet(BUNDLED);
+  const fleet = useFleet();
   let worker: Program;
   let name = '';
   const nextWorker = async () => {
@@ -101,7 +102,7 @@ describe('a run through workers, with faults', function () {
     return client;
   }
 
-  it('keeps the result of a slice that takes longer than the worker timeout', async () => {
+  itInRest('keeps the result of a slice that takes longer than the worker timeout', async () => {
     const client = await begun('work.ts', ...TIMEOUT.short);
     // The SDK's own heartbeat timer expires five seconds after the timeout.
     await sleep(16_000);
@@ -127,7 +128,7 @@ describe('a run through workers, with faults', function () {
     assert.match(client.stdout, /its outcome is unknown, because its worker was lost/);
   });
 
-  it('ends while the first worker is frozen, which changes nothing when it continues', async () => {
+  itInRest('ends while the first worker is frozen, which changes nothing when it continues', async () => {
     const [client, frozen, lost] = [await begun('work.ts', ...TIMEOUT.short), worker, name];
     frozen.child.kill('SIGSTOP');
     await until('the worker is frozen', () => stateOf(frozen.child.pid) === 'T');
@@ -229,7 +230,7 @@ export default { plays: [{ name: 'wait', hosts: 'h1', tasks: [
     assert.match(client.stderr, /^the workflow was terminated: change freeze$/m);
   });
 
-  it('says who has cancelled it', async () => {
+  itInRest('says who has cancelled it', async () => {
     const client = await begun();
     fleet().server.command('workflow', 'cancel', '-w', client.id);
     await Promise.all([client.ended, stopped()]);
@@ -251,14 +252,14 @@ export default { plays: [{ name: 'wait', hosts: 'h1', tasks: [
     ['scope', 'the scope of runPlaybook is cancelled'],
     ['complete', 'the workflow of runPlaybook completes without it'],
   ] as const)
-    it(`stops its scripts if ${title}`, async () => {
+    itInRest(`stops its scripts if ${title}`, async () => {
       await ownBegun(how, 'leave', how);
       fleet().server.command('workflow', 'signal', '-w', how, '--name', 'end');
       await stopped();
       assert.deepEqual(fleet().lines('h1'), [`first ${name}`]);
     });
 
-  it("stops its scripts if a user's worker with createActivities shuts down", async () => {
+  itInRest("stops its scripts if a user's worker with createActivities shuts down", async () => {
     const program = `import { createRequire } from 'node:module';
 import { createActivities } from '${packageRoot}/dist/bundle/temporal.js';
 const { NativeConnection, Worker } = createRequire('${packageRoot}/')('@temporalio/worker');
@@ -274,7 +275,7 @@ await connection.close();`;
     assert.deepEqual([activities.code, fleet().lines('h1').length], [0, 1], activities.output);
   });
 
-  it("is cancelled with a user's workflow that calls runPlaybook", async () => {
+  itInRest("is cancelled with a user's workflow that calls runPlaybook", async () => {
     for (const type of ['TRY_CANCEL', 'WAIT_CANCELLATION_COMPLETED']) {
       fleet().clear();
       const workflow = (...args: readonly string[]) =>

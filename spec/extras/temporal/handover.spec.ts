@@ -5,7 +5,7 @@ import type { RunRequest } from '../../../lib/model/results/run-request.ts';
 import { type RequestResult, runRequest } from '../../../roles/project.ts';
 import { runOnTemporal } from '../../../roles/temporal.ts';
 import { randomOf } from './support/cases.ts';
-import { BUNDLED, localHosts, type Program, useFleet, workInProject } from './support/fleet.ts';
+import { localHosts, type Program, useFleet, workInProject } from './support/fleet.ts';
 
 const FIRST = Number(process.env['TS_PLAY_FLEET_SEED'] ?? 1);
 /** Without it: one short playbook, with one of the signals at each boundary. */
@@ -69,7 +69,7 @@ function caseOf(seed: number) {
 
 describe('a run whose worker is stopped at each boundary of its tasks', function () {
   this.timeout(1_800_000);
-  const fleet = useFleet(BUNDLED);
+  const fleet = useFleet();
   workInProject(fleet);
   let worker: Program;
   before(async () => {

@@ -7,7 +7,7 @@ import { type RequestResult, runRequest } from '../../../roles/project.ts';
 import { runOnTemporal } from '../../../roles/temporal.ts';
 import { caseCount } from '../../support/sample.ts';
 import { type Case, caseOf, INVENTORY, PLAYBOOK, ZONES } from './support/cases.ts';
-import { localHosts, UNBUNDLED, useFleet, workInProject } from './support/fleet.ts';
+import { localHosts, useFleet, workInProject } from './support/fleet.ts';
 import { until } from './support/server.ts';
 
 const FIRST = Number(process.env['TS_PLAY_FLEET_SEED'] ?? 1);
@@ -19,7 +19,7 @@ const LIMIT = /unsliced|hosts at a time/;
 
 describe('a run through workers', function () {
   this.timeout(600_000);
-  const fleet = useFleet(UNBUNDLED, ...SHORT_HISTORIES);
+  const fleet = useFleet(...SHORT_HISTORIES);
   workInProject(fleet);
   before(async () => {
     fleet().write({

@@ -45,8 +45,7 @@ function inMemory(failure?: Closing['failure']) {
   return { relays, mail, leaving, stopped: stopped.signal, open };
 }
 
-describe('a connection through a relay', function () {
-  this.timeout(120_000);
+describe('a connection through a relay', () => {
   let zone = inMemory();
   after(() => zone.relays.close());
   const restart = (failure?: Closing['failure']) => {

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { chmodSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Program, UNBUNDLED, useFleet } from './support/fleet.ts';
+import { type Program, useFleet } from './support/fleet.ts';
 import { until } from './support/server.ts';
 
 describe('a run across two zones', function () {
   this.timeout(900_000);
-  const fleet = useFleet(UNBUNDLED, '--dynamic-config-value', 'limit.historyCount.suggestContinueAsNew=100');
+  const fleet = useFleet('--dynamic-config-value', 'limit.historyCount.suggestContinueAsNew=100');
   const startWest = (name: string) => fleet().worker(name, ['--queue', 'west']);
   let west: Program;
   before(async () => {

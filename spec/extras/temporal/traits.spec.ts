@@ -64,8 +64,7 @@ function findings(files: readonly string[]): string {
     .join();
 }
 
-describe('the analysis of callbacks for a run on Temporal', function () {
-  this.timeout(60_000);
+describe('the analysis of callbacks for a run on Temporal', () => {
   let place: Workplace;
   before(() => {
     place = new Workplace();

@@ -3,7 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readRun, undoRun } from '../../../roles/project.ts';
 import { attachRun, runOnTemporal, startOnTemporal } from '../../../roles/temporal.ts';
-import { UNBUNDLED, useFleet, workInProject } from './support/fleet.ts';
+import { itInRest } from '../../support/sample.ts';
+import { useFleet, workInProject } from './support/fleet.ts';
 import { freePort, until } from './support/server.ts';
 
 const INVENTORY = `all:
@@ -26,7 +27,7 @@ export default { connections: [box], plays: [{ name: 'change', hosts: 'all', ser
 
 describe('undo of a run on Temporal', function () {
   this.timeout(600_000);
-  const fleet = useFleet(UNBUNDLED);
+  const fleet = useFleet();
   before(() => {
     const { env, folder } = fleet();
     Object.assign(env, { TS_PLAY_JOURNAL: join(folder, 'runs'), TS_PLAY_UNDO: join(folder, 'undo') });
@@ -87,7 +88,7 @@ describe('undo of a run on Temporal', function () {
   });
 
   for (const signal of ['SIGHUP', 'SIGKILL'] as const)
-    it(`covers the hosts that changed after the client got ${signal}`, async () => {
+    itInRest(`covers the hosts that changed after the client got ${signal}`, async () => {
       const { out } = fleet();
       const wait = `for i in $(seq 600); do [ -e ${out}/${signal} ] || sleep 0.1; done`;
       fleet().write({ [`${signal}.mjs`]: playbook(out, wait) });
@@ -112,7 +113,7 @@ describe('undo of a run on Temporal', function () {
     });
 
   for (const stop of ['Ctrl-C', 'cancel', 'terminate'])
-    it(`covers the changes of a lost worker after ${stop}`, async () => {
+    itInRest(`covers the changes of a lost worker after ${stop}`, async () => {
       const { out, server: temporal } = fleet();
       const worker = await fleet().worker('outer', ['--queue', stop]);
       // With two slices, events wait for a second. The worker freezes before it sends them.

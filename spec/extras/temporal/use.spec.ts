@@ -8,7 +8,7 @@ import { installRuntime } from '../../../lib/extras/temporal/worker/serve.ts';
 import { encryptVault } from '../../../lib/index.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { manual } from '../../support/manual.ts';
-import { localHosts, UNBUNDLED, useFleet } from './support/fleet.ts';
+import { localHosts, useFleet } from './support/fleet.ts';
 import { freePort, until } from './support/server.ts';
 
 const SECRETS = {
@@ -43,7 +43,7 @@ const FILES = {
 
 describe('ts-play --temporal', function () {
   this.timeout(600_000);
-  const fleet = useFleet(UNBUNDLED);
+  const fleet = useFleet();
   const checkout = () => join(fleet().folder, 'checkout');
   const passwordFile = () => join(fleet().folder, 'password');
   before(async () => {

@@ -3,7 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { BUNDLED, localHosts, type Program, UNBUNDLED, useFleet } from './support/fleet.ts';
+import { itInRest } from '../../support/sample.ts';
+import { BIN, localHosts, type Program, useFleet } from './support/fleet.ts';
 import { until } from './support/server.ts';
 
 /** Each host waits for the file `go`, and then gets all that a release has. */
@@ -41,7 +42,7 @@ export default { plays: [{ name: 'p', hosts: 'h1', roles: [playSteps('bug', [asy
 
 describe('the process and the project of a run on Temporal', function () {
   this.timeout(600_000);
-  const fleet = useFleet(UNBUNDLED);
+  const fleet = useFleet();
   let worker: Program;
   before(async () => {
     const vars = `out: ${fleet().out}\n`;
@@ -57,15 +58,7 @@ describe('the process and the project of a run on Temporal', function () {
   });
 
   const submit = (playbook: string, ...more: readonly string[]) =>
-    fleet().node([
-      ...BUNDLED,
-      playbook,
-      '-i',
-      'inventory.yml',
-      '--temporal',
-      fleet().server.address,
-      ...more,
-    ]);
+    fleet().node([BIN, playbook, '-i', 'inventory.yml', '--temporal', fleet().server.address, ...more]);
   const go = () => fleet().write({ go: '' }, fleet().out);
   const written = (host: string) => WRITTEN.map((end) => fleet().lines(`${host}.${end}`).join()).join(' ');
   async function begun(): Promise<Program> {
@@ -160,11 +153,13 @@ export default { plays: [{ name: 'large', hosts: 'all', tasks: ({ name, vars }) 
   });
 
   for (const isSameCheckout of [true, false])
-    it(`deploys no outdated build after a handover to ${isSameCheckout ? 'the same' : 'another'} checkout`, async () => {
-      const { out, project, folder } = fleet();
-      const queue = ['--queue', `build-${isSameCheckout}`];
-      fleet().write({
-        'deploy.mjs': `import { action, sh, tree, until } from 'ts-play';
+    itInRest(
+      `deploys no outdated build after a handover to ${isSameCheckout ? 'the same' : 'another'} checkout`,
+      async () => {
+        const { out, project, folder } = fleet();
+        const queue = ['--queue', `build-${isSameCheckout}`];
+        fleet().write({
+          'deploy.mjs': `import { action, sh, tree, until } from 'ts-play';
 export default { plays: [
   { name: 'build', hosts: 'localhost', tasks: [action({ title: 'build', run: sh\`echo built > \${process.cwd()}/dist/index\` })] },
   { name: 'send', hosts: 'h1', tasks: [
@@ -172,23 +167,32 @@ export default { plays: [
     tree({ path: '${out}/www', source: 'dist' }),
   ] },
 ] };`,
-      });
-      const [first, second] = [join(folder, 'first'), join(folder, 'second')];
-      for (const checkout of [first, second]) {
-        cpSync(project, checkout, { recursive: true });
-        fleet().write({ 'dist/index': 'outdated\n' }, checkout);
-      }
-      const builder = await fleet().worker('builder', queue, { cwd: first });
-      const client = submit('deploy.mjs', ...queue);
-      await until('h1 waits', () => existsSync(join(out, 'begun')) || client.code !== undefined);
-      builder.child.kill('SIGTERM');
-      await builder.ended;
-      go();
-      await fleet().worker('successor', queue, { cwd: isSameCheckout ? first : second });
-      const { code, output } = await client.ended;
-      assert.deepEqual([code, fleet().lines('www/index')], isSameCheckout ? [0, ['built']] : [2, []], output);
-      assert.equal(/dist was built on a worker that has left the run/.test(output), !isSameCheckout, output);
-    });
+        });
+        const [first, second] = [join(folder, 'first'), join(folder, 'second')];
+        for (const checkout of [first, second]) {
+          cpSync(project, checkout, { recursive: true });
+          fleet().write({ 'dist/index': 'outdated\n' }, checkout);
+        }
+        const builder = await fleet().worker('builder', queue, { cwd: first });
+        const client = submit('deploy.mjs', ...queue);
+        await until('h1 waits', () => existsSync(join(out, 'begun')) || client.code !== undefined);
+        builder.child.kill('SIGTERM');
+        await builder.ended;
+        go();
+        await fleet().worker('successor', queue, { cwd: isSameCheckout ? first : second });
+        const { code, output } = await client.ended;
+        assert.deepEqual(
+          [code, fleet().lines('www/index')],
+          isSameCheckout ? [0, ['built']] : [2, []],
+          output,
+        );
+        assert.equal(
+          /dist was built on a worker that has left the run/.test(output),
+          !isSameCheckout,
+          output,
+        );
+      },
+    );
 
   it('waits for a worker with its code, says so, and continues there', async () => {
     const client = await begun();

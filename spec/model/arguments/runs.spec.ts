@@ -10,8 +10,7 @@ const { definePlaybook, directory, file, parseInventory, run, secret, sh, touch 
 const inventoryWith = (vars: string) =>
   parseInventory(`all: {hosts: {here: {ansible_connection: local, ${vars}}}}`, 'hosts.yml');
 
-describe('arguments without a static type', function () {
-  this.timeout(30_000);
+describe('arguments without a static type', () => {
   const root = emptyFolder();
 
   it("keep the contents of a directory with recurse: 'no'", async () => {

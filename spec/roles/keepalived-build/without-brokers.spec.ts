@@ -53,9 +53,7 @@ function faults(ok: readonly boolean[], late: number, vars: KeepalivedVars): Rea
   return found;
 }
 
-describe('two proxies without any broker', function () {
-  this.timeout(60_000);
-
+describe('two proxies without any broker', () => {
   for (const changed of [
     {},
     { keepalived_check_interval: 3, keepalived_check_fall: 1, keepalived_check_rise: 4 },

@@ -54,9 +54,7 @@ async function recovery(view: Health, ofFirst: Partial<Health> = {}) {
 
 const mirrored = queue({ name: 'ts-play.prove.mirrored', type: 'classic', leader: 'rabbit@b' });
 
-describe('the recovery after a fault of the proof', function () {
-  this.timeout('30s');
-
+describe('the recovery after a fault of the proof', () => {
   // Without proxies no host has the virtual address, so the cluster is never healthy here.
   it('tries start-cluster.ts first, then a restart of the leader of a hanging queue', async () => {
     const { titlesByStep, warned } = await recovery(

@@ -17,8 +17,7 @@ const SHOP = {
   rabbit_entities_queues: [{ name: 'in', vhost: 'shop' }],
 };
 
-describe('the role rabbit-leftovers', function () {
-  this.timeout('2m');
+describe('the role rabbit-leftovers', () => {
   let playbook: Playbook;
   before(async () => {
     playbook = await loadSite();

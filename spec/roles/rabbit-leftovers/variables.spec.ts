@@ -30,8 +30,7 @@ interface Stop {
   readonly fresh: ReadonlyMap<string, string> | undefined;
 }
 
-describe('the path to an inventory does not matter', function () {
-  this.timeout('2m');
+describe('the path to an inventory does not matter', () => {
   let playbook: Playbook;
   let folder = '';
   let known: readonly Circumstance[];

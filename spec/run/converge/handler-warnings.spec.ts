@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { check, file, flushHandlers, parseInventory, run, sh, type Task } from '../../../lib/index.ts';
 import { emptyFolder } from '../../support/local-contract.ts';
 
-describe('warnings about handlers', function () {
-  this.timeout(60_000);
+describe('warnings about handlers', () => {
   const root = emptyFolder();
   const handler = (name: string, script = sh`:`) => ({ name: `${name} ${root}`, script });
   const write = (name: string, ...notify: ReturnType<typeof handler>[]) =>

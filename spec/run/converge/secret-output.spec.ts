@@ -18,8 +18,7 @@ import {
 } from '../../../lib/index.ts';
 import { eachWorld } from '../../undo/world.ts';
 
-describe('secret output', function () {
-  this.timeout(60_000);
+describe('secret output', () => {
   const world = eachWorld();
   // Two lines, so that the run does not learn the password from the output itself.
   beforeEach(() => world().sh("printf 'user=shop\\nk7-example\\n' >password"));

@@ -17,8 +17,7 @@ import { rewriting, World } from '../../undo/world.ts';
 
 const UNITS = '/etc/systemd/system';
 
-describe('a task that changes a unit file', function () {
-  this.timeout(60_000);
+describe('a task that changes a unit file', () => {
   let world: World;
   beforeEach(() => {
     world = new World();

@@ -12,9 +12,7 @@ const HOSTS =
   "all: { hosts: { here: { ansible_connection: local, motd: '*** Hi ***', pin: !secret 'a***b' } } }";
 const write = (content: string) => `file({ path, content: ${content} })`;
 
-describe('a secret that is converted to a string', function () {
-  this.timeout(60_000);
-
+describe('a secret that is converted to a string', () => {
   let place: Workplace;
   beforeEach(() => {
     place = new Workplace();

@@ -37,8 +37,7 @@ async function warningsOf(
   return warnings.join('\n');
 }
 
-describe('a playbook that succeeds with an unintended result', function () {
-  this.timeout(60_000);
+describe('a playbook that succeeds with an unintended result', () => {
   const root = emptyFolder();
   const path = `${root}/f`;
   const write = (content: string) => file({ path, content });

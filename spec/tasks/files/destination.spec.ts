@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { file, line, type Task, tree } from '../../../lib/index.ts';
 import { eachWorld } from '../../undo/world.ts';
 
-describe('the destination of a file', function () {
-  this.timeout('1m');
+describe('the destination of a file', () => {
   const world = eachWorld();
 
   it('is the link itself with follow: false, and a rollback restores the link', async () => {

@@ -5,8 +5,7 @@ import { noExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
 import { formatError, type PlayError } from '../../../lib/util/errors.ts';
 import { TemplateSite } from '../../facts/site.ts';
 
-describe('template', function () {
-  this.timeout(60_000);
+describe('template', () => {
   let site: TemplateSite;
   beforeEach(() => {
     site = new TemplateSite();

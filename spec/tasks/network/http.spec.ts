@@ -8,8 +8,7 @@ import { gzipSync } from 'node:zlib';
 import { download, type HttpWant, http, httpFact, secret, waitForPort } from '../../../lib/index.ts';
 import { emptyFolder, statuses } from '../../support/local-contract.ts';
 
-describe('http and waitForPort', function () {
-  this.timeout('1m');
+describe('http and waitForPort', () => {
   let seen: string[];
   let tokens: string[];
   let port: number;

@@ -12,8 +12,7 @@ import {
 import { isSharedDirectory } from '../../../lib/tasks/transfers/archive/want.ts';
 import { eachWorld, IS_ROOT, rewriting, withBusyBox } from '../../undo/world.ts';
 
-describe('the members of an archive', function () {
-  this.timeout('2m');
+describe('the members of an archive', () => {
   const world = eachWorld();
   const pack = (name: string, files: string, want: Partial<ArchiveWant> = {}): Task => {
     world().sh(

@@ -15,10 +15,10 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { RunEvent } from '../../../../lib/model/results/events.ts';
 import { packageRoot } from '../../../../lib/util/package.ts';
+import { WITHOUT_EXTRA_CERTIFICATES } from '../../../support/certificates-env.ts';
 import { NO_SERVER, Server, temporalProgram, until } from './server.ts';
 
-export const BUNDLED = [join(packageRoot, 'lib/bin.mjs')];
-export const UNBUNDLED = [join(packageRoot, 'dist/spec/extras/temporal/support/program.js')];
+export const BIN = join(packageRoot, 'lib/bin.mjs');
 
 /** The fleets share the bundle of the workflow, which takes most of a worker's start. Its name has its hash. */
 const WORKFLOWS = join(packageRoot, 'node_modules/.cache/ts-play-workflows');
@@ -90,13 +90,10 @@ export class Fleet {
     TS_PLAY_CACHE: join(this.folder, 'cache'),
     TS_PLAY_APPLY_NAME: basename(this.folder),
   };
-  readonly #start: readonly string[];
   readonly #programs: Program[] = [];
 
-  /** @param start the arguments of Node.js that start ts-play */
-  constructor(temporal: string, start: readonly string[] = BUNDLED) {
+  constructor(temporal: string) {
     this.server = new Server(temporal, join(this.folder, 'temporal.db'));
-    this.#start = start;
     for (const folder of [this.project, this.out]) mkdirSync(folder);
   }
 
@@ -120,12 +117,17 @@ export class Fleet {
   }
 
   start(args: readonly string[], place?: Place): Program {
-    return this.node([...this.#start, ...args], place);
+    return this.node([BIN, ...args], place);
   }
 
   /** Starts Node.js. It ends with the fleet. */
   node(args: readonly string[], { cwd = this.project, env }: Place = {}): Program {
-    const program = new Program(args, cwd, { ...process.env, ...this.env, ...env });
+    const program = new Program(args, cwd, {
+      ...process.env,
+      ...WITHOUT_EXTRA_CERTIFICATES,
+      ...this.env,
+      ...env,
+    });
     this.#programs.push(program);
     return program;
   }
@@ -160,7 +162,7 @@ export class Fleet {
 }
 
 /** For a `describe`: a fleet whose server runs. Without the program `temporal`, its tests are skipped. */
-export function useFleet(start: readonly string[], ...settings: readonly string[]): () => Fleet {
+export function useFleet(...settings: readonly string[]): () => Fleet {
   let fleet: Fleet | undefined;
   before(async function () {
     this.timeout(600_000);
@@ -169,7 +171,7 @@ export function useFleet(start: readonly string[], ...settings: readonly string[
       console.log(`SKIPPED: the specs of Temporal were not run: ${NO_SERVER}`);
       return this.skip();
     }
-    fleet = new Fleet(temporal, start);
+    fleet = new Fleet(temporal);
     await fleet.server.start(...settings);
   });
   after(() => fleet?.end());

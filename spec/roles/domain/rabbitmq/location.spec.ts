@@ -18,8 +18,7 @@ import { answer, context, down, running } from './nodes.ts';
 const ENV = 'etc/rabbitmq/rabbitmq-env.conf';
 const LONG = { rabbit_long_names: true };
 
-describe('the name and data directory of a node', function () {
-  this.timeout('1m');
+describe('the name and data directory of a node', () => {
   let box: Sandbox;
   const onDisk = () => ({ rabbit_data_dir: box.path('disk/mq') });
   const unmount = () => box.standIn('mountpoint', 'exit 1');

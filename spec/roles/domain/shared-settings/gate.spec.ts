@@ -7,8 +7,7 @@ import { BASE, checkedBy } from './inventories.ts';
 import { Preflight } from './preflight.ts';
 import { BROKERS, type Options, transitionsOf } from './world.ts';
 
-describe('shared settings', function () {
-  this.timeout('2m');
+describe('shared settings', () => {
   let playbook: Playbook;
   before(async () => {
     playbook = await loadSite();

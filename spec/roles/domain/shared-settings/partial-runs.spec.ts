@@ -41,8 +41,7 @@ const COMBINED: Readonly<Record<string, readonly Values[]>> = {
   ],
 };
 
-describe('a partial run is rejected exactly if it would break the cluster', function () {
-  this.timeout('2m');
+describe('a partial run is rejected exactly if it would break the cluster', () => {
   let playbook: Playbook;
   let directory = '';
   let known: readonly Circumstance[];

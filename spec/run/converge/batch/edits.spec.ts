@@ -3,8 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { iniSetting, line, replace, type Script, sh, textBlock } from '../../../../lib/index.ts';
 import { type Played, World } from '../../../undo/world.ts';
 
-describe('consecutive edits of one file', function () {
-  this.timeout(120_000);
+describe('consecutive edits of one file', () => {
   let world: World;
   let path: string;
   beforeEach(() => {

@@ -6,9 +6,7 @@ import { modeAfter } from '../../../../lib/tasks/files/support/mode.ts';
 import { pick, seeded } from '../../../oracle/random.ts';
 import { Sandbox } from '../../../support/sandbox.ts';
 
-describe('symbolic modes', function () {
-  this.timeout('1m');
-
+describe('symbolic modes', () => {
   it('give the same bits as chmod', () => {
     const box = new Sandbox();
     const random = seeded(1);
