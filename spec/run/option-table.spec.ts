@@ -42,6 +42,11 @@ describe('the options of a run', () => {
     });
   });
 
+  it('include the login key, and each tag of a list to skip', () => {
+    const { privateKeyFile, skipTags } = optionsFor('--private-key id --skip-tags a,b --skip-tags c');
+    assert.deepEqual([privateKeyFile, skipTags], ['id', ['a', 'b', 'c']]);
+  });
+
   it('are not set by an absent --no-NAME', () => {
     assert.equal('write' in optionsFor('-C'), false);
   });
