@@ -8,6 +8,7 @@ export {
   type ConnectionDefaults,
   type ConnectionType,
   defineConnection,
+  type LoginWait,
   type Route,
 } from './connection/definition.ts';
 export { openConnectionVars } from './connection/known-vars.ts';
@@ -106,8 +107,11 @@ export type {
 export type { RecordPlace, Restorable, Undo } from './model/resources/undo.ts';
 export type {
   EventError,
+  HostOutcome,
   HostRecap,
+  HostResult,
   Listener,
+  RunError,
   RunEvent,
   Status,
   TaskRef,
@@ -170,8 +174,8 @@ export type { GivenParams, GivenVars, Schema, SettingOf, VarsOf, VarsSchema } fr
 export type { Connect, RunOptions, Selection } from './run/options.ts';
 export { type Prepared, prepare } from './run/prepare/prepare.ts';
 export type { ListedPlay } from './run/prepare/steps/listing.ts';
-export type { RunError } from './run/result.ts';
 export type { RunResult } from './run/run.ts';
+export type { ResultSummary } from './run/summary.ts';
 export type { TaskResult } from './run/task-results.ts';
 export { type Confirmed, confirmed } from './tasks/commands/confirmed.ts';
 export { resetConnection } from './tasks/commands/reset-connection.ts';
@@ -182,6 +186,7 @@ export { packageTransaction } from './tasks/packages/package-transaction.ts';
 export type { UnitScope } from './tasks/services/user-manager.ts';
 export { type DownloadOptions, downloadTo } from './tasks/support/download.ts';
 export {
+  type ErrorCode,
   formatError,
   inputError,
   type Kind,

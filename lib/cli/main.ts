@@ -4,7 +4,8 @@ import { useTypeCheck } from '../load/type-check-switch.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { Output } from '../report/options.ts';
 import { printable } from '../report/text/printable.ts';
-import type { PlayError } from '../util/errors.ts';
+import { lastEvents } from '../run/emit.ts';
+import { inputError, type PlayError } from '../util/errors.ts';
 import { inProcessScope } from '../util/run-scope.ts';
 import { redactConsole } from '../util/secrets/redacted-console.ts';
 import { addCommands } from './commands.ts';
@@ -27,7 +28,7 @@ export function hasRun(): boolean {
 /** The command line. @returns the process's exit code, see {@link EXIT} */
 export function main(args: readonly string[], shipped: Shipped): Promise<number> {
   showStacksFor(args);
-  setUpLoader({ ...shipped, whileLoading, notice: (text) => writeErr(`${text}\n`) });
+  setUpLoader({ ...shipped, whileLoading, isOneShot: true, notice: (text) => writeErr(`${text}\n`) });
   const failed = (error: PlayError) => failedCommand(error, outputOf(args));
   return inProcessScope(() => {
     // A playbook may keep a reference to `console.log` when it is loaded.
@@ -51,7 +52,7 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
     .action(async (playbook: string | undefined, flags: RunFlags, command: Command) => {
       if (playbook === undefined) {
         command.outputHelp({ error: true });
-        exitCode = usageError(args);
+        exitCode = usageError('no playbook was given', args);
         return;
       }
       // For `-v help`. This call throws, and the handler below prints the help.
@@ -153,16 +154,16 @@ function worked({ listHosts, listTasks, listTags, syntaxCheck }: RunFlags, exitC
 }
 
 function codeOf(thrown: unknown, args: readonly string[]): number {
-  if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? EXIT.ok : usageError(args);
+  if (thrown instanceof CommanderError)
+    return thrown.exitCode === 0 ? EXIT.ok : usageError(thrown.message, args);
   return failedCommand(thrown, outputOf(args));
 }
 
 /** With `--output json` even a usage error ends with a recap. @returns the exit code */
-function usageError(args: readonly string[]): number {
+function usageError(message: string, args: readonly string[]): number {
   if (outputOf(args) === 'json') {
-    process.stdout.write(
-      `${JSON.stringify({ type: 'recap', exitCode: EXIT.input, durationMs: 0, hosts: {} })}\n`,
-    );
+    const recap = lastEvents(inputError(message.replace(/^error: /, ''))).at(-1);
+    process.stdout.write(`${JSON.stringify(recap)}\n`);
   }
   return EXIT.input;
 }

@@ -21,6 +21,12 @@ export interface ConnectionDefaults {
 /** Asks the person at the terminal for a secret. Resolves with `undefined` when nothing was typed. */
 export type AskSecret = (question: string) => Promise<Secret | undefined>;
 
+/** How long to retry the first login. The run gives up when it has reached both limits. */
+export interface LoginWait {
+  readonly seconds: number;
+  readonly attempts: number;
+}
+
 /** The route to one host. Its variables are checked, but nothing has been contacted yet. */
 export interface Route {
   /** The user that runs commands without become; empty if that is known only when connecting. */
@@ -31,6 +37,8 @@ export interface Route {
    * Connects. @throws PlayError `unreachable` with why and what to type next; the signal's reason when it aborts
    */
   open(signal: AbortSignal | undefined): Promise<Connection>;
+  /** The wait that the host's settings ask for. Called after the first login has failed, unless the run has `waitForLogin`. */
+  loginWait?(): Promise<LoginWait>;
   /** Asks for secrets that connecting needs, such as the passphrase of a key. Called before the run's first event. */
   unlock?(ask: AskSecret): Promise<void>;
 }

@@ -16,6 +16,7 @@ export const NAMES = {
   checking: ['ansible_host_key_checking', 'ansible_ssh_host_key_checking'],
   args: ['ansible_ssh_args', 'ansible_ssh_common_args', 'ansible_ssh_extra_args'],
   timeout: ['ansible_timeout', 'ansible_ssh_timeout'],
+  retries: ['ansible_ssh_retries'],
   become: ['ansible_become'],
   becomeMethod: ['ansible_become_method'],
   becomeUser: ['ansible_become_user', 'ansible_sudo_user', 'ansible_su_user', 'ansible_doas_user'],

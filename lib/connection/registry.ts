@@ -3,6 +3,7 @@ import { inputError } from '../util/errors.ts';
 import { didYouMean } from '../util/text/nearest.ts';
 import type { ConnectionDefaults, ConnectionType, Route } from './definition.ts';
 import { judgeNames, NAMES } from './known-vars.ts';
+import { longerWait, waitForRetries } from './login-wait.ts';
 import { VarReader } from './var-reader.ts';
 
 /** The connection types of a run, and the routes to its hosts. */
@@ -43,10 +44,12 @@ export class Connections {
     const type = this.#typeOf(vars);
     const judged = judgeNames(host, type.uses);
     const route = type.prepare(vars, this.#defaults);
+    const retries = vars.whole(NAMES.retries, 0, 100_000);
     const complete: Route = {
       user: route.user,
       warnings: [...judged, ...(route.warnings ?? [])],
       open: (signal) => route.open(signal),
+      loginWait: async () => longerWait(waitForRetries(retries), await route.loginWait?.()),
       unlock: async (ask) => route.unlock?.(ask),
     };
     this.#routes.set(host, complete);

@@ -18,7 +18,7 @@ import type { OnLine } from './shell/frame.ts';
 import { claimFolder, type Delivery, type UploadFolder } from './upload-folder.ts';
 
 /** Default time limit of one look, in seconds. */
-const LOOK_SECONDS = 60;
+export const LOOK_SECONDS = 60;
 const APPLY_SECONDS = 600;
 /** Other programs have time limits of their own. */
 const RELAY_SECONDS = 7 * 24 * 3600;

@@ -19,6 +19,8 @@ export interface ShippedModules {
 
 /** What loading needs of the process that it runs in. */
 interface Loader extends ShippedModules {
+  /** Whether the process loads its project only once, as the command line does. */
+  readonly isOneShot?: boolean;
   /** Tells the user what is being read. */
   notice(text: string): void;
   /** Runs the user's code. The command line guards its process meanwhile. */

@@ -26,6 +26,8 @@ export interface ProjectConfig {
   readonly diff?: boolean;
   /** Accept and save the host keys of new hosts. */
   readonly acceptNew?: boolean;
+  /** How many seconds to retry the first login to each host, for example to a new machine. Default: no retries. */
+  readonly waitForLogin?: number;
   /** The folder for the journals of runs, or false for none. */
   readonly journal?: string | false;
   /** False: hosts keep no records for `ts-play undo`. An absolute path: the folder for them on the hosts. */

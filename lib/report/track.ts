@@ -72,6 +72,7 @@ export class Tracker {
         });
         return;
       case 'role':
+        this.connecting.delete(event.host);
         this.#planTasks(event, now);
         return;
       case 'applying': {

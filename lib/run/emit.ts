@@ -3,6 +3,7 @@ import { exitCodeOf } from '../model/results/exit-code.ts';
 import { describePlace, errorsIn, MOST_ERRORS, type PlayError, sourceLine } from '../util/errors.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import { jsonWithoutSecrets, maskedMessage } from '../util/secrets/redact.ts';
+import { errorIn } from './summary.ts';
 
 /**
  * Fields that are not redacted. They contain only fixed words and names from the playbook and the inventory, never output of
@@ -19,7 +20,8 @@ export function redacting(listener: Listener, redactor: Redactor): Listener {
   const maskMessage = (text: string) => maskedMessage(text, redactor);
   return (event) => {
     const copy = cleaned(event, event.type === 'warning' ? maskMessage : maskText, EVENT_NAMES) as RunEvent;
-    const error = 'error' in event && event.error && { error: cleaned(event.error, maskMessage) };
+    const error = 'error' in event &&
+      event.error && { error: cleaned(event.error, maskMessage, EVENT_NAMES) };
     listener(Object.assign(copy, error));
   };
 }
@@ -30,6 +32,7 @@ export function eventError(error: PlayError): EventError {
   const source = sourceLine(error);
   return {
     kind: error.kind,
+    code: error.code ?? error.kind,
     what: error.what,
     ...(where ? { where } : {}),
     ...(source ? { source } : {}),
@@ -55,6 +58,7 @@ export function lastEvents(error: PlayError): readonly RunEvent[] {
       const { host } = each.where;
       return { type: 'error', ...(host === undefined ? {} : { host }), error: eventError(each) };
     });
-  const recap: RunEvent = { type: 'recap', exitCode: exitCodeOf(error), durationMs: 0, hosts: {} };
-  return [...causes.map((cause) => JSON.parse(jsonWithoutSecrets(cause)) as RunEvent), recap];
+  const events = causes.map((cause) => JSON.parse(jsonWithoutSecrets(cause)) as RunEvent);
+  const errors = events.flatMap((event) => errorIn(event) ?? []);
+  return [...events, { type: 'recap', exitCode: exitCodeOf(error), durationMs: 0, hosts: {}, errors }];
 }

@@ -5,6 +5,7 @@ import { unsetSecretWarnings } from '../model/vars/unset-secret.ts';
 import { orAborted } from '../util/abort.ts';
 import { getOrInsert } from '../util/get-or-insert.ts';
 import { orInterrupted } from '../util/interrupt.ts';
+import { orUndefined } from '../util/or-undefined.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
 import { Turns } from './converge/turns.ts';
 import { redacting } from './emit.ts';
@@ -20,8 +21,9 @@ import { SecretFiles } from './schedule/hosts/secret-files.ts';
 import type { Running } from './schedule/running.ts';
 
 /** What an executor adds that runs only a part of a run in this process. */
-export type RunHooks = Pick<PoolOptions, 'onSession' | 'beforeChange'> &
-  Partial<Pick<Running, 'author' | 'around' | 'aroundBatch' | 'aroundGate' | 'forks'>>;
+export type RunHooks = Pick<PoolOptions, 'onSession' | 'beforeChange'> & {
+  readonly mayWaitFor?: (host: string) => boolean;
+} & Partial<Pick<Running, 'author' | 'around' | 'aroundBatch' | 'aroundGate' | 'forks'>>;
 
 /** The name of a run in its output and on its hosts. */
 export function runName({ options, playbook }: PreparedRun): string {
@@ -55,7 +57,7 @@ export function openRunning(
   prepared: PreparedRun,
   listener: Listener,
   signal: AbortSignal,
-  { onSession, beforeChange, ...hooks }: RunHooks = {},
+  { onSession, beforeChange, mayWaitFor, ...hooks }: RunHooks = {},
 ): Running {
   const { playbook, connections } = prepared;
   const redactor = runRedactor();
@@ -74,6 +76,12 @@ export function openRunning(
   const { author = makeAuthor(runName(prepared), playbook.lock?.name) } = hooks;
   const pool = new Pool({
     connect,
+    loginWait: async (host) => {
+      if (mayWaitFor?.(host.name) === false) return undefined;
+      if (options.waitForLogin !== undefined) return { seconds: options.waitForLogin, attempts: 1 };
+      // With the option `connect`, the host may have no valid route.
+      return orUndefined(() => connections.route(host))?.loginWait?.();
+    },
     emit,
     redactor,
     author,

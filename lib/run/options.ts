@@ -100,6 +100,8 @@ export interface RunOptions extends Selection, OmitOptions {
    * meanwhile, and the run then waits for its end.
    */
   readonly reconnectSeconds?: number;
+  /** How many seconds to retry the first login to each host, for example to a new machine. Default: no retries. */
+  readonly waitForLogin?: number;
   /** If another run is changing a host, wait for its end. By default this run refuses to change the host, unless it is local. */
   readonly wait?: boolean;
   /** Like `wait`, and show the output of the other run's change meanwhile. */

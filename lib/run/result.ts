@@ -1,17 +1,15 @@
 import { isPromise } from 'node:util/types';
-import type { EventError, HostRecap, Listener, RunEvent, TaskRef } from '../model/results/events.ts';
+import type { HostResult, Listener, RunError, RunEvent, TaskRef } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import { asPlayError, messageOf, PlayError } from '../util/errors.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { eventError } from './emit.ts';
+import { HostOutcomes } from './outcomes.ts';
 import { PendingListeners } from './pending-listeners.ts';
+import { errorIn, errorsFor } from './summary.ts';
 import { type TaskResult, TaskResults } from './task-results.ts';
 
-/** One reason why a run failed: plain data without secrets. */
-export interface RunError extends EventError {
-  readonly host?: string | undefined;
-  readonly task?: string | undefined;
-}
+type Recap = Extract<RunEvent, { type: 'recap' }>;
 
 /** The result of a run, with the same numbers that the command line prints. */
 export interface RunResult {
@@ -23,7 +21,7 @@ export interface RunResult {
   /** Why the exit code is not 0, in the order in which it happened. Ignored and rescued failures are not among them. */
   readonly errors: readonly RunError[];
   readonly durationMs: number;
-  readonly hosts: Readonly<Record<string, HostRecap>>;
+  readonly hosts: Readonly<Record<string, HostResult>>;
   /** The results of all tasks on all hosts, in the order in which they ended. */
   readonly tasks: readonly TaskResult[];
   /**
@@ -45,8 +43,9 @@ export async function resultOf(
   const stopping = new AbortController();
   const pending = new PendingListeners();
   const tasks = new TaskResults();
+  const outcomes = new HostOutcomes();
   const errors: RunError[] = [];
-  let recap: Extract<RunEvent, { type: 'recap' }> | undefined;
+  let recap: Recap | undefined;
   let lastWarning = '';
   let thrownByListener: PlayError | undefined;
   const onThrown = (thrown: unknown, { type }: RunEvent) => {
@@ -59,7 +58,16 @@ export async function resultOf(
     });
     stopping.abort(thrownByListener);
   };
-  const emit: Listener = (event) => {
+  const summarized = (event: Recap): Recap => ({
+    ...event,
+    hosts: Object.fromEntries(
+      Object.entries(event.hosts).map(([host, counts]) => [host, { ...counts, outcome: outcomes.of(host) }]),
+    ),
+    errors: errorsFor(event.exitCode, [...errors], lastWarning),
+  });
+  const emit: Listener = (received) => {
+    outcomes.listen(received);
+    const event = received.type === 'recap' ? summarized(received) : received;
     tasks.take(event);
     if (event.type === 'recap') recap = event;
     if (event.type === 'warning') lastWarning = event.text;
@@ -81,27 +89,12 @@ export async function resultOf(
   const exitCode = thrownByListener ? EXIT.unexpected : recap.exitCode;
   const late = thrownByListener && eventError(thrownByListener);
   if (late && !errors.some(({ what }) => what === late.what)) errors.push(late);
-  if (exitCode === EXIT.aborted) errors.push({ kind: 'aborted', what: 'interrupted' });
-  // A selection that matches no task ends with a warning, and drift has no event of its own.
-  if (errors.length === 0 && exitCode === EXIT.input) errors.push({ kind: 'input', what: lastWarning });
-  if (errors.length === 0 && exitCode === EXIT.failed)
-    errors.push({ kind: 'failed', what: 'hosts are not in their wanted state' });
   return {
     exitCode,
-    errors: exitCode === EXIT.ok ? [] : errors,
+    errors: errorsFor(exitCode, errors, lastWarning),
     durationMs,
     hosts,
     tasks: tasks.all,
     interrupted,
   };
-}
-
-function errorIn(event: RunEvent): RunError | undefined {
-  if (event.type === 'gate' && event.reasons.length > 0) {
-    const what = `the gate "${event.gate}" of play "${event.play}" does not hold`;
-    return { kind: 'failed', what, why: event.reasons.join('\n') };
-  }
-  if (!('error' in event) || event.error === undefined || event.error.kind === 'aborted') return undefined;
-  if (event.type !== 'task') return { ...event.error, host: event.host };
-  return event.status === 'failed' ? { ...event.error, host: event.host, task: event.task } : undefined;
 }

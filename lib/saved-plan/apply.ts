@@ -106,8 +106,8 @@ function refusals(
   }
   for (const event of now) {
     if (event.type !== 'unreachable' && event.type !== 'host-failed') continue;
-    const { kind, what, why, next } = event.error;
-    refused.set(event.host, new PlayError({ kind, what, why, next }));
+    const { kind, code, what, why, next } = event.error;
+    refused.set(event.host, new PlayError({ kind, code, what, why, next }));
   }
   return refused;
 }

@@ -27,9 +27,31 @@ export interface Place {
  */
 export type Kind = 'input' | 'failed' | 'unreachable' | 'aborted';
 
+/** The stable name of an error's cause. An error without a more specific code has its kind as the code. */
+export type ErrorCode =
+  | Kind
+  | 'connection-refused'
+  | 'connection-timeout'
+  | 'connection-lost'
+  | 'unknown-host'
+  | 'login-refused'
+  | 'password-refused'
+  | 'host-key-changed'
+  | 'host-key-rejected'
+  | 'no-common-algorithm'
+  | 'connection-settings'
+  | 'become-failed'
+  | 'locked'
+  | 'task-timeout'
+  | 'gate-failed'
+  | 'drift'
+  | 'outdated-module';
+
 /** The parts of a {@link PlayError}, as plain data. */
 export interface Trouble {
   readonly kind: Kind;
+  /** Default: the kind. */
+  readonly code?: ErrorCode | undefined;
   /** What went wrong: one clause without a full stop. */
   readonly what: string;
   readonly where?: Place | undefined;
@@ -51,6 +73,8 @@ export interface Trouble {
 export class PlayError extends Error {
   override readonly name = 'PlayError';
   readonly kind: Kind;
+  /** Missing only in an error from a copy of ts-play before 0.2.2. */
+  readonly code?: ErrorCode | undefined;
   readonly what: string;
   readonly where: Place;
   readonly why: string | undefined;
@@ -63,6 +87,7 @@ export class PlayError extends Error {
   constructor(trouble: Trouble) {
     super(trouble.what, trouble.cause === undefined ? undefined : { cause: trouble.cause });
     this.kind = trouble.kind;
+    this.code = trouble.code ?? trouble.kind;
     this.what = trouble.what;
     this.where = trouble.where ?? {};
     this.why = trouble.why;
@@ -81,6 +106,8 @@ export class PlayError extends Error {
   toTrouble(): Trouble {
     return {
       kind: this.kind,
+      // The default must follow the kind of the new error.
+      ...(this.code !== this.kind && { code: this.code }),
       what: this.what,
       where: this.where,
       why: this.why,
@@ -132,7 +159,7 @@ export function messageOf(thrown: unknown): string {
 
 /** The code of an error of the system, such as `ENOENT`. */
 export function codeOf(thrown: unknown): unknown {
-  return isError(thrown) && 'code' in thrown ? thrown.code : undefined;
+  return isError(thrown) && !(thrown instanceof PlayError) && 'code' in thrown ? thrown.code : undefined;
 }
 
 /** `file:line:column`, as far as they are known. */

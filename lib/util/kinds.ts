@@ -28,6 +28,7 @@ export const count: Kind = [
   (value) => typeof value === 'number' && value > 0 && value === Math.floor(value),
   'a positive whole number',
 ];
+export const seconds: Kind = [(value) => typeof value === 'number' && value >= 0, 'a number of seconds'];
 
 /** Whether a value is an object, and no list. */
 export function isMap(value: unknown): value is Readonly<Record<string, unknown>> {

@@ -123,7 +123,9 @@ describe('a playbook that tries to end the process', () => {
         ['error', 'recap'],
       );
       assert.match(JSON.stringify(events[0]), /process\.exit\(0\).*site\.ts:3:9/);
-      assert.deepEqual(events[1], { type: 'recap', exitCode: 1, durationMs: 0, hosts: {} });
+      const [, recap] = events;
+      assert.ok(recap?.type === 'recap');
+      assert.deepEqual([recap.exitCode, recap.hosts, recap.errors?.[0]?.code], [1, {}, 'input']);
     });
 
     it('is reported with its stack with -vvv', async () => {

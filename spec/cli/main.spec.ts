@@ -171,7 +171,8 @@ describe('the command line', () => {
         ['nope.ts', '-i', 'hosts.yml', '--output=json'],
       ]) {
         const recap = events(await refused(args)).at(-1);
-        assert.deepEqual(recap, { type: 'recap', exitCode: 1, durationMs: 0, hosts: {} });
+        assert.ok(recap?.type === 'recap');
+        assert.deepEqual([recap.exitCode, recap.hosts, recap.errors?.[0]?.code], [1, {}, 'input']);
       }
     });
   });

@@ -155,7 +155,10 @@ describe('parameters as options', () => {
     ]) {
       const { stdout } = await refused(args);
       const recap = JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '');
-      assert.deepEqual(recap, { type: 'recap', exitCode: 1, durationMs: 0, hosts: {} });
+      assert.deepEqual(
+        [recap.type, recap.exitCode, recap.hosts, recap.errors[0].code],
+        ['recap', 1, {}, 'input'],
+      );
     }
   });
 

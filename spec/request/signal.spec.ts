@@ -59,7 +59,7 @@ describe('the signal of a run', () => {
     await Promise.race([running, until(() => read(place.path('pid')).endsWith('\n'))]);
     stop.abort();
     const { exitCode, errors } = await running;
-    assert.deepEqual([exitCode, errors], [130, [{ kind: 'aborted', what: 'interrupted' }]]);
+    assert.deepEqual([exitCode, errors], [130, [{ kind: 'aborted', code: 'aborted', what: 'interrupted' }]]);
     const pid = read(place.path('pid')).trim();
     // The command line of a zombie is empty.
     await until(() => read(`/proc/${pid}/cmdline`) === '');

@@ -44,7 +44,10 @@ describe('an interrupted run', () => {
     const result = await site.run([{ roles: [hidden] }, { tasks: things(1) }], { signal: abort.signal });
     assert.equal(result.exitCode, 1);
     const [error, recap] = site.events.slice(-2);
-    assert.deepEqual(error, { type: 'error', error: { kind: 'input', what: 'enough', why: 'of ***' } });
+    assert.deepEqual(error, {
+      type: 'error',
+      error: { kind: 'input', code: 'input', what: 'enough', why: 'of ***' },
+    });
     assert.ok(recap?.type === 'recap');
     assert.deepEqual([recap.exitCode, recap.interrupted], [1, []]);
     assert.equal(site.of('play').length, 1);

@@ -18,9 +18,9 @@ describe('run', () => {
     );
     const none = { failed: 0, ignored: 0, rescued: 0, unknown: 0, unreachable: 0, skipped: 0 };
     assert.deepEqual(result.hosts, {
-      h1: { ...none, ok: 0, changed: 2, roundTrips: 3 },
-      h2: { ...none, ok: 1, changed: 1, roundTrips: 2 },
-      h3: { ...none, ok: 0, changed: 2, roundTrips: 3 },
+      h1: { ...none, ok: 0, changed: 2, roundTrips: 3, outcome: 'changed' },
+      h2: { ...none, ok: 1, changed: 1, roundTrips: 2, outcome: 'changed' },
+      h3: { ...none, ok: 0, changed: 2, roundTrips: 3, outcome: 'changed' },
     });
     assert.equal(result.exitCode, 0);
     assert.deepEqual(result.interrupted, []);

@@ -21,6 +21,7 @@ const BY_NAME: Readonly<Record<string, Reader>> = {
   tags: (option) => option.argParser(someTags).default([]),
   skipTags: (option) => option.argParser(collectList).default([]),
   extraVars: (option) => option.argParser(several).default([]),
+  waitForLogin: (option) => option.argParser(wholeSeconds),
   becomeMethod: (option) => option.choices(BECOME_METHODS),
 } satisfies { [Name in OptionName]?: Reader };
 
@@ -42,6 +43,11 @@ export function several(value: string, before: readonly string[] = []): string[]
 export function positive(value: string): number {
   if (Number.isInteger(Number(value)) && Number(value) > 0) return Number(value);
   throw new InvalidArgumentError('It must be a positive whole number.');
+}
+
+function wholeSeconds(value: string): number {
+  if (/^\d+$/.test(value)) return Number(value);
+  throw new InvalidArgumentError('It must be a whole number of seconds.');
 }
 
 function collectList(value: string, before: readonly string[]): string[] {

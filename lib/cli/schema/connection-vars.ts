@@ -22,6 +22,7 @@ const KNOWN: Readonly<Record<string, JsonSchema>> = {
   ansible_ssh_host_key_checking: { description: 'Whether unknown host keys are rejected.', ...flag },
   ansible_ssh_common_args: { description: 'Options of ssh, such as -o ConnectTimeout=5.' },
   ansible_timeout: { description: 'The connection timeout, in seconds.', ...whole(86_400) },
+  ansible_ssh_retries: { description: 'How often to retry the first login.', type: 'integer', minimum: 0 },
   ansible_become: { description: 'Whether tasks run as another user.', ...flag },
   ansible_become_user: { description: 'The user that runs the tasks; default root.' },
   ansible_become_method: { description: 'The program that changes the user.' },

@@ -139,6 +139,8 @@ function baseOptions({ options }: OpensshTarget, folder: string, env: Askpass['e
     ControlPath: `"${join(folder, 'login')}"`,
     // Without passwords, ssh must not ask on a terminal that shows the run.
     ...(env === undefined ? { BatchMode: 'yes' } : { NumberOfPasswordPrompts: 1 }),
+    // The run repeats the login itself, and shows its progress.
+    ConnectionAttempts: 1,
     RemoteCommand: 'none',
     RequestTTY: 'no',
     PermitLocalCommand: 'no',

@@ -1,8 +1,9 @@
 import type { Duplex } from 'node:stream';
 import { NodeSSH } from 'node-ssh';
-import type { Client } from 'ssh2';
+import type { Algorithms, Client } from 'ssh2';
 import { isError } from '../../util/errors.ts';
 import { orAborted } from '../abort.ts';
+import { algorithmsOf } from './algorithms.ts';
 import { parseCertificate } from './auth/certificate.ts';
 import type { Login } from './auth/login.ts';
 import { dial } from './dial.ts';
@@ -47,6 +48,7 @@ export async function attempt(
   login: Login,
   signal: AbortSignal | undefined,
 ): Promise<LoggedIn> {
+  const algorithms = { ...algorithmsOf(target), serverHostKey: hostKey.algorithms } as Algorithms;
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), target.connectTimeoutMs ?? CONNECT_TIMEOUT_MS);
   const abandon = new AbortController();
@@ -70,7 +72,7 @@ export async function attempt(
           readyTimeout: 0,
           keepaliveInterval: target.keepaliveIntervalMs ?? KEEPALIVE_INTERVAL_MS,
           keepaliveCountMax: target.keepaliveCountMax ?? KEEPALIVE_COUNT_MAX,
-          algorithms: { serverHostKey: hostKey.algorithms },
+          algorithms,
           hostVerifier: (key: Buffer) => {
             const isAccepted = hostKey.verify(key);
             const certificate = isAccepted && certificates ? parseCertificate(key) : undefined;

@@ -1,4 +1,4 @@
-import { PlayError } from '../../util/errors.ts';
+import { type ErrorCode, PlayError } from '../../util/errors.ts';
 import { quote } from '../../util/sh.ts';
 import type { ConnectFailure } from './attempt.ts';
 import type { Login } from './auth/login.ts';
@@ -6,6 +6,7 @@ import { CONNECT_TIMEOUT_MS, endpoint, type SshTarget } from './target.ts';
 
 /** The parts of an error message. */
 interface Message {
+  readonly code?: ErrorCode | undefined;
   readonly what: string;
   readonly why: string;
   readonly next: string;
@@ -14,6 +15,7 @@ interface Message {
 /** True when sshd closed the connection before the key exchange, as it does when too many clients connect at once. */
 export function isDropped({ stage, timedOut, cause }: ConnectFailure): boolean {
   if (timedOut || stage === 'login') return false;
+  if (cause instanceof PlayError) return cause.code === 'connection-lost';
   if (cause.code === 'ECONNRESET' || cause.code === 'EPIPE') return true;
   return stage === 'handshake' && /lost before handshake|No response from server/i.test(cause.message);
 }
@@ -31,8 +33,8 @@ export function connectError(
   tries: number,
 ): PlayError {
   if (failure.cause instanceof PlayError) {
-    const { what, why = '', next = '' } = failure.cause;
-    return unreachable(target, { what, why, next }, failure.cause);
+    const { code, what, why = '', next = '' } = failure.cause;
+    return unreachable(target, { code, what, why, next }, failure.cause);
   }
   const words =
     (failure.timedOut ? timedOut(target, failure) : undefined) ??
@@ -50,12 +52,14 @@ function byCode(target: SshTarget, { code }: NodeJS.ErrnoException): Message | u
   switch (code) {
     case 'ECONNREFUSED':
       return {
+        code: 'connection-refused',
         what: `${target.host} refused the connection on ${at}`,
         why: 'the host answers, but nothing listens on this port',
         next: `start sshd on the host (systemctl start ssh), or correct ${target.isJump ? 'HostName and Port in ~/.ssh/config' : 'ansible_host and ansible_port'}`,
       };
     case 'ENOTFOUND':
       return {
+        code: 'unknown-host',
         what: `unknown host name ${target.address}`,
         why: 'DNS and /etc/hosts have no address for this name',
         next: target.isJump
@@ -64,6 +68,7 @@ function byCode(target: SshTarget, { code }: NodeJS.ErrnoException): Message | u
       };
     case 'EAI_AGAIN':
       return {
+        code: 'unknown-host',
         what: `can't resolve the host name ${target.address}`,
         why: 'DNS lookup failed: the name server does not answer',
         next: `check the name resolution: getent hosts ${quote(target.address)}`,
@@ -72,6 +77,7 @@ function byCode(target: SshTarget, { code }: NodeJS.ErrnoException): Message | u
     case 'ENETUNREACH':
     case 'EHOSTDOWN':
       return {
+        code: 'connection-timeout',
         what: `no route to ${target.host} at ${at}`,
         why:
           code === 'ENETUNREACH'
@@ -89,6 +95,7 @@ function timedOut(target: SshTarget, { stage }: ConnectFailure): Message {
   const limit = (target.connectTimeoutMs ?? CONNECT_TIMEOUT_MS) / 1000;
   if (stage === 'dial') return noAnswer(target, `the connection attempt timed out after ${limit} s`);
   return {
+    code: 'connection-timeout',
     what: `the SSH ${stage} with ${target.host} at ${endpoint(target)} timed out after ${limit} s`,
     why: `the port is open, but ${stage === 'login' ? 'sshd did not answer the login' : 'no SSH server answered'}`,
     next: 'check sshd on the host, or allow more time: ansible_ssh_common_args: -o ConnectTimeout=30',
@@ -97,6 +104,7 @@ function timedOut(target: SshTarget, { stage }: ConnectFailure): Message {
 
 function noAnswer(target: SshTarget, why: string): Message {
   return {
+    code: 'connection-timeout',
     what: `${target.host} does not answer at ${endpoint(target)}`,
     why: `${why}: the host is down, or a firewall drops the packets`,
     next: `check that the host is up and reachable: ping ${quote(target.address)}`,
@@ -105,6 +113,7 @@ function noAnswer(target: SshTarget, why: string): Message {
 
 function dropped(target: SshTarget, tries: number): Message {
   return {
+    code: 'connection-lost',
     what: `${target.host} closed every connection before the end of the SSH handshake`,
     why: `${tries} attempts at ${endpoint(target)}; sshd does this when more clients are logging in at once than MaxStartups allows, or when it blocks this address`,
     next: 'try again later, or read sshd’s log on the host: journalctl -u ssh',
@@ -114,16 +123,18 @@ function dropped(target: SshTarget, tries: number): Message {
 function handshakeFailed(target: SshTarget, { cause }: ConnectFailure): Message {
   const noCommon = /no matching/i.test(cause.message);
   return {
+    code: noCommon ? 'no-common-algorithm' : undefined,
     what: `the SSH handshake with ${target.host} failed`,
     why: cause.message,
     next: noCommon
-      ? `the built-in client supports none of the host's algorithms: use OpenSSH's client with ansible_connection: openssh, or allow more algorithms in the host's sshd_config`
+      ? `the built-in client supports none of the host's algorithms: install the OpenSSH client, or allow more algorithms in the host's sshd_config`
       : `check what listens at ${endpoint(target)}, and read sshd’s log on the host: journalctl -u ssh`,
   };
 }
 
 function noCredentials(target: SshTarget, login: Login): Message {
   return {
+    code: 'connection-settings',
     what: `no key or password to log in to ${target.host}`,
     why: login.report().join('\n') || 'no private key file, no ssh-agent, no password',
     next:
@@ -150,6 +161,7 @@ function loginRefused(target: SshTarget, { cause }: ConnectFailure, login: Login
   const words = /methods failed/.test(cause.message) ? [] : [`the host answered: ${cause.message}`];
   const tooMany = /too many authentication failures/i.test(cause.message);
   return {
+    code: login.hasSentPassword() ? 'password-refused' : 'login-refused',
     what: `${target.host} refused the login of ${target.user}`,
     why: [
       ...words,
@@ -163,9 +175,10 @@ function loginRefused(target: SshTarget, { cause }: ConnectFailure, login: Login
   };
 }
 
-function unreachable(target: SshTarget, { what, why, next }: Message, cause?: unknown): PlayError {
+function unreachable(target: SshTarget, { code, what, why, next }: Message, cause?: unknown): PlayError {
   return new PlayError({
     kind: 'unreachable',
+    code,
     where: { host: target.host },
     cause,
     what,

@@ -146,6 +146,7 @@ function labelOf(kind: string, name: string, { from }: ProxyOption): string {
 function loopError(host: string, proxy: ProxyOption | undefined): PlayError {
   return new PlayError({
     kind: 'unreachable',
+    code: 'connection-settings',
     what: `the jump host ${host} would be reached through itself`,
     why: proxy?.from && `${proxy.from} sets a proxy for ${host}, too`,
     next: `write this before that line in ssh_config:\nHost ${host}\n  ProxyJump none`,
@@ -160,6 +161,7 @@ function guarded<T>({ host }: Wanted, work: () => T): T {
     if (error instanceof PlayError) throw error;
     throw new PlayError({
       kind: 'unreachable',
+      code: 'connection-settings',
       what: (error as Error).message,
       where: { host },
       cause: error,

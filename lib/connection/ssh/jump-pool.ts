@@ -149,6 +149,7 @@ function refusal(
   const isProhibited = error.reason === PROHIBITED;
   return new PlayError({
     kind: 'unreachable',
+    code: isProhibited ? 'connection-settings' : undefined,
     what: isProhibited
       ? `the jump host ${jump.host} does not allow connections to ${at}`
       : `the jump host ${jump.host} can't connect to ${at}`,

@@ -7,6 +7,7 @@ export function lostError(host: string, cause: Error | undefined): PlayError {
   const timedOut = cause !== undefined && /keepalive/i.test(cause.message);
   return new PlayError({
     kind: 'unreachable',
+    code: 'connection-lost',
     what: `connection lost to ${host}`,
     where: { host },
     why: [
@@ -43,6 +44,7 @@ export function startError(host: string, cause: Error): PlayError {
 export function noExitError(host: string): PlayError {
   return new PlayError({
     kind: 'unreachable',
+    code: 'connection-lost',
     what: `${host} closed a command’s channel without an exit status`,
     where: { host },
     why: 'sshd or the session of the command was stopped on the host',

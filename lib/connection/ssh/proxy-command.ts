@@ -22,14 +22,14 @@ export async function dialCommand(command: string): Promise<Duplex> {
     log = `${log}${chunk}`.slice(-SHOWN);
   });
   const failure = (why: string) => {
-    const error = new PlayError({
+    return new PlayError({
       kind: 'unreachable',
+      // As for a direct connection, this code makes another attempt possible.
+      code: DROPPED.test(log) ? 'connection-lost' : undefined,
       what: `the ProxyCommand ended: ${command}`,
       why: [why, log.trim()].filter(Boolean).join('\n'),
       next: 'run it in a terminal to see why',
     });
-    // As for a direct connection, this code makes another attempt possible.
-    return DROPPED.test(log) ? Object.assign(error, { code: 'ECONNRESET' }) : error;
   };
   const stream = new Duplex({
     read: () => child.stdout.resume(),

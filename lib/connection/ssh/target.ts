@@ -8,6 +8,16 @@ import type { KeyOwner } from './host-keys/known-hosts-append.ts';
  */
 export type HostKeyChecking = 'strict' | 'accept-new' | 'off';
 
+export type AlgorithmOption =
+  | 'KexAlgorithms'
+  | 'Ciphers'
+  | 'MACs'
+  | 'HostKeyAlgorithms'
+  | 'PubkeyAcceptedAlgorithms'
+  | 'CASignatureAlgorithms';
+/** Lists of algorithms, as they are written in ssh_config. */
+export type AlgorithmLists = { readonly [Option in AlgorithmOption]?: string };
+
 /** The address of one host's sshd, and how to log in. */
 export interface SshTarget {
   /** The name in the inventory, for messages. */
@@ -52,6 +62,11 @@ export interface SshTarget {
   /** Whether `accept-new` writes hashes instead of names. */
   readonly hashesNames?: boolean | undefined;
   readonly hostKeyChecking: HostKeyChecking;
+  readonly algorithms?: AlgorithmLists | undefined;
+  /** The minimum size of RSA keys. */
+  readonly requiredRsaBits?: number | undefined;
+  /** The value of `ConnectionAttempts`, which only the first login of a run uses. */
+  readonly connectionAttempts?: number | undefined;
   /** For one attempt, from the TCP connect to the end of the login. Default 10000. */
   readonly connectTimeoutMs?: number | undefined;
   /** How long to retry a host that drops connections before the end of the handshake. Default 15000. */

@@ -65,6 +65,8 @@ export function commonTarget(
     passphrase: vars.passphrase,
     hostKeyChecking: vars.hostKeyChecking ?? defaults.hostKeyChecking ?? 'strict',
     connectTimeoutMs: vars.connectTimeoutMs ?? defaults.connectTimeoutMs,
+    algorithms: vars.args.algorithms,
+    requiredRsaBits: vars.args.requiredRsaBits,
     keepaliveIntervalMs: vars.args.keepaliveIntervalMs,
     keepaliveCountMax: vars.args.keepaliveCountMax,
   };

@@ -1,5 +1,6 @@
 import { defineConnection } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
+import { waitForAttempts } from '../login-wait.ts';
 import { absolute } from '../ssh/config/paths.ts';
 import { forwardedAgent } from '../ssh/config/settings.ts';
 import { commonTarget, readSshVars } from '../ssh/vars.ts';
@@ -21,6 +22,7 @@ export const labConnection = defineConnection({
     return {
       user,
       warnings: vars.warnings,
+      loginWait: async () => waitForAttempts(vars.args.connectionAttempts),
       async open(signal) {
         const [{ labEndpoint }, { connectSsh }] = await Promise.all([
           import('../lab/endpoint.ts'),

@@ -3,6 +3,7 @@ import { userInfo } from 'node:os';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { type ConnectionDefaults, defineConnection, type Route } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
+import { waitForAttempts } from '../login-wait.ts';
 import { absolute } from '../ssh/config/paths.ts';
 import { keyFileTrouble } from '../ssh/vars.ts';
 import type { VarReader } from '../var-reader.ts';
@@ -34,10 +35,12 @@ export function prepareOpenssh(
   const password = vars.secret(NAMES.password) ?? defaults.password;
   const passphrase = extra.passphrase ?? vars.secret(NAMES.passphrase);
   const options = [...optionsOf(vars, defaults, seconds || CONNECT_SECONDS), ...(extra.options ?? [])];
-  const user = vars.text(NAMES.user) ?? defaults.user ?? configuredUser(program, options, address);
+  const configured = (name: string) => configuredValue(name, program, options, address);
+  const user = vars.text(NAMES.user) ?? defaults.user ?? configured('user') ?? userInfo().username;
   return {
     user,
     warnings: keyWarnings(vars.text(NAMES.keyFile)),
+    loginWait: async () => waitForAttempts(Number(configured('connectionattempts') ?? 1)),
     async open(signal) {
       const { connectOpenssh } = await import('../openssh/connect.ts');
       const loginTimeoutMs = ((seconds || CONNECT_SECONDS) + LOGIN_SECONDS) * 1000;
@@ -87,11 +90,16 @@ function optionsOf(vars: VarReader, defaults: ConnectionDefaults, seconds: numbe
   ];
 }
 
-/** The login user that ssh_config sets for an address. `ssh -G` contacts nothing. */
-function configuredUser(program: string, options: readonly string[], address: string): string {
+/** The value of an option for an address. `ssh -G` contacts nothing. */
+function configuredValue(
+  name: string,
+  program: string,
+  options: readonly string[],
+  address: string,
+): string | undefined {
   const { stdout } = spawnSync(program, [...options, '-G', '--', address], {
     encoding: 'utf8',
     timeout: 5000,
   });
-  return /^user (.+)$/m.exec(stdout ?? '')?.[1] ?? userInfo().username;
+  return new RegExp(`^${name} (.+)$`, 'm').exec(stdout ?? '')?.[1];
 }

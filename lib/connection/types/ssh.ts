@@ -1,6 +1,7 @@
 import { PlayError } from '../../util/errors.ts';
 import { defineConnection } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
+import { waitForAttempts } from '../login-wait.ts';
 import { isInstalled, opensshInstead } from '../openssh/needed.ts';
 import type { SshConfig } from '../ssh/config/config.ts';
 import { localUser } from '../ssh/config/settings.ts';
@@ -24,7 +25,7 @@ export const sshConnection = defineConnection({
     const given = givenOptions(vars, defaults);
     const name = vars.address ?? reader.host.name;
     const config = configFor(reader, run, given.configFile);
-    const { options, unsure } = config.for(name, given);
+    const { options, unsure, isUserUnsure } = config.for(name, given);
     const missing = missingKeys(
       reader,
       given.identityFiles ?? [],
@@ -36,24 +37,31 @@ export const sshConnection = defineConnection({
     const wanted = { host: reader.host.name, name, options: given, passphrase, password };
     const forwardsAgent = !/^(no|false)$/i.test(options.forwardAgent ?? 'no');
     const mayUseOpenssh = (forwardsAgent || unsure !== undefined) && isInstalled('ssh');
+    const target = async () => (await (await import('../ssh/hop.ts')).resolveHop(wanted, run)).target;
+    const withOpenssh = async (signal: AbortSignal | undefined) => {
+      const { equivalentRoute } = await import('../openssh/equivalent-route.ts');
+      return (await equivalentRoute(wanted, run, reader, defaults)).open(signal);
+    };
     return {
       // Where only ssh itself knows the user, none is named: then become always uses sudo.
-      user: unsure && config.hasUsers ? (given.user ?? '') : (options.user ?? localUser()),
+      user: isUserUnsure ? (given.user ?? '') : (options.user ?? localUser()),
       warnings: [
         ...ignoredOptions(options),
         ...missing,
         ...(forwardsAgent && !mayUseOpenssh ? [UNRESTRICTED_AGENT] : []),
       ],
       async open(signal) {
-        if (mayUseOpenssh) {
-          const { forwardingRoute } = await import('../openssh/forwarding.ts');
-          const route = await forwardingRoute(wanted, run, reader, defaults);
-          if (route) return route.open(signal);
-        }
+        // Only OpenSSH tells the agent which host a request comes from, so that it can enforce a key's destination constraints.
+        if (mayUseOpenssh && (await target()).forwardedAgent !== undefined) return withOpenssh(signal);
         // Imported late, so that a run without SSH hosts does not load the SSH library.
         const { openSsh } = await import('../ssh/open.ts');
-        return openSsh(wanted, run, signal);
+        return openSsh(wanted, run, signal).catch((error: unknown) => {
+          const needsOpenssh = error instanceof PlayError && error.code === 'no-common-algorithm';
+          if (needsOpenssh && isInstalled('ssh')) return withOpenssh(signal);
+          throw error;
+        });
       },
+      loginWait: async () => waitForAttempts((await target()).connectionAttempts),
       async unlock(ask) {
         const { unlockKeys } = await import('../ssh/auth/unlock.ts');
         await unlockKeys(wanted, run, ask);

@@ -2,7 +2,7 @@
 
 import type { Play } from '../../model/play.ts';
 import type { RecordPlace } from '../../model/resources/undo.ts';
-import type { EventError, RunEvent } from '../../model/results/events.ts';
+import type { EventError, RunError, RunEvent } from '../../model/results/events.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
 import type { Ranges } from './ranges.ts';
 
@@ -272,6 +272,10 @@ export interface PartResult {
   readonly isOver?: boolean | undefined;
   readonly mistake?: string | undefined;
   readonly once?: OnceResults | undefined;
+  /** The encoded outcome of each host of the part. Missing in releases before 0.2.2. */
+  readonly outcomes?: string;
+  /** The first errors. Their messages are only in the encrypted events. */
+  readonly errors?: readonly Pick<RunError, 'kind' | 'code' | 'host'>[];
   /** What a survey has found. */
   readonly tie?: string | undefined;
   /** The last events. */
@@ -281,7 +285,7 @@ export interface PartResult {
 /** Why a run has stopped, or did not begin. The chunk has the whole errors. */
 export interface Failure {
   readonly exitCode: number;
-  readonly error?: Pick<EventError, 'kind' | 'what' | 'where' | 'why' | 'next'>;
+  readonly error?: Pick<EventError, 'kind' | 'code' | 'what' | 'where' | 'why' | 'next'>;
   readonly chunk?: Chunk;
   /** The last events of the workflow. */
   readonly events?: readonly RunEvent[];

@@ -18,7 +18,9 @@ import type { Chunk } from './protocol.ts';
 
 /** Fields with fixed words, and names from the playbook and the inventory. All other texts are encrypted. */
 const PLAIN = new Set(
-  'type id playbook play plays role host hosts unfinished status stream kind moment'.split(' '),
+  'type id playbook play plays role host hosts unfinished unstarted status stream kind code moment'.split(
+    ' ',
+  ),
 );
 /** What a reader without the key sees in place of a text. */
 const HIDDEN = '(encrypted)';

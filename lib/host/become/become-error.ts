@@ -83,7 +83,13 @@ export function becomeError(become: BecomeUser, text: string, code: number | nul
       missing === method
         ? 'install it, or choose another method with ansible_become_method: sudo, su or doas'
         : 'install bsdutils or util-linux: doas asks for passwords only on a terminal, which script creates';
-    return new PlayError({ kind: 'failed', what: `${missing} is not installed on the host`, why, next });
+    return new PlayError({
+      kind: 'failed',
+      code: 'become-failed',
+      what: `${missing} is not installed on the host`,
+      why,
+      next,
+    });
   }
   const refusal =
     password === undefined && wantsPassword(text)
@@ -91,6 +97,7 @@ export function becomeError(become: BecomeUser, text: string, code: number | nul
       : REFUSALS.find(({ pattern }) => pattern.test(text));
   return new PlayError({
     kind: 'failed',
+    code: 'become-failed',
     what: `${method} refused to start a shell${refusal === undefined ? '' : `: ${refusal.reason}`}`,
     why,
     next: refusal?.next(become) ?? `try it on the host: ${method} -u ${become.user} true`,

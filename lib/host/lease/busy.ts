@@ -42,6 +42,7 @@ export function stillUnderway(host: string, all: readonly Underway[], hasChanged
   const found = worthNaming(all);
   return new PlayError({
     kind: 'failed',
+    code: 'locked',
     what: hasChanged
       ? 'another run has begun to change this host while the connection was lost; this run has made only a part of its changes'
       : 'another run is changing this host; this run has not changed it',

@@ -91,7 +91,12 @@ export function shellEnded(printed: string): PlayError {
 }
 
 function channelLost(noise: string): PlayError {
-  return new PlayError({ kind: 'unreachable', what: 'connection lost', why: noise.trim() || undefined });
+  return new PlayError({
+    kind: 'unreachable',
+    code: 'connection-lost',
+    what: 'connection lost',
+    why: noise.trim() || undefined,
+  });
 }
 
 function notStarted(noise: string): PlayError {

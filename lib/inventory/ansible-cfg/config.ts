@@ -112,6 +112,9 @@ function varsOf(reader: SettingReader): ReadonlyMap<string, Definition> {
     // True leaves the decision to the options of ssh.
     (setting) => (flag(setting) ? undefined : false),
   );
+  set('ansible_ssh_retries', 'connection.retries ssh_connection.retries ANSIBLE_SSH_RETRIES', (setting) =>
+    text(setting) === '0' ? 0 : count(setting),
+  );
   set('ansible_ssh_pkcs11_provider', 'ssh_connection.pkcs11_provider ANSIBLE_PKCS11_PROVIDER');
   for (const name of ['ssh_args', 'ssh_common_args', 'ssh_extra_args', 'ssh_executable'])
     set(`ansible_${name}`, `ssh_connection.${name} ANSIBLE_${name.toUpperCase()}`);

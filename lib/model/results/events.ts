@@ -1,4 +1,4 @@
-import type { Kind } from '../../util/errors.ts';
+import type { ErrorCode, Kind } from '../../util/errors.ts';
 import type { GateMoment } from '../flow/gate.ts';
 import type { RecordPlace } from '../resources/undo.ts';
 import type { Change } from '../task.ts';
@@ -6,12 +6,20 @@ import type { Change } from '../task.ts';
 /** An error in an event: plain data without secrets. */
 export interface EventError {
   readonly kind: Kind;
+  /** Missing only in the journals of releases before 0.2.2. */
+  readonly code?: ErrorCode | undefined;
   readonly what: string;
   readonly where?: string | undefined;
   /** The line of the file at that place, and below it a caret. Values that may be secret are masked. */
   readonly source?: string | undefined;
   readonly why?: string | undefined;
   readonly next?: string | undefined;
+}
+
+/** One reason why a run failed: plain data without secrets. */
+export interface RunError extends EventError {
+  readonly host?: string | undefined;
+  readonly task?: string | undefined;
 }
 
 /**
@@ -43,6 +51,19 @@ export interface HostRecap {
   readonly unreachable: number;
   readonly skipped: number;
   readonly roundTrips: number;
+}
+
+/**
+ * How a run ended for a host. `unfinished`: the host began its tasks, but the run stopped early or ran the play's `undo` tasks.
+ * In check mode, `changed` means that a task would change the host, and `unknown` that a task cannot be predicted.
+ */
+export type HostOutcome =
+  'ok' | 'changed' | 'unknown' | 'failed' | 'unreachable' | 'unfinished' | 'not started';
+
+/** The counts and the outcome of one host. */
+export interface HostResult extends HostRecap {
+  /** Missing only in the journals of releases before 0.2.2. */
+  readonly outcome?: HostOutcome | undefined;
 }
 
 /** One task on one host. `id` is unique in the run. */
@@ -103,6 +124,8 @@ export type RunEvent =
       readonly gate: string;
       readonly moment: GateMoment;
       readonly reasons: readonly string[];
+      /** The code of the resulting error. Default `gate-failed`. */
+      readonly code?: ErrorCode;
       readonly durationMs: number;
     }
   /** A report of a role: text for people, data for programs. */
@@ -195,6 +218,8 @@ export type RunEvent =
       readonly play: string;
       /** Hosts that have not failed, but did not run all steps because too many others failed. */
       readonly unfinished?: readonly string[];
+      /** The hosts of the batches that did not start because the play stopped. */
+      readonly unstarted?: readonly string[];
     }
   /** An error, not Ctrl-C, stopped the whole run. The recap comes next. */
   | { readonly type: 'error'; readonly host?: string | undefined; readonly error: EventError }
@@ -202,7 +227,9 @@ export type RunEvent =
       readonly type: 'recap';
       readonly exitCode: number;
       readonly durationMs: number;
-      readonly hosts: Readonly<Record<string, HostRecap>>;
+      readonly hosts: Readonly<Record<string, HostResult>>;
+      /** Why the exit code is not 0. Missing in the journals of releases before 0.2.2. */
+      readonly errors?: readonly RunError[] | undefined;
       /** The tasks that were being applied when the run was interrupted. */
       readonly interrupted?: readonly TaskRef[] | undefined;
     };

@@ -43,6 +43,8 @@ export interface RunRequest {
   readonly user?: string;
   readonly privateKey?: string;
   readonly acceptNew?: boolean;
+  /** How many seconds to retry the first login to each host, for example to a new machine. Default: no retries. */
+  readonly waitForLogin?: number;
   readonly become?: boolean;
   readonly becomeUser?: string;
   readonly becomeMethod?: string;

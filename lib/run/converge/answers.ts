@@ -32,7 +32,10 @@ export class Answers {
     if (fromBatch) return fromBatch;
     if (this.#known.has(entry) && !this.isStale(entry)) return this.known(entry);
     this.#unprobed = Math.max(0, this.#unprobed - this.#probeCount);
-    const next = this.#next(entry.index);
+    const isDeferred = this.#hosts.isLoginDeferred?.();
+    const next = this.#next(entry.index).filter(
+      ({ task }) => !isDeferred || task.options.on === entry.task.options.on,
+    );
     await Promise.all(
       [...new Set(next.map(({ task }) => task.options.on))].map(async (on) => {
         const entries = next.filter(({ task }) => task.options.on === on);

@@ -54,6 +54,7 @@ export function cutShort(how: Cut, { options }: Task, noun: 'change' | 'task'): 
   if (how === 'died')
     return failed(`the shell that ${noun === 'task' ? 'ran' : 'made'} the ${noun} was killed`);
   return failed(`the ${noun} timed out after ${options.timeLimit ?? TASK_SECONDS} s`, {
+    code: 'task-timeout',
     next: 'check what hangs on the host, or give the task a higher timeLimit',
   });
 }

@@ -14,6 +14,8 @@ import type { Turns } from './turns.ts';
 export interface ConvergeOptions {
   /** The shell of the host itself, or of the host that a task's `on` names. */
   shell(on: string | undefined): Shell;
+  /** Whether the host has no login yet, so that only its own tasks may use its shell. */
+  isLoginDeferred?(): boolean;
   /** Counter of all changes on that host in this run. */
   changes(on: string | undefined): number;
   readonly host: string;

@@ -85,6 +85,7 @@ export async function runHostStep(
     shell: (on) => shell(on),
     records: () => shells.records(host.name, tasks, () => shell(undefined), selected),
     host: host.name,
+    isLoginDeferred: () => running.pool.isDeferred(host.name),
     changes: (on) => running.pool.changes(on ?? host.name),
     check: options.check ?? false,
     turns: running.turns,

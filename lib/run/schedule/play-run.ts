@@ -11,6 +11,7 @@ import { StepBuilds } from '../sources/step-builds.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
 import { doWork } from './do-work.ts';
 import { runHostStep } from './host-step.ts';
+import { canDefer, logInOrDefer } from './hosts/deferred-login.ts';
 import type { Shells } from './hosts/shells.ts';
 import { type AheadStep, type Ask, lookAhead } from './look-ahead.ts';
 import type { LaidOutStage, PlayBatch } from './play-batch.ts';
@@ -39,13 +40,10 @@ export async function runSteps(batch: PlayBatch): Promise<void> {
   const { play } = planned;
   const work = workOf(play);
   if (work !== undefined) return hosts.connectAll((host) => doWork(work, host, batch));
-  await hosts.connectAll(async (host) => {
-    const refusal = running.options.refuse?.(host.name);
-    if (refusal) throw refusal;
-    if (!isInProcessPlay(play)) await shells.session(host);
-  });
+  await connect(batch);
   if (!options.steps?.[0]) judgeUnreachable(batch);
-  await batch.facts.gather([...(expectedFacts().get(play) ?? [])].filter((name) => hosts.has(name)));
+  const isConnected = (name: string) => hosts.has(name) && !running.pool.isDeferred(name);
+  await batch.facts.gather([...(expectedFacts().get(play) ?? [])].filter(isConnected));
   const all = stagesOf(planned, {
     ...running,
     failedHosts: () => [...(running.removed ?? []), ...hosts.failed],
@@ -56,6 +54,22 @@ export async function runSteps(batch: PlayBatch): Promise<void> {
   if (options.later || running.lookedAhead.get(play) !== running.pool.epoch) await readAhead(stages, batch);
   const sections = sectionsOf(stages, ({ use }) => use?.branches, running.options);
   await runSections(sections, shells, batch);
+}
+
+/** Logs in to all hosts, except to those that are unreachable and begin with a delegated task. */
+async function connect(batch: PlayBatch): Promise<void> {
+  const { planned, running, hosts } = batch;
+  const { pool } = running;
+  const all = hosts.left;
+  const deferred: InventoryHost[] = [];
+  for (const host of all) pool.skipsWait.set(host.name, () => canDefer(host, batch));
+  await hosts.connectAll(async (host) => {
+    const refusal = running.options.refuse?.(host.name);
+    if (refusal) throw refusal;
+    if (!isInProcessPlay(planned.play) && !(await logInOrDefer(host, batch))) deferred.push(host);
+  });
+  for (const { name } of all) pool.skipsWait.delete(name);
+  for (const host of deferred) pool.defer(host);
 }
 
 /** Handles the hosts that are unreachable before the play has changed them. */
@@ -87,7 +101,10 @@ export async function readAhead(stages: readonly Stage[], batch: PlayBatch): Pro
   if (stages.length < 2 || isInProcessPlay(planned.play)) return;
   const steps = stages.filter(({ use }) => !use?.foreign).map((stage) => aheadStep(stage, batch));
   const options = { seconds: AHEAD_SECONDS, isSpeculative: true };
-  const ask: Ask = (name, probes) => hosts.inTurn(async () => (await shells.of(name)).ask(probes, options));
+  const ask: Ask = async (name, probes) =>
+    running.pool.isDeferred(name)
+      ? []
+      : hosts.inTurn(async () => (await shells.of(name)).ask(probes, options));
   await lookAhead(steps, ask, running.handoffs);
 }
 

@@ -132,6 +132,11 @@ export class Roll<Host extends { readonly name: string }> {
     if (unfinished.length > 0) parts.push(`hosts not finished: ${unfinished.join(', ')}`);
     if (left.length > 0) parts.push(`hosts not changed: ${left.join(', ')}`);
     this.#work.emit({ type: 'warning', code: 'play-stopped', text: parts.join('; ') });
-    this.#work.emit({ type: 'play-end', play: name, ...(unfinished.length > 0 ? { unfinished } : {}) });
+    this.#work.emit({
+      type: 'play-end',
+      play: name,
+      ...(unfinished.length > 0 ? { unfinished } : {}),
+      ...(left.length > 0 && { unstarted: left }),
+    });
   }
 }

@@ -167,7 +167,7 @@ describe('connecting to a host with a problem', () => {
       const { what, why, next } = await failure(port);
       assert.equal(what, 'the SSH handshake with web1 failed');
       assert.match(why ?? '', /no matching key exchange/);
-      assert.match(next ?? '', /ansible_connection: openssh/);
+      assert.match(next ?? '', /install the OpenSSH client/);
     });
   }
 

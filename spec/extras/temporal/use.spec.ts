@@ -241,11 +241,30 @@ describe('ts-play --temporal', function () {
       ),
     );
     await connection.close();
-    const { errors, ...summary } = result;
+    const { errors, hosts, ...summary } = result;
+    assert.deepEqual(hosts, { h1: { outcome: 'failed' }, h2: { outcome: 'changed' } });
     assert.deepEqual(summary, { exitCode: 2, changed: ['h2'], failed: ['h1'], unreachable: [] });
-    assert.match(JSON.stringify(errors), /^\[\{"kind":"failed","host":"h1","task":"who","what":"[^"]* 1"/);
+    assert.match(
+      JSON.stringify(errors),
+      /^\[\{"kind":"failed","code":"failed","host":"h1","task":"who","what":"[^"]* 1"/,
+    );
     assert.deepEqual(workersOf('h1', 'h2', 'h3'), ['main', 'main', '']);
     assert.match(readFileSync(join(checkout(), 'run.xml'), 'utf8'), /tests="2" failures="1"/);
+  });
+
+  it('gives the caller of the workflow the summary of all slices', async () => {
+    fleet().write({ 'h1.fails': '' }, fleet().out);
+    const execute = (limit: string) => {
+      const args = [{ request: { playbook: 'who.ts', inventory: 'inventory.yml', limit }, slice: 1 }];
+      return withClient((client) =>
+        client.workflow.execute('tsPlay', { taskQueue: 'ts-play', workflowId: `summary-${limit}`, args }),
+      );
+    };
+    const fine = await execute('h2');
+    assert.deepEqual([fine.exitCode, fine.hosts, fine.errors], [0, { h2: { outcome: 'changed' } }, []]);
+    const { hosts, errors } = await execute('h1,h2').catch(({ cause }) => cause.details[0]);
+    assert.deepEqual(hosts, { h1: { outcome: 'failed' }, h2: { outcome: 'changed' } });
+    assert.deepEqual([errors.length, errors[0].host, errors[0].code], [1, 'h1', 'failed']);
   });
 
   async function withClient<T>(work: (client: Client) => Promise<T>): Promise<T> {

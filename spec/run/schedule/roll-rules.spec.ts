@@ -114,7 +114,7 @@ describe('the rules of batches', () => {
       (await rolled({ failing: 'a', unfinished: 'b', play: { maxFailed: 0 } })).events.slice(1),
       [
         stop('a failed, but maxFailed is 0; hosts not finished: b; hosts not changed: c, d'),
-        { ...end, unfinished: ['b'] },
+        { ...end, unfinished: ['b'], unstarted: ['c', 'd'] },
       ],
     );
   });

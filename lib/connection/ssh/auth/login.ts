@@ -1,5 +1,6 @@
 import type { AnyAuthMethod, AuthenticationType, KeyboardInteractiveAuthMethod } from 'ssh2';
 import type { Secret } from '../../../util/secrets/secret.ts';
+import { shortKeyError } from '../algorithms.ts';
 import { fingerprint } from '../host-keys/known-hosts.ts';
 import { certifiedKey } from '../ssh2-internals/user-certificate.ts';
 import type { SshTarget } from '../target.ts';
@@ -36,6 +37,8 @@ export interface Login {
   report(): string[];
   /** The authentication methods that the host accepts; empty until it has sent them. */
   accepted(): readonly string[];
+  /** Whether the last attempt sent the password. */
+  hasSentPassword(): boolean;
   /** An encrypted key without a passphrase, if there is one. */
   lockedKey(): string | undefined;
   /** Whether there are keys that only OpenSSH's client can use. */
@@ -51,6 +54,8 @@ export async function prepareLogin(target: SshTarget): Promise<Login> {
     readCertificates(certificateFiles, privateKeyFiles),
     target.agent ? askAgent(target.agent, problems) : { keys: [], foreign: [] },
   ]);
+  const [tooShort] = [...files, ...held].flatMap(({ publicKey }) => shortKeyError(target, publicKey) ?? []);
+  if (tooShort) throw tooShort;
   const all = [
     ...certificateOffers(target, certificates, held, files, problems),
     ...agentOffers(target, held, files),
@@ -92,6 +97,7 @@ export async function prepareLogin(target: SshTarget): Promise<Login> {
       ...problems,
     ],
     accepted: () => accepted,
+    hasSentPassword: () => offers.some(({ kind, label }) => kind !== 'publickey' && tried.has(label)),
     lockedKey: () => files.find((file) => file.key === undefined && file.isLocked)?.file,
     needsOpenSsh: () =>
       foreign.length > 0 || files.some((file) => file.key === undefined && file.isForOpenSsh),

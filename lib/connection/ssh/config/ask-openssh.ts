@@ -67,6 +67,7 @@ function print(
       reject(
         new PlayError({
           kind: 'unreachable',
+          code: 'connection-settings',
           what: isMissing
             ? `OpenSSH's client is missing, which ${place} needs`
             : `ssh can't tell how to reach ${name}`,

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
-import { inputError, type Place } from '../../../util/errors.ts';
+import { inputError, type Place, PlayError } from '../../../util/errors.ts';
 import { entriesOf } from '../../../util/files/folders.ts';
 import { expandHome } from '../../../util/files/home.ts';
 import { wildcardMatches } from './wildcard.ts';
@@ -99,7 +99,7 @@ function readText(file: string, isOwn: boolean): string {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT' || code === 'ENOTDIR') return '';
-    if (code === undefined) throw error;
+    if (code === undefined || error instanceof PlayError) throw error;
     throw inputError(`can't read the ssh_config file ${file}`, { where: { file }, why: message });
   }
 }

@@ -21,6 +21,8 @@ export interface Configured {
    * {@link askOpenSsh}.
    */
   readonly unsure: Directive | undefined;
+  /** Whether such a line may set the login user. */
+  readonly isUserUnsure: boolean;
 }
 
 /** What ssh_config says about hosts. Files without `Match` are evaluated here, which costs no process. */
@@ -47,21 +49,23 @@ export class SshConfig {
   for(name: string, given: SshOptions): Configured {
     const found: Found = { ...given, ignored: [...given.ignored] };
     let unsure: Directive | undefined;
+    let isUserUnsure = false;
     for (const directive of this.#directives) {
       const applies = every(directive.under, name);
       if (applies === false) continue;
       const isCanonical = /^CanonicalizeHostname$/i.test(directive.name) && directive.value !== 'no';
       if (applies === undefined || isCanonical) {
         if (isCanonical || isSupported(directive.name)) unsure ??= directive;
+        isUserUnsure ||= isCanonical || /^(User|HostName)$/i.test(directive.name);
         continue;
       }
       set(found, directive);
     }
-    return { options: found, unsure };
+    return { options: found, unsure, isUserUnsure: isUserUnsure && this.#hasUsers };
   }
 
   /** Whether a file sets the user of some host. */
-  get hasUsers(): boolean {
+  get #hasUsers(): boolean {
     return this.#directives.some(({ name }) => /^User$/i.test(name));
   }
 }

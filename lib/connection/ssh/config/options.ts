@@ -1,4 +1,4 @@
-import type { HostKeyChecking } from '../target.ts';
+import type { AlgorithmLists, AlgorithmOption, HostKeyChecking } from '../target.ts';
 import { splitWords } from './words.ts';
 
 /** What a host is reached through: the value of ProxyJump or of ProxyCommand. */
@@ -10,6 +10,17 @@ export interface ProxyOption {
   /** `ProxyJump none`: a later ProxyCommand still counts, as in OpenSSH. */
   readonly isOnlyJump?: boolean;
 }
+
+/** The options that list algorithms, by their names in lower case. */
+const ALGORITHMS: Readonly<Record<string, AlgorithmOption>> = {
+  kexalgorithms: 'KexAlgorithms',
+  ciphers: 'Ciphers',
+  macs: 'MACs',
+  hostkeyalgorithms: 'HostKeyAlgorithms',
+  pubkeyacceptedalgorithms: 'PubkeyAcceptedAlgorithms',
+  pubkeyacceptedkeytypes: 'PubkeyAcceptedAlgorithms',
+  casignaturealgorithms: 'CASignatureAlgorithms',
+};
 
 /** Settings in the words of OpenSSH, from an inventory's options or from ssh_config. Missing ones are not set. */
 export interface SshOptions {
@@ -34,6 +45,9 @@ export interface SshOptions {
   readonly authentications?: Readonly<Record<string, boolean>> | undefined;
   readonly hashKnownHosts?: boolean | undefined;
   readonly connectTimeoutMs?: number | undefined;
+  readonly connectionAttempts?: number | undefined;
+  readonly algorithms?: AlgorithmLists | undefined;
+  readonly requiredRsaBits?: number | undefined;
   readonly keepaliveIntervalMs?: number | undefined;
   readonly keepaliveCountMax?: number | undefined;
   readonly addressFamily?: 4 | 6 | undefined;
@@ -107,6 +121,16 @@ const PLAIN: Readonly<Record<string, Setter>> = {
   // `none` means the system's own limit, which is minutes; the default limit is more useful.
   connecttimeout: first('connectTimeoutMs', (value, name) =>
     value.toLowerCase() === 'none' ? undefined : wholeNumber(name, seconds(value), 1, 86_400) * 1000,
+  ),
+  connectionattempts: first('connectionAttempts', (value, name) => wholeNumber(name, value, 1, 2 ** 31)),
+  requiredrsasize: first('requiredRsaBits', (value, name) => wholeNumber(name, value, 0, 2 ** 31)),
+  ...Object.fromEntries(
+    Object.entries(ALGORITHMS).map(([key, option]): [string, Setter] => [
+      key,
+      (found, value) => {
+        found.algorithms = { [option]: value, ...found.algorithms };
+      },
+    ]),
   ),
   serveraliveinterval: first(
     'keepaliveIntervalMs',

@@ -2,15 +2,22 @@ import { type Found, isSupported, type SshOptions, setOption } from './options.t
 import { splitWords } from './words.ts';
 
 /** Short options that take a value, except those in `SHORT` and `-o`. */
-const TAKES_VALUE = new Set('BbcDEeFILmOPQRSWw');
+const TAKES_VALUE = new Set('BbDEeFILOPQRSWw');
 /** Options that can be ignored: they don't change the result of a connection, or only what ssh prints. */
 const HARMLESS_FLAGS = new Set('CqvTnx');
 const HARMLESS = new Set(
-  'controlmaster controlpath controlpersist compression loglevel batchmode tcpkeepalive visualhostkey requesttty forwardx11 gssapiauthentication numberofpasswordprompts connectionattempts addkeystoagent checkhostip updatehostkeys'.split(
+  'controlmaster controlpath controlpersist compression loglevel batchmode tcpkeepalive visualhostkey requesttty forwardx11 gssapiauthentication numberofpasswordprompts addkeystoagent checkhostip updatehostkeys'.split(
     ' ',
   ),
 );
-const SHORT: Readonly<Record<string, string>> = { i: 'IdentityFile', p: 'Port', l: 'User', J: 'ProxyJump' };
+const SHORT: Readonly<Record<string, string>> = {
+  c: 'Ciphers',
+  m: 'MACs',
+  i: 'IdentityFile',
+  p: 'Port',
+  l: 'User',
+  J: 'ProxyJump',
+};
 
 /** A command line of ssh: its options, and the words that are no options. */
 export interface SshCommand {

@@ -1,4 +1,4 @@
-import { PlayError } from '../../../util/errors.ts';
+import { PlayError, type Trouble } from '../../../util/errors.ts';
 import { quote } from '../../../util/sh.ts';
 import type { Certificate } from '../auth/certificate.ts';
 import { endpoint, keyOwner, type SshTarget } from '../target.ts';
@@ -35,6 +35,7 @@ export function unknownKey(target: SshTarget, others: readonly KnownKey[], key: 
 export function changedKey(target: SshTarget, known: KnownKey, key: Buffer): PlayError {
   const name = ownerName(target);
   return hostKeyError(target, {
+    code: 'host-key-changed',
     what: `the host key of ${target.host} has CHANGED`,
     why: [
       `${endpoint(target)} presents ${described(key)}`,
@@ -77,6 +78,7 @@ export function badCertificate(
 
 export function rememberError(target: SshTarget, file: string, cause: Error): PlayError {
   return hostKeyError(target, {
+    code: 'connection-settings',
     what: `can't write the host key of ${target.host} to ${file}`,
     why: cause.message,
     next: `make ${file} writable, or use another file: ansible_ssh_common_args: -o UserKnownHostsFile=FILE`,
@@ -84,11 +86,13 @@ export function rememberError(target: SshTarget, file: string, cause: Error): Pl
   });
 }
 
-function hostKeyError(
-  target: SshTarget,
-  rest: { what: string; why: string; next: string; cause?: unknown },
-): PlayError {
-  return new PlayError({ kind: 'unreachable', where: { host: target.host }, ...rest });
+function hostKeyError(target: SshTarget, rest: Omit<Trouble, 'kind'>): PlayError {
+  return new PlayError({
+    kind: 'unreachable',
+    code: 'host-key-rejected',
+    where: { host: target.host },
+    ...rest,
+  });
 }
 
 /** The name of the host in known_hosts. */

@@ -1,5 +1,6 @@
 import type { ServerHostKeyAlgorithm } from 'ssh2';
 import { PlayError } from '../../../util/errors.ts';
+import { isAllowed, shortKeyError } from '../algorithms.ts';
 import { certificateAlgorithm } from '../auth/certificate.ts';
 import { keyOwner, type SshTarget } from '../target.ts';
 import { changedKey, rememberError, revokedKey, unknownKey } from './host-key-errors.ts';
@@ -40,10 +41,11 @@ export async function checkHostKey(target: SshTarget): Promise<HostKeyCheck> {
   const ofDefaultPort = hasKeys ? [] : await knownKeys({ ...target, port: 22 });
   let accepted: { readonly key: Buffer; readonly verdict: Verdict } | undefined;
   let error: PlayError | undefined;
+  const isOffered = (name: string) => isAllowed(target, 'HostKeyAlgorithms', name);
   return {
-    algorithms: inOrder([...known, ...ofDefaultPort]),
+    algorithms: inOrder([...known, ...ofDefaultPort]).filter(isOffered),
     certificateAlgorithms: known.some(({ isAuthority }) => isAuthority)
-      ? Object.values(SIGNATURES).flat().map(certificateAlgorithm)
+      ? Object.values(SIGNATURES).flat().map(certificateAlgorithm).filter(isOffered)
       : [],
     verify(presented) {
       const same = ofDefaultPort.filter((each) => each.key.equals(presented));
@@ -52,6 +54,7 @@ export async function checkHostKey(target: SshTarget): Promise<HostKeyCheck> {
       // A second key exchange on the same connection must present the same key.
       if (accepted && !accepted.key.equals(key)) error = twoKeysError(target);
       else error = refused && verdict.verdict === 'unknown' ? (problem ?? refused) : refused;
+      error ??= shortKeyError(target, key);
       if (!error) accepted = { key, verdict };
       return !error;
     },
@@ -102,6 +105,7 @@ async function knownKeys(target: SshTarget): Promise<KnownKey[]> {
   } catch (error) {
     throw new PlayError({
       kind: 'unreachable',
+      code: 'connection-settings',
       what: `can't check the host key of ${target.host}: a known_hosts file can't be read`,
       where: { host: target.host },
       why: (error as Error).message,
@@ -114,6 +118,7 @@ async function knownKeys(target: SshTarget): Promise<KnownKey[]> {
 function twoKeysError(target: SshTarget): PlayError {
   return new PlayError({
     kind: 'unreachable',
+    code: 'host-key-changed',
     what: `${target.host} presented two different host keys`,
     where: { host: target.host },
     why: 'the address belongs to several machines, or this is a man-in-the-middle attack',

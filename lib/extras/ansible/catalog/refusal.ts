@@ -13,7 +13,8 @@ const OURS: Readonly<Record<string, string>> = {
   fail: "write condition && fail('…')",
   assemble: 'write file({ path, content }) with the joined parts',
   include_vars: 'put the file into group_vars, or pass it with -e @FILE',
-  wait_for_connection: 'remove it: ts-play reconnects automatically',
+  wait_for_connection:
+    'remove it, and use waitForLogin (--wait-for-login SECONDS) for a new host, or reboot() for a restart',
 };
 
 /** The error for a name that is no module for hosts. @param asked the name as it was written */

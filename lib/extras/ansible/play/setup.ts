@@ -21,6 +21,7 @@ const LOGIN_SETTINGS = [
   'checking',
   'args',
   'timeout',
+  'retries',
 ] as const;
 
 /** The command line. It contains no variables, because other users can read it. */

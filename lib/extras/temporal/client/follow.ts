@@ -172,9 +172,10 @@ function errorsOf({ error, chunk }: Failure, merge: Merge): readonly ErrorEvent[
 
 function asThrown(events: readonly ErrorEvent[]): PlayError {
   const [first, ...others] = events.map(
-    ({ host, error: { kind, what, where, why, next } }) =>
+    ({ host, error: { kind, code, what, where, why, next } }) =>
       new PlayError({
         kind,
+        code,
         what,
         why,
         next,

@@ -28,7 +28,7 @@ export type Frame =
   | {
       readonly type: 'failed';
       readonly id: number;
-      readonly error: Pick<PlayError, 'kind' | 'what' | 'why' | 'next'>;
+      readonly error: Pick<PlayError, 'kind' | 'code' | 'what' | 'why' | 'next'>;
     };
 
 /** One end of an ordered, encrypted stream of frames. Its key is never stored, so the history cannot be decrypted later. */

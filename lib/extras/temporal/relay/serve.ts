@@ -32,8 +32,8 @@ export async function serveRelay(
     try {
       link.send({ type: 'done', id, exit: await work(stop.signal, stdin) });
     } catch (thrown) {
-      const { kind, what, why, next } = asPlayError(thrown, 'unreachable');
-      link.send({ type: 'failed', id, error: { kind, what, why, next } });
+      const { kind, code, what, why, next } = asPlayError(thrown, 'unreachable');
+      link.send({ type: 'failed', id, error: { kind, code, what, why, next } });
     }
     pending.delete(id);
   };

@@ -19,7 +19,11 @@ export function endingOf(thrown: unknown, { kind, key }: Pick<Work, 'kind' | 'ke
   const plain = error.cause === undefined ? { what, next } : { what: 'an error has stopped the run' };
   const failure: Failure = {
     exitCode: exitCodeOf(error),
-    error: { kind: error.kind, ...(kind === 'request' ? { what, next, where, why } : plain) },
+    error: {
+      kind: error.kind,
+      code: error.code,
+      ...(kind === 'request' ? { what, next, where, why } : plain),
+    },
     chunk: { part: 0, attempt: 0, sequence: 0, ...seal(events, key) },
   };
   return { is: thrown instanceof OtherCode ? 'otherCode' : 'failed', failure };

@@ -1,6 +1,7 @@
 import type { Listener } from '../../../model/results/events.ts';
-import { closeRunning, openRunning, type RunHooks } from '../../../run/open-running.ts';
+import { closeRunning, openRunning, type RunHooks, runEvent } from '../../../run/open-running.ts';
 import type { Connect } from '../../../run/options.ts';
+import { HostOutcomes } from '../../../run/outcomes.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
 import { findSecretFiles } from '../../../run/prepare/steps/offline-layout.ts';
 import type { Stage } from '../../../run/prepare/steps/stage.ts';
@@ -11,9 +12,11 @@ import { runSteps } from '../../../run/schedule/play-run.ts';
 import { runPlays } from '../../../run/schedule/run-plays.ts';
 import type { Running } from '../../../run/schedule/running.ts';
 import { stopOf } from '../../../run/stop.ts';
+import { errorIn } from '../../../run/summary.ts';
 import { Tally } from '../../../run/tally.ts';
 import { PlayError } from '../../../util/errors.ts';
 import type { Part, PartResult, SliceWork, SpanWork } from '../protocol.ts';
+import { MAX_ERRORS } from '../summary.ts';
 import type { Identity } from './attempt.ts';
 import { type Contacts, failedBefore } from './batches.ts';
 import type { Loaded } from './project.ts';
@@ -44,11 +47,22 @@ export async function runPart(
   { zone, owner, signal, listener, hooks, contacts: { reached, absent } }: Site,
 ): Promise<PartResult> {
   const tally = new Tally();
+  const outcomes = new HostOutcomes();
+  const errors: NonNullable<PartResult['errors']>[number][] = [];
   const counted: Listener = (event) => {
     tally.listen(event);
+    outcomes.listen(event);
+    const error = errors.length < MAX_ERRORS && errorIn(event);
+    if (error) errors.push({ kind: error.kind, code: error.code, host: error.host });
     if (work.kind !== 'survey') listener(event);
   };
   const { plays } = prepared;
+  if (work.kind === 'span') {
+    // The hosts that never start belong to the result too.
+    const start = runEvent({ ...prepared, plays: plays.slice(work.play, work.end) });
+    tally.listen(start);
+    outcomes.listen(start);
+  }
   const connections = zone ? zoneConnections(prepared, zone) : prepared.connections;
   let peerTie: string | undefined;
   const connect: Connect = async (host, signal) => {
@@ -56,12 +70,18 @@ export async function runPart(
     if (work.kind !== 'survey' || !isInOtherSlice(host.name, work, plays))
       return connections.route(host).open(signal);
     peerTie = PEER_FACTS_TIE;
-    throw new PlayError({ kind: 'unreachable', what: 'it belongs to another slice' });
+    throw new PlayError({
+      kind: 'unreachable',
+      code: 'connection-settings',
+      what: 'it belongs to another slice',
+    });
   };
   const options = { ...prepared.options, connect };
   const sliced = work.kind === 'span' ? {} : { forks };
   const running = openRunning({ ...prepared, connections, options }, counted, signal, {
     ...hooks,
+    // An earlier attempt has already waited for these hosts.
+    mayWaitFor: (host) => !absent.has(host),
     ...sliced,
   });
   const names =
@@ -95,6 +115,8 @@ export async function runPart(
     exitCode: work.kind === 'survey' ? 0 : tally.exitCode,
     tags: { known: tags.known, hasSeenTasks: tags.hasSeenTasks },
     mistake: omissions.mistake,
+    outcomes: outcomes.encode(names),
+    ...(errors.length > 0 && { errors }),
   };
 }
 

@@ -49,7 +49,11 @@ export function relayConnect({ prepared, ticket }: Loaded, activityQueue: string
       return prepared.connections.route(CONTROLLER).open(signal);
     if (!host) throw removedHost();
     if (controlQueue(queueOf(host, ticket.queue)) !== activityQueue)
-      throw new PlayError({ kind: 'unreachable', what: `its ${QUEUE_VARIABLE} differs between the workers` });
+      throw new PlayError({
+        kind: 'unreachable',
+        code: 'connection-settings',
+        what: `its ${QUEUE_VARIABLE} differs between the workers`,
+      });
     return prepared.connections.route(withConnectionVars(host, vars)).open(signal);
   };
 }
@@ -57,6 +61,7 @@ export function relayConnect({ prepared, ticket }: Loaded, activityQueue: string
 function removedHost(): PlayError {
   return new PlayError({
     kind: 'unreachable',
+    code: 'connection-settings',
     what: "it was in the inventory when the run started, but this worker's inventory does not list it",
     next: 'if the host still exists, check the inventory script on the workers',
   });

@@ -1,7 +1,7 @@
-import type { RunError } from '../../../run/result.ts';
+import type { ResultSummary } from '../../../run/summary.ts';
 
-/** The result of the activity `runPlaybook`. Temporal stores it, so it has no secrets and no diffs. */
-export interface PlaybookSummary {
+/** The result of the activity `runPlaybook`. Temporal stores it, so it has no secrets and no diffs. An error's `why` may quote a host's output. */
+export interface PlaybookSummary extends Partial<ResultSummary> {
   /** As for the command line. */
   readonly exitCode: number;
   /** The hosts that were changed, or would be in check mode. */
@@ -10,6 +10,4 @@ export interface PlaybookSummary {
   readonly unknown?: readonly string[];
   readonly failed: readonly string[];
   readonly unreachable: readonly string[];
-  /** Why the exit code is not 0: the first 20 errors. `why` may quote what a host has printed. */
-  readonly errors?: readonly RunError[];
 }

@@ -15,14 +15,15 @@ import { runRedactor } from '../../../util/secrets/redact.ts';
 import { codeOf } from '../fingerprint.ts';
 import { own } from '../project-files.ts';
 import type { CodeTraits } from '../protocol.ts';
+import { storedSummary } from '../summary.ts';
 import type { Attempt } from './attempt.ts';
 import { attemptPart } from './attempt-part.ts';
 import { traitsOf } from './code/traits.ts';
 import type { OwnRun } from './project.ts';
 import type { PlaybookSummary } from './summary.ts';
 
-/** How many errors a summary has, and how many characters of each text. */
-const MOST = { errors: 20, characters: 1000 };
+/** How many characters of each text a summary has. */
+const MAX_CHARACTERS = 1000;
 
 /** Runs a request on this one worker, and writes its journal and its reports here. @throws OtherCode, or PlayError */
 export async function wholeRun(run: OwnRun, request: RunRequest, attempt: Attempt): Promise<PlaybookSummary> {
@@ -82,16 +83,21 @@ async function emitRun(
 function summaryOf({ exitCode, hosts, errors }: RequestResult): PlaybookSummary {
   const having = (name: 'changed' | 'unknown' | 'failed' | 'unreachable') =>
     Object.entries(hosts).flatMap(([host, counts]) => (counts[name] > 0 ? host : []));
-  const cut = (text: string) => (text.length > MOST.characters ? `${text.slice(0, MOST.characters)}…` : text);
-  const reasons = errors
-    .slice(0, MOST.errors)
-    .map(({ kind, host, task, what, why }) => ({ kind, host, task, what: cut(what), why: why && cut(why) }));
+  const cut = (text: string) => (text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text);
+  const reasons = errors.map(({ kind, code, host, task, what, why }) => ({
+    kind,
+    code,
+    host,
+    task,
+    what: cut(what),
+    why: why && cut(why),
+  }));
+  const outcomes = Object.entries(hosts).map(([host, { outcome }]) => [host, outcome] as const);
   return {
-    exitCode,
+    ...storedSummary(exitCode, outcomes, reasons),
     changed: having('changed'),
     failed: having('failed'),
     unreachable: having('unreachable'),
     ...(having('unknown').length > 0 && { unknown: having('unknown') }),
-    ...(reasons.length > 0 && { errors: reasons }),
   };
 }

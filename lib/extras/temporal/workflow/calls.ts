@@ -29,7 +29,11 @@ export function stopped(
   error: NonNullable<Failure['error']>,
   events: Failure['events'] = [],
 ): ApplicationFailure {
-  const failure: Failure = { exitCode: exitCodeOf({ ...error, cause: undefined }), error, events };
+  const failure: Failure = {
+    exitCode: exitCodeOf({ ...error, cause: undefined }),
+    error: { code: error.kind, ...error },
+    events,
+  };
   return ApplicationFailure.nonRetryable(error.what, FAILURE, failure);
 }
 

@@ -9,6 +9,7 @@ import {
 } from '@temporalio/workflow';
 import { EXIT } from '../../../model/results/exit-code.ts';
 import { conclude } from '../../../run/conclude.ts';
+import { errorsFor, type ResultSummary } from '../../../run/summary.ts';
 import { someOf } from '../../../util/text/some-of.ts';
 import { Pages, pageOf } from '../pages.ts';
 import {
@@ -27,6 +28,7 @@ import {
   VERSION,
 } from '../protocol.ts';
 import { expandHosts } from '../ranges.ts';
+import { storedSummary } from '../summary.ts';
 import { control, copyPages, stopped } from './calls.ts';
 import { runPlays } from './plays.ts';
 import { type Progress, type StoredProgress, Waves } from './waves.ts';
@@ -37,10 +39,10 @@ export { tsPlayMailbox, tsPlayRelay } from './relay.ts';
 const MOST_NAMES = 10;
 
 /**
- * Runs a request. It fails if the exit code is not 0.
+ * Runs a request. It fails if the exit code is not 0, with the summary as the first detail of the failure.
  * @param progress only from the workflow itself, when it continues with a new history
  */
-export async function tsPlay(submission: Submission, progress?: StoredProgress): Promise<unknown> {
+export async function tsPlay(submission: Submission, progress?: StoredProgress): Promise<ResultSummary> {
   // Clients read these signals from the history.
   for (const name of [EVENTS, RECORDS]) setHandler(defineSignal(name), () => {});
   const late = new Map<string, Outcomes>();
@@ -64,7 +66,7 @@ export async function tsPlay(submission: Submission, progress?: StoredProgress):
   const { drifted, failed, mistake } = waves;
   const hasDrift = submission.request.drift === true && drifted.size > 0;
   const exitCode = conclude({ exitCode: waves.exitCode, hasDrift, tags: waves.tags, mistake }, waves.emit);
-  const ending = { exitCode, events: waves.takeEvents() };
+  const ending = { ...summaryOf(waves, exitCode), events: waves.takeEvents() };
   if (exitCode === EXIT.ok) return ending;
   const parts = [
     `exit code ${exitCode}`,
@@ -72,6 +74,19 @@ export async function tsPlay(submission: Submission, progress?: StoredProgress):
     ...named('drift', hasDrift ? drifted : []),
   ];
   throw ApplicationFailure.nonRetryable(parts.join('; '), FAILURE, ending);
+}
+
+function summaryOf({ outcomes, outline, errors, mistake }: Waves, exitCode: number): ResultSummary {
+  outcomes.listen({ type: 'recap', exitCode, durationMs: 0, hosts: {} });
+  const reported = errors.map((error) => ({
+    ...error,
+    what: 'the message is encrypted: ts-play attach shows it',
+  }));
+  return storedSummary(
+    exitCode,
+    outline.hosts.map((host) => [host, outcomes.of(host)]),
+    errorsFor(exitCode, reported, mistake ?? 'no task has the requested tags'),
+  );
 }
 
 function restored({ outline: stored, ...rest }: StoredProgress, pages: Pages): Progress {

@@ -16,6 +16,11 @@ import type { Waves } from './waves.ts';
 /** Runs the plays in order: each in slices, by the rules of a local run, or with others as a span on one worker. */
 export async function runPlays(waves: Waves): Promise<void> {
   const { outline, failed, emit } = waves;
+  const plays = outline.plays.map((play) => ({
+    play: play.name,
+    hosts: hostsOf(play, outline).map(({ name }) => name),
+  }));
+  waves.outcomes.listen({ type: 'run', playbook: '', check: outline.isCheck, plays });
   let isOver = false;
   let next = 0;
   for (const [index, play] of outline.plays.entries()) {
@@ -87,6 +92,8 @@ async function runSpan(
     isOver,
   } as const;
   const result = await waves.run(names, [{ queue, hosts, work }]);
+  // The part has reported which hosts did not finish these plays.
+  for (const { name } of plays) waves.outcomes.listen({ type: 'play-end', play: name });
   for (const host of result.failed) failed.add(host);
   return result.isOver ?? false;
 }

@@ -1,6 +1,7 @@
 import { CancellationScope, continueAsNew, workflowInfo } from '@temporalio/workflow';
 import type { Listener, RunEvent } from '../../../model/results/events.ts';
 import { EXIT } from '../../../model/results/exit-code.ts';
+import { HostOutcomes } from '../../../run/outcomes.ts';
 import { TagBook } from '../../../run/prepare/steps/tag-book.ts';
 import { PAGE_SIZE } from '../pages.ts';
 import {
@@ -15,6 +16,7 @@ import {
   VERSION,
 } from '../protocol.ts';
 import { compactHosts } from '../ranges.ts';
+import { MAX_ERRORS } from '../summary.ts';
 import { runPart } from './calls.ts';
 
 /** The most parts of one queue that are scheduled or running. */
@@ -42,7 +44,7 @@ export type WaveResult = Pick<PartResult, 'failed' | 'ignored' | 'unfinished' | 
 };
 
 /** All that a run with a new history needs. It goes through its plays again, with the known results of their waves. */
-export interface Progress {
+export interface Progress extends Pick<PartResult, 'outcomes' | 'errors'> {
   readonly outline: Outline;
   /** The wave to continue, and the positions of its jobs that are done. */
   readonly wave?: number;
@@ -78,6 +80,8 @@ export class Waves {
   readonly failed = new Set<string>();
   readonly reached: Set<string>;
   readonly drifted: Set<string>;
+  readonly outcomes = new HostOutcomes();
+  errors: NonNullable<PartResult['errors']>;
   exitCode: number;
   mistake: string | undefined;
   readonly #from: Progress;
@@ -94,6 +98,8 @@ export class Waves {
     if (tags) this.tags.merge(tags);
     this.reached = new Set(outline.hosts.filter((_, at) => Number(marks[at]) & 1));
     this.drifted = new Set(outline.hosts.filter((_, at) => Number(marks[at]) & 2));
+    if (from.parts) this.outcomes.merge(outline.hosts, from.outcomes);
+    this.errors = from.errors ?? [];
     this.exitCode = from.exitCode ?? EXIT.ok;
     this.mistake = from.mistake;
     this.#from = from;
@@ -104,6 +110,7 @@ export class Waves {
 
   /** Keeps an event for the next part, unless an earlier history has it. */
   readonly emit: Listener = (event) => {
+    this.outcomes.listen(event);
     if (this.#wave <= (this.#from.wave ?? -1)) return;
     const isLong = event.type === 'warning' && event.text.length > MAX_WARNING;
     this.#events.push(isLong ? { ...event, text: `${event.text.slice(0, MAX_WARNING)}…` } : event);
@@ -197,7 +204,11 @@ export class Waves {
     return runPart(this.submission, queue, part, summary);
   }
 
-  #take(wave: number, { hosts }: Job, part: PartResult): void {
+  #take(wave: number, { hosts, work }: Job, part: PartResult): void {
+    if (work.kind !== 'survey') {
+      this.outcomes.merge(hosts, part.outcomes);
+      this.errors = [...this.errors, ...(part.errors ?? [])].slice(0, MAX_ERRORS);
+    }
     const unreached = new Set(part.unreached);
     for (const host of hosts) if (!unreached.has(host)) this.reached.add(host);
     for (const host of part.drifted) this.drifted.add(host);
@@ -227,6 +238,8 @@ export class Waves {
       parts: this.#parts,
       tags: { known: this.tags.known, hasSeenTasks: this.tags.hasSeenTasks },
       marks: outline.hosts.map((host) => Number(reached.has(host)) + 2 * Number(drifted.has(host))).join(''),
+      outcomes: this.outcomes.encode(outline.hosts),
+      errors: this.errors,
       events: this.#compact(this.#events),
     };
   }

@@ -46,9 +46,11 @@ export const wait: Runner<'wait'> = {
 
 /** The error lists the pending handlers of all roles on the host, because the wait may depend on them. */
 async function timeout({ within, next }: Wait, changes: readonly Change[], step: HostStep): Promise<Error> {
-  const [answer] = await step.shell(undefined).ask([{ script: listPending }], { fresh: true });
+  const probes = [{ script: listPending }];
+  const [answer] = step.isLoginDeferred?.() ? [] : await step.shell(undefined).ask(probes, { fresh: true });
   const pending = typeof answer === 'object' ? parsePending(answer) : [];
   return failed(`timed out after ${within} s`, {
+    code: 'task-timeout',
     why: [...changes.map(describeChange), ...pending.map((each) => `pending handler: ${each}`)].join('\n'),
     next: next ?? (pending.length > 0 ? RUN_ROLE : undefined),
   });

@@ -72,7 +72,16 @@ function refuse(refused: readonly unknown[], { lockName: name, emit }: Locking):
   const aborted = errors.find(({ kind }) => kind === 'aborted');
   if (aborted) throw aborted;
   const reasons = [...new Set(errors.map(({ what, why }) => [what, why].filter(Boolean).join(': ')))];
-  emit({ type: 'gate', play: 'all', gate: `the lock "${name}"`, moment: 'before', reasons, durationMs: 0 });
+  const code = errors.find((error) => error.code === 'locked')?.code;
+  emit({
+    type: 'gate',
+    play: 'all',
+    gate: `the lock "${name}"`,
+    moment: 'before',
+    reasons,
+    durationMs: 0,
+    ...(code && { code }),
+  });
 }
 
 /** Takes the lock on one host. @returns a function that releases it; undefined for an unreachable host */
@@ -92,7 +101,7 @@ async function lockHost(host: InventoryHost, order: PQueue, running: Locking): P
   if (said.startsWith('held ')) return keep(session, taken, running);
   release();
   const busy = holderIn(said);
-  if (busy) throw failed(`${busy}; the lock is released when that run ends`);
+  if (busy) throw failed(`${busy}; the lock is released when that run ends`, { code: 'locked' });
   throw failed(`${host.name}: ${said || 'the host gave no answer'}`);
 }
 
@@ -131,6 +140,7 @@ function keep(session: HostSession, taken: Held, running: Locking): Release {
 
 function lockLost(host: string, name: string, holder: string): PlayError {
   return failed(`another run has taken the lock "${name}" while the connection was lost`, {
+    code: 'locked',
     why: holder,
     next: 'run the playbook again when that run has ended, or with --wait',
     where: { host },

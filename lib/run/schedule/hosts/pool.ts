@@ -1,3 +1,4 @@
+import type { LoginWait } from '../../../connection/definition.ts';
 import { RENEW_SECONDS, RenewableConnection } from '../../../connection/renewable.ts';
 import { localConnection } from '../../../connection/types/local.ts';
 import type { Epoch } from '../../../host/answer-cache.ts';
@@ -18,6 +19,7 @@ import { revealValue, type Secret } from '../../../util/secrets/secret.ts';
 import type { Connect, RunOptions } from '../../options.ts';
 import { isPosixOnly } from '../../prepare/posix-controller.ts';
 import { withoutContent } from './file-content.ts';
+import { firstLogin } from './first-login.ts';
 import { OrphanedHandlers } from './orphaned-handlers.ts';
 
 /**
@@ -34,6 +36,8 @@ export interface PoolOptions {
   /** Awaited before each change on a host. */
   readonly beforeChange?: (() => Promise<void>) | undefined;
   readonly connect: Connect;
+  /** How long to retry the first login to a host. */
+  readonly loginWait?: (host: InventoryHost) => Promise<LoginWait | undefined>;
   readonly emit: Listener;
   readonly redactor: Redactor;
   readonly author: Author;
@@ -49,6 +53,9 @@ export class Pool {
   /** How many hosts are being connected, and how many were connected so far. */
   readonly attempts = { pending: 0, succeeded: 0 };
   readonly orphans = new OrphanedHandlers();
+  /** By host: whether the play can continue without the login, so that the run need not wait for it yet. */
+  readonly skipsWait = new Map<string, () => Promise<boolean>>();
+  readonly #deferred = new Set<string>();
   readonly #options: PoolOptions;
   readonly #connections = new Map<string, Promise<RenewableConnection>>();
   readonly #sessions = new Map<string, Promise<HostSession>>();
@@ -98,6 +105,17 @@ export class Pool {
     if (!this.#failed.delete(login)) return;
     this.#connections.delete(login);
     for (const key of this.#sessions.keys()) if (key.startsWith(login)) this.#sessions.delete(key);
+  }
+
+  /** Repeats a failed login when a task needs it. */
+  defer(host: InventoryHost): void {
+    this.#deferred.add(host.name);
+    this.allowRetry(host);
+  }
+
+  /** Whether the host's login was deferred, and has not succeeded since. */
+  isDeferred(host: string): boolean {
+    return this.#deferred.has(host);
   }
 
   /** Makes each session of a host log in again before its next batch. Leases and locks stay held. */
@@ -250,7 +268,7 @@ export class Pool {
   #connection(host: InventoryHost): Promise<RenewableConnection> {
     const known = this.#connections.get(loginKey(host));
     if (known) return known;
-    const { connect, emit, run } = this.#options;
+    const { connect, emit, run, loginWait } = this.#options;
     const open = (signal = run.signal) =>
       connect(host, signal).catch((error: unknown) => {
         const detour = this.#detours.get(loginKey(host));
@@ -265,10 +283,18 @@ export class Pool {
     };
     this.attempts.pending += 1;
     const renewal = { open, onLoss, signal: run.signal, seconds: run.reconnectSeconds };
-    const opening = open()
+    const opening = firstLogin(open, {
+      wait: async () =>
+        this.#logins.has(host.name) || (await this.skipsWait.get(host.name)?.())
+          ? undefined
+          : loginWait?.(host),
+      onProgress: (text) => emit({ type: 'warning', code: 'login-wait', host: host.name, text }),
+      signal: run.signal,
+    })
       .then((first) => {
         const opened = new RenewableConnection(first, renewal);
         this.attempts.succeeded += 1;
+        this.#deferred.delete(host.name);
         getOrInsert(this.#logins, host.name, () => []).push(opened);
         return opened;
       })

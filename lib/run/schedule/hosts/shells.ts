@@ -1,6 +1,6 @@
 import { withRemoteUser } from '../../../connection/host-login.ts';
 import type { BecomeUser } from '../../../host/become/become-user.ts';
-import type { HostSession, Shell } from '../../../host/session.ts';
+import { type HostSession, LOOK_SECONDS, type Shell } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
 import { isReadOnly } from '../../../model/resources/reversible.ts';
@@ -84,7 +84,13 @@ export class Shells {
     const names = new Set([host, ...tasks.flatMap(({ options }) => options.on ?? [])]);
     const shells = new Map(
       await Promise.all(
-        [...names].map(async (name) => [name, await this.#shellFor(name, host, tasks)] as const),
+        [...names].map(async (name) => {
+          const open = () => this.#shellFor(name, host, tasks);
+          return [
+            name,
+            name === host && this.#running.pool.isDeferred(name) ? lazyShell(open) : await open(),
+          ] as const;
+        }),
       ),
     );
     return (on = host) => {
@@ -173,6 +179,25 @@ export class Shells {
 function isLoginOnly(name: string, owner: string, tasks: readonly Task[]): boolean {
   const delegated = name === owner ? [] : tasks.filter(({ options }) => options.on === name);
   return delegated.length > 0 && delegated.every(({ options }) => options.become === false);
+}
+
+/** A shell that logs in when it is first used. */
+function lazyShell(open: () => Promise<Shell>): Shell {
+  let opened: Shell | undefined;
+  const shell = async () => {
+    opened ??= await open();
+    return opened;
+  };
+  return {
+    lookSeconds: LOOK_SECONDS,
+    ask: async (...given) => (await shell()).ask(...given),
+    async *poll(...given) {
+      yield* (await shell()).poll(...given);
+    },
+    apply: async (...given) => (await shell()).apply(...given),
+    download: async (...given) => (await shell()).download(...given),
+    outdate: () => opened?.outdate(),
+  };
 }
 
 /**

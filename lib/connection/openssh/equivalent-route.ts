@@ -1,5 +1,3 @@
-// OpenSSH tells the agent which host a forwarded request comes from, so that the agent can enforce a key's destination
-// constraints. The built-in client cannot do that.
 import { existsSync } from 'node:fs';
 import type { ConnectionDefaults, Route } from '../definition.ts';
 import type { Wanted } from '../ssh/config/settings.ts';
@@ -8,15 +6,14 @@ import type { SshRun } from '../ssh/run-context.ts';
 import { prepareOpenssh } from '../types/openssh.ts';
 import type { VarReader } from '../var-reader.ts';
 
-/** The route with the system's `ssh`, with the same keys and known hosts. Undefined if no agent is forwarded to the host. */
-export async function forwardingRoute(
+/** The route with the system's `ssh`, with the same keys and known hosts as the built-in client would use. */
+export async function equivalentRoute(
   wanted: Wanted,
   run: SshRun,
   vars: VarReader,
   defaults: ConnectionDefaults,
-): Promise<Route | undefined> {
-  const { forwardedAgent, privateKeyFiles, knownHostsFiles, user } = (await resolveHop(wanted, run)).target;
-  if (forwardedAgent === undefined) return undefined;
+): Promise<Route> {
+  const { privateKeyFiles, knownHostsFiles, user } = (await resolveHop(wanted, run)).target;
   const config = wanted.options.configFile === undefined ? ownFile() : undefined;
   const options = [
     ...(config !== undefined && existsSync(config) ? ['-F', config] : []),
