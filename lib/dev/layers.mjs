@@ -27,7 +27,7 @@ const ALLOWED = {
   adhoc: 'facts inventory model host tasks run undo',
   job: 'vault inventory connection model host report journal run undo',
   index: 'job facts vault inventory connection model deprecated host tasks run lint adhoc',
-  testing: 'inventory connection model host tasks run index',
+  testing: 'job inventory connection model host tasks run index',
   load: 'vault inventory model tasks run ansible index',
   'saved-plan': 'model report journal run load',
   request: 'job vault inventory connection model host report journal run load saved-plan adhoc undo temporal',

@@ -65,10 +65,6 @@ export function run(
   playbook: Playbook | ParametricPlaybook,
   options: Offered<RunInput>,
 ): Promise<RunResult & Partial<Recorded>>;
-export function run(
-  playbook: Playbook | ParametricPlaybook,
-  options: Offered<RunOptions>,
-): Promise<RunResult>;
 export function run(playbook: Playbook | ParametricPlaybook, input: RunInput): Promise<RunResult> {
   return asRun(async () => {
     checkKinds(input, 'a run', INPUT, 'inventory');
@@ -76,6 +72,15 @@ export function run(playbook: Playbook | ParametricPlaybook, input: RunInput): P
     if (needsNoJob(input)) return execute(playbook, input);
     const name = input.playbookName ?? playbook?.name ?? 'playbook';
     return performOpened(name, () => jobOf(name, playbook, input), pick(input, CONTEXT));
+  });
+}
+
+/** The inventory and the variables that `run` would use for this input. @throws PlayError `input` */
+export function loadInput(playbook: Playbook, input: RunInput): Promise<RunOptions> {
+  return asRun(async () => {
+    checkKinds(input, 'a run', INPUT, 'inventory');
+    useWorkingDirectory(input.cwd);
+    return needsNoJob(input) ? input : (await jobOf('playbook', playbook, input)).options;
   });
 }
 

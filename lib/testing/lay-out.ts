@@ -1,17 +1,9 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type {
-  CheckedVars,
-  HostFacts,
-  Inventory,
-  Reply,
-  Report,
-  RoleUse,
-  Script,
-  StepContext,
-  Task,
-} from '../index.ts';
+import type { CheckedVars, HostFacts, Reply, Report, RoleUse, Script, StepContext, Task } from '../index.ts';
 import { noExtraVars } from '../inventory/vars/extra-vars.ts';
+import { pick } from '../job/options.ts';
+import { loadInput, type RunInput } from '../job/run.ts';
 import { flatTasks, type HostQuery } from '../model/flow/task-list.ts';
 import { orNoTasks } from '../model/step.ts';
 import { namedHost } from '../run/prepare/hosts-of.ts';
@@ -25,9 +17,11 @@ import { withHostFacts } from '../run/prepare/vars/play-vars.ts';
 /** The answer to a fact: stdout, a whole reply, or `null` for a host that can't answer. */
 export type FactAnswer = string | Partial<Reply> | null;
 
+/** The options of `run` that determine the hosts and their variables. */
+const INPUT = { inventory: true, vars: true, extraVars: true, vault: true, cwd: true };
+
 /** The options of {@link layOut}. */
-export interface LayOutOptions {
-  readonly inventory: Inventory;
+export interface LayOutOptions extends Pick<RunInput, keyof typeof INPUT> {
   /** A pattern for the hosts of the play. Default `all`. */
   readonly hosts?: string;
   /** The facts of all hosts, for a role's `tasks`. Ansible's facts are variables: set them in the inventory. */
@@ -53,11 +47,13 @@ export interface LaidOut {
  * @throws PlayError `input` for errors that a run would find before it contacts a host; Error for a missing answer
  */
 export async function layOut(use: RoleUse, options: LayOutOptions): Promise<LaidOut> {
-  const { inventory, hosts: pattern = 'all' } = options;
+  const { hosts: pattern = 'all' } = options;
   const warnings: string[] = [];
   const reports: Report[] = [];
   const playbook = { plays: [{ name: use.name, hosts: pattern, roles: [use] }] };
-  const [play] = plan(playbook, inventory, noExtraVars, {}, (text) => void warnings.push(text));
+  const input = { ...pick(options, INPUT), inventory: options.inventory };
+  const { inventory, extraVars = noExtraVars } = await loadInput(playbook, input);
+  const [play] = plan(playbook, inventory, extraVars, {}, (text) => void warnings.push(text));
   const [role] = play?.roles ?? [];
   if (play === undefined || role === undefined) throw new Error(`the play of ${use.name} has no hosts`);
   let hosts = hostsOf(play, role.vars);
@@ -97,7 +93,7 @@ export async function layOut(use: RoleUse, options: LayOutOptions): Promise<Laid
       const rendering = {
         host,
         inventory,
-        extra: {},
+        extra: extraVars.vars,
         layers: () => [play.views.scope(host, { roles: [use] }, use).vars, declaredVars(view.vars)],
         selected: () => true,
       };
