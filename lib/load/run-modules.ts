@@ -5,6 +5,7 @@ import { createRequire } from 'node:module';
 import { extname, join } from 'node:path';
 import type { Jiti, ModuleCache } from 'jiti';
 import { packageRoot } from '../util/package.ts';
+import { isEdited, rejectOutdated } from './native-modules.ts';
 import { offerModule, unchangedFiles } from './program-modules.ts';
 
 /** What a run has loaded. */
@@ -16,8 +17,6 @@ export interface RunModules {
 
 /** The compiled modules of packages stay until the process ends. */
 const packages: ModuleCache = {};
-/** The first text of each imported file. */
-const firstTexts = new Map<string, string>();
 /** The run that loaded last, and the user's files that it added to the cache of Node.js. */
 let previous: { readonly run?: RunModules; readonly native: string[] } = { native: [] };
 
@@ -46,8 +45,17 @@ export async function importInRun(
   }
   const before = new Set(Object.keys(native));
   const compiledBefore = new Set(Object.keys(Object.assign(run.cache, packages)));
+  // jiti looks up each file here before it compiles the file or leaves it to Node.js.
+  const requested = new Set<string>();
+  const cache = new Proxy(run.cache, {
+    get(target, file: string) {
+      const module = target[file];
+      if (!module) requested.add(file);
+      return module;
+    },
+  });
   try {
-    return await evaluate(jiti, realpathSync(path), run.cache);
+    return await evaluate(jiti, realpathSync(path), cache);
   } finally {
     const added = Object.keys(native).filter((file) => !before.has(file) && isOfUser(file));
     for (const [file, module] of Object.entries(run.cache)) {
@@ -59,6 +67,9 @@ export async function importInRun(
     for (const file of added) run.files.add(file);
     previous.native.push(...added.filter((file) => !ofProgram.some(([own]) => own === file)));
     Object.assign(native, Object.fromEntries(ofProgram));
+    // This error replaces an error of the import, which the old code may have caused.
+    const uncompiled = [...requested].filter((file) => /\.[cm]?js$/.test(file) && !run.cache[file]);
+    rejectOutdated(jiti, uncompiled, run.files, isOfUser);
   }
 }
 
@@ -68,13 +79,11 @@ async function evaluate(jiti: Jiti, filename: string, cache: ModuleCache): Promi
   if (known) return known.exports;
   if (!/^(?:\.[cm]?[jt]sx?)?$/.test(extname(filename))) return jiti.import<object>(filename);
   const text = readFileSync(filename, 'utf8');
-  if (!firstTexts.has(filename)) firstTexts.set(filename, text);
-  const isEdited = firstTexts.get(filename) !== text;
   return jiti.evalModule(text, {
     filename,
     cache,
     async: true,
-    ...(isEdited && { forceTranspile: true }),
+    ...(/\.[cm]?js$/.test(filename) && isEdited(filename) && { forceTranspile: true }),
   }) as object;
 }
 
