@@ -3,7 +3,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { nameOption } from '../../connection/lab/names.ts';
 import { relayDelay } from '../../connection/lab/relay-client.ts';
 import { inputError } from '../../util/errors.ts';
-import { existingLab, type Lab, systemOf } from './description.ts';
+import { existingLab, type Lab } from './description.ts';
 import { bootHost, isOn, killHost } from './host.ts';
 import { checkHost } from './inside.ts';
 import { withLock } from './machine/lock.ts';
@@ -43,7 +43,7 @@ export function killLabHost(labName: string, host: string): Promise<void> {
 export function startLabHost(labName: string, host: string): Promise<void> {
   return withHost(labName, host, async (lab) => {
     const { paths } = lab;
-    if (!(await isOn(paths, host))) await bootHost(paths, host, systemOf(lab, host).image);
+    if (!(await isOn(paths, host))) await bootHost(paths, host, lab);
     if (!existsSync(paths.host(host).cut)) await waitForSsh(paths, host);
   });
 }

@@ -2,6 +2,7 @@ import { appendFile, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hardwareAddress, hostAddress, hostLines, subnetPrefix } from '../../connection/lab/names.ts';
 import type { LabPaths } from '../../connection/lab/paths.ts';
+import { type Description, systemOf } from './description.ts';
 import { endCgroup, labCgroup } from './machine/cgroup.ts';
 import { startDetached } from './machine/command.ts';
 import {
@@ -50,6 +51,7 @@ const boot = `
 cgroup=$1
 shift
 name=$1 root=$2 image=$3 upper=$4 work=$5 cut=$6 bridge=$7 address=$8 hardware=$9
+shift 9
 
 mount -t overlay overlay -o "lowerdir=$image,upperdir=$upper,workdir=$work" "$root"
 
@@ -76,16 +78,20 @@ export SYSTEMD_NSPAWN_API_VFS_WRITABLE=network
 # Units of servers need more open files than a container gets by default.
 exec systemd-nspawn --quiet --boot --register=no --keep-unit --settings=no --link-journal=no \\
   --machine="$name" --hostname="$name" --directory="$root" --network-namespace-path=/proc/self/ns/net \\
-  --capability=CAP_NET_ADMIN,CAP_NET_RAW --rlimit=NOFILE=1024:524288 --resolv-conf=off --timezone=off
+  --capability=CAP_NET_ADMIN,CAP_NET_RAW --rlimit=NOFILE=1024:524288 --resolv-conf=off --timezone=off "$@"
 `;
 
+/** The nspawn options without which runc can't start a container. */
+const NESTED_CONTAINERS = ['--system-call-filter=@keyring', '--system-call-filter=bpf'];
+
 /** Starts the host's boot and returns at once. The host outlives this process. */
-export async function bootHost(lab: LabPaths, host: string, image: string): Promise<void> {
+export async function bootHost(lab: LabPaths, host: string, description: Description): Promise<void> {
   const paths = lab.host(host);
   const address = `${hostAddress(host)}/${subnetPrefix}`;
-  const disk = [paths.root, image, paths.upper, paths.work];
+  const disk = [paths.root, systemOf(description, host).image, paths.upper, paths.work];
   const network = [paths.cut, lab.bridgeNamespace, address, hardwareAddress(host)];
-  const args = [paths.pid, boot, await hostCgroup(lab, host), host, ...disk, ...network];
+  const options = description.profile?.nestedContainers ? NESTED_CONTAINERS : [];
+  const args = [paths.pid, boot, await hostCgroup(lab, host), host, ...disk, ...network, ...options];
   await rm(paths.pid, { force: true });
   await startDetached('sh', ['-euc', supervise, 'sh', ...args], paths.console, hostEnvironment);
 }

@@ -79,6 +79,10 @@ function checkSameLab(lab: LabPaths, before: Description, { release, profile, ho
       next: `${next}; a larger --hosts adds hosts with ${release}`,
     });
   }
+  if (profile !== undefined && profile.nestedContainers !== before.profile?.nestedContainers) {
+    const setting = `nestedContainers: ${before.profile?.nestedContainers ?? false}`;
+    throw inputError(`the hosts of lab ${lab.name} were created with ${setting}`, { next });
+  }
   if (profile !== undefined && !isDeepStrictEqual(before.profile, profile)) {
     throw inputError(`the hosts of lab ${lab.name} were created with other packages`, {
       why: `installed: ${before.profile?.packages.join(', ') ?? 'unknown, because an earlier version created them'}`,
@@ -110,7 +114,7 @@ async function raise(lab: LabPaths, description: Description, say: Say): Promise
       }
       if (on) return;
       say(`${host}: booting`);
-      await bootHost(lab, host, image);
+      await bootHost(lab, host, description);
     }),
   );
   await writeKnownHosts(lab, names);

@@ -17,9 +17,12 @@ export interface Profile {
   readonly removed: readonly string[];
   /** Debian source packages whose upstream archives `lab up` puts into the folder of sources. */
   readonly sources: readonly string[];
+  /** Whether the hosts may run containers. This allows the keyring and `bpf` system calls, which nspawn otherwise blocks. */
+  readonly nestedContainers?: true;
 }
 
-type Part = keyof Profile;
+const NESTED = 'nestedContainers';
+type Part = Exclude<keyof Profile, typeof NESTED>;
 
 /** Hosts with only what the lab itself needs. */
 export const bare: Profile = { packages: [], offered: [], removed: [], sources: [] };
@@ -35,9 +38,10 @@ const SHAPES: Readonly<Record<Part, { readonly shape: RegExp; readonly what: str
   removed: { shape: /^(?:\/[\w.*?+-]+)+$/, what: 'an absolute path' },
   sources: { shape: PACKAGE, what: 'the name of a Debian source package' },
 };
+const KEYS = [...Object.keys(SHAPES), NESTED];
 
 /**
- * Reads a profile: a YAML file of lists, each of which may be missing.
+ * Reads a profile: a YAML map in which every key is optional.
  * @throws PlayError `input` with the place of the mistake
  */
 export async function readProfile(file: string): Promise<Profile> {
@@ -55,13 +59,14 @@ export function parseProfile(text: string, file: string): Profile {
   if (yaml.data === undefined) return bare;
   if (!isMap(yaml.data))
     throw inputError("a lab's profile must be a map of lists", { where: yaml.place, next: partsHelp() });
-  const parts = yaml.entries(yaml.data).map(({ key, place, value }) => {
+  const parts = yaml.entries(yaml.data).flatMap(({ key, place, value }): [string, unknown][] => {
+    if (key === NESTED) return isSwitchedOn(key, value, place) ? [[key, true]] : [];
     if (!isPart(key))
       throw inputError(`unknown key "${key}" in a lab's profile`, {
         where: place,
-        next: didYouMean(key, Object.keys(SHAPES)) ?? partsHelp(),
+        next: didYouMean(key, KEYS) ?? partsHelp(),
       });
-    return [key, listOf(key, value, place)] as const;
+    return [[key, listOf(key, value, place)]];
   });
   return { ...bare, ...Object.fromEntries(parts) };
 }
@@ -89,6 +94,11 @@ export async function profileIn(
   return file === undefined ? undefined : { file, profile: await readProfile(join(folder, file)) };
 }
 
+function isSwitchedOn(key: string, value: Value, where: Place): boolean {
+  if (typeof value !== 'boolean') throw inputError(`"${key}" must be true or false`, { where });
+  return value;
+}
+
 function listOf(part: Part, value: Value, place: Place): readonly string[] {
   if (value === null) return [];
   if (!Array.isArray(value)) throw inputError(`"${part}" must be a list`, { where: place });
@@ -112,5 +122,5 @@ function isPart(key: string): key is Part {
 }
 
 function partsHelp(): string {
-  return `its keys are ${Object.keys(SHAPES).join(', ')}`;
+  return `its keys are ${KEYS.join(', ')}`;
 }
