@@ -1,7 +1,7 @@
 // Remembers the URL of a downloaded file. Each line of its record has the checksums of one version's content and URL.
 import { type Script, sh } from '../../util/sh.ts';
 import { sha256Of } from '../files/support/checksum.ts';
-import { findRecords, recordFile, writeRecord } from './records.ts';
+import { findRecords, recordFile, writeRecord } from '../support/records.ts';
 
 export const OTHER_URL = 'other URL';
 export const MODIFIED = 'modified after a download from another URL';
@@ -11,7 +11,7 @@ export const MODIFIED = 'modified after a download from another URL';
  * had this checksum, and the latest download came from another URL.
  */
 export function originProbe(path: string, url: string): Script {
-  return sh`${findRecords}
+  return sh`${findRecords('transfers.1')}
 if [ -f "$p" ] && [ -n "$records" ] && [ -f ${recordFile(path)} ]; then
   origin= latest=
   while read -r content url; do
@@ -28,6 +28,7 @@ fi`;
 export function recordOrigin(path: string, url: string): Script {
   const file = recordFile(path);
   return writeRecord(
+    'transfers.1',
     path,
     file,
     sh`sed 1d ${file} 2>/dev/null | tail -n 20; sum=$(sha256sum <${path}); echo "\${sum%% *}" ${sha256Of(url)}`,

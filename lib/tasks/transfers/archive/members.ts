@@ -3,7 +3,7 @@ import { basename } from 'node:path/posix';
 import { parentsOf, type Resource } from '../../../model/resources/resource.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 import { hostPath } from '../../support/paths.ts';
-import { recordFile, writeRecord } from '../records.ts';
+import { recordFile, writeRecord } from '../../support/records.ts';
 import { STAMP } from '../replace-tree.ts';
 import { type ArchiveWant, extractionId } from './want.ts';
 
@@ -21,7 +21,7 @@ export function memberRecord(want: ArchiveWant, sum: Script): Script {
 export function recordMembers(want: ArchiveWant, stamp: string): Script {
   const path = hostPath(want.to);
   const prune = sh`find ${recordFile(path)}-* -mtime +30 -exec rm -f -- {} + 2>/dev/null`;
-  return writeRecord(path, memberRecord(want, sh`${stamp}`), sh`${prune}; ${listMembers}`);
+  return writeRecord('transfers.1', path, memberRecord(want, sh`${stamp}`), sh`${prune}; ${listMembers}`);
 }
 
 /** Prints `missing NAME` for each name in the file `$names` that `$p` lacks. It does not look below a missing directory or a link. */

@@ -5,8 +5,8 @@ import { listMounts } from '../../files/support/mounts.ts';
 import { withOwnerAliases } from '../../files/support/owner-aliases.ts';
 import { MOST_NAMED } from '../../support/losses.ts';
 import { besideName, hostPath } from '../../support/paths.ts';
+import { findRecords } from '../../support/records.ts';
 import { listLocalFiles } from '../local-files.ts';
-import { findRecords } from '../records.ts';
 import { STAMP } from '../replace-tree.ts';
 import { knownSum, parseSource, type SourceState, sourceProbe } from '../source.ts';
 import { type Lineage, parseAuthor, type StampHeader } from './lineage.ts';
@@ -98,7 +98,7 @@ function directoryProbe(want: ArchiveWant): Script {
     ${listLocalFiles}
   fi
   if [ "$stamp" = "$wanted" ]; then
-    ${findRecords}
+    ${findRecords('transfers.1')}
     if [ -n "$records" ]; then names=${memberRecord(want, sh`"$wanted"`)}; ${missingProbe(want)}; fi
   elif [ -n "$stamp" ]; then ${listContents}; fi
 fi`;

@@ -1,17 +1,26 @@
-// What `download` and `archive` remember on a host. Records are looked up by content, so they stay valid after a rollback.
+// What `download`, `archive` and `compose` remember on a host. Records are looked up by content, so they stay valid after a rollback.
 import { defineOwn } from '../../model/host-state.ts';
 import { addition } from '../../model/new-path.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { sha256Of } from '../files/support/checksum.ts';
 
-/** The name of the directory has the version of the format. The first line of each record is the path that it describes. */
-const DIRECTORIES = sh`/var/lib/ts-play/transfers.1 "\${HOME-}/.local/state/ts-play/transfers.1"`;
+/** A directory of records. Its name has the version of the format. The first line of each record is the path that it describes. */
+type Store = 'transfers.1' | 'compose.1';
+
+function directories(store: Store): Script {
+  return sh`/var/lib/ts-play/${store} "\${HOME-}/.local/state/ts-play/${store}"`;
+}
+
 /** Prefix of the directory of a user without a writable home. */
-const SPARE = '/var/tmp/ts-play-transfers.1-';
+function spare(store: Store): string {
+  return `/var/tmp/ts-play-${store}-`;
+}
 
 /** Sets `$records` to this user's directory, or to nothing. It changes the working directory. */
-export const findRecords = sh`${defineOwn}
-for records in ${DIRECTORIES} ${SPARE}* ''; do if [ -n "$records" ] && own "$records"; then break; fi; done`;
+export function findRecords(store: Store): Script {
+  return sh`${defineOwn}
+for records in ${directories(store)} ${spare(store)}* ''; do if [ -n "$records" ] && own "$records"; then break; fi; done`;
+}
 
 /** The file of a path's record, as a shell word. */
 export function recordFile(path: string): Script {
@@ -22,12 +31,12 @@ export function recordFile(path: string): Script {
  * Code to append to a script. It replaces a record with the output of `print`, and deletes the records of paths that no longer
  * exist. A failure does not fail the change.
  */
-export function writeRecord(path: string, file: Script, print: Script): Script {
+export function writeRecord(store: Store, path: string, file: Script, print: Script): Script {
   return addition(sh`
 (
-${findRecords}
-[ -n "$records" ] || for records in ${DIRECTORIES} ''; do
-  if [ -z "$records" ]; then records=$(mktemp -d ${SPARE}XXXXXXXXXX) || exit
+${findRecords(store)}
+[ -n "$records" ] || for records in ${directories(store)} ''; do
+  if [ -z "$records" ]; then records=$(mktemp -d ${spare(store)}XXXXXXXXXX) || exit
   elif (umask 022; mkdir -p -- "\${records%/*}" && mkdir -m 700 -- "$records") 2>/dev/null; then break; fi
 done
 for record in "$records"/*; do
