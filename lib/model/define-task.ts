@@ -87,6 +87,12 @@ export function defineTask<Want, State>(
       predicts: type.predict !== undefined,
       accounts: type.accounts?.(want),
       probe,
+      ...(type.preview && {
+        preview(pending) {
+          const future = type.preview?.(want, pending);
+          return future && { ...future, as: probe.as, parse: (reply) => ({ state: future.parse(reply) }) };
+        },
+      }),
       assess(answer, pending, predicted, step, origin) {
         const [reply, possible] = checkPrograms<Change>(programs, answer);
         const whole = type.after && pending.length > 0 && predictedOf(pending, WHOLE_STATE, stateId());
@@ -159,6 +165,7 @@ const UNKNOWN = [
   'predicts',
   'accounts',
   'probe',
+  'preview',
 ] as const;
 
 /** A task whose secret comes from a command. The run makes it when it has read the secret, so that the process never waits. */

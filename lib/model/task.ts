@@ -162,6 +162,11 @@ export interface TaskType<Want, State> {
    * known. Without it, the task is ok if they would fulfil all its wishes, and is otherwise compared with the host.
    */
   predict?(state: State, want: Want, pending: readonly Pending[]): State;
+  /**
+   * @internal For check mode, if only the host can tell what these earlier tasks would cause: a fact with the state after them.
+   * It replaces the type's own fact.
+   */
+  preview?(want: Want, pending: readonly Pending[]): Fact<State> | undefined;
   /** @internal For check mode: whether this earlier task makes the result of `diff` an estimate. */
   dependsOn?(earlier: Pending, want: Want, state: State): boolean;
   /**
@@ -395,6 +400,8 @@ export interface Task {
   readonly accounts?: readonly string[] | undefined;
   /** The script that reads its state. */
   readonly probe: Probe;
+  /** @internal The `preview` of its type. */
+  readonly preview?: ((pending: readonly Pending[]) => Fact<Predicted> | undefined) | undefined;
   /**
    * Determines the changes from the output of the probe. Throws if the output can't be parsed.
    * @param predicted replaces what the probe has read: the result of `after` of an earlier assessment

@@ -7,6 +7,7 @@ export { type CommandWant, command } from './commands/command.ts';
 export { flushHandlers } from './commands/flush-handlers.ts';
 export { debug, fail } from './commands/messages.ts';
 export { type UntilWant, until } from './commands/until.ts';
+export { type ComposeWant, compose, type RegistryLogin } from './compose/compose.ts';
 export { type CronWant, cron } from './cron/cron.ts';
 export { type IniSettingWant, iniSetting } from './edits/ini-setting.ts';
 export { type LineWant, line } from './edits/line.ts';

@@ -15,7 +15,14 @@ export interface Undo {
   /** All else that it changes. They are restored in this order, after the paths. */
   readonly values?: readonly Restorable[] | undefined;
   /** For a change that makes a program load its files, such as a restart: this runs like a handler after earlier changes were restored. */
-  readonly repeat?: { readonly name: string; readonly script: Script } | undefined;
+  readonly repeat?:
+    | {
+        readonly name: string;
+        readonly script: Script;
+        /** @internal It also runs after the task's own values were restored, because it completes their `restore` scripts. */
+        readonly completesValues?: true;
+      }
+    | undefined;
 }
 
 /** A part of a host's state that is no file. Its scripts are stored on the host, and must work without the controller. */

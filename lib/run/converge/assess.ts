@@ -1,5 +1,6 @@
 import type { Answer } from '../../host/look.ts';
-import type { Assessment } from '../../model/task.ts';
+import type { Fact } from '../../model/fact.ts';
+import type { Assessment, Predicted } from '../../model/task.ts';
 import { resourcesBeside } from '../predict/claims.ts';
 import { isCondition } from './continuation.ts';
 import { refuseWithoutUser, unanswered } from './failures.ts';
@@ -16,6 +17,12 @@ export async function assess(entry: Entry, step: HostStep): Promise<Assessment> 
 /** If this fails, the task is probed once more, alone: the other probes may have used up the time, or the answer may be outdated. */
 export async function reassess(entry: Entry, step: HostStep): Promise<Assessment> {
   if (entry.assessments?.[0]) return entry.assessments[0];
+  const { task } = entry;
+  const preview = task.preview?.(step.prediction.pending(task));
+  if (preview) {
+    const [previewed = 'died'] = await step.shell(task.options.on).ask([preview]);
+    return assessAnswer(previewed, entry, step, preview);
+  }
   const answer = await step.answers.of(entry);
   try {
     return assessAnswer(answer, entry, step);
@@ -27,7 +34,13 @@ export async function reassess(entry: Entry, step: HostStep): Promise<Assessment
   }
 }
 
-export function assessAnswer(answer: Answer, entry: Entry, step: HostStep): Assessment {
+/** @param preview the fact that was read instead of the task's probe */
+export function assessAnswer(
+  answer: Answer,
+  entry: Entry,
+  step: HostStep,
+  preview?: Fact<Predicted>,
+): Assessment {
   const { task } = entry;
   if (typeof answer !== 'object')
     throw unanswered(
@@ -43,7 +56,7 @@ export function assessAnswer(answer: Answer, entry: Entry, step: HostStep): Asse
   const { originOf } = step;
   const origin = originOf && (() => originOf(task, step.list.tasks));
   try {
-    return task.assess(reply, step.prediction.pending(task), undefined, resources, origin);
+    return task.assess(reply, step.prediction.pending(task), preview?.parse(reply), resources, origin);
   } catch (thrown) {
     // A missing user explains the failure better than the probe's empty output.
     refuseWithoutUser(answer, task, false);

@@ -9,6 +9,7 @@ type Name =
   | 'CheckWant'
   | 'CommandWant'
   | 'UntilWant'
+  | 'ComposeWant'
   | 'CronWant'
   | 'IniSettingWant'
   | 'LineWant'
@@ -130,6 +131,32 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
       next: ['string'],
     },
     required: ['that', 'probe', 'holds', 'within'],
+  },
+  ComposeWant: {
+    fields: {
+      path: ['string'],
+      state: [{ literal: 'present' }, { literal: 'absent' }],
+      project: ['string'],
+      files: [{ items: ['string'] }],
+      envFiles: [{ items: ['string'] }],
+      profiles: [{ items: ['string'] }],
+      jobs: [{ items: ['string'] }],
+      pull: [{ literal: 'missing' }, { literal: 'always' }],
+      build: [{ literal: 'missing' }, { literal: 'always' }],
+      logins: [
+        {
+          items: [
+            {
+              fields: { registry: ['string'], user: ['string'], password: ['string', 'Secret'] },
+              required: ['registry', 'user', 'password'],
+            },
+          ],
+        },
+      ],
+      within: ['PositiveInteger'],
+      removeVolumes: ['boolean'],
+    },
+    required: ['path'],
   },
   CronWant: {
     fields: {

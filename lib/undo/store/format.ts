@@ -44,6 +44,8 @@ export interface StoredHandler {
   readonly oneAtATime?: string | undefined;
   /** Set for a command with `changedWhen: false`. */
   readonly isCommand?: boolean | undefined;
+  /** Set for a task that is also repeated after its own values were restored. */
+  readonly completesValues?: true | undefined;
   /** Its position among the handlers of its step. Missing for a task. */
   readonly rank?: number | undefined;
   /** The prefix of the markers that the run leaves if the handler fails. */

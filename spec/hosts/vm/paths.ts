@@ -196,6 +196,7 @@ export const WITHOUT_CASES: Readonly<Record<string, string>> = {
   'they make no path on the host':
     'check closedPorts daemonReload debug fail fetchFile flushHandlers http httpFact packageOf packagePlan reload restart unitFact until waitForPort',
   "the user's script makes the paths": 'action command',
+  'Docker makes the paths': 'compose',
   'the package manager or the firewall makes the paths':
     'firewall packageAutoremove packageFiles packageLists packageUpgrade packages',
   'boot.ts has their cases': 'reboot requireReboot',

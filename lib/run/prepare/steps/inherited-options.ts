@@ -71,12 +71,18 @@ function taskWith(task: Task, env: Environment): Task {
       };
     },
   });
-  const { call } = task;
+  const { call, preview } = task;
   return {
     ...task,
     warnings: [...(task.warnings ?? []), ...unexpandedReferences(env)],
     probe: probeWith(task.probe, probeSetup),
     assess: (...given) => assessmentWith(task.assess(...given)),
+    ...(preview && {
+      preview(pending) {
+        const fact = preview(pending);
+        return fact && probeWith(fact, probeSetup);
+      },
+    }),
     ...(call && {
       call: {
         ...call,

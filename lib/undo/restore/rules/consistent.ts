@@ -13,8 +13,11 @@ function notifiedBy({ tasks }: Difference): readonly StoredHandler[] {
 
 /** The restarts by later tasks, which may have loaded a change. */
 export function repeatsAfter({ kind, tasks }: Difference, { entries }: History): readonly StoredHandler[] {
-  const from = (tasks[0]?.at ?? 0) + (kind === 'path' ? 0 : 1);
-  return entries.slice(from).flatMap(({ about }) => about.repeats);
+  return entries
+    .slice(tasks[0]?.at ?? 0)
+    .flatMap(({ about }, i) =>
+      about.repeats.filter((each) => i > 0 || kind === 'path' || each.completesValues),
+    );
 }
 
 /** Everything that must run after a difference is restored. */

@@ -18,6 +18,11 @@ describe('lab profile', () => {
     assert.deepEqual(parseProfile('removed: [/var/log/nginx/*]\n', 'p.yml').removed, ['/var/log/nginx/*']);
   });
 
+  it('allows nested containers only on request', () => {
+    assert.deepEqual(parseProfile('nestedContainers: true\n', 'p.yml'), { ...bare, nestedContainers: true });
+    assert.deepEqual(parseProfile('nestedContainers: false\n', 'p.yml'), bare);
+  });
+
   it('is refused with the place of the mistake', () => {
     const cases: readonly (readonly [string, RegExp, number])[] = [
       ['packages: [a-one]\npackage: [b]\n', /unknown key "package"/, 2],
@@ -26,6 +31,7 @@ describe('lab profile', () => {
       ['offered: ["jq; reboot"]\n', /"jq; reboot" in "offered" is not the name of a Debian package/, 1],
       ['removed: ["/x $(reboot)"]\n', /is not an absolute path/, 1],
       ['removed: [x]\n', /is not an absolute path/, 1],
+      ['nestedContainers: [docker]\n', /"nestedContainers" must be true or false/, 1],
       ['[]\n', /must be a map of lists/, 1],
     ];
     for (const [text, message, line] of cases) {

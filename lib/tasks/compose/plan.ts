@@ -1,0 +1,121 @@
+// Decides what happens to each service, and why.
+import { posix } from 'node:path';
+import type { Change } from '../../model/task.ts';
+import type { Service } from './services.ts';
+import type { Container, Project } from './state.ts';
+import type { ComposeWant } from './want.ts';
+
+export interface Step {
+  readonly service: string;
+  readonly action: 'created' | 'recreated' | 'scaled' | 'removed' | 'started' | 'restarted' | 'awaited';
+  readonly reason: string;
+}
+
+export function planOf(project: Project, want: ComposeWant): readonly Step[] {
+  const { services, containers, defined } = project;
+  const reason = want.state === 'absent' ? 'the project is absent' : 'the files do not define it';
+  const obsolete = new Set(
+    containers.map(({ service }) => service).filter((name) => !defined.includes(name)),
+  );
+  return [
+    ...services.flatMap((service) => {
+      const [action, why] = actionOf(service, project) ?? [];
+      return action && why ? { service: service.name, action, reason: why } : [];
+    }),
+    ...[...obsolete].map((service) => ({ service, action: 'removed', reason }) as const),
+  ];
+}
+
+function actionOf(service: Service, project: Project): readonly [Step['action'], string] | undefined {
+  const { name, replicas, imageId, hash, isJob } = service;
+  const own = project.containers.filter((each) => each.service === name);
+  if (replicas === 0) return own.length > 0 ? ['removed', 'it has 0 replicas'] : undefined;
+  if (own.length === 0) return ['created', 'it has no container'];
+  if (previousImage(service, project)) return ['recreated', 'it has a new image'];
+  if (own.some((each) => each.hash !== hash))
+    return ['recreated', 'its configuration or environment has changed'];
+  if (own.some((each) => each.imageId !== imageId))
+    return ['recreated', imageId ? 'its tag has moved to another image' : 'its image is missing'];
+  const replaced = project.services.find(
+    (other) => service.attachedTo.includes(other.name) && actionOf(other, project)?.[0].endsWith('created'),
+  );
+  if (replaced) return ['recreated', `it is attached to ${replaced.name}`];
+  if (own.length !== replicas) return ['scaled', `it has ${own.length} of ${replicas} replicas`];
+  const stuck = own.find(needsRestart);
+  if (stuck) return ['restarted', `it is ${stuck.status === 'running' ? stuck.health : stuck.status}`];
+  const stopped = own.find(
+    ({ status, exitCode }) => status !== 'running' && !(isJob && status === 'exited' && exitCode === 0),
+  );
+  if (stopped)
+    return [
+      'started',
+      stopped.status === 'exited' ? `it has exited with code ${stopped.exitCode}` : 'it is not running',
+    ];
+  if (own.some(({ status, health }) => status === 'running' && (isJob || health === 'starting')))
+    return ['awaited', isJob ? 'it has not finished' : 'it is not healthy yet'];
+  return undefined;
+}
+
+function previousImage({ name, image, hash }: Service, { containers }: Project): string | undefined {
+  return containers.find((each) => each.service === name && each.image !== image && each.hash !== hash)
+    ?.image;
+}
+
+/** `up` would leave such a container as it is. */
+export function needsRestart({ status, health }: Container): boolean {
+  return status === 'paused' || status === 'restarting' || (status === 'running' && health === 'unhealthy');
+}
+
+export function diff(project: Project, want: ComposeWant): readonly Change[] {
+  checkProject(project, want);
+  return [
+    ...planOf(project, want).map(({ service, action, reason }) => ({
+      what: `service ${service}`,
+      to: `${action}: ${reason}`,
+    })),
+    ...project.services.flatMap((service) => {
+      const from = previousImage(service, project);
+      return from ? { what: `image of ${service.name}`, from, to: service.image } : [];
+    }),
+    ...project.volumes.map((name) => ({ what: `volume ${name}`, to: 'deleted' })),
+  ];
+}
+
+function checkProject({ name, origin, defined, services }: Project, want: ComposeWant): void {
+  const { path, project, state, jobs = [] } = want;
+  const baseName = (directory: string) =>
+    posix
+      .basename(directory)
+      .toLowerCase()
+      .replaceAll(/[^\w-]/g, '');
+  // By default, Compose takes two directories with the same name for one project, and replaces the other's containers.
+  const isElsewhere = origin && posix.relative(origin.path, path) !== '';
+  if (isElsewhere && project === undefined && baseName(origin.path) === name && baseName(path) === name)
+    throw new Error(
+      `the containers of the project ${name} were created from ${origin.path}: set project: '${name}' to take them over, or another name for a separate project`,
+    );
+  if (want.removeVolumes && name === '')
+    throw new Error(
+      `${path} has neither containers nor a Compose file, so its volumes are unknown: set project`,
+    );
+  const unknown = state === 'absent' ? undefined : jobs.find((job) => !defined.includes(job));
+  if (unknown !== undefined)
+    throw new Error(`the job ${unknown} is none of the services: ${defined.join(', ')}`);
+  const missing = services.find((each) => !each.imageId && !each.isBuilt && each.pullPolicy === 'never');
+  if (missing)
+    throw new Error(
+      `the host has no image ${missing.image}, and the pull_policy of ${missing.name} is never`,
+    );
+}
+
+/** Asks for a declaration where a service may change in a way that the probe can't see. */
+export function warnings({ services }: Project, { pull, build }: ComposeWant): readonly string[] {
+  return services.flatMap(({ name, isPulled, isBuilt, pullPolicy }) => {
+    if (isBuilt && build === undefined)
+      return `service ${name} is built only if its image is missing: set build to 'always' or 'missing'`;
+    const isRefreshed = isPulled && ![undefined, 'missing', 'if_not_present'].includes(pullPolicy);
+    return isRefreshed && pull === undefined
+      ? `the pull_policy of service ${name} has no effect: set pull to 'always' or 'missing'`
+      : [];
+  });
+}

@@ -1,0 +1,70 @@
+import { posix } from 'node:path';
+import type { PositiveInteger } from '../../model/arguments/scalars.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
+import { validateName } from '../support/names.ts';
+import { hostPath } from '../support/paths.ts';
+
+/** The credentials for a container registry. */
+export interface RegistryLogin {
+  /** As in `ghcr.io`, or `docker.io` for Docker Hub. */
+  readonly registry: string;
+  readonly user: string;
+  readonly password: string | Secret;
+}
+
+/**
+ * The host needs Docker and Compose v2 or later. Earlier tasks write the project's files. The task creates, recreates,
+ * starts and removes containers until they match these files, and waits until every service is healthy. See
+ * [Docker Compose](../../../docs/guide/compose.md).
+ */
+export interface ComposeWant {
+  /** The absolute path of the project's directory on the host. */
+  readonly path: string;
+  /** `absent` removes the project's containers and networks. Default `'present'`. */
+  readonly state?: 'present' | 'absent' | undefined;
+  /** The project's name. Default: `name` in the Compose file, or the name of the directory. */
+  readonly project?: string | undefined;
+  /** The Compose files, relative to `path` or absolute. Default: `compose.yaml` or another standard name, with its override file. */
+  readonly files?: readonly string[] | undefined;
+  /** The files with variables for interpolation. Default: `.env`. */
+  readonly envFiles?: readonly string[] | undefined;
+  /** The profiles to enable. The containers of other profiles are left alone. */
+  readonly profiles?: readonly string[] | undefined;
+  /** Services that exit when their work is done. The task waits for exit code 0. Dependencies with `service_completed_successfully` need not be listed. */
+  readonly jobs?: readonly string[] | undefined;
+  /** `always` pulls in every run, for tags that move. Default `'missing'`. */
+  readonly pull?: 'missing' | 'always' | undefined;
+  /** `always` builds in every run, so that a changed build context takes effect. Default `'missing'`. */
+  readonly build?: 'missing' | 'always' | undefined;
+  /** Registry credentials, as in `[{ registry: 'ghcr.io', user, password }]`. They are deleted from the host after the change. */
+  readonly logins?: readonly RegistryLogin[] | undefined;
+  /** How many seconds the services may take to become healthy after they have started. Default 120. */
+  readonly within?: PositiveInteger | undefined;
+  /** With `state: 'absent'`: also delete the project's volumes. `undo` cannot roll this back. */
+  readonly removeVolumes?: boolean | undefined;
+}
+
+export const DEFAULT_WITHIN = 120;
+
+export function validate(want: ComposeWant): void {
+  const { path, project, state, files, removeVolumes, logins = [] } = want;
+  hostPath(path);
+  if (project !== undefined) validateName('Compose project', project, /^[a-z0-9][a-z0-9_-]*$/);
+  for (const { registry } of logins) validateName('registry', registry, /^[^-\s]\S*$/);
+  if (files?.length === 0)
+    throw new Error(`compose ${path} has an empty list of files: name one, or omit files`);
+  if (removeVolumes && state !== 'absent')
+    throw new Error(`compose ${path} deletes volumes only with state: 'absent': omit removeVolumes`);
+}
+
+/** Where Compose finds a project. All paths are absolute. */
+export interface Location {
+  readonly path: string;
+  readonly files: readonly string[];
+  readonly envFiles: readonly string[];
+}
+
+export function locationOf({ path, files = [], envFiles = [] }: ComposeWant): Location {
+  const absolute = (file: string) => posix.resolve(path, file);
+  return { path: hostPath(path), files: files.map(absolute), envFiles: envFiles.map(absolute) };
+}

@@ -1,0 +1,115 @@
+import assert from 'node:assert/strict';
+import { type ComposeWant, compose, git, type Pending } from '../../../lib/index.ts';
+
+const path = '/srv/shop';
+
+function row(service: string, given: Readonly<Record<string, string>> = {}): string {
+  const { hash = 'h', id = 'i', image = 'app:1', state = 'running none 0', from = path } = given;
+  return `container shop-${service}-1 ${service} ${hash} ${id} ${image} ${state} time ["${from}","${from}/compose.yaml",null]`;
+}
+
+/** The assessment for a probe that has found these services and rows. The host has the image `app:1`. */
+function assess(services: Record<string, object>, rows: readonly string[], want: Partial<ComposeWant> = {}) {
+  const all = Object.entries(services).map(([name, each]) => [name, { image: 'app:1', ...each }]);
+  const stdout = [
+    `config ${JSON.stringify({ name: 'shop', services: Object.fromEntries(all) })}`,
+    ...Object.keys(services).flatMap((name) => [`hash ${name} h`, `defined ${name}`]),
+    'image app:1 i',
+    'project shop',
+    ...rows,
+  ].join('\n');
+  return compose({ path, ...want }).assess({ code: 0, stdout, stderr: '' }, []);
+}
+
+const changes = (...given: Parameters<typeof assess>) =>
+  assess(...given).changes.map(({ what, to }) => `${what} ${to}`);
+
+describe('compose', () => {
+  const cases: readonly (readonly [object, Record<string, string> | undefined, string])[] = [
+    [{}, undefined, 'created: it has no container'],
+    [{}, { hash: 'old' }, 'recreated: its configuration or environment has changed'],
+    [{}, { id: 'old' }, 'recreated: its tag has moved to another image'],
+    [{ deploy: { replicas: 2 } }, {}, 'scaled: it has 1 of 2 replicas'],
+    [{ scale: 0 }, {}, 'removed: it has 0 replicas'],
+    [{}, { state: 'running unhealthy 0' }, 'restarted: it is unhealthy'],
+    [{}, { state: 'paused none 0' }, 'restarted: it is paused'],
+    [{}, { state: 'exited unhealthy 0' }, 'started: it has exited with code 0'],
+    [{}, { state: 'running starting 0' }, 'awaited: it is not healthy yet'],
+  ];
+  for (const [service, container, expected] of cases)
+    it(`reports a service as ${expected}`, () => {
+      assert.deepEqual(changes({ web: service }, container ? [row('web', container)] : []), [
+        `service web ${expected}`,
+      ]);
+    });
+
+  it('accepts healthy services and finished jobs, and repeats a job that has failed', () => {
+    const services = {
+      web: { depends_on: { migrate: { condition: 'service_completed_successfully' } } },
+      migrate: {},
+      seed: {},
+    };
+    const rows = (code: number) => [
+      row('web', { state: 'running healthy 0' }),
+      row('migrate', { state: 'exited none 0' }),
+      row('seed', { state: `exited none ${code}` }),
+    ];
+    assert.deepEqual(changes(services, rows(0), { jobs: ['seed'] }), []);
+    assert.deepEqual(changes(services, rows(1), { jobs: ['seed'] }), [
+      'service seed started: it has exited with code 1',
+    ]);
+    assert.throws(() => changes(services, [], { jobs: ['sed'] }), /the job sed is none of the services/);
+  });
+
+  it('removes services that are not defined, but not those of other profiles', () => {
+    assert.deepEqual(changes({}, [row('old'), row('debug'), 'defined debug']), [
+      'service old removed: the files do not define it',
+    ]);
+  });
+
+  it('recreates a service with the service whose network it uses', () => {
+    const found = changes({ vpn: {}, web: { network_mode: 'service:vpn' } }, [
+      row('vpn', { hash: 'old' }),
+      row('web'),
+    ]);
+    assert.equal(found[1], 'service web recreated: it is attached to vpn');
+  });
+
+  it('takes over the project of another directory with the same name only on request', () => {
+    const rows = [row('web', { from: '/opt/shop' })];
+    assert.throws(() => changes({ web: {} }, rows), /created from \/opt\/shop: set project: 'shop'/);
+    assert.deepEqual(changes({ web: {} }, rows, { project: 'shop' }), []);
+  });
+
+  it('keeps the values of variables out of its state', () => {
+    const { state } = assess({ web: { environment: { TOKEN: 'tok-123456' } } }, []);
+    assert.doesNotMatch(JSON.stringify(state), /tok-123456/);
+    assert.equal(compose({ path }).probe.isPrivate, true);
+  });
+
+  it('asks for a declaration if images may change unnoticed', () => {
+    const services = { web: { build: {} }, db: { image: 'db:1', pull_policy: 'always' } };
+    assert.match(String(assess(services, []).warnings), /set build to .*set pull to /);
+    assert.deepEqual(assess(services, [], { build: 'missing', pull: 'always' }).warnings, []);
+  });
+
+  it('has no undo for the deletion of volumes', () => {
+    const want = { state: 'absent', removeVolumes: true } as const;
+    assert.deepEqual(changes({}, ['volume shop_data'], want), ['volume shop_data deleted']);
+    assert.equal(compose({ path, ...want }).hasUndo, false);
+    assert.equal(compose({ path, state: 'absent' }).hasUndo, true);
+  });
+
+  it('does not guess files that an earlier task would fetch', () => {
+    const clone = git({ repo: '/r', path });
+    const pending: Pending[] = [{ ...clone, task: clone.title }];
+    assert.throws(() => compose({ path }).preview?.(pending), /compose.yaml is not known yet/);
+  });
+
+  it('rejects invalid arguments', () => {
+    assert.throws(() => compose({ path: 'shop' }), /not an absolute path/);
+    assert.throws(() => compose({ path, project: 'My Shop' }), /not the name of a Compose project/);
+    assert.throws(() => compose({ path, files: [] }), /empty list of files/);
+    assert.throws(() => compose({ path, removeVolumes: true }), /only with state: 'absent'/);
+  });
+});
