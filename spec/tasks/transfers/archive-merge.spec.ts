@@ -107,6 +107,12 @@ describe('the members of an archive', () => {
     assert.equal(tree(), 'LICENSE bin bin/go bin/jq');
   });
 
+  it('are not removed by another task after their own task has left the list', async () => {
+    await world().change([pack('go1', 'bin/go'), pack('jq', 'bin/jq')]);
+    await world().change([pack('go2', 'bin/go')]);
+    assert.equal(tree(), 'bin bin/go bin/jq');
+  });
+
   it('are not removed by an overlay in another play, even if both plays have the same name', async () => {
     const tasks = [pack('base', 'index base'), pack('overlay', 'index overlay')];
     await world().plays(tasks);
