@@ -87,8 +87,16 @@ export interface Apply {
         finish(stdout: string): { readonly script: Script; readonly undo: Undo };
       }
     | undefined;
+  /** @internal Reads what only the script could find out from its output. */
+  readonly report?: (stdout: string) => ApplyReport;
   /** @internal Lets one script make this change together with adjacent ones. */
   readonly joint?: JointApply | undefined;
+}
+
+/** @internal Additional changes that a script has made, and its warnings. */
+export interface ApplyReport {
+  readonly changes: readonly Change[];
+  readonly warnings: readonly string[];
 }
 
 /** @internal The part of a change in a script for many. */

@@ -4,6 +4,7 @@ import {
   action,
   archive,
   block,
+  command,
   download,
   fetchFile,
   file,
@@ -149,12 +150,30 @@ describe('sources that an earlier task builds', () => {
       assert.deepEqual([exitCode, site.output, warnings().length], [0, '7', 1]);
     });
 
+    it('are rejected before contact with strict', async () => {
+      const tasks = [stop(), ...withResult(query, () => []), copy()];
+      await assert.rejects(site.play({ tasks }, { strict: true }), /dist\/v/);
+      assert.deepEqual(site.contacted, []);
+    });
+
     it('cause a warning before the first change if a later step reads them', async () => {
       await site.play({ preTasks: [stop(), ...withResult(query, () => [])], tasks: [copy()] });
       const [warning] = warnings();
       assert.ok(warning);
       assert.ok(site.events.indexOf(warning) < site.events.findIndex(({ type }) => type === 'task'));
     });
+  });
+
+  it('cause a warning if only a script without `creates` may build them', async () => {
+    const source = site.path('built');
+    const copy = () => file({ source, path: site.path('out') });
+    const warnings = () =>
+      site.events.filter((event) => event.type === 'warning' && event.code === 'unbuilt-source');
+    const declared = command({ run: sh`touch ${source}`, creates: source }, { on: 'localhost' });
+    await site.play({ tasks: [declared, copy()] }, { check: true });
+    assert.equal(warnings().length, 0);
+    await site.play({ tasks: [local(sh`:`), copy()] });
+    assert.equal(warnings().length, 1);
   });
 
   it('are rejected before contact if no earlier task can create them', async () => {

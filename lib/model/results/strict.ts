@@ -11,6 +11,7 @@ const DECLARATIONS = {
   'failed-once': 'if the other hosts do not depend on the task, give it ignoreFailure: true',
   'unused-extra-var': 'to pass a variable that may be unused, put it in a file: -e @vars.yml',
   'misspelled-variable': 'if they are different variables, set both in the inventory',
+  'missing-source': "if such a task creates the source, give the role allow: ['missing-source']",
   'early-error':
     "if earlier code sets a value that the step reads, use a handoff, or give the role allow: ['early-error']",
 } as const;

@@ -2,7 +2,7 @@
 import type { Reply } from '../../model/fact.ts';
 import { isRepeatable } from '../../model/resources/reversible.ts';
 import { HIDDEN_OUTPUT, maskOutput } from '../../model/secret-output.ts';
-import type { Assessment } from '../../model/task.ts';
+import type { Apply, Assessment } from '../../model/task.ts';
 import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
 import { assess, reassess } from './assess.ts';
@@ -82,23 +82,30 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   if (changes.length === 0) return OK;
   const { failure, hasChanged = () => true } = task.judge ?? {};
   if (hasChanged !== false && (await step.confirm?.(task, changes)) === false) return NOT_CONFIRMED;
-  const reply = await runScript(entry, assessment, step);
+  const { reply, apply: sent } = await runScript(entry, assessment, step);
   if (reply === 'outdated') return change(entry, step, finish);
   entry.reply = reply;
   if (task.hasSecretOutput) maskOutput(reply);
   const shown = task.hasSecretOutput ? { code: reply.code, stdout: '', stderr: HIDDEN_OUTPUT } : reply;
   const what = failure ? failure(reply) : exitFailure(shown);
   if (what !== undefined) throw failed(what, { why: lastLines(shown) });
+  const report = sent.report?.(reply.stdout);
+  for (const text of report?.warnings ?? []) step.warn(text, 'task');
   await finish?.(entry, step);
   checkUntil(task, reply);
-  if (hasChanged !== false && hasChanged(reply)) return { status: 'changed', changes };
+  if (hasChanged !== false && hasChanged(reply))
+    return { status: 'changed', changes: [...changes, ...(report?.changes ?? [])] };
   const script = step.markers.withdraw(task);
   if (script)
     await step.answers.send(entry, { title: task.title, apply: { script }, onLine() {} }, entry.index + 1);
   return OK;
 }
 
-async function runScript(entry: Entry, assessment: Assessment, step: HostStep): Promise<Reply | 'outdated'> {
+async function runScript(
+  entry: Entry,
+  assessment: Assessment,
+  step: HostStep,
+): Promise<{ readonly reply: Reply | 'outdated'; readonly apply: Apply }> {
   const { task, progress } = entry;
   progress.applying(step.recorder?.placeOf(task));
   notifyHandlers(task, step.list);
@@ -109,5 +116,5 @@ async function runScript(entry: Entry, assessment: Assessment, step: HostStep): 
     throw interruptedApply(thrown, task);
   });
   if (reply === 'timeout' || reply === 'died') throw cutShort(reply, task, 'change');
-  return reply;
+  return { reply, apply };
 }

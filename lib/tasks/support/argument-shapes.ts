@@ -532,6 +532,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
     fields: {
       to: ['string'],
       merge: ['boolean'],
+      series: ['string'],
       restore: ['boolean'],
       owner: ['string'],
       group: ['string'],

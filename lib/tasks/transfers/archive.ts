@@ -21,7 +21,7 @@ import { fetchedResource, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { isParent } from '../support/pending.ts';
 import { lineageOf, type Predecessor } from './archive/lineage.ts';
-import { recordMembers, unintended } from './archive/members.ts';
+import { managedIn, recordMembers, unintended } from './archive/members.ts';
 import { mergeArchive } from './archive/merge.ts';
 import { type ArchiveState, archiveFact } from './archive/state.ts';
 import { type ArchiveWant, isMerged, stampOf } from './archive/want.ts';
@@ -62,6 +62,7 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
       ? [pathResource(want.to, { type: 'directory', content: 'archive' })]
       : discarded(state, want),
   beside(now, { to }, step) {
+    if (now.stamps) return { ...now, managed: managedIn(to, step()) };
     if (now.missing) {
       const missing = new Set(unintended(now.missing, to, step()));
       return { ...now, missing: [...missing], removed: now.missing.filter((name) => !missing.has(name)) };
@@ -107,6 +108,8 @@ function validate(want: ArchiveWant): void {
   const { to } = want;
   if (hostPath(to) === '/' && !want.merge)
     throw new Error(`an archive can't be unpacked as '/': set merge: true`);
+  if (want.series !== undefined && !isMerged(want))
+    throw new Error(`series has no effect, because all of ${to} is replaced: remove it, or set merge: true`);
   validateAttributes(want);
   validateUnpacking(want);
   validateSource('an archive', want);
@@ -173,8 +176,8 @@ function diff(
 
 /** Which members are obsolete is known only after the new archive is extracted. */
 function mergeChanges(wanted: string, predecessors: readonly Predecessor[]): readonly Change[] {
-  const previous = predecessors.find(({ isCertain }) => isCertain);
-  const condition = previous ? '' : ' (if both archives have a file in common)';
+  const previous = predecessors.find(({ overlap }) => overlap === 'none' || overlap === 'one');
+  const condition = previous?.overlap === 'none' ? '' : ' (if the new archive is its next release)';
   const obsolete = {
     what: 'previous archive',
     from: `unmodified obsolete members${condition}`,
@@ -182,7 +185,7 @@ function mergeChanges(wanted: string, predecessors: readonly Predecessor[]): rea
   };
   return [
     { what: 'archive', from: previous?.stamp.slice(0, 12) ?? 'absent', to: wanted.slice(0, 12) },
-    ...(predecessors.length > 0 ? [obsolete] : []),
+    ...(predecessors.some(({ overlap }) => overlap !== 'never') ? [obsolete] : []),
   ];
 }
 

@@ -5,6 +5,15 @@ import { findRecords, recordFile, writeRecord } from '../support/records.ts';
 
 export const OTHER_URL = 'other URL';
 export const MODIFIED = 'modified after a download from another URL';
+export const UNRECORDED = 'not a recorded download';
+/** Stands for the URL of a file that was copied from the controller or the host. */
+const NO_URL = '-';
+
+/** Prints {@link UNRECORDED} if no download had the checksum `$sum` of the file `$p`. */
+export function contentProbe(path: string): Script {
+  return sh`${findRecords}
+if [ -f "$p" ] && ! { [ -n "$records" ] && grep -qs "^\${sum%% *} " ${recordFile(path)}; }; then echo ${UNRECORDED}; fi`;
+}
 
 /**
  * Prints {@link OTHER_URL} if the file `$p` with the checksum `$sum` came from another URL. Prints {@link MODIFIED} if no download
@@ -15,22 +24,23 @@ export function originProbe(path: string, url: string): Script {
 if [ -f "$p" ] && [ -n "$records" ] && [ -f ${recordFile(path)} ]; then
   origin= latest=
   while read -r content url; do
+    [ "$url" != ${NO_URL} ] || continue
     latest=$url
     if [ "$content" = "\${sum%% *}" ] && [ "$origin" != ${sha256Of(url)} ]; then origin=$url; fi
   done <${recordFile(path)}
-  if [ "\${origin:-$latest}" = ${sha256Of(url)} ]; then :
+  if [ -z "$latest" ] || [ "\${origin:-$latest}" = ${sha256Of(url)} ]; then :
   elif [ -n "$origin" ]; then echo ${OTHER_URL}
   else echo ${MODIFIED}; fi
 fi`;
 }
 
 /** Code to append to the script that has downloaded the file. */
-export function recordOrigin(path: string, url: string): Script {
+export function recordOrigin(path: string, url: string | undefined): Script {
   const file = recordFile(path);
   return writeRecord(
     'transfers.1',
     path,
     file,
-    sh`sed 1d ${file} 2>/dev/null | tail -n 20; sum=$(sha256sum <${path}); echo "\${sum%% *}" ${sha256Of(url)}`,
+    sh`sed 1d ${file} 2>/dev/null | tail -n 20; sum=$(sha256sum <${path}); echo "\${sum%% *}" ${url === undefined ? NO_URL : sha256Of(url)}`,
   );
 }

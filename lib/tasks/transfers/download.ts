@@ -20,7 +20,14 @@ import { fingerprint } from '../support/fingerprint.ts';
 import { fetchedResource, fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { forChanges } from '../support/programs.ts';
-import { MODIFIED, OTHER_URL, originProbe, recordOrigin } from './download-origin.ts';
+import {
+  contentProbe,
+  MODIFIED,
+  OTHER_URL,
+  originProbe,
+  recordOrigin,
+  UNRECORDED,
+} from './download-origin.ts';
 import {
   absoluteSource,
   knownSum,
@@ -44,7 +51,8 @@ export interface DownloadWant extends Sourced, Attributes {
   readonly to: string;
   /**
    * If true, a URL without `sha256` is downloaded and compared on every run, even in check mode. If false, an existing
-   * file keeps its content, owner and mode. Default: the file is updated when its source or URL changes.
+   * file keeps its content, owner and mode. Default: the file is updated when its source or URL changes. With `sha256` or a
+   * source that is not a URL, a modified file is also replaced, with a warning.
    */
   readonly update?: boolean | undefined;
 }
@@ -60,6 +68,8 @@ interface DownloadState {
   readonly isFromOtherUrl?: true;
   /** Set instead if the file was modified after that download. */
   readonly isModified?: true;
+  /** Set if the source has a known checksum, and no recorded download had the file's content. */
+  readonly isUnrecorded?: true;
 }
 
 export const downloadType: TaskType<DownloadWant, DownloadState> = {
@@ -104,12 +114,13 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
           sourceProbe(want),
           entryProbe(hostPath(want.to)),
           sh`if [ -f "$p" ]; then sum=$(sha256sum <"$p"); echo "$sum"; fi`,
-          'url' in want.source &&
-            (want.sha256 ?? want.update) === undefined &&
-            originProbe(hostPath(want.to), want.source.url),
+          want.update === undefined &&
+            ('url' in want.source && want.sha256 === undefined
+              ? originProbe(hostPath(want.to), want.source.url)
+              : contentProbe(hostPath(want.to))),
           isAskedAgain(want) && servedProbe(want),
         ),
-        parse: (reply) => parse(reply, want.to),
+        parse: (reply) => parse(reply, want),
       }),
     ),
   accounts: accountsOf,
@@ -126,14 +137,17 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
  */
 export const download = defineTask(downloadType);
 
-function warnings({ entry, isModified }: DownloadState, want: DownloadWant): readonly string[] {
+function warnings({ entry, isModified, isUnrecorded }: DownloadState, want: DownloadWant): readonly string[] {
   if (isModified && exists(entry))
     return [
       `${want.to} is not downloaded from its new URL, because the file was modified after its download: set update: true to replace it, or update: false to keep it`,
     ];
-  return want.update !== false && localSource(want)?.decrypted
-    ? exposureWarnings(want.to, entry, want.mode)
-    : [];
+  const isDecrypted = want.update !== false && localSource(want)?.decrypted;
+  const loss = `${want.to} is replaced, although it may have been modified: its content matches no recorded download. Set update: true to always replace it, or update: false to keep it`;
+  return [
+    ...(isUnrecorded && exists(entry) ? [loss] : []),
+    ...(isDecrypted ? exposureWarnings(want.to, entry, want.mode) : []),
+  ];
 }
 
 function isAskedAgain({ update, source, sha256 }: DownloadWant): boolean {
@@ -150,7 +164,8 @@ sha256sum <"$copy"
 ); [ $? = 0 ] || echo failed; fi`;
 }
 
-function parse({ stdout, stderr }: Reply, to: string): DownloadState {
+function parse({ stdout, stderr }: Reply, want: DownloadWant): DownloadState {
+  const { to } = want;
   const {
     rows: [first, sum = '', served],
     ...source
@@ -161,6 +176,11 @@ function parse({ stdout, stderr }: Reply, to: string): DownloadState {
   if (entry.kind === 'broken') throw new Error(`${to} is a dangling symbolic link`);
   if (served === 'failed') throw new Error(`can't download the source of ${to}: ${stderr}`);
   if (served === MODIFIED) return { entry, sha256: sum.slice(0, 64), isModified: true };
+  if (served === UNRECORDED) {
+    const state = { entry, sha256: sum.slice(0, 64), ...source };
+    const wanted = knownSum(want) ?? state.source?.sha256;
+    return wanted === undefined || wanted === state.sha256 ? state : { ...state, isUnrecorded: true };
+  }
   if (served === OTHER_URL) return { entry, sha256: sum.slice(0, 64), isFromOtherUrl: true };
   return { entry, sha256: sum.slice(0, 64), ...source, ...(served && { served: served.slice(0, 64) }) };
 }
@@ -191,7 +211,7 @@ function apply(want: DownloadWant, changes: readonly Change[], { entry, source }
   const attributes = exists(entry) ? want : newAttributes(want, source);
   const write = lines(newParents(path), replaceFile({ path, content, attributes }));
   return {
-    script: 'url' in want.source ? sh`${write}${recordOrigin(path, want.source.url)}` : write,
+    script: sh`${write}${recordOrigin(path, 'url' in want.source ? want.source.url : undefined)}`,
     uploads,
     // Some URLs return something else each time.
     ...(isAskedAgain(want) && { probe: downloadType.fact({ ...want, update: undefined }).script }),

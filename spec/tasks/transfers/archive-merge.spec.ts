@@ -86,16 +86,47 @@ describe('the members of an archive', () => {
       world().sh('cd opt; echo v9 >edited; touch -r old edited; touch data/new');
       const [before, v2] = [world().state(), pack('v2', 'bin/go type/file')];
       const { events } = await world().change([v2], { ...options, check: true });
-      assert.match(JSON.stringify(events), /"from":"unmodified obsolete members","to":"removed"/);
+      assert.match(JSON.stringify(events), /"from":"unmodified obsolete members[^"]*","to":"removed"/);
       await world().change([v2], options);
       assert.equal(tree(), 'bin bin/go data data/new edited type type/file');
       assert.equal((await world().undo({}, options)).exitCode, 0);
       assert.equal(world().state(), before);
     });
 
-  it('are removed by the next archive of the same task that has no file in common', async () => {
-    for (const version of ['v1', 'v2']) await world().change([pack(version, `app-${version}/run`)]);
-    assert.equal(tree(), 'app-v2 app-v2/run bin');
+  it('are removed by the next archive of the same series, and by no other series', async () => {
+    await world().change([pack('v1', 'app-v1/run', { series: 'app' })]);
+    const { said } = await world().change([pack('v2', 'other/run', { series: 'other' })]);
+    assert.doesNotMatch(said, /keeps files/);
+    const { events } = await world().change([pack('v3', 'app-v3/run', { series: 'app' })]);
+    assert.match(JSON.stringify(events), /"what":"obsolete member","from":"app-v1","to":"removed"/);
+    assert.equal(tree(), 'app-v3 app-v3/run bin other other/run');
+  });
+
+  it('stay with a warning if the same list extracts another application', async () => {
+    await world().change([pack('helm', 'helm LICENSE README.md')]);
+    const { said } = await world().change([pack('k9s-1', 'k9s old LICENSE README.md')]);
+    assert.match(said, /keeps files of an earlier archive.*: helm\. .*series/);
+    await world().change([pack('k9s-2', 'k9s LICENSE README.md')]);
+    assert.equal(tree(), 'LICENSE README.md bin helm k9s');
+  });
+
+  it('are removed if an archive with another name overwrites half of them', async () => {
+    for (const name of ['a', 'b']) await world().change([pack(name, `index only-${name}`)]);
+    assert.equal(tree(), 'bin index only-b');
+  });
+
+  it('stay with a warning if a patch overwrites an archive of 0.2.1', async () => {
+    await world().change([pack('app', 'index a b')]);
+    world().sh(`cd opt; sed -i '2s/2/1/; 3,$ { /^[.]/!d; }' .ts-play-archive.*`);
+    const { said } = await world().change([pack('hotfix', 'a')], { playbookName: 'hotfix.ts' });
+    assert.match(said, /keeps files of an earlier archive.*: b, index\./);
+    assert.equal(tree(), 'a b bin index');
+  });
+
+  it('stay if another task manages them', async () => {
+    await world().change([pack('v1', 'index etc/conf old')]);
+    await world().change([file({ path: world().at('opt/etc/conf'), content: 'v1\n' }), pack('v2', 'index')]);
+    assert.equal(tree(), 'bin etc etc/conf index');
   });
 
   it('are not removed by another task of the list, even if tags exclude their own task', async () => {
@@ -125,12 +156,12 @@ describe('the members of an archive', () => {
   });
 
   it('are removed if a stamp of 0.2.1 lists them, and the new archive overwrites that archive', async () => {
-    const v1 = pack('v1', 'bin/go old edited');
+    const v1 = pack('v1', 'bin/go bin/fmt old edited');
     await world().change([v1]);
     world().sh(`cd opt; sed -i '2s/2/1/; 3,$ { /^[.]/!d; }' .ts-play-archive.*; touch -d tomorrow edited`);
     await world().change([pack('jq', 'bin/jq')], { playbookName: 'jq.ts' });
-    await world().change([pack('v2', 'bin/go')]);
-    assert.equal(tree(), 'bin bin/go bin/jq edited');
+    await world().change([pack('v2', 'bin/go bin/fmt new')]);
+    assert.equal(tree(), 'bin bin/fmt bin/go bin/jq edited new');
   });
 
   it('are removed from a home directory that 0.2.0 has filled', async () => {
@@ -148,9 +179,9 @@ describe('the members of an archive', () => {
   });
 
   it('are not removed outside of the directory, whatever the stamp says', async () => {
-    await world().change([pack('v1', 'old')]);
+    await world().change([pack('v1', 'index old')]);
     world().sh(`cd opt; mv old ..; sed -i 's|[.]/old$|./../old|' .ts-play-archive.*`);
-    await world().change([pack('v2', 'new')]);
+    await world().change([pack('v2', 'index new')]);
     assert.equal(world().sh('cat old'), 'v1');
   });
 

@@ -80,6 +80,19 @@ inEveryShell('download', (box) => {
     assert.equal(await fetch('1', true), '1');
   });
 
+  it('warns before it replaces a modified file, but not an unmodified one', async () => {
+    const [to, onHost] = [box().path('file'), box().path('source')];
+    const warnings = async (update?: boolean) =>
+      String((await look(box(), download({ source: { onHost }, to, update }))).warnings);
+    writeFileSync(onHost, '1');
+    await converge(box(), download({ source: { onHost }, to }));
+    writeFileSync(onHost, '2');
+    assert.equal(await warnings(), '');
+    writeFileSync(to, 'edited');
+    assert.match(await warnings(), /may have been modified.*update: false/);
+    assert.equal(await warnings(true), '');
+  });
+
   it('keeps the old file if the downloaded one has another checksum', async () => {
     const to = box().path('file');
     writeFileSync(to, 'old');

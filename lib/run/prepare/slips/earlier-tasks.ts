@@ -1,10 +1,12 @@
 import { existsSync } from 'node:fs';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { isRescue } from '../../../model/flow/block.ts';
+import { strictly } from '../../../model/results/strict.ts';
+import { type CodedWarn, withCode } from '../../../model/results/warning.ts';
 import type { Task } from '../../../model/task.ts';
 import { isValidationError } from '../../../model/validate-task.ts';
 import { messageOf, type PlayError } from '../../../util/errors.ts';
-import { warnOfMissingSource } from '../../sources/missing-source.ts';
+import { warnOfMissingSource, warnOfUnbuiltSource } from '../../sources/missing-source.ts';
 import { type ControllerWrite, canAffect, omittedWrites, writeOf } from '../../sources/writes.ts';
 import type { Stage } from '../steps/stage.ts';
 import { hasCallback } from '../steps/task-cache.ts';
@@ -18,9 +20,11 @@ export class EarlierTasks {
   #hasCallbacks = false;
   /** The hosts that a guard stops. */
   readonly #stopped = new Set<string>();
-  readonly #warn: (text: string) => void;
+  readonly #warn: CodedWarn;
+  /** The paths that scripts on the controller declare with `creates`. */
+  readonly #created: string[] = [];
 
-  constructor(warn: (text: string) => void) {
+  constructor(warn: CodedWarn) {
     this.#warn = warn;
   }
 
@@ -44,13 +48,22 @@ export class EarlierTasks {
       const { sources } = task.sources?.error ? task.sources.reread() : task;
       if (sources?.error) {
         const writes = [...this.#writes, ...omittedWrites().values()];
-        const isBuilt = writes.some((write) => canAffect(write, sources));
-        if (!(isBuilt || this.#hasUnknownTasks) || sources.paths.some(existsSync)) errors.push(sources.error);
-        else if (!isBuilt && !this.#stopped.has(host.name)) warnOfMissingSource(sources.error, this.#warn);
+        const builds = writes.filter((write) => canAffect(write, sources));
+        const script = builds.at(-1);
+        const isDeclared =
+          builds.some(({ paths }) => paths) || canAffect({ title: '', paths: this.#created }, sources);
+        const warn = strictly(this.#warn, false, stage.use);
+        if (!(script || this.#hasUnknownTasks) || sources.paths.some(existsSync)) errors.push(sources.error);
+        else if (isDeclared || this.#stopped.has(host.name)) continue;
+        else if (script) warnOfUnbuiltSource(sources.error, script.title, withCode(warn, 'unbuilt-source'));
+        else warnOfMissingSource(sources.error, withCode(warn, 'missing-source'));
         continue;
       }
       const write = writeOf(task, host, stage.options.inventory);
       if (write) this.#writes.push(write);
+      for (const { state } of write ? (task.resources ?? []) : [])
+        if (typeof state !== 'string' && typeof state['creates'] === 'string')
+          this.#created.push(state['creates']);
       if (task.continuation) this.addUnknown(stage);
       this.#hasCallbacks ||= !stage.isSelfContained && task.judge !== undefined && hasCallback(task);
     }

@@ -1,7 +1,6 @@
 // The one pass over all steps without hosts. A run, the syntax check and the lists begin with it.
 import { foreignPlayOf } from '../../../model/foreign.ts';
 import type { Play } from '../../../model/play.ts';
-import { withCode } from '../../../model/results/warning.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import type { RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
@@ -26,7 +25,7 @@ export async function checkSteps(
   given: Pick<Pass, 'mistakes' | 'warn' | 'purpose'>,
 ): Promise<readonly CheckedStep[]> {
   const { mistakes, warn } = given;
-  const earlier = new EarlierTasks(withCode(warn, 'missing-source'));
+  const earlier = new EarlierTasks(warn);
   const steps: CheckedStep[] = [];
   for (const planned of plays) {
     const { play } = planned;

@@ -1,4 +1,4 @@
-// Decides which of the archives in a shared directory are earlier versions of a task's archive.
+// Decides which of the archives in a shared directory may be earlier releases of a task's archive.
 import type { TaskOrigin } from '../../../model/task-origin.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
@@ -14,20 +14,22 @@ export interface StampHeader {
   readonly author?: Author;
 }
 
-/** Identifies a task across runs. */
+/** Identifies a task across runs. Each field is a hash, or {@link NONE}. */
 export interface Author {
-  /** The hash of its task list, or {@link UNKNOWN_LIST}. */
   readonly list: string;
-  /** The hash of its source's path or URL, and of its extraction options. */
+  /** The source's path or URL, and the extraction options. */
   readonly source: string;
-  /** Whether no other task of the list extracts into the directory. */
-  readonly isOnly: boolean;
+  /** The source's path or URL without version numbers. */
+  readonly name: string;
+  readonly series: string;
 }
 
-/** A stamp whose obsolete members a new extraction removes. */
+/** An archive whose obsolete members a new extraction removes, or reports if the evidence is too weak. */
 export interface Predecessor extends Omit<StampHeader, 'author'> {
-  /** If false, it counts only if the new archive overwrites one of its files. */
-  readonly isCertain: boolean;
+  /** How many of its files the new archive must overwrite to count as its next release. `never` only reports them. */
+  readonly overlap: 'none' | 'one' | 'half' | 'never';
+  /** Whether the kept members are reported even if the archives have no file in common. */
+  readonly isSameList: boolean;
 }
 
 export interface Lineage {
@@ -35,7 +37,9 @@ export interface Lineage {
   readonly predecessors: readonly Predecessor[];
 }
 
-const UNKNOWN_LIST = '-';
+const NONE = '-';
+/** A URL's query, a commit hash, or a version number. */
+const VERSION = /\?[^"]*|\b[0-9a-f]{7,}\b|\d+(?:[._-]\d+)*/g;
 
 /** By host and directory: the stamps that tasks of this run have found up to date. */
 const currentStamps = perRun(() => new Map<string, Set<string>>());
@@ -54,37 +58,55 @@ export function lineageOf(
     .filter(({ type }) => type === 'archive')
     .map((other) => ({ isReadable: other.isReadable, want: other.want() as ArchiveWant }))
     .filter((other) => hostPath(other.want.to) === directory);
-  const own: Author = {
-    list: list === undefined ? UNKNOWN_LIST : sha256Of(list).slice(0, 16),
-    source: sourceId(want),
-    isOnly: neighbors.length === 0,
-  };
+  const own = authorOf(want, list);
   const isOfOtherTask = ({ stamp, author }: StampHeader) =>
     inUse.has(stamp) ||
-    neighbors.some(
-      (other) =>
-        author?.source === sourceId(other.want) || (other.isReadable && stamp === stampOf(other.want)),
-    );
+    (author !== undefined && author.series !== NONE && author.series !== own.series) ||
+    neighbors.some((other) => {
+      const { source, name } = authorOf(other.want, list);
+      return (
+        author?.source === source ||
+        (author?.name === name && name !== own.name) ||
+        (other.isReadable && stamp === stampOf(other.want))
+      );
+    });
   const predecessors = headers
     .filter((header) => !isOfOtherTask(header))
-    .flatMap(({ file, stamp, author }) => {
+    .map(({ file, stamp, author }) => {
       const isSameList = list !== undefined && author?.list === own.list;
-      if (author && !isSameList && author.source !== own.source) return [];
-      return { file, stamp, isCertain: isSameList && own.isOnly && author?.isOnly === true };
+      return { file, stamp, isSameList, overlap: requiredOverlap(own, author, isSameList) };
     });
   return { author: own, predecessors };
 }
 
+/** A list does not identify a task: its tasks may be conditional, or take the archive from a parameter. */
+function requiredOverlap(
+  own: Author,
+  author: Author | undefined,
+  isSameList: boolean,
+): Predecessor['overlap'] {
+  if (author === undefined) return 'half';
+  if (own.series !== NONE && author.series === own.series) return 'none';
+  if (isSameList) return author.name === own.name ? 'one' : 'half';
+  return author.source === own.source ? 'half' : 'never';
+}
+
 /** The third line of a stamp file. */
-export function authorLine(want: ArchiveWant, author: Author | undefined): string {
-  return `task ${author?.list ?? UNKNOWN_LIST} ${sourceId(want)} ${author?.isOnly ? 'only' : 'shared'}`;
+export function authorLine(want: ArchiveWant, author = authorOf(want, undefined)): string {
+  return `task ${author.list} ${author.source} ${author.name} ${author.series}`;
 }
 
 export function parseAuthor(line: string): Author | undefined {
-  const [, list, source, kind] = /^task (\S+) (\w+) (only|shared)$/.exec(line) ?? [];
-  return list && source ? { list, source, isOnly: kind === 'only' } : undefined;
+  const [, list, source, name, series] = /^task (\S+) (\w+) (\w+) (\S+)$/.exec(line) ?? [];
+  return list && source && name && series ? { list, source, name, series } : undefined;
 }
 
-function sourceId(want: ArchiveWant): string {
-  return sha256Of(JSON.stringify([want.source, stampOf(want, '')])).slice(0, 16);
+function authorOf(want: ArchiveWant, list: string | undefined): Author {
+  const hash = (text: string | undefined) => (text === undefined ? NONE : sha256Of(text).slice(0, 16));
+  return {
+    list: hash(list),
+    source: hash(JSON.stringify([want.source, stampOf(want, '')])),
+    name: hash(JSON.stringify(want.source).replaceAll(VERSION, '#')),
+    series: hash(want.series),
+  };
 }

@@ -33,6 +33,18 @@ for f in $all; do
   [ -e "$f" ] || [ -L "$f" ] || printf 'missing %s\n' "\${f#./}"
 done)`;
 
+/** The relative paths in a directory that tasks create or keep. */
+export function managedIn(to: string, resources: readonly Resource[]): readonly string[] {
+  const prefix = hostPath(to).replace(/\/?$/, '/');
+  return resources
+    .filter((each) => each.kind === 'file' && each.id.startsWith(prefix) && !isAbsent(each))
+    .map(({ id }) => id.slice(prefix.length));
+}
+
+function isAbsent({ state }: Resource): boolean {
+  return typeof state === 'string' ? state === 'absent' : state['exists'] === false;
+}
+
 /** The missing members that no other task removes on purpose. */
 export function unintended(
   missing: readonly string[],
@@ -40,8 +52,6 @@ export function unintended(
   resources: readonly Resource[],
 ): readonly string[] {
   const files = resources.filter(({ kind }) => kind === 'file');
-  const isAbsent = ({ state }: Resource) =>
-    typeof state === 'string' ? state === 'absent' : state['exists'] === false;
   const absent = new Set(files.filter(isAbsent).map(({ id }) => id));
   const removers = files.flatMap(({ removes }) => removes ?? []);
   const removedNames = resources.flatMap((each) => namesRemovedBy(each, to));

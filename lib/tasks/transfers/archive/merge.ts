@@ -14,7 +14,14 @@ import { obtain, sourceName } from '../source.ts';
 import { unpack } from '../unpack.ts';
 import { authorLine, type Lineage } from './lineage.ts';
 import { listMembers, recordMembers } from './members.ts';
-import { defineChecksums, FORMAT, findObsolete, removeObsolete } from './obsolete.ts';
+import {
+  COMMON_NAMES,
+  defineChecksums,
+  FORMAT,
+  findObsolete,
+  removeObsolete,
+  reportObsolete,
+} from './obsolete.ts';
 import type { ArchiveState } from './state.ts';
 import {
   type ArchiveWant,
@@ -25,15 +32,12 @@ import {
   stampOf,
 } from './want.ts';
 
-/** Directories, and files that unrelated archives have in common. */
-const COMMON_NAMES = '/((readme|licen[cs]e|copying|notice|change(log|s)|authors)[^/]*)?$';
-
 /** @param isRepair write only the members that are missing, except the `removed` members */
 export function mergeArchive(
   want: ArchiveWant,
   sha256: string | undefined,
   isRepair: boolean,
-  { removed = [], lineage }: Pick<ArchiveState, 'removed' | 'lineage'>,
+  { removed = [], lineage, managed = [] }: Pick<ArchiveState, 'removed' | 'lineage' | 'managed'>,
 ): Apply {
   const stamp = stampOf(want, sha256);
   const { script: fetch, uploads } = obtain(want, sha256, sh`"$file"`);
@@ -48,7 +52,7 @@ trap 'exit 143' HUP INT TERM`,
     defineChecksums,
     defineStamps(want, isRepair),
   );
-  const extraction = lines(setup, extract(want, fetch, lineage));
+  const extraction = lines(setup, extract(want, fetch, findObsolete(lineage?.predecessors ?? [], managed)));
   const installation = install(want, stamp, lineage);
   const finish = (stdout: string) => {
     const [first = '', ...rows] = Buffer.from(stdout, 'base64').toString().split('\0');
@@ -65,6 +69,7 @@ trap 'exit 143' HUP INT TERM`,
   return {
     script: lines(extraction, installation),
     uploads,
+    report: (stdout) => reportObsolete(stdout, want.to),
     staged: {
       script: lines(extraction, sh`printf %s "$stage/plan" | base64; stage=`),
       listing: (stdout) => sh`base64 <${Buffer.from(stdout, 'base64').toString()}`,
@@ -74,7 +79,7 @@ trap 'exit 143' HUP INT TERM`,
 }
 
 /** Fills `$new`, and lists in `$stage/plan` the paths that will be written or removed (`w`), or may get other attributes (`a`). */
-function extract(want: ArchiveWant, fetch: Script, lineage: Lineage | undefined): Script {
+function extract(want: ArchiveWant, fetch: Script, listObsolete: Script): Script {
   const prefix = `${besideName(hostPath(want.to))}merge.`;
   return lines(
     sh`dir=$path
@@ -91,7 +96,7 @@ rm -f -- "$new"/${STAMP} "$new"/${STAMP}.*
 ${listMembers} >"$stage/names"
 grep -viE ${COMMON_NAMES} "$stage/names" >"$stage/files" || :`,
     isMerged(want) && sh`(cd "$new"; in_batches checksums <"$stage/names") >"$stage/checksums"`,
-    findObsolete(lineage?.predecessors ?? []),
+    listObsolete,
     setTreeAttributes(sh`"$new"`, { ...want, mode: undefined }),
     sh`on_directory() { ${hasOwner(want) ? sh`printf 'a %s\0' "$1"` : sh`:`}; }
 on_entries() { for entry; do printf 'w %s\0' "$path\${entry#"$new"}"; done; }

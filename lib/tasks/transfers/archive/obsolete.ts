@@ -1,10 +1,14 @@
 // The members that only the previous archive of a merging task had. Modified files and the files of other archives stay.
+import type { ApplyReport } from '../../../model/task.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
-import { MOST_NAMED } from '../../support/losses.ts';
+import { losses, MOST_NAMED } from '../../support/losses.ts';
 import { listUnmodifiedFiles, MEMBERS } from '../local-files.ts';
 import { STAMP } from '../replace-tree.ts';
 import type { Predecessor } from './lineage.ts';
 import { SHARED_DIRECTORY } from './want.ts';
+
+/** Directories, and files that unrelated archives have in common. */
+export const COMMON_NAMES = '/((readme|licen[cs]e|copying|notice|change(log|s)|authors)[^/]*)?$';
 
 /** The second line of a merged archive's stamp. Its author, the names of its members, and their checksums follow. */
 export const FORMAT = 'names 2';
@@ -52,30 +56,51 @@ const withinDirectory = sh`grep -v -e '/\.\./' -e ${`^\\./\\${STAMP}`} | while I
   [ "$parent" != . ] || printf '%s\n' "$name"
 done`;
 
+/** Tests on the numbers of files in the old archive, in the new archive, and in both. A patch is smaller than a release. */
+const OVERLAP_TESTS: Record<Predecessor['overlap'], Script> = {
+  none: sh`true`,
+  one: sh`[ "$both" -gt 0 ]`,
+  half: sh`[ "$both" -gt 0 ] && [ $((both * 2)) -ge "$before" ] && [ $((after * 2)) -gt "$before" ]`,
+  never: sh`false`,
+};
+
 /**
- * Writes three lists of relative names to `$stage`: the stamps of the predecessors to `previous`, the obsolete files to `obsolete`,
- * and the topmost obsolete files and directories to `removed`. It needs the new members in `names`, and their files in `files`.
- * A stamp of 0.2.0 has only sizes and times, which the new files in `$stage` may have too.
+ * Writes lists of relative names to `$stage`: the stamps of earlier releases to `previous`, the obsolete files to `obsolete`, the
+ * topmost obsolete files and directories to `removed`, and the files that may be obsolete to `left`. It needs the new members in
+ * `names`, and their files in `files`. A stamp of 0.2.0 has only sizes and times, which the new files in `$stage` may have too.
+ * @param managed the relative paths that other tasks manage
  */
-export function findObsolete(predecessors: readonly Predecessor[]): Script {
-  const create = sh`for list in previous obsolete removed; do : >"$stage/$list"; done`;
+export function findObsolete(predecessors: readonly Predecessor[], managed: readonly string[]): Script {
+  const create = sh`for list in previous uncertain obsolete removed left; do : >"$stage/$list"; done`;
   if (predecessors.length === 0) return create;
   return lines(
     create,
     sh`(set +e; export LC_ALL=C; cd "$path/" || exit 0`,
     defineStampReaders,
-    sh`overlaps() { [ -s "$stage/files" ] && members "$1" | grep -qFx -f "$stage/files"; }`,
+    sh`after=$(grep -c '' "$stage/files")
+compare() {
+  members "$1" | grep -viE ${COMMON_NAMES} | grep -vF "/\${stage##*/}/" >"$stage/old"
+  before=$(grep -c '' "$stage/old") both=0
+  [ "$after" = 0 ] || both=$(grep -cFx -f "$stage/files" "$stage/old")
+}`,
     ...predecessors.map(
-      ({ file, isCertain }) =>
-        sh`[ -f ${file} ] && ${isCertain ? sh`:` : sh`overlaps ${file}`} && printf '%s\n' ${file} >>"$stage/previous"`,
+      ({ file, overlap, isSameList }) => sh`if [ -f ${file} ]; then
+  compare ${file}
+  if ${OVERLAP_TESTS[overlap]}; then printf '%s\n' ${file} >>"$stage/previous"
+  elif ${OVERLAP_TESTS[isSameList ? 'none' : 'one']}; then printf '%s\n' ${file} >>"$stage/uncertain"; fi
+fi`,
     ),
-    sh`[ -s "$stage/previous" ] || exit 0
-cp -- "$stage/names" "$stage/kept"
+    sh`{ cat -- "$stage/names"; printf './%s\n' '' ${managed.flatMap((name) => [name, `${name}/`])}; } >"$stage/kept"
+dropped() {
+  while IFS= read -r old; do members "$old" | grep -vFx -f "$stage/kept" | unmodified "$old"; done |
+    grep -vF "/\${stage##*/}/" | ${withinDirectory} | sort -u
+}
+dropped <"$stage/uncertain" >"$stage/left"
+[ -s "$stage/previous" ] || exit 0
 for other in ${STAMP} ${STAMP}.*; do
   if [ -r "$other" ] && ! grep -qFx -- "$other" "$stage/previous"; then members "$other" >>"$stage/kept"; fi
 done
-while IFS= read -r old; do members "$old" | grep -vFx -f "$stage/kept" | unmodified "$old"; done <"$stage/previous" |
-  grep -vF "/\${stage##*/}/" | ${withinDirectory} | sort -u >"$stage/obsolete"
+dropped <"$stage/previous" >"$stage/obsolete"
 {
   sed -n -e :a -e 's|/[^/]*/\{0,1\}$|/|; /^\.\/$/d; p; ba' "$stage/obsolete"
   while IFS= read -r old; do grep '^\./.*/$' "$old"; done <"$stage/previous"
@@ -103,5 +128,23 @@ done <"$stage/removed"
 in_batches delete <"$stage/obsolete"
 while IFS= read -r name; do
   if is_directory "$name"; then find "$name" -depth -type d -exec rmdir {} + 2>/dev/null || :; fi
-done <"$stage/removed"
-sed ${`s|^\\./|removed |; ${MOST_NAMED}q`} "$stage/removed")`;
+done <"$stage/removed")
+for list in removed left; do
+  [ -s "$stage/$list" ] || continue
+  sed "s|^[.]/|$list |; "${`${MOST_NAMED}q`} "$stage/$list"
+  printf 'total %s: %s\n' "$list" "$(grep -c '' "$stage/$list")"
+done`;
+
+/** Reads the output of {@link removeObsolete}. */
+export function reportObsolete(stdout: string, to: string): ApplyReport {
+  const rows = (prefix: string) =>
+    stdout.split('\n').flatMap((row) => (row.startsWith(prefix) ? row.slice(prefix.length) : []));
+  const total = (list: string) => Number(rows(`total ${list}: `)[0] ?? 0);
+  const left = rows('left ');
+  const more = total('left') > left.length ? ` and ${total('left') - left.length} more` : '';
+  const warning = `${to} keeps files of an earlier archive, because the new archive may not be its next release: ${left.join(', ')}${more}. Delete them if they are obsolete. To declare which archives replace each other, give their tasks the same series, such as series: 'shop', and give unrelated archives different series`;
+  return {
+    changes: losses('obsolete member', rows('removed '), total('removed')),
+    warnings: left.length > 0 ? [warning] : [],
+  };
+}

@@ -34,6 +34,8 @@ export interface ArchiveState {
   readonly contents?: readonly string[];
   /** The stamps of other archives in a shared directory, if the wanted archive is not there. */
   readonly stamps?: readonly StampHeader[];
+  /** With `stamps`: the paths in the directory that other tasks manage. */
+  readonly managed?: readonly string[];
   /** For a merging task in a run. It replaces `stamps`. */
   readonly lineage?: Lineage;
 }

@@ -17,11 +17,16 @@ export interface ArchiveWant extends Sourced, Unpacking {
   /** Absolute path; missing parents are created. */
   readonly to: string;
   /**
-   * If true, the task writes only the archive's members. A new archive removes the unmodified members that only the task's
-   * previous archive had. If false, a new archive replaces the whole
+   * If true, the task writes only the archive's members. A new release removes the unmodified members that only the
+   * previous release had; see `series`. If false, a new archive replaces the whole
    * directory. Default: true in shared directories, such as `/opt`, `/usr/local/bin` and home directories.
    */
   readonly merge?: boolean | undefined;
+  /**
+   * With `merge`: names the application. An archive replaces the earlier archives of the same series in the directory, and no
+   * archive of another series. Default: an archive replaces the task's previous archive only if it is clearly its next release.
+   */
+  readonly series?: string | undefined;
   /**
    * If true, the task extracts missing members again, unless another task in the same list removes them. Set it to false if a
    * handler or the application deletes members. Default: true, with a warning.
