@@ -61,9 +61,10 @@ export class EarlierTasks {
       }
       const write = writeOf(task, host, stage.options.inventory);
       if (write) this.#writes.push(write);
-      for (const { state } of write ? (task.resources ?? []) : [])
-        if (typeof state !== 'string' && typeof state['creates'] === 'string')
-          this.#created.push(state['creates']);
+      if (write && task.type === 'command') {
+        const [want] = (task.given?.() ?? []) as readonly { readonly creates?: unknown }[];
+        if (typeof want?.creates === 'string') this.#created.push(want.creates);
+      }
       if (task.continuation) this.addUnknown(stage);
       this.#hasCallbacks ||= !stage.isSelfContained && task.judge !== undefined && hasCallback(task);
     }
