@@ -152,7 +152,7 @@ describe('sources that an earlier task builds', () => {
 
     it('are rejected before contact with strict', async () => {
       const tasks = [stop(), ...withResult(query, () => []), copy()];
-      await assert.rejects(site.play({ tasks }, { strict: true }), /dist\/v/);
+      await assert.rejects(site.play({ tasks }, '', { strict: true }), /dist\/v/);
       assert.deepEqual(site.contacted, []);
     });
 
@@ -170,7 +170,7 @@ describe('sources that an earlier task builds', () => {
     const warnings = () =>
       site.events.filter((event) => event.type === 'warning' && event.code === 'unbuilt-source');
     const declared = command({ run: sh`touch ${source}`, creates: source }, { on: 'localhost' });
-    await site.play({ tasks: [declared, copy()] }, { check: true });
+    await site.play({ tasks: [declared, copy()] }, '', { check: true });
     assert.equal(warnings().length, 0);
     await site.play({ tasks: [local(sh`:`), copy()] });
     assert.equal(warnings().length, 1);
