@@ -193,6 +193,13 @@ describe('a task with once', () => {
       assert.deepEqual(await resultsOf(true), await resultsOf(false));
     });
 
+  it('stops the other hosts with strict if an earlier task with the same title has succeeded', async () => {
+    const site = failing();
+    const tasks = ['check', 'migrate'].map((name) => action({ name }, { once: true, title: 'prepare' }));
+    await site.run([{ tasks: [...tasks, deploy] }], STRICT);
+    assert.deepEqual(written(site), []);
+  });
+
   it('sends all hosts to the rescue of its block with strict', async () => {
     const site = failing();
     const tasks = block({ tasks: [migrate, deploy], rescue: [thing({ name: 'rescued', value: 'v' })] });

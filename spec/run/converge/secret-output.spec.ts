@@ -47,6 +47,15 @@ describe('secret output', () => {
     assert.equal(world().sh('stat -c %a copy; cat copy'), '600\nuser=shop\nk7-example');
   });
 
+  it('is masked in the output of a later task if it is one line', async () => {
+    const run = sh`tail -n 1 ${world().at('password')}`;
+    const { exitCode, isExposed } = await play([
+      action({ title: 'read', run, secret: true }),
+      action({ title: 'print', run: sh`${run}; exit 3` }),
+    ]);
+    assert.deepEqual([exitCode, isExposed], [2, false]);
+  });
+
   const quote = ({ stdout }: Reply): never => {
     throw new Error(stdout);
   };

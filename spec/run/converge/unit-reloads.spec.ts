@@ -68,6 +68,12 @@ esac`;
     assert.match(await reloads([file({ path, state: 'absent' })]), /^reload ?$/);
   });
 
+  it('reloads it after edits that share a write', async () => {
+    world.sh(`echo A=0 >${world.top}/units/job.service`);
+    const tasks = ['A', 'B'].map((key) => iniSetting({ path: job.path, key, value: 1, separator: '=' }));
+    assert.equal(await reloads(tasks), 'reload A=1\nB=1');
+  });
+
   it('reloads it although the next task fails', async () => {
     const invalid = file({ path: `${UNITS}/other`, content: '', validate: () => sh`false` });
     assert.equal(await reloads([file(job), invalid]), 'reload new');

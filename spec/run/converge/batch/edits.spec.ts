@@ -70,6 +70,12 @@ describe('consecutive edits of one file', () => {
     assert.equal(handled(), 'a b');
   });
 
+  it('keep the validation of an edit when the next edit has none', async () => {
+    const played = await world.play([...adding('bad'), line({ path, line: 'a' })]);
+    assert.match(statuses(played), /^failed/);
+    assert.equal(text(), 'old\n');
+  });
+
   it('stop at an edit that has no result', async () => {
     const endless = replace({ path, match: 'b', with: 'bb', validate });
     assert.match(

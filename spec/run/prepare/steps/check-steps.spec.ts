@@ -16,6 +16,7 @@ import {
   sh,
   step,
   template,
+  withResult,
 } from '../../../../lib/index.ts';
 import { asRun } from '../../../../lib/run/as-run.ts';
 import { prepareRun } from '../../../../lib/run/prepare/prepare.ts';
@@ -80,6 +81,12 @@ describe('the check of steps without hosts', () => {
     );
     await check({ serial: 1, roles: [perBatch()] });
     await assert.rejects(check({ roles: [perBatch()] }), /two tasks want/);
+  });
+
+  it('names a list whose follow-up tasks only a run can check', async () => {
+    const playbook = playbookOf({ tasks: withResult(sets('on'), broken) });
+    const prepared = await asRun(() => prepareRun(playbook, { inventory, syntaxCheck: true }));
+    assert.match(syntaxLines(prepared, { inventory }).join(), /not fully checked: .* the result of a task/);
   });
 
   it('names the steps that only a run can check, and ignores what they do without their answers', async () => {
