@@ -1,4 +1,5 @@
 import { withoutWaiting } from '../util/secrets/slow-secrets.ts';
+import { collectingUnsetReads } from '../util/secrets/unset-reads.ts';
 import { callerFolder } from '../util/stack.ts';
 import type { Checked } from './arguments/check.ts';
 import { containsPlainSecrets, recordRevealedSecrets } from './arguments/plain-secrets.ts';
@@ -32,7 +33,10 @@ const unreadTasks = new WeakMap<object, Validated<unknown>>();
 export function defineTask<Want, State>(
   declared: TaskType<Want, State>,
 ): (want: Want, options?: WrittenTaskOptions) => Task {
-  return function make(given, givenOptions = {}): Task {
+  function make(given: Want, givenOptions: WrittenTaskOptions = {}): Task {
+    return collectingUnsetReads((read) => create(given, givenOptions, read));
+  }
+  function create(given: Want, givenOptions: WrittenTaskOptions, unsetSecrets: readonly unknown[]): Task {
     const checkedOptions = checkTaskOptions(givenOptions, declared.name);
     const options = checkedOptions.value;
     if (wouldWait(make, [given, options])) return draftOf(declared, make, given, checkedOptions);
@@ -78,6 +82,7 @@ export function defineTask<Want, State>(
       warnings,
       odd: oddTexts([given, options]),
       given: () => [want, type.title(want)],
+      unsetSecrets,
       claims,
       resources,
       sideEffects: type.sideEffects && ((changes) => type.sideEffects?.(want, changes)),
@@ -136,7 +141,8 @@ export function defineTask<Want, State>(
         return assessment(possible(type.diff(state, want, pending)));
       },
     });
-  };
+  }
+  return make;
 }
 
 /**

@@ -387,6 +387,8 @@ export interface Task {
   continuation?(result: ScriptResult): unknown;
   /** @internal For a task that a continuation has returned: the titles of the continuations, outermost first. */
   readonly follows?: readonly string[];
+  /** @internal The unset secrets that were read to create it. */
+  readonly unsetSecrets?: readonly unknown[];
   /** The blocks that contain the task, outermost first. */
   readonly blocks?: readonly BlockPart[];
   /** @internal Its place in `confirmed`. */

@@ -35,6 +35,9 @@ export class Tally {
         break;
       case 'host-failed':
         if (event.error.kind !== 'aborted') this.#of(event.host).failed += 1;
+        // An input error ends a task without a result, before its script is sent.
+        if (event.error.kind === 'input')
+          for (const { id, host } of this.inProgress) if (host === event.host) this.#inProgress.delete(id);
         break;
     }
   };

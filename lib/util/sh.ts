@@ -7,6 +7,7 @@ import { restoredSecret } from './secrets/decrypted-secret.ts';
 import { hasPlainValues, isUntypedValue } from './secrets/plain-values.ts';
 import { Secret } from './secrets/secret.ts';
 import { withoutWaiting } from './secrets/slow-secrets.ts';
+import { collectingUnsetReads } from './secrets/unset-reads.ts';
 import { Holes, outlineOfWord } from './shell/holes.ts';
 import { asWord, isPlain, type Quoting } from './shell/quoting.ts';
 import { checkTemplate } from './shell/warnings.ts';
@@ -267,7 +268,11 @@ function merged(parts: readonly ScriptPart[]): readonly ScriptPart[] {
 /** A script that several runs use has each run's value of the secret. @throws PlayError `input` if it can't be read */
 function hidden(of: Secret, quoted: () => string): Hidden {
   const scope = currentScope();
-  const first = withoutWaiting(quoted).value;
+  // An unset secret is read again when the code is used.
+  const first = collectingUnsetReads((unset) => {
+    const { value } = withoutWaiting(quoted);
+    return unset.length === 0 ? value : undefined;
+  });
   return {
     of,
     get code() {

@@ -9,8 +9,11 @@ import { playSteps } from '../../lib/model/operation.ts';
 import type { Play } from '../../lib/model/play.ts';
 import type { StrictCode } from '../../lib/model/results/strict.ts';
 import { defineRole, type RoleOptions } from '../../lib/model/role.ts';
+import type { Task } from '../../lib/model/task.ts';
 import { template } from '../../lib/tasks/files/template.ts';
-import { secret } from '../../lib/util/secrets/secret.ts';
+import { file, http, action as script } from '../../lib/tasks/index.ts';
+import { inputError } from '../../lib/util/errors.ts';
+import { type Secret, secret } from '../../lib/util/secrets/secret.ts';
 import { sh } from '../../lib/util/sh.ts';
 import { names, Site } from './site.ts';
 import { action, thing, thingValue } from './things.ts';
@@ -134,6 +137,83 @@ describe('strict', () => {
     assert.deepEqual([codes(site), written(site)], [[], names]);
   });
 
+  it("stops a query of the step's hosts if a host of the play is down, unless the role allows it", async () => {
+    const writtenWith = async (options: RoleOptions, earlier: readonly Partial<Play>[] = []) => {
+      const site = new Site(undefined, ['h3']);
+      const role = playSteps(
+        'r',
+        [
+          async ({ hosts, query }) => {
+            const answers = await query(hosts.slice(1), fact);
+            return () => [thing({ name: 't', value: [...answers.keys()].join() })];
+          },
+        ],
+        options,
+      );
+      await site.run([...earlier, { roles: [role] }], STRICT);
+      return written(site);
+    };
+    assert.deepEqual(await writtenWith({}), []);
+    assert.deepEqual(await writtenWith({}, [{ tasks: [thing({ name: 'u', value: 'v' })] }]), []);
+    assert.deepEqual(await writtenWith({ allow: ['incomplete-query'] }), ['h1', 'h2']);
+  });
+
+  it('stops a template that uses the facts of a host that is down, unless the role allows it', async () => {
+    const source = join(mkdtempSync(join(tmpdir(), 'ts-play-strict-')), 'list.j2');
+    writeFileSync(
+      source,
+      "{% for h in groups['rest'] if hostvars[h].ansible_hostname is defined %}x{% endfor %}",
+    );
+    const tasks = [thing({ name: 't', value: 'v' }), template({ source, path: `${source}.out` })];
+    const outcome = async (strict: boolean, options: RoleOptions = {}) => {
+      const site = new Site(undefined, ['h9']);
+      const roles = [defineRole({ name: 'r', ...options, tasks })()];
+      await site.run([{ hosts: 'h1', roles }], { strict });
+      return [codes(site), written(site), /facts of h9 can't be read/.test(JSON.stringify(site.events))];
+    };
+    try {
+      assert.deepEqual(await outcome(true), [[], [], true]);
+      assert.deepEqual(await outcome(false), [['incomplete-query'], ['h1'], true]);
+      assert.deepEqual(await outcome(true, { allow: ['incomplete-query'] }), [[], ['h1'], false]);
+    } finally {
+      rmSync(dirname(source), { recursive: true });
+    }
+  });
+
+  it('does not report a task as interrupted if an input error ends it', async () => {
+    const task = action({ name: 'x' });
+    const apply = () => {
+      throw inputError('bad');
+    };
+    const assess: Task['assess'] = (...given) => ({ ...task.assess(...given), apply });
+    const { exitCode, interrupted } = await new Site().run([{ hosts: 'h1', tasks: [{ ...task, assess }] }]);
+    assert.deepEqual([exitCode, interrupted], [2, []]);
+  });
+
+  const tags = ['db'];
+  const USES: Readonly<Record<string, (value: Secret) => Task>> = {
+    content: (value) => file({ path: '/p', content: secret`p=${value}` }, { tags }),
+    stdin: (stdin) => script({ title: 'x', run: sh`cat`, stdin }, { tags }),
+    'a script': (value) => script({ title: 'x', run: sh`echo ${secret`p=${value}`}` }, { tags }),
+    env: (P) => script({ title: 'x', run: sh`:` }, { tags, env: { P } }),
+    'a header': (key) => http({ url: 'http://localhost/', method: 'POST', headers: { key } }, { tags }),
+  };
+  for (const [where, use] of Object.entries(USES))
+    it(`rejects an unset secret in ${where} before the run, but only if the task is selected`, async () => {
+      const role = defineRole({
+        name: 'r',
+        defaults: { r_password: secret('') },
+        tasks: ({ vars }) => [thing({ name: 't', value: 'v' }, { tags: ['motd'] }), use(vars.r_password)],
+      });
+      const site = new Site();
+      await assert.rejects(site.run([{ roles: [role()] }], STRICT), {
+        what: /r_password is used, but not set/,
+      });
+      assert.deepEqual(site.connected, []);
+      await site.run([{ roles: [role()] }], { ...STRICT, tags: ['motd'] });
+      assert.deepEqual(written(site), names);
+    });
+
   it('names an unset secret that a template uses', async () => {
     const source = join(mkdtempSync(join(tmpdir(), 'ts-play-strict-')), 'env.j2');
     writeFileSync(source, 'p={{ r_password }}');
@@ -199,6 +279,22 @@ describe('a task with once', () => {
     await site.run([{ tasks: [...tasks, deploy] }], STRICT);
     assert.deepEqual(written(site), []);
   });
+
+  const ABSENT: Readonly<Record<string, Partial<Play>>> = {
+    'by a condition': { tasks: ({ name }) => [name !== 'h1' && migrate, deploy] },
+    'in later batches': { serial: 1, tasks: ({ name }) => [name !== 'h1' && migrate, deploy] },
+    'as a follow-up task': {
+      tasks: ({ name }) => [...withResult(check(false), () => [name !== 'h1' && migrate]), deploy],
+    },
+  };
+  for (const [how, play] of Object.entries(ABSENT))
+    it(`is an error or a warning if the first host lacks it, ${how}`, async () => {
+      const [strict, lenient] = [new Site(), new Site()];
+      assert.equal((await strict.run([play], STRICT)).exitCode, 2);
+      assert.deepEqual(written(strict), ['h1']);
+      await lenient.run([play]);
+      assert.deepEqual([codes(lenient), written(lenient)], [['failed-once'], names]);
+    });
 
   it('sends all hosts to the rescue of its block with strict', async () => {
     const site = failing();

@@ -30,6 +30,8 @@ class FactBook {
   reads = 0;
   /** The hosts whose facts were missing outside of an attempt, in order. */
   readonly refused: string[] = [];
+  /** The hosts whose facts were used although they could not be read, in order. */
+  readonly unreadable: string[] = [];
   #known: KnownFacts | undefined;
   #missing: Set<string> | undefined;
 
@@ -66,6 +68,7 @@ class FactBook {
     this.reads += 1;
     const found = this.#known?.get(host);
     if (found === undefined) return this.miss([host], name);
+    if (found === null) this.unreadable.push(host);
     const what = `"${name}" is not defined: the facts of ${host} can't be read`;
     return found ?? new Undefined(() => undefinedError(what, `check the host with: ts-play facts ${host}`));
   }

@@ -6,6 +6,9 @@ interface OnceBarrier extends Task {
   readonly isOnceBarrier: true;
 }
 
+/** By a host's list of tasks: the awaited tasks with `once` that were left to the first host, without a barrier. */
+export const omittedOnceTasks = new WeakMap<readonly Task[], readonly Task[]>();
+
 /** Whether the other hosts depend on the task. Cleanup in `rescue` and `always` must never stop them. */
 export function isAwaitedOnce({ options, blocks = [] }: Task): boolean {
   return options.once === true && !options.ignoreFailure && blocks.every(({ part }) => part === 'tasks');

@@ -1,6 +1,6 @@
 // systemd keeps the units that it has loaded, so a changed unit file has no effect until systemd is reloaded.
 import type { ApplyOptions } from '../../host/session-options.ts';
-import { notified } from '../../model/handler.ts';
+import { notifies } from '../../model/handler.ts';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { HostStep } from './step.ts';
@@ -46,17 +46,22 @@ function canChangeUnit({ kind, state }: Resource): boolean {
   return kind === 'file' && (exists === false || content !== undefined);
 }
 
-/** Whether a handler of the task or a later `service` task reloads systemd for this unit. */
+/** Whether a handler of the task or a `service` task reloads systemd for this unit, before any other task could start the unit. */
 function isReloadedLater({ task, index }: Entry, unit: string | undefined, { list }: HostStep): boolean {
-  const handlers = ['daemon-reload', `restart ${unit}`, `reload ${unit}`];
-  const isService = (later: Entry) =>
-    list.willRun(later) &&
-    later.task.options.on === task.options.on &&
-    later.task.resources?.some(({ kind, id }) => kind === 'service' && id.split(' ')[0] === unit);
+  const next = list.entries.slice(index + 1).find((later) => list.willRun(later) && !changesOnlyFiles(later));
+  // The tasks of a continuation are not in the list yet.
+  if (next === undefined || task.continuation) return false;
+  const { title, options, resources = [] } = next.task;
+  if (next.kind.name === 'handler')
+    return notifies(task, title) && ['daemon-reload', `restart ${unit}`, `reload ${unit}`].includes(title);
   return (
-    notified(task).some(({ name }) => handlers.includes(name)) ||
-    list.entries.slice(index + 1).some(isService)
+    options.on === task.options.on &&
+    resources.some(({ kind, id }) => kind === 'service' && id.split(' ')[0] === unit)
   );
+}
+
+function changesOnlyFiles({ task: { resources = [], judge, continuation } }: Entry): boolean {
+  return !judge && !continuation && resources.length > 0 && resources.every(({ kind }) => kind === 'file');
 }
 
 const reloadSystem = sh`[ ! -d /run/systemd/system ] || reload systemctl --no-ask-password`;

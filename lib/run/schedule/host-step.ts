@@ -68,7 +68,7 @@ export async function runHostStep(
     const own = basisOfChange(assessment, target, options.hashKey);
     return basisOf?.({ ...of, host, task, assessment, user: target.user, basis: own }) ?? own;
   };
-  const tasksAfter = continuationsOf(laid, host, batch.reading(host, shells), warn, (task) =>
+  const tasksAfter = continuationsOf(laid, host, batch.reading(host, shells, stage), warn, (task) =>
     shells.withUser(host.name, task),
   );
   const proposal = (task: Task, changes: readonly Change[]) => ({

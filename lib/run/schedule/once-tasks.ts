@@ -7,6 +7,7 @@ import type { Task } from '../../model/task.ts';
 import { counted } from '../../util/counted.ts';
 import { PlayError } from '../../util/errors.ts';
 import { OK, type Outcome } from '../converge/outcome.ts';
+import { FINISHED } from '../prepare/steps/omissions.ts';
 import { hasOnceBarriers } from '../prepare/steps/stage.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import type { LaidOutStage } from './play-batch.ts';
@@ -55,7 +56,12 @@ export class OnceTasks {
 
   /** Records the result of the whole step. */
   end(isOk: boolean): void {
-    if (this.#isFirst && this.#step) this.#settle(this.#step, isOk);
+    if (!this.#isFirst || !this.#step) return;
+    const { tasks, first = '', whyOmitted } = this.#laid;
+    // After a resume, an earlier run may have finished the tasks that have no result.
+    const isResumed = tasks.get(first)?.some((task) => whyOmitted(first, task) === FINISHED);
+    if (isOk && !isResumed) this.#settle(`${this.#step} complete`, true);
+    this.#settle(this.#step, isOk);
   }
 
   /** The outcome of a barrier; undefined for other tasks. */
@@ -63,12 +69,17 @@ export class OnceTasks {
     if (!isOnceBarrier(task)) return undefined;
     if (this.#step === undefined) return OK;
     const { first = '' } = this.#laid;
-    const keys = [this.#keyOf(task), this.#step];
-    const result = () => keys.flatMap((key) => this.#running.onceResults.get(key) ?? [])[0];
+    const { onceResults } = this.#running;
+    const own = this.#keyOf(task);
+    const keys = [own, this.#step];
+    const result = () => keys.flatMap((key) => onceResults.get(key) ?? [])[0];
     await this.#builds.waitFor(first, () => result() !== undefined);
-    if (result()) return OK;
+    const isAbsent = !onceResults.has(own) && onceResults.has(`${this.#step} complete`);
+    if (result() && !isAbsent) return OK;
     const { cause: _, ...trouble } = strictError(
-      'this task runs only once, and has not succeeded on the first host',
+      isAbsent
+        ? 'this task runs only once, but the first host has run no task with this title: give every host the task, with the same title, or move it to a play for the hosts that need it'
+        : 'this task runs only once, and has not succeeded on the first host',
       'failed-once',
     ).toTrouble();
     return { status: 'failed', changes: [], error: new PlayError({ ...trouble, kind: 'failed' }) };

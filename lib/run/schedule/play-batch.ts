@@ -18,10 +18,11 @@ import { workOf } from '../prepare/work.ts';
 import { PlayFacts } from './hosts/play-facts.ts';
 import { Shells } from './hosts/shells.ts';
 import { MadeChanges } from './made-changes.ts';
+import { recordOnceTasks } from './omitted-once-tasks.ts';
 import { FORKS, PlayHosts } from './play-hosts.ts';
 import { differingTasks, readFact } from './read-facts.ts';
 import type { Running } from './running.ts';
-import { completeQuery, strictWarn } from './strict-context.ts';
+import { completeQuery, strictWarn, withLostHosts } from './strict-context.ts';
 
 /**
  * The default for the maximum number of hosts in parallel. It is higher than for playbooks: an ad hoc command mostly
@@ -79,10 +80,7 @@ export class PlayBatch {
     this.options = how;
     this.hosts = new PlayHosts(play.name, hosts, running, Math.min(forks, play.play.throttle ?? forks));
     this.shells = new Shells(play, running);
-    this.facts = new PlayFacts({
-      ...this.mode({ role: 'facts' }, this.shells),
-      warn: withCode(this.warn, 'missing-facts'),
-    });
+    this.facts = new PlayFacts(this.mode({ role: 'facts' }, this.shells));
     this.made = new MadeChanges(this.shells, running);
     this.omits = running.omissions.forBatch(play);
   }
@@ -100,19 +98,23 @@ export class PlayBatch {
     try {
       const unread = new Map<string, PlayError>();
       const mode = this.mode(placeOf(stage), shells, unread);
-      const context = stepContext(this.view(stage), {
+      const warn = strictWarn(this.running, stage.use);
+      // Without strict, the error of each lost host is enough.
+      const lost = options.strict && stage.hasContext ? this.#lostHosts(stage) : [];
+      const own: StepMode = {
         ...mode,
-        query: completeQuery(mode.query, unread, strictWarn(this.running, stage.use)),
-        differing: (host, own) => differingTasks(mode, host, own.filter(stage.selected)),
-      });
-      const layout = await orAborted(this.facts.step(stage, context), options.signal);
+        query: completeQuery(mode.query, unread, warn),
+        differing: (host, some) => differingTasks(mode, host, some.filter(stage.selected)),
+      };
+      const context = stepContext(...withLostHosts(this.view(stage), own, lost, warn));
+      const layout = await orAborted(this.facts.step(stage, context, warn), options.signal);
       // Read it only once: if this host fails meanwhile, no other host may get its tasks with `once`.
       const first = this.first(stage);
-      const reading = (host: InventoryHost) => this.reading(host, shells);
+      const reading = (host: InventoryHost) => this.reading(host, shells, stage);
       await this.hosts.onAll(async (host) => {
         const all = await (mayRead
           ? stage.layOutReading(host, layout, first, reading(host))
-          : this.facts.settle(() => stage.layOut(host, layout, first)));
+          : this.#settle(stage, () => stage.layOut(host, layout, first)));
         awaits ||= all === undefined;
         tasks.set(
           host.name,
@@ -131,10 +133,23 @@ export class PlayBatch {
     }
   }
 
-  reading({ name }: InventoryHost, shells: Shells): Reading {
+  #lostHosts(stage: Stage): readonly string[] {
+    const lost = new Set([...(this.running.removed ?? []), ...this.hosts.failed]);
+    return this.planned.hosts.flatMap((host) =>
+      lost.has(host.name) && stage.includes(host) ? host.name : [],
+    );
+  }
+
+  async #settle<T>(stage: Stage, code: () => T | Promise<T>): Promise<T> {
+    const result = await this.facts.settle(code, strictWarn(this.running, stage.use));
+    if (Array.isArray(result)) recordOnceTasks(stage, result);
+    return result;
+  }
+
+  reading({ name }: InventoryHost, shells: Shells, stage: Stage): Reading {
     const { signal } = this.running.options;
     return {
-      settle: (code) => orAborted(this.facts.settle(code), signal),
+      settle: (code) => orAborted(this.#settle(stage, code), signal),
       // Meanwhile a play in another branch may have set its own facts.
       query: (fact) => readFact(shells, name, fact).finally(() => this.facts.gather([])),
     };

@@ -14,6 +14,7 @@ import { runHostStep } from './host-step.ts';
 import { canDefer, logInOrDefer } from './hosts/deferred-login.ts';
 import type { Shells } from './hosts/shells.ts';
 import { type AheadStep, type Ask, lookAhead } from './look-ahead.ts';
+import { warnAboutOmittedOnceTasks } from './omitted-once-tasks.ts';
 import type { LaidOutStage, PlayBatch } from './play-batch.ts';
 import type { BatchResult } from './running.ts';
 
@@ -54,6 +55,8 @@ export async function runSteps(batch: PlayBatch): Promise<void> {
   if (options.later || running.lookedAhead.get(play) !== running.pool.epoch) await readAhead(stages, batch);
   const sections = sectionsOf(stages, ({ use }) => use?.branches, running.options);
   await runSections(sections, shells, batch);
+  // A slice does not know the tasks of the other slices.
+  if (!options.hasFirst && !options.steps) warnAboutOmittedOnceTasks(planned, running);
 }
 
 /** Logs in to all hosts, except to those that are unreachable and begin with a delegated task. */

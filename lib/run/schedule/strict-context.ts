@@ -4,7 +4,7 @@ import { type AllowOption, strictly, withDeclaration } from '../../model/results
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
-import type { StepMode } from '../prepare/steps/step-context.ts';
+import type { StepMode, StepView } from '../prepare/steps/step-context.ts';
 import type { Running } from './running.ts';
 
 /** The most hosts that a warning names. */
@@ -36,4 +36,35 @@ export function completeQuery(
       );
     return answers;
   };
+}
+
+/**
+ * Adds the warning `incomplete-query` to queries of a step's `hosts`, which lack the hosts that the play has lost.
+ * @param lost the step's hosts that are unreachable or have failed
+ */
+export function withLostHosts(
+  view: StepView,
+  mode: StepMode,
+  lost: readonly string[],
+  warn: CodedWarn,
+): [StepView, StepMode] {
+  if (lost.length === 0) return [view, mode];
+  const given = new WeakSet<object>();
+  const hosts: StepView['hosts'] = () => {
+    const remaining = view.hosts();
+    for (const host of remaining) given.add(host);
+    return remaining;
+  };
+  const query: StepMode['query'] = async (asked, fact) => {
+    if (asked.some((host) => given.has(host)))
+      warn(
+        `the result of the query "${fact?.name}" lacks ${someOf(lost, MOST_NAMES)}: the step's hosts do not include hosts that are unreachable or have failed`,
+        'incomplete-query',
+      );
+    return mode.query(asked, fact);
+  };
+  return [
+    { ...view, hosts },
+    { ...mode, query },
+  ];
 }

@@ -1,17 +1,22 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import {
+  action,
   daemonReload,
   defineRole,
   directory,
   file,
+  flushHandlers,
   iniSetting,
+  link,
   type Play,
   parseInventory,
+  restart,
   run,
   service,
   sh,
   type Task,
+  withResult,
 } from '../../../lib/index.ts';
 import { rewriting, World } from '../../undo/world.ts';
 
@@ -84,6 +89,33 @@ esac`;
     assert.equal(await reloads([file(job), service({ name: 'job', state: 'started' })]), 'reload new');
     const tasks = [file({ ...job, content: 'b' })];
     assert.equal(await reloads([], { roles: [defineRole({ name: 'r', selfContained: true, tasks })()] }), '');
+  });
+
+  it('reloads it before a script, although a handler or a later service task would', async () => {
+    const script = sh`echo restart >>${world.top}/log`;
+    const restarted = action({ title: 'restart', run: script });
+    const lists = [
+      withResult(file({ ...job, content: 'a' }), () => [restarted]),
+      [file({ ...job, content: 'b' }, { notify: { name: 'custom', script } }), flushHandlers()],
+      [file({ ...job, content: 'c' }, { notify: daemonReload }), restarted],
+    ];
+    for (const tasks of lists)
+      assert.match(
+        await reloads([...tasks, service({ name: 'job', state: 'started' })]),
+        /^reload .\nrestart/,
+      );
+  });
+
+  it('leaves the reload to a service task that follows other files', async () => {
+    const tasks = [
+      file(job, { notify: restart('job') }),
+      link({ path: `${world.top}/current`, to: world.top }),
+      action({ title: 'excluded', run: sh`:` }, { tags: ['never'] }),
+      file({ path: `${world.top}/seen`, content: '', validate: () => sh`[ ! -s ${world.top}/log ]` }),
+      service({ name: 'job', state: 'started' }),
+    ];
+    await reloads(tasks);
+    assert.match(world.sh(`ls ${world.top}`), /seen/);
   });
 
   it('warns if the reload fails', async () => {

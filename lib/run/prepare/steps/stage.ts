@@ -1,7 +1,7 @@
 import { isPromise } from 'node:util/types';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { withGuards } from '../../../model/flow/guards.ts';
-import { isAwaitedOnce, onceBarrier } from '../../../model/flow/once.ts';
+import { isAwaitedOnce, omittedOnceTasks, onceBarrier } from '../../../model/flow/once.ts';
 import { renewed } from '../../../model/flow/renewal.ts';
 import { flatTasks, type HostQuery } from '../../../model/flow/task-list.ts';
 import { continuationTitle, following } from '../../../model/flow/with-result.ts';
@@ -13,6 +13,8 @@ import type { RoleUse } from '../../../model/role.ts';
 import { type Layout, nameOfStep, type StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask } from '../../../model/vars/templated-task.ts';
+import { checkUnsetSecrets } from '../../../model/vars/unset-secret.ts';
+import { collectingUnsetReads } from '../../../util/secrets/unset-reads.ts';
 import type { RunOptions } from '../../options.ts';
 import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
 import { hostCopy } from '../../sources/host-copies.ts';
@@ -179,6 +181,7 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
         )
       : asTasks(given, title).map(renewed);
     const own: Task[] = [];
+    const omitted: Task[] = [];
     const onceBefore: number[] = [];
     let onceCount = 0;
     for (const task of all) {
@@ -188,7 +191,11 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
       } else {
         const isElsewhere = task.options.once && !isFirst;
         if (isElsewhere) onceCount += 1;
-        if (isElsewhere && !(hasOnceBarriers(options, use) && isAwaitedOnce(task))) continue;
+        if (isElsewhere && !isAwaitedOnce(task)) continue;
+        if (isElsewhere && !hasOnceBarriers(options, use)) {
+          omitted.push(task);
+          continue;
+        }
         own.push(isElsewhere ? onceBarrier(task) : task);
         onceBefore.push(after ? (after.source.onceTasksBefore ?? 0) : onceCount);
       }
@@ -210,10 +217,17 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
     secretFiles?.add(tasks);
     const env = playEnvironment(planned, host);
     const inheriting = tasks.map((task, at) =>
-      hostCopy(task, onceBefore[at] ?? 0, (each) => withInheritedOptions(each, env)),
+      hostCopy(task, onceBefore[at] ?? 0, (each) =>
+        collectingUnsetReads(() => withInheritedOptions(each, env)),
+      ),
     );
+    checkUnsetSecrets(inheriting, rest.selected);
     const list = withHandlers(rest.role, inheriting, use ? undefined : planned.name, after?.tasks);
-    return env ? list.map((task) => (isHandlerTask(task) ? withSecretEnvironment(task, env) : task)) : list;
+    const finished = env
+      ? list.map((task) => (isHandlerTask(task) ? withSecretEnvironment(task, env) : task))
+      : list;
+    if (omitted.length > 0) omittedOnceTasks.set(finished, omitted);
+    return finished;
   };
   /** The tasks, or for an async function the promise of a function that finishes them. */
   const build = (...[host, layout, first, reading]: [...Parameters<Stage['layOut']>, Reading?]) => {
