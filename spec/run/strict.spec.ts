@@ -281,8 +281,8 @@ describe('a task with once', () => {
   });
 
   const ABSENT: Readonly<Record<string, Partial<Play>>> = {
-    'by a condition': { tasks: ({ name }) => [name !== 'h1' && migrate, deploy] },
-    'in later batches': { serial: 1, tasks: ({ name }) => [name !== 'h1' && migrate, deploy] },
+    'by a condition': { tasks: ({ name }) => (name === 'h1' ? [deploy] : [migrate, deploy]) },
+    'in later batches': { serial: 1, tasks: ({ name }) => (name === 'h1' ? [deploy] : [migrate, deploy]) },
     'as a follow-up task': {
       tasks: ({ name }) => [...withResult(check(false), () => [name !== 'h1' && migrate]), deploy],
     },

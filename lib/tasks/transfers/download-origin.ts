@@ -11,7 +11,7 @@ const NO_URL = '-';
 
 /** Prints {@link UNRECORDED} if no download had the checksum `$sum` of the file `$p`. */
 export function contentProbe(path: string): Script {
-  return sh`${findRecords}
+  return sh`${findRecords('transfers.1')}
 if [ -f "$p" ] && ! { [ -n "$records" ] && grep -qs "^\${sum%% *} " ${recordFile(path)}; }; then echo ${UNRECORDED}; fi`;
 }
 
