@@ -19,8 +19,9 @@ import { newerKernel } from './kernels.ts';
 /** Before the reboot, ts-play runs all notified handlers. */
 export interface RebootWant {
   /**
-   * `needed` reboots only if a newer kernel of the same flavor is installed, or if `/run/reboot-required` exists.
-   * Debian and Ubuntu packages create that file, and so does the {@link requireReboot} handler. Default `'needed'`.
+   * `needed` reboots only if a newer kernel of the same flavor is installed, if `dnf needs-restarting -r` says so, or if
+   * `/run/reboot-required` exists. Debian and Ubuntu packages create that file, and so does the {@link requireReboot} handler.
+   * Default `'needed'`.
    */
   readonly when?: 'needed' | 'always';
   /** Seconds to wait until the host accepts connections again. Default 600. */
@@ -36,12 +37,17 @@ interface RebootState {
 
 const DEFAULT_SECONDS = 600;
 const MARKED = '/run/reboot-required exists';
+const DNF = 'dnf needs-restarting reports updated core packages';
 /** The id of the resource of {@link requireReboot}. */
 const REQUIRED = 'that requires a reboot';
 
+/** No package of dnf creates /run/reboot-required. The exit code of dnf is also 1 if it lacks the command. */
 const rebootFact = defineFact<RebootState>({
   name: 'reboot required',
   script: sh`if [ -e /run/reboot-required ]; then echo ${MARKED}; fi
+if ! command -v apt-get >/dev/null && command -v dnf >/dev/null; then
+  case $(LC_ALL=C dnf needs-restarting -r </dev/null 2>&1) in *'Reboot is required'*) echo ${DNF} ;; esac
+fi
 echo "running $(uname -r)"
 for image in /boot/vmlinuz-*; do
   if [ -e "$image" ] && [ -d "/lib/modules/\${image#*vmlinuz-}" ]; then echo "installed \${image#*vmlinuz-}"; fi
@@ -53,7 +59,7 @@ done`,
     const newer = installed.includes(running) ? newerKernel(running, installed) : undefined;
     return {
       reasons: [
-        ...(stdout.includes(MARKED) ? [MARKED] : []),
+        ...[MARKED, DNF].filter((reason) => stdout.includes(reason)),
         ...(newer ? [`kernel ${running} is running, ${newer} is installed`] : []),
       ],
     };

@@ -5,7 +5,6 @@ import {
   type Pending,
   packageUpgrade,
   reboot,
-  sh,
   type Task,
 } from '../../../lib/index.ts';
 
@@ -31,15 +30,5 @@ function changesOf(task: Task, pending: readonly Pending[] = []): Fact<readonly 
 /** By the package lists that the host has. */
 export const askUpdates = () => changesOf(systemUpdates());
 
-/** Why the task `reboot` would restart the host: a newer kernel, or /run/reboot-required. */
+/** Why the task `reboot` would restart the host. */
 export const askRebootReasons = (pending: readonly Pending[]) => changesOf(reboot(), pending);
-
-/** No package of dnf creates /run/reboot-required. Its exit code is the same if it lacks this command. */
-export const askDnfNeedsReboot = defineFact<boolean>({
-  name: 'whether dnf asks for a reboot',
-  fresh: true,
-  script: sh`if ! command -v apt-get >/dev/null && command -v dnf >/dev/null; then
-  LC_ALL=C dnf needs-restarting -r </dev/null 2>&1 || :
-fi`,
-  parse: ({ stdout }) => stdout.includes('Reboot is required'),
-});

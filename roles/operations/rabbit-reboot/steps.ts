@@ -22,7 +22,7 @@ import { surveyForOperation } from '../../domain/rolling/brokers/survey.ts';
 import { leaveService, type Phases, returnToService } from '../../domain/rolling/sequence.ts';
 import { factOf } from '../../domain/shared-settings/model.ts';
 import { askIsDone, broker, haproxy, turnRecord } from './components.ts';
-import { askDnfNeedsReboot, askRebootReasons, askUpdates, systemUpdates } from './needs.ts';
+import { askRebootReasons, askUpdates, systemUpdates } from './needs.ts';
 import type { params } from './params.ts';
 
 /** What a run does with each host. */
@@ -121,9 +121,8 @@ async function rebootOf(context: Context, host: HostView, turn: Turn, job: Job):
   if (!mayReboot) return undefined;
   if (always && turn.isAsked) return reboot({ when: 'always', within });
   // This one fails if the reason is still there afterwards, as when the old kernel has booted again.
-  if ((await factOf(host, context, askRebootReasons(context.pending(host.name))))?.length)
-    return reboot({ within });
-  return (await factOf(host, context, askDnfNeedsReboot)) ? reboot({ when: 'always', within }) : undefined;
+  const reasons = await factOf(host, context, askRebootReasons(context.pending(host.name)));
+  return reasons?.length ? reboot({ within }) : undefined;
 }
 
 async function rebootTasks(context: Context, host: HostView, turn: Turn, job: Job): Promise<readonly Task[]> {

@@ -73,6 +73,14 @@ inEveryShell('reboot', (box) => {
     assert.deepEqual(await reasons(), []);
   });
 
+  it('is needed if dnf says so, but not if dnf lacks the command', async () => {
+    box().remove('apt-get');
+    box().standIn('dnf', 'echo "No such command: needs-restarting"; exit 1');
+    assert.deepEqual(await reasons(), []);
+    box().standIn('dnf', 'echo "Reboot is required to fully utilize these updates."; exit 1');
+    assert.deepEqual(await reasons(), ['dnf needs-restarting reports updated core packages']);
+  });
+
   it('is needed if the host says so', async () => {
     install(release());
     mkdirSync(box().path('run'), { recursive: true });

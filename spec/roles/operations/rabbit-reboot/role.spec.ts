@@ -137,8 +137,8 @@ describe('a rolling reboot', () => {
     'reboots a host that asks for it': [{}, NEEDED, ['reboot if needed']],
     'reboots a host whose dnf asks for it': [
       {},
-      { 'whether dnf asks for a reboot': 'Reboot is required to' },
-      ['reboot'],
+      { 'reboot if needed': 'dnf needs-restarting reports updated core packages' },
+      ['reboot if needed'],
     ],
     'installs updates without a needless reboot': [{ upgrade: true }, HAS_UPDATES, [UPDATES]],
     'installs no updates unasked': [{}, HAS_UPDATES, []],
