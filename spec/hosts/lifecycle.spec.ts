@@ -99,6 +99,7 @@ describe("a cluster's life cycle on real hosts", function () {
       const blocked = endedWith(4, await run('start-cluster'));
       assert.match(troubles(blocked), /can't start without rabbit@hadoop001/);
       assert.match(troubles(blocked), /forget_cluster_node --offline rabbit@hadoop001/);
+      assert.match(troubles(blocked), /--without hadoop001 /);
       assert.equal(await on('hadoop003', 'systemctl is-active rabbitmq-server || :'), 'inactive');
       assertOnlyUnreachable(await run('forget-node', ['-e', 'node=hadoop001', '-e', 'offline=true']));
       assertOnlyUnreachable(await run('start-cluster'));

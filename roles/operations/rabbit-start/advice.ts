@@ -1,5 +1,6 @@
 import { PlayError } from '../../../lib/index.ts';
 import type { Blocked } from '../../domain/rabbitmq/rules/blocked.ts';
+import { canForce, forcedStart, reasonToWait } from '../../domain/rabbitmq/rules/waiting.ts';
 import { BROKER_HOME, BROKER_SERVICE, BROKER_USER } from '../../domain/rabbitmq/scripts/commands.ts';
 
 /** A command line to run as root. It runs the tool as the broker's user, without the distribution's wrapper. */
@@ -8,7 +9,8 @@ export function byHand(command: string): string {
 }
 
 /** The error for a missing node, with commands that a person can run. None of them is run automatically. */
-export function blockedError({ lost, host, node, store }: Blocked): PlayError {
+export function blockedError(blocked: Blocked): PlayError {
+  const { lost, host, store } = blocked;
   const names = lost.join(', ');
   const bring =
     store === 'khepri' && lost.length > 1
@@ -17,17 +19,17 @@ export function blockedError({ lost, host, node, store }: Blocked): PlayError {
   return new PlayError({
     kind: 'failed',
     what: `the cluster can't start without ${names}`,
-    why:
-      store === 'khepri'
-        ? `the metadata needs a majority of the nodes, and without ${names} there is none`
-        : `${node} stopped last of the available nodes, but ${names} still ran then and may have newer data: the others wait for it`,
-    next:
-      store === 'khepri' ? [bring, ...khepri(host)].join('\n') : [bring, ...mnesia(host, lost)].join('\n'),
+    why: reasonToWait(blocked),
+    next: [bring, ...(store === 'khepri' ? khepri(host) : canForce(blocked) ? mnesia(blocked) : [])].join(
+      '\n',
+    ),
   });
 }
 
-function mnesia(host: string, lost: readonly string[]): readonly string[] {
+function mnesia(blocked: Blocked): readonly string[] {
+  const { host, lost } = blocked;
   return [
+    `if it will come back later: ${forcedStart(blocked)}`,
     'if it is lost permanently, with the data that only it had:',
     ...lost.flatMap((node) => [
       `  ts-play forget-node.ts -i INVENTORY -e node=${node} -e offline=true`,
@@ -35,9 +37,6 @@ function mnesia(host: string, lost: readonly string[]): readonly string[] {
       `    systemctl stop ${BROKER_SERVICE}`,
       `    ${byHand(`rabbitmqctl forget_cluster_node --offline ${node}`)}`,
     ]),
-    `if it will come back later as a member, as root on ${host}:`,
-    `    ${byHand('rabbitmqctl force_boot')}`,
-    '  then run this again',
   ];
 }
 

@@ -2,12 +2,14 @@ import { defineHandoff, defineOperation, step, type Task, until } from '../../..
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { disksMounted } from '../../domain/rabbitmq/location/mounts.ts';
 import { blockedBy, isForgotten, isRam, membersOf, minorityOf } from '../../domain/rabbitmq/rules/blocked.ts';
+import { lossOfForcedStart } from '../../domain/rabbitmq/rules/waiting.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { blockedError } from './advice.ts';
 import { params } from './params.ts';
 import { stopStaleSide } from './rejoin.ts';
 import { brokerStarting, runs } from './start.ts';
+import { bootForced, mayForce, nodesNamed } from './without.ts';
 
 /** Hosts whose nodes the cluster has forgotten. They can't start until they join it again. */
 const forgottenHosts = defineHandoff<readonly string[]>({
@@ -23,7 +25,7 @@ export const rabbitStart = defineOperation({
   description: 'Starts all nodes of a stopped cluster at the same time.',
   params,
   gates: () => [disksMounted],
-  steps: ({ within, rejoin }) => [
+  steps: ({ within, rejoin, without }) => [
     step('stop the stale side of a partition', (context) => stopStaleSide(context, rejoin)),
     step('start the disc nodes', async ({ hosts, playHosts, query, warn, report, handOff }) => {
       const disks = await query(playHosts, askEvidence);
@@ -32,13 +34,19 @@ export const rabbitStart = defineOperation({
       const forgotten = [...disks].flatMap(([host, disk]) => (isForgotten(disk, members) ? [host] : []));
       handOff(forgottenHosts, forgotten);
       const blocked = stopped.length > 0 ? blockedBy(disks) : minorityOf(disks);
+      const accepted = nodesNamed(without, members);
+      if (accepted.length > 0 && !blocked)
+        warn('the brokers wait for no missing host, so without forces nothing');
       if (stopped.length > 0 || blocked) {
         report({
           title: 'state of the nodes, from their disks',
           text: table(disks),
           data: Object.fromEntries(disks),
         });
-        if (blocked) throw blockedError(blocked);
+        if (blocked && !mayForce(blocked, accepted)) throw blockedError(blocked);
+        if (blocked && !hosts.some(({ name }) => name === blocked.host))
+          throw new Error(`${blocked.host} has the newest data and must start first: add it to --limit`);
+        if (blocked) warn(`the boot of ${blocked.node} is forced: ${lossOfForcedStart(blocked)}`);
         const present = [...disks.values()].map(({ node }) => node);
         const missing = members.filter((node) => !present.includes(node));
         if (missing.length > 0) warn(`the cluster starts without ${missing.join(', ')}`);
@@ -48,7 +56,8 @@ export const rabbitStart = defineOperation({
       const later = hosts.flatMap(({ name }) =>
         forgotten.includes(name) || startsLater(disks.get(name)) ? [name] : [],
       );
-      return ({ name }) => (later.includes(name) ? [] : [brokerStarting({})]);
+      return ({ name }) =>
+        later.includes(name) ? [] : [...(name === blocked?.host ? [bootForced({})] : []), brokerStarting({})];
     }),
     step('wait for the disc nodes', async ({ hosts, query, check, received }) => {
       const disks = await query(hosts, askEvidence);

@@ -10,6 +10,11 @@ export const params = {
       description:
         'The hosts on the minority side of a partition, separated by commas. ts-play moves their messages to the majority side, and then restarts the brokers on these hosts.',
     },
+    without: {
+      type: 'string',
+      description:
+        'The missing hosts that the brokers wait for, separated by commas. The cluster starts without them, and loses the changes that only these hosts have. Not possible with Khepri.',
+    },
     ...replacing(['rabbit_start_', 'start_'], {
       within: {
         type: 'integer',

@@ -8,12 +8,13 @@ export interface Blocked {
   readonly host: string;
   readonly node: string;
   readonly store: Evidence['store'];
+  /** With Mnesia: the available disc nodes, each with the nodes that still ran when it stopped. */
+  readonly waits?: ReadonlyMap<string, readonly string[]>;
 }
 
 /**
- * Decides from the disks whether the available nodes can start. With Mnesia a node waits for the nodes that ran when it
- * stopped, so one of the available disc nodes must have stopped after all missing nodes. With Khepri a majority must be
- * available.
+ * Decides from the disks whether the available nodes can start. Mnesia loads its tables on a disc node that stopped after all
+ * other disc nodes, or else when all disc nodes are back. With Khepri a majority must be available.
  * @param disks by host, in the play's order
  */
 export function blockedBy(disks: ReadonlyMap<string, Evidence>): Blocked | undefined {
@@ -29,9 +30,20 @@ export function blockedBy(disks: ReadonlyMap<string, Evidence>): Blocked | undef
     return { lost: missing, host, node, store: 'khepri' };
   }
   if (clustered.some(([, { running, forced }]) => running || forced)) return undefined;
-  const [host, last] = lastStopped(clustered);
-  const lost = last.lastSeen.filter((node) => missing.includes(node));
-  return lost.length === 0 ? undefined : { lost, host, node: last.node, store: 'mnesia' };
+  const discNodes = members.filter((node) => clustered.some(([, each]) => !isRam({ ...each, node })));
+  const absent = missing.filter((node) => discNodes.includes(node));
+  const waits = new Map(
+    clustered
+      .filter(([, each]) => !isRam(each))
+      .map(([, { node, lastSeen }]) => [node, lastSeen.filter((n) => n !== node && discNodes.includes(n))]),
+  );
+  if (absent.length === 0 || [...waits.values()].some(({ length }) => length === 0)) return undefined;
+  const [host, { node }] = lastStopped(clustered);
+  // Iterating over a set also visits the elements that are added meanwhile.
+  const awaited = new Set([node]);
+  for (const each of awaited) for (const next of waits.get(each) ?? []) awaited.add(next);
+  const lost = absent.filter((each) => awaited.has(each));
+  return { lost: lost.length > 0 ? lost : absent, host, node, store: 'mnesia', waits };
 }
 
 /**

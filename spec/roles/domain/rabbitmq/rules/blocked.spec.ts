@@ -12,6 +12,7 @@ import {
   minorityOf,
 } from '../../../../../roles/domain/rabbitmq/rules/blocked.ts';
 import { blockedError } from '../../../../../roles/operations/rabbit-start/advice.ts';
+import { mayForce, nodesNamed } from '../../../../../roles/operations/rabbit-start/without.ts';
 import { packed } from '../packed.ts';
 
 const [a, b, c] = ['rabbit@a', 'rabbit@b', 'rabbit@c'];
@@ -50,7 +51,56 @@ describe('the start of a cluster', () => {
       host: 'b',
       node: b,
       store: 'mnesia',
+      waits: new Map([
+        [b, [a]],
+        [c, [a, b]],
+      ]),
     });
+  });
+
+  // Each node stops first, second or third, and nodes may stop at the same time. They then list each other.
+  const times = [1, 2, 3];
+  for (const order of times.flatMap((x) => times.flatMap((y) => times.map((z) => [x, y, z]))))
+    it(`needs the only node that stopped last, or else all nodes, after stops at ${order.join(', ')}`, () => {
+      const timeOf = (node: string) => order[members.indexOf(node)] ?? 0;
+      const last = members.filter((node) => timeOf(node) === Math.max(...order));
+      for (const missing of [[], [a], [b], [c], [a, b], [a, c], [b, c]]) {
+        const present = members.filter((node) => !missing.includes(node));
+        const seenBy = (node: string) => members.filter((other) => timeOf(other) >= timeOf(node));
+        const blocked = blockedBy(disks(...present.map((node) => disk(node, seenBy(node)))));
+        const needed = last.length === 1 ? last : members;
+        assert.equal(
+          blocked !== undefined,
+          missing.some((node) => needed.includes(node)),
+          `without ${missing}`,
+        );
+        if (blocked === undefined) continue;
+        assert.ok(blocked.lost.length > 0 && blocked.lost.every((node) => missing.includes(node)));
+        assert.equal(timeOf(blocked.node), Math.max(...present.map(timeOf)));
+      }
+    });
+
+  it('is blocked through a chain, and says so', () => {
+    const blocked = blockedBy(disks(disk(a, members), disk(b, [a])));
+    assert.ok(blocked);
+    assert.deepEqual([blocked.lost, blocked.host], [[c], 'b']);
+    const { why = '', next = '' } = blockedError(blocked);
+    assert.match(why, /^rabbit@a waits for rabbit@b and rabbit@c; rabbit@b waits for rabbit@a\./);
+    assert.match(next, /--without c starts the cluster now, but .* after rabbit@b stopped can be lost/);
+  });
+
+  it('is forced only if the operator names every node that the others wait for', () => {
+    const blocked = blockedBy(disks(disk(a, members)));
+    assert.ok(blocked);
+    assert.equal(mayForce(blocked, nodesNamed('b', members)), false);
+    assert.equal(mayForce(blocked, nodesNamed('b.example.com, rabbit@c', members)), true);
+    assert.equal(mayForce({ lost: [b], host: 'a', node: a, store: 'khepri' }, [b]), false);
+    assert.throws(() => nodesNamed('d', members), /"d", which does not identify a member/);
+  });
+
+  it('is not blocked by a missing ram node', () => {
+    const ram = { disc: [a, b] };
+    assert.equal(blockedBy(disks(disk(a, members, ram), disk(b, members, ram))), undefined);
   });
 
   it('is blocked by a node that was lost in a power failure of all nodes', () => {
@@ -110,7 +160,13 @@ describe('the start of a cluster', () => {
 
 describe('the error for a blocked cluster', () => {
   it('names the node, the host and the command for Mnesia', () => {
-    const { what, next = '' } = blockedError({ lost: [a], host: 'hb', node: b, store: 'mnesia' });
+    const { what, next = '' } = blockedError({
+      lost: [a],
+      host: 'hb',
+      node: b,
+      store: 'mnesia',
+      waits: new Map([[b, [a]]]),
+    });
     assert.match(what, /without rabbit@a/);
     assert.match(next, /forget-node\.ts .* -e node=rabbit@a -e offline=true/);
     assert.match(

@@ -1,0 +1,51 @@
+import { defineTask, lines, PlayError, sh } from '../../../lib/index.ts';
+import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
+import { hostOfNode, isOnHost } from '../../domain/rabbitmq/facts/node-names.ts';
+import type { Blocked } from '../../domain/rabbitmq/rules/blocked.ts';
+import { canForce } from '../../domain/rabbitmq/rules/waiting.ts';
+import { BROKER_SERVICE, setNode, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
+import { setFolders } from '../../domain/rabbitmq/scripts/data-folder.ts';
+
+/**
+ * The nodes that the parameter `without` names.
+ * @throws PlayError `input` for a name that is not a member of the cluster
+ */
+export function nodesNamed(without: string | undefined, members: readonly string[]): readonly string[] {
+  return (without?.split(',') ?? []).flatMap((text) => {
+    const name = text.trim();
+    const exact = members.filter((node) => node === name || hostOfNode(node) === name);
+    const found = exact.length > 0 ? exact : members.filter((node) => isOnHost(node, name));
+    if (found.length === 1) return found;
+    throw new PlayError({
+      kind: 'input',
+      what: `without names "${name}", which does not identify a member of the cluster`,
+      next: `choose from ${members.map(hostOfNode).join(', ')}`,
+    });
+  });
+}
+
+/** Whether the cluster can start without the missing nodes, and the operator has accepted that for each of them. */
+export function mayForce(blocked: Blocked, accepted: readonly string[]): boolean {
+  return canForce(blocked) && blocked.lost.every((node) => accepted.includes(node));
+}
+
+/**
+ * Makes the next boot load this node's own tables, like `rabbitmqctl force_boot`. A broker that is already waiting is past that
+ * decision, so it is stopped. It has loaded no data, and would ignore SIGTERM until its boot ends.
+ */
+export const bootForced = defineTask<Record<never, never>, Evidence>({
+  name: 'rabbit-boot-forced',
+  title: () => 'boot without the missing nodes',
+  fact: () => askEvidence,
+  diff: ({ forced, running }) => (forced || running ? [] : [{ what: 'next boot', to: 'forced' }]),
+  apply: () =>
+    lines(
+      underLock,
+      setNode,
+      setFolders,
+      sh`systemctl stop --no-block ${BROKER_SERVICE}
+systemctl kill -s KILL ${BROKER_SERVICE} 2>/dev/null || :
+systemctl stop ${BROKER_SERVICE}
+as_broker touch "$d/force_load"`,
+    ),
+});
