@@ -1,6 +1,7 @@
 import type { Gate, GateContext, HostView } from '../../../../lib/index.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { brokersOf } from '../brokers.ts';
+import { readCookie } from '../facts/cookie.ts';
 import { isRunning, type Snapshot } from '../facts/snapshot.ts';
 import { classify } from '../rules/classify.ts';
 import { clusterFaults } from '../rules/cluster-faults.ts';
@@ -21,12 +22,12 @@ const canJoin: Gate = {
   },
 };
 
-/** The existing cluster is complete, except for stopped nodes that rabbit-join starts in the same play. */
+/** The existing cluster is complete, except for the stopped nodes and the cookies that the same play repairs. */
 const complete: Gate = {
   name: 'the cluster is complete',
   at: ['before'],
   within: 10,
-  check: (context) => problems(context, context.roles.includes('rabbit-join') ? namesOf(context.next) : []),
+  check: (context) => problems(context, context.roles),
 };
 
 const completeFirst: Gate = { ...complete, at: ['preflight', 'before'] };
@@ -102,14 +103,37 @@ export function refusals(nodes: Nodes, founding: Founding, inRun: readonly strin
 
 /**
  * Problems of the cluster. If there are any, asks again without cached facts: these may be older than the last change.
+ * @param roles the roles that are still to run
  */
-async function problems(context: GateContext, repaired: readonly string[]): Promise<readonly string[]> {
-  const found = problemsOf(await brokersOf(context), context, repaired);
-  if (found.length === 0) return found;
-  return problemsOf(await brokersOf(context, true), context, repaired);
+async function problems(context: GateContext, roles: readonly string[]): Promise<readonly string[]> {
+  const inRun = namesOf(context.next);
+  const joined = roles.includes('rabbit-join') ? inRun : [];
+  if (problemsOf(await brokersOf(context), context, joined).length === 0) return [];
+  const nodes = await brokersOf(context, true);
+  const otherCookie = await silentWithOtherCookie(nodes, context);
+  const restored = roles.includes('erlang-cookie') ? otherCookie.filter((host) => inRun.includes(host)) : [];
+  return problemsOf(nodes, context, [...joined, ...restored], otherCookie);
 }
 
-function problemsOf(nodes: Nodes, { playHosts }: GateContext, repaired: readonly string[]) {
+/** The hosts whose broker does not answer, and whose cookie file no running broker has. Tools log in with that file. */
+async function silentWithOtherCookie(
+  nodes: Nodes,
+  { playHosts, query }: GateContext,
+): Promise<readonly string[]> {
+  const silent = [...nodes].flatMap(([host, node]) => (node.silent === undefined ? [] : host));
+  if (silent.length === 0) return [];
+  const cookies = await query(playHosts, readCookie);
+  const cookieOf = (host: string) => cookies.get(host)?.fingerprint();
+  const working = [...nodes].flatMap(([host, node]) => (isRunning(node) ? [cookieOf(host)] : []));
+  return silent.filter((host) => !working.includes(cookieOf(host)));
+}
+
+function problemsOf(
+  nodes: Nodes,
+  { playHosts }: GateContext,
+  repaired: readonly string[],
+  otherCookie: readonly string[] = [],
+) {
   if (playHosts.some((host) => host.setting(joinSettings, 'rabbit_allow_partial'))) return [];
   const founding = foundingOf(playHosts);
   const clusters = clustersOf(nodes, founding);
@@ -117,7 +141,7 @@ function problemsOf(nodes: Nodes, { playHosts }: GateContext, repaired: readonly
   // The gate canJoin reports these.
   if (cluster === undefined || undecided(clusters, founding).length > 0) return [];
   const silent = namesOf(playHosts).filter((name) => !nodes.has(name));
-  return clusterFaults({ nodes, cluster, silent, repaired });
+  return clusterFaults({ nodes, cluster, silent, repaired, otherCookie });
 }
 
 function namesOf(hosts: readonly HostView[]): readonly string[] {

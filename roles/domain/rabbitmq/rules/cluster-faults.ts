@@ -14,6 +14,8 @@ export interface ObservedCluster {
   readonly silent: readonly string[];
   /** Hosts whose stopped or forgotten broker this run will bring back. */
   readonly repaired: readonly string[];
+  /** Hosts whose cookie file differs from the cookie of the running members. */
+  readonly otherCookie?: readonly string[];
 }
 
 /**
@@ -37,14 +39,19 @@ export function clusterFaults(observed: ObservedCluster): readonly string[] {
   });
   const different = [...divergence(views)].map(([node, what]) => {
     const host = hosts.get(node) ?? node;
-    // A restart on Khepri replays the node's own log.
-    const next = nodes.get(host)?.disk.khepri
-      ? `If that persists, stop its broker, run ts-play forget-node.ts --node ${host}, and then ts-play site.ts -e '{"rabbit_allow_data_loss": ["${host}"]}'`
-      : restart([node], hosts);
-    return `${node} has different metadata than the other members: ${what}. ${next}, so that it copies their metadata`;
+    const next = metadataRepair(host, nodes.get(host)?.disk.khepri === true);
+    return `${node} has different metadata than the other members: ${what}. ${next}`;
   });
   // A node that was cut off is also missing for the others and differs from them: report only the partition.
   return split ? [`${describeSplit(split)}. ${wayOut(split, hosts)}`] : [...missing, ...different];
+}
+
+/** What to do about a member with different metadata. A restart on Khepri would only replay the node's own log. */
+export function metadataRepair(host: string, isKhepri: boolean): string {
+  const next = isKhepri
+    ? `If that persists, stop its broker, run ts-play forget-node.ts --node ${host}, and then ts-play site.ts -e '{"rabbit_allow_data_loss": ["${host}"]}'`
+    : restart(host);
+  return `${next}, so that it copies their metadata`;
 }
 
 /** The answers of the running members. */
@@ -60,7 +67,7 @@ function memberReason(
   node: string,
   host: string,
   disconnected: readonly Live[],
-  { nodes, cluster, repaired }: ObservedCluster,
+  { nodes, cluster, repaired, otherCookie }: ObservedCluster,
 ): readonly string[] {
   const own = nodes.get(host);
   const runs = own !== undefined && isRunning(own);
@@ -68,10 +75,14 @@ function memberReason(
     if (disconnected.length === 0) return [];
     const who = disconnected.map((view) => view.node).join(', ');
     return [
-      `${node} runs, but is not connected to ${who}: open the ports 4369 and 25672 between their hosts. ${restart([node], new Map([[node, host]]))}`,
+      `${node} runs, but is not connected to ${who}: open the ports 4369 and 25672 between their hosts. ${restart(host)}`,
     ];
   }
   if (repaired.includes(host)) return [];
+  if (otherCookie?.includes(host))
+    return [
+      `${node} does not answer, because the Erlang cookie on ${host} differs from the other members' cookie: ts-play site.ts -i INVENTORY --role erlang-cookie repairs it`,
+    ];
   if (own?.silent !== undefined)
     return [
       `${node} runs, but does not answer (${own.silent}): look at the load and the broker's log on ${host}, then run this again`,
@@ -87,7 +98,6 @@ function unlistedReason(node: string): string {
   return `${node} is a member, but it is down and not in the inventory. If it is permanently lost: ts-play forget-node.ts -i INVENTORY --node ${node}`;
 }
 
-function restart(nodes: readonly string[], hosts: ReadonlyMap<string, string>): string {
-  const where = nodes.map((node) => hosts.get(node) ?? node).join(', ');
-  return `Run as root on ${where}: systemctl restart ${BROKER_SERVICE}`;
+function restart(host: string): string {
+  return `Run as root on ${host}: systemctl restart ${BROKER_SERVICE}`;
 }
