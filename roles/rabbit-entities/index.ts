@@ -30,6 +30,7 @@ import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entitie
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { lintUsers } from './lint.ts';
 import { lintQueues } from './lint-queues.ts';
+import { undeclaredPolicies, withMirroring } from './mirroring.ts';
 import { pluginsOff } from './plugins-off.ts';
 import { impossible, possibleEntities } from './possible.ts';
 import { validate } from './validate.ts';
@@ -76,13 +77,19 @@ function entitiesStep(
     const claimed = new Set((await context.received(replication, () => undefined))?.claimed);
     const byJoin = takenByJoin(host);
     const isTaken = (thing: string) => claimed.has(thing) || byJoin(thing);
-    const entities = wanted(host.vars, { isTaken });
+    const entities = wanted(await withMirroring(context, host, live), { isTaken });
     if (entities.length === 0) return;
     const held = askEntities(entities);
     const state = live?.running ? (await query([host], held)).get(host.name) : undefined;
     refuse(host, entities, state);
     for (const text of state ? entities.flatMap(({ kept }) => kept?.(state) ?? []) : []) warn(text);
-    if (state) await warnOfLostMirrors(context, cluster, policyChangesOf(entities, state));
+    if (state)
+      await warnOfLostMirrors(
+        context,
+        cluster,
+        policyChangesOf(entities, state),
+        undeclaredPolicies(host.vars),
+      );
     const rotated = state ? usersWithNewPassword(entities, state) : [];
     if (rotated.length > 0)
       await (await import('../domain/rabbitmq/entities/open-connections.ts')).warnOfOpenConnections(

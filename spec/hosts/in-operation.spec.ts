@@ -26,9 +26,40 @@ import {
   changedTasks,
   succeeded,
 } from './support/outcomes.ts';
-import { itNamesSabotages } from './support/sabotages.ts';
+import { erlang, itNamesSabotages } from './support/sabotages.ts';
 import { clusterLab } from './support/snapshot.ts';
 import { describeWalk } from './support/walk/walk.ts';
+
+const COOKIE = '/var/lib/rabbitmq/.erlang.cookie';
+
+/** A role, a host, a manual change there, and a script whose output shows that change. */
+const DRIFT_BY_ROLE = [
+  ['erlang-cookie', 'hadoop003', `printf ANOTHERCOOKIEVALUE0123456789 >${COOKIE}`, `sha256sum ${COOKIE}`],
+  [
+    'rabbit-join',
+    'hadoop003',
+    erlang('rabbit_nodes:set_cluster_name(<<"other">>, <<>>)'),
+    erlang('rabbit_nodes:cluster_name()'),
+  ],
+  [
+    'ha-policy',
+    'hadoop003',
+    erlang('rabbit_policy:delete(<<"/">>, <<"ha-all">>, <<>>)'),
+    erlang('length(rabbit_policy:list())'),
+  ],
+  [
+    'haproxy-build',
+    'hadoop001',
+    'echo "# by hand" >>/etc/haproxy/haproxy.cfg',
+    'cat /etc/haproxy/haproxy.cfg',
+  ],
+  [
+    'keepalived-build',
+    'hadoop001',
+    'chmod 700 /etc/keepalived/auth.conf',
+    'stat -c %a /etc/keepalived/auth.conf',
+  ],
+] as const;
 
 async function vipMovesTo(host: string): Promise<void> {
   await until(vipHolders, (hosts) => hosts.join() === host, 60);
@@ -115,7 +146,7 @@ describe('site.ts on a cluster in operation', function () {
     assertRejected(played);
   });
 
-  it('warns in check mode about a policy that ends the mirroring of a queue', async () => {
+  it('ends the mirroring of a queue only for a policy with mirror: false', async () => {
     const queue = (method: string) =>
       on(
         'hadoop003',
@@ -123,18 +154,21 @@ describe('site.ts on a cluster in operation', function () {
       );
     const ttl = { name: 'ttl', pattern: '^inv', priority: 1, definition: { 'message-ttl': 1000 } };
     await queue('PUT');
-    const played = await site([
-      '--check',
-      '--role',
-      'rabbit-entities',
-      '-e',
-      JSON.stringify({ rabbit_entities_policies: [ttl] }),
-    ]);
+    const check = (entry: object) => {
+      const vars = JSON.stringify({ rabbit_entities_policies: [{ ...ttl, ...entry }] });
+      return site(['--check', '--role', 'rabbit-entities', '-e', vars]);
+    };
+    const [undeclared, ended, kept] = [
+      await check({}),
+      await check({ mirror: false }),
+      await check({ mirror: true }),
+    ];
     await queue('DELETE');
-    assert.match(
-      succeeded(played).stdout,
-      /end the replication of a mirrored queue: invoices on \/ \(policy ttl\)/,
-    );
+    const loss = /end the replication of a mirrored queue: invoices on \/ \(policy ttl\)/;
+    assertRejected(undeclared);
+    assert.match(troubles(undeclared), loss);
+    assert.match(succeeded(ended).stdout, loss);
+    assert.doesNotMatch(succeeded(kept).stdout, loss);
   });
 
   itNamesSabotages();
@@ -142,13 +176,16 @@ describe('site.ts on a cluster in operation', function () {
   describeContents();
   describeLeftOut();
 
-  it('runs a single role', async () => {
-    const only = await site(['--role', 'haproxy-build']);
-    assert.equal(only.code, 0, troubles(only));
-    const roles = new Set(only.events.flatMap((event) => (event.type === 'task' ? [event.role] : [])));
-    assert.deepEqual([...roles], ['haproxy-build']);
-    assert.deepEqual(Object.keys(only.recap.hosts).sort(), [...PROXIES]);
-  });
+  for (const [role, host, drift, probe] of DRIFT_BY_ROLE)
+    it(`repairs the drift of ${role} with only that role`, async () => {
+      const before = await on(host, probe);
+      await on(host, drift);
+      assert.notEqual(await on(host, probe), before);
+      const only = succeeded(await site(['--role', role]));
+      assert.equal(await on(host, probe), before);
+      const roles = new Set(only.events.flatMap((event) => (event.type === 'task' ? [event.role] : [])));
+      assert.deepEqual([...roles], [role]);
+    });
 
   it('works with a login user who needs a password for sudo, in as few round trips', async () => {
     const password = 'ops-sudo-password';

@@ -54,7 +54,7 @@ export function presentKinds(own: Vars): Kinds {
     parameters: own.rabbit_entities_parameters.map(parameter),
     'global parameters': own.rabbit_entities_global_parameters.map(globalParameter),
     // A policy applies to the queues that are declared after it.
-    policies: own.rabbit_entities_policies.map(({ apply_to, ...rest }) =>
+    policies: own.rabbit_entities_policies.map(({ apply_to, mirror: _, ...rest }) =>
       definedPolicy({ ...rest, 'apply-to': apply_to }),
     ),
     exchanges: own.rabbit_entities_exchanges.map(exchange),

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { defineHandoff, type HostView, type StepContext } from '../../../../lib/index.ts';
+import { defineHandoff, type HostView, PlayError, type StepContext } from '../../../../lib/index.ts';
 import { reaches } from '../capabilities.ts';
 import type { Cluster } from '../cluster-step.ts';
 import { brokerReader } from '../erlang/reader.ts';
@@ -21,11 +21,14 @@ interface Candidate extends Named {
 
 interface Losses {
   readonly total: number;
+  /** The policies that take mirrored queues over from another policy. */
+  readonly takers: readonly Named[];
   /** The first queues, each with the policy that will apply to it. */
   readonly queues: readonly (Named & { readonly policy: string | null })[];
 }
 
 const MAX_LISTED = 5;
+const ONE_POLICY = 'only the matching policy with the highest priority applies to a queue';
 
 const askLosses = brokerReader<
   [before: readonly Candidate[], after: readonly Candidate[], shown: number],
@@ -39,16 +42,33 @@ const predicted = defineHandoff<readonly (PolicyChange & { readonly cluster: str
   scope: 'run',
 });
 
-/** Warns if these changes end the mirroring of existing queues. The broker is queried only if the policies really change. */
+/** The policies of a cluster, followed by the changes that check mode has predicted. */
+export async function policiesSoFar(
+  { received }: Pick<StepContext<unknown>, 'received'>,
+  live: Cluster<HostView>['live'],
+): Promise<readonly PolicyChange[]> {
+  const earlier = await received(predicted, () => []);
+  return [
+    ...(live?.policies ?? []),
+    ...earlier.filter(({ cluster }) => cluster === String(live?.members?.toSorted())),
+  ];
+}
+
+/**
+ * Warns if these changes end the mirroring of existing queues. The broker is queried only if the policies really change.
+ * @param undeclared the policies whose inventory entry does not say whether they mirror
+ * @throws PlayError `failed` if such a policy takes over mirrored queues
+ */
 export async function warnOfLostMirrors(
   context: Pick<StepContext<unknown>, 'check' | 'query' | 'warn' | 'handOff' | 'received'>,
   { host, live }: Cluster<HostView>,
   changes: readonly PolicyChange[],
+  undeclared: readonly Named[] = [],
 ): Promise<void> {
   if (changes.length === 0 || !live?.version || !live.policies || (live.members?.length ?? 0) < 2) return;
   const cluster = String(live.members?.toSorted());
   const earlier = await context.received(predicted, () => []);
-  const current = [...live.policies, ...earlier.filter((each) => each.cluster === cluster)];
+  const current = await policiesSoFar(context, live);
   const before = candidatesOf(current, live.version);
   const after = candidatesOf([...current, ...changes], live.version);
   if (isDeepStrictEqual(before, after)) return;
@@ -56,7 +76,20 @@ export async function warnOfLostMirrors(
     context.handOff(predicted, [...earlier, ...changes.map((each) => ({ ...each, cluster }))]);
   if (!before.some(({ mirrors }) => mirrors)) return;
   const losses = (await context.query([host], askLosses.certain(before, after, MAX_LISTED))).get(host.name);
-  if (losses !== undefined && losses.total > 0) context.warn(warningOf(losses));
+  if (losses === undefined || losses.total === 0) return;
+  const unintended = undeclared.filter(({ vhost, name }) =>
+    losses.takers.some((each) => each.vhost === vhost && each.name === name),
+  );
+  if (unintended.length > 0)
+    throw new PlayError({
+      kind: 'failed',
+      what: describeLosses(losses),
+      why: ONE_POLICY,
+      next: `in rabbit_entities_policies, add mirror: true to ${unintended.map(({ name }) => name).join(', ')} to keep the mirrors, or mirror: false to remove them`,
+    });
+  context.warn(
+    `${describeLosses(losses)}: ${ONE_POLICY}. To keep the mirrors, that policy needs ha-mode: all and ha-sync-mode: automatic`,
+  );
 }
 
 /** The policies that these entities would set or remove. */
@@ -106,11 +139,11 @@ function hasMirrors({ 'ha-mode': mode, 'ha-params': params }: Policy['definition
   );
 }
 
-function warningOf({ total, queues }: Losses): string {
+function describeLosses({ total, queues }: Losses): string {
   const names = queues.map(
     ({ vhost, name, policy }) =>
       `${name} on ${vhost} (${policy === null ? 'no policy' : `policy ${policy}`})`,
   );
   const more = total > queues.length ? ` and ${total - queues.length} more` : '';
-  return `the changed policies end the replication of ${total === 1 ? 'a mirrored queue' : `${total} mirrored queues`}: ${names.join(', ')}${more}. Only the matching policy with the highest priority applies to a queue. To keep the mirrors, that policy needs ha-mode: all and ha-sync-mode: automatic`;
+  return `the changed policies end the replication of ${total === 1 ? 'a mirrored queue' : `${total} mirrored queues`}: ${names.join(', ')}${more}`;
 }

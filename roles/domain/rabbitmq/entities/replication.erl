@@ -72,13 +72,15 @@ occupied() ->
 %% The queues that have mirrors with the policies Before, and none with the policies After. Both lists begin with
 %% the highest priority. An operator policy with ha-mode takes precedence over them.
 losing_mirrors(Before, After, Shown) ->
-    Lost = lists:sort([{amqqueue:get_vhost(Queue), name(Queue), Policy}
+    Lost = lists:sort([{amqqueue:get_vhost(Queue), name(Queue), Policy, Previous}
                        || Queue <- rabbit_amqqueue:list(), can_mirror(Queue),
-                          {Policy, false} <- [first_match(After, Queue)], {_, true} <- [first_match(Before, Queue)],
+                          {Policy, false} <- [first_match(After, Queue)], {Previous, true} <- [first_match(Before, Queue)],
                           not sets_mirrors(amqqueue:get_operator_policy(Queue))]),
     #{total => length(Lost),
+      takers => lists:usort([#{vhost => Vhost, name => Policy}
+                             || {Vhost, _, Policy, Previous} <- Lost, Policy =/= Previous]),
       queues => [#{vhost => Vhost, name => Name, policy => Policy}
-                 || {Vhost, Name, Policy} <- lists:sublist(Lost, Shown)]}.
+                 || {Vhost, Name, Policy, _} <- lists:sublist(Lost, Shown)]}.
 
 first_match(Policies, Queue) ->
     hd([{Name, Mirrors}

@@ -124,11 +124,12 @@ export const vars = {
           },
           priority: { type: 'integer', default: 0 },
           definition: table,
+          mirror: { type: 'boolean' },
         },
         ['name', 'pattern', 'definition'],
       ),
       description:
-        'Policies: `name`, `vhost`, `pattern`, `apply_to`, `priority`, `definition`. To configure replication, use the `ha_policy_*` variables instead.',
+        'Policies: `name`, `vhost`, `pattern`, `apply_to`, `priority`, `definition`, `mirror`. Before RabbitMQ 4.0, `mirror: true` adds the `ha-*` keys of the replication policy, and `mirror: false` allows the policy to end the mirroring of queues.',
     },
     rabbit_entities_policies_absent: {
       ...list({ name, vhost }, ['name']),

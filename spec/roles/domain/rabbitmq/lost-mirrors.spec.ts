@@ -22,7 +22,8 @@ function answer<T>({ joint }: Fact<T>): T {
   const [[before], [after]] = JSON.parse(Buffer.from(encoded, 'base64').toString());
   const queues =
     before.mirrors && !after?.mirrors ? [{ vhost: '/', name: 'q', policy: after?.name ?? null }] : [];
-  return { total: queues.length, queues } as T;
+  const takers = queues.length > 0 && after?.name !== before.name ? [{ vhost: '/', name: after?.name }] : [];
+  return { total: queues.length, queues, takers } as T;
 }
 
 /** @param changes one for each step of a run in check mode */
@@ -34,13 +35,21 @@ async function warningsFor(...changes: readonly PolicyChange[]): Promise<string>
   });
   const run = context([], {}, { check: true, query: async (_, fact) => new Map([['a', answer(fact)]]) });
   for (const change of changes)
-    await warnOfLostMirrors(run.context, { host: known('a', '192.0.2.11'), live, nodes: new Map() }, [
-      change,
-    ]);
+    await warnOfLostMirrors(
+      run.context,
+      { host: known('a', '192.0.2.11'), live, nodes: new Map() },
+      [change],
+      [{ vhost: '/', name: 'limit' }, MIRRORS],
+    );
   return run.warnings.join();
 }
 
 describe('the warning about lost mirrors', () => {
+  it('is an error for a policy that takes over mirrored queues without a declaration', () =>
+    assert.rejects(warningsFor(policy('limit', 1, { 'max-length': 5 })), {
+      next: /add mirror: true to limit /,
+    }));
+
   for (const [what, change] of Object.entries({
     'a higher priority': policy('ttl', 1, TTL),
     'the same priority': policy('ttl', 0, TTL),
