@@ -2,7 +2,7 @@ import type { EventError, RunEvent, TaskRef } from '../model/results/events.ts';
 import { LONG_MS, longChanges } from './long-changes.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
 import { recapText } from './recap.ts';
-import { countTasks, type TaskEvent } from './state.ts';
+import { countTasks, isQuiet, type TaskEvent } from './state.ts';
 import { Sink } from './stream/sink.ts';
 import { AlikeErrors } from './text/alike.ts';
 import {
@@ -190,7 +190,7 @@ class PlainLines {
   #task(event: TaskEvent): string[] {
     const { status, error, diff, durationMs } = event;
     const { verbosity, diff: showsDiff } = this.#options;
-    if ((status === 'ok' || status === 'skipped') && verbosity < 1) return [];
+    if (isQuiet(event) && verbosity < 1) return [];
     const paint = this.#paint;
     const word = paint(STATUS_STYLE[status], `${statusWord(status, this.#tracker.check)}:`);
     const end = describeEnd(event);

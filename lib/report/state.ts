@@ -88,3 +88,8 @@ export function countTroubled(hosts: readonly HostRecap[]): Record<'failed' | 'u
 export function countUnknown(hosts: readonly HostRecap[]): number {
   return hosts.reduce((sum, { unknown }) => sum + unknown, 0);
 }
+
+/** Whether text output lists the task only with `-v`. */
+export function isQuiet({ status, auxiliary }: TaskEvent): boolean {
+  return status === 'ok' || status === 'skipped' || auxiliary === true;
+}

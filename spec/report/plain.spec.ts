@@ -27,6 +27,13 @@ function has(lines: readonly string[], line: string): void {
 }
 
 describe('plain', () => {
+  it('lists the auxiliary tasks of a dry run only with -v', async () => {
+    const events = checkRun.map((event) => (event.type === 'task' ? { ...event, auxiliary: true } : event));
+    const count = async (verbosity: 0 | 1) =>
+      (await drawLines(events, { verbosity })).filter((line) => line.startsWith('would change:')).length;
+    assert.deepEqual([await count(0), (await count(1)) > 0], [0, true]);
+  });
+
   it('explains an error of many hosts only for the first ones', async () => {
     const hosts = Array.from({ length: 20 }, (_, index) => `h${index}`);
     const lines = await drawLines([

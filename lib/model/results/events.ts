@@ -195,6 +195,8 @@ export type RunEvent =
       readonly dependsOn?: readonly string[] | undefined;
       /** When a plan is applied: the plan could not predict this change. */
       readonly unplanned?: boolean | undefined;
+      /** In check mode: the task only prepares or ends another task's change. Text output lists it only with `-v`. */
+      readonly auxiliary?: boolean | undefined;
       /** With the option `basis`, for `would change`. */
       readonly basis?: Basis | undefined;
       /** The exit code of the task's script, or of an ad hoc command. Missing if none ran, or if it did not end. */

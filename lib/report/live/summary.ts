@@ -6,6 +6,7 @@ import {
   type HostState,
   hasFailed,
   hostTasks,
+  isQuiet,
   openRole,
   type PlayState,
   type RoleState,
@@ -137,10 +138,6 @@ function hostSummary(
   const { place, error } = failureOf(host);
   const errorLines = [`${paint('red', `${place}:`)} ${oneLine(error.what)}`, ...describeError(error, paint)];
   return [...lines, ...errorLines.map((line) => indent(line, 2))];
-}
-
-function isQuiet({ status }: TaskEvent): boolean {
-  return status === 'ok' || status === 'skipped';
 }
 
 /** Empty for a role without changes or failures: the host's counts include it. */

@@ -44,7 +44,13 @@ export function taskEvents(
       const { error } = outcome;
       const isAdvised = error && (task.options.as ?? task.options.on) === undefined && canBecome();
       const shown = isAdvised ? { ...outcome, error: adviseBecome(error) } : outcome;
-      emit({ type: 'task', ...ref(), ...taskResult(shown, diffOf(task, outcome, running), options.check) });
+      const result = taskResult(shown, diffOf(task, outcome, running), options.check);
+      emit({
+        type: 'task',
+        ...ref(),
+        ...result,
+        ...(options.check && task.isAuxiliary && !error && { auxiliary: true }),
+      });
       if (isHandlerTask(task)) current = undefined;
     },
   };

@@ -25,6 +25,18 @@ export function rollingSequence(phases: Phases): readonly Task[] {
   return [...leaveService(phases), ...returnToService(phases)];
 }
 
+/**
+ * The sequence around a restart. Check mode lists only the tasks of the restart itself.
+ * @param phasesAround returns the phases that contain these tasks
+ */
+export function restartSequence(
+  restart: readonly Task[],
+  phasesAround: (change: readonly Task[]) => Phases,
+): readonly Task[] {
+  const change = restart.map((task) => ({ ...task, isAuxiliary: false }));
+  return rollingSequence(phasesAround(change)).map((task) => ({ isAuxiliary: true, ...task }));
+}
+
 /** The first half of the sequence. */
 export function leaveService({ check = [], drain = [] }: Phases): readonly Task[] {
   return [...check, ...drain];

@@ -59,7 +59,9 @@ export const rabbitRolled = defineOperation({
       const done = await rolledHosts({ query }, playHosts);
       const over = check || playHosts.every(({ name }) => done.has(name));
       return () =>
-        over || anew ? [putBack(rolled, { title: 'remove the record of the rolling restart' })] : [];
+        over || anew
+          ? [{ ...putBack(rolled, { title: 'remove the record of the rolling restart' }), isAuxiliary: true }]
+          : [];
     }),
   ],
 });

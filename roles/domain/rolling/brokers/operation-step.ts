@@ -1,7 +1,7 @@
 import { type NoVars, type Step, type StepContext, step, type Task } from '../../../../lib/index.ts';
 import { noteRestarts } from '../../rabbitmq/leaders/steps.ts';
 import { askUnread } from '../../rabbitmq/rollback/previous-settings.ts';
-import { rollingSequence } from '../sequence.ts';
+import { restartSequence } from '../sequence.ts';
 import { brokerPhases } from './phases.ts';
 import { surveyForOperation } from './survey.ts';
 
@@ -34,7 +34,10 @@ export function rollingStep<T>({ proxyGroup, due, action, after = [] }: Rolling<
       // The restart also loads the settings that an interrupted run has written.
       const others = context.playHosts.map(({ name }) => name).filter((name) => name !== host.name);
       const settings = unread.get(host.name)?.length ? { others, isUntried: false } : undefined;
-      return [...rollingSequence(brokerPhases(host, survey, { change: action(target), settings })), ...after];
+      return [
+        ...restartSequence(action(target), (change) => brokerPhases(host, survey, { change, settings })),
+        ...after.map((task) => ({ ...task, isAuxiliary: true })),
+      ];
     };
   });
 }

@@ -16,7 +16,7 @@ import { noteRestarts } from '../../rabbitmq/leaders/steps.ts';
 import { type RestartedWant, restarted } from '../../rabbitmq/tasks/restarted.ts';
 import { namesOn } from '../../routes/links.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';
-import { rollingSequence } from '../sequence.ts';
+import { restartSequence } from '../sequence.ts';
 import { afterProxies, type Wants } from './both-sides.ts';
 import { type Due, dueOf, orderOf } from './order.ts';
 import { brokerPhases, deadLetterRefusal, runOn, standalonePhases } from './phases.ts';
@@ -115,11 +115,15 @@ async function standaloneTurns<V>(context: StepContext<V>, due: Due, survey: Sur
     const { name } = host;
     if (!due.singles.some((each) => each.name === name)) return [];
     const turn = {
-      change: restartOf(due, name),
       isUntried: due.untried.has(name),
       hasAlarm: ownAlarms(health.get(name)).length > 0,
     };
-    return [...refusals, ...rollingSequence(standalonePhases(host, survey, turn))];
+    return [
+      ...refusals,
+      ...restartSequence(restartOf(due, name), (change) =>
+        standalonePhases(host, survey, { ...turn, change }),
+      ),
+    ];
   };
 }
 
@@ -140,8 +144,9 @@ async function memberTurns<V>(context: StepContext<V>, due: Due, survey: Survey)
   const turns = now.flatMap((host, index) => {
     const others = [...now.slice(index + 1), ...later].map(({ name }) => name);
     const settings = { others, isUntried: untried.has(host.name) };
-    const turn = { change: restartOf(due, host.name), mayMove: context.check && index > 0, settings };
-    return runOn(host.name, rollingSequence(brokerPhases(host, survey, turn)));
+    const turn = { mayMove: context.check && index > 0, settings };
+    const phasesAround = (change: readonly Task[]) => brokerPhases(host, survey, { ...turn, change });
+    return runOn(host.name, restartSequence(restartOf(due, host.name), phasesAround));
   });
   const addresses = namesOn('proxy', routes).flatMap((on) => runOn(on, currentAddresses(routes, on)));
   return [...refusals, ...addresses, ...turns];

@@ -78,7 +78,9 @@ export async function admitReady(
     const own = tried.filter((route) => route.proxy.name === proxy);
     if (!own.some(serves)) return [];
     return [
-      ...own.filter((route) => isOut(route) && serves(route)).map((route) => putBack(serverOf(route))),
+      ...own
+        .filter((route) => isOut(route) && serves(route))
+        .map((route) => ({ ...putBack(serverOf(route)), isAuxiliary: isPending(route) })),
       ...own.filter((route) => isWaiting(route) && !serves(route)).map((route) => takeOut(serverOf(route))),
     ];
   };
