@@ -5,6 +5,7 @@ import { protectionTasks } from '../domain/firewall/step.ts';
 import { answersFact } from '../domain/haproxy/facts/answers.ts';
 import { PID_FILE, UNIT } from '../domain/haproxy/paths.ts';
 import { versionedVars } from '../domain/haproxy/versions.ts';
+import { excludeFromUpdates } from '../domain/ownership/automatic-updates.ts';
 import { createdOnHost } from '../domain/ownership/on-host.ts';
 import { admitReady, currentAddresses, followDrains } from '../domain/rolling/brokers/switching.ts';
 import { type ProxySteps, proxySteps } from '../domain/rolling/proxies/steps.ts';
@@ -44,7 +45,8 @@ export const rolling: ProxySteps<HaproxyVars> = proxySteps({
   name: 'haproxy',
   pidFile: PID_FILE,
   isAdopting: (vars) => vars.haproxy_adopt.length > 0,
-  configure: together(openPorts, addAccount, install, configureAndStart),
+  startsWhenInstalled: (vars) => vars.haproxy_install === 'package',
+  configure: together(openPorts, excludeFromUpdates('haproxy'), addAccount, install, configureAndStart),
   changeOf: async (context) => (await import('./change.ts')).haproxyChange(context),
 });
 

@@ -5,6 +5,7 @@ import { protectionTasks } from '../domain/firewall/step.ts';
 import { recordOf, writeRecord } from '../domain/former-proxies/fact.ts';
 import { allVips, virtualAddresses } from '../domain/keepalived/instances.ts';
 import { addressFact, awaitVips, electionSeconds, misplaced } from '../domain/keepalived/vip.ts';
+import { excludeFromUpdates } from '../domain/ownership/automatic-updates.ts';
 import { createdOnHost } from '../domain/ownership/on-host.ts';
 import { recording } from '../domain/ownership/recording.ts';
 import { type ProxySteps, proxySteps } from '../domain/rolling/proxies/steps.ts';
@@ -41,7 +42,7 @@ const configureAndStart: Step<KeepalivedVars> = async (context) => {
 export const rolling: ProxySteps<KeepalivedVars> = proxySteps({
   name: 'keepalived',
   pidFile: PID_FILE,
-  configure: together(openPorts, addAccount, install, configureAndStart),
+  configure: together(openPorts, excludeFromUpdates('keepalived'), addAccount, install, configureAndStart),
   changeOf: async (context, proxies) => (await import('./change.ts')).keepalivedChange(context, proxies),
 });
 

@@ -2,6 +2,7 @@ import { defineRole, step } from '../../lib/index.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import { openFirewalls } from '../domain/firewall/gate.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
+import { excludeFromUpdates } from '../domain/ownership/automatic-updates.ts';
 import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { canInstall, compatibleVersions, isOffered } from '../domain/rabbitmq/install/gate.ts';
@@ -45,7 +46,10 @@ export const rabbitJoin = defineRole({
     sharedSettings,
   ],
   steps: [
-    step('install and start RabbitMQ', together(openPorts, install, resolveHostNames, start)),
+    step(
+      'install and start RabbitMQ',
+      together(openPorts, install, excludeFromUpdates('rabbitmq'), resolveHostNames, start),
+    ),
     // When all brokers run: one that starts with the new limit of open files needs no restart.
     ...restartSteps(limitFile),
     step('join the cluster', join),

@@ -4,6 +4,7 @@ import type { NeedsOf } from '../domain/firewall/needs.ts';
 import { haproxyNeeds, keepalivedNeeds } from '../domain/firewall/proxies.ts';
 import { rulesOf } from '../domain/firewall/rules.ts';
 import { firewallWants, managesFirewall } from '../domain/firewall/step.ts';
+import { excludesUpdates, isExclusionFile } from '../domain/ownership/automatic-updates.ts';
 import type { HostThing } from '../domain/ownership/on-host.ts';
 import { entryOf } from '../domain/ownership/recording.ts';
 import { pluginsFor } from '../domain/routes/wanted-plugins.ts';
@@ -47,6 +48,7 @@ function isListed(thing: HostThing, host: HostView, context: Context): boolean {
     case 'sysctl':
       return !hasHaproxy || bindsNonlocal(host, thing.name);
     case 'file':
+      if (isExclusionFile(thing.name)) return excludesUpdates(host);
       if (thing.name.startsWith('/etc/sysctl.d/')) return !hasHaproxy || bindsNonlocal(host, thing.name);
       if (!isBroker) return true;
       return isTlsFile(thing.name)

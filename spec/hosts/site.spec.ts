@@ -82,6 +82,11 @@ describe('site.ts on real hosts', function () {
     assert.deepEqual(tasksWith('unknown', predicted), []);
   });
 
+  it('starts each proxy service once, without a restart or reload', () => {
+    const handlers = tasksWith('changed', first).filter((task) => /-build \| (restart|reload) /.test(task));
+    assert.deepEqual(handlers, []);
+  });
+
   it('compiles each source once, on another proxy, and shares the build', () => {
     const compiled = tasksWith('changed', first).filter((task) => / \| build /.test(task));
     assert.deepEqual(

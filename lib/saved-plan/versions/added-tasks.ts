@@ -1,3 +1,4 @@
+import type { TaskRef } from '../../model/results/events.ts';
 import type { Task } from '../../model/task.ts';
 
 /** The task types that the shipped roles have gained, with their first version. No other task may depend on their changes. */
@@ -9,5 +10,20 @@ const ADDED_TASKS: readonly { role: string; type: string; since: string }[] = [
 /** Whether a shipped role did not have the task in this version of ts-play. */
 export function isAddedAfter(version: string, role: string, { type }: Task): boolean {
   const added = ADDED_TASKS.find((each) => each.role === role && each.type === type);
-  return added !== undefined && version.localeCompare(added.since, 'en', { numeric: true }) < 0;
+  return added !== undefined && isBefore(version, added.since);
+}
+
+/** By role, the handlers that before 0.2.2 also ran for a service that the same step had just started. */
+const DROPPED_HANDLERS: Readonly<Record<string, readonly string[]>> = {
+  'haproxy-build': ['reload haproxy', 'restart haproxy', 'load the certificate into haproxy'],
+  'keepalived-build': ['reload keepalived', 'restart keepalived'],
+};
+
+/** Whether a plan of this version of ts-play may have this task although it is no longer needed. */
+export function isDroppedAfter(version: string, { role, task }: Pick<TaskRef, 'role' | 'task'>): boolean {
+  return DROPPED_HANDLERS[role]?.includes(task) === true && isBefore(version, '0.2.2');
+}
+
+function isBefore(version: string, other: string): boolean {
+  return version.localeCompare(other, 'en', { numeric: true }) < 0;
 }

@@ -12,7 +12,7 @@ import { isMaskOf } from '../../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import { isUncertain, predictedBy } from '../compare.ts';
-import { isAddedAfter } from './added-tasks.ts';
+import { isAddedAfter, isDroppedAfter } from './added-tasks.ts';
 import { buildHash, variablesHash } from './origin.ts';
 import { hasUncertainQuoting } from './quoting.ts';
 import { isScriptComparable, scriptHashes } from './script-hashes.ts';
@@ -108,7 +108,7 @@ export class OtherVersion {
         return today && isUncertain(today) ? today : [];
       // The plan allows any change here, and this ts-play may predict more.
       if (event.status === 'unknown' && today?.status !== 'failed') return today ?? [];
-      if (today === undefined) return event;
+      if (today === undefined) return isDroppedAfter(this.#program, event) ? [] : event;
       // Today's diffs may hide more secrets. Before 0.2.0, an edit with a string of an encrypted file had no diff.
       const wasHidden = event.diff === undefined && Boolean(event.basis?.secrets && today.basis?.secrets);
       const diff = wasHidden || isMaskOf(event.diff ?? '', today.diff ?? '') ? today.diff : event.diff;

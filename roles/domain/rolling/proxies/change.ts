@@ -4,6 +4,8 @@ import type { Phases } from '../sequence.ts';
 /** A service on one proxy. */
 export interface ServiceState {
   readonly isRunning: boolean;
+  /** systemd neither runs the service nor is about to start it. */
+  readonly isStopped?: boolean;
   /** An earlier run has started a change, and has neither verified it nor rolled it back. */
   readonly isUnfinished: boolean;
   /** drain.ts has stopped the service. */
@@ -45,7 +47,10 @@ export interface ProxyChange<V> {
 
 /** The same tasks for a service that must stay stopped. It reads its files when it starts. */
 export function withoutStart(tasks: readonly Task[]): readonly Task[] {
-  return tasks
-    .filter(({ type }) => type !== 'service')
-    .map((task) => ({ ...task, options: { ...task.options, notify: [] } }));
+  return withoutHandlers(tasks.filter(({ type }) => type !== 'service'));
+}
+
+/** The same tasks for a service that starts after them, and so needs no restart or reload. */
+export function withoutHandlers(tasks: readonly Task[]): readonly Task[] {
+  return tasks.map((task) => ({ ...task, options: { ...task.options, notify: [] } }));
 }

@@ -6,10 +6,19 @@ import {
   type Step,
   type StepContext,
   sh,
+  type Task,
 } from '../../../../lib/index.ts';
 import { isDrained } from '../../markers/drained.ts';
 import { backupDirectory, type ServiceName } from '../../markers/proxy-backup.ts';
-import { isDue, type ProxyBefore, type ProxyChange, type ServiceState, withoutStart } from './change.ts';
+import { UPDATES_TAG } from '../../ownership/automatic-updates.ts';
+import {
+  isDue,
+  type ProxyBefore,
+  type ProxyChange,
+  type ServiceState,
+  withoutHandlers,
+  withoutStart,
+} from './change.ts';
 import type { Rollout } from './rollout.ts';
 
 interface ProxyService<V> {
@@ -17,6 +26,8 @@ interface ProxyService<V> {
   readonly pidFile: string;
   /** Whether the run may take over a service that has another PID file. */
   isAdopting?(vars: V): boolean;
+  /** Whether the installation of its package starts the service, before its files are written. */
+  startsWhenInstalled?(vars: V): boolean;
   /** Installs, configures and starts the service. */
   readonly configure: Step<V>;
   /** Called only if a running service changes. */
@@ -61,7 +72,7 @@ export function proxySteps<V>(service: ProxyService<V>): ProxySteps<V> {
         context.query(context.hosts, askState),
       ]);
       if (context.differing === undefined) return layout;
-      const proxies = await proxiesOf(context, layout, states);
+      const proxies = await proxiesOf(service, context, layout, states);
       const rollout = proxies.some(isDue)
         ? await (await import('./rollout.ts')).planRollout(
             context,
@@ -86,16 +97,18 @@ export function proxySteps<V>(service: ProxyService<V>): ProxySteps<V> {
   };
 }
 
-/** Starts no process, except for a takeover. HAProxy keeps running on a drained host. */
+/** Starts no process for a running service. HAProxy keeps running on a drained host. */
 function stateFact<V>({ name, pidFile }: ProxyService<V>, isAdopting: boolean): Fact<ServiceState> {
   const isActive = isAdopting ? sh`systemctl is-active -q ${name}` : sh`false`;
   return defineFact({
     name: `state of ${name}`,
     script: sh`if [ -e ${pidFile} ] || ${isActive}; then echo running; fi
+if [ ! -e ${pidFile} ]; then systemctl show -p ActiveState ${name} 2>/dev/null; fi
 if [ -d ${backupDirectory(name)} ]; then echo unfinished; fi
 if ${isDrained}; then echo drained; fi`,
     parse: ({ stdout }) => ({
       isRunning: stdout.includes('running'),
+      isStopped: /^ActiveState=(inactive|failed)$/m.test(stdout),
       isUnfinished: stdout.includes('unfinished'),
       isDrained: name === 'keepalived' && stdout.includes('drained') && !stdout.includes('running'),
     }),
@@ -103,6 +116,7 @@ if ${isDrained}; then echo drained; fi`,
 }
 
 async function proxiesOf<V>(
+  service: ProxyService<V>,
   context: StepContext<V>,
   layout: Layout<V>,
   states: ReadonlyMap<string, ServiceState>,
@@ -114,9 +128,15 @@ async function proxiesOf<V>(
     if (state === undefined) return [];
     const tasks = earlier?.get(host.name)?.given ?? layout(host);
     const isSetUp = state.isRunning || state.isDrained;
-    const watched = isSetUp ? tasks.filter(({ type, options }) => type === 'file' || options.notify) : [];
+    const watched = isSetUp ? tasks.filter(isReadByService) : [];
     const differing = (await context.differing?.(host.name, watched)) ?? [];
-    return [{ ...state, host, differing, tasks: state.isDrained ? withoutStart(tasks) : tasks }];
+    const startsLast = state.isStopped && !service.startsWhenInstalled?.(host.vars);
+    const given = state.isDrained ? withoutStart(tasks) : startsLast ? withoutHandlers(tasks) : tasks;
+    return [{ ...state, host, differing, tasks: given }];
   });
   return (await Promise.all(proxies)).flat();
+}
+
+function isReadByService({ type, options: { notify, tags } }: Task): boolean {
+  return Boolean(notify) || (type === 'file' && !tags?.includes(UPDATES_TAG));
 }

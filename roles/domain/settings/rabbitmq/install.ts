@@ -29,6 +29,13 @@ export const installVars = {
     description:
       'Keep apt from removing RabbitMQ, and from installing another release series of RabbitMQ or Erlang. With `rabbit_version` or `rabbit_source`, the packages are held instead.',
   },
+  rabbit_automatic_updates: {
+    type: 'string',
+    enum: ['keep', 'exclude'],
+    default: 'keep',
+    description:
+      '`exclude`: on hosts with apt, unattended-upgrades does not update RabbitMQ, Erlang, HAProxy and Keepalived, and needrestart does not restart them. Set it in the group `all`.',
+  },
   rabbit_source: {
     type: 'object',
     additionalProperties: false,
