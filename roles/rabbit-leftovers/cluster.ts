@@ -1,5 +1,6 @@
 import type { Layout, Task } from '../../lib/index.ts';
 import { entriesIn, forgottenInCluster } from '../domain/ownership/in-cluster.ts';
+import { listedBy } from '../domain/ownership/listed.ts';
 import { entryOf } from '../domain/ownership/recording.ts';
 import { type Cluster, clusterOf, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
 import { batched } from '../domain/rabbitmq/entities/combined.ts';
@@ -13,7 +14,6 @@ import type { Vars } from '../domain/settings/leftovers.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { unboundQueuesWarning } from './bindings.ts';
 import { deletedBefore } from './deleted.ts';
-import { listedBy } from './listed.ts';
 import { type Context, isWhole, narrowed } from './scope.ts';
 import { type Leftover, staying } from './staying.ts';
 

@@ -4,12 +4,16 @@ import { brokerWord } from '../domain/rabbitmq/erlang/writer.ts';
 import { defineBootChecks } from '../domain/rabbitmq/scripts/boot.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import { findBroker } from '../domain/rabbitmq/scripts/process.ts';
+import { withStep } from './causes.ts';
+
+const WAIT = `wait for the boot to end; if it takes minutes, see journalctl -u ${BROKER_SERVICE} and the broker's log`;
 
 /** A broker that must not be asked: a question would wait, or block its boot. */
 export interface Unready {
   readonly state: 'starting' | 'frozen';
   /** The same for a sentence, as in `is starting since …`. */
   readonly text: string;
+  readonly next: string;
 }
 
 /** Reads only systemd's state, the state of the process, and one value that a node has in memory. */
@@ -33,13 +37,23 @@ esac fi`,
   parse({ stdout }) {
     const fields = fieldsOf(stdout);
     const pid = fields.get('frozen');
-    if (pid) return { state: 'frozen', text: `is frozen: kill -CONT ${pid} continues it` };
-    if (fields.get('application') === 'booting') return { state: 'starting', text: 'is starting' };
+    if (pid) return { state: 'frozen', ...withStep('is frozen', `kill -CONT ${pid} continues it`) };
+    if (fields.get('application') === 'booting')
+      return { state: 'starting', text: 'is starting', next: WAIT };
     if (fields.get('ActiveState') !== 'activating') return undefined;
     const failure = fields.get('failure')?.trim();
-    if (failure) return { state: 'starting', text: `can't boot: ${failure}` };
+    if (failure)
+      return {
+        state: 'starting',
+        text: `can't boot: ${failure}`,
+        next: 'correct the cause of this error, then run ts-play start-cluster.ts',
+      };
     const restarts = Number(fields.get('NRestarts'));
     const again = restarts > 0 ? ` (attempt ${restarts + 1}: see journalctl -u ${BROKER_SERVICE})` : '';
-    return { state: 'starting', text: `is starting since ${fields.get('InactiveExitTimestamp')}${again}` };
+    return {
+      state: 'starting',
+      text: `is starting since ${fields.get('InactiveExitTimestamp')}${again}`,
+      next: WAIT,
+    };
   },
 });

@@ -2,8 +2,11 @@ import { few } from '../domain/few.ts';
 
 /** Something that is broken, through which one problem can explain another. */
 export type Subject =
-  | `${'record' | 'broker' | 'node' | 'haproxy' | 'proxy'} ${string}`
+  | `${'record' | 'state' | 'broker' | 'node' | 'haproxy' | 'proxy'} ${string}`
   | 'partition'
+  | 'cookies'
+  | 'address'
+  | 'cluster'
   | 'brokers'
   | 'replicas'
   | 'proxies';
@@ -11,6 +14,8 @@ export type Subject =
 /** A problem, and how it relates to others. */
 export interface Problem {
   readonly text: string;
+  /** What solves it, unless it is the consequence of another problem. The text may already contain this step. */
+  readonly next: string;
   readonly explains?: readonly Subject[];
   /** It is a consequence of the first problem that explains one of these subjects. */
   readonly follows?: readonly Subject[];
@@ -22,6 +27,13 @@ export interface Problem {
 export interface Cause {
   readonly what: string;
   readonly consequences: readonly string[];
+  /** What to do about it. */
+  readonly next?: string;
+}
+
+/** A problem whose text ends with its next step. */
+export function withStep(what: string, next: string, separator = ': '): Problem {
+  return { text: what + separator + next, next };
 }
 
 /** Groups the problems by their root cause. The relations must have no cycle. */
@@ -35,6 +47,7 @@ export function causesOf(problems: readonly Problem[]): readonly Cause[] {
     .filter((problem) => roots.includes(problem))
     .map((root) => ({
       what: root.text,
+      next: root.next,
       consequences: summarize(problems.filter((each, index) => each !== root && roots[index] === root)),
     }));
 }

@@ -1,6 +1,8 @@
 import type { StepContext } from '../../lib/index.ts';
 import { dateFlaw } from '../domain/certificates/dates.ts';
+import { RENEW, type Verdict } from '../domain/client-test/judge.ts';
 import { type Clients, findingsOf, type Scope, tryClients } from '../domain/client-test/try-clients.ts';
+import type { Problem } from './causes.ts';
 import type { Paths } from './paths.ts';
 import type { Seen } from './seen.ts';
 
@@ -30,7 +32,12 @@ export function clientFindings({ clients, paths, hosts }: Seen) {
   const inFiles = (isFatal: boolean) =>
     files.filter((each) => each.isFatal === isFatal).map(({ text }) => text);
   return {
-    wrong: [...findingsOf(ports, 'broken'), ...inFiles(true)],
+    wrong: [
+      ...[...groupByStep(ports)].flatMap(([next, same]) =>
+        findingsOf(same, 'broken').map((text): Problem => ({ text, next, follows: ['address', 'cluster'] })),
+      ),
+      ...inFiles(true).map((text) => ({ text, next: RENEW })),
+    ],
     remarks: [
       ...findingsOf(all, 'expiry'),
       ...inFiles(false),
@@ -38,4 +45,12 @@ export function clientFindings({ clients, paths, hosts }: Seen) {
       ...(clients?.omissions ?? []),
     ],
   };
+}
+
+/** By next step, the ports with only the findings that have this step. A finding without one has its step in its text. */
+function groupByStep(ports: readonly Verdict[]): ReadonlyMap<string, readonly Verdict[]> {
+  const steps = new Set(ports.flatMap(({ findings }) => findings.map(({ next = '' }) => next)));
+  const only = (step: string) =>
+    ports.map((port) => ({ ...port, findings: port.findings.filter(({ next = '' }) => next === step) }));
+  return new Map([...steps].map((step) => [step, only(step)]));
 }

@@ -1,19 +1,22 @@
 import { privateAccess } from '../domain/rabbitmq/facts/foreign.ts';
+import type { Problem } from './causes.ts';
 import type { BrokerHost } from './questions.ts';
 
 /** Cookies that differ, or that other users can read. */
-export function cookies(hosts: ReadonlyMap<string, BrokerHost>): readonly string[] {
+export function cookies(hosts: ReadonlyMap<string, BrokerHost>): readonly Problem[] {
+  const next = 'run ts-play site.ts --role erlang-cookie';
   const open = [...hosts]
     .filter(
       ([, { cookieAccess, foreign }]) =>
         cookieAccess && cookieAccess !== privateAccess(cookieAccess, foreign),
     )
-    .map(
-      ([host, { cookieAccess = '', foreign }]) =>
-        `the Erlang cookie of ${host} is ${cookieAccess}, not ${privateAccess(cookieAccess, foreign)}`,
-    );
+    .map(([host, { cookieAccess = '', foreign }]) => ({
+      text: `the Erlang cookie of ${host} is ${cookieAccess}, not ${privateAccess(cookieAccess, foreign)}`,
+      next: `${next} -e erlang_cookie_access=private`,
+    }));
   const hashes = new Set([...hosts.values()].map(({ cookieHash }) => cookieHash));
-  return hashes.size > 1 ? [...open, `the brokers have ${hashes.size} different Erlang cookies`] : open;
+  const text = `the brokers have ${hashes.size} different Erlang cookies`;
+  return hashes.size > 1 ? [...open, { text, next, explains: ['cookies'] }] : open;
 }
 
 /** The hosts are asked at the same time, but not at the same moment: `took` is the tolerance. */

@@ -23,12 +23,10 @@ import { peersOf } from '../domain/rabbitmq/rules/peers.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { verdict } from '../domain/verdict.ts';
 import { askAdmission } from './admission.ts';
-import { adviceFor } from './advice.ts';
 import { askUnready } from './boot.ts';
 import { clientsOf } from './clients.ts';
 import { connectionFaults } from './connections.ts';
 import { askDetails } from './details.ts';
-import { askNeedrestart } from './needrestart.ts';
 import { askOutOfService, drainedHosts, withUnreachable } from './out-of-service.ts';
 import { pathsOf } from './paths.ts';
 import { askBrokerHost } from './questions.ts';
@@ -36,7 +34,10 @@ import { renderStatus } from './render.ts';
 import type { Seen } from './seen.ts';
 import { type Status, statusOf } from './status.ts';
 import { wantedPlugins } from './unlike.ts';
+import { unlistedNotes } from './unlisted.ts';
+import { askUpdates } from './updates.ts';
 import { vars } from './vars.ts';
+import { disksIfDown } from './waiting.ts';
 
 /** Shows the cluster, its proxies and its virtual IPs on one screen. Changes nothing. */
 export const rabbitStatus = defineRole({
@@ -54,9 +55,9 @@ export const rabbitStatus = defineRole({
         own?.rabbit_status_clients === undefined
           ? [...playHosts, ...proxies]
           : context.group(own.rabbit_status_clients);
-      const [unready, needrestart, outOfService] = await Promise.all([
+      const [unready, updates, outOfService] = await Promise.all([
         query(playHosts, askUnready),
-        query([...playHosts, ...proxies], askNeedrestart),
+        query([...playHosts, ...proxies], askUpdates),
         query([...playHosts, ...proxies], askOutOfService),
       ]);
       const isInService = ({ name }: HostView) => !drainedHosts(outOfService).includes(name);
@@ -94,15 +95,19 @@ export const rabbitStatus = defineRole({
       );
       const running = ready.filter(({ name }) => health.get(name)?.running);
       const stopped = playHosts.filter((host) => hosts.has(host.name) && !running.includes(host));
-      const [[deadLetters], [details], locations] = await Promise.all([
+      const [[deadLetters], [details], locations, stoppedDisks] = await Promise.all([
         query(running.slice(0, 1), askDeadLetters).then((each) => each.values()),
         query(running.slice(0, 1), askDetails).then((each) => each.values()),
         query(stopped, askLocation()),
+        disksIfDown(context, { health, unready }),
       ]);
       const brokers = playHosts.map(({ name }) => name);
+      const live = membersOf(ordered(context.playHosts, snapshots));
       const seen: Seen = {
         connect: connectionInfo(playHosts, proxies),
-        needrestart,
+        updates,
+        disks: stoppedDisks,
+        unlisted: unlistedNotes(playHosts, live[0]),
         outOfService: withUnreachable(outOfService, { brokers, health, details }),
         deadLetters,
         details,
@@ -117,7 +122,7 @@ export const rabbitStatus = defineRole({
         plugins: wantedPlugins(context),
         fronts,
         policies: [...snapshots.values()].find(({ live }) => live?.policies)?.live?.policies ?? [],
-        live: membersOf(ordered(context.playHosts, snapshots)),
+        live,
         pages: new Map(
           proxies.flatMap((proxy) => {
             const url = statsPageUrl(proxy);
@@ -145,16 +150,16 @@ export const rabbitStatus = defineRole({
         wantsLimits: own?.rabbit_status_queue_limits ?? false,
       };
       const status = statusOf(seen);
-      const next = adviceFor(seen, status);
-      context.report({ title: 'STATUS', text: renderStatus(status, next), data: status, isOutcome: true });
+      context.report({ title: 'STATUS', text: renderStatus(status), data: status, isOutcome: true });
       const [first] = context.hosts;
-      return ({ name }) => (name === first?.name ? [healthCheck(status, next)] : []);
+      return ({ name }) => (name === first?.name ? [healthCheck(status)] : []);
     }),
   ],
 });
 
 /** Fails if the cluster has problems, so that the exit code shows it. */
-function healthCheck({ wrong }: Status, next: string): Task {
+function healthCheck({ wrong, causes = [] }: Status): Task {
+  const next = [...new Set(causes.flatMap((cause) => cause.next || []))].join('\n');
   return verdict({ that: 'the cluster is healthy', ...(next && { next }) }, wrong);
 }
 

@@ -1,12 +1,15 @@
 import { BACKEND, isServiceBackend } from '../domain/haproxy/names.ts';
+import { type Problem, withStep } from './causes.ts';
 import type { Seen } from './seen.ts';
 
 /** One problem for each HAProxy frontend that accepts no more connections. */
-export function fullFrontends({ fronts }: Seen): readonly string[] {
+export function fullFrontends({ fronts }: Seen): readonly Problem[] {
   return [...fronts].flatMap(([host, { full = [] }]) =>
-    full.map(
-      ({ frontend, limit }) =>
-        `HAProxy of ${host} has reached its limit of ${limit} connections for ${frontend}, so new clients wait: close connections, or raise ${settingOf(frontend)}`,
+    full.map(({ frontend, limit }) =>
+      withStep(
+        `HAProxy of ${host} has reached its limit of ${limit} connections for ${frontend}, so new clients wait`,
+        `close connections, or raise ${settingOf(frontend)}`,
+      ),
     ),
   );
 }

@@ -1,8 +1,18 @@
 import { few } from '../domain/few.ts';
+import { can } from '../domain/rabbitmq/capabilities.ts';
 import { type Health, type QueueHealth, queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import { groupTitle, hasMajority } from '../domain/rabbitmq/rules/raft.ts';
 import type { Problem } from './causes.ts';
 import type { Risk, Seen } from './seen.ts';
+
+const REDUNDANCY: Readonly<Record<Risk, string>> = {
+  cluster: 'add brokers with ts-play scale-out.ts until there are at least three, two of them disc nodes',
+  queues: 'replicate the named queues: use quorum queues with three members',
+  address: 'add a second proxy to the inventory as a standby',
+};
+
+const MIRRORS =
+  '; or give the matching policy with the highest priority ha-mode, or mirror: true in rabbit_entities_policies';
 
 /** What clients would lose with a host. */
 export interface Loss {
@@ -104,12 +114,14 @@ export function isUp(state: string): boolean {
 }
 
 /** The costs as problems, without those that the inventory accepts. */
-export function lossProblems(losses: readonly Loss[], accepted: readonly Risk[]): readonly Problem[] {
+export function lossProblems(losses: readonly Loss[], { accepted, health }: Seen): readonly Problem[] {
+  const hasMirrors = [...health.values()].some(({ version }) => version && can(version, 'mirrors'));
   return losses.flatMap(({ host, costs }) =>
     costs
       .filter(({ risk }) => !accepted.includes(risk))
       .map(({ risk, what }) => ({
         text: `the loss of ${host} would cost ${what}; if that is intended, add ${risk} to rabbit_status_accept`,
+        next: REDUNDANCY[risk] + (risk === 'queues' && hasMirrors ? MIRRORS : ''),
         follows:
           risk === 'address'
             ? ['proxies']

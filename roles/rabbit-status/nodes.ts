@@ -3,6 +3,11 @@ import { isOnHost } from '../domain/rabbitmq/facts/node-names.ts';
 import type { Problem } from './causes.ts';
 import type { Seen } from './seen.ts';
 
+/** The next step for a host that ts-play can't reach. */
+export function reachAgain(host: string): string {
+  return `start ${host} or restore SSH access; to replace a dead host, install a new one with the same name and run ts-play site.ts`;
+}
+
 /** The node on a broker's host, even if that host does not answer. Undefined if several nodes are possible. */
 export function nodeOn(
   host: string,
@@ -24,6 +29,7 @@ export function standaloneProblems({ health }: Pick<Seen, 'health'>): readonly P
     .filter(([, { members }]) => members.length === 1)
     .map(([host, { node }]) => ({
       text: `the broker of ${host} runs as a standalone node, without the cluster's data`,
+      next: `mount the data disk of ${host} and restart its broker; if the data is gone, run ts-play site.ts to join it again`,
       explains: [`node ${node}`, 'brokers'],
     }));
 }

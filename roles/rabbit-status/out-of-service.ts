@@ -3,7 +3,7 @@ import { serverName } from '../domain/haproxy/names.ts';
 import { isDrained } from '../domain/markers/drained.ts';
 import { markOf } from '../domain/markers/out-of-service.ts';
 import { backupDirectory } from '../domain/markers/proxy-backup.ts';
-import type { Problem } from './causes.ts';
+import { type Problem, withStep } from './causes.ts';
 import { nodeOn } from './nodes.ts';
 import type { OutOfService, Seen } from './seen.ts';
 
@@ -34,12 +34,18 @@ export function withUnreachable(
 export function outOfServiceProblems(seen: Seen, isServing: (host: string) => boolean): readonly Problem[] {
   return [...(seen.outOfService ?? [])].flatMap(([host, reasons]) => {
     const undrain = `ts-play undrain.ts --node ${host}`;
-    const texts = {
+    const problems = {
       drained: isServing(host)
-        ? `${host} is only partly drained: run ts-play drain.ts --node ${host}, or ${undrain}`
-        : `${host} is drained: ${undrain} returns it to service`,
-      restart: `${host} is out of service for an unfinished restart: if that run was interrupted, repeat it, or run ${undrain}`,
-      proxy: `a change of the proxy ${host} is unfinished: if that run was interrupted, run ts-play site.ts`,
+        ? withStep(`${host} is only partly drained`, `run ts-play drain.ts --node ${host}, or ${undrain}`)
+        : withStep(`${host} is drained`, `${undrain} returns it to service`),
+      restart: withStep(
+        `${host} is out of service for an unfinished restart`,
+        `if that run was interrupted, repeat it, or run ${undrain}`,
+      ),
+      proxy: withStep(
+        `a change of the proxy ${host} is unfinished`,
+        'if that run was interrupted, run ts-play site.ts',
+      ),
     };
     const ofProxy = seen.proxies.includes(host)
       ? ([`proxy ${host}`, `haproxy ${host}`, 'proxies'] as const)
@@ -48,16 +54,8 @@ export function outOfServiceProblems(seen: Seen, isServing: (host: string) => bo
       ? ([`record ${host}`, `broker ${serverName(host)}`, `node ${nodeOn(host, seen)}`, 'brokers'] as const)
       : [];
     return reasons.map((reason) => ({
-      text: texts[reason],
+      ...problems[reason],
       explains: reason === 'proxy' ? ofProxy : [...ofProxy, ...ofBroker],
     }));
   });
-}
-
-/** The next step while a host is out of service, because that causes further problems. */
-export function outOfServiceAdvice(records: OutOfService = new Map()): string | undefined {
-  if ([...records.values()].flat().some((reason) => reason !== 'drained'))
-    return 'wait for the unfinished run, or repeat it if it was interrupted';
-  const [host] = drainedHosts(records);
-  return host && `after the maintenance, run ts-play undrain.ts --node ${host}, then check the status again`;
 }

@@ -26,7 +26,7 @@ export function partitionOf(health: ReadonlyMap<string, Health>): Partition | un
 /** The partition as the cause of missing replicas and lost redundancy. */
 export function partitionProblem({ what, next, stale }: Partition): Problem {
   const nodes = stale.map((node) => `node ${node}` as const);
-  return { text: `${what}. ${next}`, explains: ['partition', 'brokers', ...nodes] };
+  return { text: `${what}. ${next}`, next, explains: ['partition', 'brokers', ...nodes] };
 }
 
 /** The ways in which this cluster can lose confirmed messages in a partition, one sentence each. */

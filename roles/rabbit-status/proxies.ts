@@ -1,6 +1,8 @@
-import { serverName } from '../domain/haproxy/names.ts';
+import { BACKEND, serverName } from '../domain/haproxy/names.ts';
+import { SOCKET } from '../domain/haproxy/paths.ts';
 import type { Problem } from './causes.ts';
 import { isUp } from './losses.ts';
+import { reachAgain } from './nodes.ts';
 import { drainedHosts } from './out-of-service.ts';
 import type { Seen } from './seen.ts';
 
@@ -13,28 +15,62 @@ export function proxyProblems({ proxies, brokers, fronts, outOfService }: Seen):
     if (!fronts.has(host))
       return {
         text: `the proxy ${host} does not answer`,
+        next: reachAgain(host),
         ...relations,
         ...(brokers.includes(host) && { brief: 'omitted' }),
       };
-    if (servers === undefined) return { text: `HAProxy of ${host} does not answer`, ...relations };
+    if (servers === undefined)
+      return {
+        text: `HAProxy of ${host} does not answer`,
+        next: `on ${host}, run: systemctl restart haproxy; if that fails, run ts-play site.ts --role haproxy-build`,
+        ...relations,
+      };
     return Object.entries(servers)
       .filter(([server, state]) => !isUp(state) && !drained.includes(server))
       .map(([server, state]) => ({
         text: `${host} has ${server} ${state}`,
+        next: serverRepair(host, server, state),
         follows: [`broker ${server}`],
         brief: { label: `${server} is ${state} in the HAProxy of`, item: host },
       }));
   });
 }
 
+/** site.ts keeps a state that an operator has set. @param server `backend/server` outside the backend for AMQP */
+function serverRepair(host: string, server: string, state: string): string {
+  if (state !== 'MAINT' && state !== 'DRAIN')
+    return `journalctl -u haproxy on ${host} shows why the check fails: open the broker's ports to ${host}, or run ts-play site.ts if its address, a port or a plugin has changed`;
+  const command = `set server ${server.includes('/') ? server : `${BACKEND}/${server}`} state ready`;
+  return `on ${host}, run: echo '${command}' | socat - UNIX:${SOCKET} (without socat: systemctl reload haproxy)`;
+}
+
+/** A virtual IP that does not have exactly one holder. */
+export function vipProblem(address: string, holders: readonly string[]): Problem {
+  return holders.length === 0
+    ? {
+        text: `${address} is on no host`,
+        next: 'run ts-play site.ts --role keepalived-build',
+        follows: ['proxies'],
+        explains: ['address'],
+      }
+    : {
+        text: `${address} is on ${holders.join(' and ')}`,
+        next: 'allow VRRP (IP protocol 112) between the proxies; if the network drops multicast, set keepalived_unicast: true and run ts-play site.ts',
+      };
+}
+
 /** Where clients get no answer, and why proxies can't take over. */
 export function pathProblems({ paths, fronts }: Seen): readonly Problem[] {
   return paths.faults.map((text) => {
     const host = paths.owners?.get(text);
-    if (host === undefined) return { text };
+    const next =
+      paths.steps?.get(text) ??
+      "open the port in the firewalls, and check the routes; if HAProxy's configuration differs from the inventory, run ts-play site.ts --role haproxy-build";
+    if (host === undefined) return { text, next, follows: ['address', 'cluster'] };
     return {
       text,
-      follows: [`haproxy ${host}`],
+      next,
+      follows: [`haproxy ${host}`, 'cluster'],
       explains: ['proxies'],
       ...(!fronts.has(host) && { brief: 'omitted' }),
     };

@@ -5,7 +5,7 @@ import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Status } from './status.ts';
 
 /** The status as text for one screen. While a host is out of service, it omits what does not help with that. */
-export function renderStatus(status: Status, next = ''): string {
+export function renderStatus(status: Status): string {
   const { nodes, queues, proxies, policies, vips, causes = [], remarks } = status;
   const rows = nodes.map(({ host, node, type, state, rabbitmq, erlang, certificateEnds }) => [
     host,
@@ -39,11 +39,12 @@ export function renderStatus(status: Status, next = ''): string {
     ),
     '',
     ...(causes.length === 0 ? ['no problems found'] : []),
-    ...causes.flatMap(({ what, consequences }) => [
+    ...causes.flatMap(({ what, consequences, next = '' }, index) => [
       `PROBLEM  ${what}`,
       ...consequences.map((text) => `         - ${text}`),
+      // Consecutive problems with the same step share one line.
+      ...(what.includes(next) || causes[index + 1]?.next === next ? [] : [`next     ${next}`]),
     ]),
-    ...(next === '' || causes.some(({ what }) => what.endsWith(next)) ? [] : [`next     ${next}`]),
     ...(isOutage && remarks.length > 1
       ? [
           `note     ${remarks.length} notes are hidden until all hosts are in service; --output json lists them`,

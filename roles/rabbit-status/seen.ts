@@ -4,6 +4,7 @@ import type { ProxyHost } from '../domain/haproxy/facts/stats.ts';
 import type { Underway } from '../domain/migration/progress/unfinished.ts';
 import type { DeadLetters } from '../domain/rabbitmq/dead-letters/topology.ts';
 import type { Checklist } from '../domain/rabbitmq/facts/checklist.ts';
+import type { Evidence } from '../domain/rabbitmq/facts/evidence.ts';
 import type { Health } from '../domain/rabbitmq/facts/health.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Admission } from './admission.ts';
@@ -11,9 +12,14 @@ import type { Unready } from './boot.ts';
 import type { Details } from './details.ts';
 import type { Paths } from './paths.ts';
 import type { BrokerHost } from './questions.ts';
+import type { Updates } from './updates.ts';
 
 /** What the loss of a host can cost. */
 export type Risk = 'cluster' | 'queues' | 'address';
+
+/** The state of a broker. `silent`: the broker or its host does not answer. */
+export type NodeState =
+  'running' | 'in maintenance' | 'starting' | 'frozen' | 'stopped' | 'forgotten' | 'silent';
 
 /** By host: whether drain.ts has taken it out of service, or a restart or a change of its proxy is unfinished. */
 export type OutOfService = ReadonlyMap<string, readonly ('drained' | 'restart' | 'proxy')[]>;
@@ -52,8 +58,11 @@ export interface Seen {
   readonly paths: Paths;
   readonly outOfService?: OutOfService;
   readonly connect?: ConnectionInfo | undefined;
-  /** The services that needrestart may restart. */
-  readonly needrestart?: ReadonlyMap<string, readonly string[]>;
+  readonly updates?: ReadonlyMap<string, Updates>;
+  /** Only while no broker runs. */
+  readonly disks?: ReadonlyMap<string, Evidence>;
+  /** Notes about what the cluster has and the inventory does not list. */
+  readonly unlisted?: readonly string[];
   readonly clients?: Clients;
   readonly deadLetters?: DeadLetters | undefined;
   readonly details?: Details | undefined;

@@ -1,36 +1,36 @@
 import type { ConnectionInfo } from '../domain/client-test/connection-info.ts';
 import type { Verdict } from '../domain/client-test/judge.ts';
 import { few } from '../domain/few.ts';
-import { serverName } from '../domain/haproxy/names.ts';
 import { describeUnderway } from '../domain/migration/progress/unfinished.ts';
 import { unknownSeriesWarnings } from '../domain/rabbitmq/capabilities.ts';
 import { deadLetterNotes } from '../domain/rabbitmq/dead-letters/losses.ts';
-import type { Health, QueueHealth, RaftGroup } from '../domain/rabbitmq/facts/health.ts';
+import type { QueueHealth, RaftGroup } from '../domain/rabbitmq/facts/health.ts';
 import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import { isActive } from '../domain/rabbitmq/facts/snapshot.ts';
 import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
 import { kindsOf } from '../domain/rabbitmq/rules/apply-to.ts';
 import { checklistNotes } from '../domain/rabbitmq/rules/checklist.ts';
-import { divergence } from '../domain/rabbitmq/rules/divergence.ts';
-import { clusterProblems, isUnreplicated } from '../domain/rabbitmq/rules/safety.ts';
+import { isUnreplicated } from '../domain/rabbitmq/rules/safety.ts';
 import { WEAK_COOKIE_NOTE } from '../domain/rabbitmq/rules/weak-cookie.ts';
 import { refusals } from './admission.ts';
 import { alarmsOf } from './alarms.ts';
+import { disconnected, divergent, memberProblems, stateProblem, unknownMembers } from './brokers.ts';
 import { type Cause, causesOf, type Problem } from './causes.ts';
 import { clientFindings } from './clients.ts';
 import { expiryNotes } from './details.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
 import { fullFrontends } from './limits.ts';
 import { type Loss, lossesOf, lossProblems } from './losses.ts';
-import { needrestartNotes } from './needrestart.ts';
-import { nodeOn, standaloneProblems } from './nodes.ts';
+import { standaloneProblems } from './nodes.ts';
 import { drainedHosts, outOfServiceProblems } from './out-of-service.ts';
 import { partitionOf, partitionProblem, partitionRisks } from './partitions.ts';
-import { pathProblems, proxyProblems } from './proxies.ts';
+import { pathProblems, proxyProblems, vipProblem } from './proxies.ts';
 import { degradedQueues, firstQueues, groupProblems } from './replicas.ts';
 import type { Seen } from './seen.ts';
 import { unlikeBrokers } from './unlike.ts';
+import { updateNotes } from './updates.ts';
+import { waitingProblems } from './waiting.ts';
 
 /** The status of the cluster as plain data. */
 export interface Status {
@@ -102,40 +102,42 @@ export function statusOf(seen: Seen): Status {
     nodes.some((node) => node.host === host && node.state === 'running') ||
     vips.some(({ holders }) => holders.includes(host));
   const clients = clientFindings(seen);
-  const found: readonly (Problem | string)[] = [
+  const problems: readonly Problem[] = [
+    ...waitingProblems(seen),
     ...outOfServiceProblems(seen, isServing),
-    ...(seen.migration ? describeUnderway(seen.migration) : []),
+    ...(seen.migration ? describeUnderway(seen.migration) : []).map((text) => ({
+      text,
+      next: seen.migration?.progress?.next ?? '',
+    })),
     ...(partition ? [partitionProblem(partition)] : []),
-    // The partition is reported above, and its stale side is not down.
-    ...clusterProblems(
-      views.map((each) => ({ ...each, partitions: [], alarms: [] })),
-      partition?.stale,
-    ).map(withDownNode),
+    ...memberProblems(views, partition?.stale),
     ...alarmsOf(view, seen),
-    ...disconnected(views).map((text): Problem => ({ text, follows: ['partition'], brief: 'omitted' })),
-    ...[...divergence(seen.live.filter(({ node }) => !partition?.stale.includes(node)))].map(
-      ([node, what]) => `${node} differs from the other members: ${what}`,
-    ),
-    ...nodes.flatMap((node) => nodeProblem(node, seen) ?? []),
+    ...disconnected(views),
+    ...divergent(seen, partition?.stale),
+    ...nodes.flatMap(({ host, state }) => stateProblem(host, state, seen) ?? []),
     ...standaloneProblems(seen),
-    ...seen.connections,
-    ...(view?.running && view.queues === null ? ['the queues could not be listed'] : []),
+    ...seen.connections.map((text) => ({
+      text,
+      next: 'correct the name resolution or the firewall of these hosts',
+    })),
+    ...(view?.running && view.queues === null
+      ? [{ text: 'the queues could not be listed', next: `see the log of ${view.node}` }]
+      : []),
     ...refusals(seen.admissions),
     ...unknownMembers(seen, views),
     ...cookies(seen.hosts),
-    ...unlike.problems,
+    ...unlike.problems.map((text) => ({ text, next: 'run ts-play site.ts to enable the plugin' })),
     ...groupProblems(view),
     ...firstQueues(degraded),
     ...fullFrontends(seen),
     ...proxyProblems(seen),
     ...vips
       .filter(({ holders }) => holders.length !== 1)
-      .map(({ address, holders }) => `${address} is on ${holders.join(' and ') || 'no host'}`),
+      .map(({ address, holders }) => vipProblem(address, holders)),
     ...pathProblems(seen),
     ...clients.wrong,
-    ...lossProblems(losses, seen.accepted),
+    ...lossProblems(losses, seen),
   ];
-  const problems = found.map((each) => (typeof each === 'string' ? { text: each } : each));
   return {
     cluster: view?.clusterName ?? null,
     store: view?.store ?? null,
@@ -162,7 +164,8 @@ export function statusOf(seen: Seen): Status {
       ...([...seen.hosts.values()].some(({ isCookieWeak }) => isCookieWeak) ? [WEAK_COOKIE_NOTE] : []),
       ...versions(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
       ...unknownSeriesWarnings(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
-      ...needrestartNotes(seen.needrestart),
+      ...updateNotes(seen.updates),
+      ...(seen.unlisted ?? []),
       ...unlike.notes,
       ...(single.length > 0 ? [`${single.length} queues are on one node only: ${few(single)}`] : []),
       ...(seen.wantsLimits ? unlimited(queues) : []),
@@ -193,55 +196,6 @@ function nodeOf(host: string, { health, hosts, forgotten, unready }: Seen): Stat
     erlang: own?.erlang ?? null,
     certificateEnds: hostFacts?.certificateEnds ?? null,
   };
-}
-
-/** A node that is down only repeats the state of its host, if the inventory has that host. */
-function withDownNode(text: string): Problem {
-  const node = /^(\S+) is down$/.exec(text)?.[1];
-  return node === undefined ? { text } : { text, follows: [`node ${node}`], brief: 'omitted' };
-}
-
-function nodeProblem(node: Status['nodes'][number], seen: Seen): Problem | undefined {
-  const { host } = node;
-  const text = describeState(node, seen);
-  if (text === undefined) return undefined;
-  const ofBroker = [`broker ${serverName(host)}`, `node ${nodeOn(host, seen)}`, 'brokers'] as const;
-  const explains = seen.hosts.has(host) ? ofBroker : ([...ofBroker, `proxy ${host}`] as const);
-  return { text, explains, follows: [`record ${host}`] };
-}
-
-function describeState(
-  { host, state }: Status['nodes'][number],
-  { unready, unmounted, outOfService }: Seen,
-): string | undefined {
-  if (state === 'running') return undefined;
-  if (state === 'in maintenance' && drainedHosts(outOfService).includes(host)) return undefined;
-  if (state === 'silent') return `${host} does not answer`;
-  const mount = unmounted?.get(host);
-  if (mount) return `the broker of ${host} does not run, because its data disk is not mounted at ${mount}`;
-  if (state === 'forgotten')
-    return `the cluster has forgotten the node of ${host}, which can't start until it joins again`;
-  return `the broker of ${host} ${unready.get(host)?.text ?? `is ${state}`}`;
-}
-
-/** Running members that another member does not see. */
-function disconnected(views: readonly Health[]): readonly string[] {
-  const running = views.filter((view) => view.running);
-  return running.flatMap(({ node, members, up }) =>
-    running
-      .filter((other) => members.includes(other.node) && !up.includes(other.node))
-      .map((other) => `${node} does not see ${other.node}, which runs`),
-  );
-}
-
-/** Running members of the cluster that are not in the inventory. */
-export function unknownMembers({ health, brokers }: Seen, views: readonly Health[]): readonly string[] {
-  // Such a member may be on a host that did not answer.
-  if (health.size < brokers.length) return [];
-  const known = new Set([...health.values()].map(({ node }) => node));
-  const [view] = views;
-  const unknown = view?.members.filter((node) => !known.has(node) && view.up.includes(node)) ?? [];
-  return unknown.map((node) => `${node} runs in the cluster, but is not in the inventory`);
 }
 
 function unlimited(queues: readonly QueueHealth[]): readonly string[] {

@@ -19,6 +19,8 @@ export interface Finding {
   /** `broken`: clients fail. `doubt`: some may, or it could not be tried. `expiry`: they will. */
   readonly kind: 'broken' | 'doubt' | 'expiry';
   readonly text: string;
+  /** What to do if clients fail. */
+  readonly next?: string;
 }
 
 /** What the hosts have seen at one port. */
@@ -38,6 +40,8 @@ export const PROTOCOLS = {
   management: 'management',
 } as const;
 
+export const RENEW = 'replace the certificate file that the inventory names, and run ts-play site.ts';
+
 export function isReached({ failure }: Visit): boolean {
   return failure?.stage !== 'route' && failure?.stage !== 'port';
 }
@@ -54,7 +58,9 @@ export function judge(tried: Tried): Verdict {
     certificates: chains.map(([own]) => ({ subject: subjectOf(own), ends: timeOf(own.validTo) })),
     findings: [
       ...failures(tried),
-      ...dates.map(({ text, isFatal }): Finding => ({ kind: isFatal ? 'broken' : 'expiry', text })),
+      ...dates.map(
+        ({ text, isFatal }): Finding => ({ kind: isFatal ? 'broken' : 'expiry', text, next: RENEW }),
+      ),
     ],
   };
 }
@@ -80,13 +86,22 @@ function failures({ place, protocol, visits, isDead, isCurrent }: Tried): readon
     cutOff && {
       kind: isDead ? 'broken' : 'doubt',
       text: `${clients} on ${cutOff.hosts} can't connect to ${place} (${cutOff.why})${isDead ? '' : ': check firewalls and routes'}`,
+      next: 'run ts-play site.ts to configure the listener; if it changes nothing, look for a failed bind in the log of the broker or proxy',
     },
-    tls && { kind: 'broken', text: `the TLS handshake of ${clients} fails at ${place} (${tls.why})` },
+    tls && {
+      kind: 'broken',
+      text: `the TLS handshake of ${clients} fails at ${place} (${tls.why})`,
+      next: 'correct the certificate, its key or the password of the key in the inventory, and run ts-play site.ts',
+    },
     other && {
       kind: isCurrent ? 'broken' : 'doubt',
       text: `the certificate at ${place} differs from the certificate in the inventory, so no login was tried there`,
     },
-    answer && { kind: 'broken', text: `${clients} can't log in at ${place} (${answer.why})` },
+    answer && {
+      kind: 'broken',
+      text: `${clients} can't log in at ${place} (${answer.why})`,
+      next: "the broker's log has the reason: correct the password or the permissions of the user in the inventory, and run ts-play site.ts",
+    },
   ];
   return found.filter((each) => each !== undefined);
 }

@@ -46,9 +46,22 @@ const RECOVERY = 6;
 
 /** Why a proxy's Keepalived can't take or keep its virtual addresses, by host. Proxies that can are missing. */
 export async function keepalivedFaults(
-  { query }: Pick<StepContext<unknown>, 'query'>,
+  context: Pick<StepContext<unknown>, 'query'>,
   proxies: readonly HostView[],
 ): Promise<ReadonlyMap<string, string>> {
+  return new Map([...(await keepalivedProblems(context, proxies))].map(([host, { text }]) => [host, text]));
+}
+
+interface Fault {
+  readonly text: string;
+  readonly next: string;
+}
+
+/** Like {@link keepalivedFaults}, with the next step for each fault. */
+export async function keepalivedProblems(
+  { query }: Pick<StepContext<unknown>, 'query'>,
+  proxies: readonly HostView[],
+): Promise<ReadonlyMap<string, Fault>> {
   const hosts = proxies.filter((proxy) => virtualAddresses([proxy]).length > 0);
   let answers = await query(hosts, askKeepalived);
   for (let waited = 0; waited < RECOVERY && [...answers.values()].some(isRecovering); waited += 1) {
@@ -59,7 +72,9 @@ export async function keepalivedFaults(
     hosts.flatMap((host) => {
       const answer = answers.get(host.name);
       const fault = answer && faultOf(host, answer);
-      return fault ? [[host.name, `Keepalived of ${host.name} ${fault}`] as const] : [];
+      return fault
+        ? [[host.name, { ...fault, text: `Keepalived of ${host.name} ${fault.text}` }] as const]
+        : [];
     }),
   );
 }
@@ -71,14 +86,20 @@ function isRecovering({ processes, isFaulty, checkFails }: Keepalived): boolean 
 function faultOf(
   host: HostView,
   { processes, isFaulty, checkFails, configured, isDrained }: Keepalived,
-): string | undefined {
+): Fault | undefined {
+  const undrain = `run ts-play undrain.ts --node ${host.name}`;
+  const next = managesKeepalived(host)
+    ? 'run ts-play site.ts --role keepalived-build'
+    : `on ${host.name}, run: systemctl start keepalived`;
   if (processes.length === 0)
-    return isDrained ? `is drained: run ts-play undrain.ts --node ${host.name}` : 'does not run';
-  if (processes.includes('T')) return 'is frozen';
+    return isDrained ? { text: `is drained: ${undrain}`, next: undrain } : { text: 'does not run', next };
+  if (processes.includes('T'))
+    return { text: 'is frozen', next: `on ${host.name}, run: systemctl kill -s CONT keepalived` };
   if (managesKeepalived(host)) {
-    if (checkFails) return 'has a failing check of HAProxy';
+    if (checkFails) return { text: 'has a failing check of HAProxy', next: `${next} --role haproxy-build` };
     const missing = virtualAddresses([host]).filter((vip) => !configured.includes(vip));
-    if (missing.length > 0) return `does not have ${missing.join(', ')} in its configuration`;
+    if (missing.length > 0) return { text: `does not have ${missing.join(', ')} in its configuration`, next };
   }
-  return isFaulty ? 'is in the state FAULT: see journalctl -u keepalived' : undefined;
+  const journal = 'see journalctl -u keepalived';
+  return isFaulty ? { text: `is in the state FAULT: ${journal}`, next: journal } : undefined;
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { itExcludesTheClusterFromUpdates } from '../support/automatic-updates.ts';
 import { on, tasksWith } from '../support/lab.ts';
 import type { Workstation } from './workstation.ts';
 
@@ -52,6 +53,8 @@ systemd-run python3 -m http.server -d /srv 8080`,
       assert.equal(await isPortOpen(), false);
       await workstation.assertConverged();
     });
+
+    itExcludesTheClusterFromUpdates(HOST);
 
     it('reports and repairs drift', async () => {
       await on(HOST, 'ufw disable');

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import type { PlayError, Reply, Report, RoleHost, VarsOf } from '../../../lib/index.ts';
 import type { Finding } from '../../../roles/domain/client-test/judge.ts';
 import type { Checklist } from '../../../roles/domain/rabbitmq/facts/checklist.ts';
+import type { Evidence } from '../../../roles/domain/rabbitmq/facts/evidence.ts';
 import type { Health, QueueHealth } from '../../../roles/domain/rabbitmq/facts/health.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
-import { adviceFor } from '../../../roles/rabbit-status/advice.ts';
 import { alarmsOf } from '../../../roles/rabbit-status/alarms.ts';
 import { connectionFaults } from '../../../roles/rabbit-status/connections.ts';
 import { rabbitStatus } from '../../../roles/rabbit-status/index.ts';
@@ -206,7 +206,10 @@ no problems found`,
     const alarms = [...['disk', 'memory'].map((what) => ({ what, node: b })), { what: 'other', node: null }];
     const figures = { diskFree: 2e7, diskLimit: 5e7, memoryUsed: 9e8, memoryLimit: 8e8 } as Checklist;
     const views = new Map(['a', 'b'].map((host) => [host, health(host, { alarms })]));
-    const found = alarmsOf(views.get('a'), seen({ health: views, checklists: new Map([['b', figures]]) }));
+    const found = alarmsOf(
+      views.get('a'),
+      seen({ health: views, checklists: new Map([['b', figures]]) }),
+    ).map(({ text }) => text);
     assert.match(
       found[0] ?? '',
       /disk, with 20(\.0)? MB free and a limit of 50(\.0)? MB\. .*free disk space/,
@@ -260,6 +263,7 @@ no problems found`,
     assert.deepEqual(statusOf(seen({ health: views })).causes, [
       {
         what: "the broker of b runs as a standalone node, without the cluster's data",
+        next: 'mount the data disk of b and restart its broker; if the data is gone, run ts-play site.ts to join it again',
         consequences: ['unavailable queues: q'],
       },
     ]);
@@ -515,6 +519,7 @@ describe('the status of three brokers', () => {
     assert.deepEqual(causes, [
       {
         what: 'the stream coordinator has no running member on rabbit@b',
+        next: 'run ts-play site.ts --role ha-policy',
         consequences: ['a', 'c'].map(
           (host) => `the loss of ${host} would cost the quorum of the stream coordinator`,
         ),
@@ -533,19 +538,18 @@ describe('the status of three brokers', () => {
     });
     const status = statusOf({ ...facts, outOfService: withUnreachable(new Map(), facts) });
     assert.equal(
-      renderStatus(status, 'undrain it').split('\n\n')[1],
+      renderStatus(status).split('\n\n')[1],
       `PROBLEM  c is drained: ts-play undrain.ts --node c returns it to service
          - c does not answer
          - queues with missing replicas: q, r
          - the loss of a would cost the quorum of 2 queues (q, r), the address 192.0.2.200 (no standby is ready)
-         - the loss of b would cost the quorum of 2 queues (q, r)
-next     undrain it`,
+         - the loss of b would cost the quorum of 2 queues (q, r)`,
     );
     assert.deepEqual(
       statusOf(facts).causes?.map(({ what }) => what),
       ['c does not answer'],
     );
-    assert.match(adviceFor(facts, statusOf(facts)), /^start c or restore SSH access/);
+    assert.match(statusOf(facts).causes?.[0]?.next ?? '', /^start c or restore SSH access/);
   });
 
   it('notes expiring quorum queues that have no consumer', () => {
@@ -604,9 +608,16 @@ next     undrain it`,
 });
 
 describe('the advice of the status', () => {
-  const advice = (over: Partial<Seen>) => adviceFor(seen(over), statusOf(seen(over)));
+  const advice = (over: Partial<Seen>) => statusOf(seen(over)).causes?.[0]?.next ?? '';
   const views = (over: Partial<Health>) => ({
     health: new Map(['a', 'b'].map((host) => [host, health(host, over)])),
+  });
+  const without = (unit: string, cookieHash: string) => ({
+    health: new Map([['a', health('a', { up: [a] })]]),
+    hosts: new Map(Object.entries({ a: hostFacts, b: { ...hostFacts, unit, cookieHash } })),
+  });
+  const front = (servers: Record<string, string>) => ({
+    fronts: new Map([['a', { servers, addresses: ['192.0.2.200'] }]]),
   });
   const full = [{ frontend: 'rabbitmq_cluster', limit: 5 }];
   const atLimit = {
@@ -615,13 +626,60 @@ describe('the advice of the status', () => {
   };
 
   for (const [what, over, expected] of [
-    ['a stopped broker', views({ up: [a] }), /^run ts-play site\.ts/],
+    ['a member without a host', views({ members: [a, b, c] }), /forget-node\.ts --node rabbit@c$/],
+    ['a stopped broker', without('inactive', 'aaa'), /^run ts-play start-cluster\.ts$/],
+    ['a broker that hangs', without('active', 'aaa'), /systemctl restart rabbitmq-server$/],
+    ['a broker with another cookie', without('active', 'bbb'), /--role erlang-cookie$/],
+    ['maintenance mode', views({ draining: [b] }), /^on b, run: rabbitmq-upgrade revive$/],
+    [
+      'a disabled server',
+      front({ b: 'MAINT' }),
+      /^on a, run: echo 'set server rabbitmq_cluster\/b state ready' /,
+    ],
     ['a single proxy', { accepted: ['cluster', 'queues'] }, /^add a second proxy/],
     ['queues without enough replicas', { accepted: ['cluster', 'address'] }, /^replicate the named queues/],
-    ['a full HAProxy', atLimit, /^close connections or raise/],
-    ['unknown health', views({ unknown: ['alarms'] }), /^these problems need manual action/],
+    ['a full HAProxy', atLimit, /^close connections, or raise/],
+    ['unknown health', views({ unknown: ['alarms'] }), /^see the broker's log/],
   ] as const)
     it(`fits ${what}`, () => assert.match(advice(over), expected));
+
+  it('is printed below each problem', () => {
+    const status = statusOf(seen({ ...front({ b: 'DRAIN' }), accepted: ['cluster', 'queues'] }));
+    assert.match(
+      renderStatus(status),
+      /^PROBLEM +a has b DRAIN\nnext +on a, .*\nPROBLEM .*\nnext +add a second proxy/m,
+    );
+  });
+
+  describe('after a power failure', () => {
+    const disk = (node: string, lastSeen: readonly string[], unit = 'activating'): Evidence => ({
+      ...{ node, unit, lastSeen, members: [a, b, c], disc: [a, b, c] },
+      ...{ running: false, store: 'mnesia', forced: false },
+    });
+    const causes = (more: Readonly<Record<string, Evidence>>) => {
+      const disks = new Map(Object.entries({ a: disk(a, [a, b, c]), b: disk(b, [a]), ...more }));
+      const hosts = new Map([...disks].map(([host, { unit }]) => [host, { ...hostFacts, unit }]));
+      const starting = { state: 'starting', text: 'is starting', next: 'wait' } as const;
+      const unready = new Map(Object.entries({ a: starting, b: starting }));
+      const over = { ...front({ a: 'DOWN', b: 'DOWN', c: 'DOWN' }), disks, hosts, unready };
+      return statusOf(seen({ ...over, brokers: ['a', 'b', 'c'], health: new Map() })).causes ?? [];
+    };
+
+    it('names the missing host as the only cause, and the way to start without it', () => {
+      const [cause, ...others] = causes({});
+      assert.deepEqual(others, []);
+      assert.match(cause?.what ?? '', /^the brokers wait for c: .*rabbit@b waits for rabbit@a/);
+      assert.match(cause?.next ?? '', /^start c, .* --without c .* can be lost/);
+    });
+
+    it('names a stopped broker that the others wait for', () => {
+      const [cause] = causes({ c: disk(c, [c], 'inactive') });
+      assert.match(
+        `${cause?.what} ${cause?.next}`,
+        /^the brokers wait for c: .* run ts-play start-cluster\.ts$/,
+      );
+    });
+  });
 
   it('names a data disk that is not mounted', () => {
     const over = {

@@ -1,11 +1,11 @@
-import type { HostView } from '../../lib/index.ts';
-import { entityThings } from '../domain/ownership/listed-entities.ts';
-import { entryOf } from '../domain/ownership/recording.ts';
-import { can } from '../domain/rabbitmq/capabilities.ts';
-import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
-import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
-import { copyName, policySettings } from '../domain/settings/rabbitmq/policy.ts';
+import type { HostView } from '../../../lib/index.ts';
+import { can } from '../rabbitmq/capabilities.ts';
+import type { Thing } from '../rabbitmq/entities/thing.ts';
+import type { Live } from '../rabbitmq/facts/snapshot.ts';
+import { joinSettings } from '../settings/rabbitmq/join.ts';
+import { copyName, policySettings } from '../settings/rabbitmq/policy.ts';
+import { entityThings } from './listed-entities.ts';
+import { entryOf } from './recording.ts';
 
 /** All that the variables of a broker want in its cluster, as entries of the record. */
 export function listedBy(host: HostView, live: Live): ReadonlySet<string> {

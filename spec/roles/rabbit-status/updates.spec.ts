@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { askNeedrestart, needrestartNotes } from '../../../roles/rabbit-status/needrestart.ts';
+import { askUpdates, updateNotes } from '../../../roles/rabbit-status/updates.ts';
 import { inEveryShell } from '../../support/sandbox.ts';
+import { exclusionFiles } from '../domain/exclusions.ts';
 
 inEveryShell('the note about needrestart', (box) => {
   async function noteWith(configuration: string): Promise<string> {
     writeFileSync(box().path('etc/needrestart/needrestart.conf'), configuration);
-    return needrestartNotes(
-      new Map([['a', askNeedrestart.parse(await box().run(askNeedrestart.script))]]),
-    ).join();
+    return updateNotes(new Map([['a', askUpdates.parse(await box().run(askUpdates.script))]])).join();
   }
 
   beforeEach(() => {
@@ -26,9 +25,11 @@ inEveryShell('the note about needrestart', (box) => {
     );
   });
 
-  it('disappears with the line that it advises', async () => {
-    const [advised = ''] = /\$nrconf.*= 0;/.exec(await noteWith('')) ?? [];
-    assert.equal(await noteWith(advised), '');
+  it('disappears with the setting that it advises', async () => {
+    const [, mode = ''] = /rabbit_automatic_updates: (\w+)/.exec(await noteWith('')) ?? [];
+    const files = [...(await exclusionFiles(mode))].filter(([path]) => path.includes('needrestart'));
+    assert.equal(await noteWith(files.map(([, content]) => content).join('')), '');
+    assert.equal((await exclusionFiles('keep')).size, 0);
   });
 
   it('is absent if needrestart only lists services', async () =>

@@ -1,0 +1,130 @@
+import { serverName } from '../domain/haproxy/names.ts';
+import type { Health } from '../domain/rabbitmq/facts/health.ts';
+import { metadataRepair } from '../domain/rabbitmq/rules/cluster-faults.ts';
+import { divergence } from '../domain/rabbitmq/rules/divergence.ts';
+import { unknownHealth } from '../domain/rabbitmq/rules/safety.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
+import type { Problem } from './causes.ts';
+import { nodeOn, reachAgain } from './nodes.ts';
+import { drainedHosts } from './out-of-service.ts';
+import type { NodeState, Seen } from './seen.ts';
+
+const START = 'run ts-play start-cluster.ts';
+
+/**
+ * Members that are down, and health queries that failed.
+ * @param stale the nodes on the stale side of a partition, which are not down
+ */
+export function memberProblems(views: readonly Health[], stale: readonly string[] = []): readonly Problem[] {
+  const view = views.find(({ members }) => members.length > 0);
+  if (view === undefined) {
+    const text =
+      views.length === 0
+        ? 'no broker answers'
+        : 'the health of the cluster is unknown: no broker lists its members';
+    return [{ text, next: START, follows: ['brokers'], explains: ['cluster'] }];
+  }
+  return [
+    ...view.members
+      .filter((node) => !view.up.includes(node) && !stale.includes(node))
+      .map(
+        (node): Problem => ({
+          text: `${node} is down`,
+          next: `start its broker; if its host is permanently lost, run ts-play forget-node.ts --node ${node}`,
+          // It only repeats the state of its host, if the inventory has that host.
+          follows: [`node ${node}`],
+          brief: 'omitted',
+        }),
+      ),
+    ...unknownHealth(views).map((text) => ({ text, next: "see the broker's log" })),
+  ];
+}
+
+/** Running members that another member does not see. */
+export function disconnected(views: readonly Health[]): readonly Problem[] {
+  const running = views.filter((view) => view.running);
+  return running.flatMap(({ node, members, up }) =>
+    running
+      .filter((other) => members.includes(other.node) && !up.includes(other.node))
+      .map(
+        (other): Problem => ({
+          text: `${node} does not see ${other.node}, which runs`,
+          next: `open the ports 4369 and 25672 between their hosts; if that persists, run systemctl restart ${BROKER_SERVICE} on one of them`,
+          follows: ['partition'],
+          brief: 'omitted',
+        }),
+      ),
+  );
+}
+
+/** Members whose metadata differs from the majority's. */
+export function divergent({ live, health }: Seen, stale: readonly string[] = []): readonly Problem[] {
+  return [...divergence(live.filter(({ node }) => !stale.includes(node)))].map(([node, what]) => {
+    const [host = node, view] = [...health].find(([, each]) => each.node === node) ?? [];
+    return {
+      text: `${node} differs from the other members: ${what}`,
+      next: metadataRepair(host, view?.store === 'khepri'),
+    };
+  });
+}
+
+/** Running members of the cluster that are not in the inventory. */
+export function unknownMembers({ health, brokers }: Seen, [view]: readonly Health[]): readonly Problem[] {
+  // Such a member may be on a host that did not answer.
+  if (health.size < brokers.length) return [];
+  const known = new Set([...health.values()].map(({ node }) => node));
+  const unknown = view?.members.filter((node) => !known.has(node) && view.up.includes(node)) ?? [];
+  return unknown.map((node) => ({
+    text: `${node} runs in the cluster, but is not in the inventory`,
+    next: 'add its host to the group of the brokers; ts-play scale-in.ts can then remove it',
+  }));
+}
+
+/** A broker that is not in service, unless it is drained. */
+export function stateProblem(host: string, state: NodeState, seen: Seen): Problem | undefined {
+  const problem = describeState(host, state, seen);
+  if (problem === undefined) return undefined;
+  const ofBroker = [`broker ${serverName(host)}`, `node ${nodeOn(host, seen)}`, 'brokers'] as const;
+  const isReached = seen.hosts.has(host);
+  return {
+    follows: [
+      `record ${host}`,
+      `state ${host}`,
+      ...(isReached && state === 'silent' ? (['cookies'] as const) : []),
+    ],
+    ...problem,
+    explains: isReached ? ofBroker : [...ofBroker, `proxy ${host}`],
+  };
+}
+
+function describeState(host: string, state: NodeState, seen: Seen): Problem | undefined {
+  if (state === 'running') return undefined;
+  const text = `the broker of ${host} is ${state}`;
+  if (state === 'in maintenance')
+    return drainedHosts(seen.outOfService).includes(host)
+      ? undefined
+      : { text, next: `on ${host}, run: rabbitmq-upgrade revive` };
+  if (state === 'silent')
+    return {
+      text: `${host} does not answer`,
+      next: seen.hosts.has(host)
+        ? `look at the load on ${host}; if its broker does not recover, run there: systemctl restart ${BROKER_SERVICE}`
+        : reachAgain(host),
+    };
+  const mount = seen.unmounted?.get(host);
+  if (mount)
+    return {
+      text: `the broker of ${host} does not run, because its data disk is not mounted at ${mount}`,
+      next: `mount ${mount} on ${host}, then run ts-play site.ts`,
+      follows: [`record ${host}`],
+    };
+  if (state === 'forgotten')
+    return {
+      text: `the cluster has forgotten the node of ${host}, which can't start until it joins again`,
+      next: `run ts-play site.ts to join it again, or remove ${host} from the inventory`,
+    };
+  const unready = seen.unready.get(host);
+  return unready
+    ? { text: `the broker of ${host} ${unready.text}`, next: unready.next }
+    : { text, next: START };
+}

@@ -1,0 +1,55 @@
+import { type HostView, PlayError } from '../../lib/index.ts';
+import { few } from '../domain/few.ts';
+import { listedBy } from '../domain/ownership/listed.ts';
+import { entryOf } from '../domain/ownership/recording.ts';
+import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
+import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
+
+/** Notes about the administrators, permissions and policies that no broker's variables list. The user guest has its own note. */
+export function unlistedNotes(brokers: readonly HostView[], live: Live | undefined): readonly string[] {
+  if (live === undefined) return [];
+  try {
+    return notesOf(live, new Set(brokers.flatMap((host) => [...listedBy(host, live)])));
+  } catch (error) {
+    if (!(error instanceof PlayError)) throw error;
+    return [`users, permissions and policies were not compared with the inventory: ${error.what}`];
+  }
+}
+
+function notesOf(live: Live, listed: ReadonlySet<string>): readonly string[] {
+  const unlisted = (thing: Thing, title: string) => (listed.has(entryOf(thing)) ? [] : [title]);
+  const note = (what: string, variable: string, titles: readonly string[] = []) =>
+    titles.length === 0
+      ? []
+      : `${what} that the inventory does not list: ${few(titles.toSorted())}; add them to ${variable}, or to ${variable}_absent`;
+  return [
+    note(
+      'administrators',
+      'rabbit_entities_users',
+      live.users
+        ?.filter(({ name, tags }) => name !== 'guest' && tags.includes('administrator'))
+        .flatMap(({ name }) => unlisted({ what: 'user_tag', user: name, name: 'administrator' }, name)),
+    ),
+    note(
+      'permissions',
+      'rabbit_entities_permissions',
+      live.permissions
+        ?.filter(({ user }) => user !== 'guest')
+        .flatMap(({ user, vhost }) => unlisted({ what: 'permission', user, vhost }, `${user} on ${vhost}`)),
+    ),
+    note(
+      'policies',
+      'rabbit_entities_policies',
+      live.policies?.flatMap(({ vhost, name }) =>
+        unlisted({ what: 'policy', vhost, name }, `${name} on ${vhost}`),
+      ),
+    ),
+    note(
+      'operator policies',
+      'rabbit_entities_parameters',
+      live.operatorPolicies?.flatMap(({ vhost, name }) =>
+        unlisted({ what: 'parameter', vhost, component: 'operator_policy', name }, `${name} on ${vhost}`),
+      ),
+    ),
+  ].flat();
+}
