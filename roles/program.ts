@@ -107,13 +107,13 @@ export const shipped: Shipped = {
   demo: {
     description: 'builds the highly available RabbitMQ cluster on the built-in lab',
     profile: 'inventory/lab.profile.yml',
-    inventory: 'inventory/lab.yml',
+    inventories: ['inventory/lab.yml', 'inventory/demo.yml'],
     playbook: 'playbooks/site.ts',
     report: 'playbooks/status.ts',
     next: (name, extra, pathOf) => [
       `The passwords are in ${pathOf('inventory/lab.yml')}.`,
-      `  npx ts-play ${pathOf('playbooks/site.ts')} -i ${pathOf('inventory/lab.yml')}${extra} --check --diff`,
-      `  npx ts-play ${pathOf('playbooks/site.ts')} -i ${pathOf('inventory/lab.yml')}${extra} --role haproxy-build`,
+      `  npx ts-play ${pathOf('playbooks/site.ts')} -i ${pathOf('inventory/lab.yml')} -i ${pathOf('inventory/demo.yml')}${extra} --check --diff`,
+      `  npx ts-play ${pathOf('playbooks/site.ts')} -i ${pathOf('inventory/lab.yml')} -i ${pathOf('inventory/demo.yml')}${extra} --role haproxy-build`,
       `  npx ts-play lab status${name}`,
       `  npx ts-play lab exec${name} hadoop001 -- rabbitmqctl cluster_status`,
       `  npx ts-play lab kill${name} hadoop001     power it off, and see the virtual IP move`,

@@ -17,7 +17,7 @@ export interface Demo {
   readonly description: string;
   /** What is installed on the lab's hosts. */
   readonly profile: string;
-  readonly inventory: string;
+  readonly inventories: readonly string[];
   /** Runs twice: the second run must not change anything. */
   readonly playbook: string;
   /** Runs at the end and reports the state of the hosts. */

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { BROKERS, type ClusterStatus, rabbit, vipHolder } from './support/cluster.ts';
-import { command, LAB, lab, play, SITE, troubles, tsPlay } from './support/lab.ts';
-import { assertUnchanged } from './support/outcomes.ts';
+import { command, LAB, lab, on, play, SITE, site, troubles, tsPlay } from './support/lab.ts';
+import { assertUnchanged, succeeded } from './support/outcomes.ts';
 import { saveCluster } from './support/snapshot.ts';
 
-// Later specs start from a copy of this cluster, so these tests must not change it.
+// Later specs start from a copy of this cluster, so these tests must leave it as the lab's inventory describes it.
 describe('npm run demo', function () {
   this.timeout('20m');
   this.bail(true);
@@ -27,6 +27,21 @@ describe('npm run demo', function () {
     assert.equal(code, 0, stdout + stderr);
     assert.equal((await rabbit<ClusterStatus>('hadoop003', 'cluster_status')).running_nodes.length, 3);
     await vipHolder();
+    // Only the notes about the machine may remain.
+    const notes = stdout.match(/^note .*/gm) ?? [];
+    assert.deepEqual(
+      notes.filter((text) => !/can open only|single CPU core|has only .* of memory/.test(text)),
+      [],
+    );
+  });
+
+  it("returns to the lab's inventory", async () => {
+    // site.ts would empty the file and restart the brokers, which saveCluster stops anyway.
+    await Promise.all(BROKERS.map((host) => on(host, 'rm /etc/rabbitmq/rabbitmq.conf')));
+    const exclusions = 'ls /etc/needrestart/conf.d | wc -l';
+    assert.equal(await on('hadoop001', exclusions), '3');
+    succeeded(await site());
+    assert.equal(await on('hadoop001', exclusions), '0');
     isBuilt = true;
   });
 

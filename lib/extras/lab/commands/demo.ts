@@ -28,11 +28,12 @@ export function demoCommand({ shipped, exit }: CommandContext): Command {
  * @returns 0 only if all steps succeed and the second run changes nothing
  */
 async function runDemo(lab: string, demo: Demo, shipped: Shipped): Promise<number> {
+  const inventories = demo.inventories.map((path) => `-i ${path}`).join(' ');
   heading(`1. The lab: three Debian hosts with systemd, in their own network`);
   const profile = await readProfile(join(packageRoot, demo.profile));
   await labUp({ name: lab, profile, say: print });
 
-  heading(`2. ts-play ${demo.playbook} -i ${demo.inventory}`);
+  heading(`2. ts-play ${demo.playbook} ${inventories}`);
   const first = await runOnLab(lab, demo.playbook);
   if (first.exitCode !== 0) return first.exitCode;
 
@@ -45,7 +46,7 @@ async function runDemo(lab: string, demo: Demo, shipped: Shipped): Promise<numbe
     throw new PlayError({ kind: 'failed', what: `the second run made ${changed} changes` });
   }
 
-  heading(`4. ts-play ${demo.report} -i ${demo.inventory}: the state, as the hosts report it`);
+  heading(`4. ts-play ${demo.report} ${inventories}: the state, as the hosts report it`);
   const status = await runOnLab(lab, demo.report);
   if (status.exitCode !== 0) return status.exitCode;
   heading('What to try next');
@@ -58,7 +59,7 @@ async function runDemo(lab: string, demo: Demo, shipped: Shipped): Promise<numbe
 
   async function runOnLab(lab: string, path: string): Promise<RunResult> {
     const { playbook } = await loadPlaybook(join(packageRoot, path), defaultCacheDir(), shipped);
-    const inventory = await loadInventory(join(packageRoot, demo.inventory));
+    const inventory = await loadInventory(demo.inventories.map((file) => join(packageRoot, file)));
     return reported({ output: 'live', verbosity: 0, diff: false }, ({ onEvent }, signal) =>
       execute(playbook, {
         inventory,
