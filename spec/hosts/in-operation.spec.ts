@@ -184,7 +184,7 @@ describe('site.ts on a cluster in operation', function () {
       const only = succeeded(await site(['--role', role]));
       assert.equal(await on(host, probe), before);
       const roles = new Set(only.events.flatMap((event) => (event.type === 'task' ? [event.role] : [])));
-      assert.deepEqual([...roles], [role]);
+      assert.deepEqual([...roles], [role, 'rabbit-clients']);
     });
 
   it('works with a login user who needs a password for sudo, in as few round trips', async () => {
