@@ -6,16 +6,11 @@ import { stringify } from 'yaml';
 import type { Answers, TemplateContent, TemplateMaker } from '../lib/cli/shipped.ts';
 import { CURRENT } from './domain/build/current.ts';
 import { isVip } from './domain/keepalived/addresses.ts';
+import { FAST } from './domain/settings/failover.ts';
 import { joinSettings } from './domain/settings/rabbitmq/join.ts';
 
 const GROUPS = ['brokers', 'proxies', 'spares'];
 const NAME = /^\w[\w.-]*$/;
-
-/**
- * In seconds. The brokers give up a silent node after at most 2.5 s, and a standby takes the virtual IP after at least 2.6 s. A
- * client that reconnects before the brokers have given up is sent to the lost queue leader, and waits for its own timeout.
- */
-const TICK_TIME = 2;
 
 const PLAYBOOK = `// RabbitMQ behind HAProxy and Keepalived. To change the plays, copy node_modules/ts-play/playbooks/site.ts over this file.
 export { default } from 'ts-play/playbooks/site';
@@ -150,7 +145,7 @@ all:
   vars:
     # The SSH login: root, or a user with sudo.
     ${user === undefined ? '# ansible_user: ops' : `ansible_user: ${scalar(user)}`}
-    # fast: clients work again seconds after a host goes silent. But a broker that only stalls for ${TICK_TIME} s, as in a
+    # fast: clients work again seconds after a host goes silent. But a broker that only stalls for ${FAST.tickTime} s, as in a
     # snapshot of its VM, counts as lost, too. standard: the others wait a minute for it.
     rabbit_failover: fast
     # RabbitMQ and Erlang from RabbitMQ's own repositories. Without it: the distribution's, but the Red Hat family has none.
@@ -162,8 +157,6 @@ all:
     rabbit_entities_feature_flags: [all]
     rabbit_config_settings:
       disk_free_limit.relative: "0.6"
-      # With fast: the brokers give up a silent host before the proxies send its clients to them. Remove it for standard.
-      net_ticktime: ${TICK_TIME}
     # Choose these two before the first run: a data directory on a mounted disk, and node names such as rabbit@mq1.example.com.
     ${data === undefined ? '# ' : ''}rabbit_data_dir: ${data ?? '/srv/rabbitmq'}
     ${names === 'long' ? '' : '# '}rabbit_long_names: true

@@ -146,7 +146,7 @@ describe('site.ts on a cluster in operation', function () {
     assertRejected(played);
   });
 
-  it('ends the mirroring of a queue only for a policy with mirror: false', async () => {
+  it('warns about a policy that ends the mirroring of a queue, unless it has mirror: true', async () => {
     const queue = (method: string) =>
       on(
         'hadoop003',
@@ -158,15 +158,9 @@ describe('site.ts on a cluster in operation', function () {
       const vars = JSON.stringify({ rabbit_entities_policies: [{ ...ttl, ...entry }] });
       return site(['--check', '--role', 'rabbit-entities', '-e', vars]);
     };
-    const [undeclared, ended, kept] = [
-      await check({}),
-      await check({ mirror: false }),
-      await check({ mirror: true }),
-    ];
+    const [ended, kept] = [await check({}), await check({ mirror: true })];
     await queue('DELETE');
     const loss = /end the replication of a mirrored queue: invoices on \/ \(policy ttl\)/;
-    assertRejected(undeclared);
-    assert.match(troubles(undeclared), loss);
     assert.match(succeeded(ended).stdout, loss);
     assert.doesNotMatch(succeeded(kept).stdout, loss);
   });

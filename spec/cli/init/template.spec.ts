@@ -8,7 +8,6 @@ import { packageRoot } from '../../../lib/util/package.ts';
 import { quote } from '../../../lib/util/sh.ts';
 import { clusterTemplate } from '../../../roles/cluster-template.ts';
 import type { Upstream } from '../../../roles/domain/build/source.ts';
-import { keepalivedSettings } from '../../../roles/domain/settings/keepalived.ts';
 import { compareVersions } from '../../../roles/domain/versions.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
 import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';
@@ -110,16 +109,6 @@ describe('ts-play init --template rabbitmq', () => {
     assert.equal(vars?.['haproxy_version'], newest(HAPROXY));
     assert.match(newest(HAPROXY) ?? '', /^\d+\.\d*[02468]\./);
     assert.equal(vars?.['keepalived_version'], newest(KEEPALIVED));
-  });
-
-  it('lets the brokers give up a silent host before a standby can take the virtual IP', () => {
-    const text = clusterTemplate.contentOf({ brokers: 'a', proxies: 'a', vip: '192.0.2.200' }).inventory;
-    const settings = Object(
-      parseInventory(text, 'inventory.yml').hosts.get('a')?.vars['rabbit_config_settings'],
-    );
-    const { keepalived_advert_int: advert } = keepalivedSettings.vars.properties;
-    // VRRP waits for three advertisements and a skew of at least half a second; the last one may be an interval old.
-    assert.ok(1.25 * Number(settings.net_ticktime) <= 2 * advert.default + 0.5);
   });
 
   it('keeps the passwords in a vault, whose key is private', async () => {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { defineHandoff, type HostView, PlayError, type StepContext } from '../../../../lib/index.ts';
+import { defineHandoff, type HostView, type StepContext } from '../../../../lib/index.ts';
 import { reaches } from '../capabilities.ts';
 import type { Cluster } from '../cluster-step.ts';
 import { brokerReader } from '../erlang/reader.ts';
@@ -57,7 +57,6 @@ export async function policiesSoFar(
 /**
  * Warns if these changes end the mirroring of existing queues. The broker is queried only if the policies really change.
  * @param undeclared the policies whose inventory entry does not say whether they mirror
- * @throws PlayError `failed` if such a policy takes over mirrored queues
  */
 export async function warnOfLostMirrors(
   context: Pick<StepContext<unknown>, 'check' | 'query' | 'warn' | 'handOff' | 'received'>,
@@ -80,16 +79,11 @@ export async function warnOfLostMirrors(
   const unintended = undeclared.filter(({ vhost, name }) =>
     losses.takers.some((each) => each.vhost === vhost && each.name === name),
   );
-  if (unintended.length > 0)
-    throw new PlayError({
-      kind: 'failed',
-      what: describeLosses(losses),
-      why: ONE_POLICY,
-      next: `in rabbit_entities_policies, add mirror: true to ${unintended.map(({ name }) => name).join(', ')} to keep the mirrors, or mirror: false to remove them`,
-    });
-  context.warn(
-    `${describeLosses(losses)}: ${ONE_POLICY}. To keep the mirrors, that policy needs ha-mode: all and ha-sync-mode: automatic`,
-  );
+  const advice =
+    unintended.length > 0
+      ? `To keep the mirrors, add mirror: true to ${unintended.map(({ name }) => name).join(', ')} in rabbit_entities_policies`
+      : 'To keep the mirrors, that policy needs ha-mode: all and ha-sync-mode: automatic';
+  context.warn(`${describeLosses(losses)}: ${ONE_POLICY}. ${advice}`);
 }
 
 /** The policies that these entities would set or remove. */

@@ -45,10 +45,8 @@ async function warningsFor(...changes: readonly PolicyChange[]): Promise<string>
 }
 
 describe('the warning about lost mirrors', () => {
-  it('is an error for a policy that takes over mirrored queues without a declaration', () =>
-    assert.rejects(warningsFor(policy('limit', 1, { 'max-length': 5 })), {
-      next: /add mirror: true to limit /,
-    }));
+  it('advises mirror for a policy that takes over mirrored queues without a declaration', async () =>
+    assert.match(await warningsFor(policy('limit', 1, { 'max-length': 5 })), /add mirror: true to limit /));
 
   for (const [what, change] of Object.entries({
     'a higher priority': policy('ttl', 1, TTL),
