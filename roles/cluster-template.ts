@@ -6,6 +6,7 @@ import { stringify } from 'yaml';
 import type { Answers, TemplateContent, TemplateMaker } from '../lib/cli/shipped.ts';
 import { CURRENT } from './domain/build/current.ts';
 import { isVip } from './domain/keepalived/addresses.ts';
+import { NEWEST_KNOWN } from './domain/rabbitmq/capabilities.ts';
 import { FAST } from './domain/settings/failover.ts';
 import { joinSettings } from './domain/settings/rabbitmq/join.ts';
 
@@ -149,7 +150,7 @@ all:
     # snapshot of its VM, counts as lost, too. standard: the others wait a minute for it.
     rabbit_failover: fast
     # RabbitMQ and Erlang from RabbitMQ's own repositories. Without it: the distribution's, but the Red Hat family has none.
-    ${answers['rabbitmq'] === 'upstream' ? '' : '# '}rabbit_source: { upstream: true }
+    ${answers['rabbitmq'] === 'upstream' ? '' : '# '}rabbit_source: { upstream: true, series: '${NEWEST_KNOWN}' }
     # unattended-upgrades and needrestart leave the brokers and proxies alone. status.ts lists their pending updates.
     rabbit_automatic_updates: exclude
     # RabbitMQ's production checklist: metrics on port 15692, all stable feature flags, and a disk reserve of 60 % of the memory.
@@ -164,6 +165,8 @@ all:
     # quorum: replicated, but queues with x-expires (delay queues), x-max-priority or x-queue-mode need x-queue-type: classic.
     # keep: RabbitMQ's default, classic queues with only one copy.
     ha_policy_default_queue_type: quorum
+    # site.ts removes only the resources that an inventory with this name has created. Do not change it.
+    rabbit_leftovers_owner: project-${randomBytes(4).toString('hex')}
     # The brokers' administrator. The password is in group_vars/all/vault.yml.
     rabbit_admin_user: admin${addresses.size === 0 ? '' : `\n  hosts:${[...addresses].join('')}`}
 

@@ -1,12 +1,12 @@
 import { inputError, type RoleHost, type Secret, secret, type ValidateContext } from '../../lib/index.ts';
 import { checkPair } from '../domain/certificates/pair.ts';
 import { keyIn } from '../domain/certificates/pem.ts';
-import { keepsIntermediates } from '../domain/certificates/renewal.ts';
+import { safeRenewal } from '../domain/certificates/renewal.ts';
 import { PEM } from '../domain/haproxy/paths.ts';
 import { proxyPem } from '../domain/haproxy/pem.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { HAPROXY } from '../domain/role-parts.ts';
-import { clientsSettings } from '../domain/settings/clients.ts';
+import { clientsSettings, keepsDeployedNames } from '../domain/settings/clients.ts';
 import { type HaproxyVars, haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 
 /**
@@ -47,13 +47,14 @@ export function validateCertificate(
   );
 }
 
-/** Rejects a certificate for the proxies that lacks a needed intermediate certificate. */
-export const keepsChain = keepsIntermediates({
+/** Rejects a certificate for the proxies that lacks a needed intermediate certificate or name. */
+export const keepsCertificate = safeRenewal({
   part: HAPROXY,
   paths: [PEM],
   override: 'haproxy_tls_allow_incomplete_chain',
+  allowsIncompleteChain: ({ setting }) => setting(haproxySettings, 'haproxy_tls_allow_incomplete_chain'),
+  keepsNames: keepsDeployedNames,
   wanted({ setting }) {
-    if (setting(haproxySettings, 'haproxy_tls_allow_incomplete_chain')) return [];
     if (setting(haproxySettings, 'haproxy_tls_port') === undefined || !managesHaproxy({ setting })) return [];
     const pem = proxyPem(
       setting(haproxySettings, 'haproxy_tls_pem'),

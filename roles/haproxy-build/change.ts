@@ -32,6 +32,7 @@ import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../d
 import { varsOf } from '../domain/vars-of.ts';
 import { askCheckedBroker, listensForVips, reachesBroker } from './client-tests.ts';
 import { requireSafeRollback } from './keepalived-rollback.ts';
+import { testLogins } from './logins.ts';
 import { verifiedReload } from './reload.ts';
 
 const FILES = [CONFIG, USERS, PEM, CHECK_LOGIN, UNIT, ADMIN_UNIT, PROFILE];
@@ -46,6 +47,7 @@ export async function haproxyChange(context: StepContext<HaproxyVars>): Promise<
   const hasBroker = !context.check && (await isAnyBrokerServing(context, routes));
   return {
     isSimultaneous: false,
+    ...(hasBroker && { testLogins }),
     turnOf({ host, tasks }, heldVips) {
       const checkPort = keepaliveds.get(host.name)?.checkPort;
       const following = checkFollows(host, checkPort, rankOf(host.name, priorities(context.playHosts)));

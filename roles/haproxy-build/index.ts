@@ -9,12 +9,13 @@ import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
-import { keepsChain } from './certificate.ts';
+import { keepsCertificate } from './certificate.ts';
 import { onExisting } from './existing.ts';
 import { positionOf } from './hard-stop.ts';
 import { keepsBrokers, passableCheck } from './keeps-brokers.ts';
 import { lintHaproxy } from './lint.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
+import { freeAmqpPort } from './ports.ts';
 import { haproxyOrigin } from './recipe.ts';
 import { admitClients, build, checkAnswers, rolling } from './steps.ts';
 import { configTask } from './tasks.ts';
@@ -40,9 +41,10 @@ export const haproxyBuild = defineRole({
     ownConfig,
     keepsBrokers,
     passableCheck,
+    freeAmqpPort,
     openFirewalls('HAProxy', haproxyNeeds, managesHaproxy),
     noSwitch((proxy) => proxy.setting(haproxySettings, 'haproxy_backend_group')),
-    keepsChain,
+    keepsCertificate,
     sharedSettings,
   ],
   steps: [

@@ -1,51 +1,48 @@
-import { inputError, type RoleHost, type ValidateContext } from '../../lib/index.ts';
-import { clientAddress } from '../domain/haproxy/client-address.ts';
-import { frontsIn } from '../domain/haproxy/fronts.ts';
-import type { HaproxyVars } from '../domain/settings/haproxy.ts';
-import { frontAddresses } from './cluster.ts';
-
-/** Bind addresses that mean all addresses of the host. */
-export const ALL_ADDRESSES = ['*', '0.0.0.0', '::', ''];
+import { type Gate, inputError, type RoleHost, type ValidateContext } from '../../lib/index.ts';
+import { frontsIn, frontsOf, servicesOf } from '../domain/haproxy/fronts.ts';
+import { brokerMissing } from '../domain/rabbitmq/install/installed.ts';
+import { brokerListeners, proxyListeners, validateListenerTable } from '../domain/routes/listener-table.ts';
+import { askListeners, wantedListeners } from '../domain/routes/listeners.ts';
+import { backendsOf, type HaproxyVars, managesHaproxy } from '../domain/settings/haproxy.ts';
 
 /** Throws when two listeners would use the same port. */
 export function validatePorts(host: RoleHost<HaproxyVars>, context: Pick<ValidateContext, 'group'>): void {
-  const { vars } = host;
-  const ports = portsOf(vars);
-  for (const [index, [name, port]] of ports.entries()) {
-    const same = ports.slice(index + 1).find(([, other]) => other === port);
-    if (same) throw inputError(`${name} and ${same[0]} are both ${port}`);
-  }
+  const { name, vars } = host;
   if (vars.haproxy_front_addresses.length > 0 && vars.haproxy_front_bind !== '*') {
     throw inputError('haproxy_front_bind and haproxy_front_addresses are both set: use only one of them');
   }
-  const isBroker = context.group(vars.haproxy_backend_group).some(({ name }) => name === host.name);
-  if (isBroker) validateBrokerPort(host, ports);
+  const served = servicesOf(frontsIn(vars)).map((service) => `rabbitmq_${service}`);
+  const isBroker = context.group(vars.haproxy_backend_group).some((each) => each.name === name);
+  validateListenerTable([
+    ...proxyListeners(name, vars),
+    ...(isBroker ? brokerListeners(host, context, served) : []),
+  ]);
 }
 
-/** A proxy on a broker's host can use the broker's port, but only on addresses that the broker does not use. */
-function validateBrokerPort(host: RoleHost<HaproxyVars>, ports: readonly Port[]): void {
-  const { name, vars } = host;
-  const taken = frontAddresses(vars).find(
-    (each) => ALL_ADDRESSES.includes(each) || each === host.address || each === clientAddress(host),
-  );
-  const [clash] = ports.find(([of, port]) => FRONT.has(of) && port === vars.haproxy_backend_port) ?? [];
-  if (taken === undefined || clash === undefined) return;
-  const where = ALL_ADDRESSES.includes(taken) ? 'all addresses' : taken;
-  throw inputError(
-    `${clash} can't be ${vars.haproxy_backend_port} on ${where} of ${name}: the broker on that host uses the port`,
-  );
-}
+const AMQP_PORT = 5672;
 
-type Port = readonly [name: string, port: number];
-
-const FRONT: ReadonlySet<string> = new Set(['haproxy_front_port', 'haproxy_tls_port']);
-
-export function portsOf(vars: HaproxyVars): readonly Port[] {
-  const all: readonly (readonly [string, number | undefined])[] = [
-    ...frontsIn(vars).map(({ variable, port }) => [variable, port] as const),
-    ['haproxy_stats_port', vars.haproxy_stats_port],
-    ['haproxy_health_port', vars.haproxy_health_port],
-    ['haproxy_metrics_port', vars.haproxy_metrics_port],
-  ];
-  return all.flatMap(([name, port]) => (port === undefined ? [] : [[name, port] as const]));
-}
+/** Without `rabbit_config_listeners`, only the broker knows whether it leaves its port free on the virtual IPs. */
+export const freeAmqpPort: Gate = {
+  name: 'HAProxy and the broker on its host use different ports or addresses',
+  at: ['preflight'],
+  async check(context) {
+    const sharing = context.next.filter(
+      (host) =>
+        managesHaproxy(host) &&
+        frontsOf(host).some(({ port }) => port === AMQP_PORT) &&
+        backendsOf(host, context).some(({ name }) => name === host.name) &&
+        !wantedListeners(host).arePortsSet,
+    );
+    if (sharing.length === 0) return [];
+    const [running, missing] = await Promise.all([
+      context.query(sharing, askListeners),
+      context.query(sharing, brokerMissing),
+    ]);
+    return sharing.flatMap(({ name, address }) => {
+      const now = running.get(name);
+      return (missing.get(name) && !now) || (now?.ports.includes(AMQP_PORT) && !now.hasAddress)
+        ? `the broker on ${name} uses port ${AMQP_PORT} on all addresses, so HAProxy can't: choose another port for HAProxy, or set rabbit_config_listeners: ['${address}:${AMQP_PORT}'] for that host`
+        : [];
+    });
+  },
+};

@@ -10,7 +10,7 @@ export function queuesFor(of: {
   readonly mirrors: boolean;
   readonly control: boolean;
 }): readonly QueueSpec[] {
-  const replicated = { vhost: of.vhost, durable: true, control: false, consumed: true };
+  const replicated = { vhost: of.vhost, persistent: true, control: false, consumed: true };
   const unreplicated = { vhost: CONTROL_VHOST, type: 'classic', control: true } as const;
   return [
     { ...replicated, kind: 'quorum', name: 'ts-play.prove.quorum', type: 'quorum' },
@@ -24,15 +24,15 @@ export function queuesFor(of: {
             ...unreplicated,
             kind: 'control-durable',
             name: 'ts-play.prove.durable',
-            durable: true,
+            persistent: true,
             consumed: true,
           },
-          // Lost with its host, together with all messages that were not consumed yet.
+          // Loses its messages with its host. The queue itself is durable, because RabbitMQ 4.3 rejects others.
           {
             ...unreplicated,
             kind: 'control-transient',
             name: 'ts-play.prove.transient',
-            durable: false,
+            persistent: false,
             consumed: false,
           },
         ]

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { inputError, type RoleHost } from '../../lib/index.ts';
+import { type HostView, inputError, type RoleHost, type ValidateContext } from '../../lib/index.ts';
 import { hasSigned, isSelfSigned, pathOf } from '../domain/certificates/chain.ts';
 import { dateFlaws } from '../domain/certificates/dates.ts';
 import {
@@ -12,9 +12,14 @@ import {
 } from '../domain/certificates/pair.ts';
 import { type Chain, certificatesIn, isEncrypted, keyIn, readPem } from '../domain/certificates/pem.ts';
 import { refuseWeak } from '../domain/certificates/strength.ts';
+import { virtualAddresses } from '../domain/keepalived/instances.ts';
+import { wantedListeners } from '../domain/routes/listeners.ts';
 import { clientsSettings } from '../domain/settings/clients.ts';
-import type { Vars } from '../domain/settings/rabbitmq/config.ts';
+import { backendsOf, haproxySettings } from '../domain/settings/haproxy.ts';
+import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { isAdvancedManaged } from './advanced.ts';
+
+type Groups = Pick<ValidateContext, 'group'>;
 
 /** The TLS files of one broker. */
 interface Files {
@@ -25,20 +30,32 @@ interface Files {
 }
 
 /** Checks the certificates, keys and authorities of the brokers, and that nodes with TLS accept each other. @throws PlayError `input` */
-export function validateCertificates(hosts: readonly RoleHost<Vars>[], warn: Warn): void {
-  const all = hosts.flatMap((host) => checkFiles(host, warn) ?? []);
+export function validateCertificates(hosts: readonly RoleHost<Vars>[], warn: Warn, groups: Groups): void {
+  const all = hosts.flatMap((host) => checkFiles(host, warn, groups) ?? []);
   const nodes = all.filter(({ host }) => host.vars.rabbit_config_tls_inter_node);
   for (const node of nodes) checkNode(node, nodes, warn);
 }
 
-function checkFiles(host: RoleHost<Vars>, warn: Warn): Files | undefined {
+/** The proxies that pass their clients' TLS connections through to this broker. */
+export function passthroughProxies(broker: HostView, groups: Groups): readonly HostView[] {
+  const { tlsPorts } = wantedListeners(broker);
+  return groups
+    .group(broker.setting(configSettings, 'rabbit_config_proxy_group'))
+    .filter((proxy) => tlsPorts.includes(proxy.setting(haproxySettings, 'haproxy_backend_port')))
+    .filter((proxy) => backendsOf(proxy, groups).some(({ name }) => name === broker.name));
+}
+
+function checkFiles(host: RoleHost<Vars>, warn: Warn, groups: Groups): Files | undefined {
   const { rabbit_config_tls_certificate: path, rabbit_config_tls_key: keyPath } = host.vars;
   if (path === undefined || keyPath === undefined) return undefined;
   const certificate = readPem('rabbit_config_tls_certificate', path);
-  const known = [host.name, host.address, ...host.setting(clientsSettings, 'rabbit_clients_tls_names')];
+  const names = host.setting(clientsSettings, 'rabbit_clients_tls_names');
+  const proxies = passthroughProxies(host, groups);
+  const required = proxies.length > 0 ? names : [];
+  const known = [host.name, host.address, ...names, ...virtualAddresses(proxies)];
   const authorities = authoritiesOf(host.vars, warn);
   const chain = checkPair(
-    { certificate, key: () => keyOf(host.vars, keyPath, warn), authorities, known },
+    { certificate, key: () => keyOf(host.vars, keyPath, warn), authorities, required, known },
     warn,
   );
   return { host, origin: certificate.origin, chain, authorities };
@@ -49,6 +66,11 @@ function keyOf(own: Vars, path: string, warn: Warn) {
   // The options for connections between nodes have no password.
   if (!isEncrypted(pem) || own.rabbit_config_tls_inter_node) return { origin: pem.origin, value: keyIn(pem) };
   const password = own.rabbit_config_secret_settings['ssl_options.password'];
+  const hasOwnPassword = 'management.ssl.password' in own.rabbit_config_secret_settings;
+  if (own.rabbit_config_tls_management_port !== undefined && !password && !hasOwnPassword)
+    throw inputError(`rabbit_config_tls_management_port needs the password of ${pem.origin}`, {
+      next: 'put ssl_options.password in rabbit_config_secret_settings',
+    });
   if (password ? !password.reveal().startsWith('encrypted:') : !isAdvancedManaged(own))
     return { origin: pem.origin, value: keyIn(pem, password) };
   warn(`only the broker can decrypt ${pem.origin}, so it was not compared with its certificate`);

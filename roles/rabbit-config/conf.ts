@@ -2,6 +2,7 @@ import { Secret } from '../../lib/index.ts';
 import { rabbitValue } from '../domain/formats.ts';
 import { WRITTEN } from '../domain/rabbitmq/scripts/config-files.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
+import { managementPorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { KEY } from './partition-files.ts';
 import { TLS } from './paths.ts';
 
@@ -23,6 +24,7 @@ export function settings(own: Vars, nodes: readonly string[]): readonly Row[] {
     ...listeners('tcp', own.rabbit_config_listeners),
     ...one('proxy_protocol', own.rabbit_config_proxy_protocol ? 'true' : undefined),
     ...tls(own),
+    ...https(own),
     ...discovery(own, nodes),
   ];
   return [...made, ...given, ...Object.entries(own.rabbit_config_secret_settings)];
@@ -71,6 +73,20 @@ function tls(own: Vars): readonly (readonly [string, string])[] {
     ...one('ssl_options.verify', own.rabbit_config_tls_clients === 'ignore' ? 'verify_none' : 'verify_peer'),
     ...one('ssl_options.fail_if_no_peer_cert', String(own.rabbit_config_tls_clients === 'require')),
     ...own.rabbit_config_tls_versions.flatMap((version, i) => one(`ssl_options.versions.${i + 1}`, version)),
+  ];
+}
+
+/** The management plugin does not use `ssl_options`, so it needs the files and the key's password again. */
+function https(own: Vars): readonly Row[] {
+  const { rabbit_config_tls_management_port: port, rabbit_config_secret_settings: secrets } = own;
+  if (port === undefined) return [];
+  const password = 'management.ssl.password' in secrets ? undefined : secrets['ssl_options.password'];
+  return [
+    ...Object.entries(managementPorts(port, own.rabbit_config_settings)),
+    ...tls(own)
+      .filter(([key]) => /^ssl_options\.(\w+file|versions\.\d+)$/.test(key))
+      .map(([key, value]): Row => [key.replace('ssl_options', 'management.ssl'), value]),
+    ...(password === undefined ? [] : [['management.ssl.password', password] as const]),
   ];
 }
 

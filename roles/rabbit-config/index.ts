@@ -35,7 +35,7 @@ import { warningOfPlainProxies } from './plain-proxies.ts';
 import { possibleConfig, refuseConfig } from './possible.ts';
 import { reachedByProxies } from './reached.ts';
 import { readByBroker } from './read-by-broker.ts';
-import { keepsChain } from './renewal.ts';
+import { keepsCertificate } from './renewal.ts';
 import { configTasks, readSecrecy } from './tasks.ts';
 import { validate } from './validate.ts';
 
@@ -98,7 +98,7 @@ export const rabbitConfig = defineRole({
     possibleConfig,
     reachedByProxies,
     oneTickTime,
-    keepsChain,
+    keepsCertificate,
     diskLimitFits,
     sharedSettings,
   ],

@@ -6,6 +6,7 @@ import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts
 import { varsOf } from '../domain/vars-of.ts';
 import { isConfWritten } from './emptied.ts';
 import { askPartitionFiles } from './partition-files.ts';
+import { portsInUse } from './ports-in-use.ts';
 import { servicesCutOff } from './services-reached.ts';
 
 /** Refuses new listeners that the proxies would not follow. */
@@ -21,9 +22,13 @@ export const reachedByProxies: Gate = {
       proxiesBefore(context, host.setting(configSettings, 'rabbit_config_proxy_group'), host.name);
     const behind = written.filter((host) => proxiesOf(host).length > 0);
     const proxies = new Map(behind.flatMap(proxiesOf).map((proxy) => [proxy.name, proxy]));
-    const [running, all] = await Promise.all([
+    const [running, all, inUse] = await Promise.all([
       context.query(behind, askListeners),
       routesOf(context, [...proxies.values()]),
+      portsInUse(
+        context,
+        written.filter(({ name }) => proxies.has(name)),
+      ),
     ]);
     const routes = all.filter(({ broker }) => behind.some(({ name }) => name === broker.name));
     const switching = behind.filter((host) => {
@@ -41,6 +46,7 @@ export const reachedByProxies: Gate = {
     return [
       ...new Set([
         ...ports,
+        ...inUse,
         ...routes.flatMap((route) => mismatch(route, running.get(route.broker.name)) ?? []),
       ]),
       ...(await servicesCutOff(context, behind, behind.flatMap(proxiesOf))),

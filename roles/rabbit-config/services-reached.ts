@@ -11,19 +11,10 @@ export async function servicesCutOff(
   proxies: readonly HostView[],
 ): Promise<readonly string[]> {
   const found = await query([...new Set(proxies)], askSections);
-  const reasons = brokers.flatMap((host) => [
-    ...[...found.values()].flat().map((section) => cutOff(section, host)),
-    ...(found.get(host.name) ?? []).map((section) => takenByProxy(section, host)),
-  ]);
+  const reasons = brokers.flatMap((host) =>
+    [...found.values()].flat().map((section) => cutOff(section, host)),
+  );
   return [...new Set(reasons.filter((reason) => reason !== undefined))];
-}
-
-/** The broker would not start. @param section of the HAProxy on its host */
-function takenByProxy({ service, ports }: Section, broker: HostView): string | undefined {
-  const port = ports.find((each) => pluginListeners(broker, service).tcp.includes(String(each)));
-  return port === undefined
-    ? undefined
-    : `rabbitmq_${service} would listen on port ${port} of all addresses, which HAProxy on the same host still uses. First run this with the old lines ${service}.* in rabbit_config_settings, then remove them`;
 }
 
 function cutOff({ service, links }: Section, broker: HostView): string | undefined {

@@ -1,6 +1,7 @@
 import { type RoleHost, type Secret, type ValidateContext, validateAll } from '../../lib/index.ts';
 import { rabbitValue } from '../domain/formats.ts';
 import { isSecretName } from '../domain/passwords.ts';
+import { brokerListeners, validateListenerTable } from '../domain/routes/listener-table.ts';
 import { refuseMixedFailover } from '../domain/settings/failover.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { advancedConfig } from './advanced.ts';
@@ -10,13 +11,14 @@ import { settings } from './conf.ts';
 /** Checks the variables for contradictions, before any host is contacted. @throws Error */
 export function validate(
   hosts: readonly RoleHost<Vars>[],
-  { designOnly = false, playHosts = [], warn = () => {} }: Partial<ValidateContext> = {},
+  { designOnly = false, playHosts = [], group = () => [], warn = () => {} }: Partial<ValidateContext> = {},
 ): void {
   const checks = [validateAdvanced, validateTls, validateListeners, validateSettings];
   validateAll([
     ...hosts.flatMap(({ vars }) => checks.map((check) => () => check(vars, designOnly))),
     // The linter may run where the files are missing.
-    () => designOnly || validateCertificates(hosts, warn),
+    () => designOnly || validateCertificates(hosts, warn, { group }),
+    ...hosts.map((host) => () => validateListenerTable(brokerListeners(host, { group }))),
     () => refuseMixedFailover(playHosts),
   ]);
 }
@@ -32,6 +34,14 @@ function validateAdvanced(own: Vars, designOnly: boolean): void {
 function validateTls(own: Vars): void {
   if ((own.rabbit_config_tls_certificate === undefined) !== (own.rabbit_config_tls_key === undefined)) {
     throw new Error('TLS needs both rabbit_config_tls_certificate and rabbit_config_tls_key');
+  }
+  if (
+    own.rabbit_config_tls_management_port !== undefined &&
+    own.rabbit_config_tls_certificate === undefined
+  ) {
+    throw new Error(
+      'rabbit_config_tls_management_port needs rabbit_config_tls_certificate and rabbit_config_tls_key',
+    );
   }
   if (own.rabbit_config_tls_ca === undefined && own.rabbit_config_tls_clients !== 'ignore') {
     throw new Error(

@@ -1,7 +1,7 @@
 import type { Layout, Task } from '../../lib/index.ts';
 import { entriesIn, forgottenInCluster } from '../domain/ownership/in-cluster.ts';
 import { listedBy } from '../domain/ownership/listed.ts';
-import { entryOf } from '../domain/ownership/recording.ts';
+import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
 import { type Cluster, clusterOf, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
 import { batched } from '../domain/rabbitmq/entities/combined.ts';
 import { askEntities, type Entity, entityTask } from '../domain/rabbitmq/entities/entity.ts';
@@ -36,7 +36,7 @@ export async function inCluster(context: Context): Promise<Layout<Vars> | undefi
   const cluster = await clusterOf(brokers, brokers.hosts);
   const live = cluster?.live;
   if (cluster === undefined || !live?.running) return undefined;
-  const recorded = entriesIn(live);
+  const recorded = entriesIn(live, ownerOf(cluster.host));
   if (recorded === undefined)
     context.warn(
       `nothing is removed from the cluster, because its global parameter ${MADE_PARAMETER} has another format: use the newer ts-play that wrote it`,
@@ -80,11 +80,12 @@ async function removals(
       state,
     ),
   );
+  const owner = ownerOf(host);
   const forgotten = all.filter((each) => !stay.has(each)).map(({ thing }) => entryOf(thing));
   return [
     ...(going.length > 0 ? definitionsFirst(context, runningMembers(cluster, context.hosts)) : []),
     ...inOrder(going).map((entity) => entityTask({ entity, held: () => held }, { timeLimit: 3600 })),
-    ...(forgotten.length > 0 ? [forgottenInCluster({ entries: forgotten })] : []),
+    ...(forgotten.length > 0 ? [forgottenInCluster({ entries: forgotten, ...(owner && { owner }) })] : []),
   ];
 }
 

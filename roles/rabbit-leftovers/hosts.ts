@@ -9,7 +9,8 @@ import {
   type Task,
 } from '../../lib/index.ts';
 import { askProxyServices } from '../domain/former-proxies/fact.ts';
-import { askMade, forgottenOnHost, type HostThing } from '../domain/ownership/on-host.ts';
+import { askMade, forgottenOnHost, type HostThing, owned, ownThings } from '../domain/ownership/on-host.ts';
+import { ownerOf } from '../domain/ownership/recording.ts';
 import { LIMITS, limitAbsent } from '../domain/rabbitmq/tasks/limit-absent.ts';
 import { needsRestart, timesOf } from '../domain/rabbitmq/tasks/restarted.ts';
 import { pluginsFor } from '../domain/routes/wanted-plugins.ts';
@@ -34,7 +35,7 @@ export async function onHosts(context: Context): Promise<Layout<Vars> | undefine
   const found = await Promise.all(
     context.hosts.map(async (host) => ({
       host,
-      things: await unlistedOn(host, records.get(host.name)?.things ?? [], context),
+      things: await unlistedOn(host, ownThings(host, records.get(host.name)), context),
     })),
   );
   if ((stops.size === 0 && found.every(({ things }) => things.length === 0)) || !isWhole(context))
@@ -69,14 +70,15 @@ async function tidy(
   const named = (kind: string) =>
     going.flatMap((each) => (each.what === kind && 'name' in each ? each.name : []));
   const [plugins, settings] = [named('plugin'), named('sysctl')];
+  const owner = ownerOf(host);
   const last = lines(
     ...settings.map((name) => sh`echo 0 >${`/proc/sys/${name.replaceAll('.', '/')}`}`),
     named('file').some(isTlsFile) && sh`rmdir ${TLS} 2>/dev/null || :`,
   );
   return [
-    ...(plugins.length > 0 ? [withoutPlugins({ names: plugins, wanted })] : []),
+    ...(plugins.length > 0 ? [withoutPlugins({ names: plugins, wanted, ...(owner && { owner }) })] : []),
     ...removals.flatMap((tasks) => tasks ?? []),
-    ...(going.length > 0 ? [forgottenOnHost({ things: going, last })] : []),
+    ...(going.length > 0 ? [forgottenOnHost({ things: owned(host, going), last })] : []),
   ];
 }
 

@@ -11,6 +11,8 @@ interface Want {
   readonly names: readonly string[];
   /** These keep running, also those that run only because one of `names` needs them. */
   readonly wanted: readonly string[];
+  /** The name of the inventory in the record. */
+  readonly owner?: string;
 }
 
 /** An exchange or a parameter, such as a shovel, that needs a plugin. */
@@ -54,10 +56,10 @@ export const withoutPlugins = defineTask<Want, Plugins | undefined>({
       .filter((name) => state.enabled.includes(name))
       .map((name) => ({ what: name, from: 'enabled', to: 'disabled' }));
   },
-  apply({ wanted }, changes, state) {
+  apply({ wanted, owner }, changes, state) {
     const implied = wanted.filter((name) => state && name in state.running && !state.enabled.includes(name));
     return lines(
-      noteOnHost(implied.map((name) => ({ what: 'plugin', name }))),
+      noteOnHost(implied.map((name) => ({ what: 'plugin', name, ...(owner && { owner }) }))),
       disablePlugins(
         state,
         changes.map(({ what }) => what),

@@ -1,8 +1,9 @@
 import type { X509Certificate } from 'node:crypto';
-import { defineFact, type Fact, type Gate, type HostView, sh } from '../../../lib/index.ts';
+import { defineFact, type Fact, type Gate, type GateContext, type HostView, sh } from '../../../lib/index.ts';
 import { mayRun, type Part } from '../role-parts.ts';
 import { hasSigned, isSelfSigned, pathOf } from './chain.ts';
-import { type Pem, readableCertificates } from './pem.ts';
+import { isValidFor } from './pair.ts';
+import { type Pem, readableCertificates, subjectOf } from './pem.ts';
 
 /** The certificate files of a server. Both lists begin with the file that has the server's own certificate. */
 interface Server {
@@ -10,9 +11,12 @@ interface Server {
   readonly part: Part;
   /** On the host. */
   readonly paths: readonly string[];
-  /** The variable that turns this check off. */
+  /** The variable that allows an incomplete chain. */
   readonly override: string;
-  /** From the variables; empty without TLS, and with the override. */
+  allowsIncompleteChain(host: HostView): boolean;
+  /** Whether a new certificate needs all names of the deployed one. */
+  keepsNames(host: HostView, context: Pick<GateContext, 'group'>): boolean;
+  /** From the variables; empty without TLS. */
   wanted(host: HostView): readonly Pem[];
 }
 
@@ -25,27 +29,42 @@ export function askCertificates(paths: readonly string[]): Fact<string> {
   });
 }
 
-/** Rejects a renewal after which clients that trust only the root certificate could no longer verify the server. */
-export function keepsIntermediates({ part, paths, override, wanted }: Server): Gate {
+/** Rejects a renewal after which current clients could no longer verify the server. */
+export function safeRenewal(server: Server): Gate {
   return {
-    name: 'new certificates have their intermediate certificates',
+    name: 'new certificates have the chains and names of the deployed ones',
     at: ['preflight'],
-    async check({ next, query }) {
-      const reasons = next.map(async (host) => {
-        const files = mayRun(host, part) ? wanted(host) : [];
+    async check(context) {
+      const reasons = context.next.map(async (host) => {
+        const files = mayRun(host, server.part) ? server.wanted(host) : [];
         if (files[0] === undefined) return [];
-        const installed = (await query([host], askCertificates(paths))).get(host.name) ?? '';
-        const issuer = droppedIssuer(
-          readableCertificates(installed),
-          files.flatMap(({ text }) => readableCertificates(text)),
-        );
-        return issuer === undefined
-          ? []
-          : `${files[0].origin} lacks the certificate of the issuer ${issuer.replaceAll('\n', ', ')}, and would replace a chain with an intermediate certificate. Clients that trust only the root could no longer connect: append the issuer's certificate, as in fullchain.pem. If all clients have it, set ${override}: true`;
+        const deployed = (await context.query([host], askCertificates(server.paths))).get(host.name);
+        const installed = readableCertificates(deployed ?? '');
+        const renewed = files.flatMap(({ text }) => readableCertificates(text));
+        const issuer = server.allowsIncompleteChain(host) ? undefined : droppedIssuer(installed, renewed);
+        const names = server.keepsNames(host, context) ? droppedNames(installed, renewed) : [];
+        return [
+          issuer &&
+            `${files[0].origin} lacks the certificate of the issuer ${issuer.replaceAll('\n', ', ')}, and would replace a chain with an intermediate certificate. Clients that trust only the root could no longer connect: append the issuer's certificate, as in fullchain.pem. If all clients have it, set ${server.override}: true`,
+          names.length > 0 &&
+            `${files[0].origin} is not valid for ${names.join(', ')}, unlike the deployed certificate. Clients that use such a name could no longer connect: get a certificate with these names, or list the names that clients use in rabbit_clients_tls_names. To deploy it anyway: -e rabbit_clients_tls_allow_dropped_names=true`,
+        ].filter((reason) => typeof reason === 'string');
       });
       return [...new Set((await Promise.all(reasons)).flat())];
     },
   };
+}
+
+/** The host names and addresses for which only the installed certificate is valid. */
+function droppedNames(
+  [installed]: readonly X509Certificate[],
+  [renewed]: readonly X509Certificate[],
+): readonly string[] {
+  if (installed === undefined || renewed === undefined) return [];
+  const listed = `${installed.subjectAltName}, ${subjectOf(installed)}`;
+  return [...new Set(listed.match(/(?<=(?:^|, )(?:DNS:|IP Address:|CN=))[\w*.:-]+(?=, |$)/g))].filter(
+    (name) => isValidFor(installed, name) && !isValidFor(renewed, name),
+  );
 }
 
 /** The name of the issuer at which the new chain ends too early. */

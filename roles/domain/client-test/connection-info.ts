@@ -6,6 +6,7 @@ import { virtualAddresses } from '../keepalived/instances.ts';
 import { haproxySettings } from '../settings/haproxy.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import {
+  addressOf,
   amqpListening,
   isListed,
   type Listening,
@@ -71,7 +72,7 @@ function addressesOf(proxy: HostView): readonly string[] {
 
 function brokerUrls(host: HostView, { tcp, ssl }: Listening, scheme: string): readonly string[] {
   return [...tcp, ...ssl].flatMap((listener) => {
-    const bound = listener.replace(/:?\d+$/, '').replaceAll(/[[\]]/g, '');
+    const bound = addressOf(listener);
     const address = ['', '0.0.0.0', '::'].includes(bound) ? host.address : bound;
     return portOf(listener).map((port) => urlOf(scheme, ssl.includes(listener), address, port));
   });

@@ -97,6 +97,11 @@ function failures({ place, protocol, visits, isDead, isCurrent }: Tried): readon
       kind: isCurrent ? 'broken' : 'doubt',
       text: `the certificate at ${place} differs from the certificate in the inventory, so no login was tried there`,
     },
+    at('listener') && {
+      kind: 'broken',
+      text: `the broker could not open ${place} for ${clients}`,
+      next: 'free the port (ss -ltnp shows its program), and run ts-play restart-rolling.ts',
+    },
     answer && {
       kind: 'broken',
       text: `${clients} can't log in at ${place} (${answer.why})`,

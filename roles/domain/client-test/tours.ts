@@ -16,11 +16,18 @@ export interface Way extends Target {
 }
 
 /** All ports at the virtual addresses, and at the own addresses of `direct`: that is the way after a failover. */
-export function waysOf(proxies: readonly HostView[], direct: readonly HostView[]): readonly Way[] {
+export function waysOf(
+  proxies: readonly HostView[],
+  direct: readonly HostView[],
+  only?: readonly string[],
+): readonly Way[] {
   const holders = new Map<string, Way['proxies']>();
   for (const proxy of proxies) {
     const own = direct.includes(proxy) && listensOn(proxy, proxy.address) ? [proxy.address] : [];
-    for (const address of [...servedAddresses(proxy, virtualAddresses([proxy])), ...own])
+    const vips = servedAddresses(proxy, virtualAddresses([proxy])).filter(
+      (vip) => only?.includes(vip) ?? true,
+    );
+    for (const address of [...vips, ...own])
       holders.set(address, [...(holders.get(address) ?? []), proxy] as Way['proxies']);
   }
   return [...holders].flatMap(([address, all]) =>

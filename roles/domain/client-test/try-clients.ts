@@ -2,6 +2,8 @@ import type { HostView, StepContext } from '../../../lib/index.ts';
 import { few } from '../few.ts';
 import { askGreetings, endpointTitle } from '../haproxy/facts/greeting.ts';
 import { drainStates } from '../markers/drained.ts';
+import { BROKER_CONFIG, ENTITIES, isLeftOut, JOIN } from '../role-parts.ts';
+import { brokerListeners } from '../routes/listener-table.ts';
 import { backendsOf, managesHaproxy } from '../settings/haproxy.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 import { asDeployed } from './deployed.ts';
@@ -20,6 +22,8 @@ export interface Scope {
   readonly without?: readonly HostView[];
   /** The hosts that a run has just configured. The own addresses of other proxies are left out. Missing without a run. */
   readonly configured?: ReadonlySet<string>;
+  /** The only virtual IPs to try. Default: all. */
+  readonly vips?: readonly string[];
 }
 
 export interface Clients {
@@ -44,9 +48,9 @@ export async function tryClients(context: Context, scope: Scope): Promise<Client
 }
 
 async function visitPorts(context: Context, scope: Scope): Promise<Clients> {
-  const { brokers, proxies, without = [], configured } = scope;
+  const { brokers, proxies, without = [], configured, vips } = scope;
   const isCurrent = ({ name }: HostView) => configured?.has(name) === true;
-  const ways = waysOf(proxies, configured ? proxies.filter(isCurrent) : proxies);
+  const ways = waysOf(proxies, configured ? proxies.filter(isCurrent) : proxies, vips);
   const behind = ({ proxies: [proxy] }: Way) => backendsOf(proxy, context);
   const visitors = new Map([...brokers, ...ways.flatMap(behind)].map((host) => [host.name, host]));
   const certificates = certificatesOf([...visitors.values()]);
@@ -107,7 +111,28 @@ async function visitPorts(context: Context, scope: Scope): Promise<Clients> {
         }),
       ),
   );
-  return { ports: [...(await Promise.all(fronts)), ...own], omissions: [...omissions] };
+  const missing = brokers.flatMap((host) =>
+    missingListeners(host, context, answers.get(host.name)?.registered, configured ? 'doubt' : 'broken'),
+  );
+  return { ports: [...(await Promise.all(fronts)), ...own, ...missing], omissions: [...omissions] };
+}
+
+/** The ports that the inventory gives a broker, but that the broker does not know. A run may have postponed or excluded the change. */
+function missingListeners(
+  broker: HostView,
+  context: Context,
+  registered: Visits['registered'],
+  kind: Finding['kind'],
+): readonly Verdict[] {
+  if (!registered?.length || [BROKER_CONFIG, JOIN, ENTITIES].some((part) => isLeftOut(broker, part)))
+    return [];
+  return brokerListeners(broker, context)
+    .filter(({ isConfigured, port }) => isConfigured && !registered.includes(port))
+    .map(({ owner, port }) => {
+      const place = `port ${port} of ${broker.name}`;
+      const text = `${owner} is missing at ${place}, although the inventory has it: run ts-play site.ts`;
+      return { place, protocol: 'amqp', isLoggedIn: false, certificates: [], findings: [{ kind, text }] };
+    });
 }
 
 /** No network lies between a proxy and its own port. If it gets no answer at all, a firewall or a route may be the cause. */

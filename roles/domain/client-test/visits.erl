@@ -12,16 +12,19 @@ tls_fault() ->
 tour(#{<<"fronts">> := Fronts, <<"withOwn">> := WithOwn, <<"certificates">> := Certificates} = Given) ->
     Obstacle = obstacle(Given),
     Login = case Obstacle of null -> login(Given); _ -> none end,
-    Options = application:get_env(rabbit, ssl_options, []),
     BrokerTls = #{accepted => Certificates,
-                  mayRefuse => proplists:get_value(verify, Options) =:= verify_peer
-                      andalso proplists:get_value(fail_if_no_peer_cert, Options, false)},
-    Own = [Port || WithOwn, Listener <- rabbit_networking:node_listeners(node()),
-                   Port <- own_port(Listener, BrokerTls)],
+                  mayRefuse => requires_certificate(application:get_env(rabbit, ssl_options, []))},
+    Registered = [Listener || WithOwn, Listener <- rabbit_networking:node_listeners(node())],
+    Numbers = [element(6, Listener) || Listener <- Registered],
+    %% RabbitMQ 3.10 runs without a TLS listener whose port belongs to another program.
+    Unopened = [Port || WithOwn, Port <- maps:get(ports, clients:listeners()), not lists:member(Port, Numbers)],
+    Own = [Port || Listener <- Registered, Port <- own_port(Listener, BrokerTls)]
+        ++ [#{address => <<"127.0.0.1">>, port => Port, protocol => amqp, isOwn => true, isOpen => false}
+            || Port <- Unopened],
     Ports = [front(Front, BrokerTls) || Front <- Fronts] ++ Own,
     Started = [{Port, spawn_monitor(fun() -> exit({done, visit(Port, Login)}) end)} || Port <- Ports],
     Until = erlang:monotonic_time(millisecond) + 25000,
-    #{obstacle => Obstacle,
+    #{obstacle => Obstacle, registered => Numbers ++ Unopened,
       visits => [maps:merge(maps:with([address, port, protocol, isOwn], Port), result(Process, Until))
                  || {Port, Process} <- Started]}.
 
@@ -31,6 +34,10 @@ result({Pid, Monitor}, Until) ->
         exit(Pid, kill),
         #{failure => failure(answer, "no end within 25 s"), isLoggedIn => false, chain => []}
     end.
+
+requires_certificate(Options) ->
+    proplists:get_value(verify, Options) =:= verify_peer
+        andalso proplists:get_value(fail_if_no_peer_cert, Options, false).
 
 %% Why the broker's settings keep out the administrator. Nobody has asked for that login, so it is not tried.
 obstacle(#{<<"isAdministrator">> := true, <<"user">> := User}) ->
@@ -67,7 +74,13 @@ front(#{<<"address">> := Address, <<"port">> := Port, <<"protocol">> := Protocol
         _ -> Common#{passedOn => BrokerTls, loginNeedsTls => maps:get(<<"loginNeedsTls">>, Front, false)}
     end.
 
-%% The management plugin has TLS options of its own, so only its plain port counts.
+%% The management plugin has TLS options of its own.
+own_port({listener, _, https, _, _, _, Options} = Listener, #{accepted := Accepted}) ->
+    Own = proplists:get_value(ssl_opts, Options, []),
+    Shared = application:get_env(rabbit, ssl_options, []),
+    IsShared = proplists:get_value(certfile, Own) =:= proplists:get_value(certfile, Shared),
+    Tls = #{accepted => [Each || IsShared, Each <- Accepted], mayRefuse => requires_certificate(Own)},
+    [Port#{tls => Tls} || Port <- own_port(setelement(3, Listener, http), none)];
 own_port(Listener, BrokerTls) ->
     [Name | Layer] = string:split(atom_to_list(element(3, Listener)), "/"),
     Known = #{"amqp" => {amqp, rabbit}, "mqtt" => {mqtt, rabbitmq_mqtt}, "stomp" => {stomp, rabbitmq_stomp},
@@ -113,6 +126,7 @@ visit(Port, Login) ->
 
 failure(Stage, Why) -> #{stage => Stage, why => << <<C>> || <<C>> <= iolist_to_binary(Why), C > 31, C < 127 >>}.
 
+converse(#{isOpen := false}, _) -> throw({listener, "the broker could not open the port"});
 converse(#{protocol := Protocol} = Port, Login) ->
     Socket = connect(Port),
     maps:get(hasHeader, Port, false) =:= true

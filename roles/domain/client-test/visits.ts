@@ -39,8 +39,11 @@ export interface Visit extends Omit<Target, 'tls'> {
   /** The certificates that it got, as DER in base64. */
   readonly chain: readonly string[];
   readonly failure: {
-    /** `route`: no answer to the connection. `port`: it was refused. `certificate`: not one of those that it may serve. */
-    readonly stage: 'route' | 'port' | 'tls' | 'certificate' | 'answer';
+    /**
+     * `route`: no answer to the connection. `port`: it was refused. `certificate`: not one of those that it may serve.
+     * `listener`: the broker has not opened its own port, so another program may answer there.
+     */
+    readonly stage: 'route' | 'port' | 'tls' | 'certificate' | 'answer' | 'listener';
     readonly why: string;
   } | null;
 }
@@ -49,6 +52,8 @@ export interface Visits {
   /** Why the administrator's login was not tried. */
   readonly obstacle: 'backends' | 'loopback' | null;
   readonly visits: readonly Visit[];
+  /** The ports of all its listeners, including AMQP ports that it could not open. Empty without `withOwn`. */
+  readonly registered?: readonly number[];
 }
 
 /** Seconds. The broker ends its connections after 25. */

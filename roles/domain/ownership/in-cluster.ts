@@ -14,21 +14,24 @@ import { brokerWriter } from '../rabbitmq/erlang/writer.ts';
 import type { Entities } from '../rabbitmq/facts/entities.ts';
 import { askBroker, type Live, type Snapshot } from '../rabbitmq/facts/snapshot.ts';
 import { listedDestinations } from './listed-entities.ts';
-import { entryOf, FORMAT, recording } from './recording.ts';
+import { entryOf, FORMAT, ownerOf, recording } from './recording.ts';
 
 type Entries = readonly string[];
 
-const change = brokerWriter<[format: number, added: Entries, dropped: Entries]>('made:change', {
+const change = brokerWriter<[format: number, added: Entries, dropped: Entries, key: string]>('made:change', {
   isPublic: true,
 });
 
-function note(things: readonly Thing[]): Script | false {
-  return things.length > 0 && change(FORMAT, things.map(entryOf), []);
+/** The key of an inventory's entries. Releases without owners read only `things`, and keep the other keys. */
+const keyOf = (owner: string | undefined): string => (owner === undefined ? 'things' : `things of ${owner}`);
+
+function note(host: HostView, things: readonly Thing[]): Script | false {
+  return things.length > 0 && change(FORMAT, things.map(entryOf), [], keyOf(ownerOf(host)));
 }
 
-/** The entries of the cluster's record; undefined if it has another format. */
-export function entriesIn(live: Live | undefined): Entries | undefined {
-  const { format, things } = live?.made ?? { format: FORMAT, things: [] };
+/** An inventory's entries in the cluster's record; undefined if it has another format. */
+export function entriesIn(live: Live | undefined, owner: string | undefined): Entries | undefined {
+  const { format, [keyOf(owner)]: things = [] }: NonNullable<Live['made']> = live?.made ?? { format: FORMAT };
   return format === FORMAT && Array.isArray(things) ? things : undefined;
 }
 
@@ -41,7 +44,7 @@ export function madeInCluster(
 ): Task {
   return recording(host, task, ({ changes }) => {
     const made = changes.some(isMade) ? [thing] : [];
-    return { made, before: note(made) };
+    return { made, before: note(host, made) };
   });
 }
 
@@ -56,20 +59,23 @@ export function madeEntity(
     // The state of this task type.
     const made = entity.things?.().filter((thing) => !exists(thing, state as Entities)) ?? [];
     // A recorded queue is never deleted. Its entry preserves its bindings when it leaves the inventory, whoever declared it.
-    return { made, before: note([...made, ...listedDestinations(host, made)]) };
+    return { made, before: note(host, [...made, ...listedDestinations(host, made)]) };
   });
 }
 
 /** Takes entries out of the cluster's record. */
-export const forgottenInCluster = defineTask<{ readonly entries: Entries }, Snapshot>({
+export const forgottenInCluster = defineTask<
+  { readonly entries: Entries; readonly owner?: string },
+  Snapshot
+>({
   name: 'made-in-cluster',
   title: () => 'record of what ts-play made in the cluster',
   fact: () => askBroker,
-  diff({ live }, { entries }) {
-    const recorded = new Set(entriesIn(live));
+  diff({ live }, { entries, owner }) {
+    const recorded = new Set(entriesIn(live, owner));
     const { length } = entries.filter((entry) => recorded.has(entry));
     const what = length === 1 ? 'one entry' : `${length} entries`;
     return length === 0 ? [] : [{ what, from: 'recorded', to: 'forgotten' }];
   },
-  apply: ({ entries }) => change(FORMAT, [], entries),
+  apply: ({ entries, owner }) => change(FORMAT, [], entries, keyOf(owner)),
 });

@@ -1,6 +1,6 @@
 %% The record of what ts-play made in a cluster, as a global parameter: see in-cluster.ts.
 -module(made).
--export([record/0, change/3, bindings/1, feeders/0]).
+-export([record/0, change/4, bindings/1, feeders/0]).
 
 %% To be merged into the state of a broker, which has no such field without a record.
 record() ->
@@ -8,13 +8,12 @@ record() ->
     catch _:_ -> #{}
     end.
 
-%% A record of another format stays as it is.
-change(Format, Added, Dropped) ->
+%% Changes the list with this key: each inventory has its own. A record of another format stays as it is.
+change(Format, Added, Dropped, Key) ->
     case maps:get(made, record(), #{<<"format">> => Format, <<"things">> => []}) of
-        #{<<"format">> := Format, <<"things">> := Known} = Record ->
-            Things = ordsets:subtract(lists:usort(Known ++ Added), lists:usort(Dropped)),
-            Value = Record#{<<"things">> := Things},
-            ok = rabbit_runtime_parameters:set_global('ts-play-made', Value, prelude:actor());
+        #{<<"format">> := Format} = Record ->
+            Things = ordsets:subtract(lists:usort(maps:get(Key, Record, []) ++ Added), lists:usort(Dropped)),
+            ok = rabbit_runtime_parameters:set_global('ts-play-made', Record#{Key => Things}, prelude:actor());
         _ -> ok
     end.
 

@@ -9,13 +9,13 @@ import {
   sh,
   type Task,
 } from '../../../lib/index.ts';
-import { entryOf, FORMAT, recording } from './recording.ts';
+import { entryOf, FORMAT, ownerOf, recording } from './recording.ts';
 
 /** What ts-play made on this host: on each line the format, and then a {@link HostThing} as JSON. */
 export const HOST_RECORD = '/var/lib/ts-play/made';
 
 /** Something that only one host has. */
-export type HostThing =
+export type HostThing = { readonly owner?: string } & (
   | {
       readonly what: 'plugin' | 'file' | 'sysctl' | 'hosts entry' | 'user' | 'group';
       readonly name: string;
@@ -26,7 +26,8 @@ export type HostThing =
       readonly what: 'firewall rule';
       readonly port?: string | undefined;
       readonly from?: string | undefined;
-    };
+    }
+);
 
 export interface HostRecord {
   readonly things: readonly HostThing[];
@@ -34,7 +35,21 @@ export interface HostRecord {
   readonly hasOthers: boolean;
 }
 
-const lineOf = (thing: HostThing): string => `${FORMAT} ${entryOf(thing)}`;
+/** The format of a line with an owner. Releases without owners would remove its thing, so they must not read the line. */
+const WITH_OWNER = 2;
+
+const lineOf = (thing: HostThing): string => `${thing.owner ? WITH_OWNER : FORMAT} ${entryOf(thing)}`;
+
+/** The same things as entries of the host's inventory. */
+export function owned(host: HostView, things: readonly HostThing[]): readonly HostThing[] {
+  const owner = ownerOf(host);
+  return owner === undefined ? things : things.map((thing) => ({ ...thing, owner }));
+}
+
+/** The things that the host's inventory has made, without their owner. */
+export function ownThings(host: HostView, record: HostRecord | undefined): readonly HostThing[] {
+  return (record?.things ?? []).flatMap(({ owner, ...thing }) => (owner === ownerOf(host) ? thing : []));
+}
 
 /** Starts no program. */
 export const askMade = defineFact<HostRecord>({
@@ -49,7 +64,8 @@ export const askMade = defineFact<HostRecord>({
 
 function thingIn(row: string): readonly HostThing[] {
   try {
-    return row.startsWith(`${FORMAT} {`) ? [JSON.parse(row.slice(row.indexOf('{')))] : [];
+    const thing: HostThing = JSON.parse(row.slice(row.indexOf('{')));
+    return row.startsWith(`${thing.owner ? WITH_OWNER : FORMAT} {`) ? [thing] : [];
   } catch {
     return [];
   }
@@ -87,8 +103,13 @@ export function madeOnHost(host: HostView, task: Task, made: ThingsOf, removed?:
     const things = changes.flatMap((change) => made(change) || []);
     return {
       made: things,
-      before: noteOnHost(things),
-      after: drop(changes.flatMap((change) => removed?.(change) || [])),
+      before: noteOnHost(owned(host, things)),
+      after: drop(
+        owned(
+          host,
+          changes.flatMap((change) => removed?.(change) || []),
+        ),
+      ),
     };
   });
 }
@@ -136,7 +157,7 @@ export const forgottenOnHost = defineTask<Forgotten, HostRecord>({
     const rows = new Set(recorded.map(lineOf));
     return things
       .filter((thing) => rows.has(lineOf(thing)))
-      .map((thing) => ({
+      .map(({ owner: _, ...thing }) => ({
         what: Object.values(thing).reverse().join(' '),
         from: 'recorded',
         to: 'forgotten',

@@ -26,6 +26,11 @@ function followsInventory({ givenByPlaybook }: HostView): boolean {
   return !givenByPlaybook?.().some((name) => STATE.test(name));
 }
 
+/** The name of a host's inventory in the records. Inventories without a name share their entries. */
+export function ownerOf({ setting }: HostView): string | undefined {
+  return setting(leftoversSettings, 'rabbit_leftovers_owner');
+}
+
 /** Whether what the record has and the variables don't is removed. */
 export function removesLeftovers(host: HostView): boolean {
   return followsInventory(host) && !host.setting(leftoversSettings, 'rabbit_leftovers_keep');

@@ -111,7 +111,7 @@ function within(version: string, { since, until }: Span): boolean {
 }
 
 /** The newest RabbitMQ series whose internal functions the `.erl` modules were checked against. */
-const NEWEST_KNOWN = '4.3';
+export const NEWEST_KNOWN = '4.4';
 
 /** A warning for each RabbitMQ series among these versions that is newer than the known ones. */
 export function unknownSeriesWarnings(versions: readonly string[]): readonly string[] {
@@ -119,6 +119,6 @@ export function unknownSeriesWarnings(versions: readonly string[]): readonly str
     .filter((series) => compareVersions(series, NEWEST_KNOWN) > 0)
     .map(
       (series) =>
-        `RabbitMQ ${series} is newer than ${NEWEST_KNOWN}, the newest series that this ts-play supports, so checks and changes may fail: update ts-play, or set rabbit_version before you build a cluster`,
+        `RabbitMQ ${series} is newer than ${NEWEST_KNOWN}, the newest series that this ts-play supports, so checks and changes may fail: update ts-play, or set rabbit_source.series or rabbit_version before you build a cluster`,
     );
 }

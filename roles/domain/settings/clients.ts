@@ -1,4 +1,4 @@
-import type { RoleSettings, VarsSchema } from '../../../lib/index.ts';
+import type { HostView, RoleSettings, VarsSchema } from '../../../lib/index.ts';
 
 const vars = {
   type: 'object',
@@ -31,7 +31,13 @@ const vars = {
       items: { type: 'string', pattern: '^[0-9A-Za-z:_][0-9A-Za-z.:_-]*$' },
       default: [],
       description:
-        "The names or addresses that clients with TLS connect to. The proxies' certificate must be valid for each.",
+        'The names or addresses that clients with TLS connect to. The certificate that serves the virtual IP must be valid for each. Default: the names of the deployed certificate.',
+    },
+    rabbit_clients_tls_allow_dropped_names: {
+      type: 'boolean',
+      default: false,
+      description:
+        'Allow a new certificate for the virtual IP that lacks names of the deployed certificate. Set this variable for one run only.',
     },
   },
 } as const satisfies VarsSchema;
@@ -41,3 +47,11 @@ export const clientsSettings = {
   prefix: 'rabbit_clients_',
   vars,
 } as const satisfies RoleSettings<typeof vars>;
+
+/** Whether the deployed certificate of the virtual IP decides which names its renewal needs. */
+export function keepsDeployedNames({ setting }: HostView): boolean {
+  return (
+    setting(clientsSettings, 'rabbit_clients_tls_names').length === 0 &&
+    !setting(clientsSettings, 'rabbit_clients_tls_allow_dropped_names')
+  );
+}

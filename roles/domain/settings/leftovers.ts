@@ -10,6 +10,12 @@ export const vars = {
       description:
         'Keep resources that ts-play created but the inventory no longer lists, and do not report them. `adopt.ts` sets this variable if it finds such resources.',
     },
+    rabbit_leftovers_owner: {
+      type: 'string',
+      pattern: '^[0-9A-Za-z][0-9A-Za-z._-]*$',
+      description:
+        'The name under which this inventory records the resources that it creates. A run removes only resources that have this name. `init` generates a unique name.',
+    },
     rabbit_leftovers_broker_group: {
       type: 'string',
       default: 'brokers',

@@ -14,7 +14,7 @@ import { printDefinitions } from '../../domain/rabbitmq/tasks/definitions-saved.
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { backupsIn, saveBackup, tagOf } from '../support/backups.ts';
 import { sourceOf } from './source.ts';
-import { roundedKeys, verifyBackup } from './verify.ts';
+import { verifyBackup } from './verify.ts';
 
 /** Saves virtual hosts, users, permissions, policies, queues and so on in a new file on the controller. Changes no host. */
 export const rabbitBackup = defineOperation({
@@ -54,10 +54,6 @@ export const rabbitBackup = defineOperation({
         );
       const path = check ? undefined : inFolder(to, 'failed', (folder) => saveBackup(folder, document, tag));
       verifyBackup(path, document);
-      for (const key of roundedKeys(document))
-        warn(
-          `a value of ${key} is above 2^53, and restore.ts would round it: lower it, or restore with rabbitmqctl import_definitions`,
-        );
       const listed = Object.entries(counts).map(([kind, count]) => `${kind}: ${count}`);
       report({
         title: `definitions of ${host}`,

@@ -23,13 +23,3 @@ export function verifyBackup(path: string | undefined, document: string): void {
     });
   }
 }
-
-/** The keys whose integers are too large for JavaScript, so that a restore would round them. */
-export function roundedKeys(document: string): readonly string[] {
-  const keys = new Set<string>();
-  JSON.parse(document, (key, value: unknown) => {
-    if (Number.isInteger(value) && !Number.isSafeInteger(value)) keys.add(key);
-    return value;
-  });
-  return [...keys];
-}

@@ -1,6 +1,7 @@
 // Adapts saved definitions to a newer series, which would reject or silently skip some of them.
 import { few } from '../../domain/few.ts';
 import { fromPairs } from '../../domain/rabbitmq/entities/parameter.ts';
+import { parseExact } from '../../domain/rabbitmq/erlang/large-integers.ts';
 import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
 import {
   type Feature,
@@ -41,7 +42,7 @@ export function adaptDefinitions(
       feature,
       (affected.get(feature) ?? new Set<string>()).add(`${kind} ${name} on ${vhost}`),
     );
-  const sections: Sections = JSON.parse(document);
+  const sections = parseExact(document) as Sections;
   const adapted = {
     ...sections,
     policies: sections.policies?.map((policy) => adaptPolicy(policy, runtime, note)),

@@ -12,7 +12,7 @@ import { askFlags, type Flags } from './flags.ts';
 import { choose } from './offer.ts';
 import { brokerPackage } from './packages.ts';
 import { type PlanContext, planUpgrade } from './plan.ts';
-import { askUsage, refusedBy } from './refused.ts';
+import { askUsage, usageProblems } from './refused.ts';
 
 /**
  * A gate that checks that the cluster and every node are ready for the target version.
@@ -30,28 +30,19 @@ export function canUpgrade(packageName: string | readonly string[], version: str
       const [checked, [known], usage, migrating] = await Promise.all([
         Promise.all(playHosts.map((host) => checkHost(context, host, [packageName].flat(), version))),
         answersOf(context, playHosts, askFlags),
-        query(
-          playHosts.filter((host) => !host.setting(joinSettings, 'rabbit_allow_refused_clients')),
-          askUsage.answer(),
-        ),
+        query(playHosts, askUsage.answer()),
         noMigrationInPlace.check(context),
       ]);
       const reasons = [...migrating, ...checked.flatMap(({ problem }) => problem ?? [])];
       const upgraded = checked.findLast(({ isNewBroker }) => isNewBroker);
       const next = (upgraded ?? checked.findLast(({ target }) => target !== undefined))?.target;
       if (next === undefined || known === undefined) return reasons;
-      const refused = refusedBy(
-        next,
-        [...usage.values()].flatMap(({ value }) => value ?? []),
+      const refused = usageProblems(known.versions[0] ?? next.version, next, usage, (name) =>
+        playHosts.some(
+          (host) => host.name === name && host.setting(joinSettings, 'rabbit_allow_refused_clients'),
+        ),
       );
-      const unchecked = [...usage].flatMap(([host, answer]) =>
-        answer.state === 'failed'
-          ? `the clients of ${host} could not be checked (${answer.why}). To upgrade anyway: -e rabbit_allow_refused_clients=true`
-          : [],
-      );
-      return [
-        ...new Set([...reasons, ...(upgraded ? unready(known, next.version) : []), ...refused, ...unchecked]),
-      ];
+      return [...new Set([...reasons, ...(upgraded ? unready(known, next.version) : []), ...refused])];
     },
   };
 }

@@ -1,6 +1,7 @@
 import { defineFact, type Fact, type GateContext, type HostView, packageOf, sh } from '../../../lib/index.ts';
 import { askInstalled } from '../../domain/rabbitmq/install/installed.ts';
-import { type Wanted, wantedBroker } from '../../domain/rabbitmq/install/source.ts';
+import { type Wanted, wantedBroker, wantedSeries } from '../../domain/rabbitmq/install/source.ts';
+import { seriesOf } from '../../domain/versions.ts';
 
 /** As a requested version, keeps the RabbitMQ that each host has. */
 export const INSTALLED = 'installed';
@@ -36,7 +37,9 @@ export async function choose(
 ): Promise<Choice | undefined> {
   const wanted = wantedBroker(host, name);
   const offer = (await query([host], askOffer(name, wanted))).get(host.name);
-  const version = given === INSTALLED ? offer?.installed : (given ?? wanted?.version);
+  const series = wantedSeries(wanted);
+  const newest = series && (offer?.available.find((each) => seriesOf(each) === series) ?? series);
+  const version = given === INSTALLED ? offer?.installed : (given ?? wanted?.version ?? newest);
   return offer && { offer, wanted, version, next: chosen(offer, version) };
 }
 

@@ -10,7 +10,7 @@ export const params = {
       type: 'string',
       pattern: '^[0-9A-Za-z.:+~-]+$',
       description:
-        "The version to upgrade to: a RabbitMQ version or a full package version. Default: the newest in the host's package lists.",
+        "The version to upgrade to: a RabbitMQ version or a full package version. Default: the newest that the inventory allows in the host's package lists.",
     },
     packages: {
       type: 'array',

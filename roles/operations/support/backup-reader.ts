@@ -1,6 +1,7 @@
 // The one reader of saved definitions: restore.ts imports its result, and backup.ts verifies each new file with it.
 import { definedEntities } from '../../domain/rabbitmq/entities/definitions.ts';
 import type { Entity } from '../../domain/rabbitmq/entities/entity.ts';
+import { parseExact } from '../../domain/rabbitmq/erlang/large-integers.ts';
 import type { Ends, Named } from '../../domain/rabbitmq/facts/entities.ts';
 import { BACKUP_FORMAT } from './backups.ts';
 
@@ -23,7 +24,7 @@ export interface Restorable {
 /** @throws Error if the document is damaged, empty or of a newer format */
 export function readRestorable(document: string): Restorable {
   const all = definedEntities(document);
-  const sections: Sections = JSON.parse(document);
+  const sections = parseExact(document) as Sections;
   const { ts_play_backup: format = BACKUP_FORMAT } = sections;
   if (format !== BACKUP_FORMAT) throw new Error(`a newer ts-play has written it, in format ${format}`);
   if (all.length === 0) throw new Error('it contains no definitions');

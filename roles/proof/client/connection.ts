@@ -45,8 +45,8 @@ export async function open(spec: ClientSpec, queue: QueueSpec): Promise<Opened> 
 }
 
 /** Declares a queue. It may exist already. */
-export async function declare(channel: ConfirmChannel, { name, durable, type }: QueueSpec): Promise<void> {
-  await within(channel.assertQueue(name, { durable, arguments: { 'x-queue-type': type } }));
+export async function declare(channel: ConfirmChannel, { name, type }: QueueSpec): Promise<void> {
+  await within(channel.assertQueue(name, { durable: true, arguments: { 'x-queue-type': type } }));
 }
 
 /** @throws Error after a timeout */

@@ -73,7 +73,7 @@ export class Publisher {
   #send(channel: Opened['channel'], number: number): void {
     this.#unconfirmed.set(number, Date.now());
     const text = messageText(this.#spec.run, this.#name, number);
-    const options = { persistent: true, mandatory: true, messageId: String(number) };
+    const options = { persistent: this.#queue.persistent, mandatory: true, messageId: String(number) };
     channel.sendToQueue(this.#queue.name, Buffer.from(text), options, (error: unknown) => {
       // The broker refused the message, or the connection is lost. The message is sent again.
       if (error) return;

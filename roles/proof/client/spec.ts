@@ -22,7 +22,8 @@ export interface QueueSpec {
   readonly vhost: string;
   readonly name: string;
   readonly type: 'quorum' | 'classic';
-  readonly durable: boolean;
+  /** Whether its messages are persistent. */
+  readonly persistent: boolean;
   /** Expected to fail. It shows that the proof can detect a failure. */
   readonly control: boolean;
   /** Consumed during the whole run, not only at its end. */

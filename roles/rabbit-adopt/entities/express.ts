@@ -1,5 +1,6 @@
 import type { Value } from '../../../lib/index.ts';
 import { shown } from '../../domain/rabbitmq/entities/compare.ts';
+import { withExactIntegers } from '../../domain/rabbitmq/erlang/large-integers.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 import { vars } from '../../domain/settings/rabbitmq/entities.ts';
 import { few, type Line } from '../render.ts';
@@ -62,6 +63,8 @@ function nameOf({ item }: Candidate): string {
 /** Why an entity can't be an item of its variable; undefined if it can. */
 function obstacle({ item, entities }: Candidate, schema: ItemSchema, state: Entities): string | undefined {
   const text = JSON.stringify(item);
+  if (withExactIntegers(text) !== text)
+    return 'it has an integer above 2^53, which only a definitions file can hold';
   // Also passwords in the options of a URI, as in `amqp://host?password=…`.
   if (shown(item) !== text || /:\/\/[^"]*[?@]|"encrypted:/.test(text)) return 'it may contain a password';
   if (!isAccepted(item, schema)) return 'the variable does not accept its type';

@@ -91,7 +91,8 @@ describe('ts-play init --template rabbitmq', () => {
     assert.equal(hosts.get('a')?.vars['ansible_host'], '192.0.2.11');
     assert.deepEqual(hosts.get('no')?.vars['keepalived_vips'], ['192.0.2.200/24']);
     assert.equal(hosts.get('d')?.vars['ansible_user'], 'ops');
-    assert.deepEqual(hosts.get('a')?.vars['rabbit_source'], { upstream: true });
+    assert.deepEqual(hosts.get('a')?.vars['rabbit_source'], { upstream: true, series: '4.4' });
+    assert.match(String(hosts.get('a')?.vars['rabbit_leftovers_owner']), /^project-\w{8}$/);
     assert.equal(hosts.get('a')?.vars['haproxy_install'], 'package');
     assert.equal(hosts.get('a')?.vars['keepalived_install'], 'package');
   });

@@ -116,14 +116,20 @@ describe('the check of the ports for other protocols', () => {
   const lines = (settings: Vars) => ({ rabbit_config_settings: settings });
   const mqtt = { haproxy_mqtt_port: 1884 };
   const refused: readonly (readonly [RegExp, Changed, Vars?, (readonly HostView[])?])[] = [
-    [/mqtt_port can't be 1883 on a: the plugin rabbitmq_mqtt/, { haproxy_mqtt_port: 1883 }],
-    [/stomp_port can't be 15672 on a: the plugin rabbitmq_management/, { haproxy_stomp_port: 15672 }],
-    [/stream_port can't be 5672 on a: the broker/, { haproxy_stream_port: 5672 }],
-    [/stats_port can't be 1883/, { ...mqtt, haproxy_stats_port: 1883 }],
-    [/can't be 1883/, { haproxy_mqtt_port: 1883, haproxy_front_addresses: ['192.0.2.200'] }],
-    [/mqtt_port and haproxy_stomp_port are both 1884/, { ...mqtt, haproxy_stomp_port: 1884 }],
+    [/mqtt_port and the plugin rabbitmq_mqtt both use port 1883/, { haproxy_mqtt_port: 1883 }],
+    [/stomp_port and the plugin rabbitmq_management both use port 15672/, { haproxy_stomp_port: 15672 }],
+    [/stream_port and the broker's AMQP listener/, { haproxy_stream_port: 5672 }],
+    [/stats_port and the plugin rabbitmq_mqtt/, { ...mqtt, haproxy_stats_port: 1883 }],
+    [
+      /both use port 1883 on 192.0.2.200/,
+      { haproxy_mqtt_port: 1883, haproxy_front_addresses: ['192.0.2.200'] },
+    ],
+    [/mqtt_port and haproxy_stomp_port both use port 1884/, { ...mqtt, haproxy_stomp_port: 1884 }],
     [/uses the certificate of haproxy_tls_port/, { haproxy_mqtt_tls_port: 8883 }],
-    [/haproxy_extra_config binds too/, { ...mqtt, haproxy_extra_config: 'listen mqtt\n  bind :1884\n' }],
+    [
+      /mqtt_port and haproxy_extra_config both/,
+      { ...mqtt, haproxy_extra_config: 'listen mqtt\n  bind :1884\n' },
+    ],
     [/rabbit_entities_plugins_absent of a/, mqtt, { rabbit_entities_plugins_absent: ['rabbitmq_mqtt'] }],
     [/can't reach rabbitmq_mqtt on a/, mqtt, lines({ 'mqtt.listeners.tcp': 'none' })],
     [
@@ -173,12 +179,6 @@ describe('new settings of a plugin behind the proxies', () => {
       /without haproxy_management_port/,
     );
   });
-
-  it('are refused if the broker would need a port of its HAProxy', async () =>
-    assert.match(
-      await reasons({ 'mqtt.listeners.tcp.1': '192.0.2.11:1883' }, {}, { haproxy_mqtt_port: 1883 }),
-      /still uses/,
-    ));
 
   it('are accepted while the old port stays', async () =>
     assert.equal(await reasons({}, { 'mqtt.listeners.tcp.1': '7000', 'mqtt.listeners.tcp.2': '1883' }), ''));

@@ -41,7 +41,7 @@ describe('the variables of haproxy-build', () => {
   it('must not use a port twice', () => {
     assert.throws(
       () => validate({ haproxy_stats_port: 5673 }),
-      /haproxy_front_port and haproxy_stats_port are both 5673/,
+      /haproxy_front_port and haproxy_stats_port both use port 5673/,
     );
     assert.throws(
       () => validate({ haproxy_health_port: 8100 }),
@@ -53,7 +53,7 @@ describe('the variables of haproxy-build', () => {
     const [first] = brokers;
     assert.throws(
       () => validate({ haproxy_front_port: 5672 }, first),
-      /haproxy_front_port can't be 5672 on all addresses of hadoop001/,
+      /haproxy_front_port and the broker's AMQP listener both use port 5672 on all addresses of hadoop001/,
     );
     validate({ haproxy_front_port: 5672, haproxy_front_bind: '192.0.2.200' }, first);
   });
@@ -138,10 +138,10 @@ describe('the variables of haproxy-build', () => {
     const withAddresses = (...addresses: readonly string[]) =>
       validate({ haproxy_front_addresses: addresses, haproxy_front_port: 5672 }, first);
     withAddresses('192.0.2.200', '192.0.2.201');
-    assert.throws(() => withAddresses('192.0.2.200', '192.0.2.11'), /can't be 5672 on 192\.0\.2\.11/);
+    assert.throws(() => withAddresses('192.0.2.200', '192.0.2.11'), /both use port 5672 on 192\.0\.2\.11/);
     assert.throws(
       () => validate({ haproxy_tls_port: 5672, haproxy_tls_pem: pem() }, first),
-      /haproxy_tls_port can't be/,
+      /haproxy_tls_port and the broker's AMQP listener/,
     );
     assert.throws(
       () => validate({ haproxy_front_addresses: ['192.0.2.200'], haproxy_front_bind: '192.0.2.21' }),

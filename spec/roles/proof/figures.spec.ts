@@ -6,8 +6,24 @@ const spec: Pick<ClientSpec, 'run' | 'queues' | 'publishers'> = {
   run: 'r1',
   publishers: 2,
   queues: [
-    { kind: 'quorum', vhost: '/', name: 'q', type: 'quorum', durable: true, control: false, consumed: true },
-    { kind: 'other', vhost: '/', name: 'o', type: 'classic', durable: true, control: true, consumed: true },
+    {
+      kind: 'quorum',
+      vhost: '/',
+      name: 'q',
+      type: 'quorum',
+      persistent: true,
+      control: false,
+      consumed: true,
+    },
+    {
+      kind: 'other',
+      vhost: '/',
+      name: 'o',
+      type: 'classic',
+      persistent: true,
+      control: true,
+      consumed: true,
+    },
   ],
 };
 

@@ -15,6 +15,7 @@ import { findingsOf, tryClients } from '../../../roles/domain/client-test/try-cl
 import type { Tour, Visit, Visits } from '../../../roles/domain/client-test/visits.ts';
 import { clientsSettings } from '../../../roles/domain/settings/clients.ts';
 import { varsOf } from '../../../roles/domain/vars-of.ts';
+import { testLogins } from '../../../roles/haproxy-build/logins.ts';
 import { rabbitClients } from '../../../roles/rabbit-clients/index.ts';
 import { knownHost } from '../../known-host.ts';
 import { issue } from '../domain/certificates/issue.ts';
@@ -66,6 +67,7 @@ function build({ vars, limit, visit, obstacle = null, answer, greeting, isConver
   const tours = new Map<string, Omit<Tour, 'password'> & { readonly password?: string }>();
   const replyTo = (host: string, { name, script }: Fact<unknown>): Reply => {
     if (name === 'AMQP greetings') return reply(greeting === undefined ? '' : `failed 0 ${greeting}`);
+    if (name === 'state of the broker') return packed({ running: true }, 'node=rabbit@a\n');
     if (name !== 'logins of clients') return reply(marked?.includes(host) ? 'failed' : '');
     const tour = callsIn(script)[0]?.[1] as Omit<Tour, 'password'>;
     assert.equal(/base64:decode\("W/.test(String(script)), !('password' in tour), 'a password is not shown');
@@ -75,7 +77,9 @@ function build({ vars, limit, visit, obstacle = null, answer, greeting, isConver
       ...{ ...target, isLoggedIn: true, chain: [], failure: null },
       ...visit?.(host, target),
     }));
-    return answer === undefined ? packed({ obstacle, visits }) : reply(answer);
+    return answer === undefined
+      ? packed({ obstacle, visits, registered: own.flatMap(({ port }) => [port, 5671]) })
+      : reply(answer);
   };
   const hosts = all.filter(({ name }) => limit?.includes(name) ?? true);
   const query: StepContext<Own>['query'] = async (asked, fact) =>
@@ -282,4 +286,41 @@ describe('the connection report of a play on one host, without proxies', () => {
       assert.equal(lines[0], `connect  clients: ${urls}`);
     });
   }
+});
+
+describe("the ports of a broker's listener table", () => {
+  const broken = async (world: World) => {
+    const { context: run } = build(world);
+    return findingsOf(
+      (await tryClients(run, { brokers: run.group('brokers'), proxies: [] })).ports,
+      'broken',
+    ).join();
+  };
+
+  it('are a problem if the broker does not know or could not open them', async () => {
+    assert.equal(await broken({}), '');
+    assert.match(
+      await broken({ vars: { rabbit_config_listeners: ['5672', '7001'] } }),
+      /missing at port 7001 of a/,
+    );
+    assert.match(await broken({ visit: () => failing('listener') }), /could not open port 5672 of a/);
+  });
+});
+
+describe('the logins through a changed proxy', () => {
+  const test = (visit: NonNullable<World['visit']>) => {
+    const { context: run } = build({ visit });
+    return testLogins(run, run.group('proxies'), []);
+  };
+
+  it('fail the change only if they work at the brokers', async () => {
+    await assert.rejects(
+      test((_, { isOwn }) => !isOwn && failing('answer')),
+      /clients fail with the new configuration of p/,
+    );
+    await test(() => failing('answer'));
+  });
+
+  it('ignore a virtual IP that the proxy does not hold', () =>
+    test((_, { address }) => address === VIP && failing('answer')));
 });

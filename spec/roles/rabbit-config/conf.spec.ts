@@ -24,6 +24,24 @@ describe('rabbitmq.conf', () => {
       assert.equal(isConfManaged(own(vars)), true);
   });
 
+  it("gives HTTPS the broker's certificate and the password of its key, and keeps HTTP", () => {
+    const secrets = { rabbit_config_secret_settings: { 'ssl_options.password': secret('open') } };
+    assert.deepEqual(
+      rows({ ...tls, ...secrets, rabbit_config_tls_management_port: 15671 }).filter((row) =>
+        /^management/.test(row),
+      ),
+      [
+        'management.tcp.port = 15672',
+        'management.ssl.port = 15671',
+        'management.ssl.certfile = /etc/rabbitmq/tls/certificate.pem',
+        'management.ssl.keyfile = /etc/rabbitmq/tls/key.pem',
+        'management.ssl.versions.1 = tlsv1.3',
+        'management.ssl.versions.2 = tlsv1.2',
+        'management.ssl.password = ***',
+      ],
+    );
+  });
+
   it('contains the settings from the variables', () => {
     assert.deepEqual(
       rows({

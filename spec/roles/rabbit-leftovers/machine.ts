@@ -132,7 +132,7 @@ export class Machine {
       if (row.includes('echo 0 >/proc/sys/'))
         for (const name of row.match(/net\/[\w/]+/g) ?? [])
           this.claims.delete(`sysctl ${name.replaceAll('/', '.')}`);
-      for (const entry of row.includes(HOST_RECORD) ? (row.match(/1 \{.*?\}/g) ?? []) : [])
+      for (const entry of row.includes(HOST_RECORD) ? (row.match(/[12] \{.*?\}/g) ?? []) : [])
         this.record[row.includes('>>') ? 'add' : 'delete'](entry);
     }
   }

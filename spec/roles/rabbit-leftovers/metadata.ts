@@ -28,7 +28,7 @@ const keyOf = (kind: string, item: Item) =>
 export class Metadata {
   readonly items = new Map<string, Item>();
   /** The record of what ts-play made. */
-  made: { format: unknown; things: readonly string[] } | undefined;
+  made: { format: unknown; things: readonly string[]; [key: string]: unknown } | undefined;
   readonly version: string;
   /** Until the next change. */
   #entities: Entities | undefined;
@@ -97,7 +97,7 @@ export class Metadata {
   }
 
   /** @param call a function of an `.erl` file, and its arguments */
-  take([name, a, b, c]: readonly unknown[]): void {
+  take([name, a, b, c, key]: readonly unknown[]): void {
     const operator = { vhost: b, component: 'operator_policy', name: c };
     if (name === 'edits:make') for (const edit of a as readonly Item[]) this.#edit(edit);
     if (name === 'edits:set_cluster_name') this.put('global_parameters', { name: 'cluster_name', value: a });
@@ -110,9 +110,12 @@ export class Metadata {
       else this.put('parameters', { ...operator, vhost, name: own, value });
     }
     if (name === 'made:change') {
-      const things = new Set([...(this.made?.things ?? []), ...(b as readonly string[])]);
+      const things = new Set([
+        ...((this.made?.[String(key)] ?? []) as readonly string[]),
+        ...(b as readonly string[]),
+      ]);
       for (const entry of c as readonly string[]) things.delete(entry);
-      this.made = { format: a, things: [...things].sort() };
+      this.made = { things: [], ...this.made, format: a, [String(key)]: [...things].sort() };
     }
   }
 

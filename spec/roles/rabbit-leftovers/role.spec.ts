@@ -83,6 +83,17 @@ describe('the role rabbit-leftovers', () => {
     assert.deepEqual(names(await site.run({}), 'global_parameters'), ['own']);
   });
 
+  it('removes only what an inventory with the same owner has created', async () => {
+    const [first, second] = [{ rabbit_leftovers_owner: 'first' }, { rabbit_leftovers_owner: 'second' }];
+    const site = await siteAfter({ ...ONE, ...first }, second, {});
+    hasAll(site);
+    await site.run(first);
+    assert.deepEqual(names(site, 'policies'), ['ha-all']);
+    assert.ok(!site.machine('one').plugins.has('rabbitmq_shovel'));
+    assert.deepEqual((await site.run(first)).tidied, []);
+    hasAll(await siteAfter(ONE, second));
+  });
+
   it('leaves a record of another format alone', async () => {
     const site = await siteAfter(ONE);
     site.metadata.made = { format: 2, things: site.metadata.made?.things ?? [] };

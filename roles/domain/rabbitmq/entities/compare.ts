@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Change, Secret, secret } from '../../../../lib/index.ts';
+import { withExactIntegers } from '../erlang/large-integers.ts';
 
 /** Whether two JSON values are equal. Brokers return an empty object as an empty list, so these two are equal too. */
 export function same(a: unknown, b: unknown): boolean {
@@ -33,7 +34,7 @@ const SECRET_KEY = /passw|secret|token|credential/i;
 
 /** A value as text, with the passwords in URIs and settings hidden. */
 export function shown(value: unknown): string {
-  const text = typeof value === 'string' ? value : JSON.stringify(hidden(value));
+  const text = typeof value === 'string' ? value : withExactIntegers(JSON.stringify(hidden(value)));
   return text.replaceAll(URI_PASSWORD, '$1***@');
 }
 

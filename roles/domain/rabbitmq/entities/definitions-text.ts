@@ -1,5 +1,6 @@
 // A definitions file as editors and shells save it. It has passwords, so no error quotes it.
 import { messageOf } from '../../../../lib/index.ts';
+import { parseExact } from '../erlang/large-integers.ts';
 
 /** The text of UTF-8 or UTF-16, with or without a byte order mark. PowerShell writes both. @throws Error for other bytes */
 export function decoded(bytes: Uint8Array): string {
@@ -29,7 +30,7 @@ const SLIPS: readonly (readonly [RegExp, string])[] = [
 /** @throws Error with the line, and with the remedy for a usual slip */
 export function parsedJson(document: string): unknown {
   try {
-    return JSON.parse(document);
+    return parseExact(document);
   } catch (error) {
     if (document.trim() === '') throw new Error('it is not valid JSON: it is empty');
     const bare = document.replace(/"(?:[^"\\\n]|\\.)*"/g, '""');

@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import { Secret } from '../../../../lib/index.ts';
+import { withExactIntegers } from './large-integers.ts';
 
 /** A function that an `.erl` file of the roles exports, as in `snapshot:live`. */
 export type ErlangFunction = `${string}:${string}`;
@@ -50,7 +51,7 @@ export function argumentsOf(args: readonly unknown[]): { list: string; secrets: 
     secrets.push(given);
     return given.reveal();
   });
-  const encoded = Buffer.from(json).toString('base64');
+  const encoded = Buffer.from(withExactIntegers(json)).toString('base64');
   // An error may quote only this text, in which the search for the secrets themselves may not find them.
   if (secrets.length > 0) secrets.push(new Secret(encoded));
   const list = `rabbit_json:decode(base64:decode("${encoded}"))`;

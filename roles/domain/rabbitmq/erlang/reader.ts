@@ -7,7 +7,7 @@ import {
   type Script,
   sh,
 } from '../../../../lib/index.ts';
-import { evaluate, SILENT } from './evaluate.ts';
+import { evaluate, INVALID, SILENT } from './evaluate.ts';
 import { argumentsOf, definitionsOf, type ErlangFunction, variableOf } from './program.ts';
 
 /** What came of a question. Only `stopped` means that the broker does not run. */
@@ -16,6 +16,8 @@ export type Answer<T> =
   | { readonly state: 'stopped'; readonly value?: undefined }
   /** `silent`: its process runs, but does not answer. `failed`: the function raised an error. */
   | { readonly state: 'silent' | 'failed'; readonly value?: undefined; readonly why: string };
+
+type ParseJson = (text: string) => unknown;
 
 export interface Reader<Args extends readonly unknown[], T> {
   /** The function's result. Undefined if that is null or unknown, which is no proof that the broker is stopped. */
@@ -35,6 +37,7 @@ export interface Reader<Args extends readonly unknown[], T> {
 export function brokerReader<Args extends readonly unknown[], T>(
   id: ErlangFunction,
   about: Pick<Fact<T>, 'name' | 'fresh' | 'timeLimit'>,
+  parseJson?: ParseJson,
 ): Reader<Args, T> {
   const fact = <R>(args: Args, parse: (answer: Answer<T>) => R): Fact<R> => {
     const item = [id, argumentsOf(args).list];
@@ -47,7 +50,7 @@ export function brokerReader<Args extends readonly unknown[], T>(
         return script;
       },
       joint: about.timeLimit === undefined ? { probe: together, item } : undefined,
-      parse: (reply) => parse(answerIn<T>(reply)),
+      parse: (reply) => parse(answerIn<T>(reply, parseJson)),
     };
   };
   const certain = (answer: Answer<T>) => {
@@ -94,21 +97,26 @@ export function printedJson({ script }: Fact<unknown>): Script {
 /** Many gates, steps and tasks parse the same reply. */
 const unpacked = new WeakMap<Reply, Answer<unknown>>();
 
-/** The answer in the output of a script that has one {@link Reader.script}. */
-export function answerIn<T>(reply: Reply): Answer<T> {
-  if (!unpacked.has(reply)) unpacked.set(reply, unpack(reply.stdout));
+/** The answer in the output of a script that has one {@link Reader.script}. @throws Error if its Erlang is not valid */
+export function answerIn<T>(reply: Reply, parse: ParseJson = JSON.parse): Answer<T> {
+  if (!unpacked.has(reply)) unpacked.set(reply, unpack(reply.stdout, parse));
   return unpacked.get(reply) as Answer<T>;
 }
 
-function unpack(stdout: string): Answer<unknown> {
+function unpack(stdout: string, parse: ParseJson): Answer<unknown> {
   // A long string may be printed quoted and on several lines. The base64 alphabet separates it from the rest.
   const [, failed, packed] = /TSPLAY:(!?)([A-Za-z0-9+/=",\s]+):END/.exec(stdout) ?? [];
   if (packed === undefined) {
+    const [, error] = stdout.split(INVALID);
+    if (error !== undefined)
+      throw new Error(
+        `an .erl file of the roles has an error: ${error.trim().split('\n', 1)[0]}; find it with erlc -Wall +strong_validation FILE.erl`,
+      );
     const [, said] = stdout.split(SILENT);
     if (said === undefined) return { state: 'stopped' };
     return { state: 'silent', why: /^\s*(Error.*)/m.exec(said)?.[1] ?? 'rabbitmqctl eval gave no result' };
   }
   const bytes = Buffer.from(packed.replaceAll(/[",\s]/g, ''), 'base64');
   if (failed) return { state: 'failed', why: bytes.toString('utf8') };
-  return { state: 'answered', value: JSON.parse(gunzipSync(bytes).toString('utf8')) };
+  return { state: 'answered', value: parse(gunzipSync(bytes).toString('utf8')) };
 }

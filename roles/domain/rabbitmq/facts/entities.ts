@@ -1,5 +1,6 @@
 import type { Claims } from '../../../../lib/index.ts';
 import type { Held } from '../erlang/default-queue-type.ts';
+import { parseExact } from '../erlang/large-integers.ts';
 import { brokerReader } from '../erlang/reader.ts';
 
 /** The name of a queue or an exchange. */
@@ -141,9 +142,13 @@ export interface Entities {
   readonly featureFlags: readonly FeatureFlag[];
 }
 
-export const readEntities = brokerReader<[EntityQuery], Entities>('entities:read', {
-  name: 'entities of the cluster',
-});
+export const readEntities = brokerReader<[EntityQuery], Entities>(
+  'entities:read',
+  {
+    name: 'entities of the cluster',
+  },
+  parseExact,
+);
 
 /** The claim of a task that sets the default queue type of a virtual host. Two roles have such a task. */
 export function defaultTypeClaim(vhost: string, type: string): Claims {

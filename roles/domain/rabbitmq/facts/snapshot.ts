@@ -43,7 +43,7 @@ export interface Live {
   /** The virtual hosts whose queues were migrated in place. */
   readonly migrated?: readonly string[] | null;
   /** The record of what ts-play made in the cluster, if there is one. */
-  readonly made?: { readonly format?: unknown; readonly things?: unknown };
+  readonly made?: Readonly<Record<string, unknown>>;
   readonly queues: number | null;
   /** Exchanges except the predeclared ones. */
   readonly exchanges: number | null;
@@ -184,7 +184,13 @@ function snapshotIn(reply: Reply): Snapshot {
 /** @param unit systemd's ActiveState */
 export function silenceIn(reply: Reply, unit: string): Pick<Snapshot, 'silent'> {
   const answer = answerIn(reply);
-  return answer.state === 'silent' && !unit.endsWith('activating') ? { silent: answer.why } : {};
+  if (!('why' in answer) || unit.endsWith('activating')) return {};
+  return {
+    silent:
+      answer.state === 'silent'
+        ? answer.why
+        : `a function in an .erl file of the roles has failed: ${answer.why}`,
+  };
 }
 
 /** Whether the broker runs: its Erlang VM is up, and its application has started. */

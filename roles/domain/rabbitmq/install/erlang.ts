@@ -2,7 +2,7 @@ import { type Fact, type GateContext, type HostView, packageOf, packagePlan } fr
 import { plainVersion, seriesOf } from '../../versions.ts';
 import { erlangProblem } from '../rules/erlang-versions.ts';
 import { askInstalled, ERLANG, isErlangRuntime } from './installed.ts';
-import type { Source, Wanted } from './source.ts';
+import { type Source, type Wanted, wantedSeries } from './source.ts';
 
 /** The versions that an installation would add or replace, or why it is impossible. */
 type Plan = ReadonlyMap<string, string> | { readonly problem: string };
@@ -33,6 +33,9 @@ export async function erlangAfter(
   const planned = plan && (await query([host], orProblem(plan))).get(host.name);
   if (planned && 'problem' in planned) return `${planned.problem}\n${remedy(source)}`;
   const broker = version ?? planned?.get(name);
+  const series = wantedSeries({ source, version });
+  if (broker !== undefined && series !== undefined && seriesOf(broker) !== series)
+    return `it would get RabbitMQ ${plainVersion(broker)}, because its repositories have no release of ${series}: correct rabbit_source.series`;
   if (broker !== undefined && peers.length > 0 && !peers.map(seriesOf).includes(seriesOf(broker)))
     return `it would get RabbitMQ ${plainVersion(broker)}, but the other brokers have ${[...new Set(peers)].join(' and ')}: set rabbit_version: ${peers[0]}; or first upgrade them with upgrade-rolling.ts`;
   const future = given ?? planned?.get(ERLANG[manager]) ?? erlang;

@@ -2,13 +2,13 @@ import { type Gate, type GateContext, type HostView, messageOf, PlayError } from
 import { cookieSettings } from '../../settings/rabbitmq/cookie.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { unavailable } from '../../unavailable.ts';
-import { compareVersions, plainVersion } from '../../versions.ts';
+import { compareVersions, plainVersion, seriesOf } from '../../versions.ts';
 import { askBroker } from '../facts/snapshot.ts';
 import { BROKER_SERVICE } from '../scripts/commands.ts';
 import { erlangAfter, USE_UPSTREAM, unusable } from './erlang.ts';
 import { askInstalled, brokerMissing, type Installed } from './installed.ts';
 import { askPin, PIN_FILE } from './series-pin.ts';
-import { onHost, type Wanted, wantedBroker } from './source.ts';
+import { onHost, type Wanted, wantedBroker, wantedSeries } from './source.ts';
 
 /**
  * Each host can get the version that its variables name, with an Erlang that supports it. Reads nothing from hosts that leave
@@ -116,6 +116,9 @@ export function otherBroker(
 ): string | undefined {
   if ((from === 'tarball') !== (wanted.source.kind === 'tarball'))
     return `RabbitMQ ${plainVersion(version)} is installed from a ${from}, but rabbit_source has another kind of source: change rabbit_source; or move to a new host, with scale-out.ts and scale-in.ts`;
+  const series = wantedSeries(wanted);
+  if (series !== undefined && seriesOf(version) !== series)
+    return `RabbitMQ ${plainVersion(version)} is installed, but rabbit_source.series is ${series}: set it to "${seriesOf(version)}"${compareVersions(version, series) < 0 ? ', or upgrade the cluster: ts-play upgrade-rolling.ts -i INVENTORY --refresh' : ''}`;
   if (wanted.version === undefined || compareVersions(version, wanted.version) === 0) return undefined;
   const keep =
     wanted.source.kind === 'repositories'

@@ -9,7 +9,7 @@ import {
 } from '../../../../lib/index.ts';
 import type { Upstream } from '../../settings/rabbitmq/install.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
-import { plainVersion } from '../../versions.ts';
+import { plainVersion, seriesOf } from '../../versions.ts';
 
 /** Where a host gets the broker from. */
 export type Source =
@@ -49,6 +49,10 @@ export function wantedBroker(host: Pick<HostView, 'name' | 'setting'>, name: str
     throw new Error(
       `rabbit_source of ${host.name} needs exactly one of repositories, packages and tarball, or upstream: true`,
     );
+  if (version !== undefined && copy.series !== undefined && seriesOf(version) !== copy.series)
+    throw new Error(
+      `rabbit_version of ${host.name} is ${version}, but rabbit_source.series is ${copy.series}: change one of them`,
+    );
   if (upstream) return { version, source: { kind: 'repositories', repositories: [], upstream: copy } };
   const [stray] = Object.keys(copy);
   if (stray !== undefined) throw new Error(`rabbit_source.${stray} of ${host.name} needs upstream: true`);
@@ -71,6 +75,11 @@ export function wantedBroker(host: Pick<HostView, 'name' | 'setting'>, name: str
       ? { kind: 'tarball', file: localFile(tarball) }
       : { kind: 'packages', files: (packages ?? []).map(localFile) },
   };
+}
+
+/** The release series to which the variables limit RabbitMQ's own repositories. */
+export function wantedSeries(wanted: Wanted | undefined): string | undefined {
+  return wanted?.source.kind === 'repositories' ? wanted.source.upstream?.series : undefined;
 }
 
 /**

@@ -2,15 +2,18 @@ import {
   type HostView,
   link,
   packageFiles,
+  packagePlan,
   packageRepository,
   packages,
   type StepContext,
   type Task,
 } from '../../../../lib/index.ts';
 import { layoutByHost } from '../../per-host.ts';
-import { askInstalled, ERLANG, type Installed } from './installed.ts';
+import { unknownSeriesWarnings } from '../capabilities.ts';
+import { orProblem } from './erlang.ts';
+import { askInstalled, brokerMissing, ERLANG, type Installed } from './installed.ts';
 import { CURRENT, versionFolder } from './paths.ts';
-import { onHost, type Wanted, wantedBroker } from './source.ts';
+import { onHost, type Wanted, wantedBroker, wantedSeries } from './source.ts';
 import { systemTasks, unpackTasks } from './tarball.ts';
 
 /** What an unpacked broker needs. */
@@ -28,7 +31,7 @@ const NEEDED = {
  * @param installs false for a host that is asked nothing, because its tasks are not used
  */
 export function installation<V>(
-  { hosts, query }: StepContext<V>,
+  { hosts, query, warn }: StepContext<V>,
   namesOf: (host: StepContext<V>['hosts'][number]) => readonly string[],
   installs: (host: StepContext<V>['hosts'][number]) => boolean,
 ): Promise<(host: StepContext<V>['hosts'][number]) => readonly Task[]> {
@@ -36,12 +39,31 @@ export function installation<V>(
     const names = namesOf(host);
     const [name = ''] = names;
     const given = installs(host) ? wantedBroker(host, name) : undefined;
-    const [wanted, answers] = given
-      ? await Promise.all([onHost({ query }, host, given), query([host], askInstalled(name))])
-      : [];
+    const [wanted, answers, missing] = await Promise.all([
+      given && onHost({ query }, host, given),
+      given && query([host], askInstalled(name)),
+      installs(host) ? query([host], brokerMissing) : undefined,
+    ]);
     const now = answers?.get(host.name);
+    if (missing?.get(host.name) && now?.broker === undefined)
+      for (const text of unknownSeriesWarnings(await plannedVersions({ query }, host, name, wanted)))
+        warn(text);
     return wanted && now ? installTasks(wanted, names, now) : [packages({ names })];
   });
+}
+
+/** The version that a host without a broker would get; empty if that is unknown. */
+async function plannedVersions(
+  { query }: Pick<StepContext<unknown>, 'query'>,
+  host: HostView,
+  name: string,
+  wanted: Wanted | undefined,
+): Promise<readonly string[]> {
+  const version = wanted?.version ?? wantedSeries(wanted);
+  if (version !== undefined) return [version];
+  const repositories = wanted?.source.kind === 'repositories' ? wanted.source.repositories : [];
+  const plan = (await query([host], orProblem(packagePlan({ names: [name], repositories })))).get(host.name);
+  return plan && !('problem' in plan) ? [plan.get(name) ?? []].flat() : [];
 }
 
 /**

@@ -2,6 +2,7 @@
 import type { PackageRepositoryWant } from '../../../../lib/index.ts';
 import { isRedHat, type Platform } from '../../build/platform.ts';
 import type { Upstream } from '../../settings/rabbitmq/install.ts';
+import { seriesOf } from '../../versions.ts';
 import { erlangSeries } from '../rules/erlang-versions.ts';
 
 const KEY_FOLDER = 'https://github.com/rabbitmq/signing-keys/releases/download/3.0';
@@ -19,6 +20,9 @@ const KEYS = [
 
 /** The releases with a repository of Erlang. Later ones use their own Erlang. */
 const WITH_ERLANG = ['bullseye', 'bookworm', 'focal', 'jammy', 'noble'];
+
+/** Higher than every patch number. */
+const LAST_PATCH = 999;
 
 /** The name of the broker's repository on a host. */
 export const SERVER_REPOSITORY = 'rabbitmq-upstream';
@@ -57,8 +61,11 @@ export function layoutFor(platform: Platform, upstream: Upstream, version: strin
       `RabbitMQ's repositories have nothing for ${`${id} ${platform.version}`.trim()}: ${instead}`,
     );
   const root = (upstream.mirror ?? `https://${isRpm ? 'yum1' : 'deb1'}.rabbitmq.com`).replace(/\/+$/, '');
-  const erlang = { name: ERLANG_REPOSITORY, packages: ['erlang*'], series: erlangSeries(version) };
-  const server = { name: SERVER_REPOSITORY, packages: ['rabbitmq-server'] };
+  // An upgrade passes a version of the next series.
+  const series = upstream.series && seriesOf(version ?? upstream.series);
+  const newest = version ?? (series && `${series}.${LAST_PATCH}`);
+  const erlang = { name: ERLANG_REPOSITORY, packages: ['erlang*'], series: erlangSeries(newest) };
+  const server = { name: SERVER_REPOSITORY, packages: ['rabbitmq-server'], ...(series && { series }) };
   // The broker's package runs on every architecture, but only the list for amd64 has it.
   const lists = isOtherArch && { architectures: ['amd64'] };
   const keys = KEYS.slice(0, isRpm ? undefined : 1);

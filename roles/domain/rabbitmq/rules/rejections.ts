@@ -9,6 +9,8 @@ interface Rejection {
   readonly isErlang?: true;
   /** RabbitMQ's deprecation phase, if the key names a deprecated feature. The configuration can permit a denied feature. */
   readonly phase?: 'denied_by_default' | 'removed';
+  /** Whether a broker fails to boot while the cluster uses the feature. */
+  readonly preventsBoot?: true;
   readonly what: string;
   readonly remedy: string;
   /** The policy keys that use the feature. */
@@ -77,6 +79,7 @@ const TABLE = {
   transient_nonexcl_queues: {
     since: '4.3',
     phase: 'denied_by_default',
+    preventsBoot: true,
     what: 'queues that are neither durable nor exclusive',
     remedy: 'declare them as durable or exclusive',
   },

@@ -12,6 +12,7 @@ const PATHS: Readonly<Record<string, readonly string[]>> = {
   '4.1': ['3.13', '4.0'],
   '4.2': ['3.13', '4.0', '4.1'],
   '4.3': ['4.2'],
+  '4.4': ['4.3'],
 };
 
 /** What to do if no rolling upgrade leads to a version. */

@@ -34,6 +34,8 @@ function logsIn(host: string, user: string, logins: Logins): Task {
 function verdictOf(after: Visits | null | undefined): true | string {
   if (!after) return 'the broker does not answer';
   if (after.obstacle === 'backends') return "auth_backends no longer has the broker's own users";
+  const closed = after.visits.find(({ failure }) => failure?.stage === 'listener');
+  if (closed) return `the broker could not open port ${closed.port}: another program may use it`;
   const visits = amqpOf(after);
   // A port with TLS may want a certificate of the client, which the check does not have.
   const isOpen = visits.some(

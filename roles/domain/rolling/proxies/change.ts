@@ -43,6 +43,8 @@ export interface ProxyChange<V> {
   turnOf(proxy: ProxyBefore<V>, heldVips: readonly string[]): ProxyTurn;
   /** A test of the changed proxies that also needs the other hosts. @throws PlayError `failed` */
   observe?(context: StepContext<V>, changed: readonly HostView[], vips: readonly string[]): Promise<void>;
+  /** Logs in through the changed proxies. @param vips the virtual IPs that they hold @throws PlayError `failed` */
+  testLogins?(context: StepContext<V>, changed: readonly HostView[], vips: readonly string[]): Promise<void>;
 }
 
 /** The same tasks for a service that must stay stopped. It reads its files when it starts. */

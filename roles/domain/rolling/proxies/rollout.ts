@@ -57,16 +57,34 @@ export async function planRollout<V>(
     changeStandby: layoutOf(planned, (proxy) => (proxy.isLast ? [] : proxy.sequence)),
     changeActive: nextStep(
       ({ isLast, sequence }) => (isLast ? sequence : []),
-      (now) => (changedFirst.length > 0 ? change.observe?.(now, changedFirst, vips) : undefined),
+      async (now) => {
+        if (changedFirst.length > 0) await change.observe?.(now, changedFirst, vips);
+        await testLogins(
+          now,
+          due.filter((each) => last.length > 0 && !last.includes(each)),
+        );
+      },
     ),
     resume: nextStep(({ resume, rollback }) =>
       resume.length > 0 ? returnToService({ resume, rollback }) : [],
     ),
     commit: nextStep(
       ({ commit }) => commit,
-      (now) => awaitVips(now, change.vips ?? vips, failoverSeconds(now.playHosts)),
+      async (now) => {
+        await awaitVips(now, change.vips ?? vips, failoverSeconds(now.playHosts));
+        await testLogins(now, last.length > 0 ? last : due);
+      },
     ),
   };
+
+  async function testLogins(now: StepContext<V>, changed: readonly ProxyBefore<V>[]): Promise<void> {
+    if (changed.length > 0)
+      await change.testLogins?.(
+        now,
+        changed.map(({ host }) => host),
+        changed.flatMap(heldBy),
+      );
+  }
 
   /** A step with the next tasks, or with the rollback of all proxies if a proxy or the test has failed. */
   function nextStep(tasksOf: TasksOf, test?: (now: StepContext<V>) => Promise<void> | undefined): Step<V> {

@@ -59,6 +59,13 @@ export const vars = {
       default: ['5671'],
       description: 'Where the broker listens for AMQP over TLS.',
     },
+    rabbit_config_tls_management_port: {
+      type: 'integer',
+      minimum: 1,
+      maximum: 65535,
+      description:
+        "The port for HTTPS to the management UI and API, usually 15671. It uses the broker's certificate. The HTTP port stays open.",
+    },
     rabbit_config_tls_clients: {
       type: 'string',
       enum: ['ignore', 'verify', 'require'],

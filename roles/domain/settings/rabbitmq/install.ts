@@ -41,6 +41,7 @@ export const installVars = {
     additionalProperties: false,
     properties: {
       upstream: { type: 'boolean', enum: [true] },
+      series: { type: 'string', pattern: '^[0-9]+\\.[0-9]+$' },
       mirror: address,
       keys: address,
       fingerprints: { type: 'array', minItems: 1, items: { type: 'string', pattern: '^[0-9a-fA-F]{40}$' } },
@@ -67,12 +68,14 @@ export const installVars = {
       tarball: file,
     },
     description:
-      'Where the broker comes from: `upstream: true` for the repositories of Team RabbitMQ, `repositories`, `packages` (files) or `tarball`. Default: the repositories that the host has.',
+      'Where the broker comes from: `upstream: true` for the repositories of Team RabbitMQ (with `series`, such as `"4.4"`, only that release series), `repositories`, `packages` (files) or `tarball`. Default: the repositories that the host has.',
   },
 } as const;
 
 /** RabbitMQ's own repositories, or a copy of them. */
 export interface Upstream {
+  /** The release series of RabbitMQ, as in `4.4`. Default: the newest. */
+  readonly series?: string | undefined;
   /** The URL that replaces their server. */
   readonly mirror?: string | undefined;
   /** The URL of the folder with the keys. */

@@ -94,7 +94,7 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Let upgrade-rolling.ts install a version that rejects some of the current clients or queues.',
+        'Let upgrade-rolling.ts install a version that rejects some of the current clients or queues, unless they prevent its boot.',
     },
     rabbit_plugins: {
       type: 'array',

@@ -1,5 +1,5 @@
 import type { HostView } from '../../../../lib/index.ts';
-import { configSettings } from './config.ts';
+import { configSettings, type Vars } from './config.ts';
 import { entitiesSettings } from './entities.ts';
 import { joinSettings } from './join.ts';
 
@@ -39,12 +39,33 @@ export function amqpListeners(host: HostView): readonly string[] {
   return [...tcp, ...ssl];
 }
 
+/** The ports of the management plugin that follow from `rabbit_config_tls_management_port`, as keys of rabbitmq.conf. */
+export function managementPorts(
+  httpsPort: number | undefined,
+  given: Vars['rabbit_config_settings'],
+): Readonly<Record<string, string>> {
+  if (httpsPort === undefined) return {};
+  // HAProxy's management check and its port for the UI need HTTP.
+  const http =
+    'management.tcp.port' in given ? {} : { 'management.tcp.port': String(PLUGIN_PORTS.management) };
+  return { ...http, 'management.ssl.port': String(httpsPort) };
+}
+
+/** `rabbit_config_settings`, and the keys for plugins' ports that other variables set. */
+export function listenerSettings({ setting }: HostView): Readonly<Record<string, string>> {
+  const given = setting(configSettings, 'rabbit_config_settings');
+  return {
+    ...given,
+    ...managementPorts(setting(configSettings, 'rabbit_config_tls_management_port'), given),
+  };
+}
+
 /** Those that a plugin has if it is enabled. */
 export function pluginListeners(host: HostView, plugin: Plugin): Listening {
   const { tcp, ssl } = inSettings(host, `${plugin}.`);
-  // With a port for HTTPS, the management plugin opens one for HTTP only if that is configured.
-  if (tcp.length > 0 || (plugin === 'management' && ssl.length > 0)) return { tcp, ssl };
   const ip = host.setting(configSettings, 'rabbit_config_settings')[`${plugin}.tcp.ip`];
+  // With a port for HTTPS, the management plugin opens one for HTTP only if that is configured.
+  if (tcp.length > 0 || (plugin === 'management' && ssl.length > 0 && ip === undefined)) return { tcp, ssl };
   return { tcp: [at(ip, PLUGIN_PORTS[plugin])], ssl };
 }
 
@@ -61,13 +82,19 @@ export function portOf(listener: string): readonly number[] {
   return /\d+$/.exec(listener)?.map(Number) ?? [];
 }
 
+/** The address of a listener, without brackets; empty if it has none. */
+export function addressOf(listener: string): string {
+  return listener.replace(/:?\d+$/, '').replaceAll(/[[\]]/g, '');
+}
+
 /** @param address with or without a port */
 export function isLocal(address: string): boolean {
   return /^(127\.|localhost|\[?::1\b)/.test(address);
 }
 
-function inSettings(host: HostView, prefix: string): Listening {
-  const lines = host.setting(configSettings, 'rabbit_config_settings');
+/** The listeners that settings with this prefix configure. */
+export function inSettings(host: HostView, prefix: string): Listening {
+  const lines = listenerSettings(host);
   const of = (kind: string) =>
     Object.entries(lines).flatMap(([key, value]) => {
       if (key === `${prefix}${kind}.port`) return at(lines[`${prefix}${kind}.ip`], value);

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import type { HostView } from '../../../../lib/index.ts';
 import { managesFirewall } from '../../firewall/step.ts';
 import { serverName } from '../../haproxy/names.ts';
-import { askMade } from '../../ownership/on-host.ts';
+import { askMade, ownThings } from '../../ownership/on-host.ts';
 import { HAPROXY_FIREWALL, JOIN, type Part } from '../../role-parts.ts';
 import { type Context, factOf, NOTHING, type Side, type Values } from '../model.ts';
 import { deployedHaproxy } from './haproxy.ts';
@@ -50,7 +50,7 @@ async function recordedRules(
   context: Context,
 ): Promise<readonly { port: number; from: string | undefined }[]> {
   const record = managesFirewall(host) ? await factOf(host, context, askMade) : undefined;
-  return (record?.things ?? []).flatMap((thing) =>
+  return ownThings(host, record).flatMap((thing) =>
     thing.what === 'firewall rule' ? { port: Number(thing.port), from: thing.from } : [],
   );
 }

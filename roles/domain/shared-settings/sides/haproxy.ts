@@ -4,7 +4,7 @@ import { frontsOf, servicesOf } from '../../haproxy/fronts.ts';
 import { serverName } from '../../haproxy/names.ts';
 import { boundPorts } from '../../haproxy/parse.ts';
 import { serviceLink } from '../../haproxy/services.ts';
-import { askMade } from '../../ownership/on-host.ts';
+import { askMade, ownThings } from '../../ownership/on-host.ts';
 import { removesLeftovers } from '../../ownership/recording.ts';
 import { HAPROXY, LEFTOVERS } from '../../role-parts.ts';
 import { haproxySettings, managesHaproxy } from '../../settings/haproxy.ts';
@@ -103,7 +103,7 @@ export const nonlocalBind = writtenSide({
   fact: askMade,
   isManaged: removesLeftovers,
   deployed: () => true,
-  wanted: ({ setting }, { things }) =>
-    setting(haproxySettings, 'haproxy_front_addresses').length > 0 ||
-    !things.some(({ what }) => what === 'sysctl'),
+  wanted: (host, record) =>
+    host.setting(haproxySettings, 'haproxy_front_addresses').length > 0 ||
+    !ownThings(host, record).some(({ what }) => what === 'sysctl'),
 });

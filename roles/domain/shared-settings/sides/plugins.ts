@@ -1,15 +1,20 @@
 import type { HostView } from '../../../../lib/index.ts';
 import { SERVICES } from '../../haproxy/names.ts';
 import { type ServiceLink, servicePlugins } from '../../haproxy/services.ts';
-import { askMade, type HostThing } from '../../ownership/on-host.ts';
+import { askMade, type HostThing, ownThings } from '../../ownership/on-host.ts';
 import { removesLeftovers } from '../../ownership/recording.ts';
 import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
 import { BROKER_CONFIG, ENTITIES, JOIN, LEFTOVERS, type Part } from '../../role-parts.ts';
 import { pluginsFor } from '../../routes/wanted-plugins.ts';
-import { configSettings } from '../../settings/rabbitmq/config.ts';
 import { entitiesSettings } from '../../settings/rabbitmq/entities.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
-import { isLocal, type Plugin, pluginListeners, portOf } from '../../settings/rabbitmq/listeners.ts';
+import {
+  isLocal,
+  listenerSettings,
+  type Plugin,
+  pluginListeners,
+  portOf,
+} from '../../settings/rabbitmq/listeners.ts';
 import { lineOf } from '../../settings/rabbitmq/partition-handling.ts';
 import { type Context, factOf, type Side } from '../model.ts';
 import { askManagedSettings, LISTENER_KEYS } from './brokers.ts';
@@ -49,7 +54,7 @@ export const pluginPorts: Side<readonly PluginPort[]> = {
       listeners
         .filter(({ protocol }) => protocol === (PROTOCOLS[plugin] ?? plugin))
         .map(({ port, proxyProtocol }) => ({ plugin, port, proxyProtocol }));
-    const switches = switchesOf(host, record?.things ?? [], context);
+    const switches = switchesOf(host, ownThings(host, record), context);
     const portsAfter = (plugin: Plugin, isSelected: (part: Part) => boolean) => {
       const isRunning = running(plugin).length > 0;
       const change = switches.findLast(
@@ -96,7 +101,7 @@ function switchesOf(
 
 /** Whether rabbitmq.conf already has the plugin's listener settings from the variables. */
 function hasCurrentSettings(plugin: Plugin, host: HostView, written: ReadonlyMap<string, string>): boolean {
-  const wanted = host.setting(configSettings, 'rabbit_config_settings');
+  const wanted = listenerSettings(host);
   return [...written.keys(), ...Object.keys(wanted)]
     .filter((key) => key.startsWith(`${plugin}.`) && new RegExp(`^(${LISTENER_KEYS})$`).test(key))
     .every((key) => written.get(key) === wanted[key]);

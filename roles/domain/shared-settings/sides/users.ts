@@ -1,6 +1,6 @@
 import type { HostView, Secret } from '../../../../lib/index.ts';
 import { entriesIn } from '../../ownership/in-cluster.ts';
-import { entryOf, removesLeftovers } from '../../ownership/recording.ts';
+import { entryOf, ownerOf, removesLeftovers } from '../../ownership/recording.ts';
 import { hasDefinitionsFile, readDefinitions } from '../../rabbitmq/entities/definitions.ts';
 import { hasLogin, type WantedUser } from '../../rabbitmq/entities/user.ts';
 import { askBroker, type BrokerUser, type Live } from '../../rabbitmq/facts/snapshot.ts';
@@ -107,7 +107,7 @@ function setUser(all: Map<string, Account>, wanted: WantedUser): void {
 }
 
 function removeUnlistedTags(all: Map<string, Account>, host: HostView, live: Live): void {
-  const recorded = new Set(entriesIn(live));
+  const recorded = new Set(entriesIn(live, ownerOf(host)));
   const listed = listedUsers(host);
   for (const [user, account] of all) {
     if (user === host.setting(joinSettings, 'rabbit_admin_user')) continue;

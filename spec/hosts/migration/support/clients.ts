@@ -32,7 +32,7 @@ function start(vhost: string, book: Book) {
     vhost,
     name: 'proof',
     type: 'classic',
-    durable: true,
+    persistent: true,
     control: false,
     consumed: true,
   } as const;

@@ -147,6 +147,22 @@ describe('the check of certificates', () => {
     );
   });
 
+  it('requires the same names of the brokers if the proxies pass TLS through', () => {
+    const { certificate, key } = issue('mq', { names: ['other.lab'] });
+    const outcome = (port: number) => {
+      const host = known('a', '192.0.2.11', [], {
+        rabbit_config_tls_certificate: write(certificate),
+        rabbit_config_tls_key: write(key),
+        rabbit_clients_tls_names: ['mq.lab'],
+        haproxy_backend_port: port,
+      });
+      const hosts = [{ ...host, vars: varsOf<Config>(host, configSettings) }];
+      return outcomeOf((warn) => validate(hosts, { warn, group: () => hosts }));
+    };
+    assert.match(outcome(5671), /^refused: .* not valid for mq.lab/);
+    assert.match(outcome(5672), /^warning: /);
+  });
+
   it("opens a broker's key with its password, or leaves that to the broker", () => {
     const opened = (password: string, type: 'pkcs8' | 'sec1' = 'pkcs8') =>
       ofBrokers(joined([leaf, middle]), encrypted(type), {

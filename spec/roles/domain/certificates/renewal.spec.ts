@@ -4,7 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { GateContext } from '../../../../lib/index.ts';
-import { keepsChain } from '../../../../roles/haproxy-build/certificate.ts';
+import { keepsCertificate } from '../../../../roles/haproxy-build/certificate.ts';
+import { keepsCertificate as keepsBrokerCertificate } from '../../../../roles/rabbit-config/renewal.ts';
 import { known } from '../rabbitmq/nodes.ts';
 import { type Issued, issue } from './issue.ts';
 
@@ -31,7 +32,7 @@ describe('the renewal of a certificate', () => {
         return new Map([['p', parse({ code: 0, stdout, stderr: '' })]]);
       },
     };
-    const reasons = await keepsChain.check(context as GateContext);
+    const reasons = await keepsCertificate.check(context as GateContext);
     rmSync(directory, { recursive: true });
     return reasons.join();
   }
@@ -48,6 +49,54 @@ describe('the renewal of a certificate', () => {
         new RegExp(`lacks the certificate of the issuer CN=${issuer},`),
       );
     });
+
+  const named = (...names: readonly string[]) => [issue('mq.lab', { names })] as const;
+  const deployed = named('mq.lab', '*.apps.lab', '192.0.2.200');
+
+  it('is rejected if it drops a name, an address or a wildcard', async () => {
+    assert.match(
+      await rejection(deployed, named('*.apps.lab', '192.0.2.200')),
+      /not valid for mq\.lab, unlike/,
+    );
+    assert.match(
+      await rejection(deployed, named('mq.lab', 'a.apps.lab')),
+      /for \*\.apps\.lab, 192\.0\.2\.200, unlike/,
+    );
+    assert.match(await rejection([issue('old.lab')], deployed), /not valid for old\.lab, unlike/);
+  });
+
+  it('is accepted if it covers the deployed or the configured names, or with the override', async () => {
+    assert.equal(await rejection(named('a.apps.lab', 'MQ.lab'), deployed), '');
+    assert.equal(await rejection(deployed, deployed), '');
+    for (const vars of [
+      { rabbit_clients_tls_names: ['mq.lab'] },
+      { rabbit_clients_tls_allow_dropped_names: true },
+    ])
+      assert.equal(await rejection(deployed, named('mq.lab'), vars), '');
+  });
+
+  it('must keep the names of a broker only if the proxies pass TLS through', async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'ts-play-renewal-'));
+    const path = join(directory, 'mq.pem');
+    writeFileSync(path, pemOf(named('other.lab')));
+    const reasons = async (port: number) => {
+      const host = known('a', '192.0.2.11', {
+        rabbit_config_tls_certificate: path,
+        haproxy_backend_port: port,
+      });
+      const reply = { code: 0, stdout: deployed[0].certificate, stderr: '' };
+      const context: Partial<GateContext> = {
+        next: [host],
+        group: () => [host],
+        query: async (_, { parse }) => new Map([['a', parse(reply)]]),
+      };
+      return String(await keepsBrokerCertificate.check(context as GateContext));
+    };
+    const [passedThrough, plain] = [await reasons(5671), await reasons(5672)];
+    rmSync(directory, { recursive: true });
+    assert.match(passedThrough, /not valid for mq\.lab/);
+    assert.equal(plain, '');
+  });
 
   it('is accepted without a chain if the override is set', async () => {
     const vars = { haproxy_tls_allow_incomplete_chain: true };

@@ -97,11 +97,6 @@ describe('backups of the definitions', () => {
       assert.deepEqual([backupsIn(to).length, readdirSync(to).length], [0, 1]);
     });
 
-  it('come with a warning for an integer that a restore would round', async () => {
-    const text = '{"queues":[{"vhost":"/","name":"q","arguments":{"x-max-length":9007199254740993}}]}';
-    assert.match((await backup({ reply: exported(text) })).warnings, /x-max-length is above 2\^53/);
-  });
-
   it('are private files, each of them new and last, also after one from the future', async () => {
     await backup();
     const future = join(to, `definitions-29990101-000000.000-${tagOf('one')}.json`);

@@ -64,7 +64,8 @@ inEveryShell('a call of a broker', (box) => {
     assert.ok(probe && probe === facts[1]?.joint?.probe);
     const both = [packed({ a: 1 }), packed({ b: 2 })].map(({ stdout }) => stdout.replace('{ok, ', ''));
     calls(prints(`{ok, ${both.join(', ')}}`), 'exit 9');
-    const split = async () => probe.split(await box().run(probe.script(items)), items)?.map(answerIn);
+    const split = async () =>
+      probe.split(await box().run(probe.script(items)), items)?.map((each) => answerIn(each));
     assert.deepEqual(
       (await split())?.map(({ value }) => value),
       [{ a: 1 }, { b: 2 }],
@@ -91,6 +92,27 @@ inEveryShell('a call of a broker', (box) => {
     assert.deepEqual(await ask(askText(1)), { a: 2 });
     calls('exit 127', 'echo ts_play_done');
     assert.equal((await box().run(write(1), { setE: true })).code, 0);
+  });
+
+  it('reports invalid Erlang instead of a silent broker', async () => {
+    for (const [erlCall, ctl, pattern] of [
+      [
+        prints(`{error, "*** syntax error before: 'end'"}`),
+        'exit 65',
+        /an .erl file .* syntax error before: 'end'/,
+      ],
+      [
+        prints(`{error, "*** eval: {'EXIT',{{unbound_var,'X'},[]}}"}`),
+        'exit 70',
+        /an .erl file .*unbound_var/,
+      ],
+      ['exit 127', 'echo "Evaluation failed: head mismatch"; exit 65', /an .erl file .*head mismatch/],
+    ] as const) {
+      calls(erlCall, ctl);
+      await assert.rejects(ask(askText(1)), pattern);
+    }
+    calls(prints(`{error, "*** eval: {'EXIT',{undef,[]}}"}`), 'exit 69');
+    assert.equal((await ask(askText.answer(1))).state, 'silent');
   });
 
   it('finds a broker stopped only if nothing of it runs, also after the slow try', async () => {

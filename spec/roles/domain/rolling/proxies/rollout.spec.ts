@@ -45,6 +45,8 @@ interface World {
   readonly planned?: Task[];
   /** Thrown by the test that observes the changed proxies. */
   readonly observeError?: Error;
+  /** The host through which logins fail after the change. */
+  readonly rejectsLogins?: string;
   /** Seconds after which no host has a virtual IP. */
   readonly vipsLostAfter?: number;
   /** The virtual IPs that each host has in addition. */
@@ -81,6 +83,7 @@ async function rolled({
   formerHolder,
   planned,
   observeError,
+  rejectsLogins,
   vipsLostAfter = Infinity,
   duplicateVips = [],
   vips,
@@ -101,6 +104,10 @@ async function rolled({
         assert.notDeepEqual(changed, []);
         observed?.push(...changed.map(({ name }) => name));
         if (observeError) throw observeError;
+      },
+      async testLogins(_, changed) {
+        if (changed.some(({ name }) => name === rejectsLogins))
+          throw new PlayError({ kind: 'failed', what: 'no login' });
       },
       turnOf: ({ tasks }) => ({
         paths: [],
@@ -373,5 +380,21 @@ inEveryShell('the takeover of a service with another PID file', (box) => {
       base.hosts.flatMap(layout).find(isRescue)?.title,
       'restore the previous configuration of haproxy',
     );
+  });
+});
+
+describe('a change of the proxies after which logins fail', () => {
+  const hostsThat = async (word: string, rejectsLogins: string) =>
+    (await rolled({ names: ['a', 'b'], holders: ['a', 'a'], rejectsLogins, vips: [] }))
+      .flat()
+      .filter((each) => each.endsWith(word));
+
+  it('never reaches the active proxy if they fail at the standby', async () => {
+    assert.deepEqual(await hostsThat('write', 'b'), ['b write']);
+    assert.ok((await hostsThat('restore', 'b')).includes('b restore'));
+  });
+
+  it('is rolled back on all proxies if they fail at the active proxy', async () => {
+    assert.deepEqual(await hostsThat('restore', 'a'), ['a restore', 'b restore']);
   });
 });
