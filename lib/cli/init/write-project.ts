@@ -55,9 +55,12 @@ function nameFor(folder: string): string {
 function refuseExisting(directory: string, paths: readonly string[]): void {
   const existing = paths.filter((path) => existsSync(join(directory, path)));
   if (existing.length === 0) return;
-  throw inputError(`the directory has ${existing.length === 1 ? 'a file' : 'files'} that would be overwritten`, {
-    where: { file: directory },
-    why: existing.join('\n'),
-    next: 'use another directory: ts-play init my-site',
-  });
+  throw inputError(
+    `the directory has ${existing.length === 1 ? 'a file' : 'files'} that would be overwritten`,
+    {
+      where: { file: directory },
+      why: existing.join('\n'),
+      next: 'use another directory: ts-play init my-site',
+    },
+  );
 }

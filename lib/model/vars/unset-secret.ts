@@ -1,13 +1,10 @@
 // The default `secret('')` marks a variable as secret. It is rarely meant as the variable's value.
 import type { Place } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
-import { ComposedSecret, Secret, secretsIn } from '../../util/secrets/secret.ts';
+import { Secret, secretsIn } from '../../util/secrets/secret.ts';
 import { deferUnsetRead } from '../../util/secrets/unset-reads.ts';
-import { Script } from '../../util/sh.ts';
 import { type AllowOption, strictError, withDeclaration } from '../results/strict.ts';
-import type { Task } from '../task.ts';
 import { mapParts } from './schema-parts.ts';
-import { isTemplatedTask } from './templated-task.ts';
 
 /** Whether the current run is strict, whether it has unset secrets, and for each of its warnings, whether it was reported. */
 const unsetSecrets = perRun(() => ({ isStrict: false, exist: false, warnings: new Map<string, boolean>() }));
@@ -35,22 +32,9 @@ export class UnsetSecret extends Secret {
   }
 }
 
-/** Causes the warning `unset-secret` for the arguments and options of the selected tasks, also if only a change would read them. */
-export function checkUnsetSecrets(tasks: readonly Task[], isSelected: (task: Task) => boolean): void {
-  if (!unsetSecrets().exist) return;
-  const seen = new Set<object>();
-  const visit = (value: unknown): void => {
-    if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || seen.has(value)) return;
-    seen.add(value);
-    if (value instanceof UnsetSecret) value.reveal();
-    else if (value instanceof Secret) visit(ComposedSecret.partsOf(value));
-    else if (value instanceof Script) visit(value.secrets);
-    // A getter may need facts, so it must not run.
-    else for (const slot of Object.values(Object.getOwnPropertyDescriptors(value))) visit(slot.value);
-  };
-  // A template uses only the variables that it reads.
-  for (const task of tasks.filter(isSelected))
-    if (!isTemplatedTask(task)) visit([task.unsetSecrets, task.given?.(), task.options]);
+/** Whether a variable of the current run has an {@link UnsetSecret}. */
+export function hasUnsetSecrets(): boolean {
+  return unsetSecrets().exist;
 }
 
 /** The default of a role's variable, with an {@link UnsetSecret} for each empty secret in it. */

@@ -13,7 +13,6 @@ import type { RoleUse } from '../../../model/role.ts';
 import { type Layout, nameOfStep, type StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask } from '../../../model/vars/templated-task.ts';
-import { checkUnsetSecrets } from '../../../model/vars/unset-secret.ts';
 import { collectingUnsetReads } from '../../../util/secrets/unset-reads.ts';
 import type { RunOptions } from '../../options.ts';
 import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
@@ -32,6 +31,7 @@ import { hasReadActiveHosts, runVars } from './run-vars.ts';
 import { recording } from './step-context.ts';
 import { TagBook } from './tag-book.ts';
 import { type CachedStep, type StepTraits, taskCache } from './task-cache.ts';
+import { checkUnsetSecrets } from './unset-secrets.ts';
 
 /** How the function of a host's tasks reads the host. */
 export interface Reading extends HostQuery {
