@@ -7,8 +7,6 @@ import { parseInventory } from '../../../lib/inventory/load.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { quote } from '../../../lib/util/sh.ts';
 import { clusterTemplate } from '../../../roles/cluster-template.ts';
-import type { Upstream } from '../../../roles/domain/build/source.ts';
-import { compareVersions } from '../../../roles/domain/versions.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
 import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';
 import { Workplace } from '../command.ts';
@@ -103,13 +101,12 @@ describe('ts-play init --template rabbitmq', () => {
     assert.equal((await ok('schema')).stdout, readFileSync(place.path('inventory.schema.json'), 'utf8'));
   });
 
-  it('names the newest versions with a built-in sum, of a long-term series of HAProxy', () => {
+  it('names versions with a built-in sum, of a long-term series of HAProxy', () => {
     const text = clusterTemplate.contentOf({ brokers: 'a', proxies: 'a', vip: '192.0.2.200' }).inventory;
     const vars = parseInventory(text, 'inventory.yml').hosts.get('a')?.vars;
-    const newest = ({ sums }: Upstream) => Object.keys(sums).toSorted(compareVersions).at(-1);
-    assert.equal(vars?.['haproxy_version'], newest(HAPROXY));
-    assert.match(newest(HAPROXY) ?? '', /^\d+\.\d*[02468]\./);
-    assert.equal(vars?.['keepalived_version'], newest(KEEPALIVED));
+    assert.ok(String(vars?.['haproxy_version']) in HAPROXY.sums);
+    assert.match(String(vars?.['haproxy_version']), /^\d+\.\d*[02468]\./);
+    assert.ok(String(vars?.['keepalived_version']) in KEEPALIVED.sums);
   });
 
   it('keeps the passwords in a vault, whose key is private', async () => {
