@@ -92,6 +92,13 @@ describe('the scripts of compose', function () {
     assert.equal(existsSync(read('login')), false);
   });
 
+  it('keep the volumes of an absent project', async () => {
+    await deploy('1');
+    await deploy('1', { state: 'absent', project: 'shop' });
+    assert.match(read('calls'), / down --remove-orphans *$/m);
+    assert.doesNotMatch(read('calls'), /--volumes/);
+  });
+
   it('reject a host with only Compose v1', async () => {
     install('docker', '#!/bin/sh\nexit 1');
     install('docker-compose', '#!/bin/sh');
