@@ -15,7 +15,14 @@ import { missedRestarts } from './other-users.ts';
 import { type Plan, planOf } from './plan.ts';
 import { restartsWithMixedFiles, timerSeconds } from './protection.ts';
 import { describeResults, failureOf, resultOf, sumOf, type UndoResult } from './result.ts';
-import { type Account, type Context, historyIn, loadAccounts, runsToUndo } from './survey.ts';
+import {
+  type Account,
+  type Context,
+  historyIn,
+  loadAccounts,
+  possiblyRetried,
+  runsToUndo,
+} from './survey.ts';
 import { tasksOf } from './tasks.ts';
 import { withSpaceForTimer } from './timer-space.ts';
 
@@ -73,9 +80,14 @@ export class Rollback {
     for (const run of runs) {
       if (run.guard !== undefined && !(force && run.isOwnGuard)) throw guardError(run);
       if (run.guard !== undefined) warn(`undo skips ${run.guard} of ${run.playbook}`);
-      if (this.#attempts[0]?.places.every((place) => place.id !== run.id))
+      if (this.#attempts[0]?.places.every((place) => place.id !== run.id) ?? run !== runs[0])
         warn(`undo includes the earlier run of ${run.playbook} at ${run.since}`);
     }
+    const earlier = id === undefined ? possiblyRetried(accounts, runs) : undefined;
+    if (earlier)
+      warn(
+        `the last run changed no file; to roll back the run at ${earlier.since} too: ts-play undo ${earlier.id}`,
+      );
     if (hosts.length > 1 && runs.some(({ isRolling }) => isRolling))
       warn(
         'undo ignores serial and restores the files of all hosts at once: use --limit for one host at a time',

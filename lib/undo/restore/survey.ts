@@ -2,7 +2,7 @@
 import type { StepContext } from '../../model/step.ts';
 import { PlayError } from '../../util/errors.ts';
 import type { StoredRun } from '../store/format.ts';
-import { type Attempt, idsOf } from './attempts.ts';
+import { type Attempt, idsOf, RETRY_MS } from './attempts.ts';
 import { type History, hasChanges, historyOf } from './history.ts';
 import { type Records, recordsFact, type Store, storeFact } from './read.ts';
 
@@ -20,14 +20,41 @@ export interface Account {
   readonly aliasOf?: string | undefined;
 }
 
-/** @param ids the runs to load; default: the newest run that the hosts have recorded */
+/** @param ids the runs to load; default: the newest run that has changed a host, and the runs after it */
 export async function loadAccounts(
   { hosts, query }: Context,
   custom: string | undefined,
   ids: readonly string[],
 ): Promise<readonly Account[]> {
   const stores = await query(hosts, storeFact(custom));
-  const wanted = ids.length > 0 ? ids : [newestFirst([...stores.values()])[0]?.id];
+  if (ids.length > 0) return accountsWith(ids, stores, query);
+  const recorded = [...new Set(newestFirst([...stores.values()]).map(({ id }) => id))];
+  for (let count = 1; ; count += 1) {
+    const accounts = await accountsWith(recorded.slice(0, count), stores, query);
+    const hasChanged = accounts.some(({ store, records }) =>
+      [...records.values()].some((each) => hasEffect(historyOf(store.directory, [each]))),
+    );
+    if (hasChanged || count >= recorded.length) return accounts;
+  }
+}
+
+/** Also counts restarts, and changes that undo does not cover. A retry that fails like the run before it has no effect. */
+function hasEffect(history: History): boolean {
+  return (
+    hasChanges(history) ||
+    history.unrecorded.length > 0 ||
+    history.entries.some(
+      ({ about }) =>
+        about.lost.length > 0 || about.repeats.some((each) => !each.isCommand && !each.completesValues),
+    )
+  );
+}
+
+async function accountsWith(
+  wanted: readonly string[],
+  stores: ReadonlyMap<string, Store>,
+  query: Context['query'],
+): Promise<readonly Account[]> {
   const accounts = [...stores].map(async ([host, store]) => {
     const runs = store.runs.filter(({ id }) => wanted.includes(id));
     const answers = await Promise.all(
@@ -53,7 +80,7 @@ function withAliases(accounts: readonly Account[]): readonly Account[] {
   });
 }
 
-function newestFirst(stores: readonly Store[]): readonly StoredRun[] {
+function newestFirst(stores: readonly Pick<Store, 'runs'>[]): readonly StoredRun[] {
   return stores.flatMap(({ runs }) => runs).sort((a, b) => (a.since < b.since ? 1 : -1));
 }
 
@@ -67,7 +94,7 @@ export function runsToUndo(
     accounts.flatMap(({ records }) => [...records].map(([name, { run }]) => [name, run] as const)),
   );
   if (loaded.size === 0) throw noRecords(accounts, id);
-  if (attempts.length === 0) return [...loaded.values()];
+  if (attempts.length === 0) return newestFirst([{ runs: [...loaded.values()] }]);
   const runs: StoredRun[] = [];
   for (const { places, relation } of attempts) {
     if (relation === 'previous' && accounts.some((account) => hasChanges(historyIn(account, runs)))) break;
@@ -76,6 +103,19 @@ export function runsToUndo(
     runs.push(...recorded.filter((run) => !runs.includes(run)));
   }
   return runs;
+}
+
+/** The run of the same playbook shortly before these runs, if they changed no file. Only a journal tells whether they retried it. */
+export function possiblyRetried(
+  accounts: readonly Account[],
+  runs: readonly StoredRun[],
+): StoredRun | undefined {
+  const oldest = runs.at(-1);
+  if (!oldest || accounts.some((account) => historyIn(account, runs).paths.length > 0)) return undefined;
+  return newestFirst(accounts.map(({ store }) => store)).find(({ playbook, since }) => {
+    const age = Date.parse(oldest.since) - Date.parse(since);
+    return playbook === oldest.playbook && age > 0 && age <= RETRY_MS;
+  });
 }
 
 /** @param runs newest first */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { type ComposeWant, compose, file, secret } from '../../../lib/index.ts';
+import { type ComposeWant, command, compose, file, secret, sh } from '../../../lib/index.ts';
 import { eachWorld, rewriting } from '../../undo/world.ts';
 
 const PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
@@ -24,6 +24,7 @@ case "$*" in
   logs*) echo 'the last words' ;;
   'image inspect'*) grep -qx "\${last#id-}" "$top/images" && echo "id-\${last#id-}" ;;
   ps*) [ ! -e "$top/container" ] || echo 1 ;;
+  'container inspect'*.Mounts*) ;;
   'container inspect'*.Name*)
     read -r image <"$top/container"; health=healthy; [ "$image" != bad ] || health=unhealthy
     echo "/shop-web-1 web hash-$image id-$image $image running $health 0 $image [\\"$top/root\\",null,null]" ;;
@@ -69,6 +70,25 @@ describe('the scripts of compose', function () {
     assert.match(said, /^service web is unhealthy\n.*the last words/s);
     const undone = await world().undo({ id }, { connect });
     assert.deepEqual([undone.exitCode, read('container')], [0, '1'], undone.said);
+  });
+
+  it('let undo find a bad release behind its retry, without a journal', async () => {
+    await deploy('1');
+    await deploy('bad');
+    await deploy('bad');
+    const { exitCode, said } = await world().undo({}, { connect });
+    assert.deepEqual([exitCode, read('root/compose.yaml'), read('container')], [0, '1', '1'], said);
+    assert.match(said, /undo includes the earlier run/);
+    await world().undo({}, { connect });
+    assert.equal(read('container'), '1');
+  });
+
+  it('let undo name the earlier run if the last run has changes that it does not cover', async () => {
+    const { id } = await deploy('1');
+    await world().play([command({ run: sh`:`, creates: world().at('missing') })]);
+    const { said } = await world().undo({}, { connect });
+    assert.ok(said.includes(`ts-play undo ${id}`), said);
+    assert.equal(read('container'), '1');
   });
 
   it('say why undo leaves the containers alone if no file is restored', async () => {
