@@ -13,35 +13,59 @@ const PERMANENT: ReadonlySet<ErrorCode | undefined> = new Set([
   'connection-settings',
 ] as const);
 const MAX_PAUSE_SECONDS = 5;
+/** sshd's `PerSourcePenalties` add 5 s for each refused login, and block the address if they accumulate. */
+const REFUSED_PAUSE_SECONDS = 6;
+/** The time that an attempt gets even at the end of the wait. */
+const MIN_ATTEMPT_SECONDS = 2;
 /** The time between two progress messages. */
 const PROGRESS_SECONDS = 30;
 
 interface Waiting {
   /** Called after the first failure. Undefined means that the login is not retried. */
   wait(): Promise<LoginWait | undefined>;
+  /** The value of `waitForLogin`. It also ends a running attempt, unless the login is not retried. */
+  readonly seconds: number | undefined;
   onProgress(text: string): void;
   readonly signal: AbortSignal | undefined;
 }
 
-/** Logs in, and retries while the host may still be starting. @throws the error of the last attempt */
+/** Logs in, and retries while the host may still be starting. @throws the error of the last attempt that tells the cause */
 export async function firstLogin(
-  open: () => Promise<Connection>,
-  { wait, onProgress, signal }: Waiting,
+  open: (signal: AbortSignal | undefined) => Promise<Connection>,
+  { wait, seconds, onProgress, signal }: Waiting,
 ): Promise<Connection> {
   const started = performance.now();
   const elapsed = () => (performance.now() - started) / 1000;
   let limit: LoginWait | undefined;
   let nextProgress = 0;
   let failure: unknown;
-  const pause = (count: number) =>
-    Math.max(0, Math.min(count / 2, MAX_PAUSE_SECONDS, (limit?.seconds ?? 0) - elapsed()));
+  const isRefused = () => isLoss(failure) && failure.code === 'login-refused';
+  const pause = (count: number) => {
+    const usual = isRefused() ? REFUSED_PAUSE_SECONDS : Math.min(count / 2, MAX_PAUSE_SECONDS);
+    return Math.max(0, Math.min(usual, (limit?.seconds ?? 0) - elapsed()));
+  };
   // A long pause replaces the attempts that OpenSSH would make meanwhile, one per second.
   let skipped = 0;
   for await (const count of attempts({ pause, signals: [signal] })) {
+    const expiry = new AbortController();
+    let isRunning = true;
+    const expire = async () => {
+      if ((await wait().catch(() => undefined)) && isRunning) expiry.abort(unanswered(seconds));
+    };
+    const remaining = Math.max((seconds ?? 0) - elapsed(), MIN_ATTEMPT_SECONDS);
+    const timer = seconds
+      ? setTimeout(() => void expire(), Math.min(remaining * 1000, 2 ** 31 - 1))
+      : undefined;
     try {
-      return await open();
+      return await open(seconds ? AbortSignal.any([expiry.signal, ...(signal ? [signal] : [])]) : signal);
     } catch (thrown) {
-      failure = thrown;
+      // An sshd that blocks the address after refused logins closes the connection without a reason.
+      const isBlocked = isRefused() && isLoss(thrown) && thrown.code === 'connection-lost';
+      if (expiry.signal.aborted) failure ??= expiry.signal.reason;
+      else if (!isBlocked) failure = thrown;
+    } finally {
+      isRunning = false;
+      clearTimeout(timer);
     }
     signal?.throwIfAborted();
     if (!isLoss(failure) || PERMANENT.has(failure.code)) break;
@@ -58,4 +82,13 @@ export async function firstLogin(
     nextProgress = elapsed() + PROGRESS_SECONDS;
   }
   throw failure;
+}
+
+function unanswered(seconds: number | undefined): PlayError {
+  return new PlayError({
+    kind: 'unreachable',
+    code: 'connection-timeout',
+    what: `the login did not finish within ${seconds} s`,
+    next: 'check that the host is up and runs sshd, or raise waitForLogin (--wait-for-login)',
+  });
 }

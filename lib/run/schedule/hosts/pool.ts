@@ -44,7 +44,7 @@ export interface PoolOptions {
   readonly sudoPassword?: (host: InventoryHost) => Secret | undefined;
   readonly run: Pick<
     RunOptions,
-    'undo' | 'signal' | 'scripts' | 'reconnectSeconds' | 'wait' | 'follow' | 'connect'
+    'undo' | 'signal' | 'scripts' | 'reconnectSeconds' | 'wait' | 'follow' | 'connect' | 'waitForLogin'
   >;
 }
 
@@ -288,6 +288,7 @@ export class Pool {
         this.#logins.has(host.name) || (await this.skipsWait.get(host.name)?.())
           ? undefined
           : loginWait?.(host),
+      seconds: run.waitForLogin,
       onProgress: (text) => emit({ type: 'warning', code: 'login-wait', host: host.name, text }),
       signal: run.signal,
     })

@@ -53,6 +53,26 @@ describe('the first login', () => {
       assert.deepEqual([seen.attempts, errors[0]?.code], [1, code]);
     });
 
+  it('pauses after a refused key, and reports it even if sshd then blocks the address', async function () {
+    this.timeout('1m');
+    const site = new Site();
+    let attempts = 0;
+    const connect: Connect = async () => {
+      const code = ++attempts === 1 ? 'login-refused' : 'connection-lost';
+      throw new PlayError({ kind: 'unreachable', code, what: code });
+    };
+    const { errors } = await site.run([play], { connect, waitForLogin: 3 });
+    assert.equal(errors[0]?.code, 'login-refused');
+    assert.ok(attempts <= 3, `${attempts} attempts`);
+  });
+
+  it('ends an attempt that outlasts waitForLogin', async function () {
+    this.timeout('1m');
+    const connect: Connect = () => new Promise(() => {});
+    const { errors, exitCode } = await new Site().run([play], { connect, waitForLogin: 1 });
+    assert.deepEqual([exitCode, errors[0]?.code, errors[0]?.host], [4, 'connection-timeout', 'h1']);
+  });
+
   it('stops waiting when the run is interrupted', async () => {
     const site = new Site();
     const stop = new AbortController();
