@@ -1,7 +1,8 @@
 import type { Reply } from '../../model/fact.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { defineCompose, defineContainers, down, makeTemporary } from './docker.ts';
-import { needsRestart } from './plan.ts';
+import { needsRestart, outdatedServices } from './plan.ts';
+import { renew } from './revision.ts';
 import { defineStart, EXPLAINED, quoteLog } from './start.ts';
 import type { Project } from './state.ts';
 import { discardRequest } from './undo.ts';
@@ -19,6 +20,7 @@ export function apply(want: ComposeWant, project: Project, isPlanned: boolean): 
   const stuck = names(
     containers.filter((each) => needsRestart(each) && names(services).includes(each.service)),
   );
+  const outdated = outdatedServices(project);
   const images = [...new Set(services.map(({ image }) => image))];
   const printImages = sh`docker image inspect --format '{{.Id}}' ${images}`;
   const imageIds = images.map((image) => services.find((each) => each.image === image)?.imageId).join('\n');
@@ -34,6 +36,7 @@ hashes=${services.map((each) => `${each.name} ${each.hash}`).join('\n')} within=
     !isPlanned && sh`if [ "$(${printImages})" = ${imageIds} ]; then echo ${UNCHANGED}; exit; fi`,
     obsolete.length + stuck.length > 0 && sh`docker stop ${obsolete} ${stuck} >/dev/null`,
     obsolete.length > 0 && sh`docker rm ${obsolete} >/dev/null`,
+    outdated.length > 0 && renew(outdated),
     services.length > 0 && sh`start`,
   );
 }

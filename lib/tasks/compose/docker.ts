@@ -6,18 +6,25 @@ import type { ComposeWant, Location } from './want.ts';
 
 export const RECORDS = 'compose.1';
 
-/** Defines `dc`, which is `docker compose` for a project. In a preview, `$root` is the prefix of all paths. */
+/**
+ * Defines `dc`, which is `docker compose` for a project, and `interpolate`, which resolves the Compose file on its stdin with the
+ * project's variables. In a preview, `$root` is the prefix of all paths.
+ */
 export function defineCompose(
   { path, files, envFiles }: Location,
   { project, profiles = [] }: Pick<ComposeWant, 'project' | 'profiles'>,
 ): Script {
+  const common = envFiles.reduce(
+    (all, file) => sh`${all} --env-file "\${root-}"${file}`,
+    sh`--ansi never --project-directory "$PWD"`,
+  );
   const options = [
     ...files.map((file) => sh`--file "\${root-}"${file}`),
-    ...envFiles.map((file) => sh`--env-file "\${root-}"${file}`),
     ...profiles.map((profile) => sh`--profile ${profile}`),
     ...(project === undefined ? [] : [sh`--project-name ${project}`]),
-  ].reduce((all, option) => sh`${all} ${option}`, sh`--ansi never --project-directory "$PWD"`);
-  return sh`dc() ( cd "\${root-}"${path} && exec docker compose ${options} "$@" </dev/null )`;
+  ].reduce((all, option) => sh`${all} ${option}`, common);
+  return sh`dc() ( cd "\${root-}"${path} && exec docker compose ${options} "$@" </dev/null )
+interpolate() ( cd "\${root-}"${path} && exec docker compose ${common} --file - config --format json )`;
 }
 
 /**

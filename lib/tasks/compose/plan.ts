@@ -1,6 +1,7 @@
 // Decides what happens to each service, and why.
 import { posix } from 'node:path';
 import type { Change } from '../../model/task.ts';
+import { describeConflict } from './conflicts.ts';
 import type { Service } from './services.ts';
 import type { Container, Project } from './state.ts';
 import type { ComposeWant } from './want.ts';
@@ -36,6 +37,8 @@ function actionOf(service: Service, project: Project): readonly [Step['action'],
     return ['recreated', 'its configuration or environment has changed'];
   if (own.some((each) => each.imageId !== imageId))
     return ['recreated', imageId ? 'its tag has moved to another image' : 'its image is missing'];
+  const changed = own.find((each) => each.changedDefinition)?.changedDefinition;
+  if (changed) return ['recreated', `its ${changed} has changed`];
   const replaced = project.services.find(
     (other) => service.attachedTo.includes(other.name) && actionOf(other, project)?.[0].endsWith('created'),
   );
@@ -61,6 +64,14 @@ function previousImage({ name, image, hash }: Service, { containers }: Project):
     ?.image;
 }
 
+/** The services that must be recreated, although `up` would leave one of their containers as it is. */
+export function outdatedServices({ services, containers }: Project): readonly string[] {
+  const isOutdated = ({ name, hash, replicas }: Service) =>
+    replicas > 0 &&
+    containers.some((each) => each.service === name && each.hash === hash && each.changedDefinition);
+  return services.filter(isOutdated).map(({ name }) => name);
+}
+
 /** `up` would leave such a container as it is. */
 export function needsRestart({ status, health }: Container): boolean {
   return status === 'paused' || status === 'restarting' || (status === 'running' && health === 'unhealthy');
@@ -81,7 +92,7 @@ export function diff(project: Project, want: ComposeWant): readonly Change[] {
   ];
 }
 
-function checkProject({ name, origin, defined, services }: Project, want: ComposeWant): void {
+function checkProject({ name, origin, defined, services, conflicts }: Project, want: ComposeWant): void {
   const { path, project, state, jobs = [] } = want;
   const baseName = (directory: string) =>
     posix
@@ -101,6 +112,8 @@ function checkProject({ name, origin, defined, services }: Project, want: Compos
   const unknown = state === 'absent' ? undefined : jobs.find((job) => !defined.includes(job));
   if (unknown !== undefined)
     throw new Error(`the job ${unknown} is none of the services: ${defined.join(', ')}`);
+  const conflict = conflicts.find(({ unmet }) => unmet.length > 0);
+  if (conflict) throw new Error(describeConflict(conflict, conflict.unmet, name));
   const missing = services.find((each) => !each.imageId && !each.isBuilt && each.pullPolicy === 'never');
   if (missing)
     throw new Error(
@@ -108,8 +121,16 @@ function checkProject({ name, origin, defined, services }: Project, want: Compos
     );
 }
 
+export function warnings(project: Project, want: ComposeWant): readonly string[] {
+  const conflicts = project.conflicts.filter(({ minor }) => minor.length > 0);
+  return [
+    ...imageWarnings(project, want),
+    ...conflicts.map((each) => describeConflict(each, each.minor, project.name)),
+  ];
+}
+
 /** Asks for a declaration where a service may change in a way that the probe can't see. */
-export function warnings({ services }: Project, { pull, build }: ComposeWant): readonly string[] {
+function imageWarnings({ services }: Project, { pull, build }: ComposeWant): readonly string[] {
   return services.flatMap(({ name, isPulled, isBuilt, pullPolicy }) => {
     if (isBuilt && build === undefined)
       return `service ${name} is built only if its image is missing: set build to 'always' or 'missing'`;

@@ -64,6 +64,7 @@ for directory in ${directories}; do mkdir -p "$root$directory" || exit; done`,
       for (const file of envFilesOf(rowsOf(reply, 'raw').join('\n')))
         if (file.startsWith(COPY)) requireKnown(file.slice(COPY.length));
         else if (file.startsWith('/')) requireUnchanged(pending, file);
+      rowsOf(reply, 'source').forEach(requireKnown);
       return parse(reply, want);
     },
   });

@@ -3,7 +3,10 @@ import { posix } from 'node:path';
 import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { abort, printedLines } from '../support/programs.ts';
+import { type Conflict, conflictsOf } from './conflicts.ts';
 import { defineCompose, defineContainers, printHashes } from './docker.ts';
+import { inspectDefinitions } from './inspect.ts';
+import { changedDefinitions } from './outdated.ts';
 import { parseServices, type Service } from './services.ts';
 import { type ComposeWant, type Location, locationOf } from './want.ts';
 
@@ -18,6 +21,8 @@ export interface Container {
   /** `none` without a health check. */
   readonly health: string;
   readonly exitCode: number;
+  /** A top-level definition that has changed since the container was created, such as `config nginx`. */
+  readonly changedDefinition?: string | undefined;
 }
 
 /** It has no value of an environment variable. */
@@ -29,6 +34,7 @@ export interface Project {
   /** The names of the services of all profiles. */
   readonly defined: readonly string[];
   readonly containers: readonly Container[];
+  readonly conflicts: readonly Conflict[];
   /** From where the newest container was created. */
   readonly origin: Location | undefined;
   /** Only with `removeVolumes`. */
@@ -73,6 +79,7 @@ tagged config "$config"; tagged hash "$hashes"; tagged defined "$defined"
 for image in $images; do tagged "image" "$image $(docker image inspect --format '{{.Id}}' "$image" 2>/dev/null)"; done`,
     sh`rows=$(containers) || exit
 tagged project "$project"; tagged container "$rows"`,
+    want.state !== 'absent' && inspectDefinitions(),
     want.removeVolumes &&
       sh`volumes=$(docker volume ls --quiet --filter "label=com.docker.compose.project=$project") && tagged volume "$volumes"`,
   );
@@ -93,11 +100,16 @@ export function parse(reply: Reply, want: ComposeWant): Project {
     new Map(rowsOf(reply, kind).map((row) => row.split(' ') as [string, string]));
   const rows = rowsOf(reply, 'container');
   const config = rowsOf(reply, 'config').join('\n');
+  const changedIn = changedDefinitions((kind) => rowsOf(reply, kind));
   return {
     name,
     services: config ? parseServices(config, pairs('hash'), pairs('image'), want.jobs ?? []) : [],
     defined: rowsOf(reply, 'defined').toSorted(),
-    containers: rows.toSorted().map(parseContainer),
+    containers: rows
+      .toSorted()
+      .map(parseContainer)
+      .map((each) => ({ ...each, changedDefinition: changedIn(each.name, each.service) })),
+    conflicts: conflictsOf((kind) => rowsOf(reply, kind)),
     origin: rows[0] === undefined ? undefined : parseOrigin(rows[0]),
     volumes: rowsOf(reply, 'volume').toSorted(),
   };

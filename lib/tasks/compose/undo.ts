@@ -5,6 +5,7 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { findRecords, writeRecord } from '../support/records.ts';
 import { defineCompose, defineContainers, down, printHashes, RECORDS, readRow } from './docker.ts';
 import { planOf } from './plan.ts';
+import { defineRenew, printRevision, recordRevision } from './revision.ts';
 import { defineStart } from './start.ts';
 import type { Project } from './state.ts';
 import { type ComposeWant, DEFAULT_WITHIN, locationOf } from './want.ts';
@@ -30,7 +31,12 @@ export function undo(want: ComposeWant, project: Project): Undo {
   // The value has no status: a container that crashes would otherwise count as changed since the run.
   const value: Restorable = {
     name: `containers of ${name}`,
-    read: lines(prepare, printRows(sh`printf '%s\n' "$service $hash $image $reference"`)),
+    read: lines(
+      prepare,
+      printRows(
+        sh`revision=$( ${printRevision()} ); printf '%s\n' "$service $hash $image $reference $revision"`,
+      ),
+    ),
     restore: sh`project=${name} previous=$(cat)
 if [ -z "$previous" ]; then ${down()}; else
 ${writeRecord(RECORDS, '/', REQUEST, sh`printf "%s\nprevious='%s'\n" ${request.quoted()} "$previous"`)}
@@ -73,6 +79,8 @@ function recreate(): Script {
 request=$(sed 1d ${REQUEST}); rm -f ${REQUEST}
 eval "$request"
 ${defineStart(sh`echo "service $service $1: see docker logs $name"`)}
+${defineRenew()}
+revision_now() { ${printRevision()}; }
 refuse() { printf 'the containers of %s stay as they are, because %s\n' "$project" "$1" >&2; exit 1; }
 defined=$(dc --profile '*' config --services) || refuse 'Compose cannot read the previous files'
 services= undefined=
@@ -82,17 +90,23 @@ done
 [ -n "$services" ] || refuse 'the files define none of the previous services'
 # shellcheck disable=SC2086
 config=$(dc config --format json $services) && hashes=$(${printHashes}) || refuse 'Compose cannot read the previous files'
-printf '%s\n' "$previous" | while read -r service hash image reference; do
+printf '%s\n' "$previous" | while read -r service hash image reference revision; do
   has "$services" "$service" || continue
-  printf '%s\n' "$hashes" | grep -qFx "$service $hash" ||
+  now=$(revision_now)
+  printf '%s\n' "$hashes" | grep -qFx "$service $hash" && { [ "$now" = "$revision" ] || [ "\${now%.*}" != "$(fingerprint)" ]; } ||
     refuse "the files do not give the previous configuration of $service: a file was not restored, an earlier run changed it, or a variable came from the option env"
   docker image inspect "$image" >/dev/null 2>&1 || refuse "the previous image of $service, $reference, was deleted"
 done
-printf '%s\n' "$previous" | while read -r service hash image reference; do
+printf '%s\n' "$previous" | while read -r service hash image reference revision; do
   ! has "$services" "$service" || [ "$(docker image inspect --format '{{.Id}}' "$reference" 2>/dev/null)" = "$image" ] || docker tag "$image" "$reference"
 done
 containers | while ${readRow}; do
   has "$services $undefined" "$service" || { docker stop "$name"; docker rm "$name"; } >/dev/null
+done
+printf '%s\n' "$previous" | while read -r service hash image reference revision; do
+  has "$services" "$service" && [ "$(revision_now)" != "$revision" ] || continue
+  renew --no-deps "$service"
+  ${recordRevision()}
 done
 # shellcheck disable=SC2086
 start --no-deps $services

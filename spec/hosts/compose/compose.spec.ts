@@ -265,6 +265,63 @@ describe('Docker Compose on a new host', function () {
       assert.match(said, /^service migrate has exited with code 3\n.*no database/s);
     });
 
+    it('rolls back a bad release after its retry', async () => {
+      const crash = { image, command: ['sh', '-c', 'exit 3'], restart: 'always' };
+      await changesOf(project({ app: { image, ports: ['8081:80'] } }));
+      for (const _ of [1, 2]) assert.equal((await play(project({ app: crash }, { within: 2 }))).exitCode, 2);
+      await rollBack();
+      assert.equal(await page(8081), 'one');
+    });
+
+    it('applies and rolls back configs and secrets, and rejects other network and volume settings', async () => {
+      const app = { image, configs: ['conf'], secrets: ['token', 'key'], volumes: ['data:/data'] };
+      const tasks = ({ conf = 'a', token = 'a', key = 'a', subnet = '10.77.1.0/24', data = {} }) => {
+        const definitions = {
+          services: { app, other: { image } },
+          configs: { conf: { content: `<$$${conf}>` } },
+          secrets: { token: { environment: 'TOKEN' }, key: { file: 'key' } },
+          networks: { default: { ipam: { config: [{ subnet }] } } },
+          volumes: { data },
+        };
+        return [
+          directory({ path }),
+          file({ path: `${path}/.env`, content: `TOKEN='$${token}'\n` }),
+          file({ path: `${path}/key`, content: key }),
+          file({ path: `${path}/compose.yaml`, content: JSON.stringify(definitions) }),
+          compose({ path, logins }),
+        ];
+      };
+      const seen = () => on(HOST, 'docker exec myapp-app-1 cat /conf /run/secrets/token /run/secrets/key');
+      const other = () => on(HOST, 'docker ps --quiet --filter name=myapp-other');
+      await changesOf(tasks({}).slice(0, -1));
+      await on(HOST, `cd ${quote(path)}; docker compose up --detach`);
+      assert.deepEqual(await changesOf(tasks({})), []);
+      const adopted = await other();
+      for (const [what, given, text] of [
+        ['config conf', { conf: 'b' }, '<$b>$aa'],
+        ['secret token', { conf: 'b', token: 'b' }, '<$b>$ba'],
+        ['secret key', { conf: 'b', token: 'b', key: 'b' }, '<$b>$bb'],
+      ] as const) {
+        const expected = [`service app recreated: its ${what} has changed`];
+        assert.deepEqual(await changesOf(tasks(given), true), expected);
+        assert.deepEqual(await changesOf(tasks(given)), expected);
+        assert.equal(await seen(), text);
+      }
+      await rollBack();
+      assert.equal(await seen(), '<$b>$ba');
+      await changesOf(tasks({ conf: 'c', token: 'b' }));
+      await rollBack();
+      assert.deepEqual(await changesOf(tasks({ conf: 'b', token: 'b' })), []);
+      const before = await ids();
+      assert.match(
+        (await play(tasks({ subnet: '10.77.2.0/24' }))).said,
+        /network myapp_default .* ipam.config/,
+      );
+      const data = { driver_opts: { type: 'tmpfs', device: 'tmpfs' } };
+      assert.match((await play(tasks({ data }))).said, /volume myapp_data .* driver_opts.device/);
+      assert.deepEqual([await ids(), await other()], [before, adopted]);
+    });
+
     it('says why it cannot roll back a variable of the option env', async () => {
       const [folder, definition] = project({ app: { image, environment: ['COLOR'] } });
       for (const COLOR of ['red', 'blue'])
