@@ -243,7 +243,7 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
   }).timeout((CYCLES + 2) * 60_000);
 
   it('reports a failed reload, and succeeds after the cause is removed', async () => {
-    const taken = await site(['--role', 'haproxy-build', ...options, '-e', 'haproxy_metrics_port=15672']);
+    const taken = await site(['--role', 'haproxy-build', ...options, '-e', 'haproxy_metrics_port=22']);
     assert.equal(taken.code, 2, troubles(taken));
     assert.match(troubles(taken), /still runs with the old one[\s\S]*cannot bind/);
     assert.equal(await on(PROXY, 'systemctl is-active haproxy'), 'active');

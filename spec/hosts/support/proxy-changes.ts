@@ -4,6 +4,8 @@ import { type Options, on, type Played, site, troubles } from './lab.ts';
 import { assertAsPredicted } from './outcomes.ts';
 
 const SECOND_VIP = '192.0.2.201';
+/** In use, but not by a listener that the inventory describes. */
+const SSH_PORT = 22;
 const FILES = '/etc/haproxy/* /etc/keepalived/*';
 
 const onProxies = (script: string) => Promise.all(PROXIES.map((host) => on(host, script)));
@@ -40,7 +42,7 @@ export function itProtectsTheActiveProxy(): void {
     const active = await vipHolder();
     const times = () => on(active, `stat -c %z ${FILES} /run/haproxy/haproxy.pid`);
     const before = await times();
-    await rollsBack({ haproxy_stats_port: 15672 }, /keeps its previous configuration of haproxy/);
+    await rollsBack({ haproxy_stats_port: SSH_PORT }, /keeps its previous configuration of haproxy/);
     assert.equal(await times(), before);
   });
 }

@@ -143,7 +143,7 @@ export const BAD_VALUES: Readonly<Record<string, Variables>> = {
   'a wrong check port': { keepalived_check_port: 8119 },
   'a loopback bind': { haproxy_front_bind: '127.0.0.1', haproxy_front_addresses: [] },
   'a closed backend port': { haproxy_backend_port: 5699 },
-  'a port in use': { haproxy_metrics_port: 15672 },
+  'a port in use': { haproxy_metrics_port: 22 },
   'a wrong check password': { ...MANAGEMENT_CHECK, haproxy_check_password: 'not-the-password' },
   'no weight': { haproxy_weight: 0 },
   'a missing interface': { keepalived_interface: 'eth9' },
