@@ -46,7 +46,7 @@ export function managementPorts(
 ): Readonly<Record<string, string>> {
   if (httpsPort === undefined) return {};
   // HAProxy's management check and its port for the UI need HTTP.
-  const http =
+  const http: Readonly<Record<string, string>> =
     'management.tcp.port' in given ? {} : { 'management.tcp.port': String(PLUGIN_PORTS.management) };
   return { ...http, 'management.ssl.port': String(httpsPort) };
 }

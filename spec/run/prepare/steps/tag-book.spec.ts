@@ -93,10 +93,13 @@ describe('an unknown tag', () => {
       assert.match(skip.of('warning')[0]?.text ?? '', /^--skip-tags: .* "nosuchtag"/);
     });
 
-    it('is not reported if no host reached a task', async () => {
+    it('is only a warning if no host is reachable', async () => {
       const site = new Site(undefined, ['h1', 'h2', 'h3']);
       assert.equal((await site.run(plays, { tags: ['laet'] })).exitCode, 4);
-      assert.deepEqual(site.of('warning'), []);
+      assert.deepEqual(
+        site.of('warning').map(({ code }) => code),
+        ['unknown-tag'],
+      );
     });
   });
 

@@ -175,7 +175,10 @@ describe('the code that stops a broker', () => {
     'roles/erlang-cookie/cookie.ts',
     'roles/operations/rabbit-forget/index.ts',
     'roles/operations/rabbit-start/advice.ts',
+    // It ends a boot that waits for a host which will not return.
+    'roles/operations/rabbit-start/without.ts',
     'roles/rabbit-join/application.ts',
+    'roles/rabbit-status/brokers.ts',
   ];
   const STOPS =
     /systemctl[^\n`]* (?:stop|restart) [^\n`]*\$\{BROKER_SERVICE\}|(?:restart|reload)\(BROKER_SERVICE\)|BROKER_SERVICE, state: '(?:stopped|restarted)'/;
