@@ -105,13 +105,13 @@ export function runsToUndo(
   return runs;
 }
 
-/** The run of the same playbook shortly before these runs, if they changed no file. Only a journal tells whether they retried it. */
+/** The run of the same playbook shortly before these runs, if they changed no file or setting. Only a journal tells whether they retried it. */
 export function possiblyRetried(
   accounts: readonly Account[],
   runs: readonly StoredRun[],
 ): StoredRun | undefined {
   const oldest = runs.at(-1);
-  if (!oldest || accounts.some((account) => historyIn(account, runs).paths.length > 0)) return undefined;
+  if (!oldest || accounts.some((account) => hasChanges(historyIn(account, runs)))) return undefined;
   return newestFirst(accounts.map(({ store }) => store)).find(({ playbook, since }) => {
     const age = Date.parse(oldest.since) - Date.parse(since);
     return playbook === oldest.playbook && age > 0 && age <= RETRY_MS;
