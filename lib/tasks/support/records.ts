@@ -29,7 +29,7 @@ export function recordFile(path: string): Script {
 
 /**
  * Code to append to a script. It replaces a record with the output of `print`, and deletes the records of paths that no longer
- * exist. A failure does not fail the change.
+ * exist. It keeps records for a day, because a parallel task may be about to create its path. A failure does not fail the change.
  */
 export function writeRecord(store: Store, path: string, file: Script, print: Script): Script {
   return addition(sh`
@@ -40,7 +40,7 @@ ${findRecords(store)}
   elif (umask 022; mkdir -p -- "\${records%/*}" && mkdir -m 700 -- "$records") 2>/dev/null; then break; fi
 done
 for record in "$records"/*; do
-  if [ -f "$record" ] && IFS= read -r subject <"$record" && [ ! -e "$subject" ]; then rm -f -- "$record"; fi
+  if [ -f "$record" ] && IFS= read -r subject <"$record" && [ ! -e "$subject" ]; then find "$record" -mtime +0 -exec rm -f -- {} +; fi
 done
 record=${file}
 { printf '%s\n' ${path.replaceAll('\n', ' ')}; ${print}; } >"$record.new" && mv -f -- "$record.new" "$record"

@@ -242,6 +242,15 @@ describe('the members of an archive', () => {
       assert.equal(read('bin/go conf data'), 'v1 edited data');
     });
 
+  it('stay recorded if another archive is unpacked while their directory is missing', async () => {
+    const task = pack('v1', 'bin/go conf', { merge: false });
+    await world().change([task]);
+    world().sh('mv opt away');
+    await world().change([pack('v2', 'tool', { merge: false, to: world().at('other') })]);
+    world().sh('mv away opt; rm opt/bin/go');
+    assert.equal(await statuses([task]), 'changed');
+  });
+
   it('are not restored if a command moves or deletes them', async () => {
     const cwd = world().at('opt');
     const tasks = [
