@@ -1,4 +1,5 @@
 // Environment variables of plays, blocks and tasks.
+import { currentStack } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import { type Script, sh } from '../util/sh.ts';
@@ -30,7 +31,7 @@ export function checkEnvironment(given: unknown, context: CheckContext): Environ
   const invalid = Object.keys(env).find((name) => !/^[A-Za-z_]\w*$/.test(name));
   if (invalid !== undefined)
     throw inputError(`'${invalid}' in env of ${context.subject} is not the name of a variable`, {
-      where: ownPlace(context.origin ?? new Error()) ?? {},
+      where: ownPlace(context.origin ?? currentStack()) ?? {},
       next: 'use only letters, digits and underscores',
       cause: SLIP,
     });

@@ -3,6 +3,18 @@ import { fileURLToPath } from 'node:url';
 /** An error, or another object with a stack. */
 export type Traced = Pick<Error, 'stack'>;
 
+/** More than the library's own frames between a user's call and any capture. The default of Node.js, 10, is not. */
+const MAX_FRAMES = 25;
+
+/** An error whose stack reaches the user's code, whatever `Error.stackTraceLimit` the process has. */
+export function currentStack(): Error {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = MAX_FRAMES;
+  const error = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  return error;
+}
+
 /** A stack with only the caller of a running function. More would keep the objects of a run alive. */
 export function traceCaller(called: (...args: never[]) => unknown): Traced {
   const { stackTraceLimit } = Error;

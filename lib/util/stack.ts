@@ -3,6 +3,7 @@ import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { createJiti as CreateJiti } from 'jiti';
+import { currentStack } from './caller.ts';
 import { keepingErrorFields } from './error-fields.ts';
 import { recordCaller } from './files/build-folders.ts';
 import { packageRoot } from './package.ts';
@@ -26,7 +27,7 @@ const WRAPPER =
  * no other file is in it.
  */
 export function callerFolder(): string {
-  const caller = framesOf(new Error()).find(({ file }) => !isEngine(file));
+  const caller = framesOf(currentStack()).find(({ file }) => !isEngine(file));
   if (caller === undefined) return process.cwd();
   recordCaller(caller.file);
   return dirname(caller.file);

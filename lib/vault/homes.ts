@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import PQueue from 'p-queue';
+import { currentStack } from '../util/caller.ts';
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
 import { expandHome } from '../util/files/home.ts';
 import { orInterrupted, runSignal } from '../util/interrupt.ts';
@@ -118,6 +119,6 @@ function withoutNewline(text: string): string {
 
 /** The place of the call in the user's own files, found only if an error needs it. */
 function callPlace(): () => Place {
-  const call = new Error();
+  const call = currentStack();
   return () => ownPlace(call) ?? {};
 }

@@ -1,4 +1,5 @@
 // The one place where arguments and options are validated: the result has the declared type, or the call throws.
+import { currentStack } from '../../util/caller.ts';
 import { filePlace } from '../../util/errors.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { ownPlace } from '../../util/stack.ts';
@@ -26,11 +27,11 @@ export function checkShape<T>(given: T, shape: ObjectShape, context: CheckContex
   const value = convert(given, [shape], '', findings) as T;
   const { mismatches, revealed, looseBooleans, hasUnknownKeys } = findings;
   const ofModes = findings.modes.flatMap(([path, mode]) =>
-    checkNumericMode(path, mode, () => ownPlace(context.origin ?? new Error())),
+    checkNumericMode(path, mode, () => ownPlace(context.origin ?? currentStack())),
   );
   if (mismatches.length + looseBooleans.length === 0 && !hasUnknownKeys)
     return { value, warnings: ofModes, revealed };
-  const { subject, origin = new Error() } = context;
+  const { subject, origin = currentStack() } = context;
   const warnings = checkKeys(given, { ...context, keys: keysOfShapes(shape), origin });
   // Unset values come first: the search for their variable replaces other unset variables with a placeholder.
   const mismatch = mismatches.find((each) => (each.value ?? null) === null) ?? mismatches[0];

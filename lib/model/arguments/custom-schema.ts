@@ -1,4 +1,5 @@
 // The arguments of a custom task type get the conversions of the built-in types, and then the remaining rules of their schema.
+import { currentStack } from '../../util/caller.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { isMap } from '../../util/kinds.ts';
 import { secretsIn } from '../../util/secrets/secret.ts';
@@ -36,7 +37,7 @@ export function checkSchema<T>(
       messages.push(`${path || 'the arguments'} of ${context.subject}: ${message}`);
   if (messages.length === 0) return { ...checked, value };
   const what = redacted(messages.join('; '), [...checked.revealed, ...secretsIn(values)]);
-  throw new ArgumentError(what, ownPlace(new Error()), 'correct the value, or the variable that sets it');
+  throw new ArgumentError(what, ownPlace(currentStack()), 'correct the value, or the variable that sets it');
 }
 
 function prepare(schema: VarsSchema | StandardSchema, subject: string): Prepared {
@@ -45,7 +46,7 @@ function prepare(schema: VarsSchema | StandardSchema, subject: string): Prepared
   if (json.type !== 'object' || !isMap(json.properties))
     throw new ArgumentError(
       `${name} must describe an object`,
-      ownPlace(new Error()),
+      ownPlace(currentStack()),
       "write { type: 'object', properties: { … } }",
     );
   const typed = Object.entries(json.properties).filter(([, each]) =>

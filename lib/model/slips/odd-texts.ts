@@ -1,4 +1,5 @@
 // JavaScript turns any value into text. A task notes the texts that look like the result of that, and the run judges them.
+import { currentStack } from '../../util/caller.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
@@ -33,7 +34,7 @@ export function oddTexts(given: readonly unknown[]): OddTexts | undefined {
       texts.push('[object Object]');
     else if (value instanceof Secret && value.matches(/undefined/, false)) texts.push('undefined');
   }
-  return texts.length > 0 ? { texts, origin: new Error() } : undefined;
+  return texts.length > 0 ? { texts, origin: currentStack() } : undefined;
 }
 
 /** The words of {@link NO_TEXT} that hosts have printed in this run. A task may pass them on. */

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { currentStack } from '../../util/caller.ts';
 import { filePlace, inputError, type Place, PlayError } from '../../util/errors.ts';
 import { ownPlace } from '../../util/stack.ts';
 import { isSlip } from '../../util/text/nearest.ts';
@@ -42,7 +43,7 @@ export function checkKeys(
     if (known !== undefined)
       return checkKeys(value[key], { keys: known, subject: `${key} of ${subject}`, origin });
     const what = `unknown key "${key}" in ${subject}`;
-    const where = placeOfKey(key, ownPlace(origin ?? new Error()) ?? {});
+    const where = placeOfKey(key, ownPlace(origin ?? currentStack()) ?? {});
     const advice = expected.advice?.(key);
     const meant = advice ? undefined : [...keys.keys()].find((each) => isMisspelt(key, each, each in value));
     if (meant !== undefined) throw inputError(what, { where, next: `did you mean "${meant}"?`, cause: SLIP });
@@ -83,7 +84,7 @@ const origins = new WeakMap<object, Error>();
 
 /** Remembers the present stack for an object whose keys are checked later. */
 export function withOrigin<T extends object>(value: T): T {
-  if (isPlainObject(value)) origins.set(value, new Error());
+  if (isPlainObject(value)) origins.set(value, currentStack());
   return value;
 }
 

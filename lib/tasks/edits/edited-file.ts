@@ -1,6 +1,7 @@
 import { containsRevealedSecret } from '../../model/arguments/plain-secrets.ts';
 import { defineFact } from '../../model/fact.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
+import { currentStack } from '../../util/caller.ts';
 import type { Origin } from '../../util/secrets/origin.ts';
 import { findOrigin, hasPlainValues } from '../../util/secrets/plain-values.ts';
 import { type Script, sh } from '../../util/sh.ts';
@@ -126,7 +127,7 @@ export function editType<Want>(
     ...own,
     validate(want) {
       own.validate?.(want);
-      if (hasPlainValues() && callerFile(new Error()) !== undefined) ofUser.add(Object(want));
+      if (hasPlainValues() && callerFile(currentStack()) !== undefined) ofUser.add(Object(want));
       const { file } = editOf(want);
       hostPath(file.path);
       validateAttributes(file);

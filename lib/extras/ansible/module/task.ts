@@ -6,6 +6,7 @@ import type { Retry } from '../../../model/flow/retry.ts';
 import type { Task, WrittenTaskOptions } from '../../../model/task.ts';
 import { type ScriptContext, validateContext } from '../../../tasks/commands/script-context.ts';
 import { SHAPES } from '../../../tasks/support/argument-shapes.ts';
+import { currentStack } from '../../../util/caller.ts';
 import { shortenedTitle } from '../../../util/secrets/plain-values.ts';
 import { sh } from '../../../util/sh.ts';
 import { callerFile } from '../../../util/stack.ts';
@@ -97,7 +98,7 @@ export function moduleTask(name: string, args: Want['args'], options: ModuleOpti
       : typeof value === 'boolean' || (value ?? null) === null,
   );
   const env = needsShell ? undefined : (given as Want['env']);
-  const caller = callerFile(new Error());
+  const caller = callerFile(currentStack());
   const until = retry?.until;
   const withData = typeof until === 'function' && {
     until: (reply: Reply) => until({ ...reply, data: dataOf(reply) }),

@@ -1,9 +1,11 @@
 // A template literal turns a map into `[object Object]` and a variable without a value into `null`. As for unset variables, the
 // code that has returned such a text is called again, with watched variables.
+
 import type { Vars } from '../../../inventory/inventory.ts';
 import { withoutTemplates } from '../../../inventory/vars/templates.ts';
 import { isPlainObject, SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Task } from '../../../model/task.ts';
+import { currentStack } from '../../../util/caller.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
 import { ownPlace, stackLines } from '../../../util/stack.ts';
 import type { OnUnset } from './watch.ts';
@@ -28,9 +30,9 @@ export async function findOddVar(
   // Each place in the code that reads a variable has a trial of its own.
   const reads = new Map<string, { readonly path: string; readonly trace: Error }>();
   const readAs = (key?: string, value?: unknown) => (path: string) => {
-    const trace = new Error();
-    // This function, the watcher, and the code that reads.
-    const own = path.replaceAll(/\.\d+(?=\.|$)/g, '') + stackLines(trace).split('\n', 3);
+    const trace = currentStack();
+    // The capture, this function, the watcher, and the code that reads.
+    const own = path.replaceAll(/\.\d+(?=\.|$)/g, '') + stackLines(trace).split('\n', 4);
     if (key === undefined && !reads.has(own)) reads.set(own, { path, trace });
     return own === key ? value : null;
   };

@@ -1,9 +1,11 @@
 // A template literal turns an unset variable into the text `undefined`, which users' own texts may contain, too. So code that
 // returns this word is called again, with null for one unset variable. `??`, `?.` and conditions treat both alike; only a
 // conversion to text puts `null` where `undefined` was.
+
 import { notified } from '../../../model/handler.ts';
 import { isPlainObject, SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Task } from '../../../model/task.ts';
+import { currentStack } from '../../../util/caller.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { Script } from '../../../util/sh.ts';
@@ -48,9 +50,9 @@ export async function findUnsetVars(
       const name = `${path.replaceAll(/\.\d+\./g, '.')} `;
       // Stacks take long.
       if (key !== undefined && !key.startsWith(name)) return undefined;
-      const trace = new Error();
-      // This function, the watcher, and the code that reads.
-      const own = name + stackLines(trace).split('\n', 3);
+      const trace = currentStack();
+      // The capture, this function, the watcher, and the code that reads.
+      const own = name + stackLines(trace).split('\n', 4);
       if (key === undefined && !reads.has(own)) reads.set(own, { path, siblings, trace });
       return own === key ? value : undefined;
     });
