@@ -38,6 +38,12 @@ export function linesOf(text: string): readonly string[] {
   return all;
 }
 
+export function countLineBreaks(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count += 1;
+  return count;
+}
+
 /** Returns the text with other lines in place of `count` lines from the index `at`. */
 export function spliced(text: string, at: number, count: number, added: readonly string[]): string {
   const end = usualEnd(text);

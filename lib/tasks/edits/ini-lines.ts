@@ -1,5 +1,6 @@
 // Reads INI files. Their dialects differ in what continues a value, and a file does not say which one it has.
-import { linesOf } from './edit.ts';
+import { escapeRegex } from '../../util/text/glob.ts';
+import { countLineBreaks, linesOf } from './edit.ts';
 
 export interface IniLine {
   readonly at: number;
@@ -23,8 +24,31 @@ const WITH_BACKSLASH =
 /** Files of MySQL and PHP: neither does. */
 const WITH_SINGLE_LINES = /\.cnf$|\/php[^/]*\.ini$|\/php\//;
 
-/** @param wanted the key that is searched for: it may have a colon itself */
-export function iniLines(text: string, path: string, wanted: string | undefined): readonly IniLine[] {
+/**
+ * The lines that decide a key of a section: from the section's first header to the header after its last one. A header ends every
+ * value unless a backslash precedes it, so the rest of a large file needs no parsing. All lines if the section is missing.
+ */
+export function linesForKey(text: string, path: string, section: string, key: string): readonly IniLine[] {
+  const headers = [...text.matchAll(new RegExp(`\\[\\s*${escapeRegex(section)}\\s*\\]`, 'g'))];
+  const [first, last] = [headers[0], headers.at(-1)];
+  if (!first || !last || section === '' || /\\\r?\n/.test(text)) return iniLines(text, path, key);
+  const start = text.lastIndexOf('\n', first.index) + 1;
+  const next = /\n\[[^\]\r\n]*\]\r?\n/.exec(text.slice(last.index));
+  const part = text.slice(start, next ? last.index + next.index + next[0].length : undefined);
+  const lines = iniLines(part, path, key, countLineBreaks(text.slice(0, start)));
+  return lines.some((line) => line.section === section) ? lines : iniLines(text, path, key);
+}
+
+/**
+ * @param wanted the key that is searched for: it may have a colon itself
+ * @param offset the index of the first line, if the text is a part of a file
+ */
+export function iniLines(
+  text: string,
+  path: string,
+  wanted: string | undefined,
+  offset = 0,
+): readonly IniLine[] {
   const hasBackslash = WITH_BACKSLASH.test(path);
   const isKnown = hasBackslash || WITH_SINGLE_LINES.test(path);
   let [section, header] = ['', -1];
@@ -32,7 +56,8 @@ export function iniLines(text: string, path: string, wanted: string | undefined)
   /** The setting whose quote or bracket is open, with its text so far. */
   let open: { readonly setting: IniLine; readonly text: string } | undefined;
   let isContinued = false;
-  return linesOf(text).map((line, at): IniLine => {
+  return linesOf(text).map((line, index): IniLine => {
+    const at = offset + index;
     const indent = line.slice(0, line.length - line.trimStart().length);
     const first = line.charAt(indent.length);
     if (first === '' || first === '#' || first === ';') {

@@ -1,5 +1,5 @@
 import { spliced } from './edit.ts';
-import { type IniLine, iniLines } from './ini-lines.ts';
+import { type IniLine, iniLines, linesForKey } from './ini-lines.ts';
 
 /** One key of an INI file, or without a key a whole section. The section above the first header is `''`. */
 export interface IniEdit {
@@ -20,7 +20,7 @@ const OTHER_FORMAT = /^\s*(?:\{\s*"|<\?xml|---\r?\n)/;
 export function withSetting(text: string, edit: IniEdit): string {
   if (text.startsWith(BOM)) return BOM + withSetting(text.slice(1), edit);
   const { section, key, only } = edit;
-  const all = iniLines(text, edit.path, key);
+  const all = key === undefined ? iniLines(text, edit.path, key) : linesForKey(text, edit.path, section, key);
   const inside = all.filter((line) => line.section === section);
   const own = inside.filter((line) => key === undefined || (line.key === key && line.kind !== 'comment'));
   const { gone, values } = differenceOf(own, edit);
@@ -78,7 +78,7 @@ function differenceOf(own: readonly IniLine[], { values, only }: IniEdit) {
 
 /** Whether a setting in place of this comment would cut a value in two. */
 function isWithinValue(all: readonly IniLine[], { at }: IniLine): boolean {
-  const next = all.slice(at).find(({ kind }) => kind !== 'comment');
+  const next = all.find((line) => line.at >= at && line.kind !== 'comment');
   return next?.kind === 'continuation' || next?.maybePartOf !== undefined;
 }
 
