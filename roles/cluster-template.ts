@@ -137,6 +137,8 @@ proxies:
     # HAProxy checks ports 5672 and 15672 of the brokers. \`amqp\` needs only 5672, but the brokers log each of its checks.
     haproxy_check: management
     haproxy_check_uri: /
+    # HAProxy then drops a silent broker within 3 s, before clients reconnect through the other proxy.
+    haproxy_check_inter: 750
     # The versions to compile. They change only when you change them.
     haproxy_version: ${CURRENT.haproxy}
     keepalived_version: ${CURRENT.keepalived}
