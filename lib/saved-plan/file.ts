@@ -15,7 +15,11 @@ import { absolutePath } from '../util/working-directory.ts';
 import { buildHash, variablesHash } from './versions/origin.ts';
 import { wantOf } from './versions/want.ts';
 
-/** Increases when a release hashes predicted changes differently. `versions/` compares plans with a lower one. */
+/**
+ * Increases when a release hashes predicted changes differently. `versions/` compares plans with a lower one.
+ * Version 1 has no hashes of secrets, and version 2 has none of variables or of arguments that the plan does not show.
+ * No version can compare functions or the scripts of shipped roles once an upgrade has changed a task's script.
+ */
 const BASIS_VERSION = 3;
 
 /** A plan: the journal of a run in check mode. Its first entry also has hashes of what it was made from. */
