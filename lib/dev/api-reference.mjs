@@ -41,8 +41,9 @@ export function apiReference(root) {
     const tableOf = (/** @type {typeof listed} */ group) =>
       table(
         [...(rest === undefined ? [] : ['NAME']), 'export', 'description'],
-        group.map(({ module, heading, summary }) => [
-          ...(module ? [`\`${module}\``] : []),
+        group.map(({ module, heading, summary }, index) => [
+          // Only the first row of a module names it.
+          ...(module ? [module === group[index - 1]?.module ? '' : `\`${module}\``] : []),
           `\`${heading}\``,
           summary,
         ]),

@@ -92,9 +92,15 @@ export async function allVariables(root) {
     );
     if (!main.params && own.length > 0)
       parts.push(varsTable({ ...main.vars, properties: Object.fromEntries(own) }));
-    for (const { params, exported } of [main, ...others])
-      if (Object.keys(params?.properties ?? {}).length > 0)
-        parts.push(varsTable(params, `parameter of \`${exported}\``));
+    const operations = [main, ...others].filter(
+      ({ params }) => Object.keys(params?.properties ?? {}).length > 0,
+    );
+    // Operations with the same parameters share a table.
+    for (const table of new Set(operations.map(({ params }) => varsTable(params)))) {
+      const users = operations.filter(({ params }) => varsTable(params) === table);
+      const names = users.map(({ exported }) => `\`${exported}\``).join(' and ');
+      parts.push(varsTable(users[0].params, `parameter of ${names}`));
+    }
   }
   return parts.join('\n\n');
 }

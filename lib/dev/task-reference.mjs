@@ -14,10 +14,15 @@ const DEFAULT = / ?\bDefault:? (.*?)\.(?= |$)/;
 const RELATED = new Map([
   ['action', 'command'],
   ['archive', 'download'],
+  ['directory', 'permissions'],
+  ['download', 'permissions'],
+  ['http', 'download'],
   ['iniSetting', 'line'],
+  ['pip', 'command'],
   ['replace', 'line'],
   ['template', 'file'],
   ['textBlock', 'line'],
+  ['touch', 'permissions'],
 ]);
 
 /**
@@ -113,7 +118,7 @@ function argumentTable(forms) {
       .join(' | ')
       .replace(/^\((.* => .*)\)$/, (whole, inner) => (whole.includes(') | ') ? whole : inner));
     const doc = prose(all.find((each) => each.doc)?.doc ?? '');
-    const usual = DEFAULT.exec(doc)?.[1] ?? (type === 'boolean' ? '`false`' : 'none');
+    const usual = DEFAULT.exec(doc)?.[1] ?? (type === 'boolean' ? '`false`' : '');
     const description = doc.replace(DEFAULT, '');
     if (description === '')
       throw new Error(`the argument ${name} beside ${names[0]} needs a description in its doc comment`);
