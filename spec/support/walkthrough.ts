@@ -30,10 +30,11 @@ export async function follow(page: string, directory: string, shell: Shell): Pro
   return codes;
 }
 
-/** Durations and the widths of columns differ between runs. */
+/** Durations and the widths of columns differ between runs. Only a slow task shows its duration. */
 function normalized(output: string): string {
   return output
     .replaceAll(/\b(\d+ min )?[\d.]+ (ms|s|min)\b/g, 'TIME')
+    .replaceAll(' (TIME)', '')
     .replaceAll(/\s+/g, ' ')
     .trim();
 }
