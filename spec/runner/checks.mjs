@@ -8,6 +8,8 @@ import { root } from './files.mjs';
 import { NODE_LINES, nodeLine } from './node-line.mjs';
 import { makeResult } from './results.mjs';
 
+const MAX_REASON_LENGTH = 300;
+
 /** @typedef {{ name: string, run: () => Promise<import('./results.mjs').Result> }} Check */
 
 /**
@@ -20,8 +22,14 @@ function check(name, prepare) {
     console.log(`\n== ${name}`);
     const started = performance.now();
     const [command = '', ...args] = prepare();
-    const failures = await once(spawn(command, args, { stdio: 'inherit' }), 'close').then(
-      ([status, signal]) => (status === 0 ? [] : [signal ?? `exit code ${status}`]),
+    const child = spawn(command, args, { stdio: ['inherit', 'inherit', 'pipe'] });
+    let errors = '';
+    child.stderr.on('data', (chunk) => {
+      process.stderr.write(chunk);
+      errors = `${errors}${chunk}`.replaceAll(/\s+/g, ' ').slice(-MAX_REASON_LENGTH);
+    });
+    const failures = await once(child, 'close').then(
+      ([status, signal]) => (status === 0 ? [] : [`${signal ?? `exit code ${status}`} ${errors}`.trim()]),
       (error) => [error.message],
     );
     const seconds = (performance.now() - started) / 1000;
