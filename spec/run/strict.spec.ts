@@ -230,6 +230,13 @@ describe('strict', () => {
     assert.deepEqual([exitCode, codes(site)], [0, ['role']]);
   });
 
+  it('stops a mistake although the role allows another code', async () => {
+    const site = new Site(undefined, ['h9']);
+    const play = MISTAKES['a query of a host that is down']?.play({ allow: ['unknown-group'] }) ?? {};
+    assert.notEqual((await site.run([play], STRICT)).exitCode, 0);
+    assert.deepEqual(written(site), []);
+  });
+
   it('rejects an unknown code in allow', () => {
     const allow = ['unknown-groups'] as unknown as StrictCode[];
     assert.throws(() => playSteps('r', [], { allow }), { next: /the codes are: .*unknown-group,/ });
@@ -304,6 +311,12 @@ describe('a task with once', () => {
       [written(site), names.filter((name) => site.host(name).values.has('rescued'))],
       [[], names],
     );
+  });
+
+  it('does not stop the cleanup of the other hosts with strict', async () => {
+    const site = failing();
+    await site.run([{ tasks: block({ tasks: [check(false)], always: [migrate, deploy] }) }], STRICT);
+    assert.deepEqual(written(site), ['h2', 'h3']);
   });
 
   it("does not stop a play's undo with strict", async () => {

@@ -79,6 +79,13 @@ esac`;
     assert.equal(await reloads(tasks), 'reload A=1\nB=1');
   });
 
+  it('reloads it although a service task for another unit follows', async () => {
+    // With an entry in the log, the other unit needs no reload.
+    world.sh(`echo earlier >${world.top}/log`);
+    const tasks = [file(job), service({ name: 'other', state: 'started' })];
+    assert.equal(await reloads(tasks), 'earlier\nreload new');
+  });
+
   it('reloads it although the next task fails', async () => {
     const invalid = file({ path: `${UNITS}/other`, content: '', validate: () => sh`false` });
     assert.equal(await reloads([file(job), invalid]), 'reload new');

@@ -33,6 +33,12 @@ describe('user', () => {
       assert.throws(() => changes(wrong, ''), /expires must be a date/);
   });
 
+  it('never sets the expiry to day 0, which some programs read as never', () => {
+    assert.deepEqual(assess({ expires: 0 }, `${ann}\nexpires `).changes, [
+      { what: 'expires', from: 'never', to: '1970-01-02' },
+    ]);
+  });
+
   it('keeps other groups unless onlyGroups is set', () => {
     assert.deepEqual(assess({ groups: ['adm'] }).changes, [
       { what: 'groups', from: 'sudo,users', to: 'adm,sudo,users' },
