@@ -114,7 +114,11 @@ export class StepRecords {
 
 /** The host can't evaluate `failedWhen`, so the exit code of such a task is ignored. */
 function asRepeated({ task, apply }: TaskChange): Footprint {
-  const script = task.judge?.failure ? lines(sh`trap 'exit 0' EXIT`, apply.script) : apply.script;
+  const script = lines(
+    task.hasSecretOutput && sh`exec >/dev/null 2>&1`,
+    task.judge?.failure && sh`trap 'exit 0' EXIT`,
+    apply.script,
+  );
   return { paths: [], values: [], isComplete: true, repeat: { name: task.title, script } };
 }
 

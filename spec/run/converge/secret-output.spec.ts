@@ -47,6 +47,35 @@ describe('secret output', () => {
     assert.equal(world().sh('stat -c %a copy; cat copy'), '600\nuser=shop\nk7-example');
   });
 
+  it('is not shown when undo repeats the task', async () => {
+    const run = sh`${print()}; echo >>${world().at('count')}`;
+    await play([
+      file({ path: world().at('conf'), content: 'new' }),
+      action({ title: 'read', run, secret: true, changedWhen: false }),
+    ]);
+    const { exitCode, events } = await world().undo();
+    assert.deepEqual(
+      [exitCode, world().sh('wc -l <count'), JSON.stringify(events).includes('k7-exa')],
+      [0, '2', false],
+    );
+  });
+
+  it('is generated once for all hosts, as in the manual', async () => {
+    const path = world().at('generated');
+    const inventory = await parseInventory('all: { hosts: { db1:, web1:, web2: } }', 'hosts.yml');
+    const read = action(
+      { title: 'read', run: sh`cat ${path}`, secret: true, changedWhen: false },
+      { on: 'db1' },
+    );
+    const tasks = ({ name }: { name: string }) => [
+      command({ run: sh`sleep 0.3; echo k7-$$ >>${path}`, creates: path }, { on: 'db1', once: true }),
+      ...withResult(read, ({ stdout }) => [file({ path: world().at(`copy-${name}`), content: stdout })]),
+    ];
+    const { exitCode, said } = await play(tasks, { inventory });
+    assert.equal(exitCode, 0, said);
+    assert.equal(world().sh('grep -hx "$(cat generated)" generated copy-* | wc -l'), '4');
+  });
+
   it('is masked in the output of a later task if it is one line', async () => {
     const run = sh`tail -n 1 ${world().at('password')}`;
     const { exitCode, isExposed } = await play([
