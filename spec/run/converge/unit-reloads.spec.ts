@@ -31,6 +31,7 @@ describe('a task that changes a unit file', () => {
 cd ${world.top}
 case $* in
   *daemon-reload) [ ! -e broken ] || { echo no bus >&2; exit 1; }; echo "reload $(cat units/job.service units/*.d/* 2>/dev/null)" >>log ;;
+  'show -p ActiveState '*) echo ActiveState=active ;;
   *) printf 'LoadState=loaded\\nActiveState=active\\n'; [ -s log ] || echo NeedDaemonReload=yes ;;
 esac`;
     world.sh(
@@ -121,7 +122,7 @@ esac`;
       file({ path: `${world.top}/seen`, content: '', validate: () => sh`[ ! -s ${world.top}/log ]` }),
       service({ name: 'job', state: 'started' }),
     ];
-    await reloads(tasks);
+    assert.match(await reloads(tasks), /^reload new/);
     assert.match(world.sh(`ls ${world.top}`), /seen/);
   });
 
