@@ -62,9 +62,11 @@ describe('compose', () => {
   });
 
   it('removes services that are not defined, but not those of other profiles', () => {
-    assert.deepEqual(changes({}, [row('old'), row('debug'), 'defined debug']), [
-      'service old removed: the files do not define it',
-    ]);
+    const rows = [row('old'), row('debug'), 'defined debug'];
+    assert.deepEqual(changes({}, rows), ['service old removed: the files do not define it']);
+    const script = String(assess({}, rows).apply().script);
+    assert.match(script, /docker rm shop-old-1 /);
+    assert.doesNotMatch(script, /shop-debug-1/);
   });
 
   it('recreates a service with the service whose network it uses', () => {
