@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Gate, GateContext } from '../../../../../lib/index.ts';
 import { Handoffs, handoffContext } from '../../../../../lib/run/prepare/steps/handoffs.ts';
+import { SILENT } from '../../../../../roles/domain/rabbitmq/erlang/evaluate.ts';
+import { readCookie } from '../../../../../roles/domain/rabbitmq/facts/cookie.ts';
 import type { Snapshot } from '../../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { completeCluster, oneCluster } from '../../../../../roles/domain/rabbitmq/gates/one-cluster.ts';
 import { answer, down, known as knownHost, running, user } from '../nodes.ts';
@@ -182,6 +184,24 @@ describe('the gates for a complete cluster', () => {
     assert.deepEqual(await now.check({ ...context, roles: ['ha-policy'] }), [
       'rabbit@c is a member but does not run: ts-play start-cluster.ts -i INVENTORY starts it',
     ]);
+  });
+
+  it('let only erlang-cookie run while a broker is silent because of its cookie file', async () => {
+    const { context } = contextOf(() => stopped);
+    const reasons = (role: string, cookieOfC: string) => {
+      const query: GateContext['query'] = async (hosts, fact) => {
+        const replyOf = (name: string) => {
+          const reply = answer(stopped[name as keyof typeof stopped]);
+          if (fact.name === readCookie.name) return { ...reply, stdout: name === 'c' ? cookieOfC : 'SHARED' };
+          return name === 'c' ? { ...reply, stdout: `${reply.stdout}\n${SILENT}` } : reply;
+        };
+        return new Map(hosts.map(({ name }) => [name, fact.parse(replyOf(name))]));
+      };
+      return complete.check({ ...context, query, roles: [role] });
+    };
+    assert.deepEqual(await reasons('erlang-cookie', 'OTHER'), []);
+    assert.match((await reasons('ha-policy', 'OTHER')).join(), /--role erlang-cookie repairs it/);
+    assert.match((await reasons('erlang-cookie', 'SHARED')).join(), /runs, but does not answer/);
   });
 
   it('ignore a host that does not answer', async () => {
