@@ -1,8 +1,8 @@
 import type { Reply } from '../../model/fact.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { defineCompose, defineContainers, down, makeTemporary } from './docker.ts';
-import { needsRestart, outdatedServices } from './plan.ts';
-import { renew } from './revision.ts';
+import { containersToStop, outdatedServices, planOf } from './plan.ts';
+import { recordNewRevisions } from './revision.ts';
 import { defineStart, EXPLAINED, quoteLog } from './start.ts';
 import type { Project } from './state.ts';
 import { discardRequest } from './undo.ts';
@@ -11,19 +11,15 @@ import { type ComposeWant, DEFAULT_WITHIN, locationOf, type RegistryLogin } from
 const UNCHANGED = 'all containers are up to date';
 
 /** Every image is on the host before the first container is touched. */
-export function apply(want: ComposeWant, project: Project, isPlanned: boolean): Script {
+export function apply(want: ComposeWant, project: Project): Script {
   const { name, services, containers, defined } = project;
   const prepare = lines(sh`project=${name}`, discardRequest());
   if (want.state === 'absent') return lines(prepare, down(want.removeVolumes ? ['--volumes'] : []));
   const names = (some: readonly { readonly name: string }[]) => some.map((each) => each.name);
   const obsolete = names(containers.filter(({ service }) => !defined.includes(service)));
-  const stuck = names(
-    containers.filter((each) => needsRestart(each) && names(services).includes(each.service)),
-  );
+  const plan = planOf(project, want);
+  const stuck = names(plan.flatMap((step) => containersToStop(step, project)));
   const outdated = outdatedServices(project);
-  const images = [...new Set(services.map(({ image }) => image))];
-  const printImages = sh`docker image inspect --format '{{.Id}}' ${images}`;
-  const imageIds = images.map((image) => services.find((each) => each.image === image)?.imageId).join('\n');
   return lines(
     prepare,
     sh`services=${names(services).join(' ')} jobs=${names(services.filter(({ isJob }) => isJob)).join(' ')}
@@ -32,12 +28,47 @@ hashes=${services.map((each) => `${each.name} ${each.hash}`).join('\n')} within=
     defineContainers(),
     defineStart(quoteLog),
     fetchImages(want, project),
-    // `up` would run the jobs again.
-    !isPlanned && sh`if [ "$(${printImages})" = ${imageIds} ]; then echo ${UNCHANGED}; exit; fi`,
+    selectServices(want, project),
+    plan.length === 0 && sh`if [ -z "$selected" ]; then echo ${UNCHANGED}; exit; fi`,
     obsolete.length + stuck.length > 0 && sh`docker stop ${obsolete} ${stuck} >/dev/null`,
     obsolete.length > 0 && sh`docker rm ${obsolete} >/dev/null`,
-    outdated.length > 0 && renew(outdated),
-    services.length > 0 && sh`start`,
+    outdated.length > 0 && recordNewRevisions(outdated),
+    sh`# shellcheck disable=SC2086
+[ -z "$replaced" ] || renew $replaced
+# shellcheck disable=SC2086
+[ -z "$selected" ] || start $selected`,
+  );
+}
+
+/**
+ * Sets `$selected` to the services of the plan, and `$replaced` to the selected services that get new containers. Both include
+ * the services that a fetched image changes.
+ */
+function selectServices(want: ComposeWant, project: Project): Script {
+  const select = (services: Project['services']) => {
+    const steps = planOf({ ...project, services }, want).filter(({ service }) =>
+      project.defined.includes(service),
+    );
+    const names = (some: typeof steps) => some.map(({ service }) => service).join(' ');
+    return {
+      selected: names(steps),
+      replaced: names(steps.filter(({ action }) => action.endsWith('created'))),
+    };
+  };
+  const planned = select(project.services);
+  const mayFetch = want.pull === 'always' || want.build === 'always';
+  const imageIds = new Map(mayFetch ? project.services.map((each) => [each.image, each.imageId]) : []);
+  return lines(
+    sh`selected=${planned.selected} replaced=${planned.replaced}`,
+    ...[...imageIds].map(([image, id = '']) => {
+      const { selected, replaced } = select(
+        project.services.map((each) => (each.image === image ? { ...each, imageId: 'new' } : each)),
+      );
+      return (
+        replaced !== '' &&
+        sh`[ "$(docker image inspect --format '{{.Id}}' ${image})" = ${id} ] || selected="$selected "${selected} replaced="$replaced "${replaced}`
+      );
+    }),
   );
 }
 

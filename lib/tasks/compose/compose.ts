@@ -3,7 +3,7 @@ import { defineTask } from '../../model/define-task.ts';
 import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { apply, failure, hasChanged } from './apply.ts';
-import { diff, planOf, warnings } from './plan.ts';
+import { diff, warnings } from './plan.ts';
 import { preview } from './preview.ts';
 import { type Project, projectFact } from './state.ts';
 import { undo } from './undo.ts';
@@ -22,7 +22,7 @@ const composeType: TaskType<ComposeWant, Project> = {
   warnings,
   diff,
   judge: () => ({ failure }),
-  apply: (want, _changes, project) => apply(want, project, planOf(project, want).length > 0),
+  apply: (want, _changes, project) => apply(want, project),
 };
 
 const reversible = defineTask<ComposeWant, Project>({ ...composeType, undo });

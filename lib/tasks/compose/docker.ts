@@ -68,13 +68,14 @@ containers() (
 
 /**
  * For use after `up`, with the output of {@link printHashes} in `$hashes`. Compose modifies some services before it labels their
- * containers, as when it replaces `network_mode: service:vpn` with a container's ID. The host records `LABEL HASH` for them.
+ * containers: it replaces `network_mode: service:vpn` with a container's ID, and drops the dependencies that `--no-deps` skips.
+ * So the host records `LABEL HASH` for each container.
  */
 export function recordHashes(): Script {
   const all = sh`{ sed 1d "$record" 2>/dev/null | grep -vxF "$pairs" | tail -n 200; printf '%s\n' "$pairs"; }`;
   return sh`pairs=$(labelled | while ${readRow}; do
   printf '%s\n' "$hashes" | while read -r each wanted; do
-    if [ "$each" = "$service" ] && [ "$wanted" != "$hash" ]; then printf '%s\n' "$hash $wanted"; fi
+    if [ "$each" = "$service" ]; then printf '%s\n' "$hash $wanted"; fi
   done
 done)
 if [ -n "$pairs" ]; then ${writeRecord(RECORDS, '/', sh`"$records/$project.hashes"`, all)}

@@ -20,7 +20,7 @@ export function planOf(project: Project, want: ComposeWant): readonly Step[] {
   );
   return [
     ...services.flatMap((service) => {
-      const [action, why] = actionOf(service, project) ?? [];
+      const [action, why] = actionOf(service, project) ?? followUpOf(service, project) ?? [];
       return action && why ? { service: service.name, action, reason: why } : [];
     }),
     ...[...obsolete].map((service) => ({ service, action: 'removed', reason }) as const),
@@ -40,7 +40,7 @@ function actionOf(service: Service, project: Project): readonly [Step['action'],
   const changed = own.find((each) => each.changedDefinition)?.changedDefinition;
   if (changed) return ['recreated', `its ${changed} has changed`];
   const replaced = project.services.find(
-    (other) => service.attachedTo.includes(other.name) && actionOf(other, project)?.[0].endsWith('created'),
+    (other) => service.attachedTo.includes(other.name) && isReplaced(other, project),
   );
   if (replaced) return ['recreated', `it is attached to ${replaced.name}`];
   if (own.length !== replicas) return ['scaled', `it has ${own.length} of ${replicas} replicas`];
@@ -59,6 +59,20 @@ function actionOf(service: Service, project: Project): readonly [Step['action'],
   return undefined;
 }
 
+/** What `depends_on` asks of a service that is up to date itself. */
+function followUpOf(service: Service, project: Project): readonly [Step['action'], string] | undefined {
+  if (service.replicas === 0) return undefined;
+  const replaced = project.services.filter((other) => isReplaced(other, project));
+  const dependent = replaced.find(({ waitsFor }) => waitsFor.includes(service.name));
+  if (dependent) return ['started', `${dependent.name} waits for it`];
+  const dependency = replaced.find(({ name }) => service.restartsWith.includes(name));
+  return dependency && ['restarted', `it restarts with ${dependency.name}`];
+}
+
+function isReplaced(service: Service, project: Project): boolean {
+  return actionOf(service, project)?.[0].endsWith('created') ?? false;
+}
+
 function previousImage({ name, image, hash }: Service, { containers }: Project): string | undefined {
   return containers.find((each) => each.service === name && each.image !== image && each.hash !== hash)
     ?.image;
@@ -72,8 +86,14 @@ export function outdatedServices({ services, containers }: Project): readonly st
   return services.filter(isOutdated).map(({ name }) => name);
 }
 
-/** `up` would leave such a container as it is. */
-export function needsRestart({ status, health }: Container): boolean {
+/** `up` restarts only stopped containers. The healthy replicas of a service keep running if others are stuck. */
+export function containersToStop({ service, action }: Step, project: Project): readonly Container[] {
+  const own = project.containers.filter((each) => each.service === service);
+  if (!project.defined.includes(service)) return [];
+  return action === 'restarted' && !own.some(needsRestart) ? own : own.filter(needsRestart);
+}
+
+function needsRestart({ status, health }: Container): boolean {
   return status === 'paused' || status === 'restarting' || (status === 'running' && health === 'unhealthy');
 }
 

@@ -1,5 +1,5 @@
-// Recreates services whose top-level definitions have changed. Their hash stays the same, so the host records a revision for each
-// of them, which tells a rollback that the containers were replaced.
+// A service keeps its hash if only its top-level definitions change. So the host records a revision for such a
+// service, which tells a rollback that the containers were replaced.
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { findRecords, writeRecord } from '../support/records.ts';
 import { RECORDS } from './docker.ts';
@@ -18,8 +18,8 @@ export function recordRevision(): Script {
   return writeRecord(RECORDS, '/', RECORD, sh`printf '%s\n' "$revision"`);
 }
 
-/** Defines `fingerprint`, which prints a checksum of all that `$service` is created from, and `renew SERVICE…`, which starts nothing. */
-export function defineRenew(): Script {
+/** Defines `fingerprint`, which prints a checksum of all that `$service` is created from. */
+export function defineFingerprint(): Script {
   return lines(
     defineFields,
     sh`fingerprint() (
@@ -27,17 +27,14 @@ export function defineRenew(): Script {
   { printf '%s\n' "$config"; variables
     { fields configs file; fields secrets file; } | while read -r file; do stat -L -c '%i %z' "$file" || :; done
   } 2>/dev/null | sha256sum | cut -c 1-32
-)
-renew() { dc up --no-start --no-build --pull never --force-recreate "$@" 2>&1; }`,
+)`,
   );
 }
 
-/** `up` then starts the new containers in the order of their dependencies. */
-export function renew(services: readonly string[]): Script {
-  return sh`${defineRenew()}
+export function recordNewRevisions(services: readonly string[]): Script {
+  return sh`${defineFingerprint()}
 for service in ${services}; do
   revision=$(fingerprint).$(date +%s)-$$
   ${recordRevision()}
-done
-renew ${services}`;
+done`;
 }

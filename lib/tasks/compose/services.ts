@@ -15,6 +15,15 @@ export interface Service {
   readonly isJob: boolean;
   /** The services whose namespaces or volumes it uses. It is recreated with them. */
   readonly attachedTo: readonly string[];
+  /** Its dependencies with `restart: true`. */
+  readonly restartsWith: readonly string[];
+  /** The jobs that must complete before it starts. */
+  readonly waitsFor: readonly string[];
+}
+
+interface Dependency {
+  readonly condition?: string;
+  readonly restart?: boolean;
 }
 
 interface Definition {
@@ -23,7 +32,7 @@ interface Definition {
   readonly pull_policy?: string;
   readonly scale?: number;
   readonly deploy?: { readonly replicas?: number };
-  readonly depends_on?: Readonly<Record<string, { readonly condition?: string }>>;
+  readonly depends_on?: Readonly<Record<string, Dependency>>;
   readonly network_mode?: string;
   readonly ipc?: string;
   readonly pid?: string;
@@ -39,8 +48,11 @@ export function parseServices(
 ): readonly Service[] {
   const project = JSON.parse(config) as { name: string; services?: Record<string, Definition> };
   const all = Object.entries(project.services ?? {});
-  const isAwaited = (name: string) =>
-    all.some(([, each]) => each.depends_on?.[name]?.condition === 'service_completed_successfully');
+  const dependencies = ({ depends_on: all = {} }: Definition, test: (each: Dependency) => unknown) =>
+    Object.entries(all).flatMap(([name, each]) => (test(each) ? name : []));
+  const jobsOf = (service: Definition) =>
+    dependencies(service, ({ condition }) => condition === 'service_completed_successfully');
+  const isAwaited = (name: string) => all.some(([, each]) => jobsOf(each).includes(name));
   return all.map(([name, each]) => {
     const { image = `${project.name}-${name}`, pull_policy: pullPolicy, volumes_from: volumes = [] } = each;
     const isBuiltByOther = !each.build && all.some(([, other]) => other.build && other.image === image);
@@ -61,6 +73,8 @@ export function parseServices(
         ),
         ...volumes.map((source) => source.replace(/:.*/, '')),
       ],
+      restartsWith: dependencies(each, ({ restart }) => restart),
+      waitsFor: jobsOf(each),
     };
   });
 }

@@ -11,8 +11,10 @@ docker logs --tail 10 "$name" 2>&1 | tail -n 10
 docker container inspect --format '{{with index .State "Health"}}{{range .Log}}{{println "health check:" .ExitCode .Output}}{{end}}{{end}}' "$name" | grep . | tail -n 2`;
 
 /**
- * Defines `start ARGUMENT…`, which runs `up` and waits for `$services`, for at most `$within` seconds. The services in `$jobs`
- * must exit with code 0. `up --wait` would reject most jobs, accept a container that keeps restarting, and quote no log.
+ * Defines `renew SERVICE…`, which creates new containers, and `start SERVICE…`, which starts containers in the order of their
+ * dependencies. A plain `up` would also run finished jobs again, and some versions would recreate every dependent service.
+ * `start` waits for `$services`, for at most `$within` seconds. The services in `$jobs` must exit with code 0. `up --wait` would
+ * reject most jobs, accept a container that keeps restarting, and quote no log.
  * @param explain prints more about the failed container `$name`
  */
 export function defineStart(explain: Script): Script {
@@ -31,6 +33,7 @@ examine() {
     kind=service; ! has "$jobs" "$service" || kind=job
     case "$kind $status $health $code" in
       'job exited '*' 0' | 'service running healthy '* | 'service running none '*) continue ;;
+      'service exited '*' 0') fail 'has exited with code 0: if its work is done, list it in jobs' ;;
       *' exited '* | *' dead '*) fail "has exited with code $code" ;;
       'service running unhealthy '*) fail 'is unhealthy' ;;
       *' restarting '*) waiting="$name $service keeps restarting" ;;
@@ -41,10 +44,14 @@ examine() {
 $now
 END
 }
+record_hashes() { ${recordHashes()}
+}
+renew() { dc up --no-start --no-build --pull never --no-deps --force-recreate "$@" 2>&1 || exit; }
 start() {
-  before=$(containers)
-  if ! dc up --detach --no-build --pull never "$@" 2>&1; then now=$(containers); examine "$before"; exit 1; fi
-  ${recordHashes()}
+  before=$(containers) result=0
+  dc up --detach --no-build --pull never --no-deps --no-recreate "$@" 2>&1 || result=$?
+  record_hashes
+  if [ "$result" != 0 ]; then now=$(containers); examine "$before"; exit 1; fi
   deadline=$(($(date +%s) + within)) now= shown=
   while :; do
     last=$now; now=$(containers); examine ''

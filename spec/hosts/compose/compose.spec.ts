@@ -215,6 +215,7 @@ describe('Docker Compose on a new host', function () {
       assert.deepEqual(await changesOf(tasks('red', old)), []);
       const expected = [
         'service app recreated: its configuration or environment has changed',
+        'service migrate started: app waits for it',
         'service side recreated: it is attached to app',
         'service old removed: the files do not define it',
       ];
@@ -224,6 +225,23 @@ describe('Docker Compose on a new host', function () {
       await rollBack();
       assert.equal(await on(HOST, `docker exec myapp-app-1 sh -c 'echo $COLOR'`), 'red');
       assert.deepEqual(await changesOf(tasks('red', old)), []);
+    });
+
+    it('leaves a finished job and a dependent service alone, also in a rollback', async () => {
+      const services = (color: string) => ({
+        app: { image, environment: { color }, volumes: ['data:/data'] },
+        proxy: { image, depends_on: ['app'] },
+        seed: { image, volumes: ['data:/data'], command: ['sh', '-c', 'echo seeded >>/data/log'] },
+      });
+      const release = (color: string) => project(services(color), { jobs: ['seed'] });
+      const proxyId = () => on(HOST, 'docker ps --quiet --filter name=myapp-proxy');
+      const state = () => on(HOST, `docker exec myapp-app-1 sh -c 'echo $color; cat /data/log' | xargs`);
+      await changesOf(release('red'));
+      const first = await proxyId();
+      await changesOf(release('blue'));
+      assert.deepEqual([await state(), await proxyId()], ['blue seeded', first]);
+      await rollBack();
+      assert.deepEqual([await state(), await proxyId()], ['red seeded', first]);
     });
 
     it('follows a tag that moves, and rolls back to the previous image', async () => {

@@ -61,6 +61,32 @@ describe('compose', () => {
     assert.throws(() => changes(services, [], { jobs: ['sed'] }), /the job sed is none of the services/);
   });
 
+  it('touches only the services that it names, which include what depends_on asks for', () => {
+    const services = {
+      web: { depends_on: { migrate: { condition: 'service_completed_successfully' } } },
+      migrate: {},
+      seed: {},
+      proxy: { depends_on: { web: { condition: 'service_started' } } },
+      cache: { depends_on: { web: { condition: 'service_started', restart: true } } },
+    };
+    const others = [
+      ...['migrate', 'seed'].map((name) => row(name, { state: 'exited none 0' })),
+      ...['proxy', 'cache'].map((name) => row(name)),
+    ];
+    const after = (web: Record<string, string>) =>
+      [services, [row('web', web), ...others], { jobs: ['seed'] }] as const;
+    const scriptAfter = (web: Record<string, string>) => String(assess(...after(web)).apply().script);
+    assert.deepEqual(changes(...after({ hash: 'old' })).slice(1), [
+      'service migrate started: web waits for it',
+      'service cache restarted: it restarts with web',
+    ]);
+    assert.match(
+      scriptAfter({ hash: 'old' }),
+      /^selected='web migrate cache' replaced=web\ndocker stop +shop-cache-1 .*start \$selected/ms,
+    );
+    assert.match(scriptAfter({ state: 'exited none 137' }), /^selected=web replaced=''$/m);
+  });
+
   it('removes services that are not defined, but not those of other profiles', () => {
     const rows = [row('old'), row('debug'), 'defined debug'];
     assert.deepEqual(changes({}, rows), ['service old removed: the files do not define it']);
