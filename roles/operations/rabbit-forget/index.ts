@@ -3,6 +3,7 @@ import { askEvidence, type Evidence, refuseSilent } from '../../domain/rabbitmq/
 import { askHealth, type Health, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
 import { hostOfNode, isOnHost } from '../../domain/rabbitmq/facts/node-names.ts';
 import { lastStopped, membersOf, minorityOf } from '../../domain/rabbitmq/rules/blocked.ts';
+import { askForNewest } from '../../domain/rabbitmq/rules/waiting.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { forgotten } from '../../domain/rabbitmq/tasks/forgotten.ts';
@@ -17,7 +18,7 @@ export const rabbitForget = defineOperation({
   ...CLUSTER_ROLE,
   description: 'Removes a dead node from its cluster, even while the whole cluster is down.',
   params,
-  steps: ({ node: name, offline, queues: withQueues }) => [
+  steps: ({ node: name, offline, queues: withQueues, newest }) => [
     step('forget the node', async (context) => {
       const { hosts, playHosts, query, warn } = context;
       const disks = await query(playHosts, askEvidence);
@@ -51,7 +52,14 @@ export const rabbitForget = defineOperation({
       }
       if (running !== undefined) throw otherRuns(node, running[1].node);
       if (others.length === 0) throw new Error(`the play has no member other than ${node}`);
-      const [chosen, disk] = lastStopped(others);
+      const last = lastStopped(others, newest);
+      const [[chosen, disk]] = last;
+      if (last.length > 1 && disk.members.includes(node))
+        throw new PlayError({
+          kind: 'failed',
+          what: 'the cluster would continue with the data of only one broker, which must be the newest',
+          next: `add --newest HOST. ${askForNewest(last.map(([host]) => host))}`,
+        });
       if (disk.members.includes(node)) warn(`queues that are only on ${node} are lost`);
       return (host) =>
         // This can't interrupt a first boot, since the node has other members.

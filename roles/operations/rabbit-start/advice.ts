@@ -27,12 +27,13 @@ export function blockedError(blocked: Blocked): PlayError {
 }
 
 function mnesia(blocked: Blocked): readonly string[] {
-  const { host, lost } = blocked;
+  const { lost, candidates } = blocked;
+  const host = candidates ? 'HOST' : blocked.host;
   return [
     `if it will come back later: ${forcedStart(blocked)}`,
     'if it is lost permanently, with the data that only it had:',
     ...lost.flatMap((node) => [
-      `  ts-play forget-node.ts -i INVENTORY -e node=${node} -e offline=true`,
+      `  ts-play forget-node.ts -i INVENTORY -e node=${node} -e offline=true${candidates ? ' --newest HOST' : ''}`,
       `  or manually, as root on ${host}, with its broker stopped:`,
       `    systemctl stop ${BROKER_SERVICE}`,
       `    ${byHand(`rabbitmqctl forget_cluster_node --offline ${node}`)}`,

@@ -25,7 +25,7 @@ export const rabbitStart = defineOperation({
   description: 'Starts all nodes of a stopped cluster at the same time.',
   params,
   gates: () => [disksMounted],
-  steps: ({ within, rejoin, without }) => [
+  steps: ({ within, rejoin, without, newest }) => [
     step('stop the stale side of a partition', (context) => stopStaleSide(context, rejoin)),
     step('start the disc nodes', async ({ hosts, playHosts, query, warn, report, handOff }) => {
       const disks = await query(playHosts, askEvidence);
@@ -33,7 +33,7 @@ export const rabbitStart = defineOperation({
       const members = membersOf(disks);
       const forgotten = [...disks].flatMap(([host, disk]) => (isForgotten(disk, members) ? [host] : []));
       handOff(forgottenHosts, forgotten);
-      const blocked = stopped.length > 0 ? blockedBy(disks) : minorityOf(disks);
+      const blocked = stopped.length > 0 ? blockedBy(disks, newest) : minorityOf(disks);
       const accepted = nodesNamed(without, members);
       if (accepted.length > 0 && !blocked)
         warn('the brokers wait for no missing host, so without forces nothing');
@@ -103,5 +103,7 @@ function table(disks: ReadonlyMap<string, Evidence>): string {
 function known({ node, members, lastSeen, store }: Evidence): string {
   const others = (names: readonly string[]) => names.filter((each) => each !== node).join(', ');
   if (store === 'khepri') return others(members) ? `a member with ${others(members)}` : 'in no cluster';
+  if (lastSeen.length > 0 && !lastSeen.includes(node))
+    return 'a later boot has overwritten the record of its stop';
   return others(lastSeen) ? `${others(lastSeen)} still ran when it stopped` : 'it stopped last, or alone';
 }

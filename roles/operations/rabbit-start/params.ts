@@ -15,6 +15,11 @@ export const params = {
       description:
         'The missing hosts that the brokers wait for, separated by commas. The cluster starts without them, and loses the changes that only these hosts have. Not possible with Khepri.',
     },
+    newest: {
+      type: 'string',
+      description:
+        'With `without`: the available host whose broker ran last. Required only if the disks do not tell.',
+    },
     ...replacing(['rabbit_start_', 'start_'], {
       within: {
         type: 'integer',

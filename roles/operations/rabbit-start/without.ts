@@ -24,9 +24,9 @@ export function nodesNamed(without: string | undefined, members: readonly string
   });
 }
 
-/** Whether the cluster can start without the missing nodes, and the operator has accepted that for each of them. */
+/** Whether the cluster can start without the missing nodes, the operator has accepted that for each of them, and the newest broker is known. */
 export function mayForce(blocked: Blocked, accepted: readonly string[]): boolean {
-  return canForce(blocked) && blocked.lost.every((node) => accepted.includes(node));
+  return canForce(blocked) && !blocked.candidates && blocked.lost.every((node) => accepted.includes(node));
 }
 
 /**

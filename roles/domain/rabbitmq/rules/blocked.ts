@@ -1,4 +1,7 @@
+import { PlayError } from '../../../../lib/index.ts';
 import type { Evidence } from '../facts/evidence.ts';
+
+type Disk = readonly [host: string, evidence: Evidence];
 
 /** Why a cluster can't start with the available nodes. */
 export interface Blocked {
@@ -10,14 +13,17 @@ export interface Blocked {
   readonly store: Evidence['store'];
   /** With Mnesia: the available disc nodes, each with the nodes that still ran when it stopped. */
   readonly waits?: ReadonlyMap<string, readonly string[]>;
+  /** Set if the disks do not tell which of these hosts has the newest data. */
+  readonly candidates?: readonly string[];
 }
 
 /**
  * Decides from the disks whether the available nodes can start. Mnesia loads its tables on a disc node that stopped after all
  * other disc nodes, or else when all disc nodes are back. With Khepri a majority must be available.
  * @param disks by host, in the play's order
+ * @param newest see {@link lastStopped}
  */
-export function blockedBy(disks: ReadonlyMap<string, Evidence>): Blocked | undefined {
+export function blockedBy(disks: ReadonlyMap<string, Evidence>, newest?: string): Blocked | undefined {
   const present = [...disks.values()].map(({ node }) => node);
   const clustered = [...disks].filter(([, { members }]) => members.length > 0);
   const members = membersOf(disks);
@@ -38,12 +44,14 @@ export function blockedBy(disks: ReadonlyMap<string, Evidence>): Blocked | undef
       .map(([, { node, lastSeen }]) => [node, lastSeen.filter((n) => n !== node && discNodes.includes(n))]),
   );
   if (absent.length === 0 || [...waits.values()].some(({ length }) => length === 0)) return undefined;
-  const [host, { node }] = lastStopped(clustered);
+  const last = lastStopped(clustered, newest);
+  const [[host, { node }]] = last;
   // Iterating over a set also visits the elements that are added meanwhile.
-  const awaited = new Set([node]);
+  const awaited = new Set(last.map(([, each]) => each.node));
   for (const each of awaited) for (const next of waits.get(each) ?? []) awaited.add(next);
   const lost = absent.filter((each) => awaited.has(each));
-  return { lost: lost.length > 0 ? lost : absent, host, node, store: 'mnesia', waits };
+  const unclear = last.length > 1 && { candidates: last.map(([each]) => each) };
+  return { lost: lost.length > 0 ? lost : absent, host, node, store: 'mnesia', waits, ...unclear };
 }
 
 /**
@@ -100,13 +108,29 @@ export function isRam({ node, members, disc }: Evidence): boolean {
   return members.length > 1 && disc.length > 0 && !disc.includes(node);
 }
 
-/** The disc node that saw the fewest others running when it stopped; the first of several. */
-export function lastStopped(disks: readonly (readonly [string, Evidence])[]): readonly [string, Evidence] {
+/**
+ * The disc nodes that may have stopped last, the likeliest first. A node's list proves that it outlived the nodes that it lacks.
+ * But a booting node replaces its list with the list of a waiting node, which lacks the node itself and proves nothing.
+ * @param newest the host that the operator has named
+ * @throws PlayError `input` if that host is not among these nodes
+ */
+export function lastStopped(disks: readonly Disk[], newest?: string): readonly [Disk, ...Disk[]] {
   const disc = disks.filter(([, each]) => !isRam(each));
-  const [first, ...others] = disc.length > 0 ? disc : disks;
-  if (first === undefined) throw new RangeError('no disks');
-  return others.reduce(
-    (best, each) => (each[1].lastSeen.length < best[1].lastSeen.length ? each : best),
-    first,
+  const all = (disc.length > 0 ? disc : disks).toSorted(
+    ([, a], [, b]) => a.lastSeen.length - b.lastSeen.length,
   );
+  const isIntact = ([, { node, lastSeen }]: Disk) => lastSeen.length === 0 || lastSeen.includes(node);
+  const open = all.filter(([, { node }]) =>
+    all.every((other) => other[1].node === node || !isIntact(other) || other[1].lastSeen.includes(node)),
+  );
+  const [first, ...others] = open.length > 0 ? open : all;
+  if (first === undefined) throw new RangeError('no disks');
+  if (newest === undefined) return [first, ...others].every(isIntact) ? [first] : [first, ...others];
+  const named = [first, ...others].find(([host, { node }]) => [host, node].includes(newest));
+  if (named) return [named];
+  throw new PlayError({
+    kind: 'input',
+    what: `newest names "${newest}", which is not an available disc node that may have stopped last`,
+    next: `choose from ${[first, ...others].map(([host]) => host).join(', ')}`,
+  });
 }

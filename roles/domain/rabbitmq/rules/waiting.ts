@@ -20,7 +20,15 @@ export function canForce({ waits }: Blocked): boolean {
 
 /** The command that starts the cluster without the missing nodes, and its cost. */
 export function forcedStart(blocked: Blocked): string {
-  return `ts-play start-cluster.ts -i INVENTORY --without ${blocked.lost.map(hostOfNode).join()} starts the cluster now, but ${lossOfForcedStart(blocked)}`;
+  const { lost, candidates } = blocked;
+  const command = `ts-play start-cluster.ts --without ${lost.map(hostOfNode).join()}`;
+  return candidates
+    ? `${command} --newest HOST starts the cluster now, but ${lossOfForcedStart({ ...blocked, node: 'HOST' })}. ${askForNewest(candidates)}`
+    : `${command} starts the cluster now, but ${lossOfForcedStart(blocked)}`;
+}
+
+export function askForNewest(hosts: readonly string[]): string {
+  return `The disks no longer tell which of ${hosts.join(', ')} ran last: name it as HOST, or any of them if they failed together`;
 }
 
 export function lossOfForcedStart({ lost, node }: Blocked): string {

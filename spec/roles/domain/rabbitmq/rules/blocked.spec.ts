@@ -83,10 +83,29 @@ describe('the start of a cluster', () => {
   it('is blocked through a chain, and says so', () => {
     const blocked = blockedBy(disks(disk(a, members), disk(b, [a])));
     assert.ok(blocked);
-    assert.deepEqual([blocked.lost, blocked.host], [[c], 'b']);
+    assert.deepEqual([blocked.lost, blocked.candidates, mayForce(blocked, [c])], [[c], ['b', 'a'], false]);
     const { why = '', next = '' } = blockedError(blocked);
     assert.match(why, /^rabbit@a waits for rabbit@b and rabbit@c; rabbit@b waits for rabbit@a\./);
-    assert.match(next, /--without c starts the cluster now, but .* after rabbit@b stopped can be lost/);
+    assert.match(
+      next,
+      /--without c --newest HOST starts the cluster now, but .* can be lost.* which of b, a ran last/,
+    );
+  });
+
+  it('is forced on the broker that the operator names, unless another broker has outlived it', () => {
+    const blocked = blockedBy(disks(disk(a, members), disk(b, [a])), 'a');
+    assert.deepEqual([blocked?.host, blocked && mayForce(blocked, [c])], ['a', true]);
+    assert.throws(() => blockedBy(disks(disk(a, [a, c]), disk(b, [a])), 'b'), /newest names "b"/);
+  });
+
+  it('is never forced on an outdated broker whose list a later boot has overwritten', () => {
+    const blocked = blockedBy(disks(disk(c, [b]), disk(b, [a, b])));
+    assert.ok(blocked);
+    assert.deepEqual([blocked.host, mayForce(blocked, [a])], ['b', true]);
+    assert.match(
+      blockedError(blocked).next ?? '',
+      /start-cluster.ts --without a starts .* after rabbit@b stopped/,
+    );
   });
 
   it('is forced only if the operator names every node that the others wait for', () => {
