@@ -1,6 +1,6 @@
 import type { Secret } from '../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
-import { callAs, defineAs } from './become/as-user.ts';
+import { callAs, defineAs, defineSudoOnTerminal } from './become/as-user.ts';
 import { defineBoot } from './boot.ts';
 import { claimBatch, endBatch, relayed } from './lease/apply-log.ts';
 import { type ApplyRecord, markShell, recordedShell } from './lease/apply-record.ts';
@@ -25,6 +25,8 @@ export interface Part {
   readonly isPrivate?: boolean;
   /** Whether it runs with the `PATH` and the umask of the host's login, instead of the fixed values. */
   readonly hasHostSettings?: boolean;
+  /** Whether the sudo of `as` gets a terminal. */
+  readonly hasTerminal?: boolean | undefined;
   /** Called when all output of the earlier parts has arrived. */
   readonly onBegin?: (frames: FrameReader) => void;
   /** Repeats the script. It must be the only part of its batch. */
@@ -62,6 +64,7 @@ export function batchScript(
     log !== undefined && claimBatch(log, mark),
     prelude(mark),
     parts.some(({ as }) => as !== undefined) && defineAs(mark, hasHostSettings),
+    parts.some(({ hasTerminal }) => hasTerminal) && defineSudoOnTerminal,
     isNew ? lines(defineBoot(), sh`boot; group; unset first`) : sh`boot=; group`,
     record && lines(sh`owner=$1`, markShell()),
     record && isFirst && guard(record, log),

@@ -62,6 +62,8 @@ export interface ExecOptions {
 /** A command of another program. */
 export interface RelayOptions extends Pick<ApplyOptions, 'title' | 'as'> {
   readonly script: Script;
+  /** Whether the sudo of `as` gets a terminal. */
+  readonly hasTerminal?: boolean;
   /** Whether it needs the lease. */
   readonly isChange: boolean;
   /** Until when it waits for another run's lease without `--wait`, as a value of `performance.now()`. */

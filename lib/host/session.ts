@@ -296,8 +296,8 @@ export class HostSession {
 
   /** Runs a command of another program, and keeps all its output. As a change, it runs once, also if the connection is lost. */
   async relay(options: RelayOptions): Promise<Reply | Cut> {
-    const { title, script, as, isChange, signal, waitsUntil } = options;
-    const parts = [{ id: 'relay', script, as, isPrivate: true, hasHostSettings: true }];
+    const { title, script, as, hasTerminal, isChange, signal, waitsUntil } = options;
+    const parts = [{ id: 'relay', script, as, hasTerminal, isPrivate: true, hasHostSettings: true }];
     // No other run can take its result.
     const record = makeRecord(this.#author, this.#redactor.clean(title), 'relay');
     this.#countChange();

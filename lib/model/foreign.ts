@@ -195,6 +195,8 @@ export interface RolesJob extends ForeignJob {
 export interface ForeignHost {
   /** The user who logs in, if that is known. */
   readonly login: string | undefined;
+  /** Retries the run's first login to the host for this long. */
+  logIn(seconds: number, signal: AbortSignal): Promise<void>;
   /** Its script and its output are never shown. */
   run(command: {
     readonly title: string;

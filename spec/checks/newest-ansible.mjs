@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 
-const SPECS = ['spec/extras/ansible/play/command.spec.ts', 'spec/extras/ansible/play/playbook.spec.ts'];
+const SPECS = ['command', 'playbook', 'ssh'].map((name) => `spec/extras/ansible/play/${name}.spec.ts`);
 const prefix = join(realpathSync('node_modules'), '.cache/ts-play-ansible');
 
 if (!existsSync(join(prefix, 'bin/ansible-playbook')))

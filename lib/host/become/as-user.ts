@@ -38,3 +38,10 @@ mark inside; (eval "$(cat)"); set -- $?; mark outside; exit $1'
   fi
 }`;
 }
+
+/** Makes the function `as` give sudo a controlling terminal, for `requiretty`. The streams of the command stay the same. */
+export const defineSudoOnTerminal: Script = sh`sudo() (
+  line='exec sudo'; at=0
+  for word; do at=$((at + 1)); export "ts_play_$at=$word"; line="$line \"\$ts_play_$at\""; done
+  SHELL=/bin/sh script -qec "$line <&3 >&4 2>&5 3<&- 4>&- 5>&-" /dev/null 3<&0 4>&1 5>&2 </dev/null >/dev/null
+)`;

@@ -10,6 +10,7 @@ interface Refusal {
 }
 
 const WRONG_PASSWORD = 'wrong password';
+const NEEDS_TERMINAL = /must have a tty|must be run from a terminal/i;
 
 const NEEDS_PASSWORD: Refusal = {
   pattern:
@@ -27,7 +28,7 @@ const REFUSALS: readonly Refusal[] = [
     next: () => 'log in to the host and set a new one (passwd), then use it here',
   },
   {
-    pattern: /must have a tty|must be run from a terminal/i,
+    pattern: NEEDS_TERMINAL,
     reason: 'it accepts only users on a terminal (requiretty)',
     next: () => 'remove "Defaults requiretty" from the host’s sudoers, or add "Defaults:USER !requiretty"',
   },
@@ -62,6 +63,11 @@ export function expiredLogin(text: string): PlayError | undefined {
   });
 }
 
+/** Whether the messages are a refusal because of `requiretty`. */
+export function needsTerminal(text: string): boolean {
+  return NEEDS_TERMINAL.test(text);
+}
+
 /** Whether the messages end with a question for a password. */
 export function wantsPassword(text: string): boolean {
   return /password[^\n:]*: *$/i.test(text);
@@ -82,7 +88,7 @@ export function becomeError(become: BecomeUser, text: string, code: number | nul
     const next =
       missing === method
         ? 'install it, or choose another method with ansible_become_method: sudo, su or doas'
-        : 'install bsdutils or util-linux: doas asks for passwords only on a terminal, which script creates';
+        : `install bsdutils or util-linux: ${method} needs a terminal, which script creates`;
     return new PlayError({
       kind: 'failed',
       code: 'become-failed',

@@ -44,6 +44,13 @@ export interface ExecMessage extends Target {
   readonly user: string | null;
   /** `become_flags` that can't be applied. */
   readonly flags: string | null;
+  readonly hasTerminal?: boolean;
+}
+
+/** For `wait_for_connection`. */
+export interface LoginMessage extends Target {
+  readonly type: 'login';
+  readonly seconds: number;
 }
 
 export interface CopyMessage extends Target {
@@ -91,6 +98,7 @@ export interface EndMessage {
 export type PlayMessage =
   | ExecMessage
   | CopyMessage
+  | LoginMessage
   | ({ readonly type: 'task' } & TaskMessage)
   | ({ readonly type: 'result' } & ResultMessage)
   | { readonly type: 'hosts'; readonly hosts: readonly string[] }
@@ -105,7 +113,7 @@ export type Message =
   | EndMessage
   | { readonly type: 'setup' }
   | { readonly type: 'inventory' }
-  | { readonly type: 'mask'; readonly text: string }
+  | { readonly type: 'mask'; readonly texts: readonly string[]; readonly kept?: readonly string[] }
   | { readonly type: 'prompt'; readonly question: string; readonly isPrivate: boolean }
   | { readonly type: 'secret'; readonly number: number }
   | { readonly type: 'tag'; readonly tag: string; readonly text: unknown; readonly place: Place }

@@ -52,6 +52,8 @@ export async function runPlay(
         restarts.get(message.host)?.();
         restarts.set(message.host, job.expectRestart(message.target));
         return {};
+      case 'login':
+        return transport.logIn(message, gone);
       case 'reset':
         job.resetConnection(message.host);
         return {};

@@ -6,6 +6,7 @@ import { perRun } from '../../../util/run-scope.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';
 import { withSecrets } from '../../../util/secrets/slow-secrets.ts';
 import { taggedSecret } from '../../../vault/tags.ts';
+import { maskLines, maskText } from './masking.ts';
 import type { EndMessage, Message, PauseMessage, PlayMessage } from './messages.ts';
 import { runAnsible } from './process.ts';
 import { optionsOf, setupOf, translatedInventory } from './setup.ts';
@@ -70,7 +71,7 @@ export class AnsibleSession {
       onLines: (stream, text) => {
         if (stream === 'stderr') this.#stderr = (this.#stderr + text).slice(-MAX_STDERR);
         if (command && (stream === 'stdout' || this.#terminal?.showsOutput))
-          this.#terminal?.write(stream, redactor.clean(text));
+          this.#terminal?.write(stream, maskLines(text, redactor));
       },
       signal: AbortSignal.any([this.#closed.signal, context.options.signal ?? this.#closed.signal]),
     }).then((how) => this.#end ?? { type: 'exit', how });
@@ -124,7 +125,7 @@ export class AnsibleSession {
       case 'inventory':
         return { document: this.#yaml.document(await translatedInventory(this.#context)) };
       case 'mask':
-        return { text: runRedactor().clean(message.text) };
+        return { texts: message.texts.map((text) => maskText(text, runRedactor(), message.kept)) };
       case 'prompt': {
         const answer =
           (await this.#terminal?.prompt?.(runRedactor().clean(message.question), message.isPrivate)) ?? '';

@@ -8,6 +8,7 @@ import { defaultCacheDir } from '../../../run/options.ts';
 import { type AnsibleCommand, ansibleTerminal, ansibleVerbosity } from '../../../util/ansible-program.ts';
 import { isLinuxController } from '../../../util/linux-controller.ts';
 import { versionWarning } from '../installation.ts';
+import { RECAP_MARK } from './masking.ts';
 import { mapOf, type YamlWriter } from './yaml.ts';
 
 const LOGIN_SETTINGS = [
@@ -68,6 +69,7 @@ export async function setupOf(
       : join(options.cacheDir ?? defaultCacheDir(), 'ansible-imports-1'),
     privateArgs: command?.args ?? [],
     showsOutput: terminal?.showsOutput ?? false,
+    recapMark: RECAP_MARK,
     canPrompt: terminal?.prompt !== undefined,
     settings: {
       ANSIBLE_VAULT_ID_MATCH: '',

@@ -1,4 +1,4 @@
-// Gives a command the directory and the environment that Ansible's own connections would.
+// Gives a command the directory and the terminal that Ansible's own connections would.
 import { lines, type Script, sh } from '../../../util/sh.ts';
 
 /**
@@ -15,19 +15,15 @@ export function entering(user: string | null, login: string | undefined, folder:
 }
 
 /**
- * Ansible starts sudo for each command, which reads /etc/environment if it has `pam_env`. The run's shell may be older than the
- * file, so this script reads it again. It sets `$names` to the file's variables.
- * @param earlier the variables that the file had before
+ * Runs a command as `ssh -tt` does, so that its standard error is part of its standard output. Without a usable `script`
+ * program, the streams are only merged. Nobody could operate a pager. Job control keeps the final SIGHUP from background processes.
  */
-export function reloadEnvironment(earlier: readonly string[]): Script {
-  return sh`${earlier.length > 0 ? sh`unset ${earlier}` : sh`:`}
-if [ -s /etc/environment ] && grep -qs '^[^#]*pam_env' /etc/pam.d/sudo; then
-  while read -r setting || [ -n "$setting" ]; do
-    setting=\${setting#export }; key=\${setting%%=*}; text=\${setting#*=}
-    case $key in "$setting" | '' | PATH | [0-9]* | *[!A-Za-z0-9_]*) continue ;; esac
-    text=\${text%%#*}
-    case $text in \"* | \'*) text=\${text#?}; text=\${text%[\"\']} ;; esac
-    export "$key=$text"; names="$names $key"
-  done </etc/environment
-fi`;
+export function onTerminal(command: string): Script {
+  const restoreShell = sh`SHELL=$ts_play_shell; unset ts_play_shell`;
+  const leader = sh`set -m; ( ${restoreShell}; eval "$(cat <&3)" ) ; exit $?`;
+  return sh`SHELL=/bin/sh script -qec 'exit 7' /dev/null >/dev/null 2>&1
+if [ $? = 7 ]; then
+  printf %s ${`exec 3<&-\n${command}`} |
+    ts_play_shell=\${SHELL:-/bin/sh} SHELL=/bin/sh TERM=dumb PAGER=cat script -qec ${leader.quoted()} /dev/null 3<&0 </dev/null
+else ( eval ${command} ) 2>&1; fi`;
 }

@@ -4,19 +4,15 @@ import { resolve } from 'node:path';
 import type { Reply } from '../../../model/fact.ts';
 import type { ForeignJob } from '../../../model/foreign.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
-import { perRun } from '../../../util/run-scope.ts';
 import { type Script, sh } from '../../../util/sh.ts';
-import type { CopyMessage, ExecMessage } from './messages.ts';
+import type { CopyMessage, ExecMessage, LoginMessage } from './messages.ts';
 import type { Progress } from './progress.ts';
-import { entering, reloadEnvironment } from './surroundings.ts';
+import { entering, onTerminal } from './surroundings.ts';
 
 /** Larger files are uploaded on a channel of their own, which costs more round trips. In bytes. */
 const INLINE = 512 * 1024;
 /** How long a play that has begun waits for another run's lock. The limit ends a deadlock between two runs. */
 const LOCK_WAIT_MS = 300_000;
-
-/** By host, the variables that /etc/environment has had during the run. */
-const environments = perRun(() => new Map<string, readonly string[]>());
 
 /** Carries Ansible's commands and files over the run's connections. */
 export class Transport {
@@ -41,12 +37,24 @@ export class Transport {
       const error = restartAsLoss(asPlayError(thrown, 'failed', { host: message.host }));
       // The host is still usable, so `ignore_errors` and `rescue` apply.
       if (error.what.startsWith('the host printed more')) return { code: 1, stdout: '', stderr: error.what };
-      const text = [`${message.host}: ${error.what}`, error.why, error.next].filter(Boolean).join('\n');
+      const text = textOf(error, message.host);
       // Ansible runs no `rescue` or `always` on an unreachable host.
       if (error.kind === 'failed' && this.#progress.hasBegun) return { failure: text };
       this.#errors.set(message.host, error);
       throw new Error(text);
     }
+  }
+
+  /** Waits for the host's first login. Only a host key ends the task: after other errors, Ansible tries for the remaining time. */
+  async logIn({ host, login, seconds }: LoginMessage, signal: AbortSignal): Promise<{ failure?: string }> {
+    try {
+      await this.#job.host(host, login).logIn(seconds, signal);
+    } catch (thrown) {
+      const error = asPlayError(thrown, 'failed');
+      if (error.code === 'host-key-changed' || error.code === 'host-key-rejected')
+        return { failure: textOf(error, host) };
+    }
+    return {};
   }
 
   /** The error behind a text of Ansible. It is that of another host if the task was delegated. */
@@ -59,13 +67,11 @@ export class Transport {
     const { host: name, command, stdin, user, flags, login, folder } = message;
     const host = this.#job.host(name, login);
     if (flags) this.#job.warn(`become_flags have no effect together with a become password: ${flags}`);
-    const known = environments().get(name) ?? [];
+    const input = printing(Buffer.from(stdin, 'base64'));
     // The dots keep a last line break.
     const script = sh`${entering(user, host.login, folder ?? undefined)}
-names=
-${user === null || user === host.login ? sh`:` : reloadEnvironment(known)}
-${printing(Buffer.from(stdin, 'base64'))} | ( eval ${command} )
-code=$?; printf .; printf '.%s' "$names" >&2; exit "$code"`;
+${message.hasTerminal ? onTerminal(command) : sh`${input} | ( eval ${command} )`}
+code=$?; printf .; printf . >&2; exit "$code"`;
     const reply = await host.run({
       title: this.#progress.titleOn(name),
       waitsUntil: this.#waitsUntil(),
@@ -73,9 +79,7 @@ code=$?; printf .; printf '.%s' "$names" >&2; exit "$code"`;
       user: user ?? undefined,
       signal,
     });
-    const [, stderr = reply.stderr, names = ''] = /^(.*)\.((?: [a-z_]\w*)*)$/is.exec(reply.stderr) ?? [];
-    environments().set(name, [...new Set([...known, ...names.split(' ').slice(1)])]);
-    return { ...reply, stdout: reply.stdout.replace(/\.$/, ''), stderr };
+    return { ...reply, stdout: reply.stdout.replace(/\.$/, ''), stderr: reply.stderr.replace(/\.$/, '') };
   }
 
   async #copy(
@@ -102,6 +106,10 @@ code=$?; printf .; printf '.%s' "$names" >&2; exit "$code"`;
   #waitsUntil(): number | undefined {
     return this.#progress.hasBegun ? performance.now() + LOCK_WAIT_MS : undefined;
   }
+}
+
+function textOf({ what, why, next }: PlayError, host: string): string {
+  return [`${host}: ${what}`, why, next].filter(Boolean).join('\n');
 }
 
 /** Ansible's SSH connection reports a restart as a lost connection. `reboot` and `ignore_unreachable` depend on that. */

@@ -9,6 +9,7 @@ import { sh } from '../../../util/sh.ts';
 import { failed } from '../../converge/failures.ts';
 import type { Shells } from '../hosts/shells.ts';
 import type { Running } from '../running.ts';
+import { relayAs } from './relay-as.ts';
 
 /** The host with the variables that differ from its own. Without any, the program shares the connection of typed tasks. */
 export function withLoginVars(
@@ -43,9 +44,9 @@ export function lentHost(
     failed(how === 'died' ? 'a command has killed the shell on the host' : 'a command has timed out');
   return {
     login: connections.route(host).user,
+    logIn: (seconds, signal) => pool.logIn(host, seconds, signal),
     async run({ user, ...command }) {
-      const { session, as } = await shells.forUser(host, user);
-      const reply = await session.relay({ ...command, as, isChange: !options.check });
+      const reply = await relayAs(shells, host, user, { ...command, isChange: !options.check });
       if (typeof reply === 'string') throw cut(reply);
       return reply;
     },

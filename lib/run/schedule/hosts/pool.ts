@@ -1,3 +1,4 @@
+import { orAborted } from '../../../connection/abort.ts';
 import type { LoginWait } from '../../../connection/definition.ts';
 import { RENEW_SECONDS, RenewableConnection } from '../../../connection/renewable.ts';
 import { localConnection } from '../../../connection/types/local.ts';
@@ -56,6 +57,8 @@ export class Pool {
   /** By host: whether the play can continue without the login, so that the run need not wait for it yet. */
   readonly skipsWait = new Map<string, () => Promise<boolean>>();
   readonly #deferred = new Set<string>();
+  /** By login: the wait that a running task has asked for. */
+  readonly #waits = new Map<string, LoginWait>();
   readonly #options: PoolOptions;
   readonly #connections = new Map<string, Promise<RenewableConnection>>();
   readonly #sessions = new Map<string, Promise<HostSession>>();
@@ -105,6 +108,16 @@ export class Pool {
     if (!this.#failed.delete(login)) return;
     this.#connections.delete(login);
     for (const key of this.#sessions.keys()) if (key.startsWith(login)) this.#sessions.delete(key);
+  }
+
+  /** Logs in. If this is the host's first login, it is retried for this long, or until the signal aborts. */
+  async logIn(host: InventoryHost, seconds: number, signal: AbortSignal): Promise<void> {
+    const wait = { seconds, attempts: 1 };
+    this.#waits.set(loginKey(host), wait);
+    await orAborted(this.#connection(host), signal).finally(() => {
+      wait.seconds = 0;
+      this.#waits.delete(loginKey(host));
+    });
   }
 
   /** Repeats a failed login when a task needs it. */
@@ -287,7 +300,7 @@ export class Pool {
       wait: async () =>
         this.#logins.has(host.name) || (await this.skipsWait.get(host.name)?.())
           ? undefined
-          : loginWait?.(host),
+          : (this.#waits.get(loginKey(host)) ?? loginWait?.(host)),
       seconds: run.waitForLogin,
       onProgress: (text) => emit({ type: 'warning', code: 'login-wait', host: host.name, text }),
       signal: run.signal,

@@ -108,19 +108,19 @@ export class Shells {
   async forUser(
     host: InventoryHost,
     user: string | undefined,
-  ): Promise<{ session: HostSession; as?: string }> {
+  ): Promise<{ session: HostSession; as?: string; become?: BecomeUser | undefined }> {
     const { pool, connections, branch } = this.#running;
     const open = (become: BecomeUser | undefined) => pool.session(host, become, branch);
     if (user === undefined || user === connections.route(host).user)
       return { session: await open(undefined) };
     const own = this.#become(host);
-    if (user === own?.user) return { session: await open(own) };
+    if (user === own?.user) return { session: await open(own), become: own };
     if (own?.user === 'root') return { session: await open(own), as: user };
     const vars = overlay(host.vars, { ansible_become: true, ansible_become_user: user });
     const become = becomeUser({ ...host, vars }, user, this.#running);
     // `as` needs sudo.
     if (user !== 'root' && become?.method === 'sudo') return { session: await open(undefined), as: user };
-    return { session: await open(become) };
+    return { session: await open(become), become };
   }
 
   /** What records the changes of a step on a host. */

@@ -112,6 +112,35 @@ describe('the command line with a YAML playbook', function () {
     for (const text of [output, read('audit')]) assert.match(text, /key: \*\*\*'$/m);
   });
 
+  it('masks no count of the recap, and keeps the JSON of a callback valid', async () => {
+    project.write({
+      password: 'pw',
+      'host_vars/one.yml': sealed('pw', 'workers: 10\ntoken: sesame'),
+      'callback_plugins/summary.py': `import json
+from ansible.plugins.callback import CallbackBase
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION, CALLBACK_TYPE, seen = 2.0, 'stdout', []
+    def v2_runner_on_ok(self, result): self.seen.append([result._task.name, result._result['msg']])
+    def v2_playbook_on_stats(self, stats): self._display.display(json.dumps([self.seen[0], stats.summarize('one')['ok']], indent=2))`,
+      'site.yml': play(...Array(10).fill('{ name: a sesame, debug: { msg: { size: "{{ [workers] }}" } } }')),
+    });
+    const start = (callback: string) =>
+      shell(
+        (tsPlay) =>
+          `ANSIBLE_DEPRECATION_WARNINGS=false ANSIBLE_STDOUT_CALLBACK=${callback} ${tsPlay} site.yml --vault-password-file password --output ansible`,
+      );
+    const [json, text] = await Promise.all([start('summary'), start('default')]);
+    assert.deepEqual(JSON.parse(json.output), [['a ***', { size: ['***'] }], 10]);
+    assert.match(text.output, /"size": \[\s+"\*\*\*"\s+\].* ok=10 /s);
+  });
+
+  it('shows the facts that debug prints', async () => {
+    project.write({
+      'site.yml': play('set_fact: { colour: green, cacheable: true }', 'debug: var=ansible_facts'),
+    });
+    assert.match((await project.run('site.yml')).stdout, /"ansible_facts": \{\s+"colour": "green"/);
+  });
+
   it("prints Ansible's task list with --output ansible, and runs no task", async () => {
     project.write({ 'site.yml': play('{ name: mark, raw: touch seen, tags: a }') });
     const { code, stdout, stderr } = await project.run('site.yml', '--list-tasks', '--output', 'ansible');
@@ -315,6 +344,7 @@ module.exit_json()
       project.write({ 'module_utils/release.py': `RELEASE = ${release}` });
       const { code, output } = await shell((tsPlay) => `XDG_CACHE_HOME=$PWD/host-cache ${tsPlay} site.yml`);
       assert.equal(code, 0, output);
+      assert.equal(output.match(/the module cache is off/g)?.length, 1, output);
       // The next run must ignore entries that a crash has truncated.
       const imports = 'cache/ansible-imports-1';
       for (const name of versionWarning() ? [] : readdirSync(project.path(imports)))

@@ -43,3 +43,8 @@ def load_file(loader: Any, path: str) -> Any:
 
 def action_of(task: Any) -> str:
     return str(task.action).split('.')[-1]
+
+
+def part(result: Any, name: str) -> Any:
+    """These attributes of a task's result are public since 2.19."""
+    return getattr(result, name if hasattr(result, name) else '_' + name)

@@ -12,6 +12,8 @@ import zlib
 from pathlib import Path
 from typing import Any, Callable, Tuple
 
+from ansible.release import __version__
+from ansible.utils.display import Display
 from ts_play_socket import WORKSPACE
 
 Reply = Tuple[int, bytes, bytes]
@@ -66,6 +68,8 @@ def run_payload(run: Callable[[bytes], Reply], payload: bytes, target: str) -> R
     unusable = Path(WORKSPACE, 'no-cache-' + hashlib.sha256(target.encode()).hexdigest())
     parts = None if unusable.exists() else parse(payload)
     if parts is None:
+        if b'ansiballz' in payload and not unusable.exists():
+            Display().warning(f'the module cache is off, because it does not support ansible-core {__version__} with these settings')
         return run(payload)
     # The archive itself contains timestamps.
     with zipfile.ZipFile(io.BytesIO(base64.b64decode(parts['zip']))) as archive:

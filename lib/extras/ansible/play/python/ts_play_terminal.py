@@ -1,8 +1,7 @@
-"""Ansible has no terminal of its own: ts-play shows its output and its prompts, and masks the secrets in its log."""
+"""Ansible has no terminal of its own: ts-play shows its output and its prompts."""
 from __future__ import annotations
 
 import builtins
-import logging
 import os
 import sys
 import textwrap
@@ -81,17 +80,12 @@ def relay_prompts() -> None:
         return action
 
 
-def mask(record: logging.LogRecord) -> bool:
-    record.msg, record.args = require(type='mask', text=record.getMessage())['text'], ()
-    return True
-
-
 def without_wrapping(text: str, width: int = 0, **options: Any) -> list[str]:
     return textwrap.wrap(text, sys.maxsize, **options)
 
 
 def wrap_masked(text: str, width: int, **options: Any) -> list[str]:
-    return textwrap.wrap(require(type='mask', text=text)['text'], width, **options)
+    return textwrap.wrap(require(type='mask', texts=[text])['texts'][0], width, **options)
 
 
 def install(setup: Setup) -> None:
@@ -99,8 +93,6 @@ def install(setup: Setup) -> None:
     display.textwrap = SimpleNamespace(**{**vars(textwrap), 'wrap': wrap_masked if setup['showsOutput'] else without_wrapping})
     # The same applies to results with callback_result_format=yaml. The to_yaml filter keeps its width.
     callback.yaml = SimpleNamespace(**{**vars(yaml), 'dump': partial(yaml.dump, width=1 << 30)})
-    if display.logger:
-        display.logger.addFilter(mask)
     if not setup['showsOutput']:
         hide_stdout_callback()
     if setup['canPrompt']:

@@ -3,13 +3,9 @@ import json
 import sys
 
 from ansible.plugins.callback import CallbackBase
+from ts_play_hooks import action_of, part
 from ts_play_outline import locate
 from ts_play_socket import ask, to_json
-
-
-def part(result, name):
-    """These attributes are public since 2.19."""
-    return getattr(result, name if hasattr(result, name) else '_' + name)
 
 
 def queue_manager():
@@ -64,7 +60,9 @@ class CallbackModule(CallbackBase):
     def _result(self, status, result):
         task, data = part(result, 'task'), part(result, 'result')
         self._handle_warnings(data)
-        data = {key: value for key, value in data.items() if key not in ('ansible_facts', 'invocation', 'exception')}
+        # The result of `debug` has the name of the printed variable as a key.
+        if action_of(task) != 'debug' or status != 'ok':
+            data = {key: value for key, value in data.items() if key not in ('ansible_facts', 'invocation', 'exception')}
         answer = ask(
             type='result',
             status=status,

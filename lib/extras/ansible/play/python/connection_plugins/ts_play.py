@@ -27,6 +27,13 @@ options:
     description: Modules go to the stdin of Python.
     type: boolean
     default: true
+  use_tty:
+    description: Whether raw and script get a terminal. It is the setting of Ansible's ssh plugin.
+    type: boolean
+    default: true
+    env: [{name: ANSIBLE_SSH_USETTY}]
+    ini: [{section: ssh_connection, key: usetty}]
+    vars: [{name: ansible_ssh_use_tty}]
   connection_timeout:
     description: Set by the module reboot. ts-play has its own.
 '''
@@ -35,6 +42,7 @@ import base64
 import multiprocessing
 import os
 import shlex
+from typing import Any, Callable
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError, AnsibleFileNotFound
 from ansible.plugins.connection import ConnectionBase
@@ -55,7 +63,8 @@ class Connection(ConnectionBase):
         self._requested_type = requested_type
         self.login_vars = {}
         self.basedir = None
-        self.is_raw = False
+        self.action = None
+        self.is_ssh = requested_type.split('.')[-1] in (*SSH_TYPES, 'openssh')
         self.has_native_ssh = requested_type.split('.')[-1] in ('ssh', 'smart')
         if is_local:
             # Action plugins rely on it: reboot must not restart the controller.
@@ -79,16 +88,18 @@ class Connection(ConnectionBase):
 
     def _needs_login_shell(self, user):
         """sshd runs a raw command in the user's shell. For other actions and other users, Ansible selects /bin/sh."""
-        return self.is_raw and self._requested_type.split('.')[-1] in SSH_TYPES and user in (None, self.get_option('remote_user'))
+        return self.action == 'raw' and self._requested_type.split('.')[-1] in SSH_TYPES and user in (None, self.get_option('remote_user'))
 
     def _connect(self):
         self._connected = True
         return self
 
     def exec_command(self, cmd, in_data=None, sudoable=True):
+        return self.run_cached(lambda stdin: self._execute(cmd, stdin, sudoable), in_data, sudoable and self.become)
+
+    def run_cached(self, run: Callable[[bytes], tuple], in_data: Any, become: Any) -> tuple:
         payload = in_data.encode() if isinstance(in_data, str) else in_data or b''
-        user = self.become.get_option('become_user') if sudoable and self.become else ''
-        return run_payload(lambda stdin: self._execute(cmd, stdin, sudoable), payload, '%s@%s' % (user, self._host_name))
+        return run_payload(run, payload, '%s@%s' % (become.get_option('become_user') if become else '', self._host_name))
 
     def _execute(self, cmd: str, stdin: bytes, sudoable: bool) -> tuple:
         become = self.become if sudoable and self.become and not self._needs_own_become() else None
@@ -99,12 +110,16 @@ class Connection(ConnectionBase):
             stdin=base64.b64encode(stdin),
             user=user,
             flags=become and custom_flags(become.get_option),
+            hasTerminal=self.action in ('raw', 'script') and self.is_ssh and sudoable and not stdin and self.get_option('use_tty'),
         )
         return answer['code'], answer['stdout'].encode(), answer['stderr'].encode()
 
     def lock_host(self) -> None:
         """For a task that uses Ansible's own connection. Any command takes the lock."""
         self._ask(type='exec', command=':', stdin='', user=None, flags=None)
+
+    def log_in(self, seconds: int) -> None:
+        self._ask(type='login', seconds=seconds)
 
     def put_file(self, in_path, out_path):
         if not os.path.exists(in_path):
