@@ -27,7 +27,7 @@ import { Lab } from './lab.mjs';
 import { lock, unlock } from './lock.mjs';
 import { describeMachine } from './machine.mjs';
 import { adHoc, rounds as adHocRounds } from './parts/ad-hoc.mjs';
-import { ansiblePlaybook, ansibleRole } from './parts/ansible-role.mjs';
+import { ansiblePlaybook, ansibleRole, ansibleSsh } from './parts/ansible-role.mjs';
 import { againstFloor, converged, rounds as convergedRounds } from './parts/converged.mjs';
 import { firstRun, rounds as firstRunRounds } from './parts/first-run.mjs';
 import { growth, rounds as growthRounds } from './parts/growth.mjs';
@@ -48,6 +48,7 @@ const parts = {
   'ansible-modules': { measure: ansibleModules, rounds: 5, lab: true },
   'ansible-role': { measure: ansibleRole, rounds: 5, peer: true, lab: true },
   'ansible-playbook': { measure: ansiblePlaybook, rounds: 3, peer: true, lab: true },
+  'ansible-ssh': { measure: ansibleSsh, rounds: 3, peer: true, lab: true },
   'first-run': { measure: firstRun, rounds: firstRunRounds, peer: true, lab: true },
   queues: { measure: queues, rounds: 5, lab: true, clusters: true },
   floor: { measure: againstFloor, rounds: 9, lab: true, clusters: true },

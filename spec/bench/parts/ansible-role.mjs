@@ -24,7 +24,41 @@ export async function ansibleRole(bench) {
 }
 
 /** A playbook with that role and shorter loops, through `ts-play site.yml`. @param {Bench} bench */
-export async function ansiblePlaybook(bench) {
+export function ansiblePlaybook(bench) {
+  return atEachLatency(bench, (trial, latency) =>
+    compare(
+      trial,
+      `Converged Ansible playbook through \`ts-play site.yml\`, ${latency} ms latency`,
+      [
+        { name: PIPELINING, target: latency === 0 ? 1.5 : 1 },
+        { name: 'Mitogen', target: 0, env: MITOGEN },
+      ],
+      bench.rounds,
+    ),
+  );
+}
+
+/** That playbook with sudo, over ts-play's connection and over Ansible's `ssh` plugin. @param {Bench} bench */
+export function ansibleSsh(bench) {
+  const sshVars = { ts_play_ansible_ssh: true };
+  return atEachLatency(bench, (trial, latency) =>
+    compare(
+      { ...trial, user: 'ops', sshVars: {} },
+      `Converged Ansible playbook with sudo, ${latency} ms latency`,
+      [
+        {
+          name: '`ts_play_ansible_ssh` with pipelining',
+          target: 0,
+          side: (each) => throughTsPlay({ ...each, sshVars }),
+        },
+      ],
+      bench.rounds,
+    ),
+  );
+}
+
+/** @param {Bench} bench @param {(trial: Trial, latency: number) => ReturnType<typeof compare>} measure */
+async function atEachLatency(bench, measure) {
   const trial = await converge(bench, { vars: { converged_sites: ['shop'] }, isYaml: true });
   const relayConfig = join(bench.temp, 'ansible_relay_config');
   await writeFile(relayConfig, `${await trial.lab.relay(trial.host)}Include ${trial.lab.sshConfig}\n`);
@@ -32,18 +66,7 @@ export async function ansiblePlaybook(bench) {
   try {
     for (const latency of [0, 50]) {
       await trial.lab.delay(latency);
-      const peers = [
-        { name: PIPELINING, target: latency === 0 ? 1.5 : 1 },
-        { name: 'Mitogen', target: 0, env: MITOGEN },
-      ];
-      rows.push(
-        ...(await compare(
-          latency === 0 ? trial : { ...trial, relayConfig },
-          `Converged Ansible playbook through \`ts-play site.yml\`, ${latency} ms latency`,
-          peers,
-          bench.rounds,
-        )),
-      );
+      rows.push(...(await measure(latency === 0 ? trial : { ...trial, relayConfig }, latency)));
     }
   } finally {
     await trial.lab.delay(0).catch(() => {});
@@ -63,7 +86,7 @@ async function converge({ bareLab: lab, temp: folder }, variant) {
 /**
  * @param {Trial} trial
  * @param {string} what
- * @param {{ name: string, target: number, env?: Record<string, string> }[]} peers
+ * @param {{ name: string, target: number, env?: Record<string, string>, side?: typeof throughTsPlay }[]} peers
  * @param {number} rounds
  */
 async function compare(trial, what, peers, rounds) {
@@ -76,7 +99,9 @@ async function compare(trial, what, peers, rounds) {
         throw new Error(`the role has failed, or changed ${changed}:\n${output}`);
       return ms;
     };
-  const sides = Object.fromEntries(peers.map(({ name, env }) => [name, timed(throughAnsible, env)]));
+  const sides = Object.fromEntries(
+    peers.map(({ name, env, side = throughAnsible }) => [name, timed(side, env)]),
+  );
   /** @type {Record<string, number[]>} */
   const { tsPlay = [], ...others } = await alternate({ tsPlay: timed(throughTsPlay), ...sides }, rounds);
   return peers.map(({ name, target }) =>

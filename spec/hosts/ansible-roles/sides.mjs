@@ -3,7 +3,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execute } from '../../bench/execute.mjs';
-import { tsPlay } from '../../bench/lab.mjs';
+import { root, tsPlay } from '../../bench/lab.mjs';
 
 /**
  * @typedef {object} Trial
@@ -16,6 +16,7 @@ import { tsPlay } from '../../bench/lab.mjs';
  * @property {string} user who logs in, and then becomes root
  * @property {Record<string, string>} [env] additional settings of Ansible
  * @property {string} [relayConfig] an ssh_config for `Lab.relay`; without a relay, Ansible bypasses the lab's delay
+ * @property {Record<string, unknown>} [sshVars] makes ts-play use `ansible_connection: ssh`, with these variables
  * @property {boolean} [check]
  * @property {boolean} [isYaml] whether ts-play runs Ansible's playbook instead of `ansibleRole`
  */
@@ -49,17 +50,22 @@ function yamlPlaybook({ name, vars }) {
 
 /** @param {Trial} trial @returns {Promise<Side>} */
 export async function throughTsPlay(trial) {
-  const { lab, name, vars, host } = trial;
+  const { lab, name, vars, host, sshVars } = trial;
   const playbook = `import { definePlaybook } from 'ts-play';
 import { ansibleRole } from 'ts-play/ansible';
 const roles = [ansibleRole('${name}', { vars: ${JSON.stringify(vars)} })];
 export default definePlaybook({ plays: [{ name: 'role', hosts: 'all', become: true, roles }] });
 `;
-  const connection = { ansible_connection: 'lab', lab_name: lab.name };
-  const { args, options } = trial.isYaml
+  const connection = sshVars
+    ? { ...sshConnection(trial), ...sshVars }
+    : { ansible_connection: 'lab', lab_name: lab.name };
+  const { own, args, options } = trial.isYaml
     ? await prepare(trial, 'ours', connection, 'site.yml', yamlPlaybook(trial))
     : await prepare(trial, 'ours', connection, 'site.ts', playbook);
-  const { ms, code, stdout, stderr } = await tsPlay([...args, '--output', 'json'], options);
+  const argv = [...args, '--output', 'json'];
+  const { ms, code, stdout, stderr } = sshVars
+    ? await withSsh(trial, own, [process.execPath, join(root, 'lib/bin.mjs'), ...argv], options)
+    : await tsPlay(argv, options);
   const events = stdout.split('\n').flatMap((line) => (line ? [JSON.parse(line)] : []));
   const { ok, changed, ignored, unreachable, failed, skipped, unknown, rescued } =
     events.at(-1)?.hosts[host] ?? {};
@@ -75,19 +81,38 @@ export default definePlaybook({ plays: [{ name: 'role', hosts: 'all', become: tr
   };
 }
 
-/** Ansible has pipelining, and one SSH connection for the run. @param {Trial} trial @returns {Promise<Side>} */
-export async function throughAnsible(trial) {
-  const { lab, name, relayConfig } = trial;
+/** @param {Trial} trial */
+function sshConnection({ lab, relayConfig }) {
+  return { ansible_ssh_common_args: `-F ${relayConfig ?? lab.sshConfig}` };
+}
+
+/**
+ * Runs a command that reaches the host by SSH. Ansible has one SSH connection for the run.
+ * @param {Trial} trial
+ * @param {string} own the directory for the control socket
+ * @param {string[]} command
+ * @param {{ env: Record<string, string>, codes: number[] }} options
+ */
+async function withSsh({ lab, relayConfig, env }, own, command, options) {
   /** @type {typeof lab.enter} */
-  const run = (argv, options) => (relayConfig ? execute('env', argv, options) : lab.enter(argv, options));
-  const connection = { ansible_ssh_common_args: `-F ${relayConfig ?? lab.sshConfig}` };
-  const { own, args, options } = await prepare(trial, 'theirs', connection, 'site.yml', yamlPlaybook(trial));
+  const run = (argv, given) => (relayConfig ? execute('env', argv, given) : lab.enter(argv, given));
   const sockets = { ANSIBLE_SSH_CONTROL_PATH_DIR: own, ANSIBLE_SSH_CONTROL_PATH: '%(directory)s/s' };
-  const { ms, code, stdout, stderr } = await run(['ansible-playbook', ...args], {
-    ...options,
-    env: { ...options.env, ...sockets, ...trial.env },
-  });
+  const result = await run(command, { ...options, env: { ...options.env, ...sockets, ...env } });
   await run(['ssh', '-O', 'exit', '-S', join(own, 's'), 'any'], { codes: [0, 255] });
+  return result;
+}
+
+/** Ansible has pipelining. @param {Trial} trial @returns {Promise<Side>} */
+export async function throughAnsible(trial) {
+  const { name } = trial;
+  const { own, args, options } = await prepare(
+    trial,
+    'theirs',
+    sshConnection(trial),
+    'site.yml',
+    yamlPlaybook(trial),
+  );
+  const { ms, code, stdout, stderr } = await withSsh(trial, own, ['ansible-playbook', ...args], options);
   const tasks = stdout.split(/^(?:TASK|RUNNING HANDLER) \[/m).filter((text) => /^changed: /m.test(text));
   return {
     ms,
