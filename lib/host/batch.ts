@@ -5,6 +5,7 @@ import { defineBoot } from './boot.ts';
 import { claimBatch, endBatch, relayed } from './lease/apply-log.ts';
 import { type ApplyRecord, markShell, recordedShell } from './lease/apply-record.ts';
 import { guard, nameChange } from './lease/guard.ts';
+import { writeReceipt } from './lease/receipt.ts';
 import type { FrameReader } from './shell/frame.ts';
 import { checkNeeds } from './shell/needs.ts';
 import type { Repetition } from './shell/repetition.ts';
@@ -69,6 +70,7 @@ export function batchScript(
     record && lines(sh`owner=$1`, markShell()),
     record && isFirst && guard(record, log),
     record && nameChange(record),
+    record?.receipt !== undefined && log !== undefined && writeReceipt(record.receipt, log, mark),
     needs &&
       checkNeeds(
         parts.map(({ script }) => script),

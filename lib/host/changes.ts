@@ -3,6 +3,7 @@ import { isLoss } from '../connection/renewable.ts';
 import type { Reply } from '../model/fact.ts';
 import { attempts } from '../util/attempts.ts';
 import type { PlayError } from '../util/errors.ts';
+import { sh } from '../util/sh.ts';
 import type { Part } from './batch.ts';
 import type { BatchOptions, HostBatches } from './batches.ts';
 import { readCaveats } from './caveats.ts';
@@ -17,6 +18,7 @@ import {
   waitScript,
 } from './lease/busy.ts';
 import { CAVEATS, IDENTITY, REFUSED } from './lease/guard.ts';
+import { withReceipt } from './lease/receipt.ts';
 import type { BatchResult } from './shell/shell.ts';
 
 /** How long one script waits on the host for other runs, in seconds. It is repeated until they have ended. */
@@ -191,6 +193,15 @@ export class HostChanges {
   async follow(other: Underway, options: BatchOptions): Promise<void> {
     const followed = await this.#read(other, options);
     if (other.isAbandoned && followed) this.#options.shared.followed.add(followed);
+  }
+
+  /** Reads the result of a change that an earlier process of this run has sent. @returns undefined if the host does not have it */
+  async collect(receipt: string, options: BatchOptions): Promise<Reply | undefined> {
+    const part = { id: 'receipt', script: withReceipt(receipt, sh`echo "$log $mark"`) };
+    const found = (await this.#batches.run([part], LOOK_SECONDS)).frames.reply(part.id)?.stdout ?? '';
+    // If several logs have the receipt, the last try is unknown.
+    const [, log = '', mark = ''] = /^(\S+) (\w+)$/.exec(found) ?? [];
+    return isLog(log) ? (await this.#batches.join({ log, mark }, options))?.frames.reply('apply') : undefined;
   }
 
   /** With `--follow`, shows the output of another run's apply. @returns its reply, if it makes the same change */

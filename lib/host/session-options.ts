@@ -9,6 +9,7 @@ import type { BecomeUser } from './become/become-user.ts';
 import type { Shared } from './changes.ts';
 import type { Author } from './lease/apply-record.ts';
 import type { Patience } from './lease/busy.ts';
+import type { Receipt } from './lease/receipt.ts';
 import type { Answer, Cut } from './look.ts';
 import type { Series } from './series.ts';
 
@@ -36,6 +37,7 @@ export interface ApplyOptions {
     take(id: string, stream: 'stdout' | 'stderr', line: string, raw: string): boolean;
   };
   readonly recording?: Recording | undefined;
+  readonly receipt?: Receipt | undefined;
   /** A script that runs as the task's user when the batch ends, also after a failure. `onNotice` gets the lines that it prints. */
   readonly atExit?: { readonly script: Script; onNotice(line: string): void } | undefined;
   readonly onTransfer?: (transfer: Transfer) => void;

@@ -10,7 +10,9 @@ import { type Part, SERIES_SECONDS } from './batch.ts';
 import { HostBatches } from './batches.ts';
 import { type ChangeOptions, HostChanges, newShared, Waited } from './changes.ts';
 import { type Held, HostCommands } from './commands.ts';
+import { keepLog } from './lease/apply-log.ts';
 import { type Author, makeAuthor, makeRecord, type Underway } from './lease/apply-record.ts';
+import { type Receipt, unknownOutcome, withReceipt } from './lease/receipt.ts';
 import { type Answer, type Cut, cutIn, Look } from './look.ts';
 import { type PollOptions, poll } from './poll.ts';
 import type { Applied, ApplyOptions, ExecOptions, RelayOptions, SessionOptions } from './session-options.ts';
@@ -55,6 +57,7 @@ export class HostSession {
   readonly #onScript: SessionOptions['onScript'];
   readonly #resetConnection: () => void;
   #changeCount = 0;
+  #lastReceipt: Receipt | undefined;
   /** The commands that were sent together with the request for the shell, and so cost no round trip. */
   #openingCommands = 0;
 
@@ -204,7 +207,17 @@ export class HostSession {
    * @throws PlayError `failed`, before anything is changed, when an apply of another run is running on the host
    */
   async apply(options: ApplyOptions, probes: readonly Probe[]): Promise<Applied> {
-    const { apply, as, before, series, recording, atExit, onTransfer, hasSecretOutput = false } = options;
+    const {
+      apply,
+      as,
+      before,
+      series,
+      recording,
+      atExit,
+      onTransfer,
+      receipt,
+      hasSecretOutput = false,
+    } = options;
     const isSeries = series !== undefined && series.changeCount > 1;
     const title = isSeries ? `${options.title} (first of ${series.changeCount} changes)` : options.title;
     const onLine = hasSecretOutput ? () => {} : this.#linesOfApply(options);
@@ -218,6 +231,7 @@ export class HostSession {
     const record = {
       ...makeRecord(this.#author, this.#redactor.clean(title), identify(this.#author.run)),
       isPublic: !hasSecretOutput && this.#redactor.isEmpty,
+      receipt: receipt?.id,
     };
     const look = new Look(probes);
     let folder: UploadFolder | undefined;
@@ -225,6 +239,14 @@ export class HostSession {
     const keep = this.#answers.afterChange();
     let replies: ReadonlyMap<string, Reply> = new Map();
     try {
+      if (receipt?.isSent) {
+        // The script of a restart ends before the restart does.
+        const reply =
+          apply.restartSeconds === undefined && (await this.#changes.collect(receipt.id, { onLine }));
+        if (!reply) throw unknownOutcome(title);
+        return { reply, answers: [] };
+      }
+      this.#lastReceipt = receipt ?? this.#lastReceipt;
       const options: ChangeOptions = { record, identify, onLine };
       if (uploads.length > 0) folder = await this.#upload({ uploads, as }, options, onTransfer);
       const steps: Part[] = [
@@ -383,7 +405,12 @@ export class HostSession {
   }
 
   /** Ends the session, but not the connection, which other sessions may use. */
-  end(): Promise<void> {
+  async end(): Promise<void> {
+    const receipt = this.#lastReceipt;
+    if (receipt && !(await receipt.isStored())) {
+      const script = withReceipt(receipt.id, keepLog(this.#author.run));
+      await this.#batches.run([{ id: 'keep', script }], this.lookSeconds).catch(() => {});
+    }
     return this.#batches.close();
   }
 

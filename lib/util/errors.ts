@@ -45,7 +45,8 @@ export type ErrorCode =
   | 'task-timeout'
   | 'gate-failed'
   | 'drift'
-  | 'outdated-module';
+  | 'outdated-module'
+  | 'no-worker';
 
 /** The parts of a {@link PlayError}, as plain data. */
 export interface Trouble {

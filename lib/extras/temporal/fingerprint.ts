@@ -36,10 +36,13 @@ export function digest(content: string | Buffer): string {
 /** Says that this worker has another version of the project or of ts-play. Another worker may have the right one. */
 export class OtherCode extends Error {
   readonly error: PlayError;
+  /** Whether the process has loaded the run, and can decline its later parts at no cost. */
+  readonly isLoaded: boolean;
 
-  constructor(error: PlayError) {
+  constructor(error: PlayError, isLoaded = false) {
     super(error.what);
     this.error = error;
+    this.isLoaded = isLoaded;
   }
 }
 

@@ -65,6 +65,8 @@ export interface Submission {
   readonly hostCount?: number;
   /** Default: that of the first worker. */
   readonly fingerprint?: Fingerprint;
+  /** The packed digests of the tasks, as the client has evaluated them. */
+  readonly values?: string | undefined;
   /** The public key for the texts of events. Default: that of the first worker. */
   readonly key?: string;
   /** The queue of hosts that name none. Default: the queue of the workflow. */
@@ -85,7 +87,6 @@ export interface CodeTraits {
   readonly hasCallbacks?: boolean;
   readonly sharedWrite?: string | undefined;
   readonly workerFeature?: string | undefined;
-  readonly volatileValue?: string | undefined;
 }
 
 /** What a worker needs to load a run. The workflow passes it on packed. */
@@ -99,6 +100,8 @@ export interface Ticket extends Pick<Submission, 'request' | 'finished'> {
   /** The queues that had a worker at the start. */
   readonly queues?: readonly string[];
   readonly code?: CodeTraits;
+  /** The packed digests of the tasks, as the first worker has evaluated them. */
+  readonly values?: string;
   /** Set if the worker only relays the connections of a rollback. It loads the playbook only for its connections. */
   readonly rollback?: { readonly needsPlaybook: boolean };
   /** Tells two runs of one request apart. */
@@ -308,8 +311,8 @@ export interface Activities {
   ): Promise<{ outline: PagedOutline; chunk: Chunk } | Planned>;
   /** Copies the pages of an earlier history to the current history. */
   tsPlayPages(runId: string, outline: PagedOutline): Promise<void>;
-  /** Shows that a queue has a worker with the same project. */
-  tsPlayCheck(ticket: string): Promise<void>;
+  /** Shows that a queue has a worker with the same project. Workers before 0.2.2 return nothing. */
+  tsPlayCheck(ticket: string): Promise<{ readonly hasOtherValues: boolean } | undefined>;
   tsPlayPart(part: Part): Promise<PartResult>;
 }
 

@@ -37,6 +37,8 @@ export interface ApplyRecord extends Author {
   /** Whether other runs may show its output. They can't mask this run's secrets, so it must have none. */
   readonly isPublic?: boolean | undefined;
   readonly terms?: LeaseTerms;
+  /** The id of its receipt. */
+  readonly receipt?: string | undefined;
 }
 
 /** What another run has on a host: an apply that is running, or, without a task, its lease. */

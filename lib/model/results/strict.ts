@@ -14,6 +14,8 @@ const DECLARATIONS = {
   'missing-source': "if such a task creates the source, give the role allow: ['missing-source']",
   'early-error':
     "if earlier code sets a value that the step reads, use a handoff, or give the role allow: ['early-error']",
+  'temporal-values':
+    "pass a value such as a version or a timestamp with -e; if it may differ, give the role allow: ['temporal-values']",
 } as const;
 
 /** The code of a warning that is an error with the option `strict`. */

@@ -1,3 +1,4 @@
+import type { Receipt } from '../../host/lease/receipt.ts';
 import type { Reply } from '../../model/fact.ts';
 import type { Basis, Status, TaskRef } from '../../model/results/events.ts';
 import type { Apply, Change, Task } from '../../model/task.ts';
@@ -47,6 +48,8 @@ export interface AroundStep {
   readonly isOver?: boolean | undefined;
   /** Called before the change of a task is sent. */
   applying?(task: Task, apply?: Apply): void;
+  /** Returns the receipt for the next script of a task that must not run twice. */
+  receiptOf?(task: Task): Receipt | undefined;
   /** Called for a task whose change may be sent before its turn, in a series. */
   joining?(task: Task): void;
   /** Called when the step has ended. @param isOk false if a task has failed the host */

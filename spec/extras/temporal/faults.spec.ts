@@ -113,19 +113,18 @@ describe('a run through workers, with faults', function () {
     for (const host of HOSTS) assert.deepEqual(results(client, host), ALL_CHANGED);
   });
 
-  it('continues on another worker after one is killed, and fails the host whose action was running', async () => {
+  it('continues on another worker after one is killed, and gets the result of a running action from the host', async () => {
     const [client, lost] = [await begun('work.ts', '-e', 'second=action', ...TIMEOUT.short), name];
     worker.child.kill('SIGKILL');
     await nextWorker();
     await until('the next attempt has begun', () => client.stdout.includes('continues its hosts'));
     go();
     await client.ended;
-    assert.equal(client.code, 2, client.output);
-    assert.deepEqual(fleet().lines('h1'), [`first ${lost}`, `middle ${lost}`, `last ${name}`]);
-    assert.deepEqual(results(client, 'h1'), ALL_CHANGED);
-    assert.deepEqual(fleet().lines('h2'), [`first ${lost}`, `middle ${lost}`]);
-    assert.deepEqual(results(client, 'h2'), ['first changed', 'middle failed', 'last skipped']);
-    assert.match(client.stdout, /its outcome is unknown, because its worker was lost/);
+    assert.equal(client.code, 0, client.output);
+    for (const host of HOSTS) {
+      assert.deepEqual(fleet().lines(host), [`first ${lost}`, `middle ${lost}`, `last ${name}`]);
+      assert.deepEqual(results(client, host), ALL_CHANGED);
+    }
   });
 
   itInRest('ends while the first worker is frozen, which changes nothing when it continues', async () => {

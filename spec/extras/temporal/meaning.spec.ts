@@ -50,7 +50,7 @@ describe('a run through workers', function () {
     const result = await perform({ ...request, ...given.request }, (event) => events.push(event));
     // A slice does not know the tasks of the other slices, so it cannot tell that a task with once has run nowhere.
     const warnings = events.flatMap((event) =>
-      event.type === 'warning' && !event.text.includes('has run on no host') ? event.text : [],
+      event.type === 'warning' && event.code !== 'failed-once' ? event.text : [],
     );
     const log = fleet().lines('log');
     const isLinear = (step: string) => given.plays[Number(step[1])]?.['strategy'] === undefined;

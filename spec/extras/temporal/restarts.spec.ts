@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { chmodSync, readFileSync } from 'node:fs';
+import { chmodSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { itInRest } from '../../support/sample.ts';
 import { type Program, useFleet } from './support/fleet.ts';
 import { until } from './support/server.ts';
 
@@ -52,6 +53,23 @@ export default { plays: [${plays}] };`,
     assert.ok(readFileSync(join(fleet().out, 'large'), 'utf8') === large);
   });
 
+  it('gives all zones the values of the first worker, and names the task that differs from the client', async () => {
+    const play = `{ name: 'release', hosts: 'e1,w1', tasks: [log('by-' + process.env.WORKER)] }`;
+    const { code, output } = await submit(play).ended;
+    assert.deepEqual([code, fleet().lines('log').toSorted()], [0, ['by-main main', 'by-main west']], output);
+    assert.match(
+      output,
+      /warning: the task "by-main" on e1 differs .* reads WORKER from the environment.* with -e/,
+    );
+    assert.match(output, /unsliced .* other values on a worker of the task queue "west"/);
+    fleet().clear();
+    fleet().write({ 'ts-play.config.json': '{ "strict": true }' });
+    const strict = await submit(play).ended;
+    rmSync(join(fleet().project, 'ts-play.config.json'));
+    assert.deepEqual([strict.code, fleet().lines('log')], [1, []], strict.output);
+    assert.match(strict.output, /the task "by-main" on e1 differs/);
+  });
+
   it("warns if the first worker's inventory lists fewer hosts than the client's", async () => {
     const cloud = readFileSync(join(fleet().project, 'cloud'), 'utf8');
     fleet().write({
@@ -60,6 +78,20 @@ export default { plays: [${plays}] };`,
     const { output } = await submit(`{ name: 'east', hosts: 'e1', tasks: [log('e1')] }`).ended;
     fleet().write({ cloud });
     assert.match(output, /warning: the run and its groups omit 1 host of your inventory/);
+  });
+
+  itInRest('leaves all slices to the worker whose timestamp the run has', async () => {
+    const second = await fleet().worker('second');
+    const plays = [1, 2, 3, 4, 5, 6].map(
+      (at) => `{ name: 'p${at}', hosts: 'e1', tasks: [log('at-' + Date.now())] }`,
+    );
+    const { code, output } = await submit(plays.join()).ended;
+    second.child.kill('SIGTERM');
+    await second.ended;
+    const workers = fleet()
+      .lines('log')
+      .map((line) => line.split(' ')[1]);
+    assert.deepEqual([code, workers.length, new Set(workers).size], [0, 6, 1], output);
   });
 
   it('keeps its hosts and finishes a relayed action if a worker restarts with another inventory', async () => {

@@ -55,7 +55,6 @@ const CASES = [
     'workerFeature',
   ],
   ['localhost', "withResult(t, () => action({}, { on: 'localhost' }))", 'workerFeature'],
-  ['a timestamp', 'const release = new Date().toISOString();', 'volatileValue'],
 ] as const;
 
 function findings(files: readonly string[]): string {

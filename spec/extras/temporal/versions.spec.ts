@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { itInRest } from '../../support/sample.ts';
@@ -61,8 +61,8 @@ describe('the process and the project of a run on Temporal', function () {
     fleet().node([BIN, playbook, '-i', 'inventory.yml', '--temporal', fleet().server.address, ...more]);
   const go = () => fleet().write({ go: '' }, fleet().out);
   const written = (host: string) => WRITTEN.map((end) => fleet().lines(`${host}.${end}`).join()).join(' ');
-  async function begun(): Promise<Program> {
-    const client = submit('site.mjs');
+  async function begun(...more: readonly string[]): Promise<Program> {
+    const client = submit('site.mjs', ...more);
     await until('h1 waits', () => existsSync(join(fleet().out, 'h1.begun')) || client.code !== undefined);
     assert.equal(client.code, undefined, client.output);
     return client;
@@ -79,6 +79,21 @@ describe('the process and the project of a run on Temporal', function () {
     fleet().write(releaseOf('two'));
     const next = await submit('site.mjs', '--limit', 'h1').ended;
     assert.equal(written('h1'), 'two two two two two', next.output);
+  });
+
+  it('keeps its release after a pull and a restart, and then removes its snapshot', async () => {
+    const client = await begun();
+    fleet().write({ ...releaseOf('two'), 'www/new': '', 'group_vars/h1.yml': 'out: /nowhere\n' });
+    rmSync(join(fleet().project, 'files'), { recursive: true });
+    worker.child.kill('SIGTERM');
+    await worker.ended;
+    go();
+    [worker] = await Promise.all([fleet().worker('restarted'), client.ended]);
+    rmSync(join(fleet().project, 'group_vars/h1.yml'));
+    assert.equal(client.code, 0, client.output);
+    assert.deepEqual([written('h1'), written('h2')], Array(2).fill('one one one one one'));
+    assert.ok(!existsSync(join(fleet().out, 'h2.tree/new')));
+    await until('no snapshot is left', () => !readdirSync(join(fleet().folder, 'state/snapshots.v1')).length);
   });
 
   it('sends a source that the run has built anew', async () => {
@@ -193,6 +208,41 @@ export default { plays: [
         );
       },
     );
+
+  itInRest('sends what the run has built before a restart, instead of the copy in its snapshot', async () => {
+    const { out, project } = fleet();
+    fleet().write({
+      'rebuild.mjs': `import { action, sh, tree, until } from 'ts-play';
+export default { plays: [
+  { name: 'build', hosts: 'localhost', tasks: [action({ title: 'build', run: sh\`echo built > ${project}/www/index\` })] },
+  { name: 'send', hosts: 'h1', tasks: [
+    until({ that: 'go', probe: sh\`touch ${out}/begun; ls ${out}\`, holds: ({ stdout }) => /^go$/m.test(stdout) || 'no', within: 600, every: 1 }),
+    tree({ path: '${out}/www', source: 'www' }),
+  ] },
+] };`,
+    });
+    const client = submit('rebuild.mjs');
+    await until('h1 waits', () => existsSync(join(out, 'begun')) || client.code !== undefined);
+    worker.child.kill('SIGTERM');
+    await worker.ended;
+    go();
+    [worker] = await Promise.all([fleet().worker('restarted'), client.ended]);
+    assert.deepEqual([client.code, fleet().lines('www/index')], [0, ['built']], client.output);
+  });
+
+  itInRest('fails if no worker has its files, and names the unfinished hosts', async () => {
+    const client = await begun('--worker-timeout', '3');
+    fleet().write(releaseOf('two'));
+    worker.child.kill('SIGTERM');
+    await worker.ended;
+    rmSync(join(fleet().folder, 'state/snapshots.v1'), { recursive: true });
+    [worker] = await Promise.all([fleet().worker('restarted'), client.ended]);
+    assert.match(
+      client.output,
+      /no worker has continued the run for 90 s; not finished: h1\n.*release\.mjs/s,
+    );
+    assert.deepEqual([client.code, fleet().lines('h1.module')], [2, []]);
+  });
 
   it('waits for a worker with its code, says so, and continues there', async () => {
     const client = await begun();

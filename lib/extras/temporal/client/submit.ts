@@ -22,6 +22,7 @@ import {
 } from '../protocol.ts';
 import { CALL_MS, unusable } from '../sdk.ts';
 import { pack, publicKeyOf, userKey } from '../sealed.ts';
+import { packValues, valuesOf } from '../values.ts';
 import { isController, queueOf } from '../zones.ts';
 import type { Execution } from './history.ts';
 import { UNREAD } from './open.ts';
@@ -86,6 +87,7 @@ export async function submit(
     ...(isChecked && { hostCount: options.inventory.hosts.size }),
     defaultQueue: queue ?? DEFAULT_QUEUE,
     fingerprint: await fingerprintOf(sent, prepared && (await buildsOf(prepared))),
+    values: prepared && packValues(await valuesOf(prepared)),
     key: publicKeyOf(userKey()),
     finished: options.finished && pack(finishedIn(plays, options.finished)),
     slice,

@@ -1,9 +1,18 @@
 import type { VaultOptions } from '../../../vault/identities.ts';
-import { type Activities, type Planned, START_OFFERS, type Ticket, ticketName } from '../protocol.ts';
+import {
+  type Activities,
+  type Planned,
+  START_OFFERS,
+  type Ticket,
+  ticketName,
+  WORKER_TIMEOUT,
+} from '../protocol.ts';
 import type { RelayActivities } from '../relay/messages.ts';
 import { publicKeyOf, unpack, userKey } from '../sealed.ts';
 import { attempted, endingIn, refusal } from './calls.ts';
+import { DeclinedRuns } from './declined-runs.ts';
 import type { Heartbeats } from './heartbeats.ts';
+import { Snapshot } from './kept/snapshot.ts';
 import type { Ending, Work } from './process/messages.ts';
 import { RunProcesses } from './process/run-processes.ts';
 import { copyPages, storeOutline, ticketFor } from './stored-outline.ts';
@@ -14,6 +23,7 @@ export function fleetActivities(
   leaving: AbortSignal,
 ): Activities & RelayActivities & { end(): Promise<void> } {
   const runs = new RunProcesses(vault);
+  const declined = new DeclinedRuns();
 
   /** @param name the ticket, or its name */
   async function inRun(
@@ -27,10 +37,10 @@ export function fleetActivities(
     const { key, fingerprint } = unpack<Ticket>(ticket);
     const work = workFor(ticket, key);
     return (
-      (await refusal(known === undefined ? fingerprint : undefined, work)) ??
+      (await refusal(known === undefined ? fingerprint : undefined, work, new Snapshot(ticket))) ??
       runs.use({ name, ticket }, beats, async (process, keepAs) => {
         const ending = await endingIn(process, work, beats);
-        if (ending.is === 'otherCode') keepAs(undefined);
+        if (ending.is === 'otherCode' && !ending.isLoaded) keepAs(undefined);
         return ending;
       })
     );
@@ -63,15 +73,27 @@ export function fleetActivities(
         inRun(name, beats, (ticket, key) => ({ kind: 'load', ticket, key })),
       ),
     tsPlayPart: (part) =>
-      attempted(leaving, Number.POSITIVE_INFINITY, (beats) =>
-        inRun(part.ticket, beats, (ticket, key) => ({ kind: 'part', part, ticket, key })),
-      ),
+      attempted(leaving, Number.POSITIVE_INFINITY, async (beats) => {
+        const ending = await inRun(part.ticket, beats, (ticket, key) => ({
+          kind: 'part',
+          part,
+          ticket,
+          key,
+        }));
+        return declined.limit(ending, beats, (beats.context.info.heartbeatTimeoutMs ?? 0) / 1000);
+      }),
     tsPlayPages: (runId, outline) =>
       attempted(leaving, Number.POSITIVE_INFINITY, (beats) => copyPages(runId, outline, beats)),
     tsPlayRelay: (request) =>
-      attempted(leaving, Number.POSITIVE_INFINITY, (beats) => {
+      attempted(leaving, Number.POSITIVE_INFINITY, async (beats) => {
         beats.runWorkflow = request.run;
-        return inRun(request.ticket, beats, (ticket, key) => ({ kind: 'relay', request, ticket, key }));
+        const ending = await inRun(request.ticket, beats, (ticket, key) => ({
+          kind: 'relay',
+          request,
+          ticket,
+          key,
+        }));
+        return declined.limit(ending, beats, WORKER_TIMEOUT, true);
       }),
     end: () => runs.end(),
   };

@@ -81,19 +81,21 @@ function hooksOf(
   tasks: { running: number },
 ): RunHooks {
   const isCheck = prepared.options.check ?? false;
-  const once = atMostOnce(attempt, isCheck, late);
+  const once = atMostOnce(attempt, isCheck, late, `${identity.run} ${identity.part}`);
   const { hasCallbacks, sharedWrite } = ticket.code ?? {};
   const sharesResults = !hasCallbacks || sharedWrite !== undefined;
   // Check mode changes nothing, and needs what it predicts of each task.
   const finished = isCheck ? undefined : new Finished(attempt, sharesResults);
   const output = new BuildOutput(attempt.checkpoint);
   const around = (of: StepPlace, all: readonly Task[]): AroundStep => {
-    const step: AroundStep = finished?.around(of, once(of), all) ?? once(of);
+    const inner = once(of);
+    const step: AroundStep = finished?.around(of, inner, all) ?? inner;
     const writes = new Map<Task, () => void>();
     const isHere = (task: Task) => writesHere(task, of.host, prepared);
     return {
       ...step,
       endsWaits: attempt.handover,
+      receiptOf: inner.receiptOf,
       applying(task, apply) {
         step.applying?.(task);
         if (writes.has(task) || !isHere(task)) return;

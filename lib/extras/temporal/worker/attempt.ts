@@ -49,6 +49,8 @@ export interface Checkpoint {
   built?: Record<string, { readonly checkout: string; readonly changedMs: number }>;
   /** For `runPlaybook`: the version of the project that the first attempt had. */
   fingerprint?: Fingerprint;
+  /** For `runPlaybook`: the packed digests of the first attempt's tasks. */
+  values?: string;
 }
 
 /** One attempt of an activity, in the process of its run. */

@@ -8,6 +8,7 @@ import { unpack } from '../sealed.ts';
 import { type Checkpoint, handedOver } from './attempt.ts';
 import { endingOf } from './failure.ts';
 import { Heartbeats } from './heartbeats.ts';
+import type { Snapshot } from './kept/snapshot.ts';
 import type { Ending, Work } from './process/messages.ts';
 import { processEnded, type RunProcess, workerName } from './process/run-process.ts';
 
@@ -57,9 +58,14 @@ export async function endingIn(process: RunProcess, work: Work, beats: Heartbeat
 }
 
 /** Why this worker can't do the work. That is known without a process. */
-export async function refusal(fingerprint: Fingerprint | undefined, work: Work): Promise<Ending | undefined> {
+export async function refusal(
+  fingerprint: Fingerprint | undefined,
+  work: Work,
+  snapshot?: Snapshot,
+): Promise<Ending | undefined> {
   try {
-    if (fingerprint) await refuseOther(fingerprint, workerName());
+    if (fingerprint)
+      await refuseOther(snapshot?.exists ? { ...fingerprint, files: {} } : fingerprint, workerName());
     if (work.kind === 'part' && work.part.version !== VERSION)
       throw inputError(`the worker ${workerName()} reads only parts of version ${VERSION}`);
     return undefined;

@@ -26,5 +26,7 @@ export function endingOf(thrown: unknown, { kind, key }: Pick<Work, 'kind' | 'ke
     },
     chunk: { part: 0, attempt: 0, sequence: 0, ...seal(events, key) },
   };
-  return { is: thrown instanceof OtherCode ? 'otherCode' : 'failed', failure };
+  return thrown instanceof OtherCode
+    ? { is: 'otherCode', failure, isLoaded: thrown.isLoaded }
+    : { is: 'failed', failure };
 }

@@ -121,9 +121,13 @@ export class Heartbeats implements AttemptServices {
     return false;
   }
 
+  describeRun(): ReturnType<WorkflowHandle['describe']> {
+    return this.#once(() => this.workflow().describe());
+  }
+
   /** Whether the workflow has ended, as far as the server tells. */
   isRunOver(): Promise<boolean> {
-    return this.#once(() => this.workflow().describe()).then(
+    return this.describeRun().then(
       ({ status }) => status.name !== 'RUNNING',
       (thrown: unknown) => thrown instanceof sdk('client').WorkflowNotFoundError,
     );

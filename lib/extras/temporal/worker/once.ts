@@ -1,4 +1,8 @@
+import { type Receipt, unknownOutcome } from '../../../host/lease/receipt.ts';
+import { kindOf } from '../../../model/kinds/kind.ts';
+import type { Task } from '../../../model/task.ts';
 import type { AroundTask, StepPlace } from '../../../run/converge/outcome.ts';
+import { CONTROLLER } from '../../../run/prepare/hosts-of.ts';
 import { attempts } from '../../../util/attempts.ts';
 import { counted } from '../../../util/counted.ts';
 import { PlayError } from '../../../util/errors.ts';
@@ -21,17 +25,21 @@ export interface Once {
   task(...given: [...Parameters<AroundTask>, isFinished?: boolean]): ReturnType<AroundTask>;
   /** Whether an earlier attempt has stored the outcome of a task of the host that is still to come. */
   isBehind(): boolean;
+  /** With the receipt of an action that has begun in an earlier attempt, the engine reads its result instead of running it. */
+  receiptOf(task: Task): Receipt | undefined;
 }
 
 /**
  * Keeps the attempts of an activity from repeating a task without a state, such as an action. The server knows that it begins
  * before the host does. A task that has failed is not repeated either: its failure may have been shown.
  * @param late the outcomes that an earlier attempt could not store any more
+ * @param part tells the receipts of this activity from all others
  */
 export function atMostOnce(
   attempt: Attempt,
   isCheck: boolean,
   late: (attempt: number) => Promise<Outcomes | undefined>,
+  part = '',
 ): (of: StepPlace) => Once {
   const { outcomes } = attempt.checkpoint;
   const steps = new Map<string, number>();
@@ -41,6 +49,7 @@ export function atMostOnce(
     // A step may return other tasks to the next attempt. That must not shift those of later steps.
     const step = counted(steps, `${play}\n${role}\n${host}`);
     const titles = new Map<string, number>();
+    const receipts = new Map<Task, Receipt>();
     const around: Once['task'] = async (task, work, isFinished) => {
       const count = counted(titles, task.title);
       const key = () => digest([play, role, step, task.title, count].join('\n')).slice(0, 10);
@@ -48,9 +57,11 @@ export function atMostOnce(
       const isShared = task.options.once && branch === '' && !ahead.get(host)?.has(key());
       const holder = (isShared ? [...ahead].find(([, keys]) => keys.has(key()))?.[0] : undefined) ?? host;
       const own = () => (Object.hasOwn(outcomes, holder) ? outcomes[holder] : undefined);
+      let stored = Promise.resolve(true);
       const note = (outcome: string) => {
         outcomes[holder] = { ...own(), [key()]: outcome };
-        return attempt.save();
+        stored = attempt.save();
+        return stored;
       };
       let earlier = own()?.[key()];
       if (earlier?.startsWith(BEGUN))
@@ -63,13 +74,21 @@ export function atMostOnce(
       ahead.get(holder)?.delete(key());
       if (earlier === TAKEN && holder !== host)
         return { status: 'skipped', changes: [], reason: `it has gone to ${holder}` };
-      if (earlier !== undefined && earlier !== UNSENT && earlier !== TAKEN)
+      const hasScript = task.always && ['action', 'call'].includes(kindOf(task).name);
+      const sent =
+        earlier?.startsWith(BEGUN) && holder === host && hasScript && !isFinished ? earlier : undefined;
+      if (earlier !== undefined && earlier !== UNSENT && earlier !== TAKEN && !sent)
         return repeated(earlier, task.title, holder === host ? 'run' : `has run on ${holder}`);
       if (isFinished) return work();
       const isAction = task.always && !isCheck;
+      const begun = sent ?? `${BEGUN} ${attempt.number}`;
       if (isAction) {
+        // Another checkout does not have what the action has built.
+        const checkout = (task.options.on ?? host) === CONTROLLER.name && process.cwd();
+        const id = digest([part, host, key(), begun, checkout].join('\n'));
+        receipts.set(task, { id, isSent: sent !== undefined, isStored: () => stored });
         await attempt.fence();
-        if (!(await note(`${BEGUN} ${attempt.number}`))) {
+        if (!sent && !(await note(begun))) {
           void note(UNSENT);
           throw handedOver();
         }
@@ -78,29 +97,28 @@ export function atMostOnce(
         // These can have a second change, after the one that has reached the host.
         const isSingle = !task.options.retry && !(task.judge && task.options.notify);
         const isUnsent = isSingle && thrown instanceof PlayError && thrown.what === handedOver().what;
-        if (isAction && isUnsent) void note(UNSENT);
+        if (isAction && isUnsent && !sent) void note(UNSENT);
         throw thrown;
       });
       if (isAction || outcome.status === 'failed') void note(outcome.status);
       return outcome;
     };
-    return { task: around, isBehind: () => Boolean(ahead.get(host)?.size) };
+    const receiptOf = (task: Task) => {
+      const receipt = receipts.get(task);
+      // A retry sends the script itself.
+      if (receipt) receipts.set(task, { ...receipt, isSent: false });
+      return receipt;
+    };
+    return { task: around, receiptOf, isBehind: () => Boolean(ahead.get(host)?.size) };
   };
 }
 
 function repeated(outcome: string, task: string, what: string): Awaited<ReturnType<AroundTask>> {
   if (outcome === 'changed') return { status: outcome, changes: [{ what }] };
   if (outcome === 'ok' || outcome === 'skipped') return { status: outcome, changes: [] };
-  const trouble = outcome.startsWith(BEGUN)
-    ? {
-        what: 'its outcome is unknown, because its worker was lost while it ran',
-        why: 'an action never runs twice',
-        next: 'check on the host whether it has run, then run the playbook again',
-      }
-    : { what: 'it has failed on a worker that was lost afterwards', next: 'run the playbook again' };
-  return {
-    status: 'failed',
-    changes: [],
-    error: new PlayError({ kind: 'failed', where: { task }, ...trouble }),
-  };
+  const failure = 'it has failed on a worker that was lost afterwards';
+  const error = outcome.startsWith(BEGUN)
+    ? unknownOutcome(task)
+    : new PlayError({ kind: 'failed', where: { task }, what: failure, next: 'run the playbook again' });
+  return { status: 'failed', changes: [], error };
 }

@@ -1,17 +1,22 @@
 import { randomBytes } from 'node:crypto';
 import type { RunEvent } from '../../../model/results/events.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
+import { strictError, withDeclaration } from '../../../model/results/strict.ts';
 import { redacting } from '../../../run/emit.ts';
 import { runEvent } from '../../../run/open-running.ts';
 import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
 import { inputError } from '../../../util/errors.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';
 import { plural } from '../../../util/text/plural.ts';
+import { someOf } from '../../../util/text/some-of.ts';
 import { codeOf } from '../fingerprint.ts';
 import { BY_NAME, type Planned, type Submission, type Ticket } from '../protocol.ts';
 import { pack, seal } from '../sealed.ts';
+import { firstDifference, packValues } from '../values.ts';
 import { traitsOf } from './code/traits.ts';
+import { recordEnvironmentReads } from './environment-reads.ts';
 import { packHostList } from './host-list.ts';
+import { Snapshot } from './kept/snapshot.ts';
 import { outlineOf, parallelismWarnings } from './outline.ts';
 import type { OwnRun } from './project.ts';
 
@@ -28,6 +33,7 @@ export async function plan(
   {
     request,
     fingerprint: given,
+    values: ofClient,
     finished,
     isChecked = false,
     defaultQueue,
@@ -38,9 +44,23 @@ export async function plan(
   key: string,
 ): Promise<Planned> {
   refuseRecords(request);
+  const variables = new Set<string>();
+  const stopRecording = recordEnvironmentReads(variables);
   const job = await run.open(request, given);
   // The keys of other zones may be missing here.
   const prepared = await prepareRun(job.playbook, { ...job.options, designOnly: true }, isChecked);
+  const values = await run.defineValues(prepared).finally(stopRecording);
+  const difference = ofClient && firstDifference(ofClient, values);
+  if (difference) {
+    const reads =
+      variables.size > 0 ? ` (the playbook reads ${someOf([...variables], 5)} from the environment)` : '';
+    const text = `${difference} differs between your machine and the worker ${run.worker}${reads}`;
+    if (prepared.options.strict) throw strictError(text, 'temporal-values');
+    prepared.warnings.add(
+      withDeclaration(`${text}, and the run uses the worker's values`, 'temporal-values'),
+      'temporal-values',
+    );
+  }
   const queue = defaultQueue ?? workflowQueue;
   const code = traitsOf(codeOf(job.request));
   const outline = await outlineOf(prepared, queue, code, workflowQueue);
@@ -49,8 +69,14 @@ export async function plan(
   const { inventory = [], forks } = job.request;
   const settled = { ...request, inventory, ...(forks && { forks }) };
   const id = randomBytes(8).toString('hex');
-  const found = { hostList: packHostList(job.options.inventory, prepared), queues: outline.queues, code };
+  const found = {
+    hostList: packHostList(job.options.inventory, prepared),
+    queues: outline.queues,
+    code,
+    values: packValues(values),
+  };
   const ticket = pack({ request: settled, fingerprint, key, queue, finished, id, ...found } satisfies Ticket);
+  run.files.store(new Snapshot(ticket));
   const events: RunEvent[] = [];
   const emit = redacting((event) => events.push(event), runRedactor());
   for (const event of [

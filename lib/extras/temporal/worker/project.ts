@@ -16,12 +16,15 @@ import { expandHome } from '../../../util/files/home.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { hasPasswords, type VaultOptions } from '../../../vault/identities.ts';
 import { buildsOf, withoutOutput } from '../builds.ts';
-import { fingerprintOver, pathsOf, refuseOther } from '../fingerprint.ts';
+import { fingerprintOver, OtherCode, pathsOf, refuseOther } from '../fingerprint.ts';
 import { confined, inProject } from '../project-files.ts';
 import type { Fingerprint, Finished, Ticket } from '../protocol.ts';
 import { unpack } from '../sealed.ts';
+import { firstDifference, type Values, valuesOf } from '../values.ts';
 import { withHostList } from './host-list.ts';
 import type { KeptFiles } from './kept/files.ts';
+import { redirectImports } from './kept/redirect.ts';
+import { Snapshot } from './kept/snapshot.ts';
 import type { Setup } from './process/messages.ts';
 
 /**
@@ -75,6 +78,7 @@ export class OwnRun {
   readonly #vault: VaultOptions | undefined;
   #job: Job | undefined;
   #loading: Promise<Loaded> | undefined;
+  #difference: Promise<string | undefined> | undefined;
 
   constructor({ worker, vault }: Pick<Setup, 'worker' | 'vault'>, files: KeptFiles) {
     this.worker = worker;
@@ -82,9 +86,16 @@ export class OwnRun {
     this.#vault = vault;
   }
 
-  /** @param fingerprint of the version that it must have @throws OtherCode, or PlayError `input` */
-  async open(request: RunRequest, fingerprint: Fingerprint | undefined): Promise<Job> {
-    if (fingerprint) {
+  /**
+   * @param fingerprint of the version that it must have
+   * @param snapshot is used if the checkout has another version
+   * @throws OtherCode, or PlayError `input`
+   */
+  async open(request: RunRequest, fingerprint: Fingerprint | undefined, snapshot?: Snapshot): Promise<Job> {
+    const isUpdated =
+      fingerprint && snapshot?.exists && (await refuseOther(fingerprint, this.worker).catch(() => true));
+    if (isUpdated && this.files.restore(snapshot)) redirectImports(this.files);
+    else if (fingerprint) {
       this.files.keep(Object.keys(fingerprint.files));
       await refuseOther(fingerprint, this.worker);
     }
@@ -107,16 +118,43 @@ export class OwnRun {
     return { program, files: { ...given?.files, ...files } };
   }
 
+  /** Makes the values of this process the values of the run. */
+  defineValues(prepared: PreparedRun): Promise<Values> {
+    this.#difference = Promise.resolve(undefined);
+    return valuesOf(prepared);
+  }
+
+  /** Names a task that differs from the values of the run. The first answer holds, because callbacks may modify variables later. */
+  differenceFrom(values: string | undefined, prepared: PreparedRun): Promise<string | undefined> {
+    if (values === undefined) return Promise.resolve(undefined);
+    this.#difference ??= valuesOf(prepared).then((own) => firstDifference(values, own));
+    return this.#difference;
+  }
+
+  /** The reason why this process must not change a host. */
+  otherValues(difference: string): OtherCode {
+    const error = inputError(
+      `the worker ${this.worker} rejects the run: the playbook computes other values than at the start`,
+      {
+        why: `${difference} differs`,
+        next: 'pass values such as a version or a timestamp with -e',
+      },
+    );
+    return new OtherCode(error, true);
+  }
+
   load(ticket: string): Promise<Loaded> {
-    this.#loading ??= this.#load(unpack(ticket));
+    this.#loading ??= this.#load(unpack(ticket), new Snapshot(ticket));
     return this.#loading;
   }
 
-  async #load(ticket: Ticket): Promise<Loaded> {
+  async #load(ticket: Ticket, snapshot: Snapshot): Promise<Loaded> {
     if (ticket.rollback) this.#job = await openRollback(ticket, this.#vault);
-    const { playbook, options } = this.#job ?? (await this.open(ticket.request, ticket.fingerprint));
+    const { playbook, options } =
+      this.#job ?? (await this.open(ticket.request, ticket.fingerprint, snapshot));
     const inventory = ticket.hostList ? withHostList(options.inventory, ticket.hostList) : options.inventory;
     const prepared = await prepareRun(playbook, { ...options, inventory, ...omitted(ticket.finished) }, true);
+    if (!ticket.rollback) this.files.store(snapshot);
     const forks = new PQueue({ concurrency: options.forks ?? FORKS });
     return { ticket, prepared, forks, missing: missingHosts(inventory) };
   }

@@ -1,8 +1,10 @@
 import type { RunRequest } from '../../../model/results/run-request.ts';
+import { someOf } from '../../../util/text/some-of.ts';
 import type { VaultOptions } from '../../../vault/identities.ts';
 import { publicKeyOf, unpack, userKey } from '../sealed.ts';
 import type { Checkpoint } from './attempt.ts';
 import { attempted, endingIn, refusal } from './calls.ts';
+import { snapshotOfActivity } from './kept/snapshot.ts';
 import { RunProcess } from './process/run-process.ts';
 import type { PlaybookSummary } from './summary.ts';
 
@@ -36,13 +38,19 @@ export function createActivities({ vault, signal }: ActivityOptions = {}): Playb
       attempted(signal, OFFERS, async (beats) => {
         const work = { kind: 'request', request, key: publicKeyOf(userKey()) } as const;
         const { left } = beats.info;
-        const refused = await refusal(
-          left === undefined ? undefined : unpack<Checkpoint>(left).fingerprint,
-          work,
-        );
-        if (refused) return refused;
-        const process = new RunProcess(vault);
-        return endingIn(process, work, beats).finally(() => process.end());
+        const snapshot = snapshotOfActivity(beats.info);
+        const { fingerprint, finished = {} } = left === undefined ? {} : unpack<Checkpoint>(left);
+        let ending = await refusal(fingerprint, work, snapshot);
+        if (ending === undefined) {
+          const process = new RunProcess(vault);
+          ending = await endingIn(process, work, beats).finally(() => process.end());
+        }
+        if (ending.is === 'done' || ending.is === 'failed') snapshot.remove();
+        const hosts = Object.keys(finished);
+        if (ending.is !== 'otherCode' || !ending.failure.error || hosts.length === 0) return ending;
+        const { failure } = ending;
+        const what = `${ending.failure.error.what}; not finished: ${someOf(hosts, 10)}`;
+        return { ...ending, failure: { ...failure, error: { ...ending.failure.error, what } } };
       }),
   };
 }

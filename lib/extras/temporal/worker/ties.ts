@@ -18,6 +18,7 @@ import { undoPlay } from '../../../run/schedule/roll-work.ts';
 import { writeOf } from '../../../run/sources/writes.ts';
 import { isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
 import type { CodeTraits } from '../protocol.ts';
+import { isRecomputed } from '../values.ts';
 import { isController } from '../zones.ts';
 
 /** One slice could change or reboot a host before another slice has read its facts. */
@@ -55,7 +56,7 @@ export function tieOf(task: Task): string | undefined {
 /** Why the callbacks of `withResult`, or async task functions, need one process. */
 export function callbackTie(code: CodeTraits, isResult: boolean): string | undefined {
   const unread = isResult && !code.hasCallbacks ? "its callback is outside the project's files" : undefined;
-  const finding = code.sharedWrite ?? code.workerFeature ?? code.volatileValue ?? unread;
+  const finding = code.sharedWrite ?? code.workerFeature ?? unread;
   return finding && `${isResult ? 'uses withResult' : 'has an async task function'}, and ${finding}`;
 }
 
@@ -124,6 +125,8 @@ export async function tiesOf(
     else
       for await (const some of portionsOf(stage, hosts))
         for (const host of some) inspect(found, host, () => stage.layOut(host, layout, host.name));
+    if (stage.use && !ties.why && (await isRecomputed(stage)))
+      ties.why = `has the role ${stage.role}, whose step computes new values at each call`;
     if (!found.mayHaveOnce) continue;
     const isUndo = undoing.includes(stage);
     const step = isUndo ? 0 : stages.indexOf(stage);
@@ -169,13 +172,11 @@ function inspect(found: Inspection, host: InventoryHost, layOut: () => readonly 
 }
 
 function inspectTask(found: Inspection, host: InventoryHost, task: Task): void {
-  const { ties, code, prepared } = found;
+  const { ties, prepared } = found;
   const { inventory, check } = prepared.options;
   const { on, once = false, ...others } = task.options;
   ties.why ??= tieOf(task);
   if (task.continuation) addCallback(found, true);
-  if ((once || on !== undefined) && code.volatileValue)
-    ties.why ??= `has a task with ${once ? 'once' : 'on'}, and ${code.volatileValue}`;
   found.hasOnce ||= once;
   ties.isShared ||= takesTurns(task);
   ties.writesHere ||= task.download !== undefined || on === 'localhost';

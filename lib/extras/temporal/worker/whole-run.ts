@@ -16,9 +16,11 @@ import { codeOf } from '../fingerprint.ts';
 import { own } from '../project-files.ts';
 import type { CodeTraits } from '../protocol.ts';
 import { storedSummary } from '../summary.ts';
+import { packValues } from '../values.ts';
 import type { Attempt } from './attempt.ts';
 import { attemptPart } from './attempt-part.ts';
 import { traitsOf } from './code/traits.ts';
+import { snapshotOfActivity } from './kept/snapshot.ts';
 import type { OwnRun } from './project.ts';
 import type { PlaybookSummary } from './summary.ts';
 
@@ -29,11 +31,16 @@ const MAX_CHARACTERS = 1000;
 export async function wholeRun(run: OwnRun, request: RunRequest, attempt: Attempt): Promise<PlaybookSummary> {
   const { checkpoint, signal } = attempt;
   const load = async () => {
-    const job = await run.open(request, checkpoint.fingerprint);
+    const snapshot = snapshotOfActivity(attempt.info);
+    const job = await run.open(request, checkpoint.fingerprint, snapshot);
     for (const field of ['journal', 'report', 'junit'] as const)
       if (request[field]) own(field, request[field]);
     const prepared = await prepareRun(job.playbook, job.options);
+    const difference = await run.differenceFrom(checkpoint.values, prepared);
+    if (difference !== undefined) throw run.otherValues(difference);
+    checkpoint.values ??= packValues(await run.defineValues(prepared));
     checkpoint.fingerprint ??= await run.keep(job.request, prepared);
+    run.files.store(snapshot);
     return { job, prepared };
   };
   const { job, prepared } = await interruptible(signal, load);

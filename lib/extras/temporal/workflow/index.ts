@@ -1,6 +1,7 @@
 // The workflow of a run. It runs in Temporal's sandbox, so what it imports must not load a module of Node.js.
 
 import {
+  ActivityFailure,
   ApplicationFailure,
   defineQuery,
   defineSignal,
@@ -16,6 +17,7 @@ import {
   DEFAULT_QUEUE,
   EVENTS,
   FAILURE,
+  type Failure,
   LATE,
   type Outcomes,
   type Outline,
@@ -62,7 +64,9 @@ export async function tsPlay(submission: Submission, progress?: StoredProgress):
     submission,
     progress ? restored(progress, pages) : await planned(submission, pages),
   );
-  await runPlays(waves);
+  await runPlays(waves).catch((thrown: unknown) => {
+    throw withUnfinishedHosts(thrown, waves);
+  });
   const { drifted, failed, mistake } = waves;
   const hasDrift = submission.request.drift === true && drifted.size > 0;
   const exitCode = conclude({ exitCode: waves.exitCode, hasDrift, tags: waves.tags, mistake }, waves.emit);
@@ -74,6 +78,24 @@ export async function tsPlay(submission: Submission, progress?: StoredProgress):
     ...named('drift', hasDrift ? drifted : []),
   ];
   throw ApplicationFailure.nonRetryable(parts.join('; '), FAILURE, ending);
+}
+
+/** Adds the hosts to the failure of a run that no worker continues. */
+function withUnfinishedHosts(thrown: unknown, waves: Waves): unknown {
+  const cause = thrown instanceof ActivityFailure ? thrown.cause : undefined;
+  const { error } = ((cause instanceof ApplicationFailure && cause.details?.[0]) || {}) as Partial<Failure>;
+  if (error?.code !== 'no-worker') return thrown;
+  const hosts = waves.jobs.flatMap((job) => job.hosts);
+  // The result of a part would have said that its hosts have started.
+  for (const host of hosts) waves.outcomes.listen({ type: 'role', play: '', role: '', host, tasks: [] });
+  const summary = summaryOf(waves, EXIT.failed);
+  const what = [error.what, ...named('not finished', hosts)].join('; ');
+  const errors = [
+    { kind: error.kind, code: error.code, what },
+    ...(waves.errors.length > 0 ? summary.errors : []),
+  ];
+  const ending = { ...summary, errors, error: { ...error, what }, events: waves.takeEvents() };
+  return ApplicationFailure.nonRetryable(what, FAILURE, ending);
 }
 
 function summaryOf({ outcomes, outline, errors, mistake }: Waves, exitCode: number): ResultSummary {
@@ -102,7 +124,7 @@ function serveTicket({ ticket }: Outline): void {
 }
 
 /** Has a worker plan the run, and makes sure that each zone has one before the first change. */
-async function planned(submission: Submission, pages: Pages): Promise<Pick<Progress, 'outline'>> {
+async function planned(submission: Submission, pages: Pages): Promise<Pick<Progress, 'outline' | 'tie'>> {
   const { taskQueue } = workflowInfo();
   const result = await control(submission, taskQueue, (on) => on.tsPlayPlan(submission, taskQueue));
   const outline = pages.outline(result.outline);
@@ -110,10 +132,14 @@ async function planned(submission: Submission, pages: Pages): Promise<Pick<Progr
   // The SDK replays a history on a queue of its own, and outlines of earlier releases don't name theirs.
   const own = outline.queue ?? (taskQueue.startsWith('fake_replay_queue') ? DEFAULT_QUEUE : taskQueue);
   const others = outline.queues.filter((queue) => queue !== own);
-  await Promise.all(
+  const checks = await Promise.all(
     others.map((queue) => control(submission, queue, (on) => on.tsPlayCheck(ticketName(outline)))),
   );
-  return { outline };
+  const queue = others.find((_, at) => checks[at]?.hasOtherValues);
+  return {
+    outline,
+    tie: queue && `the playbook computes other values on a worker of the task queue "${queue}"`,
+  };
 }
 
 function named(label: string, hosts: Iterable<string>): readonly string[] {

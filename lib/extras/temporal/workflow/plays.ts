@@ -21,6 +21,13 @@ export async function runPlays(waves: Waves): Promise<void> {
     hosts: hostsOf(play, outline).map(({ name }) => name),
   }));
   waves.outcomes.listen({ type: 'run', playbook: '', check: outline.isCheck, plays });
+  if (waves.tie !== undefined)
+    return void (await runSpan(
+      waves,
+      0,
+      { end: plays.length, why: waves.tie, queue: outline.queue ?? '' },
+      false,
+    ));
   let isOver = false;
   let next = 0;
   for (const [index, play] of outline.plays.entries()) {

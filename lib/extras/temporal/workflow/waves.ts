@@ -46,6 +46,8 @@ export type WaveResult = Pick<PartResult, 'failed' | 'ignored' | 'unfinished' | 
 /** All that a run with a new history needs. It goes through its plays again, with the known results of their waves. */
 export interface Progress extends Pick<PartResult, 'outcomes' | 'errors'> {
   readonly outline: Outline;
+  /** Why the first worker must run all plays, if that became known after the outline. */
+  readonly tie?: string | undefined;
   /** The wave to continue, and the positions of its jobs that are done. */
   readonly wave?: number;
   readonly done?: readonly number[];
@@ -74,6 +76,7 @@ const NOTHING: WaveResult = { failed: [], unfinished: [] };
 /** Runs waves of parts. All parts of a wave may run at the same time, and the next wave begins when they have ended. */
 export class Waves {
   readonly outline: Outline;
+  readonly tie: string | undefined;
   readonly submission: Submission;
   readonly tags: TagBook;
   /** The hosts that later plays must not use. */
@@ -82,6 +85,8 @@ export class Waves {
   readonly drifted: Set<string>;
   readonly outcomes = new HostOutcomes();
   errors: NonNullable<PartResult['errors']>;
+  /** The jobs of the latest wave. */
+  jobs: readonly Job[] = [];
   exitCode: number;
   mistake: string | undefined;
   readonly #from: Progress;
@@ -94,6 +99,7 @@ export class Waves {
     const { outline, marks = '', tags } = from;
     this.submission = submission;
     this.outline = outline;
+    this.tie = from.tie;
     this.tags = new TagBook(submission.request);
     if (tags) this.tags.merge(tags);
     this.reached = new Set(outline.hosts.filter((_, at) => Number(marks[at]) & 1));
@@ -123,6 +129,7 @@ export class Waves {
   /** @param mayFail with more failed hosts, no further part starts */
   async run(title: string, jobs: readonly Job[], mayFail?: number): Promise<WaveResult> {
     const wave = this.#wave++;
+    this.jobs = jobs;
     const result = () => this.#results[wave] ?? NOTHING;
     if (wave < (this.#from.wave ?? 0)) return result();
     const done = new Set(wave === this.#from.wave ? this.#from.done : []);
@@ -232,7 +239,7 @@ export class Waves {
   #progress(wave: number, done: ReadonlySet<number>): StoredProgress {
     const { outline, exitCode, mistake, reached, drifted } = this;
     return {
-      ...{ outline: outline.paged ?? outline, exitCode, mistake, wave },
+      ...{ outline: outline.paged ?? outline, exitCode, mistake, wave, tie: this.tie },
       done: [...done],
       results: this.#compact(this.#results),
       parts: this.#parts,

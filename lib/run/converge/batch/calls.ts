@@ -29,6 +29,7 @@ export async function sendCalls(
     as: first.task.options.as,
     timeLimit: first.task.options.timeLimit,
     before: marks.length > 0 ? lines(...marks) : undefined,
+    receipt: step.around?.receiptOf?.(first.task),
     onLine: first.progress.line,
     series: {
       parts: [],

@@ -16,23 +16,29 @@ interface Given {
   /** The worker leaves after so many changes. */
   readonly changes?: number;
   readonly code?: CodeTraits;
+  /** Whether the server no longer answers. */
+  readonly isAway?: () => boolean;
 }
 
 /** One attempt of a whole playbook, without a server. `ending` is the exit code, or the text of what has ended it. */
 export async function attempted(
   playbook: Playbook,
   options: RunOptions,
-  { folder, left, changes, code = {} }: Given,
+  { folder, left, changes, code = {}, isAway }: Given,
 ) {
   let stored = left;
   const events: RunEvent[] = [];
   const applied = new Set<string>();
   let made = 0;
   const save = async (packed: string) => {
+    if (isAway?.()) return false;
     stored = packed;
     return true;
   };
-  const worker = { save, fence: async () => changes === undefined || made < changes } as Services;
+  const worker = {
+    save,
+    fence: async () => !isAway?.() && (changes === undefined || made < changes),
+  } as Services;
   const attempt = new Attempt({ run: folder, activityId: 'a', queue: 'q', attempt: 1, left }, worker);
   const end = playbook.plays.length;
   const work = { kind: 'span', play: 0, end, removed: [], reached: [], isOver: false } as const;

@@ -9,9 +9,8 @@ import { child, descendants, isFunction, Sources, type Syntax, scopesOf, targets
 
 const MUTATING_METHOD = /^(?:push|pop|shift|unshift|splice|set|add|delete|clear)$/;
 const WORKER_FEATURE = /^(?:oneAtATime|fetchFile|writeFile|writeFileSync)$/;
-const VOLATILE_CALL = /^(?:now|random|randomUUID|randomBytes|randomInt|mkdtempSync)$/;
 /** Projects without these words are not parsed. */
-const KEYWORDS = /withResult|query|Date|random|mkdtemp|async/;
+const KEYWORDS = /withResult|query|async/;
 
 /** Analyzes the code files among these paths, except the files of ts-play itself. */
 export function traitsOf(paths: readonly string[]): CodeTraits {
@@ -31,12 +30,10 @@ export function traitsOf(paths: readonly string[]): CodeTraits {
   const code = reachableFrom(roots, sources);
   const write = code.flatMap(writtenBy).find((each) => isShared(each, roots, sources));
   const feature = code.find((node) => needsWorker(node, sources));
-  const volatile = sources.nodes.find((node) => isVolatile(node, sources));
   return {
     hasCallbacks: callbacks.length > 0,
     sharedWrite: write && `${write.target.place} modifies a variable that other hosts may read`,
     workerFeature: feature && `${feature.place} uses ${feature.text}`,
-    volatileValue: volatile && `${volatile.place} computes a value that would differ between workers`,
   };
 }
 
@@ -117,12 +114,4 @@ function isShared({ target, isInPlace }: Write, roots: ReadonlySet<Syntax>, sour
 function needsWorker(node: Syntax, sources: Sources): boolean {
   if (node.type === 'Identifier') return WORKER_FEATURE.test(sources.nameOf(node));
   return node.text === 'localhost' && ['', 'on'].includes(propertyName(node));
-}
-
-/** Whether the node reads the time or a random number while the playbook is loaded. */
-function isVolatile(node: Syntax, sources: Sources): boolean {
-  const name = sources.nameOf(child(node, 'callee'));
-  if (!VOLATILE_CALL.test(name) && !(name === 'Date' && argumentsOf(node).length === 0)) return false;
-  const [scope] = scopesOf(node);
-  return !scope?.parent || propertyName(scope) === 'make';
 }

@@ -1,11 +1,12 @@
 // A run has the version of the project that it began with. So its process keeps what it reads of it, whatever happens to the checkout.
-import fs, { type Dirent, type Stats } from 'node:fs';
+import fs, { type Stats } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { defaultRunsFolder } from '../../../../journal/folder.ts';
 import { defaultCacheDir } from '../../../../run/options.ts';
 import { PlayError } from '../../../../util/errors.ts';
 import { orUndefined } from '../../../../util/or-undefined.ts';
 import { runSources } from '../../../../util/run-sources.ts';
+import type { Kept, Snapshot } from './snapshot.ts';
 import { Writing } from './writing.ts';
 
 /** The functions of Node.js, before reads are redirected. */
@@ -15,28 +16,20 @@ const MOST_COPY = 256 * 1024 * 1024;
 /** Files that a project has in its version, and that no task builds, unless they are sources. */
 const AUTHORED = /\.([cm]?[jt]s|ya?ml|ini)$|(^|\/)(group|host)_vars\//;
 
-/** A path as it was. */
-export interface Kept {
-  /** Undefined if there was nothing, or a link to nothing. */
-  readonly stats: Stats | undefined;
-  readonly link?: { readonly stats: Stats; readonly target: string } | undefined;
-  readonly entries?: readonly Dirent[] | undefined;
-  /** Where its content is. */
-  readonly content: string;
-}
-
 /** The files and folders of the project, as they were when this process began. What the run writes itself is read anew. */
 export class KeptFiles {
   /** The files that were kept because they were read, by their paths from the project. */
   readonly read = new Set<string>();
   readonly #folder: string;
   readonly #project = process.cwd();
-  readonly #began = Date.now();
+  #began = Date.now();
   /** ts-play's own folders, which may be in the project. */
   readonly #others: readonly string[];
   readonly #kept = new Map<string, Kept>();
   readonly #written = new Set<string>();
   readonly #times: Writing[] = [];
+  #snapshot: Snapshot | undefined;
+  #isRestored = false;
 
   /** @param folder private, for the copies */
   constructor(folder: string) {
@@ -51,6 +44,31 @@ export class KeptFiles {
     for (const path of paths) this.#keep(resolve(path), [], false);
   }
 
+  /** Stores what is kept, and from now on what the run writes, for a later process of the run. */
+  store(snapshot: Snapshot): void {
+    if (this.#snapshot) return;
+    this.#snapshot = snapshot;
+    snapshot.store({ began: this.#began, kept: this.#kept });
+    for (const path of this.#written) if (this.#isOfProject(path)) snapshot.addWrite(path);
+    for (const time of this.#times) snapshot.addWrite(time.stored);
+  }
+
+  /** Continues with the files of an earlier process. @returns false if its snapshot is damaged */
+  restore(snapshot: Snapshot): boolean {
+    const stored = orUndefined(() => snapshot.read());
+    if (stored === undefined) return false;
+    const { began, kept, writes } = stored;
+    for (const [path, each] of kept) this.#kept.set(path, each);
+    for (const path of writes) if (typeof path === 'string') this.#written.add(path);
+    // A time is stored at its start, and again at its end.
+    const times = new Map(writes.flatMap((time) => (typeof time === 'string' ? [] : [[time.id, time]])));
+    for (const time of times.values()) this.#times.push(Writing.restored(this.#project, time));
+    this.#began = began;
+    this.#snapshot = snapshot;
+    this.#isRestored = true;
+    return true;
+  }
+
   /**
    * What a path was. Undefined if it must be read as it is now.
    * @param isWhole whether the file is read at once, as by a template or by the playbook's code
@@ -62,7 +80,9 @@ export class KeptFiles {
     if (kept === undefined && !this.#isOfProject(path)) return undefined;
     const writer = this.#writerOf(path);
     if (writer === 'run') return undefined;
-    if (writer === 'unknown' && (kept || runSources().has(path))) throw this.#mixed(path);
+    // The earlier process had read the code, the variables and the templates before an update.
+    const isKnown = this.#isRestored && kept && (path.endsWith('.j2') || !isInSource(path));
+    if (writer === 'unknown' && !isKnown && (kept || runSources().has(path))) throw this.#mixed(path);
     if (kept?.content === path && kept.stats?.isFile() && liveStats(path)?.ctimeMs !== kept.stats.ctimeMs)
       throw this.#changed(path);
     return kept ?? this.#keepLate(path, isWhole);
@@ -71,8 +91,8 @@ export class KeptFiles {
   /** Notes that this process writes or removes a path. */
   write(given: string): void {
     const path = resolve(given);
-    if (!this.#kept.has(path) && this.#kept.has(dirname(path))) this.#written.add(`${dirname(path)}/`);
-    this.#written.add(path);
+    if (!this.#kept.has(path) && this.#kept.has(dirname(path))) this.#addWritten(`${dirname(path)}/`);
+    this.#addWritten(path);
     this.read.delete(this.#inner(path));
   }
 
@@ -83,7 +103,16 @@ export class KeptFiles {
   writing(text: () => string, folder?: string): () => void {
     const time = new Writing(this.#project, text, folder);
     this.#times.push(time);
-    return () => time.end();
+    this.#snapshot?.addWrite(time.stored);
+    return () => {
+      time.end();
+      this.#snapshot?.addWrite(time.stored);
+    };
+  }
+
+  #addWritten(path: string): void {
+    if (!this.#written.has(path) && this.#isOfProject(path)) this.#snapshot?.addWrite(path);
+    this.#written.add(path);
   }
 
   /** A file that the fingerprint lacks: a source that depends on facts, or one that code or a template reads. */
@@ -91,7 +120,7 @@ export class KeptFiles {
     const isSource = runSources().has(path);
     const stats = isSource || isWhole ? liveStats(path) : undefined;
     // A source that is missing may be made by the run.
-    if (isSource && stats === undefined) this.#written.add(path);
+    if (isSource && stats === undefined) this.#addWritten(path);
     // Keys, passwords and settings in hidden or private files are each machine's own.
     const isShared = stats?.isFile() && (stats.mode & 0o044) !== 0 && !/(^|\/)\./.test(this.#inner(path));
     if (stats === undefined || !(isSource || isShared)) return undefined;
@@ -153,8 +182,7 @@ export class KeptFiles {
     if (!stats || !time.covers(stats.ctimeMs) || stats.ctimeMs === before?.ctimeMs) return false;
     if (this.#isWritten(path) || this.#times.some((each) => each.covers(stats.ctimeMs) && each.names(path)))
       return false;
-    const isSource = () => [...runSources()].some((source) => `${path}/`.startsWith(`${source}/`));
-    const isAuthored = path.endsWith('.j2') || (AUTHORED.test(this.#inner(path)) && !isSource());
+    const isAuthored = path.endsWith('.j2') || (AUTHORED.test(this.#inner(path)) && !isInSource(path));
     // rsync and tar keep the times of what they copy.
     const isCopy =
       stats.mtimeMs !== before?.mtimeMs && !this.#times.some((each) => each.covers(stats.mtimeMs));
@@ -196,6 +224,10 @@ export class KeptFiles {
       next: 'run the playbook again',
     });
   }
+}
+
+function isInSource(path: string): boolean {
+  return [...runSources()].some((source) => `${path}/`.startsWith(`${source}/`));
 }
 
 function liveStats(path: string, stat: (path: string) => Stats = statSync): Stats | undefined {

@@ -2,10 +2,12 @@
 // its version of the project. A copy of the project as the working directory would lose what the run writes there.
 import childProcess, { ChildProcess } from 'node:child_process';
 import fs from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
+import module, { syncBuiltinESMExports } from 'node:module';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ownPlace } from '../../../../util/stack.ts';
-import type { Kept, KeptFiles } from './files.ts';
+import type { KeptFiles } from './files.ts';
+import type { Kept } from './snapshot.ts';
 
 type Call = (...args: unknown[]) => unknown;
 
@@ -71,6 +73,30 @@ export function redirectReads(files: KeptFiles): void {
     });
   watchPrograms(files);
   syncBuiltinESMExports();
+}
+
+/** Lets modules be loaded that an update has changed or removed. */
+export function redirectImports(files: KeptFiles): void {
+  const isKept = (path: string | undefined) => path !== undefined && files.find(path)?.stats !== undefined;
+  const { native } = fs.realpathSync;
+  replace(fs, 'realpathSync', (real, [path, ...rest]) =>
+    isKept(pathOf(path)) && !fs.existsSync(Buffer.from(String(pathOf(path))))
+      ? resolve(String(pathOf(path)))
+      : real(path, ...rest),
+  );
+  Object.assign(fs.realpathSync, { native });
+  syncBuiltinESMExports();
+  // The versions of Node.js with these hooks do not read ES modules through the functions that are redirected.
+  Reflect.get(
+    module,
+    'registerHooks',
+  )?.({
+    load(url: string, context: object, next: (url: string, context: object) => { format?: string }) {
+      const loaded = next(url, context);
+      const path = pathOf(new URL(url));
+      return isKept(path) ? { ...loaded, source: fs.readFileSync(String(path), 'utf8') } : loaded;
+    },
+  });
 }
 
 /** A program that the playbook's code starts may build a file that a later task sends. */

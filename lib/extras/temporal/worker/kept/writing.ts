@@ -3,14 +3,27 @@ import fs from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { orUndefined } from '../../../../util/or-undefined.ts';
+import { randomHex } from '../../../../util/random-hex.ts';
+import { withoutSecrets } from '../../../../util/secrets/redact.ts';
 import { lastMove } from './checkout.ts';
 
 /** The clock of files is behind by up to so many milliseconds. */
 const COARSE_MS = 20;
 
+/** A {@link Writing} in a snapshot. It has no end while its program runs. */
+export interface StoredWriting {
+  readonly id: string;
+  readonly from: number;
+  readonly to: number | null;
+  readonly hasMoved: boolean | undefined;
+  readonly text: string;
+  readonly folder: string;
+}
+
 /** A time in which a program of the run could write in the project. */
 export class Writing {
-  readonly #from = Date.now() - COARSE_MS;
+  readonly #id = randomHex(6);
+  #from = Date.now() - COARSE_MS;
   #to = Number.POSITIVE_INFINITY;
   readonly #project: string;
   readonly #text: () => string;
@@ -24,6 +37,18 @@ export class Writing {
     this.#project = project;
     this.#text = text;
     this.#folder = folder;
+  }
+
+  static restored(project: string, { from, to, hasMoved, text, folder }: StoredWriting): Writing {
+    const time = new Writing(project, () => text, folder);
+    [time.#from, time.#to, time.#hasMoved] = [from, to ?? time.#to, hasMoved];
+    return time;
+  }
+
+  get stored(): StoredWriting {
+    const to = Number.isFinite(this.#to) ? this.#to : null;
+    const text = withoutSecrets(this.#text());
+    return { id: this.#id, from: this.#from, to, hasMoved: this.#hasMoved, text, folder: this.#folder };
   }
 
   end(): void {

@@ -58,7 +58,7 @@ export type Stop = 'cancel' | 'handover' | 'replaced';
 export type Ending =
   | { readonly is: 'done'; readonly value: unknown }
   | { readonly is: 'handedOver' }
-  | { readonly is: 'failed' | 'otherCode'; readonly failure: Failure };
+  | { readonly is: 'failed' | 'otherCode'; readonly failure: Failure; readonly isLoaded?: boolean };
 
 export type ToProcess =
   | { readonly type: 'setup'; readonly setup: Setup }

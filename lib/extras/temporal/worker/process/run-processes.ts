@@ -1,5 +1,6 @@
 import type { VaultOptions } from '../../../../vault/identities.ts';
 import type { Heartbeats } from '../heartbeats.ts';
+import { Snapshot } from '../kept/snapshot.ts';
 import { RunProcess } from './run-process.ts';
 
 /** The first and the longest pause between two questions whether an idle run is over, in milliseconds. */
@@ -68,9 +69,10 @@ export class RunProcesses {
 
   #watch(entry: Entry, beats: Heartbeats, pause: number): void {
     const look = async () => {
-      const isOver = entry.name === undefined || entry.process.isGone || (await beats.isRunOver());
+      const isOver = entry.name !== undefined && (await beats.isRunOver());
       if (entry.timer !== timer) return;
-      if (isOver) await this.#end(entry);
+      if (isOver && entry.ticket) new Snapshot(entry.ticket).remove();
+      if (isOver || entry.name === undefined || entry.process.isGone) await this.#end(entry);
       else this.#watch(entry, beats, Math.min(2 * pause, PAUSE_MS.most));
     };
     const timer = setTimeout(() => void look(), pause);

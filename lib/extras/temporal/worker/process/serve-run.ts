@@ -121,7 +121,10 @@ class ServedRun {
       const connect = relayConnect(loaded, attempt.info.queue);
       return serveRelay(work.request, { mail: attempt.worker, signal, leaving: attempt.handover, connect });
     }
-    return work.kind === 'load' ? undefined : reported(run, loaded, work.part, attempt);
+    const difference = await orAborted(run.differenceFrom(loaded.ticket.values, loaded.prepared), signal);
+    if (work.kind === 'load') return { hasOtherValues: difference !== undefined };
+    if (difference !== undefined) throw run.otherValues(difference);
+    return reported(run, loaded, work.part, attempt);
   }
 
   #services(id: number): Services {
