@@ -87,8 +87,8 @@ async function stepValues(stage: Stage, count: number): Promise<Values> {
   const values = new Map<string, readonly Value[]>();
   // The tasks of a self-contained role depend only on its variables and its hosts.
   if (stage.isSelfContained || !isCompared(stage.use)) return values;
-  const context = offlineContext(stage, stage.planned.hosts, { ask() {}, stops: true });
-  const layout = await Promise.race([stage.step(context).catch(() => undefined), turn()]);
+  const call = async () => stage.step(offlineContext(stage, stage.planned.hosts, { ask() {}, stops: true }));
+  const layout = await Promise.race([call().catch(() => undefined), turn()]);
   if (layout === undefined) return values;
   // The run reports an error when it reaches the step.
   const evaluate = (host: InventoryHost) =>
