@@ -83,7 +83,7 @@ describe('the process and the project of a run on Temporal', function () {
 
   it('keeps its release after a pull and a restart, and then removes its snapshot', async () => {
     const client = await begun();
-    fleet().write({ ...releaseOf('two'), 'www/new': '', 'group_vars/h1.yml': 'out: /nowhere\n' });
+    fleet().write({ ...releaseOf('two'), 'www/added': '', 'group_vars/h1.yml': 'out: /nowhere\n' });
     rmSync(join(fleet().project, 'files'), { recursive: true });
     worker.child.kill('SIGTERM');
     await worker.ended;
@@ -92,7 +92,7 @@ describe('the process and the project of a run on Temporal', function () {
     rmSync(join(fleet().project, 'group_vars/h1.yml'));
     assert.equal(client.code, 0, client.output);
     assert.deepEqual([written('h1'), written('h2')], Array(2).fill('one one one one one'));
-    assert.ok(!existsSync(join(fleet().out, 'h2.tree/new')));
+    assert.ok(!existsSync(join(fleet().out, 'h2.tree/added')));
     await until('no snapshot is left', () => !readdirSync(join(fleet().folder, 'state/snapshots.v1')).length);
   });
 
