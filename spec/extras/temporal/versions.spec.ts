@@ -11,11 +11,13 @@ import { until } from './support/server.ts';
 const SITE = `import { readFileSync } from 'node:fs';
 import { file, sh, template, tree, until } from 'ts-play';
 import { release } from './release.mjs';
+import notes from './notes.cjs';
 export default { plays: [{ name: 'roll', hosts: 'all', serial: 1, tasks: ({ name, vars }) => {
   const path = vars.out + '/' + name;
   return [
     until({ that: 'go', probe: sh\`touch \${path}.begun; ls \${vars.out}\`, holds: ({ stdout }) => /^go$/m.test(stdout) || 'no', within: 600, every: 1 }),
     file({ path: path + '.module', content: release + '\\n' }),
+    file({ path: path + '.common', content: notes.release + '\\n' }),
     file({ path: path + '.read', content: readFileSync('notes.txt', 'utf8') }),
     file({ path: path + '.source', source: 'files/text' }),
     template({ path: path + '.template', source: 'conf/text.j2', vars }),
@@ -23,9 +25,10 @@ export default { plays: [{ name: 'roll', hosts: 'all', serial: 1, tasks: ({ name
   ];
 } }] };
 `;
-const WRITTEN = ['module', 'read', 'source', 'template', 'tree/index'];
+const WRITTEN = ['module', 'common', 'read', 'source', 'template', 'tree/index'];
 const releaseOf = (name: string) => ({
   'release.mjs': `export const release = '${name}';\n`,
+  'notes.cjs': `exports.release = '${name}';\n`,
   'conf/text.j2': "{% include 'part.j2' %}{{ '' }}\n",
   ...Object.fromEntries(
     ['notes.txt', 'files/text', 'conf/part.j2', 'www/index'].map((path) => [path, `${name}\n`]),
@@ -74,11 +77,11 @@ describe('the process and the project of a run on Temporal', function () {
     rmSync(join(fleet().project, 'files'), { recursive: true });
     go();
     assert.equal((await client.ended).code, 0, client.output);
-    assert.deepEqual([written('h1'), written('h2')], Array(2).fill('one one one one one'));
+    assert.deepEqual([written('h1'), written('h2')], Array(2).fill('one one one one one one'));
     assert.ok(!existsSync(join(fleet().out, 'h2.tree/new')));
     fleet().write(releaseOf('two'));
     const next = await submit('site.mjs', '--limit', 'h1').ended;
-    assert.equal(written('h1'), 'two two two two two', next.output);
+    assert.equal(written('h1'), 'two two two two two two', next.output);
   });
 
   it('keeps its release after a pull and a restart, and then removes its snapshot', async () => {
@@ -91,7 +94,7 @@ describe('the process and the project of a run on Temporal', function () {
     [worker] = await Promise.all([fleet().worker('restarted'), client.ended]);
     rmSync(join(fleet().project, 'group_vars/h1.yml'));
     assert.equal(client.code, 0, client.output);
-    assert.deepEqual([written('h1'), written('h2')], Array(2).fill('one one one one one'));
+    assert.deepEqual([written('h1'), written('h2')], Array(2).fill('one one one one one one'));
     assert.ok(!existsSync(join(fleet().out, 'h2.tree/added')));
     await until('no snapshot is left', () => !readdirSync(join(fleet().folder, 'state/snapshots.v1')).length);
   });
@@ -239,7 +242,7 @@ export default { plays: [
     [worker] = await Promise.all([fleet().worker('restarted'), client.ended]);
     assert.match(
       client.output,
-      /no worker has continued the run for 90 s; not finished: h1\n.*release\.mjs/s,
+      /no worker has continued the run for 90 s; not finished: h1\n.*notes\.txt/s,
     );
     assert.deepEqual([client.code, fleet().lines('h1.module')], [2, []]);
   });
@@ -257,6 +260,6 @@ export default { plays: [
     go();
     await Promise.all([fleet().worker('again'), client.ended]);
     assert.equal(client.code, 0, client.output);
-    assert.deepEqual([written('h1'), written('h2')], Array(2).fill('one one one one one'));
+    assert.deepEqual([written('h1'), written('h2')], Array(2).fill('one one one one one one'));
   });
 });

@@ -86,6 +86,11 @@ export function redirectImports(files: KeptFiles): void {
   );
   Object.assign(fs.realpathSync, { native });
   syncBuiltinESMExports();
+  // Node.js reads a CommonJS file that an ES module imports with its original functions.
+  replace(module.prototype, '_compile', (real, [source, path, ...rest]) => {
+    const isOld = typeof path === 'string' && /\.c?js$/.test(path) && isKept(path);
+    return real(isOld ? fs.readFileSync(path, 'utf8') : source, path, ...rest);
+  });
   // The versions of Node.js with these hooks do not read ES modules through the functions that are redirected.
   Reflect.get(
     module,
