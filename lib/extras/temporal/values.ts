@@ -87,6 +87,8 @@ async function stepValues(stage: Stage, count: number): Promise<Values> {
   const values = new Map<string, readonly Value[]>();
   // The tasks of a self-contained role depend only on its variables and its hosts.
   if (stage.isSelfContained || !isCompared(stage.use)) return values;
+  // A step that takes an argument may have side effects. It is called early under the same conditions as in the checks of a run.
+  if (stage.hasContext && (!stage.options.strict || stage.use?.allow?.includes('early-error'))) return values;
   const call = async () => stage.step(offlineContext(stage, stage.planned.hosts, { ask() {}, stops: true }));
   const layout = await Promise.race([call().catch(() => undefined), turn()]);
   if (layout === undefined) return values;

@@ -21,8 +21,8 @@ const inventory = parseInventory(
   "all: {children: {web: {hosts: {'w[1:30]': }}, db: {hosts: {d: }}}}",
   'i.yml',
 );
-const prepared = (play: Partial<Play>) =>
-  prepareRun({ plays: [{ name: 'p', hosts: 'all', ...play }] }, { inventory }, true);
+const prepared = (play: Partial<Play>, strict = true) =>
+  prepareRun({ plays: [{ name: 'p', hosts: 'all', ...play }] }, { inventory, strict }, true);
 const valuesIn = (play: () => Partial<Play>) => asRun(async () => valuesOf(await prepared(play())));
 const write = (content: string) => file({ path: '/a', content }, { title: 'a' });
 
@@ -95,6 +95,13 @@ describe('the values of a playbook on Temporal', () => {
       assert.equal(firstDifference(first, await valuesAt(1, 'one')), undefined);
       assert.equal(firstDifference(first, await valuesAt(1, 'two')), expected);
     });
+
+  it('do not call a step that takes an argument without strict', async () => {
+    let count = 0;
+    const roles = [playSteps('r', [(_) => void count++])];
+    await asRun(async () => valuesOf(await prepared({ roles }, false)));
+    assert.equal(count, 0);
+  });
 
   it('keep a play on one worker if its step computes a value for all hosts', async () => {
     const step = () => {
