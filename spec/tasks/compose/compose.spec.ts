@@ -73,10 +73,10 @@ describe('compose', () => {
       ...['migrate', 'seed'].map((name) => row(name, { state: 'exited none 0' })),
       ...['proxy', 'cache'].map((name) => row(name)),
     ];
-    const after = (web: Record<string, string>) =>
+    const stateWith = (web: Record<string, string>) =>
       [services, [row('web', web), ...others], { jobs: ['seed'] }] as const;
-    const scriptAfter = (web: Record<string, string>) => String(assess(...after(web)).apply().script);
-    assert.deepEqual(changes(...after({ hash: 'old' })).slice(1), [
+    const scriptAfter = (web: Record<string, string>) => String(assess(...stateWith(web)).apply().script);
+    assert.deepEqual(changes(...stateWith({ hash: 'old' })).slice(1), [
       'service migrate started: web waits for it',
       'service cache restarted: it restarts with web',
     ]);
