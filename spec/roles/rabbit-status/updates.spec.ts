@@ -35,3 +35,15 @@ inEveryShell('the note about needrestart', (box) => {
   it('is absent if needrestart only lists services', async () =>
     assert.equal(await noteWith("$nrconf{restart} = 'l';"), ''));
 });
+
+describe('the packages that unattended-upgrades leaves alone', () => {
+  it("are the cluster's, with every part of Erlang", async () => {
+    const text = [...(await exclusionFiles('exclude')).values()].join('');
+    const patterns = [...text.matchAll(/"([^"]+)";/g)].map(([, pattern]) => new RegExp(`^${pattern}`));
+    const cluster = ['rabbitmq-server', 'erlang-base', 'erlang-ssl', 'esl-erlang', 'haproxy', 'keepalived'];
+    assert.deepEqual(
+      [...cluster, 'openssl', 'haproxyctl'].filter((name) => patterns.some((each) => each.test(name))),
+      cluster,
+    );
+  });
+});

@@ -92,6 +92,11 @@ describe('where and when rabbit-forget acts', () => {
       { disks: { c: { lastSeen: [c] }, a: {}, b: { lastSeen: [b, c] } }, ...offline },
       /^queues that are only on rabbit@c are lost\nb: .*stopped.*, forget rabbit@c, offline$/,
     ],
+    [
+      'forgets offline on the node that the operator names as the newest',
+      { disks: { a: { lastSeen: [b, c] }, b: { lastSeen: [a, c] } }, newest: 'b', ...offline },
+      /\nb: .*offline$/,
+    ],
     ['does not warn again', { disks: { a: without, b: {} }, ...offline }, /^a: /],
   ];
   for (const [title, cluster, expected] of ACTS)
@@ -105,6 +110,11 @@ describe('where and when rabbit-forget acts', () => {
       'to act offline beside a running broker',
       { disks: { a: up }, ...offline },
       /can't be forgotten offline/,
+    ],
+    [
+      'to act offline if the disks do not tell which node is the newest',
+      { disks: { a: { lastSeen: [b, c] }, b: { lastSeen: [a, c] } }, ...offline },
+      /must be the newest/,
     ],
     [
       'to act offline if one disk has Khepri',
