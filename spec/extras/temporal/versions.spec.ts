@@ -240,10 +240,7 @@ export default { plays: [
     await worker.ended;
     rmSync(join(fleet().folder, 'state/snapshots.v1'), { recursive: true });
     [worker] = await Promise.all([fleet().worker('restarted'), client.ended]);
-    assert.match(
-      client.output,
-      /no worker has continued the run for 90 s; not finished: h1\n.*notes\.txt/s,
-    );
+    assert.match(client.output, /no worker has continued the run for 90 s; not finished: h1\n.*notes\.txt/s);
     assert.deepEqual([client.code, fleet().lines('h1.module')], [2, []]);
   });
 
