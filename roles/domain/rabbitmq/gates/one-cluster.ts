@@ -115,13 +115,15 @@ async function problems(context: GateContext, roles: readonly string[]): Promise
   return problemsOf(nodes, context, [...joined, ...restored], otherCookie);
 }
 
-/** The hosts whose broker does not answer, and whose cookie file no running broker has. Tools log in with that file. */
+/** The hosts whose broker does not answer or still boots, and whose cookie file no running broker has. Tools log in with that file. */
 async function silentWithOtherCookie(
   nodes: Nodes,
   { playHosts, query }: GateContext,
 ): Promise<readonly string[]> {
-  const silent = [...nodes].flatMap(([host, node]) => (node.silent === undefined ? [] : host));
-  if (silent.length === 0) return [];
+  const silent = [...nodes].flatMap(([host, node]) =>
+    node.silent !== undefined || node.unit === 'activating' ? host : [],
+  );
+  if (silent.length === 0 || ![...nodes.values()].some(isRunning)) return [];
   const cookies = await query(playHosts, readCookie);
   const cookieOf = (host: string) => cookies.get(host)?.fingerprint();
   const working = [...nodes].flatMap(([host, node]) => (isRunning(node) ? [cookieOf(host)] : []));

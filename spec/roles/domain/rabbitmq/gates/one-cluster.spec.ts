@@ -204,6 +204,25 @@ describe('the gates for a complete cluster', () => {
     assert.match((await reasons('erlang-cookie', 'SHARED')).join(), /runs, but does not answer/);
   });
 
+  it('let erlang-cookie run while a broker cannot finish its boot because of its cookie file', async () => {
+    const nodes = { ...stopped, c: { ...stopped.c, unit: 'activating' } };
+    const { context } = contextOf(() => nodes);
+    const reasons = (cookieOfC: string) => {
+      const query: GateContext['query'] = async (hosts, fact) => {
+        if (fact.name !== readCookie.name) return context.query(hosts, fact);
+        const replyOf = (name: string) => ({
+          code: 0,
+          stderr: '',
+          stdout: name === 'c' ? cookieOfC : 'SHARED',
+        });
+        return new Map(hosts.map(({ name }) => [name, fact.parse(replyOf(name))]));
+      };
+      return complete.check({ ...context, query, roles: ['erlang-cookie'] });
+    };
+    assert.deepEqual(await reasons('OTHER'), []);
+    assert.match((await reasons('SHARED')).join(), /is a member but does not run/);
+  });
+
   it('ignore a host that does not answer', async () => {
     const { c: _, ...rest } = stopped;
     assert.deepEqual(await completeAfter.check(contextOf(() => rest, { silent: ['c'] }).context), []);
