@@ -45,11 +45,16 @@ export function callOf(id: ErlangFunction, args = ''): string {
 /** Arguments as an Erlang list, and the secrets in them. They are encoded, so that none can be read as code. */
 export function argumentsOf(args: readonly unknown[]): { list: string; secrets: readonly Secret[] } {
   const secrets: Secret[] = [];
-  const json = JSON.stringify(args, function (this: Readonly<Record<string, unknown>>, key, value) {
-    const given = this[key];
-    if (!(given instanceof Secret)) return value;
-    secrets.push(given);
-    return given.reveal();
+  const revealed = (value: unknown) => {
+    if (!(value instanceof Secret)) return value;
+    secrets.push(value);
+    return value.reveal();
+  };
+  // A secret is replaced in its container, because JSON.stringify would call its toJSON before the replacer.
+  const json = JSON.stringify(args, (_, value: unknown) => {
+    if (Array.isArray(value)) return value.map(revealed);
+    if (typeof value !== 'object' || value === null) return value;
+    return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, revealed(each)]));
   });
   const encoded = Buffer.from(withExactIntegers(json)).toString('base64');
   // An error may quote only this text, in which the search for the secrets themselves may not find them.
