@@ -104,6 +104,12 @@ function describeState(host: string, state: NodeState, seen: Seen): Problem | un
     return drainedHosts(seen.outOfService).includes(host)
       ? undefined
       : { text, next: `on ${host}, run: rabbitmq-upgrade revive` };
+  const error = seen.queryErrors?.get(host);
+  if (error !== undefined)
+    return {
+      text: `the broker of ${host} runs, but a function in an .erl file of the roles has failed: ${error}`,
+      next: `correct that function if you have changed it; otherwise see the broker's log on ${host}`,
+    };
   if (state === 'silent')
     return {
       text: `${host} does not answer`,

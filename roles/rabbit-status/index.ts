@@ -5,6 +5,7 @@ import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { underwayOn } from '../domain/migration/progress/unfinished.ts';
 import { askDeadLetters } from '../domain/rabbitmq/dead-letters/topology.ts';
 import { askChecklist } from '../domain/rabbitmq/facts/checklist.ts';
+import { askHealthAnswer } from '../domain/rabbitmq/facts/health.ts';
 import { askPeers } from '../domain/rabbitmq/facts/peers.ts';
 import {
   askBroker,
@@ -95,11 +96,15 @@ export const rabbitStatus = defineRole({
       );
       const running = ready.filter(({ name }) => health.get(name)?.running);
       const stopped = playHosts.filter((host) => hosts.has(host.name) && !running.includes(host));
-      const [[deadLetters], [details], locations, stoppedDisks] = await Promise.all([
+      const [[deadLetters], [details], locations, stoppedDisks, retried] = await Promise.all([
         query(running.slice(0, 1), askDeadLetters).then((each) => each.values()),
         query(running.slice(0, 1), askDetails).then((each) => each.values()),
         query(stopped, askLocation()),
         disksIfDown(context, { health, unready }),
+        query(
+          ready.filter(({ name }) => answers.get(name)?.live?.running && !health.has(name)),
+          askHealthAnswer,
+        ),
       ]);
       const brokers = playHosts.map(({ name }) => name);
       const live = membersOf(ordered(context.playHosts, snapshots));
@@ -107,6 +112,9 @@ export const rabbitStatus = defineRole({
         connect: connectionInfo(playHosts, proxies),
         updates,
         disks: stoppedDisks,
+        queryErrors: new Map(
+          [...retried].flatMap(([host, answer]) => (answer.state === 'failed' ? [[host, answer.why]] : [])),
+        ),
         unlisted: unlistedNotes(playHosts, live[0]),
         outOfService: withUnreachable(outOfService, { brokers, health, details }),
         deadLetters,

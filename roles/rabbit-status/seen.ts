@@ -59,6 +59,8 @@ export interface Seen {
   readonly outOfService?: OutOfService;
   readonly connect?: ConnectionInfo | undefined;
   readonly updates?: ReadonlyMap<string, Updates>;
+  /** For running brokers without `health`: the error of the roles' Erlang function. */
+  readonly queryErrors?: ReadonlyMap<string, string>;
   /** Only while no broker runs. */
   readonly disks?: ReadonlyMap<string, Evidence>;
   /** Notes about what the cluster has and the inventory does not list. */

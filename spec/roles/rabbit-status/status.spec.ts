@@ -127,6 +127,13 @@ no problems found`,
     assert.match(first ?? '', /^b is out of service for an unfinished restart/);
   });
 
+  it('advises no restart if a function of the roles fails on a running broker', () => {
+    const queryErrors = new Map(Object.entries({ a: 'undef', b: 'undef' }));
+    const [cause] = statusOf(seen({ health: new Map(), queryErrors })).causes ?? [];
+    assert.match(cause?.what ?? '', /^the broker of a runs, but a function in an \.erl file .*: undef/);
+    assert.doesNotMatch(cause?.next ?? '', /restart/);
+  });
+
   it('has the state of each broker', () => {
     const alone = health('a', { up: ['rabbit@a'] });
     assert.deepEqual(wrong({ health: new Map([['a', alone]]), hosts: new Map([['a', hostFacts]]) }), [
@@ -668,7 +675,7 @@ describe('the advice of the status', () => {
     it('names the missing host as the only cause, and the way to start without it', () => {
       const [cause, ...others] = causes({});
       assert.deepEqual(others, []);
-      assert.match(cause?.what ?? '', /^the brokers wait for c: .*rabbit@b waits for rabbit@a/);
+      assert.match(cause?.what ?? '', /^the brokers wait for c: no available broker can tell/);
       assert.match(cause?.next ?? '', /^start c, .* --without c .* can be lost/);
     });
 

@@ -48,11 +48,13 @@ export interface Health
   readonly queues: readonly QueueHealth[] | null;
 }
 
+const readHealth = brokerReader<[], Health>('health:all', { name: "the cluster's health", fresh: true });
+
 /** Reads the cluster's health from a node, never from an earlier answer. Undefined when no broker answers. */
-export const askHealth = brokerReader<[], Health>('health:all', {
-  name: "the cluster's health",
-  fresh: true,
-})();
+export const askHealth = readHealth();
+
+/** The same, with the reason for a missing result. */
+export const askHealthAnswer = readHealth.answer();
 
 /** The same with only quorum queues and streams. An answer of the look ahead is good enough. */
 export const askReplicated = brokerReader<[], Health>('health:replicated', { name: askHealth.name })();

@@ -2,11 +2,12 @@ import { hostOfNode } from '../facts/node-names.ts';
 import type { Blocked } from './blocked.ts';
 
 /** Why the available brokers wait for the missing ones. */
-export function reasonToWait({ lost, store, waits = new Map() }: Blocked): string {
+export function reasonToWait({ lost, store, waits = new Map(), candidates }: Blocked): string {
   const names = lost.join(', ');
   if (store === 'khepri')
     return `the metadata needs a majority of the nodes, and without ${names} there is none`;
   if (waits.size === 0) return 'only ram nodes are available, and they load the metadata from a disc node';
+  if (candidates) return `no available broker can tell that its data is newer than the data of ${names}`;
   const chain = [...waits].map(([node, others]) => `${node} waits for ${others.join(' and ')}`).join('; ');
   return [...waits.values()].flat().some((node) => lost.includes(node))
     ? `${chain}. A broker waits for the brokers that still ran when it stopped, because they may have newer data`
@@ -28,7 +29,7 @@ export function forcedStart(blocked: Blocked): string {
 }
 
 export function askForNewest(hosts: readonly string[]): string {
-  return `The disks no longer tell which of ${hosts.join(', ')} ran last: name it as HOST, or any of them if they failed together`;
+  return `The disks no longer tell which of ${hosts.join(', ')} ran last: name it as HOST, because the changes that only the others have are lost too. If they all failed at once, name any of them`;
 }
 
 export function lossOfForcedStart({ lost, node }: Blocked): string {

@@ -85,7 +85,7 @@ describe('the start of a cluster', () => {
     assert.ok(blocked);
     assert.deepEqual([blocked.lost, blocked.candidates, mayForce(blocked, [c])], [[c], ['b', 'a'], false]);
     const { why = '', next = '' } = blockedError(blocked);
-    assert.match(why, /^rabbit@a waits for rabbit@b and rabbit@c; rabbit@b waits for rabbit@a\./);
+    assert.match(why, /^no available broker can tell that its data is newer than the data of rabbit@c/);
     assert.match(
       next,
       /--without c --newest HOST starts the cluster now, but .* can be lost.* which of b, a ran last/,
@@ -102,6 +102,10 @@ describe('the start of a cluster', () => {
     const blocked = blockedBy(disks(disk(c, [b]), disk(b, [a, b])));
     assert.ok(blocked);
     assert.deepEqual([blocked.host, mayForce(blocked, [a])], ['b', true]);
+    assert.match(
+      blockedError(blocked).why ?? '',
+      /^rabbit@c waits for rabbit@b; rabbit@b waits for rabbit@a\./,
+    );
     assert.match(
       blockedError(blocked).next ?? '',
       /start-cluster.ts --without a starts .* after rabbit@b stopped/,
