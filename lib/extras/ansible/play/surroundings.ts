@@ -23,7 +23,8 @@ export function onTerminal(command: string): Script {
   const leader = sh`set -m; ( ${restoreShell}; eval "$(cat <&3)" ) ; exit $?`;
   return sh`SHELL=/bin/sh script -qec 'exit 7' /dev/null >/dev/null 2>&1
 if [ $? = 7 ]; then
+  export ts_play_shell="\${SHELL:-/bin/sh}"
   printf %s ${`exec 3<&-\n${command}`} |
-    ts_play_shell=\${SHELL:-/bin/sh} SHELL=/bin/sh TERM=dumb PAGER=cat script -qec ${leader.quoted()} /dev/null 3<&0 </dev/null
+    SHELL=/bin/sh TERM=dumb PAGER=cat script -qec ${leader.quoted()} /dev/null 3<&0 </dev/null
 else ( eval ${command} ) 2>&1; fi`;
 }
