@@ -240,7 +240,10 @@ export default { plays: [
     await worker.ended;
     rmSync(join(fleet().folder, 'state/snapshots.v1'), { recursive: true });
     [worker] = await Promise.all([fleet().worker('restarted'), client.ended]);
-    assert.match(client.output, /no worker has continued the run for 90 s; not finished: h1\n.*notes\.txt/s);
+    assert.match(
+      client.output,
+      /no worker has continued the run for 90 s; not finished: h1\n.*release\.mjs/s,
+    );
     assert.deepEqual([client.code, fleet().lines('h1.module')], [2, []]);
   });
 
@@ -252,7 +255,7 @@ export default { plays: [
     await fleet().worker('other', [], { cwd: other });
     worker.child.kill('SIGTERM');
     await until('the client warns', () =>
-      /waiting for a worker with the code of this run: .* notes\.txt/.test(client.output),
+      /waiting for a worker with the code of this run: .* release\.mjs/.test(client.output),
     );
     go();
     await Promise.all([fleet().worker('again'), client.ended]);
