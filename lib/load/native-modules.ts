@@ -54,6 +54,8 @@ export function rejectOutdated(
 
 /** The text that V8 has compiled for a file, if the program imported the file before its first run. */
 function compiledText(file: string): string | undefined {
+  // Ending a debugger session would delete the branch counters of a program that measures its coverage.
+  if ('NODE_V8_COVERAGE' in process.env) return undefined;
   const { Session }: typeof import('node:inspector') = createRequire(import.meta.url)('node:inspector');
   const session = new Session();
   const found: { id?: string; text?: string } = {};

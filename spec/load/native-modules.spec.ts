@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import type { Profiler } from 'node:inspector';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { importCode } from '../../lib/load/import-code.ts';
@@ -27,9 +29,31 @@ describe('a long-lived process', function () {
     await assert.rejects(load(), outdated('inner.mjs'));
   });
 
-  it('rejects its first run if the program has imported an older version', async () => {
-    await import(join(directory, 'inner.mjs'));
-    write('inner.mjs', 'export const version = 2;');
-    await assert.rejects(load(), outdated('inner.mjs'));
+  /** Runs a program that imports a module and edits it before its first run. @returns the code of its error */
+  function loadAfterEdit(variables: NodeJS.ProcessEnv = {}): string {
+    write(
+      'program.mjs',
+      `import { writeFileSync } from 'node:fs';
+      import { importCode } from '${new URL('../../lib/load/import-code.js', import.meta.url).href}';
+      import './inner.mjs';
+      writeFileSync('inner.mjs', 'export const version = 2;');
+      await importCode(process.cwd() + '/main.ts', 'playbook', process.cwd()).catch(({ code }) => console.log(code));`,
+    );
+    const { NODE_V8_COVERAGE: _, ...others } = process.env;
+    const env = { ...others, ...variables };
+    return execFileSync(process.execPath, ['program.mjs'], { cwd: directory, env, encoding: 'utf8' }).trim();
+  }
+
+  it('rejects its first run if the program has imported an older version', () => {
+    assert.equal(loadAfterEdit(), 'outdated-module');
+  });
+
+  it("keeps the branch counters of the program's coverage", () => {
+    const raw = join(directory, 'coverage');
+    loadAfterEdit({ NODE_V8_COVERAGE: raw });
+    const functions = readdirSync(raw)
+      .flatMap((name): Profiler.ScriptCoverage[] => JSON.parse(readFileSync(join(raw, name), 'utf8')).result)
+      .find(({ url }) => url.endsWith('/native-modules.js'))?.functions;
+    assert.equal(functions?.find(({ functionName }) => functionName === 'isEdited')?.isBlockCoverage, true);
   });
 });

@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { removeBundleCoverage } from './coverage.mjs';
 import { root } from './files.mjs';
 import { NODE_LINES, nodeLine } from './node-line.mjs';
 import { makeResult } from './results.mjs';
@@ -54,7 +55,10 @@ const TARBALL = join(
   `ts-play-${JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version}.tgz`,
 );
 
-export const COVERAGE = tool('coverage', 'c8/bin/c8.js', 'report', '--check-coverage');
+export const COVERAGE = check('coverage', () => {
+  removeBundleCoverage(join(root, 'coverage/raw'));
+  return [process.execPath, 'node_modules/c8/bin/c8.js', 'report', '--check-coverage'];
+});
 
 /** The checks of each part, in the order in which they run. @type {Readonly<Record<string, readonly Check[]>>} */
 const CHECKS = {

@@ -5,6 +5,6 @@ process.env.TS_PLAY_APPLY_NAME = `tsp${process.pid}`;
 if (process.env.NODE_V8_COVERAGE) {
   // Coverage is written when a process exits, which takes seconds. Mocha ends its workers with SIGTERM after one second.
   process.on('SIGTERM', () => {});
-  // Programs that specs start run the bundle, which would count as a whole.
-  delete process.env.NODE_V8_COVERAGE;
+  // Programs that specs start run the bundle, which would count as a whole. The library needs the variable to exist.
+  process.env.NODE_V8_COVERAGE = '';
 }
