@@ -221,13 +221,11 @@ describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''}`, () =>
 
     it('rejects running and later commands when the connection is lost', async () => {
       const connection = await openConnection(host(varsOf(server.port, { ansible_password: PASSWORD })));
-      const running = assert.rejects(connection.run('sleep 8'), {
+      // A command that has not started yet would log in again, so the connection is dropped at its first output.
+      await assert.rejects(connection.run('echo started; sleep 60', { onStdout: () => server.drop() }), {
         kind: 'unreachable',
         message: 'connection lost to web1',
       });
-      await sleep(100);
-      server.drop();
-      await running;
       await assert.rejects(connection.run('true'), { kind: 'unreachable' });
       await connection.close();
     });
