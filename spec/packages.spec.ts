@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../lib/util/package.ts';
 import { manual } from './support/manual.ts';
+import { packInto } from './support/tarball.ts';
 
 interface Ended {
   readonly code: number;
@@ -27,7 +28,7 @@ describe('a role from an npm package', () => {
     await write('package.json', '{ "name": "mine", "private": true }');
     await write('hosts.yml', 'all:\n  hosts:\n    here:\n      ansible_connection: local\n');
     await mkdir(join(project, 'node_modules'));
-    await install(packageRoot, 'ts-play');
+    await install(await packInto(project), 'ts-play');
     await linkDependencies();
     await installMotd();
     await mkdir(join(project, 'node_modules', 'issue-role'), { recursive: true });
@@ -56,10 +57,13 @@ describe('a role from an npm package', () => {
     }
   }
 
-  async function install(folder: string, name: string): Promise<void> {
+  async function pack(folder: string): Promise<string> {
     const packed = await command(['npm', 'pack', '--ignore-scripts', '--pack-destination', project], folder);
     assert.equal(packed.code, 0, packed.stderr);
-    const tarball = join(project, packed.stdout.trim().split('\n').at(-1) ?? '');
+    return join(project, packed.stdout.trim().split('\n').at(-1) ?? '');
+  }
+
+  async function install(tarball: string, name: string): Promise<void> {
     const to = join(project, 'node_modules', name);
     await mkdir(to);
     const unpacked = await command(['tar', '-xzf', tarball, '-C', to, '--strip-components=1'], project);
@@ -73,7 +77,7 @@ describe('a role from an npm package', () => {
     const tsc = join(packageRoot, 'node_modules', 'typescript', 'bin', 'tsc');
     const built = await command([process.execPath, tsc, '-p', source], source);
     assert.equal(built.code, 0, built.stdout);
-    await install(source, 'motd-role');
+    await install(await pack(source), 'motd-role');
     await ownCopy('motd-role');
   }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { itInRest } from '../support/sample.ts';
 import { Workplace } from './command.ts';
 
 /** Each host has files of its own. The variable `surprise` adds a script that claims to change nothing. */
@@ -120,7 +121,7 @@ describe('a plan', () => {
     assert.match(stdout, /the plan was already applied to this host/);
   });
 
-  it('fails a host to which another plan was applied', async () => {
+  itInRest('fails a host to which another plan was applied', async () => {
     await plan();
     const first = read('plan.json') ?? '';
     await plan();
@@ -144,7 +145,7 @@ describe('a plan', () => {
     assert.match(stderr, /the limit "three" matches no host of the plan/);
   });
 
-  it('is applied to all its hosts with a wider limit', async () => {
+  itInRest('is applied to all its hosts with a wider limit', async () => {
     place.write({ 'hosts.yml': hosts('one: , two: , three: ') });
     await plan('--limit', 'one,two');
     const { code } = await apply('--limit', 'all');
@@ -184,7 +185,7 @@ describe('a plan', () => {
     assert.equal(read('two.secret'), 'geheim7');
   });
 
-  it('takes encrypted variables and the password file from the options of the plan', async () => {
+  itInRest('takes encrypted variables and the password file from the options of the plan', async () => {
     place.write({ pass: 'pw\n', 'secrets.yml': 'db_password: geheim8\n' });
     const vault = ['--vault-password-file', 'pass'];
     assert.equal((await place.run('vault', 'encrypt', ...vault, 'secrets.yml')).code, 0);

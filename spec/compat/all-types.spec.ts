@@ -3,6 +3,8 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunEvent } from '../../lib/index.ts';
 import * as tasks from '../../lib/tasks/index.ts';
+import { leftOut } from '../support/left-out.ts';
+import { IS_SAMPLE } from '../support/sample.ts';
 import { releasesSince } from './releases.ts';
 import { FIXTURES, Site, succeeded } from './site.ts';
 
@@ -12,6 +14,9 @@ const NOT_PLANNED =
     ' ',
   );
 const READ_ONLY = ['check', 'until', 'waitForPort', 'debug', 'fail'];
+
+/** The releases whose plans have the same hash version as the next release's plans. */
+const SAME_HASH_VERSION = ['5f4b7636', 'dc1be971'];
 
 const installed = (names: string) => `dpkg-query -W -f '\${db:Status-Want} \${Version} ' ${names}`;
 
@@ -94,6 +99,9 @@ for (const release of releasesSince('53eb2831'))
         [],
       );
     });
+
+    if (IS_SAMPLE && SAME_HASH_VERSION.includes(release))
+      return leftOut('is applied', '`npm test -- rest` runs it');
 
     describe('is applied', () => {
       const site = new Site();

@@ -1,3 +1,5 @@
+import { isSampled, itInRest } from '../support/sample.ts';
+
 /** The commits of the releases, oldest first. Each has a folder in `fixtures`. */
 export const RELEASES: readonly string[] = [
   '4ea9c33',
@@ -12,4 +14,10 @@ export const RELEASES: readonly string[] = [
 export function releasesSince(first: string): readonly string[] {
   if (!RELEASES.includes(first)) throw new Error(`${first} is not a release`);
   return RELEASES.slice(RELEASES.indexOf(first));
+}
+
+/** Declares a test that is repeated for each release. A sample has it for the latest release, and for some earlier releases. */
+export function itForRelease(release: string, title: string, test: Mocha.Func): void {
+  if (release === RELEASES.at(-1) || isSampled(`${release} ${title}`)) it(title, test);
+  else itInRest(title, test);
 }

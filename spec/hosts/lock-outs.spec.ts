@@ -265,7 +265,7 @@ timeout 90 sh -c 'until firewall-cmd --state; do sleep 1; done'`,
 
     it('take back its rules', () => goesBack([firewall({ port: [80, 443] })], shows));
 
-    it('revert a lock-out', async () => {
+    itInRest('revert a lock-out', async () => {
       const zone = file(
         { path: '/etc/firewalld/zones/public.xml', content: '<zone target="DROP"/>\n' },
         { notify: { name: 'reload firewalld', script: sh`firewall-cmd --reload` } },
@@ -275,7 +275,7 @@ timeout 90 sh -c 'until firewall-cmd --state; do sleep 1; done'`,
       assert.equal(await on(HOST, shows), first);
     });
 
-    it('restore its rules if the login after an undo fails', async () => {
+    itInRest('restore its rules if the login after an undo fails', async () => {
       await recorded([firewall({ port: 8080 })]);
       const changed = await on(HOST, shows);
       const { said } = await undo({}, { within: 300, login: { user: 'nobody' } });

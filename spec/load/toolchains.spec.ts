@@ -1,9 +1,11 @@
 // The packed ts-play in a project with the usual tools, which npm installs into a temporary folder.
+
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ownManifest, packageRoot } from '../../lib/util/package.ts';
+import { packInto } from '../support/tarball.ts';
 import { type Files, TemporaryProject } from './project.ts';
 
 const TOOLS = ['jest@29.7.0', 'ts-jest@29.4.5', 'typescript@5.9.3', 'vitest@3.2.4', 'tsx@4.20.6'];
@@ -103,12 +105,7 @@ describe('the installed package', function () {
       },
       'hosts.yml': 'all: { hosts: { here: { ansible_connection: local } } }\n',
     });
-    const packed = await run(
-      'npm',
-      ['pack', '--silent', '--ignore-scripts', '--pack-destination', project.folder],
-      packageRoot,
-    );
-    const tarball = project.path(packed.trim().split('\n').at(-1) ?? '');
+    const tarball = await packInto(project.folder);
     await run('npm', [
       'install',
       '--ignore-scripts',

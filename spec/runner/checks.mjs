@@ -55,6 +55,21 @@ const TARBALL = join(
   `ts-play-${JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version}.tgz`,
 );
 
+/** One entry point of each form: fixed, a pattern, and an alias. */
+const SAMPLE_ENTRY_POINTS = ['.', './operations/rabbit-grow', './roles/rabbit-stop'];
+
+/** Specs that start after this check reuse its tarball. @type {Check} */
+const PACK = {
+  name: 'npm pack',
+  async run() {
+    mkdirSync(PACKAGES, { recursive: true });
+    const argv = ['npm', 'pack', '--silent', '--ignore-scripts', '--pack-destination', PACKAGES];
+    const result = await check(PACK.name, () => argv).run();
+    if (result.passed > 0) process.env['TS_PLAY_TEST_TARBALL'] = TARBALL;
+    return result;
+  },
+};
+
 export const COVERAGE = check('coverage', () => {
   removeBundleCoverage(join(root, 'coverage/raw'));
   return [process.execPath, 'node_modules/c8/bin/c8.js', 'report', '--check-coverage'];
@@ -62,6 +77,17 @@ export const COVERAGE = check('coverage', () => {
 
 /** The checks of each part, in the order in which they run. @type {Readonly<Record<string, readonly Check[]>>} */
 const CHECKS = {
+  // The tarball that would be published: its files, and its types for ESM, CommonJS and bundlers.
+  package: [
+    PACK,
+    tool('content of the package', 'publint/src/cli.js', TARBALL, '--strict'),
+    check('types resolve', () => [
+      process.execPath,
+      'node_modules/@arethetypeswrong/cli/dist/index.js',
+      TARBALL,
+      ...(process.env['TS_PLAY_TEST_SAMPLE'] === 'true' ? ['--entrypoints', ...SAMPLE_ENTRY_POINTS] : []),
+    ]),
+  ],
   lint: [
     tool('lint, format, floating promises', '@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.'),
     script('layers and cycles', 'lib/dev/layers.mjs'),
@@ -74,15 +100,6 @@ const CHECKS = {
     tool('types of code for browsers', TSC, '-p', 'lib/extras/html-report/client'),
   ],
   scripts: [script('Python, shell scripts and workflows', 'spec/checks/scripts.mjs')],
-  // The tarball that would be published: its files, and its types for ESM, CommonJS and bundlers.
-  package: [
-    check('npm pack', () => {
-      mkdirSync(PACKAGES, { recursive: true });
-      return ['npm', 'pack', '--silent', '--ignore-scripts', '--pack-destination', PACKAGES];
-    }),
-    tool('content of the package', 'publint/src/cli.js', TARBALL, '--strict'),
-    tool('types resolve', '@arethetypeswrong/cli/dist/index.js', TARBALL, '--config-path', '.attw.json'),
-  ],
   api: [check('API reference', () => ['npm', 'run', '--silent', 'api'])],
   'newest-ansible': [script('the newest Ansible', 'spec/checks/newest-ansible.mjs')],
   repetitions: [script('all shells and random cases', 'spec/run.mjs', 'specs')],

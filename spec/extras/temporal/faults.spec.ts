@@ -144,7 +144,7 @@ describe('a run through workers, with faults', function () {
     }
   });
 
-  it('lets a worker that is stopped finish its action, and leave the rest', async () => {
+  itInRest('lets a worker that is stopped finish its action, and leave the rest', async () => {
     const [client, leaving, left] = [await begun('work.ts', '-e', 'second=action'), worker, name];
     leaving.child.kill('SIGTERM');
     await until('the worker stops', () => leaving.stderr.includes('stopping'));
@@ -199,7 +199,7 @@ describe('a run through workers, with faults', function () {
     }
   });
 
-  it('lets a worker that is stopped leave a wait to the next one', async () => {
+  itInRest('lets a worker that is stopped leave a wait to the next one', async () => {
     const probe = `touch ${fleet().out}/h1.begun; ls ${fleet().out}`;
     fleet().write({
       'wait.mjs': `import { sh, until } from 'ts-play';
@@ -222,7 +222,7 @@ export default { plays: [{ name: 'wait', hosts: 'h1', tasks: [
     return until('the scripts are stopped', () => HOSTS.every(isOver));
   };
 
-  it('stops its scripts if it is terminated, and says why', async () => {
+  itInRest('stops its scripts if it is terminated, and says why', async () => {
     const client = await begun();
     fleet().server.command('workflow', 'terminate', '-w', client.id, '--reason', 'change freeze');
     await Promise.all([client.ended, stopped()]);

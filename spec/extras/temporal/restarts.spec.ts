@@ -41,7 +41,7 @@ export default { plays: [${plays}] };`,
     return fleet().submit(['site.mjs', '-i', 'cloud', '--worker-timeout', '300']);
   }
 
-  it('keeps a shared variable and a large file intact on one worker', async () => {
+  itInRest('keeps a shared variable and a large file intact on one worker', async () => {
     const large = randomBytes(600_000).toString('hex');
     fleet().write({ large });
     const { code, output } = await submit(`
@@ -70,7 +70,7 @@ export default { plays: [${plays}] };`,
     assert.match(strict.output, /the task "by-main" on e1 differs/);
   });
 
-  it("warns if the first worker's inventory lists fewer hosts than the client's", async () => {
+  itInRest("warns if the first worker's inventory lists fewer hosts than the client's", async () => {
     const cloud = readFileSync(join(fleet().project, 'cloud'), 'utf8');
     fleet().write({
       cloud: `${cloud.trimEnd()} | if [ "$WORKER" = main ]; then sed 's/,"w2"//'; else cat; fi\n`,

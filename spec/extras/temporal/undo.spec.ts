@@ -63,7 +63,7 @@ describe('undo of a run on Temporal', function () {
     assert.deepEqual([code, contents()], [0, 'old,old'], output);
   });
 
-  it('rolls back an attached run from a program in another directory', async () => {
+  itInRest('rolls back an attached run from a program in another directory', async () => {
     const { journal } = await attachRun(await startOnTemporal(request, server()));
     assert.equal(journal?.file, (await readRun()).file);
     assert.equal(contents(), 'new,new');
@@ -74,7 +74,7 @@ describe('undo of a run on Temporal', function () {
     assert.deepEqual([errors, contents()], [[], 'old,old']);
   });
 
-  it('does not select an older run instead of a detached run', async () => {
+  itInRest('does not select an older run instead of a detached run', async () => {
     await runOnTemporal({ ...request, limit: 'inner' }, server());
     const id = await startOnTemporal(request, server());
     await until('the run has changed both hosts', () => contents() === 'new,new');
@@ -138,7 +138,7 @@ describe('undo of a run on Temporal', function () {
       assert.deepEqual([code, contents()], [0, 'old,old'], output);
     });
 
-  it('contacts a zone directly only on request', async () => {
+  itInRest('contacts a zone directly only on request', async () => {
     await runOnTemporal({ ...request, limit: 'outer' }, server());
     await assert.rejects(
       undoRun(undefined, { vars: { ts_play_queue: 'empty' } }),

@@ -71,7 +71,7 @@ describe('the process and the project of a run on Temporal', function () {
     return client;
   }
 
-  it('keeps its release during a pull, and the next run has the new one', async () => {
+  itInRest('keeps its release during a pull, and the next run has the new one', async () => {
     const client = await begun();
     fleet().write({ ...releaseOf('two'), 'www/new': '' });
     rmSync(join(fleet().project, 'files'), { recursive: true });
@@ -111,7 +111,7 @@ export default { plays: [
     assert.deepEqual(fleet().lines('h1.source'), ['built'], output);
   });
 
-  it('sends no source that others have changed during a task on the worker', async () => {
+  itInRest('sends no source that others have changed during a task on the worker', async () => {
     const { out } = fleet();
     fleet().write({
       'slow.mjs': `import { action, file, sh } from 'ts-play';
@@ -147,7 +147,7 @@ export default { plays: [
       assert.deepEqual([exitCode, worker.code], [what === 'a crash' ? 2 : 1, undefined]);
     });
 
-  it('has large variables once, not in each part', async () => {
+  itInRest('has large variables once, not in each part', async () => {
     const text = randomBytes(45_000).toString('hex');
     fleet().write({
       'large.mjs': `import { file } from 'ts-play';
@@ -247,7 +247,7 @@ export default { plays: [
     assert.deepEqual([client.code, fleet().lines('h1.module')], [2, []]);
   });
 
-  it('waits for a worker with its code, says so, and continues there', async () => {
+  itInRest('waits for a worker with its code, says so, and continues there', async () => {
     const client = await begun();
     const other = join(fleet().folder, 'other');
     cpSync(fleet().project, other, { recursive: true });

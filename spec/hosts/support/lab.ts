@@ -5,6 +5,7 @@ import { basename, join } from 'node:path';
 import { hostCommand } from '../../../lib/extras/lab/inside.ts';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
+import { WITHOUT_EXTRA_CERTIFICATES } from '../../support/certificates-env.ts';
 
 /**
  * The lab that all tests on real hosts share; other labs are not touched. For parallel test runs, set TS_PLAY_TEST_LAB.
@@ -34,7 +35,7 @@ export interface Ended {
 
 export interface Options {
   readonly stdin?: string;
-  readonly env?: Readonly<Record<string, string>>;
+  readonly env?: Readonly<NodeJS.ProcessEnv>;
   readonly cwd?: string;
   /** Milliseconds after which the command is killed. */
   readonly limit?: number;
@@ -83,7 +84,10 @@ function logPlaybook(argv: readonly string[]): void {
 
 /** Runs ts-play from the command line. */
 export function tsPlay(args: readonly string[], options?: Options): Promise<Ended> {
-  return command([process.execPath, BIN, ...args], options);
+  // Only `lab up` and `demo` download something.
+  const isOffline = args[0] !== 'demo' && args[1] !== 'up';
+  const env = { ...(isOffline && WITHOUT_EXTRA_CERTIFICATES), ...options?.env };
+  return command([process.execPath, BIN, ...args], { ...options, env });
 }
 
 /** Runs `ts-play lab …` for the lab of the tests, with the profile of the playbooks. @throws Error when it fails */

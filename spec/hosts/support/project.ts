@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { controllerAddress } from '../../../lib/connection/lab/names.ts';
 import { labPaths, sourcesFolder } from '../../../lib/connection/lab/paths.ts';
-import { packageRoot, version } from '../../../lib/util/package.ts';
+import { packInto } from '../../support/tarball.ts';
 import { CACHE, command, type Ended, LAB, type Options, type Played, playedOf } from './lab.ts';
 
 export const IN_LAB = ['ip', 'netns', 'exec', labPaths(LAB).controllerNamespace];
@@ -39,8 +39,7 @@ export class UserProject {
 
   /** Runs `ts-play init` with these options, and `npm install`. */
   async create(options: readonly string[]): Promise<void> {
-    const tarball = join(this.#home, `ts-play-${version()}.tgz`);
-    await this.#ok(['npm', 'pack', '--ignore-scripts', packageRoot]);
+    const tarball = await packInto(this.#home);
     await this.#ok(['npx', `--package=${tarball}`, 'ts-play', 'init', 'cluster', ...options]);
     await rm(tarball);
     await this.#ok(['npm', 'install'], this.folder);

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { labPaths } from '../../../lib/connection/lab/paths.ts';
-import { packageRoot, version } from '../../../lib/util/package.ts';
+import { packInto } from '../../support/tarball.ts';
 import { command, type Ended, LAB, type Options, type Played, playedOf } from '../support/lab.ts';
 import { assertUnchanged } from '../support/outcomes.ts';
 import { IN_LAB, NPM } from '../support/project.ts';
@@ -14,8 +14,9 @@ export class Workstation {
   directory = this.#home;
 
   async install(): Promise<void> {
-    const script = `echo {} >package.json; npm pack --ignore-scripts "$0"; npm install --ignore-scripts ./ts-play-${version()}.tgz`;
-    const { code, stderr } = await command(['sh', '-ec', script, packageRoot], { cwd: this.#home, env: NPM });
+    const script = 'echo {} >package.json; npm install --ignore-scripts "$0"';
+    const tarball = await packInto(this.#home);
+    const { code, stderr } = await command(['sh', '-ec', script, tarball], { cwd: this.#home, env: NPM });
     assert.equal(code, 0, stderr);
     await this.useLab();
   }
