@@ -17,12 +17,20 @@ export function currentStack(): Error {
 
 /** A stack with only the caller of a running function. More would keep the objects of a run alive. */
 export function traceCaller(called: (...args: never[]) => unknown): Traced {
+  return traced({}, called, 1);
+}
+
+/** Gives the target a stack of at most `frames` frames, which begins at the caller of a running function. */
+export function traced<T extends object>(
+  target: T,
+  called: (...args: never[]) => unknown,
+  frames: number,
+): T {
   const { stackTraceLimit } = Error;
-  const trace = {};
-  Error.stackTraceLimit = 1;
-  Error.captureStackTrace(trace, called);
+  Error.stackTraceLimit = frames;
+  Error.captureStackTrace(target, called);
   Error.stackTraceLimit = stackTraceLimit;
-  return trace;
+  return target;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { traced } from './caller.ts';
 import { packageRoot, version } from './package.ts';
 import { sharedValue } from './shared.ts';
 
@@ -40,12 +41,4 @@ function callSites(called: (...args: never[]) => unknown): readonly NodeJS.CallS
   } finally {
     Error.prepareStackTrace = prepareStackTrace;
   }
-}
-
-function traced<T extends object>(target: T, called: (...args: never[]) => unknown, frames: number): T {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = frames;
-  Error.captureStackTrace(target, called);
-  Error.stackTraceLimit = stackTraceLimit;
-  return target;
 }

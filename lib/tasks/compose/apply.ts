@@ -6,7 +6,7 @@ import { recordNewRevisions } from './revision.ts';
 import { defineStart, EXPLAINED, quoteLog } from './start.ts';
 import type { Project } from './state.ts';
 import { discardRequest } from './undo.ts';
-import { type ComposeWant, DEFAULT_WITHIN, locationOf, type RegistryLogin } from './want.ts';
+import { type ComposeWant, DEFAULT_WITHIN, locationOf, mayFetch, type RegistryLogin } from './want.ts';
 
 const UNCHANGED = 'all containers are up to date';
 
@@ -56,8 +56,7 @@ function selectServices(want: ComposeWant, project: Project): Script {
     };
   };
   const planned = select(project.services);
-  const mayFetch = want.pull === 'always' || want.build === 'always';
-  const imageIds = new Map(mayFetch ? project.services.map((each) => [each.image, each.imageId]) : []);
+  const imageIds = new Map(mayFetch(want) ? project.services.map((each) => [each.image, each.imageId]) : []);
   return lines(
     sh`selected=${planned.selected} replaced=${planned.replaced}`,
     ...[...imageIds].map(([image, id = '']) => {

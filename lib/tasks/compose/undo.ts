@@ -8,7 +8,7 @@ import { planOf } from './plan.ts';
 import { defineFingerprint, printRevision, recordRevision } from './revision.ts';
 import { defineStart } from './start.ts';
 import type { Project } from './state.ts';
-import { type ComposeWant, DEFAULT_WITHIN, locationOf } from './want.ts';
+import { type ComposeWant, DEFAULT_WITHIN, locationOf, mayFetch } from './want.ts';
 
 const REQUEST = sh`"$records/$project.undo"`;
 
@@ -22,7 +22,6 @@ export function undo(want: ComposeWant, project: Project): Undo {
   const { name, origin = locationOf(want), containers } = project;
   const prepare = lines(sh`project=${name}`, defineContainers());
   const onlyStarts = planOf(project, want).every(({ action }) => /started|awaited/.test(action));
-  const mayFetch = want.pull === 'always' || want.build === 'always';
   const servicesWith = (test: (service: string) => boolean) =>
     [...new Set(containers.map(({ service }) => service))].filter(test).join(' ');
   const enabled = (service: string) => project.services.find((each) => each.name === service);
@@ -46,7 +45,7 @@ ${writeRecord(RECORDS, '/', REQUEST, sh`printf "%s\nprevious='%s'\n" ${request.q
 fi`,
   };
   return {
-    values: [onlyStarts && !mayFetch ? runningContainers(name, prepare) : value],
+    values: [onlyStarts && !mayFetch(want) ? runningContainers(name, prepare) : value],
     repeat: {
       name: `restore the containers of ${name}`,
       script: lines(prepare, recreate()),

@@ -68,3 +68,8 @@ export function locationOf({ path, files = [], envFiles = [] }: ComposeWant): Lo
   const absolute = (file: string) => posix.resolve(path, file);
   return { path: hostPath(path), files: files.map(absolute), envFiles: envFiles.map(absolute) };
 }
+
+/** Whether the task may replace an image that the host already has. */
+export function mayFetch({ pull, build }: ComposeWant): boolean {
+  return pull === 'always' || build === 'always';
+}
