@@ -17,7 +17,7 @@ export function releasesSince(first: string): readonly string[] {
 }
 
 /** Declares a test that is repeated for each release. A sample has it for the latest release, and for some earlier releases. */
-export function itForRelease(release: string, title: string, test: Mocha.Func): void {
+export function itForRelease(release: string, title: string, test: () => void): void {
   if (release === RELEASES.at(-1) || isSampled(`${release} ${title}`)) it(title, test);
   else itInRest(title, test);
 }

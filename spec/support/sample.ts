@@ -18,7 +18,7 @@ export function isSampled(title: string): boolean {
 }
 
 /** A slow test that varies a cheaper test. The sample leaves it out, and `npm test -- rest` runs it. */
-export function itInRest(title: string, test: Mocha.Func | Mocha.AsyncFunc): void {
+export function itInRest(title: string, test: (this: Mocha.Context) => unknown): void {
   if (IS_SAMPLE) leftOut(title, '`npm test -- rest` runs it');
   else it(title, test);
 }
