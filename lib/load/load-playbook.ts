@@ -6,6 +6,7 @@ import { defaultCacheDir } from '../run/options.ts';
 import type { AnsibleCommand } from '../util/ansible-program.ts';
 import { inputError } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
+import { playbookEvaluation } from '../util/playbook-evaluation.ts';
 import { findPlaybook, isAnsiblePlaybook, isCollectionPlaybook, shippedPlaybook } from './find-playbook.ts';
 import { importCode } from './import-code.ts';
 import { withTypes } from './load-code.ts';
@@ -33,7 +34,9 @@ export async function loadPlaybook(
   if (isAnsiblePlaybook(path))
     return { path, playbook: await wholeYamlPlaybook(path, { args: [] }), files: [] };
   const modules = [await shipped.modules(), (await shipped.deprecatedModules?.()) ?? {}];
-  const { exported, files } = await importCode(path, 'playbook', cacheDir, modules);
+  const { exported, files } = await playbookEvaluation().run(() =>
+    importCode(path, 'playbook', cacheDir, modules),
+  );
   if (!isPlaybook(exported)) {
     throw inputError('the playbook has no plays', {
       where: { file: path },

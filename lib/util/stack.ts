@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
-import { dirname, extname, join } from 'node:path';
+import { dirname, extname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { createJiti as CreateJiti } from 'jiti';
 import { currentStack } from './caller.ts';
@@ -55,6 +55,19 @@ export function callerFile(error: Pick<Error, 'stack'>): string | undefined {
   );
   const stack = stackLines(error).replace(/^\s+at async [\s\S]*/m, '');
   return framesOf({ stack }).find(({ file }) => !ours.some((folder) => file.startsWith(folder)))?.file;
+}
+
+/** The place in the user's files that has called a function, directly or through packages. Node.js's own calls, such as loading a package, have none. */
+export function projectCaller(callee: CallableFunction): string | undefined {
+  const trace = { stack: '' };
+  Error.captureStackTrace(trace, callee);
+  const stack = stackLines(trace).replace(
+    /^\s+at (?:async |(?:.* \()?node:(?!crypto|internal\/crypto))[\s\S]*/m,
+    '',
+  );
+  const isOurs = (file: string) => isEngine(file) || file.includes('/node_modules/jiti/');
+  const frame = framesOf({ stack }).find(({ file }) => isOurs(file) || !file.includes('/node_modules/'));
+  return frame && !isOurs(frame.file) ? `${relative('.', frame.file)}:${frame.line}` : undefined;
 }
 
 /** Whether an error was made by ts-play itself: its nearest file, other than those of Node, is one of ours. */

@@ -89,6 +89,20 @@ export interface CodeTraits {
   readonly workerFeature?: string | undefined;
 }
 
+/** What the playbook has read while the first worker loaded it. */
+export interface Inputs {
+  /** The readings of the clock, by file and line. */
+  readonly times: Readonly<Record<string, readonly number[]>>;
+  /** The file and line of a value that no other process can compute, such as a random one. */
+  readonly unrepeatable?: string | undefined;
+  /** A hash of these variables and of the output of programs. Missing if only the clock is shared. */
+  readonly environment?: {
+    readonly variables: readonly string[];
+    readonly salt: string;
+    readonly hash: string;
+  };
+}
+
 /** What a worker needs to load a run. The workflow passes it on packed. */
 export interface Ticket extends Pick<Submission, 'request' | 'finished'> {
   readonly fingerprint: Fingerprint;
@@ -102,6 +116,7 @@ export interface Ticket extends Pick<Submission, 'request' | 'finished'> {
   readonly code?: CodeTraits;
   /** The packed digests of the tasks, as the first worker has evaluated them. */
   readonly values?: string;
+  readonly inputs?: Inputs | undefined;
   /** Set if the worker only relays the connections of a rollback. It loads the playbook only for its connections. */
   readonly rollback?: { readonly needsPlaybook: boolean };
   /** Tells two runs of one request apart. */

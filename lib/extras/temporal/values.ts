@@ -79,7 +79,7 @@ function isEqual(one: Digests, other: Digests | undefined): boolean {
   return other !== undefined && (!one.length || !other.length || one.some((each, at) => each === other[at]));
 }
 
-function isCompared(use: RoleUse | undefined): boolean {
+export function isCompared(use: RoleUse | undefined): boolean {
   return !use?.allow?.includes('temporal-values');
 }
 

@@ -5,6 +5,7 @@ import { varsForCode } from '../../model/vars/decrypted-vars.ts';
 import { checkValues, type ValueProblem } from '../../model/vars/values.ts';
 import { asInputError, inputError, type PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
+import { playbookEvaluation } from '../../util/playbook-evaluation.ts';
 import type { RunOptions } from '../options.ts';
 import { type FormerParam, formerParams } from './former-params.ts';
 import { extraVar } from './vars/vars.ts';
@@ -21,11 +22,9 @@ export async function makePlaybook(
   const former = formerParams(playbook.params, options);
   const params = paramsOf(playbook, options, former);
   try {
-    const made = await playbook.make({
-      params,
-      inventory: options.inventory,
-      write: options.write ?? true,
-    });
+    const made = await playbookEvaluation().run(() =>
+      playbook.make({ params, inventory: options.inventory, write: options.write ?? true }),
+    );
     return {
       playbook: { name: playbook.name, ...made, ...(former.length > 0 && { formerParams: former }) },
       options: { ...options, inventory: made.inventory ?? options.inventory },

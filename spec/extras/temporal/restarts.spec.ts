@@ -80,10 +80,10 @@ export default { plays: [${plays}] };`,
     assert.match(output, /warning: the run and its groups omit 1 host of your inventory/);
   });
 
-  itInRest('leaves all slices to the worker whose timestamp the run has', async () => {
+  itInRest('leaves all slices to the worker whose process id the run has', async () => {
     const second = await fleet().worker('second');
     const plays = [1, 2, 3, 4, 5, 6].map(
-      (at) => `{ name: 'p${at}', hosts: 'e1', tasks: [log('at-' + Date.now())] }`,
+      (at) => `{ name: 'p${at}', hosts: 'e1', tasks: [log('at-' + process.pid)] }`,
     );
     const { code, output } = await submit(plays.join()).ended;
     second.child.kill('SIGTERM');

@@ -1,7 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BatchResult } from '../../../run/schedule/running.ts';
 import { inputError, PlayError } from '../../../util/errors.ts';
-import { checkpointLimit, type Fingerprint, type Outcomes, type UnsentRecord, VERSION } from '../protocol.ts';
+import {
+  checkpointLimit,
+  type Fingerprint,
+  type Inputs,
+  type Outcomes,
+  type UnsentRecord,
+  VERSION,
+} from '../protocol.ts';
 import { pack, unpack } from '../sealed.ts';
 import type { AttemptInfo, Services, Stop } from './process/messages.ts';
 
@@ -51,6 +58,8 @@ export interface Checkpoint {
   fingerprint?: Fingerprint;
   /** For `runPlaybook`: the packed digests of the first attempt's tasks. */
   values?: string;
+  /** For `runPlaybook`: the inputs of the first attempt's playbook. */
+  inputs?: Inputs;
 }
 
 /** One attempt of an activity, in the process of its run. */

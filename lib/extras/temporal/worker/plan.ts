@@ -14,7 +14,6 @@ import { BY_NAME, type Planned, type Submission, type Ticket } from '../protocol
 import { pack, seal } from '../sealed.ts';
 import { firstDifference, packValues } from '../values.ts';
 import { traitsOf } from './code/traits.ts';
-import { recordEnvironmentReads } from './environment-reads.ts';
 import { packHostList } from './host-list.ts';
 import { Snapshot } from './kept/snapshot.ts';
 import { outlineOf, parallelismWarnings } from './outline.ts';
@@ -44,12 +43,13 @@ export async function plan(
   key: string,
 ): Promise<Planned> {
   refuseRecords(request);
-  const variables = new Set<string>();
-  const stopRecording = recordEnvironmentReads(variables);
+  const { variables } = run.inputs;
   const job = await run.open(request, given);
   // The keys of other zones may be missing here.
-  const prepared = await prepareRun(job.playbook, { ...job.options, designOnly: true }, isChecked);
-  const values = await run.defineValues(prepared).finally(stopRecording);
+  const prepared = await run.inputs.observe(() =>
+    prepareRun(job.playbook, { ...job.options, designOnly: true }, isChecked),
+  );
+  const values = await run.defineValues(prepared);
   const difference = ofClient && firstDifference(ofClient, values);
   if (difference) {
     const reads =
@@ -74,6 +74,7 @@ export async function plan(
     queues: outline.queues,
     code,
     values: packValues(values),
+    inputs: run.recordInputs(prepared),
   };
   const ticket = pack({ request: settled, fingerprint, key, queue, finished, id, ...found } satisfies Ticket);
   run.files.store(new Snapshot(ticket));

@@ -1,9 +1,10 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import PQueue from 'p-queue';
 import { missingHosts } from '../../../inventory/missing-hosts.ts';
 import { checkRequest } from '../../../job/check-request.ts';
 import type { Job } from '../../../job/job.ts';
+import { findPlaybook } from '../../../load/find-playbook.ts';
 import type { Playbook } from '../../../model/play.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import { openJob } from '../../../request/job.ts';
@@ -13,15 +14,17 @@ import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
 import { FORKS } from '../../../run/schedule/play-hosts.ts';
 import { inputError } from '../../../util/errors.ts';
 import { expandHome } from '../../../util/files/home.ts';
+import { orUndefined } from '../../../util/or-undefined.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { hasPasswords, type VaultOptions } from '../../../vault/identities.ts';
 import { buildsOf, withoutOutput } from '../builds.ts';
 import { fingerprintOver, OtherCode, pathsOf, refuseOther } from '../fingerprint.ts';
 import { confined, inProject } from '../project-files.ts';
-import type { Fingerprint, Finished, Ticket } from '../protocol.ts';
+import type { Fingerprint, Finished, Inputs, Ticket } from '../protocol.ts';
 import { unpack } from '../sealed.ts';
-import { firstDifference, type Values, valuesOf } from '../values.ts';
+import { firstDifference, isCompared, type Values, valuesOf } from '../values.ts';
 import { withHostList } from './host-list.ts';
+import { PlaybookInputs } from './inputs.ts';
 import type { KeptFiles } from './kept/files.ts';
 import { redirectImports } from './kept/redirect.ts';
 import { Snapshot } from './kept/snapshot.ts';
@@ -75,6 +78,7 @@ export interface Loaded {
 export class OwnRun {
   readonly worker: string;
   readonly files: KeptFiles;
+  readonly inputs = new PlaybookInputs();
   readonly #vault: VaultOptions | undefined;
   #job: Job | undefined;
   #loading: Promise<Loaded> | undefined;
@@ -99,7 +103,7 @@ export class OwnRun {
       this.files.keep(Object.keys(fingerprint.files));
       await refuseOther(fingerprint, this.worker);
     }
-    this.#job = await openOwn(request, this.#vault);
+    this.#job = await this.inputs.observe(() => openOwn(request, this.#vault), true);
     return this.#job;
   }
 
@@ -121,13 +125,22 @@ export class OwnRun {
   /** Makes the values of this process the values of the run. */
   defineValues(prepared: PreparedRun): Promise<Values> {
     this.#difference = Promise.resolve(undefined);
-    return valuesOf(prepared);
+    return this.inputs.observe(() => valuesOf(prepared));
   }
 
-  /** Names a task that differs from the values of the run. The first answer holds, because callbacks may modify variables later. */
+  /** The inputs that other processes must have. A role that may differ may also have other inputs, except for the clock. */
+  recordInputs({ playbook }: PreparedRun): Inputs {
+    const inputs = this.inputs.record(this.#source());
+    if (playbook.plays.every(({ roles = [] }) => roles.every(isCompared))) return inputs;
+    return { times: inputs.times };
+  }
+
+  /** Names a task or an input that differs from the values of the run. The first answer holds, because callbacks may modify variables later. */
   differenceFrom(values: string | undefined, prepared: PreparedRun): Promise<string | undefined> {
     if (values === undefined) return Promise.resolve(undefined);
-    this.#difference ??= valuesOf(prepared).then((own) => firstDifference(values, own));
+    this.#difference ??= valuesOf(prepared).then(
+      (own) => firstDifference(values, own) ?? this.inputs.difference(this.#source()),
+    );
     return this.#difference;
   }
 
@@ -148,12 +161,19 @@ export class OwnRun {
     return this.#loading;
   }
 
+  #source(): string {
+    return orUndefined(() => readFileSync(findPlaybook(this.#job?.request.playbook ?? ''), 'utf8')) ?? '';
+  }
+
   async #load(ticket: Ticket, snapshot: Snapshot): Promise<Loaded> {
+    this.inputs.first = ticket.inputs;
     if (ticket.rollback) this.#job = await openRollback(ticket, this.#vault);
     const { playbook, options } =
       this.#job ?? (await this.open(ticket.request, ticket.fingerprint, snapshot));
     const inventory = ticket.hostList ? withHostList(options.inventory, ticket.hostList) : options.inventory;
-    const prepared = await prepareRun(playbook, { ...options, inventory, ...omitted(ticket.finished) }, true);
+    const prepared = await this.inputs.observe(() =>
+      prepareRun(playbook, { ...options, inventory, ...omitted(ticket.finished) }, true),
+    );
     if (!ticket.rollback) this.files.store(snapshot);
     const forks = new PQueue({ concurrency: options.forks ?? FORKS });
     return { ticket, prepared, forks, missing: missingHosts(inventory) };

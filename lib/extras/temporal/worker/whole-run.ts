@@ -32,13 +32,15 @@ export async function wholeRun(run: OwnRun, request: RunRequest, attempt: Attemp
   const { checkpoint, signal } = attempt;
   const load = async () => {
     const snapshot = snapshotOfActivity(attempt.info);
+    run.inputs.first = checkpoint.inputs;
     const job = await run.open(request, checkpoint.fingerprint, snapshot);
     for (const field of ['journal', 'report', 'junit'] as const)
       if (request[field]) own(field, request[field]);
-    const prepared = await prepareRun(job.playbook, job.options);
+    const prepared = await run.inputs.observe(() => prepareRun(job.playbook, job.options));
     const difference = await run.differenceFrom(checkpoint.values, prepared);
     if (difference !== undefined) throw run.otherValues(difference);
     checkpoint.values ??= packValues(await run.defineValues(prepared));
+    checkpoint.inputs ??= run.recordInputs(prepared);
     checkpoint.fingerprint ??= await run.keep(job.request, prepared);
     run.files.store(snapshot);
     return { job, prepared };

@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { mkdirSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Inputs } from '../../../lib/extras/temporal/protocol.ts';
+import { PlaybookInputs } from '../../../lib/extras/temporal/worker/inputs.ts';
+import { parseInventory } from '../../../lib/index.ts';
+import { importCode } from '../../../lib/load/import-code.ts';
+import { openPlaybook } from '../../../lib/load/load-playbook.ts';
+import { asRun } from '../../../lib/run/as-run.ts';
+import { makePlaybook } from '../../../lib/run/prepare/make.ts';
+import { Workplace } from '../../cli/command.ts';
+
+const inventory = parseInventory('all: {hosts: {a: }}', 'i.yml');
+const HEAD = `import { randomBytes, randomUUID } from 'node:crypto';
+import { execSync } from 'node:child_process';
+import helper from 'helper';`;
+const atTop = (value: string) => `const name = String(${value}); export default { name, plays: [] };`;
+const inMake = (value: string) =>
+  `export default { params: { properties: {} }, async make() { await 0; return { name: String(${value}), plays: [] }; } };`;
+
+describe('the inputs of a playbook on Temporal', () => {
+  let place: Workplace;
+  let count = 0;
+  before(() => {
+    place = new Workplace();
+    mkdirSync(place.path('node_modules/helper'), { recursive: true });
+    place.write({
+      'node_modules/helper/index.js': `const seed = Math.random() + process.env.INPUT;
+module.exports = { now: () => new Date().getTime(), id: () => Math.random(), read: (env) => env.INPUT };`,
+      'cloud.js': 'export default [Math.random(), process.env.INPUT];',
+    });
+  });
+  after(() => {
+    Reflect.deleteProperty(process.env, 'INPUT');
+    place.dispose();
+  });
+
+  /** Loads a playbook and an inventory as a worker does. */
+  const load = (file: string, variable: string, first?: Inputs) =>
+    asRun(async () => {
+      process.env['INPUT'] = variable;
+      const inputs = new PlaybookInputs();
+      inputs.first = first;
+      const cloud = () => importCode(place.path('cloud.js'), 'inventory', place.path('cache'));
+      const [loaded] = await inputs.observe(
+        () => Promise.all([openPlaybook(place.path(file)), cloud()]),
+        true,
+      );
+      const { playbook } = await inputs.observe(() => makePlaybook(loaded.playbook, { inventory }));
+      const record: Inputs = JSON.parse(JSON.stringify(inputs.record('source')));
+      return { name: playbook.name, record, inputs, difference: inputs.difference('source') };
+    });
+  const written = (code: string) => {
+    const file = `site${count++}.js`;
+    place.write({ [file]: `${HEAD}\n${code}` });
+    return file;
+  };
+
+  const RANDOM = /^the value that \S*site\d+\.js:4 generates$/;
+  const VARIABLE = /^one of the environment variables INPUT/;
+  /** An expression, and the difference that a second worker finds. Without a difference, it has the same value. */
+  const CASES: readonly (readonly [string, RegExp?])[] = [
+    ['helper.now()'],
+    ['Date.now()'],
+    ['new Date().toISOString() + new Date(5).getTime()'],
+    ['performance.now()'],
+    ["execSync('echo a', { env: { ...process.env } }) + execSync('echo b')"],
+    ['Math.random()', RANDOM],
+    ['randomUUID()', RANDOM],
+    ["randomBytes(8).toString('hex')", RANDOM],
+    ['crypto.getRandomValues(new Uint32Array(2))', RANDOM],
+    ['helper.id()', RANDOM],
+    ['Array.from({ length: 101 }, () => Date.now())', RANDOM],
+    ["execSync('echo $INPUT')", /^a program's output/],
+    ['process.env.INPUT', VARIABLE],
+    ['helper.read(process.env)', VARIABLE],
+  ];
+  for (const [value, expected] of CASES)
+    it(`${expected ? 'differ' : 'are the same'} with ${value}`, async () => {
+      for (const code of [atTop, inMake]) {
+        const file = written(code(value));
+        const first = await load(file, 'one');
+        await sleep(2);
+        const second = await load(file, 'two', first.record);
+        assert.match(second.difference ?? '', expected ?? /^$/);
+        assert.equal(second.name === first.name, expected === undefined);
+      }
+    });
+
+  it('have equal variables only for a reader who has the playbook', async () => {
+    const file = written(atTop('process.env.INPUT'));
+    const { record } = await load(file, 'password');
+    const { difference, inputs } = await load(file, 'password', record);
+    assert.equal(difference, undefined);
+    assert.match(inputs.difference('a guess of the source') ?? '', VARIABLE);
+    assert.doesNotMatch(JSON.stringify(record), /password/);
+  });
+});
