@@ -19,7 +19,6 @@
   set_fact: { converged_note: "{{ ansible_facts.os_family }} {{ converged_kernel.stdout }}" }
 - name: note
   copy: { content: "{{ converged_note }}", dest: "{{ converged_folder }}/note", mode: "0644" }
-# Mitogen 0.3.3 fails with the action `service`, which would call this module.
 - name: service
   systemd: { name: ssh, state: started }
 - name: only on Red Hat

@@ -74,12 +74,19 @@
     state: absent
   run_once: true
 
+# The module rabbitmq_policy needs python3-requests, which these hosts can't install. These commands are not slower.
+- name: List the policies
+  ansible.builtin.command: rabbitmqctl --quiet list_policies --formatter json
+  register: rabbitmq_policies
+  changed_when: false
+  check_mode: false
+  run_once: true
+
 - name: Mirrored queues
-  community.rabbitmq.rabbitmq_policy:
-    name: ha-all
-    pattern: "{{ rabbitmq_policy_pattern }}"
-    apply_to: queues
-    tags:
-      ha-mode: all
-      ha-sync-mode: automatic
+  ansible.builtin.command:
+    argv: [rabbitmqctl, set_policy, --apply-to, queues, ha-all, "{{ rabbitmq_policy_pattern }}", "{{ definition | to_json }}"]
+  when: existing == [] or existing[0].pattern != rabbitmq_policy_pattern or existing[0].definition | from_json != definition
+  vars:
+    definition: {ha-mode: all, ha-sync-mode: automatic}
+    existing: "{{ rabbitmq_policies.stdout | from_json | selectattr('name', 'eq', 'ha-all') }}"
   run_once: true
