@@ -5,8 +5,8 @@ import { table } from './task-reference.mjs';
 
 const FILE = new URL('../../spec/bench/results.json', import.meta.url);
 const FORMAT = 1;
-/** How the rows of a benchmark with `--baseline` name the other version. */
-const BASELINE_COMMIT = /(^|, with )[0-9a-f]{8,}(:|$)/;
+/** How the rows of a benchmark with `--baseline` or `--commit` name the other version or commit. */
+const BASELINE = /(^|, (compared )?with )([0-9a-f]{8,}|\d+\.\d+\.\d+[\w.-]*)(:|$)/;
 const RERUN = 'Converged rerun against Ansible';
 /** The rows of the first table, by `what`, with their titles there. */
 const MAIN_ROWS = new Map([
@@ -45,9 +45,9 @@ export function publishedResults() {
   return Object.entries(readResults()).map(([name, part]) => {
     /** @type {Row[]} */
     const rows = [];
-    for (const row of part.rows.filter(({ what }) => !BASELINE_COMMIT.test(what))) {
+    for (const row of part.rows.filter(({ what }) => !BASELINE.test(what))) {
       const last = rows.at(-1);
-      if (BASELINE_COMMIT.test(row.against)) rows.push({ ...row, against: '', figure: '' });
+      if (BASELINE.test(row.against)) rows.push({ ...row, against: '', figure: '' });
       else if (last?.against && row.against && last.measured === row.measured) {
         last.against += `<br>${row.against}`;
         last.figure += `<br>${row.figure}`;
@@ -69,16 +69,10 @@ export function saveResult(name, part) {
 
 /** The main rows, the other rows, and the machines that they were measured on. @param {Part[]} parts */
 export function benchmarkTable(parts) {
-  const all = parts.flatMap(({ machine, rows }) => (rows.length > 0 ? machine : []));
-  // The benchmark installs Ansible and Mitogen when a part first needs them, so one machine can have several descriptions.
-  const fullest = (/** @type {string} */ machine) =>
-    all
-      .filter((other) => other.startsWith(machine.replace(/no Ansible$/, '')))
-      .sort((a, b) => b.length - a.length)[0];
-  const machines = [...new Set(all.map(fullest))];
+  const machines = [...new Set(parts.flatMap(({ machine, rows }) => (rows.length > 0 ? machine : [])))];
   const lines = parts.flatMap(({ name, version, machine, rows }) =>
     rows.map(({ what, measured, against, figure, rounds }) => {
-      const method = `\`${name}\`, ${rounds}×, machine ${machines.indexOf(fullest(machine)) + 1}`;
+      const method = `\`${name}\`, ${rounds}×, machine ${machines.indexOf(machine) + 1}`;
       return { what, cells: [measured, against, figure && `**${figure}**`, version, method] };
     }),
   );
@@ -94,8 +88,8 @@ export function benchmarkTable(parts) {
 /** The README's sentence about speed. @param {Part[]} parts */
 export function speedSentence(parts) {
   for (const { version, rows } of parts)
-    for (const { measured, figure } of rows.filter(({ what }) => what === RERUN))
-      return `A rerun without changes on that cluster takes ${withoutDetails(measured)}, which is **${figure.split('<br>')[0]}** than Ansible ([measured](docs/measurements.md#speed) with ${version}, all hosts on one machine).`;
+    for (const { measured, against, figure } of rows.filter(({ what }) => what === RERUN))
+      return `A rerun without changes on that cluster takes ${withoutDetails(measured)}, which is **${figure.split('<br>')[0]}** than ${against.split(':')[0]} ([measured](docs/measurements.md#speed) with ${version}, all hosts on one machine).`;
   throw new Error(`spec/bench/results.json has no row "${RERUN}"`);
 }
 

@@ -1,25 +1,10 @@
 // The same job with Ansible. Its playbook is in spec/bench/ansible.
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ensurePackage, execute } from './execute.mjs';
+import { execute } from './execute.mjs';
 import { root } from './lab.mjs';
 
 const folder = join(root, 'spec', 'bench', 'ansible');
-
-/** Installs Debian's package of Ansible with its collections, and Mitogen, if they are missing. */
-export async function ensureAnsible(say) {
-  const present = () =>
-    execute('ansible-galaxy', ['collection', 'list', 'community.rabbitmq'], { codes: [0, 1, 5] }).then(
-      ({ stdout }) => /^community\.rabbitmq\s+\d/m.test(stdout),
-      () => false,
-    );
-  await ensurePackage('ansible-mitogen');
-  if (await present()) return;
-  say('installing Ansible (apt-get install ansible)');
-  for (const name of ['ansible', 'openssh-client']) await ensurePackage(name);
-  if (!(await present()))
-    throw new Error('the package ansible came without the collection community.rabbitmq');
-}
 
 /** Ansible for one lab, with its own home folder, fact cache and SSH control sockets. */
 export class Ansible {

@@ -4,7 +4,6 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Ansible } from './ansible.mjs';
-import { execute } from './execute.mjs';
 import { root } from './lab.mjs';
 import { median } from './measure.mjs';
 import { play } from './site.mjs';
@@ -14,7 +13,7 @@ import { time, times } from './table.mjs';
 /**
  * @typedef {import('./lab.mjs').Lab} Lab
  * @typedef {{ lab: Lab, peerLab: Lab, baselineLab: Lab, queueLab: Lab, baseline?: string, temp: string, rounds: number,
- *   say: (text: string) => void }} Bench
+ *   peers: import('./peers.mjs').Peers, say: (text: string) => void }} Bench
  * @typedef {{ ms: number, cpuMs: number, roundTrips: number, phases: Record<string, number> }} Rerun
  */
 
@@ -53,11 +52,6 @@ export async function tsPlayCluster(
 /** The same with the clone of `--baseline`, if there is one. @param {Bench} bench */
 export async function baselineCluster(bench) {
   return bench.baseline === undefined ? undefined : tsPlayCluster(bench, bench.baselineLab, bench.baseline);
-}
-
-/** The commit of `--baseline`. @param {Bench} bench */
-export async function baselineName({ baseline }) {
-  return (await execute('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: baseline })).stdout.trim();
 }
 
 /** The times of these runs, and the median of each phase. @param {Rerun[]} runs */

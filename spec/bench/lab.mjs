@@ -9,8 +9,20 @@ import { pipeline } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { execute } from './execute.mjs';
 
-/** The folder of the project. */
-export const root = fileURLToPath(new URL('../..', import.meta.url));
+const project = fileURLToPath(new URL('../..', import.meta.url));
+
+/** The clone whose ts-play runs: this project, except during `withClone`. */
+export let root = project;
+
+/** Calls `run` with another clone as `root`. Labs are still managed by this project's version. */
+export async function withClone(clone, run) {
+  root = clone;
+  try {
+    return await run();
+  } finally {
+    root = project;
+  }
+}
 
 /** Runs ts-play. Its options are those of `execute`, and `clone` for another checkout, and `nodeOptions`. */
 export function tsPlay(args, options) {
@@ -19,6 +31,10 @@ export function tsPlay(args, options) {
     cwd: clone,
     ...options,
   });
+}
+
+function labCommand(args, options) {
+  return tsPlay(['lab', ...args], { ...options, clone: project });
 }
 
 export const names = ['hadoop001', 'hadoop002', 'hadoop003'];
@@ -43,7 +59,7 @@ export class Lab {
     await this.down();
     this.#up = true;
     const hosts = this.#hosts ?? ['--profile', 'inventory/lab.profile.yml'];
-    await tsPlay(['lab', 'up', '--name', this.name, ...hosts], {
+    await labCommand(['up', '--name', this.name, ...hosts], {
       seconds: 900,
     });
     if (!this.#hosts) await Promise.all(names.map((host) => this.#booted(host)));
@@ -79,7 +95,7 @@ export class Lab {
   }
 
   async down() {
-    await tsPlay(['lab', 'down', '--name', this.name], { always: true, seconds: 300 });
+    await labCommand(['down', '--name', this.name], { always: true, seconds: 300 });
     this.#up = false;
   }
 
@@ -93,23 +109,20 @@ export class Lab {
   }
 
   delay(milliseconds) {
-    return tsPlay(['lab', 'delay', '--name', this.name, String(milliseconds)]);
+    return labCommand(['delay', '--name', this.name, String(milliseconds)]);
   }
 
   exec(host, command, seconds = 60) {
-    return tsPlay(['lab', 'exec', '--name', this.name, host, '--', 'sh', '-c', command], { seconds });
+    return labCommand(['exec', '--name', this.name, host, '--', 'sh', '-c', command], { seconds });
   }
 
   /** Runs a command on the lab's network. `ms` is the time of the command, without entering the network. */
   async enter(argv, options) {
     const timed = 's=$(date +%s%N); "$@"; c=$?; echo $(($(date +%s%N) - s)) >"$ELAPSED"; exit $c';
-    const result = await tsPlay(
-      ['lab', 'enter', '--name', this.name, '--', 'sh', '-c', timed, 'sh', ...argv],
-      {
-        ...options,
-        env: { ...options?.env, ELAPSED: this.elapsed },
-      },
-    );
+    const result = await labCommand(['enter', '--name', this.name, '--', 'sh', '-c', timed, 'sh', ...argv], {
+      ...options,
+      env: { ...options?.env, ELAPSED: this.elapsed },
+    });
     return { ...result, ms: Number(await readFile(this.elapsed, 'utf8')) / 1e6 };
   }
 }

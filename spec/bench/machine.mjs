@@ -10,18 +10,13 @@ export async function describeMachine() {
     return (stdout || stderr).split('\n')[0].trim();
   };
   const release = /^PRETTY_NAME="?(.*?)"?$/m.exec(await readFile('/etc/os-release', 'utf8'))?.[1];
-  const [ansible, collections, ssh, own] = await Promise.all([
-    first('ansible', ['--version']).catch(() => 'no Ansible'),
-    execute('dpkg-query', ['-W', 'ansible', 'ansible-mitogen'], { codes: [0, 1] }),
+  const [ssh, own] = await Promise.all([
     first('ssh', ['-V']),
     tsPlay(['--version']).then(({ stdout }) => stdout.trim()),
   ]);
   const lines = [
     `${os.cpus().length} cores (${os.cpus()[0]?.model.trim()}), ${Math.round(os.totalmem() / 2 ** 30)} GiB memory`,
     `${release}, Linux ${os.release()}, Node ${process.versions.node}, ${ssh.split(',')[0]}`,
-    [ansible.replace(/[[\]]/g, ''), ...(collections.stdout.match(/.+\t.+/g) ?? [])]
-      .join(', package ')
-      .replaceAll('\t', ' '),
   ];
   return { version: own, machine: lines.join('; ') };
 }

@@ -1,9 +1,9 @@
 // `npm run bench`: compares ts-play with Ansible, with the floor and with its own targets, in one run.
 //   --only NAME   one of the parts below (repeatable)
 //   --pairs N     rounds of each comparison; each part has its own default
-//   --baseline DIRECTORY   a built clone of another version, which queues, floor, floor-far and converged measure too
+//   --baseline DIRECTORY   a built checkout of another version, which runs in the same rounds; not for fleet-*, growth, size and install
 //   --commit COMMIT   a commit of this repository, which install measures too
-//   --prepare     only builds the clusters for queues, floor, floor-far and converged, and keeps them; the machine need not be idle
+//   --prepare     only installs the peers and builds the clusters for queues, floor, floor-far and converged, and keeps them; the machine need not be idle
 //   --keep        leaves the labs running, so that the next benchmark reuses these clusters; queues always removes its lab
 //   --save        stores each part's rows in results.json, from which `npm run generate` writes the tables
 
@@ -13,7 +13,8 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { benchmarkTable, saveResult } from '../../lib/dev/benchmark-results.mjs';
 import { prepareClone } from '../../lib/launch/setup.mjs';
-import { Ansible, ensureAnsible } from './ansible.mjs';
+import { Ansible } from './ansible.mjs';
+import { setBaseline, takeBaselineRows } from './baseline.mjs';
 import { ansibleModules } from './changes/ansible-modules.mjs';
 import { edits } from './changes/edits.mjs';
 import { filesAgainstTree, fileTasks } from './changes/file-tasks.mjs';
@@ -38,6 +39,7 @@ import { queueCluster, queues } from './parts/queues.mjs';
 import { size } from './parts/size.mjs';
 import { loading, loadingRounds, startUp, versionRounds } from './parts/start-up.mjs';
 import { webapp } from './parts/webapp.mjs';
+import { usePeers } from './peers.mjs';
 
 const parts = {
   tree: { measure: smallFiles, rounds: 5, lab: true },
@@ -45,7 +47,7 @@ const parts = {
   'files-and-tree': { measure: filesAgainstTree, rounds: 5, lab: true },
   'file-tasks': { measure: fileTasks, rounds: 1, peer: true, lab: true },
   edits: { measure: edits, rounds: 3 },
-  'ansible-modules': { measure: ansibleModules, rounds: 5, lab: true },
+  'ansible-modules': { measure: ansibleModules, rounds: 5, peer: true, lab: true },
   'ansible-role': { measure: ansibleRole, rounds: 5, peer: true, lab: true },
   'ansible-playbook': { measure: ansiblePlaybook, rounds: 3, peer: true, lab: true },
   'ansible-ssh': { measure: ansibleSsh, rounds: 3, peer: true, lab: true },
@@ -145,7 +147,9 @@ async function measureParts(bench) {
     // Idle brokers take CPU time from other parts.
     if (lab && !clusters && !keep) for (const idle of [labs.peerLab, labs.baselineLab]) await idle.down();
     const own = await measure({ ...bench, rounds: pairs ?? rounds });
-    const rows = own.map((each) => ({ ...each, rounds: each.rounds ?? pairs ?? rounds }));
+    const compared = takeBaselineRows();
+    if (baseline && !clusters && compared.length === 0) say(`${name} does not measure --baseline`);
+    const rows = [...own, ...compared].map((each) => ({ ...each, rounds: each.rounds ?? pairs ?? rounds }));
     for (const { what, figure, measured, against } of rows)
       say(`${what}: ${figure}; ${measured}; ${against}`);
     if (save)
@@ -158,13 +162,14 @@ async function measureParts(bench) {
 }
 
 try {
+  if (baseline !== undefined) setBaseline(resolve(baseline), temp);
   await prepareClone();
   if (chosen.some(([, { lab }]) => lab) && process.getuid?.() !== 0)
     throw new Error('labs need root: run it as root');
-  if (chosen.some(([, { peer }]) => peer)) await ensureAnsible(say);
+  const peers = chosen.some(([, { peer }]) => peer) ? await usePeers({ temp, say }) : undefined;
   // Node.js would parse these certificates at each start, which is no cost of ts-play.
   delete process.env.NODE_EXTRA_CA_CERTS;
-  const bench = { ...labs, baseline: baseline && resolve(baseline), commit, temp, say };
+  const bench = { ...labs, baseline: baseline && resolve(baseline), commit, peers, temp, say };
   const rows = prepare ? await prepareClusters(bench) : await measureParts(bench);
   for (const { what, figure, target } of rows.filter(({ met }) => !met)) {
     say(`${what}: ${figure}, but it must be ${target}`);

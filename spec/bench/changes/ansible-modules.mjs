@@ -2,10 +2,10 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Ansible } from '../ansible.mjs';
-import { ensurePackage } from '../execute.mjs';
+import { isBaseline, paired } from '../baseline.mjs';
 import { alternate, ratio } from '../measure.mjs';
+import { MITOGEN } from '../peers.mjs';
 import { row, times } from '../table.mjs';
-import { MITOGEN } from './file-tasks.mjs';
 import { HOST, nearAndFar, TARGET } from './route.mjs';
 
 /** @type {readonly (readonly [module: string, args: object])[]} */
@@ -29,7 +29,6 @@ const TASKS = [
 
 /** The same modules of Ansible on a host that needs no change. @param {import('./route.mjs').Bench} bench */
 export async function ansibleModules(bench) {
-  for (const name of ['ansible-core', 'ansible-mitogen']) await ensurePackage(name);
   const playbook = join(bench.temp, 'modules.ts');
   const calls = TASKS.map(([name, args]) => `ansibleModule('${name}', ${JSON.stringify(args)})`);
   await writeFile(
@@ -53,17 +52,20 @@ export default definePlaybook({ plays: [{ name: 'modules', hosts: 'all', tasks: 
     let trips = 0;
     const ours = async () => {
       const { ms, roundTrips } = await route.change([playbook], 0);
-      trips = Math.max(trips, roundTrips);
+      if (!isBaseline()) trips = Math.max(trips, roundTrips);
       return ms;
     };
     await route.tsPlay([playbook]);
-    const took = await alternate({ ours, Ansible: peer, Mitogen: () => peer(MITOGEN) }, bench.rounds);
     const what = `${TASKS.length} converged \`ansibleModule\` tasks, ${route.delay} ms latency`;
+    const took = await alternate(
+      { ours: paired(what, ours), Ansible: peer, Mitogen: () => peer(MITOGEN) },
+      bench.rounds,
+    );
     const speeds = Object.entries({ Ansible: 5, Mitogen: 1 }).map(([name, target]) =>
       row({
         what,
         measured: times(took.ours),
-        against: `${name}: ${times(took[name])}`,
+        against: `${bench.peers[name]}: ${times(took[name])}`,
         figure: ratio(took[name], took.ours),
         bound: 'least',
         target,

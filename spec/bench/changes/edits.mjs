@@ -1,6 +1,7 @@
 // @ts-check
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { paired } from '../baseline.mjs';
 import { execute } from '../execute.mjs';
 import { root } from '../lab.mjs';
 import { alternate, ratio } from '../measure.mjs';
@@ -37,7 +38,8 @@ export default t.definePlaybook({ plays: [{ name: 'edits', hosts: 'all', tasks: 
   const settings = async (count) =>
     (await play(INI, count, "t.iniSetting({ path, section: 'section' + n * 100, key: 'key_3', value: 1 })"))
       .cpuMs;
-  const took = await alternate({ many: () => settings(20), one: () => settings(1) }, rounds);
+  const what = `20 \`iniSetting\` tasks that all change a file of ${Math.round(INI.length / 1000)} kB: CPU time of the controller`;
+  const took = await alternate({ many: paired(what, () => settings(20)), one: () => settings(1) }, rounds);
   return [
     row({
       what: '100 `line` tasks that all change one file: commands sent to the host',
@@ -49,7 +51,7 @@ export default t.definePlaybook({ plays: [{ name: 'edits', hosts: 'all', tasks: 
       unit: ' round trips',
     }),
     row({
-      what: `20 \`iniSetting\` tasks that all change a file of ${Math.round(INI.length / 1000)} kB: CPU time of the controller`,
+      what,
       measured: times(took.many),
       against: `one task: ${times(took.one)}`,
       figure: ratio(took.many, took.one),

@@ -2,14 +2,12 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Ansible } from '../ansible.mjs';
+import { isBaseline, paired } from '../baseline.mjs';
 import { alternate, ratio } from '../measure.mjs';
+import { MITOGEN } from '../peers.mjs';
 import { row, times } from '../table.mjs';
 import { HOST, nearAndFar, TARGET } from './route.mjs';
 
-export const MITOGEN = {
-  ANSIBLE_STRATEGY: 'mitogen_linear',
-  ANSIBLE_STRATEGY_PLUGINS: '/usr/lib/python3/dist-packages/ansible_mitogen/plugins/strategy',
-};
 /** On a distant host the peers run only this share of the tasks, because all would take minutes. */
 const SHARE = 0.1;
 
@@ -39,13 +37,14 @@ export default definePlaybook({ plays: [{ name: 'files', hosts: 'all', tasks: ${
       return (await route.change([`${source}-${name}.ts`], changes, { TS_PLAY_UNDO: 'true' })).ms;
     };
     for (const name of Object.keys(lists)) await route.tsPlay([`${source}-${name}.ts`, '--syntax-check']);
+    const what = `${count} \`file\` tasks that all change, with undo records, ${route.delay} ms latency`;
     const took = await alternate(
-      { files: () => time('files', count), tree: () => time('tree', 1) },
+      { files: paired(what, () => time('files', count)), tree: () => time('tree', 1) },
       bench.rounds,
     );
     return [
       row({
-        what: `${count} \`file\` tasks that all change, with undo records, ${route.delay} ms latency`,
+        what,
         measured: times(took.files),
         against: `one \`tree\` with the same files: ${times(took.tree)}`,
         figure: ratio(took.files, took.tree),
@@ -94,16 +93,20 @@ export default definePlaybook({ plays: [{ name: 'files', hosts: 'all', tasks: ${
     const ours = async () => {
       await route.clear();
       const { ms, roundTrips } = await route.change([playbook], count);
-      trips = roundTrips;
+      if (!isBaseline()) trips = roundTrips;
       return ms;
     };
     await route.tsPlay([playbook, '--syntax-check']);
-    const took = await alternate({ ours, Ansible: peer, Mitogen: () => peer(MITOGEN) }, bench.rounds);
+    const what = `${count} \`file\` tasks that all change, ${route.delay} ms latency`;
+    const took = await alternate(
+      { ours: paired(what, ours), Ansible: peer, Mitogen: () => peer(MITOGEN) },
+      bench.rounds,
+    );
     return Object.entries({ Ansible: 20, Mitogen: 1 }).map(([name, target]) =>
       row({
-        what: `${count} \`file\` tasks that all change, ${route.delay} ms latency`,
+        what,
         measured: `${times(took.ours)}; round trips: ${trips}`,
-        against: `${name}${some === count ? '' : `, extrapolated from ${some} tasks`}: ${times(took[name])}`,
+        against: `${bench.peers[name]}${some === count ? '' : `, extrapolated from ${some} tasks`}: ${times(took[name])}`,
         figure: ratio(took[name], took.ours),
         bound: 'least',
         target,

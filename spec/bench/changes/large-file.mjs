@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isBaseline, paired } from '../baseline.mjs';
 import { alternate, ratio } from '../measure.mjs';
 import { row, times } from '../table.mjs';
 import { HOST, nearAndFar, TARGET } from './route.mjs';
@@ -16,14 +17,16 @@ export async function largeFile(bench, megabytes = 500) {
   };
   return nearAndFar(bench, async (route) => {
     let memory = 0;
+    const what = `One file of ${megabytes} MB, ${route.delay} ms latency`;
     const took = await alternate(
       {
-        async ours() {
+        ours: paired(what, async () => {
           await route.clear();
           const { ms } = await route.change(['copy', HOST, source, path], 1, env);
-          memory = Math.max(memory, JSON.parse(await readFile(env.USAGE, 'utf8')).megabytes);
+          if (!isBaseline())
+            memory = Math.max(memory, JSON.parse(await readFile(env.USAGE, 'utf8')).megabytes);
           return ms;
-        },
+        }),
         async scp() {
           await route.clear();
           const copied = await route.run(['scp', '-F', route.config, source, `${HOST}:${path}`]);
@@ -34,7 +37,7 @@ export async function largeFile(bench, megabytes = 500) {
     );
     return [
       row({
-        what: `One file of ${megabytes} MB, ${route.delay} ms latency`,
+        what,
         measured: `${times(took.ours)}, ${Math.round(memory)} MiB of memory`,
         against: `\`scp\`, then \`sha256sum\`: ${times(took.scp)}`,
         figure: ratio(took.ours, took.scp),

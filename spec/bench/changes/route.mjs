@@ -11,7 +11,7 @@ export const TARGET = '/srv/bench';
 /** The round trips, in milliseconds. */
 const DELAYS = [0, 50];
 
-/** @typedef {{ bareLab: import('../lab.mjs').Lab, temp: string, rounds: number }} Bench */
+/** @typedef {{ bareLab: import('../lab.mjs').Lab, temp: string, rounds: number, peers: import('../peers.mjs').Peers }} Bench */
 
 export class Route {
   #lab;

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isBaseline, paired } from '../baseline.mjs';
 import { ensurePackage } from '../execute.mjs';
 import { alternate, median, ratio } from '../measure.mjs';
 import { row, time, times } from '../table.mjs';
@@ -22,15 +23,16 @@ export async function smallFiles(bench) {
     const rows = [];
     for (const isNew of [true, false]) {
       let trips = 0;
+      const what = `1,000 small files, ${isNew ? 'new' : 'converged'}, ${route.delay} ms latency`;
       const took = await alternate(
         {
           start,
-          async ours() {
+          ours: paired(what, async () => {
             if (isNew) await route.clear();
             const { ms, roundTrips } = await route.change(['copy', HOST, source, TARGET], isNew ? 1 : 0);
-            trips = roundTrips;
+            if (!isBaseline()) trips = roundTrips;
             return ms;
-          },
+          }),
           async rsync() {
             if (isNew) await route.clear();
             return (await route.run(rsync)).ms;
@@ -42,7 +44,7 @@ export async function smallFiles(bench) {
       const transfer = took.ours?.map((ms) => ms - started);
       rows.push(
         row({
-          what: `1,000 small files, ${isNew ? 'new' : 'converged'}, ${route.delay} ms latency, excluding ts-play's startup`,
+          what: `${what}, excluding ts-play's startup`,
           measured: `${times(transfer)}, plus a startup of ${time(started)}; round trips: ${trips}`,
           against: `\`rsync -ac --fsync\`: ${times(took.rsync)}`,
           figure: ratio(transfer, took.rsync),

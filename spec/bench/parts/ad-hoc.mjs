@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { paired } from '../baseline.mjs';
 import { names, root } from '../lab.mjs';
 import { alternate, ratio } from '../measure.mjs';
 import { row, times } from '../table.mjs';
@@ -23,16 +24,17 @@ export async function adHoc({ lab, temp, rounds: count }) {
   const list = join(temp, 'many');
   await writeFile(list, `${targets.join('\n')}\n`);
 
-  const cli = join(root, 'lib', 'bin.mjs');
-  const exec = [process.execPath, cli, 'exec', 'all', '-i', inventory, '-f', String(FORKS), '--', 'true'];
+  const what = `\`ts-play exec all -- true\` on ${HOSTS} hosts`;
+  const args = ['exec', 'all', '-i', inventory, '-f', String(FORKS), '--', 'true'];
+  const exec = async () => (await lab.enter([process.execPath, join(root, 'lib/bin.mjs'), ...args])).ms;
   const logins = ['xargs', '-a', list, '-P', String(FORKS), '-I{}', 'ssh', '-F', lab.sshConfig, '{}', 'true'];
   const took = await alternate(
-    { exec: async () => (await lab.enter(exec)).ms, logins: async () => (await lab.enter(logins)).ms },
+    { exec: paired(what, exec), logins: async () => (await lab.enter(logins)).ms },
     count,
   );
   return [
     row({
-      what: `\`ts-play exec all -- true\` on ${HOSTS} hosts`,
+      what,
       measured: times(took.exec),
       against: `\`ssh HOST true\` ${HOSTS} times, ${FORKS} at a time: ${times(took.logins)}`,
       figure: ratio(took.exec, took.logins),

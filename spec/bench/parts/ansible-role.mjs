@@ -2,15 +2,14 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { throughAnsible, throughTsPlay } from '../../hosts/ansible-roles/sides.mjs';
-import { MITOGEN } from '../changes/file-tasks.mjs';
+import { paired } from '../baseline.mjs';
 import { root } from '../lab.mjs';
 import { alternate, ratio } from '../measure.mjs';
+import { MITOGEN } from '../peers.mjs';
 import { row, times } from '../table.mjs';
 
 /** @import { Trial } from '../../hosts/ansible-roles/sides.mjs' */
-/** @typedef {{ bareLab: import('../lab.mjs').Lab, temp: string, rounds: number }} Bench */
-
-const PIPELINING = 'ansible-playbook with pipelining';
+/** @import { Bench } from '../changes/route.mjs' */
 
 /** A role of Ansible on a converged host, through `ansibleRole`. @param {Bench} bench */
 export async function ansibleRole(bench) {
@@ -18,7 +17,7 @@ export async function ansibleRole(bench) {
   return compare(
     trial,
     'Converged Ansible role through `ansibleRole`',
-    [{ name: PIPELINING, target: 1 }],
+    [{ name: bench.peers.Ansible, target: 1 }],
     bench.rounds,
   );
 }
@@ -30,8 +29,8 @@ export function ansiblePlaybook(bench) {
       trial,
       `Converged Ansible playbook through \`ts-play site.yml\`, ${latency} ms latency`,
       [
-        { name: PIPELINING, target: latency === 0 ? 1.5 : 1 },
-        { name: 'Mitogen', target: 0, env: MITOGEN },
+        { name: bench.peers.Ansible, target: latency === 0 ? 1.5 : 1 },
+        { name: bench.peers.Mitogen, target: 0, env: MITOGEN },
       ],
       bench.rounds,
     ),
@@ -47,7 +46,7 @@ export function ansibleSsh(bench) {
       `Converged Ansible playbook with sudo, ${latency} ms latency`,
       [
         {
-          name: '`ts_play_ansible_ssh` with pipelining',
+          name: `\`ts_play_ansible_ssh\` with ${bench.peers.Ansible}`,
           target: 0,
           side: (each) => throughTsPlay({ ...each, sshVars }),
         },
@@ -103,7 +102,10 @@ async function compare(trial, what, peers, rounds) {
     peers.map(({ name, env, side = throughAnsible }) => [name, timed(side, env)]),
   );
   /** @type {Record<string, number[]>} */
-  const { tsPlay = [], ...others } = await alternate({ tsPlay: timed(throughTsPlay), ...sides }, rounds);
+  const { tsPlay = [], ...others } = await alternate(
+    { tsPlay: paired(what, timed(throughTsPlay)), ...sides },
+    rounds,
+  );
   return peers.map(({ name, target }) =>
     row({
       what,

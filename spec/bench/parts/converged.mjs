@@ -1,14 +1,9 @@
 // @ts-check
-import { MITOGEN } from '../changes/file-tasks.mjs';
-import {
-  ansibleCluster,
-  baselineCluster,
-  baselineName,
-  timesWithPhases,
-  tsPlayCluster,
-} from '../clusters.mjs';
+import { baselineName, baselineRow } from '../baseline.mjs';
+import { ansibleCluster, baselineCluster, timesWithPhases, tsPlayCluster } from '../clusters.mjs';
 import { prepareFloor } from '../floor.mjs';
 import { alternate, median, ratio } from '../measure.mjs';
+import { MITOGEN } from '../peers.mjs';
 import { row, times } from '../table.mjs';
 
 /**
@@ -45,7 +40,7 @@ export async function againstFloor(bench, delay = 0) {
   const what = `Converged rerun against the floor, ${delay} ms latency`;
   const first = floorRow(what, own, floorMs, 1.8);
   if (baseline === undefined) return [first];
-  const name = await baselineName(bench);
+  const name = baselineName();
   const rows = [first, floorRow(`${what}, with ${name}`, earlier, floorMs, Number.POSITIVE_INFINITY)];
   if (delay > 0) return rows;
   const tripsOf = (/** @type {Rerun[]} */ runs) => median(valuesOf(runs, 'roundTrips'));
@@ -122,18 +117,16 @@ export async function converged(bench) {
   );
   await ansible.forget();
   /** @param {string} name @param {number} target */
-  const against = (name, target, own = took.own, suffix = '') =>
+  const against = (name, target) =>
     row({
-      what: `Converged rerun against ${name}${suffix}`,
-      measured: times(own),
-      against: `${name}: ${times(took[name])}`,
-      figure: ratio(took[name], own),
+      what: `Converged rerun against ${name}`,
+      measured: times(took.own),
+      against: `${bench.peers[name]}: ${times(took[name])}`,
+      figure: ratio(took[name], took.own),
       bound: 'least',
       target,
       unit: '× faster',
     });
   const rows = [against('Ansible', 30), against('Mitogen', 1)];
-  return baseline
-    ? [...rows, against('Ansible', 0, took.earlier, `, with ${await baselineName(bench)}`)]
-    : rows;
+  return baseline ? [...rows, baselineRow('Converged rerun', took.own ?? [], took.earlier ?? [])] : rows;
 }

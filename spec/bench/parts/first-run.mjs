@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Ansible } from '../ansible.mjs';
+import { cacheOr, paired } from '../baseline.mjs';
 import { alternate, ratio } from '../measure.mjs';
 import { play } from '../site.mjs';
 import { assertComplete } from '../standing.mjs';
@@ -9,6 +10,9 @@ import { row, times } from '../table.mjs';
 
 /** One round can differ from the next by 15 %. */
 export const rounds = 3;
+
+const BUILT = 'First run on fresh hosts';
+const CACHED = 'First run with cached builds';
 
 /** The longest chain of the job: each proxy installs a compiler and compiles one source. Nothing is installed or joined. */
 const CHAIN = `import { definePlaybook, parallel } from 'ts-play';
@@ -23,12 +27,12 @@ export default definePlaybook({
 `;
 
 /** The job on new hosts: with Ansible, with ts-play, and with ts-play when the builds are cached. */
-export async function firstRun({ lab, peerLab, temp, rounds: count, say }) {
+export async function firstRun({ lab, peerLab, temp, rounds: count, peers, say }) {
   // Nothing else may run at the same time.
   await peerLab.down();
   const ansible = new Ansible(lab, temp);
   // The state after the first round: the builds and the compiled playbook are cached.
-  const warm = join(temp, 'cache');
+  const warm = () => cacheOr(join(temp, 'cache'));
   const chain = join(temp, 'chain.ts');
   await writeFile(chain, CHAIN);
 
@@ -48,25 +52,33 @@ export async function firstRun({ lab, peerLab, temp, rounds: count, say }) {
         await ansible.forget();
         return result;
       }),
-      built: onFreshHosts('ts-play, which builds', async () => {
-        const cold = await mkdtemp(join(temp, 'cold-'));
-        const result = await play(lab, cold);
-        // The next contestant uses the builds of this one.
-        if (existsSync(warm)) await rm(cold, { recursive: true });
-        else await rename(cold, warm);
-        return result;
-      }),
+      built: paired(
+        BUILT,
+        onFreshHosts('ts-play, which builds', async () => {
+          const cold = await mkdtemp(join(temp, 'cold-'));
+          const result = await play(lab, cold);
+          // The next contestant uses the builds of this one.
+          if (existsSync(warm())) await rm(cold, { recursive: true });
+          else await rename(cold, warm());
+          return result;
+        }),
+        { needsWarmUp: false },
+      ),
       chain: async () => {
         await lab.fresh();
         const { ms } = await play(lab, await mkdtemp(join(temp, 'chain-')), chain);
         say(`first run: only the builds ${Math.round(ms / 1000)} s`);
         return ms;
       },
-      cached: onFreshHosts('ts-play, build cached', () => play(lab, warm)),
+      cached: paired(
+        CACHED,
+        onFreshHosts('ts-play, build cached', () => play(lab, warm())),
+        { needsWarmUp: false },
+      ),
     },
     count,
   );
-  const against = `Ansible: ${times(took.ansible)}`;
+  const against = `${peers.Ansible}: ${times(took.ansible)}`;
   const compare = (what, own, target) =>
     row({
       what,
@@ -78,7 +90,7 @@ export async function firstRun({ lab, peerLab, temp, rounds: count, say }) {
       unit: '× faster',
     });
   return [
-    compare('First run on fresh hosts', took.built, 2.5),
+    compare(BUILT, took.built, 2.5),
     row({
       what: 'First run, compared with its compilation alone',
       measured: times(took.built),
@@ -88,6 +100,6 @@ export async function firstRun({ lab, peerLab, temp, rounds: count, say }) {
       target: 1.25,
       unit: '×',
     }),
-    compare('First run with cached builds', took.cached, 7),
+    compare(CACHED, took.cached, 7),
   ];
 }

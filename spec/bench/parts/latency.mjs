@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { cacheOr, isBaseline, paired } from '../baseline.mjs';
 import { alternate, median } from '../measure.mjs';
 import { play } from '../site.mjs';
 import { row, times } from '../table.mjs';
@@ -39,11 +40,13 @@ export async function latency({ lab, temp, rounds: count, say }) {
   let trips = 0;
   const connects = [];
   const beyondConnect = async () => {
-    const { changed, recap, events } = await play(lab, cache, path);
+    const { changed, recap, events } = await play(lab, cacheOr(cache), path);
     if (changed > 0 || recap.hosts.hadoop001.ok !== tasks) throw new Error('the role was not converged');
-    trips = Math.max(trips, recap.hosts.hadoop001.roundTrips);
     const connect = events.find(({ type }) => type === 'connected').durationMs;
-    connects.push(connect);
+    if (!isBaseline()) {
+      trips = Math.max(trips, recap.hosts.hadoop001.roundTrips);
+      connects.push(connect);
+    }
     return recap.durationMs - connect;
   };
   const near = (await alternate({ beyondConnect }, count)).beyondConnect;
@@ -51,11 +54,12 @@ export async function latency({ lab, temp, rounds: count, say }) {
   connects.length = 0;
   await lab.delay(roundTrip);
   try {
-    const far = (await alternate({ beyondConnect }, count)).beyondConnect;
+    const what = `Converged role of ${tasks} tasks, ${roundTrip} ms latency: time after connecting`;
+    const { far } = await alternate({ far: paired(what, beyondConnect) }, count);
     const bound = { bound: 'most', target: 3 };
     return [
       row({
-        what: `Converged role of ${tasks} tasks, ${roundTrip} ms latency: time after connecting`,
+        what,
         measured: `${times(far)}; connecting takes ${times(connects)}`,
         against: `without latency: ${times(near)}`,
         figure: (median(far) - median(near)) / roundTrip,

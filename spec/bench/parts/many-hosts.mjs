@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Ansible } from '../ansible.mjs';
+import { isBaseline, paired } from '../baseline.mjs';
 import { names, root } from '../lab.mjs';
 import { alternate, median, ratio } from '../measure.mjs';
 import { row, times } from '../table.mjs';
@@ -91,7 +92,7 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
       ...['--import', join(root, 'spec/bench/usage.mjs'), join(root, 'lib/bin.mjs')],
       ...[path('many.ts'), '-i', inventory, '-f', String(FORKS), '--output', 'json'],
     ]);
-    used.push(JSON.parse(await readFile(path('usage.json'), 'utf8')));
+    if (!isBaseline()) used.push(JSON.parse(await readFile(path('usage.json'), 'utf8')));
     return { ms, changed: /"status":"changed"/.test(stdout) };
   };
   const converged = async (inventory) => {
@@ -104,8 +105,12 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
 
   say(`${HOSTS} hosts: OpenSSH`);
   used.length = 0;
+  const what = `${TASKS} converged tasks on ${HOSTS} hosts`;
   const took = await alternate(
-    { tsPlay: () => converged(many), ssh: async () => (await lab.enter(['sh', '-c', logins])).ms },
+    {
+      tsPlay: paired(what, () => converged(many)),
+      ssh: async () => (await lab.enter(['sh', '-c', logins])).ms,
+    },
     count,
   );
   const cpu = median(used.map(({ cpuMs }) => cpuMs)) / HOSTS;
@@ -113,10 +118,9 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
   await play(one);
   const small = used.at(-1).megabytes;
   await lab.down();
-  const what = `${TASKS} converged tasks on`;
   return [
     row({
-      what: `${what} ${HOSTS} hosts`,
+      what,
       measured: times(took.tsPlay),
       against: `one script with the same checks over \`ssh\`, ${FORKS} hosts at a time: ${times(took.ssh)}`,
       figure: ratio(took.tsPlay, took.ssh),
@@ -125,7 +129,7 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
       unit: '×',
     }),
     row({
-      what: `${what} ${HOSTS} hosts: controller CPU time per host`,
+      what: `${what}: controller CPU time per host`,
       measured: `${cpu.toFixed(1)} ms`,
       against: '',
       figure: cpu,
@@ -134,7 +138,7 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
       unit: ' ms',
     }),
     row({
-      what: `${what} ${HOSTS} hosts: controller memory`,
+      what: `${what}: controller memory`,
       measured: `${Math.round(memory)} MB`,
       against: `1 host: ${Math.round(small)} MB`,
       figure: (memory - small) / (HOSTS - 1),
@@ -146,28 +150,32 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
 }
 
 /** The same tasks against Ansible, on few hosts: for 500 it needs over 20 minutes in each round. */
-export async function someHosts({ bareLab: lab, temp, rounds: count }, hosts = 10) {
+export async function someHosts({ bareLab: lab, temp, rounds: count, peers }, hosts = 10) {
   const { playbook, one, many } = await manyHostsProject(lab, temp, hosts);
   await writeFile(`${playbook}.yml`, ANSIBLE);
   const { env } = new Ansible(lab, temp);
-  const tsPlay = [process.execPath, join(root, 'lib/bin.mjs'), playbook, '--output', 'json'];
-  const converged = (argv) => async () => {
-    const { ms, stdout } = await lab.enter([...argv, '-i', many], { env: argv === tsPlay ? {} : env });
+  const tsPlay = () => [process.execPath, join(root, 'lib/bin.mjs'), playbook, '--output', 'json'];
+  const converged = async (argv, more = {}) => {
+    const { ms, stdout } = await lab.enter([...argv, '-i', many], { env: more });
     if (/changed(?:=|":)[1-9]/.test(stdout))
       throw new Error(`${argv[0]} changed something on converged hosts`);
     return ms;
   };
-  await lab.enter([...tsPlay, '-i', one]);
+  await lab.enter([...tsPlay(), '-i', one]);
+  const what = `${TASKS} converged tasks on ${hosts} hosts`;
   const took = await alternate(
-    { tsPlay: converged(tsPlay), ansible: converged(['ansible-playbook', `${playbook}.yml`]) },
+    {
+      tsPlay: paired(what, () => converged(tsPlay())),
+      ansible: () => converged(['ansible-playbook', `${playbook}.yml`], env),
+    },
     count,
   );
   await lab.down();
   return [
     row({
-      what: `${TASKS} converged tasks on ${hosts} hosts`,
+      what,
       measured: times(took.tsPlay),
-      against: `Ansible: ${times(took.ansible)}`,
+      against: `${peers.Ansible}: ${times(took.ansible)}`,
       figure: ratio(took.ansible, took.tsPlay),
       bound: 'least',
       target: 20,

@@ -1,5 +1,6 @@
 // @ts-check
-import { baselineCluster, baselineName, timesWithPhases, tsPlayCluster } from '../clusters.mjs';
+import { baselineName } from '../baseline.mjs';
+import { baselineCluster, timesWithPhases, tsPlayCluster } from '../clusters.mjs';
 import { root } from '../lab.mjs';
 import { ratio } from '../measure.mjs';
 import { row, times } from '../table.mjs';
@@ -27,10 +28,7 @@ export async function queues(bench) {
   const first = queueRow(what, own, await rerunsOf(await tsPlayCluster(bench)), 2);
   if (bench.baseline === undefined) return [first];
   const empty = await rerunsOf(await baselineCluster(bench));
-  return [
-    first,
-    queueRow(`${what}, with ${await baselineName(bench)}`, earlier, empty, Number.POSITIVE_INFINITY),
-  ];
+  return [first, queueRow(`${what}, with ${baselineName()}`, earlier, empty, Number.POSITIVE_INFINITY)];
 }
 
 /** @param {string} what @param {import('../clusters.mjs').Rerun[]} full @param {{ ms: number }[]} empty @param {number} target */

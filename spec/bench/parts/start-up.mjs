@@ -1,5 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { cacheOr, paired } from '../baseline.mjs';
 import { execute } from '../execute.mjs';
 import { tsPlay } from '../lab.mjs';
 import { alternate, median, ratio } from '../measure.mjs';
@@ -13,10 +14,11 @@ export const versionRounds = 15;
 export async function startUp({ rounds: count }) {
   const nothing = async () => (await execute(process.execPath, ['-e', '0'])).ms;
   await version();
-  const took = await alternate({ version, nothing }, count);
+  const what = '`ts-play --version`';
+  const took = await alternate({ version: paired(what, version), nothing }, count);
   return [
     row({
-      what: '`ts-play --version`',
+      what,
       measured: times(took.version),
       against: `\`node -e 0\`: ${times(took.nothing)}`,
       figure: ratio(took.version, took.nothing),
@@ -28,6 +30,8 @@ export async function startUp({ rounds: count }) {
 }
 
 export const loadingRounds = 7;
+const WARM = 'Loading `playbooks/site.ts` (`--list-hosts`)';
+const COLD = 'Loading `playbooks/site.ts` for the first time, with the type check';
 
 /** The additional time for a TypeScript playbook: the first time, with compiler and type check, and later. */
 export async function loading({ temp, rounds: count }) {
@@ -42,13 +46,13 @@ export async function loading({ temp, rounds: count }) {
   const took = await alternate(
     {
       version,
-      warm: () => list(warm),
-      cold: async () => {
+      warm: paired(WARM, () => list(cacheOr(warm))),
+      cold: paired(COLD, async () => {
         const cold = await mkdtemp(join(temp, 'loading-'));
         const ms = await list(cold);
         await rm(cold, { recursive: true });
         return ms;
-      },
+      }),
     },
     count,
   );
@@ -62,8 +66,5 @@ export async function loading({ temp, rounds: count }) {
       target: 1,
       unit: ' s more',
     });
-  return [
-    added('Loading `playbooks/site.ts` (`--list-hosts`)', took.warm),
-    added('Loading `playbooks/site.ts` for the first time, with the type check', took.cold),
-  ];
+  return [added(WARM, took.warm), added(COLD, took.cold)];
 }

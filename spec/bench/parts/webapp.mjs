@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { cp, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Ansible } from '../ansible.mjs';
+import { paired } from '../baseline.mjs';
 import { ensurePackage } from '../execute.mjs';
 import { names, root, tsPlay } from '../lab.mjs';
 import { alternate, ratio } from '../measure.mjs';
@@ -71,8 +72,8 @@ async function createProject(lab, temp) {
   };
 }
 
-/** @param {{ webLab: Lab, temp: string, rounds: number }} bench */
-export async function webapp({ webLab: lab, temp, rounds }) {
+/** @param {{ webLab: Lab, temp: string, rounds: number, peers: import('../peers.mjs').Peers }} bench */
+export async function webapp({ webLab: lab, temp, rounds, peers }) {
   await Promise.all([ensurePackage('rsync'), lab.up()]);
   await Promise.all(names.map((host) => lab.exec(host, 'apt-get -qy install rsync python3-psycopg2', 300)));
   const { build, verify, withTsPlay, withAnsible } = await createProject(lab, temp);
@@ -92,10 +93,10 @@ export async function webapp({ webLab: lab, temp, rounds }) {
   /** @param {string} what @param {typeof rerun} job @param {number} target */
   const compare = async (what, job, target) => {
     const { own = [], ansible = [] } = await alternate(
-      { own: () => job(withTsPlay), ansible: () => job(withAnsible) },
+      { own: paired(what, () => job(withTsPlay)), ansible: () => job(withAnsible) },
       rounds,
     );
-    const against = `Ansible: ${times(ansible)}`;
+    const against = `${peers.Ansible}: ${times(ansible)}`;
     return row({
       what,
       measured: times(own),
