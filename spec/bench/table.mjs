@@ -25,7 +25,7 @@ export function row({ what, measured, against, figure, bound, target, unit, roun
     what,
     measured,
     against,
-    figure: amount(figure, unit),
+    figure: unit === '× faster' && figure < 1 ? amount(1 / figure, '× slower') : amount(figure, unit),
     target: `${bound === 'least' ? '≥' : '≤'} ${target}${unit}`,
     met,
     rounds,
