@@ -27,8 +27,8 @@ def find_package(cache_source: str, key: str, packed: 'str | None') -> 'str | No
         os.umask(umask)
 
 
-def run_module(path: str, name: str, params: str, profile: 'str | None') -> None:
-    """Only Ansible 2.19 and later has a serialization profile."""
+def run_module(path: str, name: str, params: str, profile: 'str | None', secrets: 'list[str] | None') -> None:
+    """Ansible passes a serialization profile since 2.19, and the secrets to mask since 2.22."""
     sys.path.insert(0, path)
     from ansible.module_utils import basic
     if hasattr(gc, 'freeze'):
@@ -36,7 +36,8 @@ def run_module(path: str, name: str, params: str, profile: 'str | None') -> None
     gc.enable()
     if profile:
         from ansible.module_utils._internal._ansiballz import _loader
-        _loader.run_module(json_params=params.encode(), profile=profile, module_fqn=name, modlib_path=path, extensions={})
+        more = {} if secrets is None else {'secrets': frozenset(secrets)}
+        _loader.run_module(json_params=params.encode(), profile=profile, module_fqn=name, modlib_path=path, extensions={}, **more)
         return
     basic._ANSIBLE_ARGS = params.encode()
     runpy.run_module(name, {'_module_fqn': name, '_modlib_path': path}, '__main__', alter_sys=True)

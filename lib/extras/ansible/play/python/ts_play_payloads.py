@@ -26,11 +26,13 @@ OLD_WRAPPER = re.compile(
 )
 NEW_WRAPPER = re.compile(
     r"\n +_ansiballz_main\(\nansible_module=.*\nmodule_fqn='(?P<name>[\w.]+)',\nprofile='(?P<profile>\w+)',\ndate_time=.*\n"
-    r"rlimit_nofile=0,\nparams=(?P<params>.+),\nextensions=\{\},\nzip_data='(?P<zip>[\w+/=]+)',\n\)\n$",
+    r"rlimit_nofile=0,\nparams=(?P<params>.+),\nextensions=\{\},\n(?:secrets=frozenset\((?P<secrets>.*)\),\n)?"
+    r"zip_data='(?P<zip>[\w+/=]+)',\n\)\n$",
     re.A,
 )
 NEW_CALL = re.compile(
-    r'_loader\.run_module\(\s*json_params=\w+,\s+profile=\w+,\s+module_fqn=\w+,\s+modlib_path=\w+,\s+extensions=\w+,?\s*\)'
+    r'_loader\.run_module\(\s*json_params=\w+,\s+profile=\w+,\s+module_fqn=\w+,\s+modlib_path=\w+,\s+extensions=\w+'
+    r'(?:,\s+secrets=\w+)?,?\s*\)'
 )
 
 NOT_STARTED = 199
@@ -45,7 +47,7 @@ except Exception:
 if not path:
     print(%(key)a)
     sys.exit(%(code)d)
-run_module(path, %(name)a, %(params)a, %(profile)a)
+run_module(path, %(name)a, %(params)a, %(profile)a, %(secrets)a)
 """
 SOURCES = {'runner': Path(WORKSPACE, 'cached_module.py').read_text(), 'cache': Path(WORKSPACE, 'host_cache.py').read_text()}
 
@@ -59,7 +61,12 @@ def parse(payload: bytes) -> dict[str, Any] | None:
         found = NEW_WRAPPER.search(text)
     else:
         found = None if 'resource.setrlimit' in text else OLD_WRAPPER.search(text)
-    return {'profile': None, **found.groupdict(), 'params': ast.literal_eval(found['params'])} if found else None
+    if found is None:
+        return None
+    parts = {'profile': None, 'secrets': None, **found.groupdict(), 'params': ast.literal_eval(found['params'])}
+    if parts['secrets'] is not None:
+        parts['secrets'] = list(ast.literal_eval(parts['secrets'] or '[]'))
+    return parts
 
 
 def run_payload(run: Callable[[bytes], Reply], payload: bytes, target: str) -> Reply:
