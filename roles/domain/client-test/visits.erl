@@ -148,6 +148,8 @@ connect(#{address := Address, port := Port}) ->
         {ok, Socket} -> Socket;
         {error, timeout} -> throw({route, "no answer within 4 s"});
         {error, econnrefused} -> throw({port, "connection refused"});
+        %% The server has accepted the connection, and reset it before connect returned.
+        {error, Why} when Why =:= econnreset; Why =:= epipe -> throw({answer, "the connection was closed"});
         {error, Why} -> throw({route, inet:format_error(Why)})
     end.
 

@@ -29,4 +29,21 @@ halt().`,
       [true, false],
     );
   });
+
+  it('tells a connection that the server resets from a network fault', () => {
+    // Whether connect or the first read sees a reset depends on timing, so a stand-in returns each error.
+    const output = erl(
+      '-eval',
+      `{ok, visits, Code} = compile:file("${SOURCES}visits", [binary, export_all]),
+code:load_binary(visits, "", Code),
+Form = fun(Text) -> {ok, Tokens, _} = erl_scan:string(Text), {ok, Parsed} = erl_parse:parse_form(Tokens), Parsed end,
+{ok, gen_tcp, StandIn} = compile:forms([Form("-module(gen_tcp)."), Form("connect(_, Why, _, _) -> {error, Why}.")], [export_all]),
+code:unstick_mod(gen_tcp),
+code:load_binary(gen_tcp, "", StandIn),
+[io:format("~s ", [element(1, catch visits:connect(#{address => <<"127.0.0.1">>, port => Why}))])
+ || Why <- [econnreset, epipe, econnrefused, ehostunreach]],
+halt().`,
+    );
+    assert.equal(output, 'answer answer port route ');
+  });
 });
