@@ -3,7 +3,7 @@ import { provide } from '../domain/build/provide.ts';
 import { haproxyNeeds } from '../domain/firewall/proxies.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
 import { answersFact } from '../domain/haproxy/facts/answers.ts';
-import { PID_FILE, UNIT } from '../domain/haproxy/paths.ts';
+import { PID_FILE, UNIT, USERS } from '../domain/haproxy/paths.ts';
 import { versionedVars } from '../domain/haproxy/versions.ts';
 import { excludeFromUpdates } from '../domain/ownership/automatic-updates.ts';
 import { createdOnHost } from '../domain/ownership/on-host.ts';
@@ -46,6 +46,8 @@ export const rolling: ProxySteps<HaproxyVars> = proxySteps({
   pidFile: PID_FILE,
   isAdopting: (vars) => vars.haproxy_adopt.length > 0,
   startsWhenInstalled: (vars) => vars.haproxy_install === 'package',
+  // A new unit is written before the package is installed, and starts nothing without the list of users.
+  startFiles: [UNIT, USERS],
   configure: together(openPorts, excludeFromUpdates('haproxy'), addAccount, install, configureAndStart),
   changeOf: async (context) => (await import('./change.ts')).haproxyChange(context),
 });

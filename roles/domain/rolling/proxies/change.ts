@@ -6,6 +6,8 @@ export interface ServiceState {
   readonly isRunning: boolean;
   /** systemd neither runs the service nor is about to start it. */
   readonly isStopped?: boolean;
+  /** None of the files exists that let a package start the service. */
+  readonly isNew?: boolean;
   /** An earlier run has started a change, and has neither verified it nor rolled it back. */
   readonly isUnfinished: boolean;
   /** drain.ts has stopped the service. */

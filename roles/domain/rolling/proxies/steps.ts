@@ -28,6 +28,8 @@ interface ProxyService<V> {
   isAdopting?(vars: V): boolean;
   /** Whether the installation of its package starts the service, before its files are written. */
   startsWhenInstalled?(vars: V): boolean;
+  /** If none of these files exists, the installation does not start the service. */
+  readonly startFiles?: readonly string[];
   /** Installs, configures and starts the service. */
   readonly configure: Step<V>;
   /** Called only if a running service changes. */
@@ -98,17 +100,22 @@ export function proxySteps<V>(service: ProxyService<V>): ProxySteps<V> {
 }
 
 /** Starts no process for a running service. HAProxy keeps running on a drained host. */
-function stateFact<V>({ name, pidFile }: ProxyService<V>, isAdopting: boolean): Fact<ServiceState> {
+function stateFact<V>(
+  { name, pidFile, startFiles = [] }: ProxyService<V>,
+  isAdopting: boolean,
+): Fact<ServiceState> {
   const isActive = isAdopting ? sh`systemctl is-active -q ${name}` : sh`false`;
   return defineFact({
     name: `state of ${name}`,
     script: sh`if [ -e ${pidFile} ] || ${isActive}; then echo running; fi
 if [ ! -e ${pidFile} ]; then systemctl show -p ActiveState ${name} 2>/dev/null; fi
+for file in ${startFiles}; do if [ -e "$file" ]; then echo configured; fi; done
 if [ -d ${backupDirectory(name)} ]; then echo unfinished; fi
 if ${isDrained}; then echo drained; fi`,
     parse: ({ stdout }) => ({
       isRunning: stdout.includes('running'),
       isStopped: /^ActiveState=(inactive|failed)$/m.test(stdout),
+      isNew: !stdout.includes('configured'),
       isUnfinished: stdout.includes('unfinished'),
       isDrained: name === 'keepalived' && stdout.includes('drained') && !stdout.includes('running'),
     }),
@@ -130,7 +137,7 @@ async function proxiesOf<V>(
     const isSetUp = state.isRunning || state.isDrained;
     const watched = isSetUp ? tasks.filter(isReadByService) : [];
     const differing = (await context.differing?.(host.name, watched)) ?? [];
-    const startsLast = state.isStopped && !service.startsWhenInstalled?.(host.vars);
+    const startsLast = state.isStopped && (state.isNew || !service.startsWhenInstalled?.(host.vars));
     const given = state.isDrained ? withoutStart(tasks) : startsLast ? withoutHandlers(tasks) : tasks;
     return [{ ...state, host, differing, tasks: given }];
   });

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { mock } from 'node:test';
 import timers from 'node:timers/promises';
@@ -8,6 +9,7 @@ import {
   type NoVars,
   PlayError,
   type RoleHost,
+  restart,
   type StepContext,
   sh,
   type Task,
@@ -380,6 +382,32 @@ inEveryShell('the takeover of a service with another PID file', (box) => {
       base.hosts.flatMap(layout).find(isRescue)?.title,
       'restore the previous configuration of haproxy',
     );
+  });
+});
+
+inEveryShell('a stopped service that a package installs', (box) => {
+  it('gets its handlers only if the installation can start it', async () => {
+    box().rebase('/var/lib/ts-play');
+    box().standIn('systemctl', 'echo ActiveState=inactive');
+    const base = contextOf(['a'], () => '');
+    const notified = async () => {
+      const layout = await proxySteps<NoVars>({
+        name: 'haproxy',
+        pidFile: box().path('pid'),
+        startsWhenInstalled: () => true,
+        startFiles: [box().path('unit'), box().path('users')],
+        configure: () => () => [{ ...task('write'), options: { notify: restart('haproxy') } }],
+        changeOf: () => assert.fail('no running service changes'),
+      }).changeStandby({
+        ...base,
+        differing: async (_, tasks) => tasks,
+        query: async (_, fact) => new Map([['a', fact.parse(await box().run(fact.script))]]),
+      });
+      return base.hosts.flatMap(layout).flatMap(({ options }) => options.notify ?? []).length;
+    };
+    assert.equal(await notified(), 0);
+    writeFileSync(box().path('users'), '');
+    assert.equal(await notified(), 1);
   });
 });
 
