@@ -1,6 +1,13 @@
-import { inputError, type RoleHost, type Secret, secret, type ValidateContext } from '../../lib/index.ts';
+import {
+  type HostView,
+  inputError,
+  type RoleHost,
+  type Secret,
+  secret,
+  type ValidateContext,
+} from '../../lib/index.ts';
 import { checkPair } from '../domain/certificates/pair.ts';
-import { keyIn } from '../domain/certificates/pem.ts';
+import { keyIn, type Pem } from '../domain/certificates/pem.ts';
 import { safeRenewal } from '../domain/certificates/renewal.ts';
 import { PEM } from '../domain/haproxy/paths.ts';
 import { proxyPem } from '../domain/haproxy/pem.ts';
@@ -54,12 +61,15 @@ export const keepsCertificate = safeRenewal({
   override: 'haproxy_tls_allow_incomplete_chain',
   allowsIncompleteChain: ({ setting }) => setting(haproxySettings, 'haproxy_tls_allow_incomplete_chain'),
   keepsNames: keepsDeployedNames,
-  wanted({ setting }) {
-    if (setting(haproxySettings, 'haproxy_tls_port') === undefined || !managesHaproxy({ setting })) return [];
-    const pem = proxyPem(
-      setting(haproxySettings, 'haproxy_tls_pem'),
-      setting(haproxySettings, 'haproxy_tls_pem_file'),
-    );
-    return pem === undefined ? [] : [pem];
-  },
+  wanted: wantedPem,
 });
+
+/** The certificate of a proxy's TLS port; empty without that port. */
+export function wantedPem({ setting }: HostView): readonly Pem[] {
+  if (setting(haproxySettings, 'haproxy_tls_port') === undefined || !managesHaproxy({ setting })) return [];
+  const pem = proxyPem(
+    setting(haproxySettings, 'haproxy_tls_pem'),
+    setting(haproxySettings, 'haproxy_tls_pem_file'),
+  );
+  return pem === undefined ? [] : [pem];
+}

@@ -19,6 +19,7 @@ import { freeAmqpPort } from './ports.ts';
 import { haproxyOrigin } from './recipe.ts';
 import { admitClients, build, checkAnswers, rolling } from './steps.ts';
 import { configTask } from './tasks.ts';
+import { keepsNamesInSwitch } from './tls-switch.ts';
 import { validateHaproxy } from './validate.ts';
 
 export { sessionsQuestion } from '../deprecated/sessions.ts';
@@ -45,6 +46,7 @@ export const haproxyBuild = defineRole({
     openFirewalls('HAProxy', haproxyNeeds, managesHaproxy),
     noSwitch((proxy) => proxy.setting(haproxySettings, 'haproxy_backend_group')),
     keepsCertificate,
+    keepsNamesInSwitch,
     sharedSettings,
   ],
   steps: [

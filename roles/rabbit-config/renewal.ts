@@ -1,5 +1,5 @@
 import { readPem } from '../domain/certificates/pem.ts';
-import { safeRenewal } from '../domain/certificates/renewal.ts';
+import { BROKER_CERTIFICATE, safeRenewal } from '../domain/certificates/renewal.ts';
 import { BROKER_CONFIG } from '../domain/role-parts.ts';
 import { keepsDeployedNames } from '../domain/settings/clients.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
@@ -9,7 +9,7 @@ import { TLS } from './paths.ts';
 /** Rejects a certificate for the brokers that lacks a needed intermediate certificate or name. A broker completes its chain from ca.pem. */
 export const keepsCertificate = safeRenewal({
   part: BROKER_CONFIG,
-  paths: [`${TLS}/certificate.pem`, `${TLS}/ca.pem`],
+  paths: [BROKER_CERTIFICATE, `${TLS}/ca.pem`],
   override: 'rabbit_config_tls_allow_incomplete_chain',
   allowsIncompleteChain: ({ setting }) => setting(configSettings, 'rabbit_config_tls_allow_incomplete_chain'),
   keepsNames: (host, context) => keepsDeployedNames(host) && passthroughProxies(host, context).length > 0,

@@ -5,6 +5,9 @@ import { hasSigned, isSelfSigned, pathOf } from './chain.ts';
 import { isValidFor } from './pair.ts';
 import { type Pem, readableCertificates, subjectOf } from './pem.ts';
 
+/** The file with a broker's certificate, on the host. */
+export const BROKER_CERTIFICATE = '/etc/rabbitmq/tls/certificate.pem';
+
 /** The certificate files of a server. Both lists begin with the file that has the server's own certificate. */
 interface Server {
   /** The tasks that write the files. */
@@ -42,17 +45,22 @@ export function safeRenewal(server: Server): Gate {
         const installed = readableCertificates(deployed ?? '');
         const renewed = files.flatMap(({ text }) => readableCertificates(text));
         const issuer = server.allowsIncompleteChain(host) ? undefined : droppedIssuer(installed, renewed);
-        const names = server.keepsNames(host, context) ? droppedNames(installed, renewed) : [];
         return [
           issuer &&
             `${files[0].origin} lacks the certificate of the issuer ${issuer.replaceAll('\n', ', ')}, and would replace a chain with an intermediate certificate. Clients that trust only the root could no longer connect: append the issuer's certificate, as in fullchain.pem. If all clients have it, set ${server.override}: true`,
-          names.length > 0 &&
-            `${files[0].origin} is not valid for ${names.join(', ')}, unlike the deployed certificate. Clients that use such a name could no longer connect: get a certificate with these names, or list the names that clients use in rabbit_clients_tls_names. To deploy it anyway: -e rabbit_clients_tls_allow_dropped_names=true`,
+          server.keepsNames(host, context) && droppedNamesReason(deployed ?? '', files[0]),
         ].filter((reason) => typeof reason === 'string');
       });
       return [...new Set((await Promise.all(reasons)).flat())];
     },
   };
+}
+
+/** Why a certificate must not replace the deployed one, if it lacks some of its names. @param deployed as PEM */
+export function droppedNamesReason(deployed: string, { origin, text }: Pem): string | undefined {
+  const names = droppedNames(readableCertificates(deployed), readableCertificates(text));
+  if (names.length === 0) return undefined;
+  return `${origin} is not valid for ${names.join(', ')}, unlike the deployed certificate. Clients that use such a name could no longer connect: get a certificate with these names, or list the names that clients use in rabbit_clients_tls_names. To deploy it anyway: -e rabbit_clients_tls_allow_dropped_names=true`;
 }
 
 /** The host names and addresses for which only the installed certificate is valid. */
