@@ -1,7 +1,14 @@
 import { defineHandoff, defineOperation, step, type Task, until } from '../../../lib/index.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { disksMounted } from '../../domain/rabbitmq/location/mounts.ts';
-import { blockedBy, isForgotten, isRam, membersOf, minorityOf } from '../../domain/rabbitmq/rules/blocked.ts';
+import {
+  blockedBy,
+  isForgotten,
+  isIntact,
+  isRam,
+  membersOf,
+  minorityOf,
+} from '../../domain/rabbitmq/rules/blocked.ts';
 import { lossOfForcedStart } from '../../domain/rabbitmq/rules/waiting.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
@@ -103,7 +110,6 @@ function table(disks: ReadonlyMap<string, Evidence>): string {
 function known({ node, members, lastSeen, store }: Evidence): string {
   const others = (names: readonly string[]) => names.filter((each) => each !== node).join(', ');
   if (store === 'khepri') return others(members) ? `a member with ${others(members)}` : 'in no cluster';
-  if (lastSeen.length > 0 && !lastSeen.includes(node))
-    return 'a later boot has overwritten the record of its stop';
+  if (!isIntact({ node, lastSeen })) return 'a later boot has overwritten the record of its stop';
   return others(lastSeen) ? `${others(lastSeen)} still ran when it stopped` : 'it stopped last, or alone';
 }

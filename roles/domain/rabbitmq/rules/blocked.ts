@@ -108,6 +108,11 @@ export function isRam({ node, members, disc }: Evidence): boolean {
   return members.length > 1 && disc.length > 0 && !disc.includes(node);
 }
 
+/** False if a later boot has overwritten the node's list of the nodes that ran when it stopped. */
+export function isIntact({ node, lastSeen }: Pick<Evidence, 'node' | 'lastSeen'>): boolean {
+  return lastSeen.length === 0 || lastSeen.includes(node);
+}
+
 /**
  * The disc nodes that may have stopped last, the likeliest first. A node's list proves that it outlived the nodes that it lacks.
  * But a booting node replaces its list with the list of a waiting node, which lacks the node itself and proves nothing.
@@ -119,13 +124,13 @@ export function lastStopped(disks: readonly Disk[], newest?: string): readonly [
   const all = (disc.length > 0 ? disc : disks).toSorted(
     ([, a], [, b]) => a.lastSeen.length - b.lastSeen.length,
   );
-  const isIntact = ([, { node, lastSeen }]: Disk) => lastSeen.length === 0 || lastSeen.includes(node);
   const open = all.filter(([, { node }]) =>
-    all.every((other) => other[1].node === node || !isIntact(other) || other[1].lastSeen.includes(node)),
+    all.every((other) => other[1].node === node || !isIntact(other[1]) || other[1].lastSeen.includes(node)),
   );
   const [first, ...others] = open.length > 0 ? open : all;
   if (first === undefined) throw new RangeError('no disks');
-  if (newest === undefined) return [first, ...others].every(isIntact) ? [first] : [first, ...others];
+  if (newest === undefined)
+    return [first, ...others].every(([, disk]) => isIntact(disk)) ? [first] : [first, ...others];
   const named = [first, ...others].find(([host, { node }]) => [host, node].includes(newest));
   if (named) return [named];
   throw new PlayError({
