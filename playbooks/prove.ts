@@ -37,7 +37,11 @@ export default defineParametricPlaybook({
       },
     },
   },
-  make({ params: { scenarios, repeats, ledger: folder, really, ...params }, inventory: given }) {
+  async make({
+    params: { scenarios, repeats, ledger: folder, really, ...params },
+    inventory: given,
+    describeRun,
+  }) {
     const { inventory, hosts, lab } = withController(given);
     if (lab === undefined && really !== 'yes') {
       throw new PlayError({
@@ -49,6 +53,7 @@ export default defineParametricPlaybook({
     const ledger = resolve(folder);
     const runs = proofRuns(scenarios, repeats, params.spare);
     const inventories = inventory.sources.map((path) => resolve(path));
+    const inherited = describeRun && { parent_run: await describeRun() };
     return {
       inventory,
       lock: { name: 'ts-play-prove', hosts: 'brokers' },
@@ -59,7 +64,7 @@ export default defineParametricPlaybook({
           // Continue after a failed run. The verdict reports it as missing.
           always: true,
           become: true,
-          roles: [proofRun({ ...params, ledger, scenario, run, inventories })],
+          roles: [proofRun({ ...params, ...inherited, ledger, scenario, run, inventories })],
           undo: undoRun(ledger, scenario, run, hosts),
         })),
         {

@@ -12,6 +12,7 @@ import type { RunFlags } from './context.ts';
 import { hostLines, listedTags, taskLines } from './list.ts';
 import { rejectParamsTakenByNpm } from './options/npm-options.ts';
 import { requestFields } from './options/request.ts';
+import { withParentRun } from './parent-run.ts';
 import { withoutPrintedReason } from './process/ansible-terminal.ts';
 import { failedCommand } from './process/failed.ts';
 import { writeErr, writeOut } from './process/terminal.ts';
@@ -19,23 +20,21 @@ import { outputOf, type RunCommand, runJob } from './run-job.ts';
 import { syntaxLines, unreadable } from './syntax-check.ts';
 
 /** Makes a request of the flags, has the library perform it, and prints. @returns the exit code */
-export async function runCommand(playbook: string, flags: RunFlags, command: RunCommand): Promise<number> {
+export async function runCommand(playbook: string, flags: RunFlags, given: RunCommand): Promise<number> {
   let output = outputOf(flags);
   try {
+    const [request, command] = withParentRun({ playbook, ...requestFields(flags) }, given);
     const isListed = flags.listHosts || flags.listTasks || flags.listTags || flags.syntaxCheck;
     if (isListed && flags.output === 'ansible' && isAnsiblePlaybook(playbook))
       return await listWithAnsible(playbook, flags, command);
     const fleet =
       flags.temporal === undefined || isListed ? undefined : (await loadTemporalRun())(flags, command.args);
-    const job = await (fleet?.open ?? command.open ?? openJob)(
-      { playbook, ...requestFields(flags) },
-      {
-        ...command,
-        onSettled({ settings }) {
-          output = outputOf(flags, settings.output);
-        },
+    const job = await (fleet?.open ?? command.open ?? openJob)(request, {
+      ...command,
+      onSettled({ settings }) {
+        output = outputOf(flags, settings.output);
       },
-    );
+    });
     if ('make' in job.playbook)
       rejectParamsTakenByNpm(Object.keys(job.playbook.params.properties), command.args);
     if (isListed) return await printPrepared(job, flags);

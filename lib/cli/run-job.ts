@@ -22,9 +22,13 @@ import type { ReportedOptions } from './reported.ts';
 import { reported } from './reported.ts';
 
 /** In what a command differs from others that run a playbook. */
-export interface RunCommand extends Pick<RequestContext, 'playbook' | 'executor'>, Pick<Opening, 'usage'> {
+export interface RunCommand
+  extends Pick<RequestContext, 'playbook' | 'executor'>,
+    Pick<Opening, 'usage' | 'vault'> {
   /** The words of the command line, for the journal and the reports. */
   readonly args: readonly string[];
+  /** Replaces the questions for passwords. */
+  readonly passwords?: Pick<RequestContext, 'password' | 'becomePassword'>;
   /** Shows the run on a terminal or in a log, instead of the usual reporter. */
   readonly reporter?: ReportedOptions['reporter'];
   /** Replaces each event before it is shown or recorded. */
@@ -47,7 +51,7 @@ export async function runJob(
   given: Job,
   flags: RunFlags,
   output: Output,
-  { args, reporter, executor, mapEvent }: RunCommand,
+  { args, reporter, executor, mapEvent, passwords: known }: RunCommand,
 ): Promise<number> {
   const { request, playbook, options } = given;
   // With questions, hosts take turns: the output of others would be between them.
@@ -58,7 +62,7 @@ export async function runJob(
   if (showsAnsible && !isAnsiblePlaybook(request.playbook))
     throw inputError('--output ansible needs a YAML playbook', { next: 'use --output plain' });
   ansibleTerminal().current = terminalForAnsible(showsAnsible);
-  const passwords = await askPasswords(request);
+  const passwords = known ?? (await askPasswords(request));
   ansibleVerbosity().level = flags.verbose ?? 0;
   const shown = {
     output,

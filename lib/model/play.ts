@@ -1,5 +1,6 @@
 import type { ConnectionType } from '../connection/definition.ts';
 import type { Inventory, Vars } from '../inventory/inventory.ts';
+import type { Secret } from '../util/secrets/secret.ts';
 import type { PositiveInteger } from './arguments/scalars.ts';
 import type { Environment } from './environment.ts';
 import type { BranchPart } from './flow/branch.ts';
@@ -145,6 +146,8 @@ export interface PlaybookInput<P> {
   readonly inventory: Inventory;
   /** False with `--no-write`: don't write files on the controller; show what would be written. */
   readonly write: boolean;
+  /** @internal The value of `TS_PLAY_PARENT_RUN`, with which a ts-play process inherits this run's variables, passwords and login options. */
+  readonly describeRun?: () => Promise<Secret>;
 }
 
 /** What it returns: plays, and an inventory if they need a different one. */

@@ -99,6 +99,12 @@ export const runParams = {
       default: [],
       description: 'The inventory files, for scenarios that run other playbooks.',
     },
+    parent_run: {
+      type: 'string',
+      format: 'secret',
+      description:
+        'Set by `prove.ts`: the variables, passwords and login options that these playbooks inherit.',
+    },
     ...proofParams.properties,
   },
 } as const satisfies VarsSchema;

@@ -24,6 +24,8 @@ export interface ExtraVars {
   readonly flags?: ReadonlyMap<string, string>;
   /** By variable: every `-e` that sets it, in order. */
   readonly definitions?: ReadonlyMap<string, readonly VarDefinition[]>;
+  /** @internal The values of the `-e` options. */
+  readonly args?: readonly string[];
 }
 
 /** What set a variable of the command line, as a place for errors: an option, or a line of a file. */
@@ -65,7 +67,7 @@ export async function parseExtraVars(
     }
   }
   const words = varsOf(vars, 'words');
-  return { vars: varsOf(vars), loose, definitions, ...(Object.keys(words).length > 0 && { words }) };
+  return { vars: varsOf(vars), loose, definitions, args, ...(Object.keys(words).length > 0 && { words }) };
 }
 
 /** The inventory with variables that override those of every host; their place is `-e`. */

@@ -8,6 +8,7 @@ import { Mistakes } from '../../util/mistakes.ts';
 import { playbookEvaluation } from '../../util/playbook-evaluation.ts';
 import type { RunOptions } from '../options.ts';
 import { type FormerParam, formerParams } from './former-params.ts';
+import { describeRun } from './parent-run.ts';
 import { extraVar } from './vars/vars.ts';
 
 /**
@@ -23,7 +24,12 @@ export async function makePlaybook(
   const params = paramsOf(playbook, options, former);
   try {
     const made = await playbookEvaluation().run(() =>
-      playbook.make({ params, inventory: options.inventory, write: options.write ?? true }),
+      playbook.make({
+        params,
+        inventory: options.inventory,
+        write: options.write ?? true,
+        describeRun: () => describeRun(options),
+      }),
     );
     return {
       playbook: { name: playbook.name, ...made, ...(former.length > 0 && { formerParams: former }) },

@@ -11,13 +11,15 @@ const OWN_LEASES = sh`TS_PLAY_APPLY_NAME=ts-play-proof`;
  */
 export function playbook({ own, work }: Run, [name = '', ...args]: readonly string[], notes: string): Task {
   const inventories = own.inventories.flatMap((path) => ['-i', path]);
+  // Unlike an argument, the environment is not visible to other users.
+  const parent = sh`TS_PLAY_PARENT_RUN=${own.parent_run ?? ''}`;
   const now = sh`${process.execPath} -p ${'Date.now()'}`;
   return action(
     {
       title: `${name} under load`,
       run: sh`cd ${work}
 began=$(${now})
-${OWN_LEASES} ${process.execPath} ${PROGRAM} ${shippedPlaybook(name)} ${inventories} ${args} --output plain >${name}.log 2>&1 && code=0 || code=$?
+${OWN_LEASES} ${parent} ${process.execPath} ${PROGRAM} ${shippedPlaybook(name)} ${inventories} ${args} --output plain >${name}.log 2>&1 && code=0 || code=$?
 echo "${name} $began $(${now}) $code" >>${notes}`,
     },
     { timeLimit: 1800 },
