@@ -12,7 +12,7 @@ import { Workplace } from '../../cli/command.ts';
 
 const inventory = parseInventory('all: {hosts: {a: }}', 'i.yml');
 const HEAD = `import { randomBytes, randomUUID } from 'node:crypto';
-import { execSync } from 'node:child_process';
+import { execSync, spawnSync } from 'node:child_process';
 import helper from 'helper';`;
 const atTop = (value: string) => `const name = String(${value}); export default { name, plays: [] };`;
 const inMake = (value: string) =>
@@ -64,6 +64,7 @@ module.exports = { now: () => new Date().getTime(), id: () => Math.random(), rea
     ['Date.now()'],
     ['new Date().toISOString() + new Date(5).getTime()'],
     ['performance.now()'],
+    ['[1, 2].map(() => performance.now())'],
     ["execSync('echo a', { env: { ...process.env } }) + execSync('echo b')"],
     ['Math.random()', RANDOM],
     ['randomUUID()', RANDOM],
@@ -72,6 +73,7 @@ module.exports = { now: () => new Date().getTime(), id: () => Math.random(), rea
     ['helper.id()', RANDOM],
     ['Array.from({ length: 101 }, () => Date.now())', RANDOM],
     ["execSync('echo $INPUT')", /^a program's output/],
+    ["spawnSync('printenv', ['INPUT']).stdout", /^a program's output/],
     ['process.env.INPUT', VARIABLE],
     ['helper.read(process.env)', VARIABLE],
   ];
@@ -86,6 +88,20 @@ module.exports = { now: () => new Date().getTime(), id: () => Math.random(), rea
         assert.equal(second.name === first.name, expected === undefined);
       }
     });
+
+  it("are the same if a program prints the project's directory", async () => {
+    const [file, start] = [written(atTop("execSync('pwd -P')")), process.cwd()];
+    try {
+      process.chdir(place.path('.'));
+      const first = await load(file, 'one');
+      process.chdir(place.path('node_modules'));
+      const second = await load(file, 'one', first.record);
+      assert.notEqual(second.name, first.name);
+      assert.equal(second.difference, undefined);
+    } finally {
+      process.chdir(start);
+    }
+  });
 
   it('have equal variables only for a reader who has the playbook', async () => {
     const file = written(atTop('process.env.INPUT'));
