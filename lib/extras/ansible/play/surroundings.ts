@@ -25,6 +25,6 @@ export function onTerminal(command: string): Script {
 if [ $? = 7 ]; then
   export ts_play_shell="\${SHELL:-/bin/sh}"
   printf %s ${`exec 3<&-\n${command}`} |
-    SHELL=/bin/sh TERM=dumb PAGER=cat script -qec ${leader.quoted()} /dev/null 3<&0 </dev/null
+    SHELL=/bin/sh TERM=${process.env['TERM'] || 'dumb'} PAGER=cat script -qec ${leader.quoted()} /dev/null 3<&0 </dev/null
 else ( eval ${command} ) 2>&1; fi`;
 }

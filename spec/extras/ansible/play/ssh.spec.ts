@@ -72,6 +72,14 @@ describe('a YAML playbook on an SSH host', function () {
     await until(() => existsSync(project.path('done')), Boolean, 30);
   });
 
+  it("gives the terminal the controller's type, as ssh does", () => {
+    const { TERM = '' } = process.env;
+    process.env['TERM'] = 'vt100';
+    const script = onTerminal('printf %s "$TERM"').reveal();
+    process.env['TERM'] = TERM;
+    assert.equal(spawnSync('sh', ['-c', script], { encoding: 'utf8' }).stdout, 'vt100');
+  });
+
   it('merges the streams on a host without the script program', () => {
     const script = onTerminal('echo err >&2; exit 3').reveal();
     const { status, stdout } = spawnSync('/bin/sh', ['-c', script], {
