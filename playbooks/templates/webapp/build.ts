@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { command, definePlay, sh } from 'ts-play';
+import { command, definePlay, defineRole, sh } from 'ts-play';
 
 const app = join(import.meta.dirname, 'app');
 const GENERATED = ['.git', 'dist', 'node_modules'];
@@ -18,12 +18,11 @@ function checksum(path: string): string {
 export const release = checksum(app).slice(0, 12);
 export const artifact = join(import.meta.dirname, 'builds', release);
 
-export const build = definePlay({
+const buildRelease = defineRole({
   name: 'build',
-  hosts: 'web',
-  tags: ['build'],
-  anyErrorsFatal: true,
-  tasks: [
+  // On Temporal, the worker builds with its own PATH.
+  allow: ['temporal-values'],
+  tasks: () => [
     command(
       {
         run: sh`npm ci && npm run build && mkdir -p ../builds && mv dist ${artifact}`,
@@ -33,4 +32,12 @@ export const build = definePlay({
       { title: `build release ${release}`, on: 'localhost', once: true, env: { PATH: process.env.PATH } },
     ),
   ],
+});
+
+export const build = definePlay({
+  name: 'build',
+  hosts: 'web',
+  tags: ['build'],
+  anyErrorsFatal: true,
+  roles: [buildRelease()],
 });
