@@ -34,7 +34,7 @@ export async function loadPlaybook(
   if (isAnsiblePlaybook(path))
     return { path, playbook: await wholeYamlPlaybook(path, { args: [] }), files: [] };
   const modules = [await shipped.modules(), (await shipped.deprecatedModules?.()) ?? {}];
-  const { exported, files } = await playbookEvaluation().run(() =>
+  const { exported, files } = await playbookEvaluation.load(() =>
     importCode(path, 'playbook', cacheDir, modules),
   );
   if (!isPlaybook(exported)) {

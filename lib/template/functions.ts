@@ -1,5 +1,6 @@
 import { inputError } from '../util/errors.ts';
 import { LIMITS } from '../util/limits.ts';
+import { playbookEvaluation } from '../util/playbook-evaluation.ts';
 import { isSecretRefusal } from '../util/secrets/deferred-secret.ts';
 import { counted, joinTexts } from './budget.ts';
 import type { Arguments } from './operations.ts';
@@ -65,7 +66,10 @@ function lookup(args: Arguments, scope: Scope): readonly unknown[] {
 function found({ positional: [kind, ...terms], named }: Arguments, scope: Scope): readonly unknown[] {
   const plugin = text(kind).replace(/^ansible\.builtin\./, '');
   const words = terms.flatMap((term) => (Array.isArray(term) ? itemsOf(term) : [term])).map(text);
-  if (plugin === 'env') return words.map((word) => process.env[word] ?? named.get('default') ?? '');
+  if (plugin === 'env') {
+    for (const word of words) playbookEvaluation.lookUp(word);
+    return words.map((word) => process.env[word] ?? named.get('default') ?? '');
+  }
   if (plugin === 'file') {
     return words.map((word) => {
       const content = counted(scope.file(word));

@@ -127,6 +127,8 @@ async function hashOf(path: string, above: readonly string[] = []): Promise<stri
   else if (found?.isDirectory()) {
     const real = `${found.dev} ${found.ino}`;
     const names = above.includes(real) ? [] : await readdir(path);
+    // Git does not track an empty directory, so a clone lacks it.
+    if (names.length === 0 && above.length === 0) return 'none';
     for (const name of names.filter((each) => each !== '.git').sort())
       hash.update(`${name}\0${await hashOf(join(path, name), [...above, real])}`);
   } else return 'none';

@@ -67,6 +67,7 @@ export interface Submission {
   readonly fingerprint?: Fingerprint;
   /** The packed digests of the tasks, as the client has evaluated them. */
   readonly values?: string | undefined;
+  readonly environment?: EnvironmentDigest;
   /** The public key for the texts of events. Default: that of the first worker. */
   readonly key?: string;
   /** The queue of hosts that name none. Default: the queue of the workflow. */
@@ -89,9 +90,17 @@ export interface CodeTraits {
   readonly workerFeature?: string | undefined;
 }
 
+/** Keyed hashes of the environment variables of a process. */
+export interface EnvironmentDigest {
+  /** Identifies the key. */
+  readonly key: string;
+  /** By a hash of the name. */
+  readonly variables: Readonly<Record<string, string>>;
+}
+
 /** What the playbook has read while the first worker loaded it. */
 export interface Inputs {
-  /** The readings of the clock, by file and line. */
+  /** The readings of the clock, by phase, file and line. */
   readonly times: Readonly<Record<string, readonly number[]>>;
   /** The file and line of a value that no other process can compute, such as a random one. */
   readonly unrepeatable?: string | undefined;
@@ -101,6 +110,9 @@ export interface Inputs {
     readonly salt: string;
     readonly hash: string;
   };
+  /** The environments of the client and of the first worker, for variables that are read later. */
+  readonly client?: EnvironmentDigest | undefined;
+  readonly first?: EnvironmentDigest;
 }
 
 /** What a worker needs to load a run. The workflow passes it on packed. */

@@ -67,6 +67,11 @@ export function scopeWith(vars: Vars, host: HostScope): (where: Place) => Scope 
 /** The variables that are being evaluated, the outermost first. */
 const open: { readonly vars: Vars; readonly name: string }[] = [];
 
+/** The variable whose value is being evaluated, if any. */
+export function outermostVariable(): string | undefined {
+  return open[0]?.name;
+}
+
 export function read(vars: Vars, name: string, raw: unknown, where: Place): Evaluated {
   const values = known().get(vars) ?? new Map<string, Evaluated>();
   known().set(vars, values);

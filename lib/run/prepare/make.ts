@@ -23,7 +23,7 @@ export async function makePlaybook(
   const former = formerParams(playbook.params, options);
   const params = paramsOf(playbook, options, former);
   try {
-    const made = await playbookEvaluation().run(() =>
+    const made = await playbookEvaluation.load(() =>
       playbook.make({
         params,
         inventory: options.inventory,

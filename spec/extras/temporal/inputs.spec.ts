@@ -36,19 +36,21 @@ module.exports = { now: () => new Date().getTime(), id: () => Math.random(), rea
   });
 
   /** Loads a playbook and an inventory as a worker does. */
-  const load = (file: string, variable: string, first?: Inputs) =>
+  const load = (file: string, variable: string, first?: Inputs, outputs = {}) =>
     asRun(async () => {
       process.env['INPUT'] = variable;
-      const inputs = new PlaybookInputs();
-      inputs.first = first;
+      const inputs = new PlaybookInputs(() => {});
+      Object.assign(inputs, { first, outputs });
       const cloud = () => importCode(place.path('cloud.js'), 'inventory', place.path('cache'));
-      const [loaded] = await inputs.observe(
-        () => Promise.all([openPlaybook(place.path(file)), cloud()]),
-        true,
+      const [loaded] = await inputs.observe('open', () =>
+        Promise.all([openPlaybook(place.path(file)), cloud()]),
       );
-      const { playbook } = await inputs.observe(() => makePlaybook(loaded.playbook, { inventory }));
+      const make = () => inputs.observe('prepare', () => makePlaybook(loaded.playbook, { inventory }));
+      const { playbook } = await make();
+      await sleep(2);
+      const again = (await make().finally(inputs.close)).playbook.name;
       const record: Inputs = JSON.parse(JSON.stringify(inputs.record('source')));
-      return { name: playbook.name, record, inputs, difference: inputs.difference('source') };
+      return { name: playbook.name, again, record, inputs, difference: inputs.difference('source') };
     });
   const written = (code: string) => {
     const file = `site${count++}.js`;
@@ -57,6 +59,7 @@ module.exports = { now: () => new Date().getTime(), id: () => Math.random(), rea
   };
 
   const RANDOM = /^the value that \S*site\d+\.js:4 generates$/;
+  const PROGRAM = /^the output of the program that \S*site\d+\.js:4 starts/;
   const VARIABLE = /^one of the environment variables INPUT/;
   /** An expression, and the difference that a second worker finds. Without a difference, it has the same value. */
   const CASES: readonly (readonly [string, RegExp?])[] = [
@@ -72,8 +75,8 @@ module.exports = { now: () => new Date().getTime(), id: () => Math.random(), rea
     ['crypto.getRandomValues(new Uint32Array(2))', RANDOM],
     ['helper.id()', RANDOM],
     ['Array.from({ length: 101 }, () => Date.now())', RANDOM],
-    ["execSync('echo $INPUT')", /^a program's output/],
-    ["spawnSync('printenv', ['INPUT']).stdout", /^a program's output/],
+    ["execSync('echo $INPUT')", PROGRAM],
+    ["spawnSync('printenv', ['INPUT']).stdout", PROGRAM],
     ['process.env.INPUT', VARIABLE],
     ['helper.read(process.env)', VARIABLE],
   ];
@@ -86,8 +89,22 @@ module.exports = { now: () => new Date().getTime(), id: () => Math.random(), rea
         const second = await load(file, 'two', first.record);
         assert.match(second.difference ?? '', expected ?? /^$/);
         assert.equal(second.name === first.name, expected === undefined);
+        if (expected !== RANDOM) assert.equal(first.again, first.name);
       }
     });
+
+  it("have a program's earlier output after a restart", async () => {
+    for (const value of [
+      "execSync('echo $INPUT')",
+      "spawnSync('printenv', ['INPUT'], { encoding: 'utf8' }).stdout",
+    ]) {
+      const file = written(atTop(value));
+      const first = await load(file, 'one');
+      const second = await load(file, 'two', first.record, structuredClone(first.inputs.outputs));
+      assert.deepEqual([second.name, second.difference], ['one\n', undefined]);
+      assert.doesNotMatch(JSON.stringify(first.record), new RegExp(btoa('one\n')));
+    }
+  });
 
   it("are the same if a program prints the project's directory", async () => {
     const [file, start] = [written(atTop("execSync('pwd -P')")), process.cwd()];

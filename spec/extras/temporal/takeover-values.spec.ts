@@ -55,6 +55,38 @@ export default { plays: [1, 2, 3, 4].map((at) => ({ name: 'p' + at, hosts: 'all'
     assert.deepEqual([column(1).has('restarted'), column(1).has('other')], [true, false]);
   });
 
+  itInRest("is a program's first output after a restart", async () => {
+    write("process.getBuiltinModule('node:child_process').execSync('printf %s $REVISION')");
+    await start('a', { REVISION: 'one' });
+    const client = submit();
+    await begun();
+    await stopAll();
+    go();
+    await start('restarted', { REVISION: 'two' });
+    const { code, output } = await client.ended;
+    assert.deepEqual([code, [...column(0)], [...column(1)]], [0, ['one'], ['a', 'restarted']], output);
+  });
+
+  itInRest("warns of the client's variable that only a task with facts uses", async () => {
+    fleet().write({
+      'inventory.yml': localHosts(1),
+      'group_vars/all.yml': `version: "{{ lookup('env', 'VERSION') }}"`,
+      'version.j2': '{{ ansible_hostname }} {{ version }}',
+      'site.mjs': `import { template } from 'ts-play';
+export default { plays: [{ name: 'p', hosts: 'all', tasks: [template({ source: 'version.j2', path: '${fleet().out}/version' })] }] };`,
+    });
+    await start('a');
+    const { code, output } = await fleet().submit(['site.mjs', '-i', 'inventory.yml'], {
+      env: { VERSION: '1.5' },
+    }).ended;
+    assert.equal(code, 0, output);
+    assert.equal(
+      output.match(/variable VERSION differs between your machine and the worker.* with -e/g)?.length,
+      1,
+      output,
+    );
+  });
+
   itInRest('keeps the run on one of two workers if it is random', async () => {
     write('crypto.randomUUID()');
     go();

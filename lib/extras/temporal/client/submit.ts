@@ -9,6 +9,7 @@ import type { PlannedPlay } from '../../../run/prepare/plan.ts';
 import { prepareRun } from '../../../run/prepare/prepare.ts';
 import { inputError } from '../../../util/errors.ts';
 import { buildsOf } from '../builds.ts';
+import { digestOfEnvironment } from '../environment-digest.ts';
 import { fingerprintOf } from '../fingerprint.ts';
 import type { FleetOptions } from '../options.ts';
 import { confined } from '../project-files.ts';
@@ -88,6 +89,7 @@ export async function submit(
     defaultQueue: queue ?? DEFAULT_QUEUE,
     fingerprint: await fingerprintOf(sent, prepared && (await buildsOf(prepared))),
     values: prepared && packValues(await valuesOf(prepared)),
+    environment: digestOfEnvironment(),
     key: publicKeyOf(userKey()),
     finished: options.finished && pack(finishedIn(plays, options.finished)),
     slice,

@@ -33,6 +33,7 @@ export async function plan(
     request,
     fingerprint: given,
     values: ofClient,
+    environment,
     finished,
     isChecked = false,
     defaultQueue,
@@ -46,7 +47,7 @@ export async function plan(
   const { variables } = run.inputs;
   const job = await run.open(request, given);
   // The keys of other zones may be missing here.
-  const prepared = await run.inputs.observe(() =>
+  const prepared = await run.inputs.observe('prepare', () =>
     prepareRun(job.playbook, { ...job.options, designOnly: true }, isChecked),
   );
   const values = await run.defineValues(prepared);
@@ -61,6 +62,15 @@ export async function plan(
       'temporal-values',
     );
   }
+  // The warning about a task has named the variables already.
+  const inputs = run.recordInputs(prepared, difference ? undefined : environment);
+  const early: RunEvent[] = [];
+  await run.checkingVariables(
+    inputs,
+    prepared,
+    (event) => early.push(event),
+    async () => {},
+  );
   const queue = defaultQueue ?? workflowQueue;
   const code = traitsOf(codeOf(job.request));
   const outline = await outlineOf(prepared, queue, code, workflowQueue);
@@ -74,15 +84,16 @@ export async function plan(
     queues: outline.queues,
     code,
     values: packValues(values),
-    inputs: run.recordInputs(prepared),
+    inputs,
   };
   const ticket = pack({ request: settled, fingerprint, key, queue, finished, id, ...found } satisfies Ticket);
-  run.files.store(new Snapshot(ticket));
+  run.store(new Snapshot(ticket));
   const events: RunEvent[] = [];
   const emit = redacting((event) => events.push(event), runRedactor());
   for (const event of [
     runEvent(outline.hosts.length > MOST_NAMED ? { ...prepared, plays: [] } : prepared),
     ...prepared.warnings.events,
+    ...early,
     ...inventoryWarnings(hostCount - job.options.inventory.hosts.size, workflowQueue),
     ...(isChecked ? routeWarnings(prepared) : []),
     ...parallelismWarnings(outline, slice).map(

@@ -6,6 +6,7 @@ import { checkRequest } from '../../../job/check-request.ts';
 import type { Job } from '../../../job/job.ts';
 import { findPlaybook } from '../../../load/find-playbook.ts';
 import type { Playbook } from '../../../model/play.ts';
+import type { Listener } from '../../../model/results/events.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import { openJob } from '../../../request/job.ts';
 import { playbookConnections } from '../../../request/own-connections.ts';
@@ -18,9 +19,10 @@ import { orUndefined } from '../../../util/or-undefined.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { hasPasswords, type VaultOptions } from '../../../vault/identities.ts';
 import { buildsOf, withoutOutput } from '../builds.ts';
+import { digestOfEnvironment } from '../environment-digest.ts';
 import { fingerprintOver, OtherCode, pathsOf, refuseOther } from '../fingerprint.ts';
 import { confined, inProject } from '../project-files.ts';
-import type { Fingerprint, Finished, Inputs, Ticket } from '../protocol.ts';
+import type { EnvironmentDigest, Fingerprint, Finished, Inputs, Ticket } from '../protocol.ts';
 import { unpack } from '../sealed.ts';
 import { firstDifference, isCompared, type Values, valuesOf } from '../values.ts';
 import { withHostList } from './host-list.ts';
@@ -29,6 +31,7 @@ import type { KeptFiles } from './kept/files.ts';
 import { redirectImports } from './kept/redirect.ts';
 import { Snapshot } from './kept/snapshot.ts';
 import type { Setup } from './process/messages.ts';
+import { VariableCheck } from './variables.ts';
 
 /**
  * Loads a request from the project of this worker, within the current run.
@@ -78,7 +81,8 @@ export interface Loaded {
 export class OwnRun {
   readonly worker: string;
   readonly files: KeptFiles;
-  readonly inputs = new PlaybookInputs();
+  readonly variables: VariableCheck;
+  readonly inputs = new PlaybookInputs((read) => this.variables.add(read));
   readonly #vault: VaultOptions | undefined;
   #job: Job | undefined;
   #loading: Promise<Loaded> | undefined;
@@ -87,6 +91,7 @@ export class OwnRun {
   constructor({ worker, vault }: Pick<Setup, 'worker' | 'vault'>, files: KeptFiles) {
     this.worker = worker;
     this.files = files;
+    this.variables = new VariableCheck(worker);
     this.#vault = vault;
   }
 
@@ -103,7 +108,8 @@ export class OwnRun {
       this.files.keep(Object.keys(fingerprint.files));
       await refuseOther(fingerprint, this.worker);
     }
-    this.#job = await this.inputs.observe(() => openOwn(request, this.#vault), true);
+    this.inputs.outputs = snapshot?.readOutputs() ?? {};
+    this.#job = await this.inputs.observe('open', () => openOwn(request, this.#vault));
     return this.#job;
   }
 
@@ -122,16 +128,36 @@ export class OwnRun {
     return { program, files: { ...given?.files, ...files } };
   }
 
+  /** Stores what a restarted worker needs to continue the run. */
+  store(snapshot: Snapshot): void {
+    this.files.store(snapshot);
+    // A worker that must decline the run may be updated, and must then start its programs again.
+    if (Object.keys(this.inputs.outputs).length > 0 && !this.inputs.difference(this.#source()))
+      snapshot.storeOutputs(this.inputs.outputs);
+  }
+
+  /** Checks the environment variables that the project has read, or reads during `work`. */
+  checkingVariables<T>(
+    inputs: Inputs | undefined,
+    { options }: PreparedRun,
+    emit: Listener,
+    work: () => Promise<T>,
+  ): Promise<T> {
+    const warn = (text: string) => emit({ type: 'warning', code: 'temporal-values', text });
+    return this.variables.during({ inputs, isStrict: options.strict, warn }, work);
+  }
+
   /** Makes the values of this process the values of the run. */
   defineValues(prepared: PreparedRun): Promise<Values> {
     this.#difference = Promise.resolve(undefined);
-    return this.inputs.observe(() => valuesOf(prepared));
+    return this.inputs.observe('prepare', () => valuesOf(prepared));
   }
 
   /** The inputs that other processes must have. A role that may differ may also have other inputs, except for the clock. */
-  recordInputs({ playbook }: PreparedRun): Inputs {
+  recordInputs({ playbook }: PreparedRun, client?: EnvironmentDigest): Inputs {
     const inputs = this.inputs.record(this.#source());
-    if (playbook.plays.every(({ roles = [] }) => roles.every(isCompared))) return inputs;
+    if (playbook.plays.every(({ roles = [] }) => roles.every(isCompared)))
+      return { ...inputs, client, first: digestOfEnvironment() };
     return { times: inputs.times };
   }
 
@@ -171,10 +197,10 @@ export class OwnRun {
     const { playbook, options } =
       this.#job ?? (await this.open(ticket.request, ticket.fingerprint, snapshot));
     const inventory = ticket.hostList ? withHostList(options.inventory, ticket.hostList) : options.inventory;
-    const prepared = await this.inputs.observe(() =>
+    const prepared = await this.inputs.observe('prepare', () =>
       prepareRun(playbook, { ...options, inventory, ...omitted(ticket.finished) }, true),
     );
-    if (!ticket.rollback) this.files.store(snapshot);
+    if (!ticket.rollback) this.store(snapshot);
     const forks = new PQueue({ concurrency: options.forks ?? FORKS });
     return { ticket, prepared, forks, missing: missingHosts(inventory) };
   }

@@ -13,11 +13,12 @@ const MOST_NAMES = 5;
 
 /** Runs a part, and sends its events. */
 export async function reported(
-  { files, worker }: OwnRun,
+  run: OwnRun,
   loaded: Loaded,
   part: Part,
   attempt: Attempt,
 ): Promise<PartResult> {
+  const { files, worker } = run;
   const { checkpoint, number } = attempt;
   attempt.share = part.share;
   const outbox = new Outbox(attempt, part, loaded.ticket.key);
@@ -57,7 +58,11 @@ export async function reported(
   try {
     const zone = { queue: attempt.info.queue, defaultQueue: loaded.ticket.queue, relays };
     const place = { attempt, files, name: part.number, zone, listener, late };
-    const result = await attemptPart(loaded, part, place).finally(() => relays.close());
+    const result = await run
+      .checkingVariables(loaded.ticket.inputs, loaded.prepared, listener, () =>
+        attemptPart(loaded, part, place),
+      )
+      .finally(() => relays.close());
     const chunk = await outbox.close();
     // The result may not arrive.
     await attempt.save();

@@ -36,13 +36,13 @@ export async function wholeRun(run: OwnRun, request: RunRequest, attempt: Attemp
     const job = await run.open(request, checkpoint.fingerprint, snapshot);
     for (const field of ['journal', 'report', 'junit'] as const)
       if (request[field]) own(field, request[field]);
-    const prepared = await run.inputs.observe(() => prepareRun(job.playbook, job.options));
+    const prepared = await run.inputs.observe('prepare', () => prepareRun(job.playbook, job.options));
     const difference = await run.differenceFrom(checkpoint.values, prepared);
     if (difference !== undefined) throw run.otherValues(difference);
     checkpoint.values ??= packValues(await run.defineValues(prepared));
     checkpoint.inputs ??= run.recordInputs(prepared);
     checkpoint.fingerprint ??= await run.keep(job.request, prepared);
-    run.files.store(snapshot);
+    run.store(snapshot);
     return { job, prepared };
   };
   const { job, prepared } = await interruptible(signal, load);
@@ -54,7 +54,7 @@ export async function wholeRun(run: OwnRun, request: RunRequest, attempt: Attemp
 
 /** Emits all events of a run, from `run` to `recap`. */
 async function emitRun(
-  { files }: OwnRun,
+  run: OwnRun,
   prepared: PreparedRun,
   code: CodeTraits,
   attempt: Attempt,
@@ -77,10 +77,12 @@ async function emitRun(
   };
   const work = { kind: 'span', play: 0, end: plays.length, removed: [], reached: [], isOver: false } as const;
   const name = attempt.info.activityId.replaceAll(/\W/g, '-');
-  const result = await attemptPart(
-    { prepared, forks: new PQueue(), ticket: { queue: '', code } },
-    { work, drifted: [] },
-    { attempt, files, name, listener, late: async () => undefined },
+  const result = await run.checkingVariables(attempt.checkpoint.inputs, prepared, emit, () =>
+    attemptPart(
+      { prepared, forks: new PQueue(), ticket: { queue: '', code } },
+      { work, drifted: [] },
+      { attempt, files: run.files, name, listener, late: async () => undefined },
+    ),
   );
   const tags = new TagBook(options);
   tags.merge(result.tags);

@@ -13,6 +13,7 @@ import type { RoleUse } from '../../../model/role.ts';
 import { type Layout, nameOfStep, type StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask } from '../../../model/vars/templated-task.ts';
+import { playbookEvaluation } from '../../../util/playbook-evaluation.ts';
 import { collectingUnsetReads } from '../../../util/secrets/unset-reads.ts';
 import type { RunOptions } from '../../options.ts';
 import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
@@ -242,7 +243,7 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
       return cached.list;
     }
     const call = () => layout(Object.assign(planned.views.withVars(host, rest.vars(host)), { query }));
-    const given = withGuards(call, rest.selected);
+    const given = playbookEvaluation.tasks(() => withGuards(call, rest.selected));
     if (isPromise(given)) return given.then((list) => () => finish(host, list, isFirst, after));
     const tasks = finish(host, given, isFirst, after);
     const built = { isFirst, given: given as readonly Task[], list: tasks };
@@ -257,9 +258,9 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
       const inputs: unknown[] = [rest.hasContext ? hosts : undefined];
       const find = () => taskCache().find(rest, hosts, inputs);
       // A step with a context is always called: it reads the facts that are compared, and may warn or hand values on.
+      const call = () => step(recording(context, inputs, () => find()?.tasks));
       const layout =
-        (!rest.hasContext && find()?.layout) ||
-        asLayout(await step(recording(context, inputs, () => find()?.tasks)), title);
+        (!rest.hasContext && find()?.layout) || asLayout(await playbookEvaluation.tasks(call), title);
       entries.set(layout, find() ?? taskCache().add(rest, { inputs, layout, tasks: new Map() }));
       return layout;
     },

@@ -1,10 +1,14 @@
 // The kept files of a run on disk, so that a worker that is restarted after an update of the checkout can continue the run.
+
 import fs, { type Dirent, type Stats } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { defaultRunsFolder } from '../../../../journal/folder.ts';
 import { messageOf } from '../../../../util/errors.ts';
+import { orUndefined } from '../../../../util/or-undefined.ts';
 import { digest } from '../../fingerprint.ts';
+import { decrypt, encrypt, publicKeyOf, userKey } from '../../sealed.ts';
+import type { Outputs } from '../inputs.ts';
 import type { AttemptInfo } from '../process/messages.ts';
 import type { StoredWriting } from './writing.ts';
 
@@ -69,6 +73,19 @@ export class Snapshot {
       this.remove();
       warn(thrown);
     }
+  }
+
+  /** Stores the output of the programs that the playbook has started, such as a git revision, unless another process has. */
+  storeOutputs(outputs: Outputs): void {
+    const text = encrypt(outputs, publicKeyOf(userKey()));
+    orUndefined(() => fs.writeFileSync(join(this.#folder, 'outputs'), text, { flag: 'wx' }));
+  }
+
+  /** Undefined if none are stored, or if they can't be decrypted. */
+  readOutputs(): Outputs | undefined {
+    return orUndefined(() =>
+      decrypt<Outputs>(fs.readFileSync(join(this.#folder, 'outputs'), 'utf8'), userKey()),
+    );
   }
 
   /** @throws if the snapshot is damaged */
