@@ -12,7 +12,7 @@ import { Workplace } from '../../cli/command.ts';
 
 const inventory = parseInventory('all: {hosts: {a: }}', 'i.yml');
 const HEAD = `import { randomBytes, randomUUID } from 'node:crypto';
-import { execSync, spawnSync } from 'node:child_process';
+import { execFileSync, execSync, spawnSync } from 'node:child_process';
 import helper from 'helper';`;
 const atTop = (value: string) => `const name = String(${value}); export default { name, plays: [] };`;
 const inMake = (value: string) =>
@@ -76,6 +76,7 @@ module.exports = { now: () => new Date().getTime(), id: () => Math.random(), rea
     ['helper.id()', RANDOM],
     ['Array.from({ length: 101 }, () => Date.now())', RANDOM],
     ["execSync('echo $INPUT')", PROGRAM],
+    ["execFileSync('printenv', ['INPUT'])", PROGRAM],
     ["spawnSync('printenv', ['INPUT']).stdout", PROGRAM],
     ['process.env.INPUT', VARIABLE],
     ['helper.read(process.env)', VARIABLE],
