@@ -63,6 +63,11 @@ describe('the next attempt of a part on Temporal', () => {
     await assert.rejects(attempted(early, []), /its outcome is unknown: .* other tasks/);
   });
 
+  it('fails the host if another task has replaced the task that was running', async () => {
+    const { stored } = await attempted(first, [create], create);
+    await assert.rejects(attempted(stored, [remove]), /its outcome is unknown: .* other tasks/);
+  });
+
   it('fails the host if changes were on trial, but not after their verdict', async () => {
     const confirmed = { of: { within: 60, login: undefined }, part: 'task' as const };
     const tried = { ...create, confirmed };

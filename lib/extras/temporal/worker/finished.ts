@@ -104,7 +104,10 @@ export class Finished {
     };
     const first = own[listKey]?.split(' ');
     const now = first ? listed() : [];
-    if (first?.some((key) => own[key] === undefined && !now.includes(key))) throw withoutRest();
+    // A task that has begun may be missing because of its own change, but not if another task has replaced it.
+    const hasNewTask = now.some((key) => !first?.includes(key));
+    const isOpen = (key: string) => own[key] === undefined || (own[key] === BEGUN && hasNewTask);
+    if (first?.some((key) => isOpen(key) && !now.includes(key))) throw withoutRest();
     // Until `confirmed` has decided, its changes have not finished: the host may have reverted them since.
     const trialKey = keyOf([...step, 'trial']);
     if (own[trialKey] === BEGUN) throw withoutVerdict();
