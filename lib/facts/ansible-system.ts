@@ -1,3 +1,4 @@
+import { playbookEvaluation } from '../util/playbook-evaluation.ts';
 import { type Facts, type Output, present, valuesOf } from './output.ts';
 
 /** Ansible's names for an `ID` of os-release, where they differ by more than the first letter. */
@@ -22,6 +23,9 @@ const FAMILIES: Readonly<Record<string, string>> = {
   suse: 'Suse',
   ubuntu: 'Debian',
 };
+
+const WEEKDAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'];
+const DAY_MS = 86_400_000;
 
 /** The operating system, its user and its clock. */
 export function systemFacts(output: Output): Facts {
@@ -104,16 +108,20 @@ function capabilities(current: string | undefined): Facts {
 }
 
 function dateTime(line: string): Facts {
-  const [epoch, offset, tz, weeknumber, weekday] = line.split(' ');
+  const [ownEpoch, offset, tz] = line.split(' ');
+  const epoch = String(playbookEvaluation.epoch ?? ownEpoch);
   const minutes = Math.trunc(Number(offset) / 100) * 60 + (Number(offset) % 100);
   const local = new Date((Number(epoch) + minutes * 60) * 1000);
   const [year, month, day, hour, minute, second] = local.toISOString().split(/\D/);
+  const dayOfYear = Math.floor((local.getTime() - Date.UTC(Number(year), 0)) / DAY_MS);
+  // Like %W of strftime, which starts week 1 on the first Monday.
+  const week = Math.floor((dayOfYear + 7 - ((local.getUTCDay() + 6) % 7)) / 7);
   return {
     year,
     month,
-    weekday,
+    weekday: WEEKDAYS[local.getUTCDay()],
     weekday_number: String(local.getUTCDay()),
-    weeknumber,
+    weeknumber: String(week).padStart(2, '0'),
     day,
     hour,
     minute,

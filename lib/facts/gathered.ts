@@ -17,7 +17,7 @@ echo @names
 set -- $(timeout 5 getent ahosts "$(uname -n)"); [ $# = 0 ] || timeout 5 getent hosts "$1"
 echo @user; id -u; id -g; getent passwd "$(id -u)" || grep "^$(id -un):" /etc/passwd
 echo @env; env -0 | base64
-echo @date; date '+%s %z %Z %W %A'
+echo @date; date '+%s %z %Z'
 echo @capabilities; PATH=$PATH:/usr/sbin:/sbin capsh --print
 echo @lsb; lsb_release -a
 echo @processors; grep -E '^(processor|physical id|cpu cores|siblings)' /proc/cpuinfo

@@ -4,10 +4,12 @@ import { sharedValue } from './shared.ts';
 interface PlaybookEvaluation {
   /** Wraps the import of the playbook and its `make`, to tell this code from the inventory's code. */
   load<T>(work: () => T): T;
-  /** Wraps a step, or a function that returns tasks. */
-  tasks<T>(work: () => T): T;
+  /** Wraps a step, or a function that returns tasks. @param mayWait whether the code may continue after an `await` */
+  tasks<T>(work: () => T, mayWait: boolean): T;
   /** Reports that a template reads an environment variable. */
   lookUp(name: string): void;
+  /** Replaces the hosts' clocks in `ansible_date_time`, because each part of the run reads the facts again. */
+  epoch?: number | undefined;
 }
 
 export const playbookEvaluation: PlaybookEvaluation = sharedValue('playbook-evaluation.1', () => ({

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { gatheredFacts } from '../../lib/facts/gathered.ts';
 import { mapOf, valueAt } from '../../lib/template/values.ts';
 
 const OUTPUT = `@names
 192.0.2.70 web1 web1.example.org
 @date
-86399 -0330 NST 00 Thursday
+86399 -0330 NST
 @capabilities
 Current: =ep
 @routes
@@ -53,6 +54,20 @@ describe('facts by the names of Ansible', () => {
     'local.ini': { main: { key: '1' } },
     'local.none': undefined,
   };
+
+  it('have the same week and weekday as the date program', () => {
+    for (const day of ['2023-01-01', '2024-01-01', '2024-12-30', '2026-01-04', '2026-01-05', '2026-12-31']) {
+      const epoch = Date.parse(`${day}T12:00Z`) / 1000;
+      const stdout = OUTPUT.replace('86399', String(epoch));
+      const date = mapOf(gatheredFacts().parse({ code: 0, stdout, stderr: '' }).ansible['date_time']);
+      const wanted = execFileSync('date', ['-ud', day, '+%W %A'], {
+        encoding: 'utf8',
+        env: { ...process.env, LC_ALL: 'C' },
+      });
+      assert.equal(`${valueAt(date, 'weeknumber')} ${valueAt(date, 'weekday')}\n`, wanted);
+    }
+  });
+
   const read = (path: string) =>
     path.split('.').reduce<unknown>((map, key) => valueAt(mapOf(map), key), facts());
   for (const [path, value] of Object.entries(expected))

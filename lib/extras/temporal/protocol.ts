@@ -100,6 +100,8 @@ export interface EnvironmentDigest {
 
 /** What the playbook has read while the first worker loaded it. */
 export interface Inputs {
+  /** The start of the run, in seconds since 1970. */
+  readonly epoch?: number | undefined;
   /** The readings of the clock, by phase, file and line. */
   readonly times: Readonly<Record<string, readonly number[]>>;
   /** The file and line of a value that no other process can compute, such as a random one. */

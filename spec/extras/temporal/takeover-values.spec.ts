@@ -87,6 +87,20 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: [template({ source: '
     );
   });
 
+  itInRest('is the same ansible_date_time in all steps', async () => {
+    fleet().clear();
+    fleet().write({
+      'inventory.yml': localHosts(2),
+      'site.mjs': `import { action, sh } from 'ts-play';
+const log = ({ vars }) => [action({ title: 'log', run: sh\`sleep 1; echo \${vars.ansible_date_time.epoch} >> ${fleet().out}/log\` })];
+export default { plays: [{ name: 'p', hosts: 'all', preTasks: log, tasks: log }] };`,
+    });
+    await start('a');
+    const { code, output } = await submit().ended;
+    assert.deepEqual([code, fleet().lines('log').length, column(0).size], [0, 4, 1], output);
+    assert.ok(Math.abs(Number(fleet().lines('log')[0]) - Date.now() / 1000) < 3600);
+  });
+
   itInRest('keeps the run on one of two workers if it is random', async () => {
     write('crypto.randomUUID()');
     go();

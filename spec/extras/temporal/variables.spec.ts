@@ -18,6 +18,8 @@ describe('an environment variable that only a task with facts reads, on Temporal
     code: '({ facts }) => [file({ path, content: facts.os.id + process.env.VERSION })]',
     callback:
       "withResult(action({ title: 'ask', run: sh`:` }), () => [file({ path, content: 'v' + process.env.VERSION })])",
+    awaiting:
+      "async ({ query }) => [file({ path, content: (await query(stat('/'))).kind + process.env.VERSION })]",
     lookup: `[template({ source: '${place.path('version.j2')}', path })]`,
     connection: '({ facts, vars }) => [file({ path, content: facts.os.id + vars.ansible_key })]',
   };
@@ -29,7 +31,7 @@ describe('an environment variable that only a task with facts reads, on Temporal
     });
     for (const [name, tasks] of Object.entries(LISTS))
       place.write({
-        [`${name}.ts`]: `import { action, file, sh, template, withResult } from 'ts-play';
+        [`${name}.ts`]: `import { action, file, sh, stat, template, withResult } from 'ts-play';
 const path = '${place.path('out')}';
 export default { plays: [{ name: 'p', hosts: 'all', tasks: ${tasks} }] };`,
       });
@@ -78,6 +80,7 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: ${tasks} }] };`,
     ['is accepted if all agree', 'code', [['1.5'], ['1.5']], /^$/, true],
     ['is accepted if only the workers set it', 'code', [[undefined], ['1.4']], /^$/, true],
     ['causes a warning if only the client sets it', 'code', [['1.5'], [undefined]], WITH_CLIENT, true],
+    ['causes a warning after an await', 'awaiting', [['1.5'], ['1.4']], WITH_CLIENT, true],
     ['causes a warning in a lookup', 'lookup', [['1.5'], ['1.4']], WITH_CLIENT, true],
     [
       'causes a warning without a common key',

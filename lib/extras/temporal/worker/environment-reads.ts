@@ -1,7 +1,16 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { outermostVariable } from '../../../inventory/vars/evaluation.ts';
 import { playbookEvaluation } from '../../../util/playbook-evaluation.ts';
 import { projectCaller } from '../../../util/stack.ts';
 import type { VariableRead } from './variables.ts';
+
+/** Follows a step across `await`. It slows down all promises, so synchronous code only has a counter. */
+const inTasks = new AsyncLocalStorage<boolean>();
+
+/** For code that a step may cause, but that belongs to the worker. */
+export function unwatched<T>(work: () => T): T {
+  return inTasks.getStore() ? inTasks.run(false, work) : work();
+}
 
 /**
  * Reports the environment variables that templates, steps and functions of tasks read, and that the project's code reads while
@@ -13,7 +22,8 @@ export function watchEnvironment(isLoading: () => boolean, onRead: (read: Variab
   let depth = 0;
   // A copy of the whole environment is for a child process, and no two workers have the same.
   let copiedAt: string | undefined;
-  const caller = (trap: CallableFunction) => (depth > 0 || isLoading() ? projectCaller(trap) : undefined);
+  const caller = (trap: CallableFunction) =>
+    depth > 0 || inTasks.getStore() || isLoading() ? projectCaller(trap) : undefined;
   const ownKeys = () => {
     copiedAt = caller(ownKeys);
     return Reflect.ownKeys(env);
@@ -29,7 +39,8 @@ export function watchEnvironment(isLoading: () => boolean, onRead: (read: Variab
     ownKeys,
     set: (_, name, value) => Reflect.set(env, name, value),
   });
-  playbookEvaluation.tasks = (work) => {
+  playbookEvaluation.tasks = (work, mayWait) => {
+    if (mayWait) return inTasks.run(true, work);
     depth += 1;
     try {
       return work();
@@ -43,6 +54,7 @@ export function watchEnvironment(isLoading: () => boolean, onRead: (read: Variab
   };
   return () => {
     process.env = env;
+    inTasks.disable();
     Object.assign(playbookEvaluation, hooks);
   };
 }

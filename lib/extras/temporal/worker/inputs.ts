@@ -117,7 +117,8 @@ export class PlaybookInputs {
   record(source: string): Inputs {
     const [variables, salt] = [[...this.variables], crypto.randomBytes(8).toString('hex')];
     const environment = { variables, salt, hash: this.#hash(variables, salt, source) };
-    return { times: this.#times, unrepeatable: this.#unrepeatable, environment };
+    const epoch = Math.floor(Date.now() / 1000);
+    return { epoch, times: this.#times, unrepeatable: this.#unrepeatable, environment };
   }
 
   /** Names an input that differs from the first process. */

@@ -19,6 +19,7 @@ import type { Part, PartResult, SliceWork, SpanWork } from '../protocol.ts';
 import { MAX_ERRORS } from '../summary.ts';
 import type { Identity } from './attempt.ts';
 import { type Contacts, failedBefore } from './batches.ts';
+import { unwatched } from './environment-reads.ts';
 import type { Loaded } from './project.ts';
 import { type Zone, zoneConnections } from './routes.ts';
 import { among, type Found, runSlice } from './slice.ts';
@@ -68,7 +69,7 @@ export async function runPart(
   const connect: Connect = async (host, signal) => {
     if (absent.has(host.name)) throw failedBefore(host.name, true);
     if (work.kind !== 'survey' || !isInOtherSlice(host.name, work, plays))
-      return connections.route(host).open(signal);
+      return unwatched(() => connections.route(host).open(signal));
     peerTie = PEER_FACTS_TIE;
     throw new PlayError({
       kind: 'unreachable',

@@ -65,7 +65,7 @@ export async function plan(
   // The warning about a task has named the variables already.
   const inputs = run.recordInputs(prepared, difference ? undefined : environment);
   const early: RunEvent[] = [];
-  await run.checkingVariables(
+  await run.withInputs(
     inputs,
     prepared,
     (event) => early.push(event),

@@ -16,6 +16,7 @@ import { FORKS } from '../../../run/schedule/play-hosts.ts';
 import { inputError } from '../../../util/errors.ts';
 import { expandHome } from '../../../util/files/home.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
+import { playbookEvaluation } from '../../../util/playbook-evaluation.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { hasPasswords, type VaultOptions } from '../../../vault/identities.ts';
 import { buildsOf, withoutOutput } from '../builds.ts';
@@ -136,13 +137,14 @@ export class OwnRun {
       snapshot.storeOutputs(this.inputs.outputs);
   }
 
-  /** Checks the environment variables that the project has read, or reads during `work`. */
-  checkingVariables<T>(
+  /** Gives `work` the run's start time, and checks the environment variables that the project has read, or reads meanwhile. */
+  withInputs<T>(
     inputs: Inputs | undefined,
     { options }: PreparedRun,
     emit: Listener,
     work: () => Promise<T>,
   ): Promise<T> {
+    playbookEvaluation.epoch = inputs?.epoch;
     const warn = (text: string) => emit({ type: 'warning', code: 'temporal-values', text });
     return this.variables.during({ inputs, isStrict: options.strict, warn }, work);
   }
@@ -158,7 +160,7 @@ export class OwnRun {
     const inputs = this.inputs.record(this.#source());
     if (playbook.plays.every(({ roles = [] }) => roles.every(isCompared)))
       return { ...inputs, client, first: digestOfEnvironment() };
-    return { times: inputs.times };
+    return { epoch: inputs.epoch, times: inputs.times };
   }
 
   /** Names a task or an input that differs from the values of the run. The first answer holds, because callbacks may modify variables later. */

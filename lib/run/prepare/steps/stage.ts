@@ -243,7 +243,7 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
       return cached.list;
     }
     const call = () => layout(Object.assign(planned.views.withVars(host, rest.vars(host)), { query }));
-    const given = playbookEvaluation.tasks(() => withGuards(call, rest.selected));
+    const given = playbookEvaluation.tasks(() => withGuards(call, rest.selected), reading !== undefined);
     if (isPromise(given)) return given.then((list) => () => finish(host, list, isFirst, after));
     const tasks = finish(host, given, isFirst, after);
     const built = { isFirst, given: given as readonly Task[], list: tasks };
@@ -260,7 +260,8 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
       // A step with a context is always called: it reads the facts that are compared, and may warn or hand values on.
       const call = () => step(recording(context, inputs, () => find()?.tasks));
       const layout =
-        (!rest.hasContext && find()?.layout) || asLayout(await playbookEvaluation.tasks(call), title);
+        (!rest.hasContext && find()?.layout) ||
+        asLayout(await playbookEvaluation.tasks(call, rest.hasContext), title);
       entries.set(layout, find() ?? taskCache().add(rest, { inputs, layout, tasks: new Map() }));
       return layout;
     },
