@@ -120,7 +120,8 @@ describe('http and waitForPort', () => {
 
   it('wait for success', async () => {
     assert.deepEqual(await statuses([ask('/late', { within: 50, every: 0.01 })]), ['ok']);
-    assert.equal(seen.length, 3);
+    // The host may poll again before the controller has read the successful answer.
+    assert.ok(seen.length >= 3, seen.join());
   });
 
   it('send a change once, and never in check mode', async () => {
