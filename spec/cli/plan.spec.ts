@@ -86,17 +86,20 @@ describe('a plan', () => {
     assert.deepEqual([read('two.conf'), read('two.motd')], ['b=2\n', undefined]);
   });
 
-  it('is not applied to a host that somebody has already changed, or that has other variables', async () => {
-    await plan();
-    place.write({ 'one.motd': 'hello\n', 'hosts.yml': hosts("one: , two: { word: ' there' }") });
-    const { code, stdout } = await apply();
-    assert.equal(code, 2, stdout);
-    assert.match(stdout, /one\.motd": planned: .*; now: no change/);
-    assert.deepEqual(
-      [read('one.conf'), read('two.conf'), read('two.motd')],
-      [undefined, undefined, undefined],
-    );
-  });
+  itInRest(
+    'is not applied to a host that somebody has already changed, or that has other variables',
+    async () => {
+      await plan();
+      place.write({ 'one.motd': 'hello\n', 'hosts.yml': hosts("one: , two: { word: ' there' }") });
+      const { code, stdout } = await apply();
+      assert.equal(code, 2, stdout);
+      assert.match(stdout, /one\.motd": planned: .*; now: no change/);
+      assert.deepEqual(
+        [read('one.conf'), read('two.conf'), read('two.motd')],
+        [undefined, undefined, undefined],
+      );
+    },
+  );
 
   for (const limit of ['all', 'one'])
     it(`stays within its own limit with --limit ${limit}`, async () => {

@@ -180,7 +180,7 @@ describe('a run through workers, with faults', function () {
     });
   }
 
-  it('survives its client and the server, also if an action ends meanwhile', async () => {
+  itInRest('survives its client and the server, also if an action ends meanwhile', async () => {
     const client = await begun('work.ts', '-e', 'second=action');
     const attached = fleet().start(['attach', client.id, '--output', 'json']);
     await until('the second client follows', () => attached.stdout.includes('applying'));

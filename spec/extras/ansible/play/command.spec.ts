@@ -229,7 +229,7 @@ class CallbackModule(CallbackBase):
     assert.match(output, /(word ){12}\*\*\* 79$/m);
   });
 
-  it('uses the last limit with a warning, and lists both hosts and tasks', async () => {
+  itInRest('uses the last limit with a warning, and lists both hosts and tasks', async () => {
     project.write({ 'site.yml': '- { hosts: all, tasks: [{ name: greet, debug: {} }] }' });
     const { stdout, stderr } = await project.run(
       ...'site.yml -l one -l two --list-hosts --list-tasks'.split(' '),
@@ -238,7 +238,7 @@ class CallbackModule(CallbackBase):
     assert.match(stderr, /^warning: a later --limit replaces --limit=one;.*\n$/);
   });
 
-  it('names an included role that does not exist', async () => {
+  itInRest('names an included role that does not exist', async () => {
     project.write({ 'site.yml': play('include_role: { name: absent }') });
     const { code, stdout, stderr } = await project.run('site.yml');
     assert.equal(code, 2);
@@ -271,7 +271,7 @@ class CallbackModule(CallbackBase):
     assert.equal(read('module'), '0027\n');
   });
 
-  it('runs a become_exe that has arguments', async () => {
+  itInRest('runs a become_exe that has arguments', async () => {
     const task = 'raw: echo "$VIA" >>seen, become: true, become_user: nobody, become_method: su';
     project.write({
       'su.sh': 'VIA="$1 $2" exec sh -c "$4"',
