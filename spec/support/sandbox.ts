@@ -75,7 +75,7 @@ export class Sandbox {
   readonly #bin: string;
   readonly #tools: string;
   /** Without the file with the host's name, scripts start `hostname`, which specs can replace. */
-  readonly #rebased = ['/var/tmp/ts-play-', '/proc/sys/kernel/hostname'];
+  readonly #rebased = ['/var/tmp/ts-play-', '/var/lib/ts-play/transfers.1', '/proc/sys/kernel/hostname'];
 
   constructor(shell: Shell = { name: 'sh', command: [which('dash') ?? '/bin/sh'] }) {
     this.#shell = shell;

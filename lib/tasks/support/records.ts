@@ -39,8 +39,8 @@ ${findRecords(store)}
   if [ -z "$records" ]; then records=$(mktemp -d ${spare(store)}XXXXXXXXXX) || exit
   elif (umask 022; mkdir -p -- "\${records%/*}" && mkdir -m 700 -- "$records") 2>/dev/null; then break; fi
 done
-for record in "$records"/*; do
-  if [ -f "$record" ] && IFS= read -r subject <"$record" && [ ! -e "$subject" ]; then find "$record" -mtime +0 -exec rm -f -- {} +; fi
+find "$records" -type f -mtime +0 | while IFS= read -r record; do
+  if IFS= read -r subject <"$record" && [ ! -e "$subject" ]; then rm -f -- "$record"; fi
 done
 record=${file}
 { printf '%s\n' ${path.replaceAll('\n', ' ')}; ${print}; } >"$record.new" && mv -f -- "$record.new" "$record"

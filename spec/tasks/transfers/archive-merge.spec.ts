@@ -251,6 +251,18 @@ describe('the members of an archive', () => {
     assert.equal(await statuses([task]), 'changed');
   });
 
+  it('lose their record if their directory is missing and the record is older than a day', async () => {
+    const records = `${world().top}/records`;
+    const unpack = (name: string) =>
+      world().change([pack(name, 'tool', { merge: false, to: world().at(name) })], {
+        connect: async () => rewriting(world(), [['/var/lib/ts-play/transfers.1', records]]),
+      });
+    for (const name of ['kept', 'removed']) await unpack(name);
+    world().sh(`rm -r removed; touch -d '2 days ago' ${records}/*`);
+    await unpack('new');
+    assert.equal(world().sh(`head -qn 1 ${records}/* | sed 's|.*/||' | sort -u | xargs`).trim(), 'kept new');
+  });
+
   it('are not restored if a command moves or deletes them', async () => {
     const cwd = world().at('opt');
     const tasks = [

@@ -307,7 +307,7 @@ describe('archive from a URL', () => {
         assert.match(wrong.reply?.stderr ?? '', new RegExp(`has sha256 ${packed.sha256}, not ${sha256}`));
         const gone = await applyOnce(box(), archive({ source: { url: `${base}/gone` }, sha256, to: other }));
         assert.notEqual(gone.reply?.code, 0);
-        assert.deepEqual(readdirSync(box().root), ['.sandbox', 'app']);
+        assert.deepEqual(readdirSync(box().root), ['.sandbox', 'app', 'var']);
       });
     }
 
