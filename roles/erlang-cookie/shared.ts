@@ -1,5 +1,5 @@
 import type { Secret, StepContext } from '../../lib/index.ts';
-import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
+import { askBootedBroker, askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
 import { clustersOf } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { WEAK_COOKIE, WEAK_COOKIE_NOTE } from '../domain/rabbitmq/rules/weak-cookie.ts';
@@ -25,6 +25,12 @@ export async function sharedCookie(
 }
 
 async function areEmpty({ playHosts, query }: StepContext<Vars>): Promise<boolean> {
+  const founding = foundingOf(playHosts);
   const nodes = await query(playHosts, askBroker);
-  return clustersOf(nodes, foundingOf(playHosts)).every(({ holds }) => holds === 'nothing');
+  const used = clustersOf(nodes, founding).filter(({ holds }) => holds !== 'nothing');
+  if (used.some(({ holds }) => holds !== 'unknown')) return false;
+  // On a slow new host, the broker is still booting and cannot count its data yet.
+  const booting = playHosts.filter(({ name }) => used.some(({ hosts }) => hosts.includes(name)));
+  const booted = await query(booting, askBootedBroker);
+  return clustersOf(new Map([...nodes, ...booted]), founding).every(({ holds }) => holds === 'nothing');
 }

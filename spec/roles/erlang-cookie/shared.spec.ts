@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import type { StepContext } from '../../../lib/index.ts';
+import { askBootedBroker, type Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/cookie.ts';
 import { sharedCookie } from '../../../roles/erlang-cookie/shared.ts';
-import { answer, context, known, running } from '../domain/rabbitmq/nodes.ts';
+import { answer, context, down, known, running } from '../domain/rabbitmq/nodes.ts';
 
 const WEAK = 'ABCDEFGHIJKLMNOPQRST';
 
@@ -35,6 +36,23 @@ describe('a weak Erlang cookie', () => {
     assert.equal(await outcome(WEAK, 1, 'replace'), 'replaced');
     assert.equal(await outcome(WEAK, 0, 'keep'), 'kept');
     assert.equal(await outcome(`${WEAK}+4kQ`, 0, 'replace'), 'kept');
+  });
+
+  it('is judged after the boot of a broker that is still booting', async () => {
+    const afterBoot = (booted: Snapshot) =>
+      outcome(WEAK, 0, 'warn', {
+        async query(asked, fact) {
+          const slow = fact.name === askBootedBroker.name ? booted : { ...down('b'), unit: 'activating' };
+          const reply = (host: string) =>
+            fact.name.includes('cookie')
+              ? { code: 0, stdout: WEAK, stderr: '' }
+              : answer(host === 'b' ? slow : running(host));
+          return new Map(asked.map(({ name }) => [name, fact.parse(reply(name))]));
+        },
+      });
+    assert.equal(await afterBoot(running('b')), 'replaced');
+    assert.equal(await afterBoot(running('b', { queues: 1 })), 'warned');
+    assert.equal(await afterBoot(down('b')), 'warned');
   });
 
   it('stays in a limited run', async () => {

@@ -1,7 +1,7 @@
 import { defineFact, type Reply, type Script, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
 import { answerIn, brokerReader, saidRunning } from '../erlang/reader.ts';
-import { defineBootChecks, defineLone } from '../scripts/boot.ts';
+import { BOOT_SECONDS, bootOver, defineBootChecks, defineLone } from '../scripts/boot.ts';
 import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
 import { DROP_IN } from '../scripts/data-folder.ts';
 import { listPasswords } from '../scripts/password-record.ts';
@@ -212,6 +212,16 @@ export function knownMembers({ live, disk }: Snapshot): readonly string[] {
 export const askBroker = defineFact({
   name: 'state of the broker',
   script: snapshotScript,
+  parse: parseSnapshot,
+});
+
+/** The same state, after a standalone broker has finished a boot that is in progress. */
+export const askBootedBroker = defineFact({
+  name: 'state of the broker after its boot',
+  fresh: true,
+  timeLimit: BOOT_SECONDS + 120,
+  script: sh`${bootOver} || :
+${snapshotScript}`,
   parse: parseSnapshot,
 });
 

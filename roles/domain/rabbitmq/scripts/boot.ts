@@ -5,7 +5,7 @@ import { defineDiskMembers, defineFindLog, setFolders } from './data-folder.ts';
 import { refuseForeign } from './process.ts';
 
 /** Seconds. A node that doesn't wait for others boots within this time, even on a busy machine. */
-const BOOT_SECONDS = 240;
+export const BOOT_SECONDS = 240;
 
 /**
  * Sets the variables of {@link setFolders}, such as `$d`, and defines the functions of {@link defineDiskMembers} and
