@@ -95,17 +95,22 @@ const askLive = brokerReader<[], Live>('snapshot:live', { name: 'state of the br
 
 /**
  * Reads a broker's state, live and on disk, in one round trip. Waits up to 30 s for a broker that is starting, and up
- * to 45 s for one that doesn't wait for other nodes: by then a broker that can't boot has given up.
+ * to 45 s for one that doesn't wait for other nodes: by then a broker that can't boot has given up. The clock
+ * counts too, because on a busy host that many polls would exceed the fact's time limit.
  */
 export const snapshotScript: Script = sh`${defineBootChecks}
-n=0 failing=
+n=0 failing= first_poll=
 while
   show=$(systemctl show -p ActiveState,SubState,NRestarts ${BROKER_SERVICE} 2>/dev/null)
   case $show in
     *NRestarts=[1-9]*) [ "$n" -lt 30 ] && ! { never_booted && lone; } ;;
     *) [ "$n" -lt 30 ] || { [ "$n" -lt 45 ] && lone && ! stuck; } ;;
   esac && case $show in *SubState=start | *SubState=start[!a-z-]*) ;; *) false ;; esac
-do sleep 1; n=$((n + 1)); done
+do
+  sleep 1; n=$((n + 1)) clock=$(date +%s)
+  : "\${first_poll:=$((clock - 1))}"
+  if [ $((clock - first_poll)) -gt "$n" ]; then n=$((clock - first_poll)); fi
+done
 unit=\${show##*ActiveState=} unit=\${unit%%[!a-z-]*}
 echo "node=$node"
 echo "unit=$unit"
