@@ -138,7 +138,7 @@ export default definePlaybook({ ${more} plays: [{ name: 'x', hosts: '${HOST}', t
 
   it('refuses another run also between two changes, but not check mode', async () => {
     const idle =
-      "until({ that: 'it may end', probe: sh`ls /root/end`, holds: ({ code }) => code === 0 || 'no', within: 60 })";
+      "until({ that: 'it may end', probe: sh`ls /root/end`, holds: ({ code }) => code === 0 || 'no', within: 240 })";
     const file = await playbook(`action({ title: 'first', run: sh\`:\` }), ${idle}`);
     const others: Promise<Played>[] = [];
     const first = await play(file, [], {

@@ -268,7 +268,7 @@ describe('site.ts on a cluster in operation', function () {
       );
     await untilBackendsUp();
     await vipHolder();
-    assert.ok((await client(2)).confirmed > 0);
+    assert.ok((await underLoad((confirms) => confirms())).confirmed > 0);
     assertUnchanged(await site());
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describeBackups, describeRebootsForUpdates } from './support/chores.ts';
-import { ADMIN_CURL, BROKERS, mainPids, rabbit } from './support/cluster.ts';
+import { ADMIN_CURL, BROKERS, deleteMember, mainPids, rabbit } from './support/cluster.ts';
 import { describeDrain } from './support/drain.ts';
 import { lab, on, type Played, troubles } from './support/lab.ts';
 import { assertAsPredicted, assertUnchanged, endedWith, succeeded } from './support/outcomes.ts';
@@ -54,7 +54,7 @@ describe("a cluster's life cycle on real hosts", function () {
     await api(
       `-X PUT -H content-type:application/json -d '{"durable":true,"arguments":{"x-queue-type":"quorum"}}'`,
     );
-    await on('hadoop001', 'sleep 3; rabbitmq-queues -q delete_member at-risk rabbit@hadoop002');
+    await deleteMember('hadoop001', 'at-risk', 'hadoop002');
     const before = await mainPids('rabbitmq-server', BROKERS);
     const refused = await run('restart-rolling');
     assert.equal(refused.code, 2);

@@ -8,6 +8,7 @@ import {
   backends,
   type ClusterStatus,
   curlAs,
+  deleteMember,
   freshLab,
   PROXIES,
   partitionHandling,
@@ -16,7 +17,6 @@ import {
   underLoad,
   VIP,
   vipHolder,
-  vipHolders,
 } from './support/cluster.ts';
 import { lab, type Options, on, tasksWith, troubles } from './support/lab.ts';
 import { assertKilled, assertRejected, assertUnchanged } from './support/outcomes.ts';
@@ -115,7 +115,7 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
     );
 
   /** Two members are too few, so the next new node gets one. */
-  const shrinkBills = () => on('hadoop001', 'rabbitmq-queues -q delete_member bills rabbit@hadoop003');
+  const shrinkBills = () => deleteMember('hadoop001', 'bills', 'hadoop003');
 
   const members = async (host = 'hadoop001') =>
     [...(await rabbit<ClusterStatus>(host, 'cluster_status')).running_nodes]
@@ -340,7 +340,7 @@ mount --bind /root/drain ${tool}`,
       const played = await scale('in', holder);
       assert.equal(played.code, 0, troubles(played));
     });
-    assert.deepEqual(await vipHolders(), [other]);
+    assert.equal(await vipHolder(), other);
     assert.equal(
       await on(holder, 'systemctl is-active haproxy keepalived rabbitmq-server; true'),
       'inactive\n'.repeat(3).trim(),

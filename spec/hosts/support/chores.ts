@@ -3,7 +3,15 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { BROKERS, PROXIES, scriptsEnded, underLoad, untilBackendsUp, vipHolders } from './cluster.ts';
+import {
+  BROKERS,
+  PROXIES,
+  scriptsEnded,
+  underLoad,
+  untilBackendsUp,
+  vipHolder,
+  vipHolders,
+} from './cluster.ts';
 import { api, CLASSIC, QUORUM } from './dead-letters.ts';
 import { offerPackages } from './debian-packages.ts';
 import { type Options, on, play, troubles } from './lab.ts';
@@ -82,7 +90,7 @@ async function assertInService(): Promise<void> {
   assert.deepEqual(await onAll('ls /var/lib/ts-play/rabbitmq/out 2>/dev/null || :'), ['', '', '']);
   await untilBackendsUp();
   for (const proxy of PROXIES) await on(proxy, 'systemctl is-active -q keepalived');
-  assert.equal((await vipHolders()).length, 1);
+  await vipHolder();
 }
 
 async function assertBalanced(): Promise<void> {

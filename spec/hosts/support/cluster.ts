@@ -44,6 +44,13 @@ export async function rabbit<T>(host: string, call: string): Promise<T> {
   return JSON.parse(text.slice(text.search(/^[[{]/m))) as T;
 }
 
+/** Removes a member of a quorum queue. A new queue refuses that until its leader has committed its first entry. */
+export async function deleteMember(host: string, queue: string, member: string): Promise<void> {
+  const failure = () =>
+    on(host, `rabbitmq-queues -q delete_member ${queue} rabbit@${member}`).then(() => '', String);
+  await until(failure, (text) => text === '', 120);
+}
+
 /** The versions that the brokers themselves report. */
 export const brokerVersions = (hosts: readonly string[]) =>
   Promise.all(hosts.map((host) => on(host, `rabbitmqctl -q eval 'rabbit_misc:version().' | tr -d '"'`)));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import type { Ledger } from '../../../roles/proof/ledger/ledger.ts';
-import { BROKERS, PROXIES, rabbit, vipHolders } from './cluster.ts';
+import { BROKERS, PROXIES, rabbit, vipHolder } from './cluster.ts';
 import { INVENTORY, LAB, lab, on, type Played, play, troubles } from './lab.ts';
 import { clusterLab } from './snapshot.ts';
 
@@ -113,7 +113,7 @@ export function describeProof(...scenarios: readonly string[]): void {
       }
       assert.deepEqual(await rabbit('hadoop001', 'list_vhosts'), [{ name: '/' }]);
       assert.deepEqual(await rabbit('hadoop001', 'list_queues name'), []);
-      assert.equal((await vipHolders()).length, 1);
+      await vipHolder();
     });
   });
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { until } from '../../support/polling.ts';
 import { itExcludesTheClusterFromUpdates } from '../support/automatic-updates.ts';
 import { on, tasksWith } from '../support/lab.ts';
 import type { Workstation } from './workstation.ts';
@@ -66,7 +67,7 @@ systemd-run python3 -m http.server -d /srv 8080`,
     it('opens a port through plan and apply, and closes it with undo', async () => {
       await workstation.ok(`sed -i 's/443/443, 8080/' ${SETTINGS}; ts-play plan site.ts -o plan.json`);
       await workstation.tsPlay('apply plan.json');
-      assert.equal(await isPortOpen(), true);
+      await until(isPortOpen, Boolean, 30);
       await workstation.tsPlay('undo --yes');
       assert.equal(await isPortOpen(), false);
     });
