@@ -12,7 +12,7 @@ export default definePlaybook({
       file({ path: '${folder}/motd', content: 'hello\\n' }),
       line({ path: '${folder}/conf', line: 'a=1', create: true }),
       line({ path: '${folder}/conf', line: 'b=1' }),
-      action({ title: 'every time', run: sh\`:\` }, { notify: { name: 'reload', script: sh\`:\` } }),
+      action({ title: 'every time', run: sh\`:\` }, { notify: { name: 'reload ${folder}', script: sh\`:\` } }),
     ],
   }],
 });

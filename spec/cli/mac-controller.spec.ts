@@ -51,7 +51,7 @@ export default { plays: [${plays.map((tasks, i) => `{ name: 'p${i}', hosts: 'all
 
   it('runs a build once, with its handler and its result', () => {
     const tasks = `[
-      command({ run: sh\`echo built >>log\`, cwd, creates: cwd + '/log' }, { notify: { name: 'h', script: sh\`echo handled >>\${cwd}/log\` } }),
+      command({ run: sh\`echo built >>log\`, cwd, creates: cwd + '/log' }, { notify: { name: 'log in ' + cwd, script: sh\`echo handled >>\${cwd}/log\` } }),
       withResult(action({ title: 'version', run: sh\`echo 1.4\` }), ({ stdout }) => [action({ title: 'save', run: sh\`echo \${stdout} >version\`, cwd })]),
     ]`;
     for (const { status, output } of [play(tasks), play(tasks)]) {

@@ -14,7 +14,7 @@ const flag = defineTask({
   apply: () => sh\`echo \${given.colour} >\${at('flag')}\`,
 });
 export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }) => [
-  file({ path: at('new'), content: 'new', mode: given.mode }, { notify: { name: 'tell', script: sh\`echo \${given.signal}\` } }),
+  file({ path: at('new'), content: 'new', mode: given.mode }, { notify: { name: 'send signal', script: sh\`echo \${given.signal}\` } }),
   file({ path: at('delegated'), content: 'new' }, { on: 'here' }),
   file({ path: at('image'), source: 'image' }),
   line({ path: at('redis'), match: /^require/, state: 'absent' }),
@@ -98,7 +98,7 @@ describe('the plan of a ts-play that spells every script in another way', () => 
     ['a secret', given({ token: 'tok-654321' }), /token": a text with a secret/],
     ["the code of the user's script", given({ isHard: true }), /"own": the script/],
     ['a value in it', given({ word: 'a c' }), /"own": the script/],
-    ['a handler', given({ signal: 'KILL' }), /"tell": the script/],
+    ['a handler', given({ signal: 'KILL' }), /"send signal": the script/],
     ["the script of a user's task type", given({ colour: 'blue' }), /"flag": the script/],
     ['the user', given({ as: 'nobody' }), /"flag": the script/],
     ['a source file', { image: '\0NEW' }, /image": the script/],
