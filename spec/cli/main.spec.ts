@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunEvent } from '../../lib/model/results/events.ts';
 import { version } from '../../lib/util/package.ts';
 import { ends } from '../host/processes.ts';
+import { until } from '../support/polling.ts';
 import { type CommandOutput, Workplace } from './command.ts';
 
 const INVENTORY = `all:
@@ -338,7 +339,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] });`
           last.interrupted?.map(({ host, task }) => [host, task]),
           [['one', 'sleep long']],
         );
-        assert.ok(await ends(pid, 1000), 'it is still running');
+        assert.ok(await ends(pid, 10_000), 'it is still running');
       });
 
     it('ends cleanly when its terminal is closed, with two SIGHUP and closed output', async () => {
@@ -350,13 +351,16 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] });`
       await sleep(100);
       child.kill('SIGHUP');
       assert.equal((await ended).code, 130);
-      assert.ok(await ends(pid, 1000), 'it is still running');
+      assert.ok(await ends(pid, 10_000), 'it is still running');
     });
 
     it('ends at once on a second Ctrl-C', async () => {
       const { child, ended } = place.start('slow.ts', '-i', 'hosts.yml', '--output', 'plain');
       const pid = await pidWhen('pid');
       child.kill('SIGINT');
+      // The kernel merges a signal with an identical one that is still pending.
+      const status = () => readFileSync(`/proc/${child.pid}/status`, 'utf8');
+      await until(status, (text) => /^ShdPnd:\s+0+$/m.test(text), 30);
       await sleep(300);
       child.kill('SIGINT');
       const { code, stdout } = await ended;

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { connectSsh } from '../../lib/connection/ssh.ts';
 import { allAtOnce } from './all-at-once.ts';
 import { capture, connectionContract, streamingContract } from './contract.ts';
@@ -145,14 +144,11 @@ describe('connectSsh', () => {
 
     it('rejects running commands when the host closes the connection', async () => {
       const connection = await connectTo(server.port);
-      const running = assert.rejects(connection.run('sleep 8'), {
+      await assert.rejects(connection.run('echo started; sleep 60', { onStdout: () => server.drop() }), {
         name: 'PlayError',
         kind: 'unreachable',
         message: 'connection lost to web1',
       });
-      await sleep(100);
-      server.drop();
-      await running;
       await assert.rejects(connection.run('true'), { kind: 'unreachable' });
       await connection.close();
     });

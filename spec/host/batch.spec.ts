@@ -3,6 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { batchLine, batchScript, type Part } from '../../lib/host/batch.ts';
 import { FrameReader } from '../../lib/host/shell/frame.ts';
 import type { Reply } from '../../lib/model/fact.ts';
@@ -26,6 +27,8 @@ async function framesOf(command: readonly string[], code: string): Promise<Frame
   child.stdin.end(code);
   await new Promise((resolve) => child.on('exit', resolve));
   await new Promise((resolve) => setTimeout(resolve, 30));
+  // On a busy machine, the timer can expire before the event loop has read the remaining output.
+  await setImmediate();
   clearTimeout(deadline);
   child.stdout.destroy();
   child.stderr.destroy();

@@ -112,14 +112,15 @@ ${whileExists(file('hold'))}; echo oops >&2; exit 3`;
 
   it('does not repeat an ad hoc command', async () => {
     const running = session.exec({
-      script: sh`echo ran >>${file('runs')}; sleep 1`,
-      timeLimit: 10,
+      script: sh`echo ran >>${file('runs')}; : >${file('hold')}; ${whileExists(file('hold'))}`,
+      timeLimit: 60,
       onLine: () => {},
     });
     running.catch(() => {});
-    while (!existsSync(file('runs'))) await sleep(5);
+    while (!existsSync(file('hold'))) await sleep(5);
     current.cut();
     await assert.rejects(running, /connection lost/);
+    rmSync(file('hold'));
     assert.equal(readFileSync(file('runs'), 'utf8'), 'ran\n');
   });
 });

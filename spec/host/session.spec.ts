@@ -12,8 +12,9 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises';
+import { setImmediate as turn } from 'node:timers/promises';
 import type { Connection } from '../../lib/connection/connection.ts';
+import { connectLocal } from '../../lib/connection/local.ts';
 import { makeAuthor } from '../../lib/host/lease/apply-record.ts';
 import { HostSession } from '../../lib/host/session.ts';
 import { uploadedPath } from '../../lib/model/task.ts';
@@ -22,7 +23,7 @@ import { PlayError } from '../../lib/util/errors.ts';
 import { Redactor } from '../../lib/util/secrets/redact.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
 import { sh } from '../../lib/util/sh.ts';
-import { whileExists } from '../support/latch.ts';
+import { Latch, whileExists } from '../support/latch.ts';
 import { until } from '../support/polling.ts';
 import { rebasedLocal } from './hosts.ts';
 
@@ -199,17 +200,20 @@ describe('HostSession', () => {
 
     it('does not reuse answers from during a change of another host', async () => {
       const epoch = { value: 0 };
+      const [begun, finish] = [new Latch(), new Latch()];
       const slow = open(
         new ScriptedHost(async () => {
-          await sleep(60);
+          begun.open();
+          await finish.opened;
           return '';
         }),
         epoch,
       );
       const session = open(host(), epoch);
       const changing = slow.apply({ apply: { script: sh`change` }, ...quiet }, []);
-      await sleep(10);
+      await begun.opened;
       assert.deepEqual(text(await session.ask([{ script: sh`a` }])), ['a 1']);
+      finish.open();
       await changing;
       assert.deepEqual(text(await session.ask([{ script: sh`a` }])), ['a 2']);
       await Promise.all([session.close(), slow.close()]);
@@ -279,7 +283,6 @@ describe('HostSession', () => {
       const connection = rebasedLocal('/var/tmp/', `${folder}/var/`);
       session = new HostSession('h', connection, new Redactor(), {
         signal: abort.controller.signal,
-        lookSeconds: 2,
         author: AUTHOR,
       });
     });
@@ -299,6 +302,8 @@ describe('HostSession', () => {
     const appears = (name: string) => until(() => existsSync(join(folder, name)), Boolean, 30);
 
     it('reports a probe that hangs and answers the others', async () => {
+      await session.close();
+      session = new HostSession('h', connectLocal(), new Redactor(), { lookSeconds: 2 });
       const answers = await session.ask([
         { script: sh`echo a` },
         { script: sh`sleep 20` },

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { mock } from 'node:test';
 import { wireString } from '../../../lib/connection/ssh/auth/wire.ts';
 import { connectSsh, type SshTarget } from '../../../lib/connection/ssh.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
@@ -23,6 +25,7 @@ describe('connecting to a host with a problem', () => {
     await writeFile(join(dir, 'id'), newKey().pem);
   });
   afterEach(() => {
+    mock.reset();
     for (const socket of sockets) socket.destroy();
     for (const tcp of servers) tcp.close();
     servers.clear();
@@ -78,9 +81,9 @@ describe('connecting to a host with a problem', () => {
     const port = await listen(() => {});
     for (const tcp of servers) tcp.close();
     servers.clear();
-    const started = performance.now();
+    const dialling = mock.method(Socket.prototype, 'connect');
     assert.equal((await failure(port)).what, `web1 refused the connection on 127.0.0.1:${port}`);
-    assert.ok(performance.now() - started < 1000, 'it was tried again');
+    assert.equal(dialling.mock.callCount(), 1);
   });
 
   it('reports an unknown host name', async () => {
@@ -90,8 +93,11 @@ describe('connecting to a host with a problem', () => {
 
   it('times out when a server does not answer', async () => {
     const port = await listen(() => {});
+    // The socket is already open, so that the time limit can only expire during the handshake.
+    const socket = connect(port, '127.0.0.1');
+    await once(socket, 'connect');
     const started = performance.now();
-    const { what, why } = await failure(port, { connectTimeoutMs: 300 });
+    const { what, why } = await failure(port, { dial: async () => socket, connectTimeoutMs: 300 });
     assert.match(what, /^the SSH handshake with web1 at 127\.0\.0\.1:\d+ timed out after 0\.3 s$/);
     assert.match(why ?? '', /the port is open, but no SSH server answered/);
     const took = performance.now() - started;

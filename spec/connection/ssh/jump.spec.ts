@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../../../lib/connection/connection.ts';
 import type { Vars } from '../../../lib/inventory/inventory.ts';
 import type { PlayError } from '../../../lib/util/errors.ts';
@@ -172,14 +171,11 @@ describe('jump hosts', () => {
 
   it('cause one clear error for each host when the connection to them is lost', async () => {
     const connection = await open('-J b1');
-    const running = assert.rejects(connection.run('sleep 8'), {
+    await assert.rejects(connection.run('echo started; sleep 60', { onStdout: () => first.drop() }), {
       kind: 'unreachable',
       message: 'connection lost to web1',
       why: /lost the connection to the jump host b1/,
     });
-    await sleep(100);
-    first.drop();
-    await running;
     await connection.close();
     const again = await open('-J b1');
     assert.equal(await echo(again), 'hello\n');

@@ -18,7 +18,7 @@ function live(colour = false) {
 
 /** Waits until it has been drawn; how long that takes depends on the load of the machine. */
 async function drawn(terminal: FakeTerminal, what: RegExp): Promise<void> {
-  for (const end = Date.now() + 10_000; Date.now() < end && !what.test(terminal.text); ) await sleep(20);
+  for (const end = Date.now() + 60_000; Date.now() < end && !what.test(terminal.text); ) await sleep(20);
   assert.match(terminal.text, what);
 }
 
@@ -90,7 +90,7 @@ describe('live', () => {
   it('prints what others wrote during the run after its end, so that the frame stays intact', async () => {
     const { stdout, stderr, reporter } = live();
     for (const event of firstRun) reporter.onEvent(event);
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await drawn(stdout, /\S/);
     stderr.write('(node) DeprecationWarning\n');
     assert(!stderr.text.includes('Deprecation'));
     await reporter.end();
