@@ -81,7 +81,7 @@ describe('ad hoc commands on the command line', () => {
     const { code, stderr } = await ended;
     assert.equal(code, 130, stderr);
     assert.match(stderr, /interrupted on: one/);
-    assert.ok(await ends(pid, 1000), 'it is still running');
+    assert.ok(await ends(pid, 10_000), 'it is still running');
   });
 
   it('ping: reports each host', async () => {

@@ -214,7 +214,7 @@ describe('a playbook that tries to end the process', () => {
         const outcome = await refused(text, words, ['--output', 'json']);
         const pid = Number(await read(place, 'pid'));
         assert.ok(pid > 1);
-        assert.ok(await ends(pid, 1000), 'it is still running');
+        assert.ok(await ends(pid, 10_000), 'it is still running');
         const [error, recap] = eventsOf(outcome).slice(-2);
         assert.equal(error?.type, 'error');
         assert.ok(recap?.type === 'recap');

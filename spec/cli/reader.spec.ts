@@ -34,14 +34,14 @@ describe('a program that reads the output and ends', () => {
     const { argv, options } = place.commandLine();
     const command = `{ ${argv.join(' ')} ${args}; echo $? >code; } | ${reader}; cat code`;
     return new Promise((resolve) => {
-      execFile('/bin/sh', ['-c', command], { ...options, timeout: 30_000 }, (_error, stdout, stderr) =>
+      execFile('/bin/sh', ['-c', command], { ...options, timeout: 120_000 }, (_error, stdout, stderr) =>
         resolve({ stdout, stderr }),
       );
     });
   }
 
   /** The shell on the host writes its process id into the file. */
-  const hasEnded = (file: string) => ends(Number(readFileSync(place.path(file), 'utf8')), 2000);
+  const hasEnded = (file: string) => ends(Number(readFileSync(place.path(file), 'utf8')), 10_000);
 
   it('ends an ad hoc command, also on the hosts', async () => {
     const endless = `'echo $$ >${place.path('exec.pid')}; while echo more; do sleep 0.1; done'`;

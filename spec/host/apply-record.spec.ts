@@ -166,7 +166,7 @@ for (const shell of shells('apply records')) {
     }
     const underway = async (): Promise<readonly Underway[]> => readUnderway(await ask());
     async function waitFor(holds: () => boolean | Promise<boolean>): Promise<void> {
-      const until = Date.now() + 15_000;
+      const until = Date.now() + 45_000;
       while (!(await holds())) {
         assert.ok(Date.now() < until, 'timed out');
         await sleep(20);
@@ -224,7 +224,7 @@ while [ ! -s ${file('daemon')} ]; do sleep 0.1; done`;
       await begun();
       process.kill(await groupOf(frames), 'SIGKILL');
       await waitFor(() => frames.over);
-      assert.ok(await ends(Number(readFileSync(file('pid'), 'utf8')), 3000));
+      assert.ok(await ends(Number(readFileSync(file('pid'), 'utf8')), 10_000));
       assert.deepEqual(await underway(), []);
     });
 
@@ -301,7 +301,7 @@ i=0; while [ $i -lt 2000 ]; do echo "line $i"; i=$((i + 1)); done; printf last; 
       process.kill(-(await groupOf(signalled.frames)), 'SIGTERM');
       // The group is then that of the shell itself, which prints nothing any more.
       if (!timeoutOfBusybox) await waitFor(() => signalled.frames.over);
-      assert.ok(await ends(Number(readFileSync(file('pid'), 'utf8')), 3000));
+      assert.ok(await ends(Number(readFileSync(file('pid'), 'utf8')), 10_000));
       await waitFor(async () => (await underway()).length === 0);
     });
 

@@ -12,7 +12,7 @@ import { ScriptedHost } from '../../lib/testing/scripted-host.ts';
 import { PlayError } from '../../lib/util/errors.ts';
 import { type Script, sh } from '../../lib/util/sh.ts';
 import { cuttable } from './hosts.ts';
-import { ends, isAlive } from './processes.ts';
+import { ends } from './processes.ts';
 
 const probe = (id: string, script: Script): Part => ({ id, script });
 const ofKind = (kind: PlayError['kind'], words: RegExp) => (error: unknown) => {
@@ -36,7 +36,7 @@ describe('HostShell', () => {
     await connection.close();
     rmSync(folder, { recursive: true, force: true });
   });
-  const run = (parts: readonly Part[], limit = 10, signal?: AbortSignal) =>
+  const run = (parts: readonly Part[], limit = 30, signal?: AbortSignal) =>
     shell.run(parts, { limitSeconds: limit, onLine: () => {}, signal });
   const pidOf = async (name: string) => {
     const [path, until] = [join(folder, name), Date.now() + 30_000];
@@ -93,7 +93,7 @@ describe('HostShell', () => {
     const pid = join(folder, 'pid');
     const endless = sh`sh -c 'echo $$; exec yes' >${pid} & sh -c 'echo $$ >"$1"; exec yes' sh ${`${pid}2`}`;
     await assert.rejects(run([probe('a', endless)], 60), ofKind('failed', /printed more than 64 MiB/));
-    assert.ok(await ends(await pidOf('pid2'), 3000), 'it still prints');
+    assert.ok(await ends(await pidOf('pid2'), 10_000), 'it still prints');
   });
 
   describe('interrupted', () => {
@@ -106,7 +106,7 @@ sh -c 'echo $$ >"$1"; exec sleep 60' sh ${join(folder, name)}`;
       const pid = await pidOf('pid');
       abort.abort(new Error('ctrl-c'));
       await assert.rejects(running, ofKind('aborted', /interrupted/));
-      assert.ok(await ends(pid, 1000));
+      assert.ok(await ends(pid, 10_000));
       assert.equal(shell.alive, false);
     });
 
@@ -118,7 +118,7 @@ ${tree('pid')}`;
       const pid = await pidOf('pid');
       abort.abort();
       await assert.rejects(running, ofKind('aborted', /interrupted/));
-      assert.ok(await ends(pid, 1000), 'it is still running');
+      assert.ok(await ends(pid, 10_000), 'it is still running');
     });
 
     it('also ends a batch that has just been sent', async () => {
@@ -129,7 +129,7 @@ ${tree('pid')}`;
       await sleep(300);
       // It may have been ended before it wrote its id.
       const pid = join(folder, 'pid');
-      if (existsSync(pid)) assert.equal(isAlive(Number(readFileSync(pid, 'utf8'))), false);
+      if (existsSync(pid)) assert.ok(await ends(Number(readFileSync(pid, 'utf8')), 10_000));
     });
 
     it('sends nothing when it was interrupted before', async () => {

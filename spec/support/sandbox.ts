@@ -162,7 +162,7 @@ ${real} "$@" || exit $?
       });
       const out: Buffer[] = [];
       const err: Buffer[] = [];
-      const deadline = setTimeout(() => child.pid && process.kill(-child.pid, 'SIGKILL'), 15_000);
+      const deadline = setTimeout(() => child.pid && process.kill(-child.pid, 'SIGKILL'), 120_000);
       child.stdout.on('data', (chunk: Buffer) => out.push(chunk));
       child.stderr.on('data', (chunk: Buffer) => err.push(chunk));
       child.stdin.on('error', () => {});

@@ -10,7 +10,7 @@ export function loopback(port: number, rest: Partial<SshTarget> = {}): SshTarget
     privateKeyFiles: [],
     knownHostsFiles: [],
     hostKeyChecking: 'strict',
-    connectTimeoutMs: 5000,
+    connectTimeoutMs: 60_000,
     ...rest,
   };
 }

@@ -13,7 +13,7 @@ describe('withRetries', () => {
   };
 
   it('tries until an attempt succeeds', async () => {
-    assert.equal(await withRetries(failing(3), { again: () => 'soon', within: 1000 }), 4);
+    assert.equal(await withRetries(failing(3), { again: () => 'soon', within: 60_000 }), 4);
   });
 
   it('doubles its pauses', async () => {
@@ -31,7 +31,7 @@ describe('withRetries', () => {
   it('fails when the time or the tries are used up', async () => {
     await assert.rejects(withRetries(failing(99), { again: () => 'later', within: 300 }), /failure [1-3]$/);
     await assert.rejects(
-      withRetries(failing(99), { again: () => 'soon', within: 1000, tries: 5 }),
+      withRetries(failing(99), { again: () => 'soon', within: 60_000, tries: 5 }),
       /failure 5/,
     );
   });

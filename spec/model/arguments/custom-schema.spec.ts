@@ -27,8 +27,7 @@ const SCHEMAS: Readonly<Record<string, NonNullable<TaskType<unknown, unknown>['a
 };
 
 for (const [kind, argumentSchema] of Object.entries(SCHEMAS))
-  describe(`a custom task type with ${kind}`, function () {
-    this.timeout(30_000);
+  describe(`a custom task type with ${kind}`, () => {
     const root = emptyFolder();
     const custom = defineTask<{ readonly write?: Script; readonly [key: string]: unknown }, undefined>({
       name: 'custom',

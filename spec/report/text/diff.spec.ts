@@ -52,8 +52,7 @@ describe('unifiedDiff', () => {
     assert.equal(lines.at(-1), '… 303 more lines not shown');
   });
 
-  it('stops after its time limit on huge texts with reordered lines', function () {
-    this.timeout(10_000);
+  it('stops after its time limit on huge texts with reordered lines', () => {
     const diff = unifiedDiff({
       before: numbered(30_000, 'old'),
       after: numbered(30_000, 'old').split('\n').reverse().join('\n'),

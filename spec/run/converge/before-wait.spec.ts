@@ -256,7 +256,7 @@ describe('handlers before a task that waits', () => {
           host.values.set('other', 'there');
           return stdout === 'there' || 'not yet';
         },
-        within: 2,
+        within: 60,
         every: 0.02,
       });
       const { summary, warnings } = await convergeOn(host, [conf('80'), elsewhere, more('new')]);

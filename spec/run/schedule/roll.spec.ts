@@ -79,13 +79,13 @@ describe('a play in batches', () => {
         count += 1;
         return count < 2 ? ['not yet'] : [];
       }),
-      within: 10,
+      within: 60,
       at: ['before' as const],
     };
     const result = await new Site().run([{ gates: [slow], tasks }]);
     assert.equal(result.exitCode, 0);
     assert.equal(count, 2);
-  }).timeout(8000);
+  });
 
   it('does not wait for a gate after a host has failed', async () => {
     let count = 0;

@@ -124,7 +124,7 @@ describe('the lock of a playbook', () => {
     const lock = { name: 'spec', hosts: 'h1,h2' };
     await Promise.all(['h1', 'h2'].map((slow) => start(slow, { lock, slow, wait: true }).result));
     assert.deepEqual(written().sort(), ['h1', 'h2']);
-  }).timeout(30_000);
+  });
 
   it('builds the tasks of a waiting run from the files that the previous holder has left', async () => {
     const version = join(folder, 'version');
@@ -139,7 +139,7 @@ describe('the lock of a playbook', () => {
     const second = start(() => readFileSync(version, 'utf8'), { wait: true, onEvent });
     await Promise.all([first.result, second.result]);
     assert.deepEqual(written(), ['first', 'new']);
-  }).timeout(30_000);
+  });
 
   it('prevents a second run, and reports who holds it, from where and since when', async () => {
     const first = start('first', { holds: true });
