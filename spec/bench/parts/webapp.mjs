@@ -24,10 +24,13 @@ database: { hosts: { hadoop003: } }
 web: { hosts: { 'hadoop00[1:2]': } }
 `;
 
-/** Creates a project that both tools can deploy. @param {Lab} lab @param {string} temp */
-async function createProject(lab, temp) {
+/**
+ * Creates a project that both tools can deploy. A baseline creates it, because it may reject this version's template.
+ * @param {Lab} lab @param {string} temp @param {string | undefined} baseline
+ */
+async function createProject(lab, temp, baseline) {
   const cwd = join(temp, 'webapp');
-  await tsPlay(['init', cwd, '--template', 'webapp']);
+  await tsPlay(['init', cwd, '--template', 'webapp'], { clone: baseline });
   await writeFile(join(cwd, 'inventory.yml'), inventoryFor(lab));
   await cp(join(root, 'spec/bench/ansible/webapp.yml'), join(cwd, 'webapp.yml'));
   const ansibleArgs = [
@@ -72,11 +75,11 @@ async function createProject(lab, temp) {
   };
 }
 
-/** @param {{ webLab: Lab, temp: string, rounds: number, peers: import('../peers.mjs').Peers }} bench */
-export async function webapp({ webLab: lab, temp, rounds, peers }) {
+/** @param {{ webLab: Lab, temp: string, rounds: number, baseline?: string, peers: import('../peers.mjs').Peers }} bench */
+export async function webapp({ webLab: lab, temp, rounds, baseline, peers }) {
   await Promise.all([ensurePackage('rsync'), lab.up()]);
   await Promise.all(names.map((host) => lab.exec(host, 'apt-get -qy install rsync python3-psycopg2', 300)));
-  const { build, verify, withTsPlay, withAnsible } = await createProject(lab, temp);
+  const { build, verify, withTsPlay, withAnsible } = await createProject(lab, temp, baseline);
   /** @param {Deploy} deploy */
   const newRelease = async (deploy) => {
     await build();
