@@ -2,7 +2,7 @@
 %% it, and its mirrored queues confirm messages that its next restart discards. This loop does what that
 %% setting does in any other partition.
 -module(rejoin_loop).
--export([start/1, stop/0, watch/0, has_majority/3]).
+-export([start/1, stop/0, watch/0, has_majority/3, is_sync_stuck/1]).
 
 %% Starts the loop, in place of one that runs.
 start(Version) ->
@@ -43,10 +43,25 @@ look() ->
         Pause ->
             Ref = monitor(process, Pause),
             clients:close(),
-            receive {'DOWN', Ref, _, _, _} -> ok end,
+            await_pause(Ref),
             rabbit:is_running() andalso resume(),
             {stopped, {started, _}} = {rabbit_boot_state:get(), init:get_status()},
             start_again()
+    end.
+
+%% The boot after a pause waits until Erlang's `global` has synchronized with all peers. If a first attempt to
+%% reconnect has timed out, that may never happen. Mnesia is connected by then, so only a new VM is safe.
+await_pause(Ref) ->
+    receive {'DOWN', Ref, _, _, _} -> ok
+    after 5000 ->
+        _ = (catch rabbit_boot_state:get() =:= booting andalso is_sync_stuck(20000) andalso halt_for_restart()),
+        await_pause(Ref)
+    end.
+
+is_sync_stuck(Timeout) ->
+    {Sync, Ref} = spawn_monitor(fun() -> global:sync() end),
+    receive {'DOWN', Ref, _, _, _} -> false
+    after Timeout -> demonitor(Ref, [flush]), exit(Sync, kill), true
     end.
 
 %% The start has ended maintenance mode without systemd, so the drop-in file of drain.ts had no effect.
@@ -80,13 +95,14 @@ rejoin() ->
     rabbit:stop(),
     rabbit:start().
 
-%% After a pause, RabbitMQ tries once to start. If that fails, the application may never start again in this
-%% VM. An orderly stop of such a VM hangs, so it is halted, after a second for the log.
+%% After a pause, RabbitMQ tries once to start. If that fails, the application may never start again in this VM.
 start_again() ->
+    halt_for_restart() orelse rabbit:start().
+
+%% An orderly stop of such a VM hangs, so it is halted, after a second for the log. Returns false if systemd
+%% would not start it again.
+halt_for_restart() ->
     logger:warning("ts-play: the broker did not start after its pause, and starts again"),
     Unit = string:lexemes(os:cmd("systemctl show -p Restart,ActiveState rabbitmq-server"), "\n"),
     Restarts = lists:member("Restart=on-failure", Unit) orelse lists:member("Restart=always", Unit),
-    case Restarts andalso lists:member("ActiveState=active", Unit) of
-        true -> timer:sleep(1000), halt(1);
-        false -> rabbit:start()
-    end.
+    Restarts andalso lists:member("ActiveState=active", Unit) andalso begin timer:sleep(1000), halt(1) end.

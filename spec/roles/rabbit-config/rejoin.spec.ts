@@ -95,4 +95,12 @@ describe('the rejoin loop', () => {
     const said = erl('-eval', `${definitionsOf([id])}Me = node(), io:format("~0p", [[${calls}]]), halt().`);
     assert.deepEqual(JSON.parse(said), Object.values(cases));
   });
+
+  it("notices when Erlang's global name server never finishes its synchronization", () => {
+    const id = 'rejoin_loop:is_sync_stuck';
+    const isStuck = variableOf(id);
+    const steps = `Before = ${isStuck}(60000), sys:suspend(global_name_server), After = ${isStuck}(100)`;
+    const said = erl('-eval', `${definitionsOf([id])}${steps}, io:format("~0p", [[Before, After]]), halt().`);
+    assert.deepEqual(JSON.parse(said), [false, true]);
+  });
 });
