@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type RoleHost, Secret, type StepContext, secret, type Task } from '../../../lib/index.ts';
-import { askBroker, type Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { askBootedBroker, askBroker, type Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/cookie.ts';
 import { erlangCookie } from '../../../roles/erlang-cookie/index.ts';
 import { answer, defaultsOf, down, known, running } from '../domain/rabbitmq/nodes.ts';
@@ -14,7 +14,9 @@ function host(name: string, vars: Partial<Vars> = {}): RoleHost<Vars> {
 
 /** The answer of a host to a query for its broker or its cookie. */
 const answerOf = (fact: string, cookie: string, node: Snapshot) =>
-  fact === askBroker.name ? answer(node) : { code: 0, stdout: cookie, stderr: '' };
+  [askBroker.name, askBootedBroker.name].includes(fact)
+    ? answer(node)
+    : { code: 0, stdout: cookie, stderr: '' };
 
 /** The tasks of each host, given the cookies and brokers of the hosts. Brokers are empty by default. */
 async function layout(
