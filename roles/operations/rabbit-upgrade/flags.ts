@@ -37,7 +37,12 @@ export const featureFlagsType: TaskType<Record<never, never>, Flags | undefined>
     if (flags.versions.length > 1) return [];
     return flags.disabled.map((name) => ({ what: name, from: 'disabled', to: 'enabled' }));
   },
-  apply: (_want, changes) => lines(underLock, ...changes.map(({ what }) => writer.enableFeatureFlag(what))),
+  apply: (_want, changes) =>
+    lines(
+      underLock,
+      writer.awaitQueueVersions(),
+      ...changes.map(({ what }) => writer.enableFeatureFlag(what)),
+    ),
 };
 
 /** Enables all stable feature flags once all nodes have the same version. The next upgrade needs them. */

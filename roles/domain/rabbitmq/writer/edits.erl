@@ -34,6 +34,7 @@ edit(#{<<"do">> := <<"tags">>, <<"user">> := User, <<"tags">> := Tags}, Me) ->
 edit(#{<<"do">> := <<"limits">>, <<"user">> := User, <<"limits">> := Limits}, Me) ->
     rabbit_auth_backend_internal:set_user_limits(User, Limits, Me);
 edit(#{<<"do">> := <<"enable">>, <<"flag">> := Flag}, _) ->
+    queue_versions:await(),
     rabbit_feature_flags:enable(binary_to_atom(Flag, utf8));
 edit(#{<<"do">> := <<"remove">>, <<"what">> := What} = Edit, Me) ->
     remove(What, maps:get(<<"vhost">>, Edit, none), maps:get(<<"name">>, Edit, none), Edit, Me).
