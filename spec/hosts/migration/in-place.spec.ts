@@ -74,7 +74,8 @@ describe('migrate-queues.ts on real brokers', function () {
 
   async function upgradeWithClients(): Promise<void> {
     const vhosts = SCALE === LARGE ? SCALE.vhosts : ['/'];
-    const workload = { ...WORKLOAD, vhosts, withoutTtl: true };
+    // RabbitMQ does not confirm these dead letters. rolling-faults tests how a restart protects them.
+    const workload = { ...WORKLOAD, vhosts, withoutTtl: true, withoutRejects: true };
     const ledger = await underWorkload(workload, async () => void (await succeeds('upgrade-rolling')));
     console.log(`      ${summary(ledger)}`);
     assertNothingLost(ledger, workload);
