@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { until } from '../../support/polling.ts';
 import { backends, PROXIES, underLoad, vipHolders } from './cluster.ts';
 import { on, type Played, troubles } from './lab.ts';
 import { assertRejected, assertUnchanged } from './outcomes.ts';
@@ -6,6 +7,7 @@ import { assertAllInService, gateReasons, run } from './rolling.ts';
 
 /** It is a broker and a proxy, and the host through which site.ts changes the cluster. */
 const HOST = 'hadoop001';
+const OUT_OF_SERVICE = /^(DRAIN|DOWN)/;
 
 async function succeeds(name: string, ...args: readonly string[]): Promise<Played> {
   const played = await run(name, args);
@@ -19,7 +21,12 @@ async function assertDrained(): Promise<void> {
     'inactive\nactive',
   );
   assert.deepEqual(await vipHolders(), ['hadoop002']);
-  for (const proxy of PROXIES) assert.match((await backends(proxy))[HOST] ?? '', /^(DRAIN|DOWN)/, proxy);
+  for (const proxy of PROXIES) {
+    const state = async () => (await backends(proxy))[HOST] ?? '';
+    // After a reboot, the host's own HAProxy has no clients, and needs some health checks to notice the closed port.
+    if (proxy === HOST) await until(state, (now) => OUT_OF_SERVICE.test(now), 60);
+    else assert.match(await state(), OUT_OF_SERVICE, proxy);
+  }
 }
 
 /** Adds tests of drain.ts and undrain.ts, for a lab on which site.ts has built the cluster. @param isThorough also changes the drained host */

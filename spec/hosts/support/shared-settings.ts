@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { BROKERS, mainPids, STATS_PORT, underLoad, untilBackendsUp } from './cluster.ts';
+import { BROKERS, mainPids, underLoad, untilBackendsUp } from './cluster.ts';
 import { on, type Played, site, troubles } from './lab.ts';
 import { assertKilled, assertRejected, assertUnchanged } from './outcomes.ts';
 
@@ -9,8 +9,8 @@ const PORT = given({ haproxy_backend_port: 5680, rabbit_config_listeners: ['5680
 const HEADER = given({ haproxy_proxy_protocol: true, rabbit_config_proxy_protocol: true });
 /** The broker boots, but no proxy on another host reaches it. */
 const LOCAL = given({ haproxy_backend_port: 5680, rabbit_config_listeners: ['127.0.0.1:5680'] });
-/** HAProxy has that port on the first broker's host. */
-const TAKEN = given({ rabbit_config_listeners: ['5672', String(STATS_PORT)] });
+/** sshd has that port, and the inventory does not say so. */
+const TAKEN = given({ rabbit_config_listeners: ['5672', '22'] });
 
 const NO_LOGIN = given({ rabbit_config_settings: { 'auth_mechanisms.1': 'AMQPLAIN' } });
 const ALARM = given({ rabbit_config_settings: { 'vm_memory_high_watermark.absolute': '1MB' } });
@@ -76,7 +76,7 @@ export function describeFailedSettings(): void {
         await assertKilled(site(TAKEN, { onLine }));
         return site(TAKEN);
       };
-      await takenBack(killed, /did not start.*8100/);
+      await takenBack(killed, /did not start.*\b22\b/);
     });
 
     it('are taken back if a login no longer works', () =>
