@@ -1,6 +1,6 @@
 %% Guards the feature flag rabbitmq_4.0.0. With that flag, channels send commands that the state machine of
-%% RabbitMQ 3.x does not know: a quorum queue that still runs it confirms and drops messages, and crashes for
-%% good when a consumer subscribes. A queue switches some seconds after all its members have been upgraded.
+%% RabbitMQ 3.x does not know: a quorum queue that still runs it confirms and drops messages, and crashes
+%% permanently when a consumer subscribes. A queue switches some seconds after all its members are upgraded.
 %% See https://github.com/rabbitmq/rabbitmq-server/issues/17504.
 -module(queue_versions).
 -export([await/0, await_for/1]).
