@@ -81,7 +81,7 @@ async function runParts() {
     return;
   }
   // The first start of a lab also uses apt, which allows only one process.
-  if (local.length > 0) getPrograms(local);
+  if (local.length + waiting.length > 0) getPrograms([...local, ...waiting]);
   const runLab = async (/** @type {string} */ lab) => {
     for (let file = waiting.shift(); file !== undefined; file = waiting.shift())
       record(await runOnLab(file, lab));

@@ -78,7 +78,8 @@ export function getPrograms(files) {
   const names = files.map(specName);
   if (names.includes('browser')) getChromium(root);
   if (names.includes('alerts') || names.includes('fronts')) getPrometheus(root);
-  getAnsible();
+  // Labs install system packages anyway. The specs without hosts are skipped instead, which only CI forbids.
+  if (names.includes('task-types') || process.env['CI']) getAnsible();
   if (files.every(needsHosts)) return;
   for (const get of [getSshd, getSudo, getShells, getShellcheck, getErlang]) get(root);
 }
