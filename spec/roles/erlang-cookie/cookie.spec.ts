@@ -58,13 +58,17 @@ inEveryShell('the Erlang cookie', (box) => {
       .filter(([name, verb]) => name === 'systemctl' && verb !== 'show' && verb !== 'is-active')
       .map(([, verb]) => verb);
   const seen = (verb: string) => readFileSync(box().path(`cookie-at-${verb}`), 'utf8').trim();
+  /** Replaces the file, because only root can write to a read-only file. */
+  const restoreOldCookie = () => {
+    rmSync(file(), { force: true });
+    writeFileSync(file(), `${OLD}\n`, { mode: 0o400 });
+  };
 
   // The spec replaces the tools for owners and systemd, which is not possible in every sandbox.
   if (!box.canReplaceTools) return;
   beforeEach(() => {
     machine(box());
-    writeFileSync(file(), `${OLD}\n`);
-    chmodSync(file(), 0o400);
+    restoreOldCookie();
   });
 
   it('is replaced while the broker is stopped', async () => {
@@ -167,7 +171,7 @@ inEveryShell('the Erlang cookie', (box) => {
 
   it('does not start a broker that was stopped before', async () => {
     for (const state of ['inactive', 'failed']) {
-      writeFileSync(file(), OLD);
+      restoreOldCookie();
       writeFileSync(box().path('unit'), state);
       await converge(box(), task);
       assert.deepEqual(verbs(), []);
@@ -220,7 +224,7 @@ inEveryShell('the Erlang cookie', (box) => {
     assert.deepEqual(whats((await converge(box(), task)).changes), ['cookie']);
     assert.ok(!existsSync(marker()));
     writeFileSync(`${folder}/rabbit_serial`, '1.');
-    writeFileSync(file(), OLD);
+    restoreOldCookie();
     writeFileSync(box().path('unit'), 'active');
     const { reply } = await applyOnce(box(), task);
     assert.match(reply?.stderr ?? '', /It may contain data, so nothing was changed/);
