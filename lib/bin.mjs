@@ -20,6 +20,7 @@ if (args.length === 1 && (args[0] === '--version' || args[0] === '-V')) {
 }
 
 async function launch() {
+  if (args[0] === 'demo') (await import('./launch/demo-check.mjs')).checkDemo(args.slice(1));
   const { prepareClone } = await import('./launch/setup.mjs');
   await prepareClone();
   const { start } = await import('./launch/start.mjs');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { link, type Task, tree } from '../../lib/index.ts';
-import { eachWorld, withBusyBox } from './world.ts';
+import { eachWorld, itWithBusyBox, withBusyBox } from './world.ts';
 
 describe('undo with BusyBox', () => {
   const world = eachWorld();
@@ -19,17 +19,17 @@ describe('undo with BusyBox', () => {
     'a loop': 'loop',
     'a path below a file': 'g/x',
   }))
-    it(`restores a file that was replaced by a link to ${target}`, async () => {
+    itWithBusyBox(`restores a file that was replaced by a link to ${target}`, async () => {
       world().sh('mkdir d; ln -s loop loop; echo old | tee f g');
       await assertRestored(link({ path: world().at('f'), to, force: true }));
     });
 
-  it('restores a link that was changed from a directory to a file', async () => {
+  itWithBusyBox('restores a link that was changed from a directory to a file', async () => {
     world().sh('mkdir d; touch f; ln -s d current');
     await assertRestored(link({ path: world().at('current'), to: 'f' }));
   });
 
-  it('restores a file that a task removed together with its directory', async () => {
+  itWithBusyBox('restores a file that a task removed together with its directory', async () => {
     world().sh('mkdir -p ../source app/d; touch ../source/new; echo old >app/d/f');
     await assertRestored(tree({ source: `${world().top}/source`, path: world().at('app'), delete: true }));
   });

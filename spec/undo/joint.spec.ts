@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { file, sh } from '../../lib/index.ts';
-import { eachWorld, type Played, rewriting, withBusyBox } from './world.ts';
+import { eachWorld, itWithBusyBox, type Played, rewriting, withBusyBox } from './world.ts';
 
 describe('many adjacent file tasks', () => {
   const world = eachWorld();
@@ -35,7 +35,7 @@ describe('many adjacent file tasks', () => {
       assert.equal(world().state(), joint);
     });
 
-  it('work with BusyBox', async () => {
+  itWithBusyBox('work with BusyBox', async () => {
     world().sh('mkdir sub');
     const played = await world().change(tasks(), {
       scripts: true,

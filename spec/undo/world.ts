@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,6 +21,15 @@ import { quote } from '../../lib/util/sh.ts';
 export type Replacements = readonly (readonly [string, string])[];
 
 export const IS_ROOT = process.getuid?.() === 0;
+
+const BUSYBOX = process.env['TS_PLAY_BUSYBOX'] ?? 'busybox';
+export const HAS_BUSYBOX = spawnSync(BUSYBOX, ['true']).status === 0;
+
+/** Declares a test that is skipped, with the reason, on a machine without BusyBox. */
+export function itWithBusyBox(title: string, test: Mocha.AsyncFunc): void {
+  if (HAS_BUSYBOX) it(title, test);
+  else it.skip(`${title}: BusyBox is not installed`);
+}
 
 type Options = Partial<RunOptions>;
 
@@ -161,7 +170,7 @@ export function busyBox(world: World, others: readonly string[] = []): Replaceme
   const bin = join(world.top, 'busybox');
   if (!existsSync(bin)) {
     const locate = (name: string) => world.sh(`command -v ${quote(name)}`);
-    const program = locate(process.env['TS_PLAY_BUSYBOX'] ?? 'busybox');
+    const program = locate(BUSYBOX);
     mkdirSync(bin);
     for (const name of world.sh(`${quote(program)} --list`).split('\n'))
       symlinkSync(program, join(bin, name));

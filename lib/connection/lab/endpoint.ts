@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
 import { PlayError } from '../../util/errors.ts';
+import { requireLabAccess } from './access.ts';
 import { labAddress, nameOption } from './names.ts';
 import { labPaths } from './paths.ts';
 import { askRelay } from './relay-client.ts';
-import { requireMachine } from './require-machine.ts';
 
 /** Gives this process, which is outside of a lab's network, access to the lab's hosts. */
 export interface LabEndpoint {
@@ -25,7 +25,7 @@ export interface LabEndpoint {
  * run labs.
  */
 export function labEndpoint(name: string): LabEndpoint {
-  requireMachine();
+  requireLabAccess();
   const lab = labPaths(name);
   if (!existsSync(lab.relaySocket)) throw notUp(name, 'unreachable');
   return {

@@ -1,8 +1,8 @@
 import { readdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { requireLabAccess } from '../../connection/lab/access.ts';
 import { notUp } from '../../connection/lab/endpoint.ts';
 import { hostNames } from '../../connection/lab/names.ts';
 import { type LabPaths, labPaths, labsFolder } from '../../connection/lab/paths.ts';
-import { requireMachine } from '../../connection/lab/require-machine.ts';
 import type { Profile } from './image/profile.ts';
 import type { Release } from './image/recipe.ts';
 
@@ -53,7 +53,7 @@ export interface Lab extends Description {
 
 /** @throws PlayError when no such lab is up. */
 export async function existingLab(name: string): Promise<Lab> {
-  requireMachine();
+  requireLabAccess();
   const paths = labPaths(name);
   const description = await readDescription(paths);
   if (description === undefined) throw notUp(name, 'input');

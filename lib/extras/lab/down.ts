@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
+import { requireLabAccess } from '../../connection/lab/access.ts';
 import { type LabPaths, labPaths } from '../../connection/lab/paths.ts';
-import { requireMachine } from '../../connection/lab/require-machine.ts';
 import { killHost } from './host.ts';
 import { endCgroup, labCgroup, removeCgroup } from './machine/cgroup.ts';
 import { withLock } from './machine/lock.ts';
@@ -14,7 +14,7 @@ import { removeLabNetwork } from './network/network.ts';
  * its description, which may be missing. Returns false when there was no lab.
  */
 export async function labDown(name: string): Promise<boolean> {
-  requireMachine();
+  requireLabAccess();
   const lab = labPaths(name);
   const existed = existsSync(lab.state) || existsSync(lab.run);
   await withLock(lab.lock, 300, async () => {

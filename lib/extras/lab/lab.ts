@@ -17,6 +17,7 @@ import { ensureLoginKey } from './keys.ts';
 import { startDetached } from './machine/command.ts';
 import { withLock } from './machine/lock.ts';
 import { allowManyWatches, prepareMachine } from './machine/machine.ts';
+import { probeMachine } from './machine/probe.ts';
 import { until } from './machine/process.ts';
 import { makeLabNetwork, setLeg } from './network/network.ts';
 import type { Say } from './say.ts';
@@ -38,6 +39,8 @@ export interface UpOptions {
 /** Starts a lab, or the missing parts of it, and waits until every host answers SSH. */
 export async function labUp(options: UpOptions): Promise<void> {
   const lab = labPaths(options.name);
+  // A running lab needs no probe. Within `lab enter`, which hides the cgroups, the probe would fail.
+  if (!existsSync(lab.relaySocket)) await probeMachine();
   await prepareMachine(options.say);
   await withLock(
     lab.lock,

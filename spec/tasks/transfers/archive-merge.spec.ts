@@ -10,7 +10,7 @@ import {
   type Task,
 } from '../../../lib/index.ts';
 import { isSharedDirectory } from '../../../lib/tasks/transfers/archive/want.ts';
-import { eachWorld, IS_ROOT, rewriting, withBusyBox } from '../../undo/world.ts';
+import { eachWorld, IS_ROOT, itWithBusyBox, rewriting, withBusyBox } from '../../undo/world.ts';
 
 describe('the members of an archive', () => {
   const world = eachWorld();
@@ -76,22 +76,25 @@ describe('the members of an archive', () => {
     world().sh(`cd opt; find . -mindepth 1 ! -name '.ts-play*' | cut -c3- | sort | tr '\\n' ' '`);
 
   for (const shell of ['sh', 'BusyBox'])
-    it(`are removed if only the previous archive had them, unless they were modified (${shell})`, async () => {
-      const options = shell === 'sh' ? {} : { connect: async () => withBusyBox(world()) };
-      world().sh('mkdir -p ../v1; ln -s old ../v1/link');
-      await world().change(
-        [pack('v1', String.raw`bin/go old 'a\b *' edited lib/x/y data/old type`)],
-        options,
-      );
-      world().sh('cd opt; echo v9 >edited; touch -r old edited; touch data/new');
-      const [before, v2] = [world().state(), pack('v2', 'bin/go type/file')];
-      const { events } = await world().change([v2], { ...options, check: true });
-      assert.match(JSON.stringify(events), /"from":"unmodified obsolete members[^"]*","to":"removed"/);
-      await world().change([v2], options);
-      assert.equal(tree(), 'bin bin/go data data/new edited type type/file');
-      assert.equal((await world().undo({}, options)).exitCode, 0);
-      assert.equal(world().state(), before);
-    });
+    (shell === 'sh' ? it : itWithBusyBox)(
+      `are removed if only the previous archive had them, unless they were modified (${shell})`,
+      async () => {
+        const options = shell === 'sh' ? {} : { connect: async () => withBusyBox(world()) };
+        world().sh('mkdir -p ../v1; ln -s old ../v1/link');
+        await world().change(
+          [pack('v1', String.raw`bin/go old 'a\b *' edited lib/x/y data/old type`)],
+          options,
+        );
+        world().sh('cd opt; echo v9 >edited; touch -r old edited; touch data/new');
+        const [before, v2] = [world().state(), pack('v2', 'bin/go type/file')];
+        const { events } = await world().change([v2], { ...options, check: true });
+        assert.match(JSON.stringify(events), /"from":"unmodified obsolete members[^"]*","to":"removed"/);
+        await world().change([v2], options);
+        assert.equal(tree(), 'bin bin/go data data/new edited type type/file');
+        assert.equal((await world().undo({}, options)).exitCode, 0);
+        assert.equal(world().state(), before);
+      },
+    );
 
   it('are removed by the next archive of the same series, and by no other series', async () => {
     await world().change([pack('v1', 'app-v1/run', { series: 'app' })]);

@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { packagesLock } from '../../../connection/lab/paths.ts';
-import { requireMachine } from '../../../connection/lab/require-machine.ts';
 import { PlayError } from '../../../util/errors.ts';
 import type { Say } from '../say.ts';
 import { command } from './command.ts';
@@ -29,7 +28,6 @@ export function missingPackages(has: (program: string) => boolean, hasKeyring: b
 
 /** Installs the programs that the lab needs, if any are missing. */
 export async function prepareMachine(say: Say): Promise<void> {
-  requireMachine();
   const missing = missingHere();
   if (missing.length === 0) return;
   if (!isProgram('apt-get')) {
