@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { itInRest } from '../support/sample.ts';
 import { Workplace } from './command.ts';
 
 const HOSTS = `all:
@@ -35,7 +34,7 @@ describe('the checks before a run on 5,000 hosts', () => {
     return spawnSync(process.execPath, given, { ...options, encoding: 'utf8' });
   }
 
-  itInRest("don't keep the tasks of all hosts in memory", () => {
+  it("don't keep the tasks of all hosts in memory", () => {
     const { status, stdout, stderr } = inSmallHeap('web.mjs', '--list-tasks');
     assert.equal(status, 0, stderr);
     assert.match(stdout, /\/etc\/same.*\/etc\/5/s);

@@ -4,7 +4,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
 import { missingAnsible } from '../oracle/ansible.ts';
-import { itInRest } from '../support/sample.ts';
 import { Workplace } from './command.ts';
 
 /** Hides /proc and the tools that macOS lacks. Its /bin/sh is bash. */
@@ -69,7 +68,7 @@ export default { plays: [${plays.map((tasks, i) => `{ name: 'p${i}', hosts: 'all
     assert.deepEqual([status, read('log')], [0, 'ready\n'], output);
   });
 
-  itInRest('runs an Ansible playbook', function () {
+  it('runs an Ansible playbook', function () {
     if (missingAnsible()) this.skip();
     place.write({
       'site.yml': `- { hosts: localhost, gather_facts: false, tasks: [{ copy: { content: built, dest: ${place.path('log')} } }] }`,

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { itInRest } from '../support/sample.ts';
 import { Workplace } from './command.ts';
 
 /** Each host has files of its own. The variable `surprise` adds a script that claims to change nothing. */
@@ -86,20 +85,17 @@ describe('a plan', () => {
     assert.deepEqual([read('two.conf'), read('two.motd')], ['b=2\n', undefined]);
   });
 
-  itInRest(
-    'is not applied to a host that somebody has already changed, or that has other variables',
-    async () => {
-      await plan();
-      place.write({ 'one.motd': 'hello\n', 'hosts.yml': hosts("one: , two: { word: ' there' }") });
-      const { code, stdout } = await apply();
-      assert.equal(code, 2, stdout);
-      assert.match(stdout, /one\.motd": planned: .*; now: no change/);
-      assert.deepEqual(
-        [read('one.conf'), read('two.conf'), read('two.motd')],
-        [undefined, undefined, undefined],
-      );
-    },
-  );
+  it('is not applied to a host that somebody has already changed, or that has other variables', async () => {
+    await plan();
+    place.write({ 'one.motd': 'hello\n', 'hosts.yml': hosts("one: , two: { word: ' there' }") });
+    const { code, stdout } = await apply();
+    assert.equal(code, 2, stdout);
+    assert.match(stdout, /one\.motd": planned: .*; now: no change/);
+    assert.deepEqual(
+      [read('one.conf'), read('two.conf'), read('two.motd')],
+      [undefined, undefined, undefined],
+    );
+  });
 
   for (const limit of ['all', 'one'])
     it(`stays within its own limit with --limit ${limit}`, async () => {
@@ -124,7 +120,7 @@ describe('a plan', () => {
     assert.match(stdout, /the plan was already applied to this host/);
   });
 
-  itInRest('fails a host to which another plan was applied', async () => {
+  it('fails a host to which another plan was applied', async () => {
     await plan();
     const first = read('plan.json') ?? '';
     await plan();
@@ -148,7 +144,7 @@ describe('a plan', () => {
     assert.match(stderr, /the limit "three" matches no host of the plan/);
   });
 
-  itInRest('is applied to all its hosts with a wider limit', async () => {
+  it('is applied to all its hosts with a wider limit', async () => {
     place.write({ 'hosts.yml': hosts('one: , two: , three: ') });
     await plan('--limit', 'one,two');
     const { code } = await apply('--limit', 'all');
@@ -188,7 +184,7 @@ describe('a plan', () => {
     assert.equal(read('two.secret'), 'geheim7');
   });
 
-  itInRest('takes encrypted variables and the password file from the options of the plan', async () => {
+  it('takes encrypted variables and the password file from the options of the plan', async () => {
     place.write({ pass: 'pw\n', 'secrets.yml': 'db_password: geheim8\n' });
     const vault = ['--vault-password-file', 'pass'];
     assert.equal((await place.run('vault', 'encrypt', ...vault, 'secrets.yml')).code, 0);

@@ -4,7 +4,6 @@ import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
-import { itInRest } from '../support/sample.ts';
 
 const COPIED = [
   'lib',
@@ -50,7 +49,7 @@ describe('npm run new', function () {
     return text;
   }
 
-  itInRest('creates a task type, a role and a playbook whose specs pass', () => {
+  it('creates a task type, a role and a playbook whose specs pass', () => {
     ok('lib/dev/new.mjs', 'task', 'sample-line');
     ok('lib/dev/new.mjs', 'playbook', 'sample-book');
     ok('lib/dev/new.mjs', 'role', 'sample-role');

@@ -4,7 +4,7 @@ import { packageRoot } from '../../lib/util/package.ts';
 
 describe('npm test', () => {
   it('rejects a part together with a spec file', () => {
-    const args = ['spec/run.mjs', 'lint', 'spec/runner/host-specs.spec.ts'];
+    const args = ['spec/run.mjs', 'lint', 'spec/runner/table.spec.ts'];
     const { status, stderr } = spawnSync(process.execPath, args, { cwd: packageRoot, encoding: 'utf8' });
     assert.deepEqual([status, stderr], [1, 'lint cannot be combined with spec files: run them separately\n']);
   });
@@ -16,7 +16,7 @@ describe('npm test', () => {
         encoding: 'utf8',
       });
       assert.deepEqual([status, stdout], [1, '']);
-      assert.match(stderr, new RegExp(`there is no part ${words.at(-1)}\\n.* scale,`));
+      assert.match(stderr, new RegExp(`there is no part ${words.at(-1)}\\n.* site,`));
     }
   });
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
 
 const { withRecordedRuns } = await import(join(packageRoot, 'lib/dev/recorded-runs.mjs'));
 const { checksOf } = await import(join(packageRoot, 'spec/runner/checks.mjs'));
-const { HOST_SPECS, partsOf } = await import(join(packageRoot, 'spec/runner/parts.mjs'));
+const { chosenHostSpecs, partsOf } = await import(join(packageRoot, 'spec/runner/parts.mjs'));
 
 describe('the support matrix', () => {
   const row = (status: string) => `| 4.3 | <!-- runs: one, two -->${status}<!-- /runs --> |`;
@@ -21,10 +21,10 @@ describe('the support matrix', () => {
 
   const page = readFileSync(join(packageRoot, 'docs/reference/support.md'), 'utf8');
 
-  it('refers only to specs that `rest` records', () => {
+  it('refers only to specs that `full` records', () => {
     const recorded = [
-      ...checksOf(partsOf(['rest'])).map(({ name }: { name: string }) => name),
-      ...Object.keys(HOST_SPECS).filter((name) => HOST_SPECS[name].part !== 'ci'),
+      ...checksOf(partsOf(['full']), ['full']).map(({ name }: { name: string }) => name),
+      ...chosenHostSpecs(partsOf(['full']), ['full']).map((file: string) => basename(file, '.spec.ts')),
     ];
     const named = [...page.matchAll(/<!-- runs: (.+?) -->/g)].flatMap(([, names = '']) => names.split(', '));
     assert.ok(named.length > 0);

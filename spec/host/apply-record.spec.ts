@@ -115,7 +115,7 @@ function killGroup(id: number): void {
   }
 }
 
-for (const shell of shells('apply records')) {
+for (const shell of shells()) {
   describe(`an apply under ${shell.name}`, () => {
     let folder: string;
     let children: ChildProcess[];

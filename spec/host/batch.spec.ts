@@ -94,7 +94,7 @@ inside`,
   ['is only a comment', sh`# nothing`, { code: 0 }],
 ];
 
-for (const shell of shells('batches')) {
+for (const shell of shells()) {
   describe(`a batch under ${shell.name}`, () => {
     const under = (parts: readonly Part[]) =>
       framesOf([...shell.command, '-c', 'eval "$(cat)"'], batchScript(MARK, parts).reveal());

@@ -22,7 +22,7 @@ import { ends } from './processes.ts';
 
 const sum = (text: string) => createHash('sha256').update(text).digest('hex');
 
-for (const shell of shells('uploads')) {
+for (const shell of shells()) {
   describe(`uploads, under ${shell.name}`, () => {
     let folder: string;
     let owner: ChildProcess;

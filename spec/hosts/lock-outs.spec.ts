@@ -15,7 +15,6 @@ import {
   sysctl,
 } from '../../lib/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
-import { itInRest } from '../support/sample.ts';
 import { lab, on, tsPlay } from './support/lab.ts';
 import { folder } from './tasks/world.ts';
 import { describeServices, describeUsers } from './undo/guarantees.ts';
@@ -131,23 +130,21 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
   });
 
   it('revert a lock-out by sshd', () => locksOut({ tasks: [sshd('AllowUsers nobody')] }));
-  itInRest('revert a lock-out by a task that restarts sshd', () =>
+  it('revert a lock-out by a task that restarts sshd', () =>
     locksOut({
       tasks: [
         file({ path: SSHD, content: 'AllowUsers nobody\n' }),
         service({ name: 'ssh', state: 'restarted' }),
       ],
-    }),
-  );
+    }));
   it('revert a lock-out by sudoers', () =>
     locksOut({ tasks: [file({ path: '/etc/sudoers.d/ops', state: 'absent' })] }));
-  itInRest('revert a lock-out by PAM', () =>
-    locksOut({ within, tasks: [line({ path: '/etc/pam.d/sshd', line: 'account required pam_deny.so' })] }),
-  );
+  it('revert a lock-out by PAM', () =>
+    locksOut({ within, tasks: [line({ path: '/etc/pam.d/sshd', line: 'account required pam_deny.so' })] }));
   it('revert a lock-out by keys', () =>
     locksOut({ tasks: [authorizedKey({ user: 'ops', key: KEY, exclusive: true })] }));
 
-  itInRest('revert a lock-out by an address', async () => {
+  it('revert a lock-out by an address', async () => {
     const [device = '', address = ''] = (
       await on(HOST, "ip -4 -o addr show scope global | awk '{ print $2, $4 }'")
     ).split(' ');
@@ -187,7 +184,7 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
     await isOpen();
   });
 
-  itInRest('revert if the link is cut, and tell when it is back', async () => {
+  it('revert if the link is cut, and tell when it is back', async () => {
     const script = sh`echo cut; timeout 10 sh -c 'until ip link | grep -q NO-CARRIER; do sleep 0.1; done' || :`;
     let fault: Promise<unknown> | undefined;
     const tasks = [file({ path: SSHD, content: '# harmless\n' }, { notify: { name: 'wait', script } })];
@@ -231,7 +228,7 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
       await on(HOST, 'ufw disable; ufw delete allow 22/tcp; ufw delete allow 81/tcp');
     });
 
-    itInRest('revert a lock-out by its start', async () => {
+    it('revert a lock-out by its start', async () => {
       const rules = line({
         path: '/etc/ufw/before.rules',
         match: /^-A ufw-before-input -i lo /,
@@ -265,7 +262,7 @@ timeout 90 sh -c 'until firewall-cmd --state; do sleep 1; done'`,
 
     it('take back its rules', () => goesBack([firewall({ port: [80, 443] })], shows));
 
-    itInRest('revert a lock-out', async () => {
+    it('revert a lock-out', async () => {
       const zone = file(
         { path: '/etc/firewalld/zones/public.xml', content: '<zone target="DROP"/>\n' },
         { notify: { name: 'reload firewalld', script: sh`firewall-cmd --reload` } },
@@ -275,7 +272,7 @@ timeout 90 sh -c 'until firewall-cmd --state; do sleep 1; done'`,
       assert.equal(await on(HOST, shows), first);
     });
 
-    itInRest('restore its rules if the login after an undo fails', async () => {
+    it('restore its rules if the login after an undo fails', async () => {
       await recorded([firewall({ port: 8080 })]);
       const changed = await on(HOST, shows);
       const { said } = await undo({}, { within: 300, login: { user: 'nobody' } });

@@ -3,8 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
-import { leftOut } from '../support/left-out.ts';
-import { caseCount, IS_SAMPLE } from '../support/sample.ts';
+import { caseCount } from '../support/sample.ts';
 import { Ansible, missingAnsible } from './ansible.ts';
 import { unexplained } from './ask.ts';
 import type { Case } from './case.ts';
@@ -67,14 +66,12 @@ describe('the same answers as ansible-core', function () {
     });
   }
 
-  if (IS_SAMPLE) leftOut('the list of deliberate differences', 'a sample does not meet them all');
-  else
-    it('except for deliberate differences, all of which occur', () => {
-      assert.deepEqual(
-        deliberate.map(({ title }) => title).filter((title) => !seen.has(title)),
-        [],
-      );
-    });
+  it('except for deliberate differences, all of which occur', () => {
+    assert.deepEqual(
+      deliberate.map(({ title }) => title).filter((title) => !seen.has(title)),
+      [],
+    );
+  });
 
   for (const kind of kinds.filter((each) => !each.active)) {
     it(`not yet for ${kind.name}`, async () => {

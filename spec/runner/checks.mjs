@@ -5,13 +5,24 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeBundleCoverage } from './coverage.mjs';
+import { takeCpuSeconds } from './cpu-time.mjs';
 import { root } from './files.mjs';
 import { NODE_LINES, nodeLine } from './node-line.mjs';
 import { makeResult } from './results.mjs';
+import { tierOf } from './table.mjs';
+
+/** @import { Result } from './results.mjs' */
 
 const MAX_REASON_LENGTH = 300;
 
-/** @typedef {{ name: string, run: () => Promise<import('./results.mjs').Result> }} Check */
+/**
+ * @typedef {object} Check
+ * @property {string} name
+ * @property {() => Promise<Result>} run
+ * @property {boolean} [needsMicromamba]
+ * @property {boolean} [needsTarball] it waits for `npm pack`
+ * @property {boolean} [isExclusive] it runs specs, so no other check runs beside it
+ */
 
 /**
  * @param {string} name
@@ -23,6 +34,7 @@ function check(name, prepare) {
     console.log(`\n== ${name}`);
     const started = performance.now();
     const [command = '', ...args] = prepare();
+    takeCpuSeconds();
     const child = spawn(command, args, { stdio: ['inherit', 'inherit', 'pipe'] });
     let errors = '';
     child.stderr.on('data', (chunk) => {
@@ -34,7 +46,12 @@ function check(name, prepare) {
       (error) => [error.message],
     );
     const seconds = (performance.now() - started) / 1000;
-    return makeResult(name, { passed: failures.length === 0 ? 1 : 0, failures, seconds });
+    return makeResult(name, {
+      passed: failures.length === 0 ? 1 : 0,
+      failures,
+      seconds,
+      cpuSeconds: takeCpuSeconds(),
+    });
   };
   return { name, run };
 }
@@ -80,13 +97,15 @@ const CHECKS = {
   // The tarball that would be published: its files, and its types for ESM, CommonJS and bundlers.
   package: [
     PACK,
-    tool('content of the package', 'publint/src/cli.js', TARBALL, '--strict'),
-    check('types resolve', () => [
-      process.execPath,
-      'node_modules/@arethetypeswrong/cli/dist/index.js',
-      TARBALL,
-      ...(process.env['TS_PLAY_TEST_SAMPLE'] === 'true' ? ['--entrypoints', ...SAMPLE_ENTRY_POINTS] : []),
-    ]),
+    ...[
+      check('types resolve', () => [
+        process.execPath,
+        'node_modules/@arethetypeswrong/cli/dist/index.js',
+        TARBALL,
+        ...(process.env['TS_PLAY_TEST_TIER'] === 'full' ? [] : ['--entrypoints', ...SAMPLE_ENTRY_POINTS]),
+      ]),
+      tool('content of the package', 'publint/src/cli.js', TARBALL, '--strict'),
+    ].map((each) => ({ ...each, needsTarball: true })),
   ],
   lint: [
     tool('lint, format, floating promises', '@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.'),
@@ -99,24 +118,54 @@ const CHECKS = {
     tool('types of scripts with @ts-check', TSC, '-p', 'spec/tsconfig.scripts.json'),
     tool('types of code for browsers', TSC, '-p', 'lib/extras/html-report/client'),
   ],
-  scripts: [script('Python, shell scripts and workflows', 'spec/checks/scripts.mjs')],
+  scripts: [
+    { ...script('Python, shell scripts and workflows', 'spec/checks/scripts.mjs'), needsMicromamba: true },
+  ],
   api: [check('API reference', () => ['npm', 'run', '--silent', 'api'])],
-  'newest-ansible': [script('the newest Ansible', 'spec/checks/newest-ansible.mjs')],
-  repetitions: [script('all shells and random cases', 'spec/run.mjs', 'specs')],
+  'newest-ansible': [
+    {
+      ...script('the newest Ansible', 'spec/checks/newest-ansible.mjs'),
+      needsMicromamba: true,
+      isExclusive: true,
+    },
+  ],
 };
 
+export const CHECK_NAMES = Object.values(CHECKS).flatMap((checks) => checks.map(({ name }) => name));
+
 /**
- * The checks that the parts select. The quick specs show differences between versions of Node.js.
+ * The checks that the parts select. Other versions of Node.js run the specs of the ci tier that need no hosts.
  * @param {readonly string[]} parts
+ * @param {readonly string[]} tiers
  * @returns {readonly Check[]}
  */
-export function checksOf(parts) {
+export function checksOf(parts, tiers) {
   const given = parts.filter((word) => /^\d+$/.test(word));
   const versions = parts.includes('node') && given.length === 0 ? NODE_LINES : given;
   return [
-    ...Object.entries(CHECKS).flatMap(([part, checks]) => (parts.includes(part) ? checks : [])),
-    ...versions.map((version) =>
-      check(`Node.js ${version}`, () => [nodeLine(root, version), 'spec/run.mjs', 'quick', 'sample']),
+    ...Object.entries(CHECKS).flatMap(([part, checks]) =>
+      checks.filter(
+        ({ name }) => parts.includes(part) || (parts.includes('checks') && tiers.includes(tierOf(name))),
+      ),
     ),
+    ...versions.map((version) => ({
+      ...check(`Node.js ${version}`, () => [nodeLine(root, version), 'spec/run.mjs', 'specs', 'sample']),
+      isExclusive: true,
+    })),
   ];
+}
+
+/**
+ * Runs two checks at a time. The checks of the tarball stay in one lane, because their order matters.
+ * @param {readonly Check[]} checks
+ * @param {(result: Result) => void} record
+ */
+export async function runChecks(checks, record) {
+  const drain = async (/** @type {Check[]} */ waiting) => {
+    for (let next = waiting.shift(); next; next = waiting.shift()) record(await next.run());
+  };
+  const ordered = checks.filter((each) => each === PACK || each.needsTarball);
+  const others = checks.filter((each) => !ordered.includes(each) && !each.isExclusive);
+  await Promise.all([drain(ordered).then(() => drain(others)), drain(others)]);
+  await drain(checks.filter(({ isExclusive }) => isExclusive));
 }

@@ -8,7 +8,7 @@ describe('the comparison with the stored durations', () => {
   const stored = { lint: 30, site: 400, scale: 600, demo: 100 };
   const compare = (seconds: Record<string, number>) =>
     slowerParts(
-      Object.entries(seconds).map(([name, value]) => ({ name, seconds: value })),
+      Object.entries(seconds).map(([name, value]) => ({ name, cpuSeconds: value })),
       stored,
     );
 
@@ -18,8 +18,8 @@ describe('the comparison with the stored durations', () => {
 
   it('names a part that has become much slower, and a slow new part', () => {
     assert.deepEqual(compare({ lint: 30, site: 400, scale: 600, demo: 200, added: 90 }), [
-      'demo: 200 s, but spec/durations.json predicts 100 s',
-      'added: 90 s, but spec/durations.json predicts 5 s',
+      'demo: 200 s of CPU, but spec/durations.json predicts 100 s',
+      'added: 90 s of CPU, but spec/durations.json predicts 2 s',
     ]);
   });
 });

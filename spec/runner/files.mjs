@@ -1,7 +1,8 @@
 // @ts-check
 // Finds spec files. The runner names each one by the path of its source, relative to the root of the clone.
-import { readdirSync } from 'node:fs';
-import { basename, join, relative } from 'node:path';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const root = join(fileURLToPath(import.meta.url), '../../..');
@@ -9,20 +10,25 @@ export const root = join(fileURLToPath(import.meta.url), '../../..');
 /** @param {string} source */
 export const compiledPath = (source) => join(root, 'dist', source.replace(/\.ts$/, '.js'));
 
-/** @param {string} compiled */
-export const sourcePath = (compiled) => relative(join(root, 'dist'), compiled).replace(/\.js$/, '.ts');
-
 /** @param {string} source */
 export const specName = (source) => basename(source, '.spec.ts');
 
 /** @param {string} source */
 export const needsHosts = (source) => source.startsWith('spec/hosts/');
 
-/** All specs that were compiled. */
+/** The specs in these directories belong to example projects. */
+const FIXTURES = ['spec/packages/', 'spec/compat/fixtures/'];
+
 export function specFiles() {
-  const directory = join(root, 'dist/spec');
-  return readdirSync(directory, { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.spec.js'))
-    .map((file) => sourcePath(join(directory, file)))
+  return readdirSync(join(root, 'spec'), { recursive: true, encoding: 'utf8' })
+    .map((file) => `spec/${file}`)
+    .filter((file) => file.endsWith('.spec.ts') && !FIXTURES.some((directory) => file.startsWith(directory)))
     .sort();
+}
+
+/** Creates a directory that is removed when the runner exits. */
+export function temporaryDirectory(parent = tmpdir()) {
+  const directory = mkdtempSync(join(parent, 'ts-play-tests-'));
+  process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
+  return directory;
 }

@@ -1,85 +1,81 @@
 // @ts-check
-// Runs spec files with Mocha, and measures each file.
-import { join } from 'node:path';
-import { getAnsible } from './get-ansible.mjs';
-import { getChromium } from './get-chromium.mjs';
-import { getErlang } from './get-erlang.mjs';
-import { getPrometheus } from './get-prometheus.mjs';
-import { getShellcheck } from './get-shellcheck.mjs';
-import { getShells } from './get-shells.mjs';
-import { getSshd } from './get-sshd.mjs';
-import { getSudo } from './get-sudo.mjs';
-import './source-maps.mjs';
-import { compiledPath, needsHosts, root, sourcePath, specName } from './files.mjs';
+// The main module of a worker process. It runs each spec file that worker.mjs sends, and replies with the result.
+import { pathToFileURL } from 'node:url';
+import Mocha from 'mocha';
+import { takeCpuSeconds } from './cpu-time.mjs';
+import { compiledPath } from './files.mjs';
 import { makeResult, recordSkip, timeLine } from './results.mjs';
+import { fragmentsOf, tierOf, unmatchedFragments } from './table.mjs';
 
+/** @import { Tier } from '../tiers.mjs' */
 /** @import { Result } from './results.mjs' */
 
 const MAX_REASON_LENGTH = 500;
 
-/**
- * With several jobs, each file shows its output when it has ended.
- * @param {readonly string[]} files
- * @param {{ jobs?: number }} options
- * @returns {Promise<Result[]>}
- */
-export async function runMocha(files, { jobs = 1 } = {}) {
-  getPrograms(files);
-  // A fresh clone has no packages yet when this module is loaded.
-  const { default: Mocha } = await import('mocha');
-  const parallel = jobs > 1 && files.length > 1;
-  const require = ['source-maps.mjs', 'root-hooks.mjs'].map((name) => join(root, 'spec/runner', name));
-  const mocha = new Mocha({ timeout: 300_000, reporter: 'spec', forbidOnly: true, parallel, jobs, require });
-  for (const file of files) mocha.addFile(compiledPath(file));
-  if (!parallel) await mocha.loadFilesAsync();
-  /** @type {Map<string, Result>} */
-  const results = new Map();
-  await new Promise((resolve) => collect(mocha.run(resolve), results));
-  for (const result of results.values()) console.log(timeLine(result));
-  return [...results.values()];
+process.setSourceMapsEnabled(true);
+// Workers and separate test runs change this machine side by side, so each process has its own leases.
+process.env['TS_PLAY_APPLY_NAME'] = `tsp${process.pid}`;
+// Programs that specs start run the bundle, which would count as a whole. The library needs the variable to exist.
+if (process.env['NODE_V8_COVERAGE']) process.env['NODE_V8_COVERAGE'] = '';
+
+// Exit explicitly, so that a leftover handle can't keep the process alive.
+process.on('disconnect', () => process.exit(0));
+process.on('message', (/** @type {{ file: string, tiers: Tier[] }} */ { file, tiers }) => {
+  runFile(file, tiers).then(
+    (result) => process.send?.(result),
+    (error) => {
+      console.error(error);
+      process.send?.(makeResult(file, { failures: [reasonOf(error)] }));
+    },
+  );
+});
+
+/** @type {(file: string, tiers: readonly Tier[]) => Promise<Result>} */
+async function runFile(file, tiers) {
+  const started = performance.now();
+  const mocha = new Mocha({ timeout: 300_000, reporter: 'spec', forbidOnly: true });
+  await mocha.addFile(compiledPath(file)).loadFilesAsync();
+  const titles = selectTests(mocha.suite, (title) => tiers.includes(tierOf(file, title)));
+  const matched = fragmentsOf(file).filter(({ text }) => titles.some((title) => title.includes(text)));
+  const result = makeResult(file, { matched, failures: unmatchedFragments((key) => key === file, matched) });
+  await new Promise((resolve) => collect(mocha.run(resolve), result));
+  mocha.dispose();
+  // Warnings about scripts that no run has reported would otherwise appear in the next file.
+  const { scriptWarnings } = await import(pathToFileURL(compiledPath('lib/util/shell/warnings.ts')).href);
+  scriptWarnings();
+  result.seconds = (performance.now() - started) / 1000;
+  result.cpuSeconds = takeCpuSeconds();
+  console.log(timeLine(result));
+  return result;
 }
 
 /**
- * @param {Mocha.Runner} runner
- * @param {Map<string, Result>} results by file
+ * Removes the tests that are not selected. Mocha runs no hook of a suite that has no tests.
+ * @param {Mocha.Suite} suite
+ * @param {(title: string) => boolean} isSelected
+ * @returns {string[]} the full titles of all tests, including the removed tests
  */
-function collect(runner, results) {
-  const resultOf = (/** @type {Mocha.Runnable} */ { file }) => {
-    const name = file ? sourcePath(file) : 'outside of a test';
-    const result = results.get(name) ?? makeResult(name);
-    results.set(name, result);
-    return result;
-  };
-  const secondsOf = (/** @type {Mocha.Runnable} */ { duration }) => (duration ?? 0) / 1000;
-  runner.on('pass', (test) => {
-    resultOf(test).passed += 1;
-    resultOf(test).seconds += secondsOf(test);
+function selectTests(suite, isSelected) {
+  const titles = suite.tests.map((test) => test.fullTitle());
+  suite.tests = suite.tests.filter((test) => isSelected(test.fullTitle()));
+  return [...titles, ...suite.suites.flatMap((inner) => selectTests(inner, isSelected))];
+}
+
+/** @type {(runner: Mocha.Runner, result: Result) => void} */
+function collect(runner, result) {
+  runner.on('pass', () => {
+    result.passed += 1;
   });
-  runner.on('fail', (test, error) => {
-    // The lines after the first one have the actual and the expected value.
-    const reason = String(error?.message ?? error)
-      .replaceAll(/\s+/g, ' ')
-      .slice(0, MAX_REASON_LENGTH);
-    resultOf(test).failures.push(`${test.fullTitle()}: ${reason}`);
-    resultOf(test).seconds += secondsOf(test);
-  });
-  runner.on('pending', (test) => recordSkip(resultOf(test), test.fullTitle()));
-  runner.on('hook end', (hook) => {
-    resultOf(hook).seconds += secondsOf(hook);
-    resultOf(hook).setupSeconds += secondsOf(hook);
+  runner.on('fail', (test, error) => result.failures.push(`${test.fullTitle()}: ${reasonOf(error)}`));
+  runner.on('pending', (test) => recordSkip(result, test.fullTitle()));
+  runner.on('hook end', ({ duration = 0 }) => {
+    result.setupSeconds += duration / 1000;
   });
 }
 
-/**
- * Provides the programs that the specs need and that this machine may lack.
- * @param {readonly string[]} files
- */
-export function getPrograms(files) {
-  const names = files.map(specName);
-  if (names.includes('browser')) getChromium(root);
-  if (names.includes('alerts') || names.includes('fronts')) getPrometheus(root);
-  // Labs install system packages anyway. The specs without hosts are skipped instead, which only CI forbids.
-  if (names.includes('task-types') || process.env['CI']) getAnsible();
-  if (files.every(needsHosts)) return;
-  for (const get of [getSshd, getSudo, getShells, getShellcheck, getErlang]) get(root);
+/** Joins the lines of a message, because the later lines have the actual and the expected value. @param {Error | undefined} error */
+function reasonOf(error) {
+  return String(error?.message ?? error)
+    .replaceAll(/\s+/g, ' ')
+    .slice(0, MAX_REASON_LENGTH);
 }

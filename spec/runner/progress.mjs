@@ -1,25 +1,47 @@
 // @ts-check
-// Remembers what `npm test -- rest` has passed, so that an interrupted or failed run can continue.
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+// Remembers what `npm test -- full` has passed, so that an interrupted or failed run can continue.
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { needsHosts, root } from './files.mjs';
 
 /** @import { Result } from './results.mjs' */
 
-const VERSION = 1;
+const VERSION = 2;
+const SOURCE_DIRECTORIES = ['docs', 'inventory', 'lib', 'playbooks', 'roles', 'spec'];
+/** The run itself writes these files. */
+const OUTPUTS = ['docs/api/', 'spec/last-runs.json'].map((path) => join(root, path));
 
 export class Progress {
   #path;
+  #source = sourceHash();
 
   /** @param {string} path the file with the progress */
   constructor(path) {
     this.#path = path;
   }
 
-  /** @returns {Result[]} what has passed so far */
+  /**
+   * What has passed so far. After a change of the source, only the specs on real hosts are kept, because they take hours.
+   * @returns {(Result & { source: string })[]}
+   */
   read() {
     if (!existsSync(this.#path)) return [];
+    /** @type {{ version: number, results: (Result & { source: string })[] }} */
     const { version, results } = JSON.parse(readFileSync(this.#path, 'utf8'));
-    return version === VERSION ? results : [];
+    return version === VERSION
+      ? results.filter(({ name, source }) => source === this.#source || needsHosts(name))
+      : [];
+  }
+
+  /** Names each result that the present source has not produced. */
+  warnings() {
+    return this.read()
+      .filter(({ source }) => source !== this.#source)
+      .map(
+        ({ name, note }) =>
+          `OTHER SOURCE: ${name} passed before the latest change (${note}); \`npm test -- full afresh\` repeats it`,
+      );
   }
 
   /**
@@ -29,7 +51,7 @@ export class Progress {
    */
   add(result, commit) {
     if (result.failures.length > 0 || result.passed === 0) return;
-    const results = [...this.read(), { ...result, note: `earlier run, at ${commit}` }];
+    const results = [...this.read(), { ...result, source: this.#source, note: `earlier run, at ${commit}` }];
     mkdirSync(dirname(this.#path), { recursive: true });
     writeFileSync(`${this.#path}.new`, JSON.stringify({ version: VERSION, results }));
     renameSync(`${this.#path}.new`, this.#path);
@@ -38,4 +60,19 @@ export class Progress {
   clear() {
     rmSync(this.#path, { force: true });
   }
+}
+
+function sourceHash() {
+  const top = readdirSync(root, { withFileTypes: true });
+  const nested = top
+    .filter(({ name }) => SOURCE_DIRECTORIES.includes(name))
+    .flatMap(({ name }) => readdirSync(join(root, name), { recursive: true, withFileTypes: true }));
+  // Other files at the top, such as the log of this run, are no source.
+  const files = [...top.filter(({ name }) => /\.(json|md)$/.test(name)), ...nested]
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name))
+    .filter((file) => !OUTPUTS.some((output) => file.startsWith(output)));
+  const hash = createHash('sha256');
+  for (const file of files.sort()) hash.update(`\0${file}\0`).update(readFileSync(file));
+  return hash.digest('hex');
 }

@@ -9,6 +9,8 @@
  * @property {string[]} failures one line for each failure
  * @property {number} seconds including the set-up
  * @property {number} setupSeconds the time in hooks, such as `before` and `after`
+ * @property {number} cpuSeconds including child processes, but not the hosts of a lab
+ * @property {{ key: string, text: string }[]} [matched] the title fragments of spec/tiers.mjs that the file has
  * @property {string} [note] shown in the last column of the table
  */
 
@@ -21,7 +23,7 @@ const FAST_SECONDS = 5;
  * @returns {Result}
  */
 export function makeResult(name, fields = {}) {
-  return { name, passed: 0, skipped: 0, failures: [], seconds: 0, setupSeconds: 0, ...fields };
+  return { name, passed: 0, skipped: 0, failures: [], seconds: 0, setupSeconds: 0, cpuSeconds: 0, ...fields };
 }
 
 /**
@@ -30,16 +32,24 @@ export function makeResult(name, fields = {}) {
  * @param {readonly Result[]} results
  * @returns {Result}
  */
-export function total(name, results) {
+function total(name, results) {
   const sum = makeResult(name);
   for (const result of results) {
     sum.passed += result.passed;
     sum.skipped += result.skipped;
     sum.seconds += result.seconds;
     sum.setupSeconds += result.setupSeconds;
+    sum.cpuSeconds += result.cpuSeconds;
+    if (result.note) sum.note = result.note;
     sum.failures.push(...result.failures);
   }
   return sum;
+}
+
+/** Adds up the results of a file whose tests ran in different phases. @param {readonly Result[]} results */
+export function mergeByName(results) {
+  const resultsOf = (/** @type {string} */ name) => results.filter((result) => result.name === name);
+  return [...new Set(results.map(({ name }) => name))].map((name) => total(name, resultsOf(name)));
 }
 
 /**
@@ -53,21 +63,21 @@ export function recordSkip(result, title) {
 }
 
 /** @param {Result} result */
-export function timeLine({ name, seconds, setupSeconds }) {
-  return `(${name}: ${seconds.toFixed(1)} s, including ${setupSeconds.toFixed(1)} s of set-up)`;
+export function timeLine({ name, seconds, setupSeconds, cpuSeconds }) {
+  return `(${name}: ${seconds.toFixed(1)} s, including ${setupSeconds.toFixed(1)} s of set-up; ${cpuSeconds.toFixed(1)} s of CPU)`;
 }
 
 /**
  * A table with the slowest results first, then each failure, and the totals in the last line.
  * @param {readonly Result[]} results
  * @param {number} seconds the duration of the run
- * @param {readonly string[]} slower the parts that have become much slower
+ * @param {readonly string[]} notes the lines below the table
  */
-export function summary(results, seconds, slower) {
+export function summary(results, seconds, notes) {
   const { passed, failures, skipped } = total('', results);
   return [
     results.length > 1 ? `${table(results)}\n\nThe run took ${minutes(seconds)} min.` : '',
-    slower.map((part) => `SLOWER: ${part}`).join('\n'),
+    notes.join('\n'),
     results.flatMap((each) => each.failures.map((failure) => `FAILED: ${each.name}: ${failure}`)).join('\n'),
     `${passed} passed, ${failures.length} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`,
   ]
@@ -86,15 +96,19 @@ function table(results) {
   const line = (name, cells, note = '') =>
     `${name.padEnd(width)}${cells.map((cell) => String(cell).padStart(8)).join('')}  ${note}`.trimEnd();
   return [
-    line(header, ['passed', 'failed', 'time', 'set-up']),
-    ...rows.map(({ name, passed, failures, seconds, setupSeconds, note }) =>
-      line(name, [passed, failures.length, minutes(seconds), minutes(setupSeconds)], note),
+    line(header, ['passed', 'failed', 'time', 'set-up', 'CPU']),
+    ...rows.map(({ name, passed, failures, seconds, setupSeconds, cpuSeconds, note }) =>
+      line(
+        name,
+        [passed, failures.length, minutes(seconds), minutes(setupSeconds), minutes(cpuSeconds)],
+        note,
+      ),
     ),
   ].join('\n');
 }
 
 /** @param {number} seconds */
-function minutes(seconds) {
+export function minutes(seconds) {
   const whole = Math.round(seconds);
   return `${Math.floor(whole / 60)}:${String(whole % 60).padStart(2, '0')}`;
 }

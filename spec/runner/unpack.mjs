@@ -1,12 +1,15 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { temporaryDirectory } from './files.mjs';
+
+/** The options that make apt use this process's package lists. */
+let listOptions;
 
 /** Unpacks Debian packages into a folder, without installing them. A failure is only printed. */
 export function unpack(folder, ...packages) {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  run(folder, 'apt-get', '--quiet', 'update');
-  run(folder, 'apt-get', '--quiet', 'download', ...packages);
+  aptGet(folder, 'download', ...packages);
   extract(folder);
 }
 
@@ -14,7 +17,6 @@ export function unpack(folder, ...packages) {
 export function unpackWithDependencies(folder, name) {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(`${folder}/partial`, { recursive: true });
-  run(folder, 'apt-get', '--quiet', 'update');
   const options = [
     '--yes',
     '--no-install-recommends',
@@ -22,8 +24,24 @@ export function unpackWithDependencies(folder, name) {
     '-o',
     `Dir::Cache::archives=${folder}`,
   ];
-  run(folder, 'apt-get', '--quiet', ...options, 'install', name);
+  aptGet(folder, ...options, 'install', name);
   extract(folder);
+}
+
+/** Private package lists need no root, and leave the machine's lists unchanged. They are downloaded once per process. */
+function aptGet(folder, ...args) {
+  if (!listOptions) {
+    const directory = temporaryDirectory();
+    mkdirSync(`${directory}/lists/partial`, { recursive: true });
+    listOptions = [
+      '-o',
+      `Dir::State::lists=${directory}/lists`,
+      '-o',
+      `Dir::Cache::pkgcache=${directory}/cache.bin`,
+    ];
+    aptGet(folder, 'update');
+  }
+  run(folder, 'apt-get', '--quiet', ...listOptions, ...args);
 }
 
 function extract(folder) {

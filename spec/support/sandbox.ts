@@ -18,7 +18,6 @@ import type { Reply } from '../../lib/model/fact.ts';
 import { type Change, type Pending, type Task, uploadedPath } from '../../lib/model/task.ts';
 import { quote, type Script } from '../../lib/util/sh.ts';
 import { leftOut } from './left-out.ts';
-import { isSampled } from './sample.ts';
 
 /** A POSIX shell found on this machine. */
 export interface Shell {
@@ -50,9 +49,8 @@ const EXTRAS = ['curl', 'wget'];
 
 /**
  * The shells for a suite of scripts: dash, bash as a POSIX shell, and BusyBox. One that this machine lacks is a pending spec.
- * @param suite in a sampled run, decides which shells repeat the run under dash
  */
-export function shells(suite: string): readonly Shell[] {
+export function shells(): readonly Shell[] {
   const busybox = process.env['TS_PLAY_BUSYBOX'] ?? which('busybox');
   const all = [
     { name: 'dash', program: which('dash'), args: [] },
@@ -60,7 +58,6 @@ export function shells(suite: string): readonly Shell[] {
     { name: 'busybox sh', program: busybox, args: ['sh'], busybox },
   ];
   return all.flatMap(({ program, args, ...shell }) => {
-    if (shell.name !== 'dash' && !isSampled(`${suite} under ${shell.name}`)) return [];
     if (program !== undefined) return { ...shell, command: [program, ...args] };
     it.skip(`the specs under ${shell.name}: it is not installed`);
     return [];
@@ -255,7 +252,7 @@ export function inEveryShell(
   title: string,
   body: (box: (() => Sandbox) & Pick<Sandbox, 'canReplaceTools'>) => void,
 ): void {
-  for (const shell of shells(title)) {
+  for (const shell of shells()) {
     describe(`${title} under ${shell.name}`, () => {
       let sandbox: Sandbox | undefined;
       beforeEach(() => {

@@ -3,7 +3,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { itInRest } from '../../support/sample.ts';
 import { localHosts, type Program, useFleet } from './support/fleet.ts';
 import { ownWorker } from './support/own-worker.ts';
 import { until } from './support/server.ts';
@@ -102,7 +101,7 @@ describe('a run through workers, with faults', function () {
     return client;
   }
 
-  itInRest('keeps the result of a slice that takes longer than the worker timeout', async () => {
+  it('keeps the result of a slice that takes longer than the worker timeout', async () => {
     const client = await begun('work.ts', ...TIMEOUT.short);
     // The SDK's own heartbeat timer expires five seconds after the timeout.
     await sleep(16_000);
@@ -127,7 +126,7 @@ describe('a run through workers, with faults', function () {
     }
   });
 
-  itInRest('ends while the first worker is frozen, which changes nothing when it continues', async () => {
+  it('ends while the first worker is frozen, which changes nothing when it continues', async () => {
     const [client, frozen, lost] = [await begun('work.ts', ...TIMEOUT.short), worker, name];
     frozen.child.kill('SIGSTOP');
     await until('the worker is frozen', () => stateOf(frozen.child.pid) === 'T');
@@ -144,7 +143,7 @@ describe('a run through workers, with faults', function () {
     }
   });
 
-  itInRest('lets a worker that is stopped finish its action, and leave the rest', async () => {
+  it('lets a worker that is stopped finish its action, and leave the rest', async () => {
     const [client, leaving, left] = [await begun('work.ts', '-e', 'second=action'), worker, name];
     leaving.child.kill('SIGTERM');
     await until('the worker stops', () => leaving.stderr.includes('stopping'));
@@ -180,7 +179,7 @@ describe('a run through workers, with faults', function () {
     });
   }
 
-  itInRest('survives its client and the server, also if an action ends meanwhile', async () => {
+  it('survives its client and the server, also if an action ends meanwhile', async () => {
     const client = await begun('work.ts', '-e', 'second=action');
     const attached = fleet().start(['attach', client.id, '--output', 'json']);
     await until('the second client follows', () => attached.stdout.includes('applying'));
@@ -199,7 +198,7 @@ describe('a run through workers, with faults', function () {
     }
   });
 
-  itInRest('lets a worker that is stopped leave a wait to the next one', async () => {
+  it('lets a worker that is stopped leave a wait to the next one', async () => {
     const probe = `touch ${fleet().out}/h1.begun; ls ${fleet().out}`;
     fleet().write({
       'wait.mjs': `import { sh, until } from 'ts-play';
@@ -222,14 +221,14 @@ export default { plays: [{ name: 'wait', hosts: 'h1', tasks: [
     return until('the scripts are stopped', () => HOSTS.every(isOver));
   };
 
-  itInRest('stops its scripts if it is terminated, and says why', async () => {
+  it('stops its scripts if it is terminated, and says why', async () => {
     const client = await begun();
     fleet().server.command('workflow', 'terminate', '-w', client.id, '--reason', 'change freeze');
     await Promise.all([client.ended, stopped()]);
     assert.match(client.stderr, /^the workflow was terminated: change freeze$/m);
   });
 
-  itInRest('says who has cancelled it', async () => {
+  it('says who has cancelled it', async () => {
     const client = await begun();
     fleet().server.command('workflow', 'cancel', '-w', client.id);
     await Promise.all([client.ended, stopped()]);
@@ -251,14 +250,14 @@ export default { plays: [{ name: 'wait', hosts: 'h1', tasks: [
     ['scope', 'the scope of runPlaybook is cancelled'],
     ['complete', 'the workflow of runPlaybook completes without it'],
   ] as const)
-    itInRest(`stops its scripts if ${title}`, async () => {
+    it(`stops its scripts if ${title}`, async () => {
       await ownBegun(how, 'leave', how);
       fleet().server.command('workflow', 'signal', '-w', how, '--name', 'end');
       await stopped();
       assert.deepEqual(fleet().lines('h1'), [`first ${name}`]);
     });
 
-  itInRest("stops its scripts if a user's worker with createActivities shuts down", async () => {
+  it("stops its scripts if a user's worker with createActivities shuts down", async () => {
     const program = `import { createRequire } from 'node:module';
 import { createActivities } from '${packageRoot}/dist/bundle/temporal.js';
 const { NativeConnection, Worker } = createRequire('${packageRoot}/')('@temporalio/worker');
@@ -274,7 +273,7 @@ await connection.close();`;
     assert.deepEqual([activities.code, fleet().lines('h1').length], [0, 1], activities.output);
   });
 
-  itInRest("is cancelled with a user's workflow that calls runPlaybook", async () => {
+  it("is cancelled with a user's workflow that calls runPlaybook", async () => {
     for (const type of ['TRY_CANCEL', 'WAIT_CANCELLATION_COMPLETED']) {
       fleet().clear();
       const workflow = (...args: readonly string[]) =>

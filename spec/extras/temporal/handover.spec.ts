@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import type { RunRequest } from '../../../lib/model/results/run-request.ts';
 import { type RequestResult, runRequest } from '../../../roles/project.ts';
 import { runOnTemporal } from '../../../roles/temporal.ts';
-import { itInRest } from '../../support/sample.ts';
 import { randomOf } from './support/cases.ts';
 import { localHosts, type Program, useFleet, workInProject } from './support/fleet.ts';
 
@@ -99,7 +98,7 @@ describe('a run whose worker is stopped at each boundary of its tasks', function
   }
 
   for (let seed = FIRST; seed < FIRST + Number(CASES ?? 1); seed += 1)
-    itInRest(`ends like a local run or with an unknown action, for the random playbook ${seed}`, async () => {
+    it(`ends like a local run or with an unknown action, for the random playbook ${seed}`, async () => {
       const { playbook, plays } = caseOf(seed);
       fleet().write({ 'sliced.mjs': playbookOf(plays.length) });
       const request = (more = {}): RunRequest => {

@@ -5,7 +5,7 @@ import type { RunEvent } from '../../../lib/model/results/events.ts';
 import type { RunRequest } from '../../../lib/model/results/run-request.ts';
 import { type RequestResult, runRequest } from '../../../roles/project.ts';
 import { runOnTemporal } from '../../../roles/temporal.ts';
-import { caseCount, itInRest } from '../../support/sample.ts';
+import { caseCount } from '../../support/sample.ts';
 import { type Case, caseOf, INVENTORY, PLAYBOOK, ZONES } from './support/cases.ts';
 import { localHosts, useFleet, workInProject } from './support/fleet.ts';
 import { until } from './support/server.ts';
@@ -126,7 +126,7 @@ describe('a run through workers', function () {
     await until('the run has had a new history', () => listed().includes('CONTINUED_AS_NEW'));
   });
 
-  itInRest('shows a task with once that the tags exclude for only one host', async () => {
+  it('shows a task with once that the tags exclude for only one host', async () => {
     const play = { hosts: 'up', serial: 4, tasks: [item('once'), item('tagged')] };
     const { same, unsliced } = await compare(fixed([play], { tags: ['some'] }));
     assert.deepEqual(
@@ -152,41 +152,35 @@ describe('a run through workers', function () {
     assert.deepEqual(unsliced, []);
   });
 
-  itInRest(
-    'changes no host if more than maxFailed are unreachable, and starts no slice after too many failures',
-    async () => {
-      const absent = await compare(fixed([{ hosts: 'all', maxFailed: 0, tasks: [item('log')] }]));
-      assert.deepEqual(absent.same.log, []);
-      const failing = await compare(
-        fixed([{ hosts: 'up', maxFailed: 0, tasks: [item('fail', 'h3')] }], { forks: 1 }),
-      );
-      assert.deepEqual(failing.same.log, ['p0own h1 fail', 'p0own h2 fail', 'p0own h3 fail']);
-      assert.match(failing.warnings[0] ?? '', /about 2 hosts at a time .* because maxFailed is 0/);
-    },
-  );
+  it('changes no host if more than maxFailed are unreachable, and starts no slice after too many failures', async () => {
+    const absent = await compare(fixed([{ hosts: 'all', maxFailed: 0, tasks: [item('log')] }]));
+    assert.deepEqual(absent.same.log, []);
+    const failing = await compare(
+      fixed([{ hosts: 'up', maxFailed: 0, tasks: [item('fail', 'h3')] }], { forks: 1 }),
+    );
+    assert.deepEqual(failing.same.log, ['p0own h1 fail', 'p0own h2 fail', 'p0own h3 fail']);
+    assert.match(failing.warnings[0] ?? '', /about 2 hosts at a time .* because maxFailed is 0/);
+  });
 
-  itInRest(
-    'continues without an unreachable host, omits it from ansible_play_hosts, and stops at a failure',
-    async () => {
-      const play = {
-        hosts: 'all',
-        order: 'reverse_inventory',
-        serial: 3,
-        maxFailed: 0,
-        ignoreUnreachable: true,
-      };
-      const { same, unsliced } = await compare(
-        fixed([{ ...play, tasks: [item('hosts'), item('fail', 'h2')] }], { forks: 1 }),
-      );
-      assert.deepEqual(
-        same.files.map((file) => file.replace(/.*\//, '')),
-        [2, 3, 4, 5, 6].map((host) => `h${host}-hosts h6h5h4h3h2h1`),
-      );
-      assert.deepEqual(unsliced, []);
-    },
-  );
+  it('continues without an unreachable host, omits it from ansible_play_hosts, and stops at a failure', async () => {
+    const play = {
+      hosts: 'all',
+      order: 'reverse_inventory',
+      serial: 3,
+      maxFailed: 0,
+      ignoreUnreachable: true,
+    };
+    const { same, unsliced } = await compare(
+      fixed([{ ...play, tasks: [item('hosts'), item('fail', 'h2')] }], { forks: 1 }),
+    );
+    assert.deepEqual(
+      same.files.map((file) => file.replace(/.*\//, '')),
+      [2, 3, 4, 5, 6].map((host) => `h${host}-hosts h6h5h4h3h2h1`),
+    );
+    assert.deepEqual(unsliced, []);
+  });
 
-  itInRest('predicts in check mode what earlier plays would have made', async () => {
+  it('predicts in check mode what earlier plays would have made', async () => {
     const plays = [item('folder'), item('line', 'h1'), item('line', 'h1')].map((task) => ({
       hosts: 'up',
       tasks: [task],
@@ -222,7 +216,7 @@ describe('a run through workers', function () {
     );
   });
 
-  itInRest('can be rolled back completely after its workflow has continued as new', async () => {
+  it('can be rolled back completely after its workflow has continued as new', async () => {
     const { out, folder } = fleet();
     const names = Array.from({ length: 16 }, (_, index) => `conf${index}`);
     const contents = () => [...new Set(names.flatMap((name) => fleet().lines(name)))];

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { chmodSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { itInRest } from '../../support/sample.ts';
 import { type Program, useFleet } from './support/fleet.ts';
 import { until } from './support/server.ts';
 
@@ -41,7 +40,7 @@ export default { plays: [${plays}] };`,
     return fleet().submit(['site.mjs', '-i', 'cloud', '--worker-timeout', '300']);
   }
 
-  itInRest('keeps a shared variable and a large file intact on one worker', async () => {
+  it('keeps a shared variable and a large file intact on one worker', async () => {
     const large = randomBytes(600_000).toString('hex');
     fleet().write({ large });
     const { code, output } = await submit(`
@@ -70,7 +69,7 @@ export default { plays: [${plays}] };`,
     assert.match(strict.output, /the task "by-main" on e1 differs/);
   });
 
-  itInRest("warns if the first worker's inventory lists fewer hosts than the client's", async () => {
+  it("warns if the first worker's inventory lists fewer hosts than the client's", async () => {
     const cloud = readFileSync(join(fleet().project, 'cloud'), 'utf8');
     fleet().write({
       cloud: `${cloud.trimEnd()} | if [ "$WORKER" = main ]; then sed 's/,"w2"//'; else cat; fi\n`,
@@ -80,7 +79,7 @@ export default { plays: [${plays}] };`,
     assert.match(output, /warning: the run and its groups omit 1 host of your inventory/);
   });
 
-  itInRest('leaves all slices to the worker whose process id the run has', async () => {
+  it('leaves all slices to the worker whose process id the run has', async () => {
     const second = await fleet().worker('second');
     const plays = [1, 2, 3, 4, 5, 6].map(
       (at) => `{ name: 'p${at}', hosts: 'e1', tasks: [log('at-' + process.pid)] }`,

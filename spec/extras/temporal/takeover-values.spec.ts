@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { itInRest } from '../../support/sample.ts';
 import { localHosts, type Program, useFleet } from './support/fleet.ts';
 import { ownWorker } from './support/own-worker.ts';
 import { until } from './support/server.ts';
@@ -40,7 +39,7 @@ export default { plays: [1, 2, 3, 4].map((at) => ({ name: 'p' + at, hosts: 'all'
         .map((line) => line.split(' ')[at]),
     );
 
-  itInRest('is the same timestamp on two workers, and after their restart', async () => {
+  it('is the same timestamp on two workers, and after their restart', async () => {
     write('Date.now() + process.env.SUFFIX');
     await Promise.all([start('a', { SUFFIX: 'x' }), start('b', { SUFFIX: 'x' })]);
     const client = submit();
@@ -55,7 +54,7 @@ export default { plays: [1, 2, 3, 4].map((at) => ({ name: 'p' + at, hosts: 'all'
     assert.deepEqual([column(1).has('restarted'), column(1).has('other')], [true, false]);
   });
 
-  itInRest("is a program's first output after a restart", async () => {
+  it("is a program's first output after a restart", async () => {
     write("process.getBuiltinModule('node:child_process').execSync('printf %s $REVISION')");
     await start('a', { REVISION: 'one' });
     const client = submit();
@@ -67,7 +66,7 @@ export default { plays: [1, 2, 3, 4].map((at) => ({ name: 'p' + at, hosts: 'all'
     assert.deepEqual([code, [...column(0)], [...column(1)]], [0, ['one'], ['a', 'restarted']], output);
   });
 
-  itInRest("warns of the client's variable that only a task with facts uses", async () => {
+  it("warns of the client's variable that only a task with facts uses", async () => {
     fleet().write({
       'inventory.yml': localHosts(1),
       'group_vars/all.yml': `version: "{{ lookup('env', 'VERSION') }}"`,
@@ -87,7 +86,7 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: [template({ source: '
     );
   });
 
-  itInRest('is the same ansible_date_time in all steps', async () => {
+  it('is the same ansible_date_time in all steps', async () => {
     fleet().clear();
     fleet().write({
       'inventory.yml': localHosts(2),
@@ -101,7 +100,7 @@ export default { plays: [{ name: 'p', hosts: 'all', preTasks: log, tasks: log }]
     assert.ok(Math.abs(Number(fleet().lines('log')[0]) - Date.now() / 1000) < 3600);
   });
 
-  itInRest('keeps the run on one of two workers if it is random', async () => {
+  it('keeps the run on one of two workers if it is random', async () => {
     write('crypto.randomUUID()');
     go();
     await Promise.all([start('a'), start('b')]);
@@ -113,7 +112,7 @@ export default { plays: [{ name: 'p', hosts: 'all', preTasks: log, tasks: log }]
     );
   });
 
-  itInRest('is the same timestamp after a restart during runPlaybook', async () => {
+  it('is the same timestamp after a restart during runPlaybook', async () => {
     write('Date.now()');
     ownWorker(fleet());
     await start('a');

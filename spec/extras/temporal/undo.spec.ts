@@ -3,7 +3,6 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readRun, undoRun } from '../../../roles/project.ts';
 import { attachRun, runOnTemporal, startOnTemporal } from '../../../roles/temporal.ts';
-import { itInRest } from '../../support/sample.ts';
 import { useFleet, workInProject } from './support/fleet.ts';
 import { freePort, until } from './support/server.ts';
 
@@ -63,7 +62,7 @@ describe('undo of a run on Temporal', function () {
     assert.deepEqual([code, contents()], [0, 'old,old'], output);
   });
 
-  itInRest('rolls back an attached run from a program in another directory', async () => {
+  it('rolls back an attached run from a program in another directory', async () => {
     const { journal } = await attachRun(await startOnTemporal(request, server()));
     assert.equal(journal?.file, (await readRun()).file);
     assert.equal(contents(), 'new,new');
@@ -74,7 +73,7 @@ describe('undo of a run on Temporal', function () {
     assert.deepEqual([errors, contents()], [[], 'old,old']);
   });
 
-  itInRest('does not select an older run instead of a detached run', async () => {
+  it('does not select an older run instead of a detached run', async () => {
     await runOnTemporal({ ...request, limit: 'inner' }, server());
     const id = await startOnTemporal(request, server());
     await until('the run has changed both hosts', () => contents() === 'new,new');
@@ -88,7 +87,7 @@ describe('undo of a run on Temporal', function () {
   });
 
   for (const signal of ['SIGHUP', 'SIGKILL'] as const)
-    itInRest(`covers the hosts that changed after the client got ${signal}`, async () => {
+    it(`covers the hosts that changed after the client got ${signal}`, async () => {
       const { out } = fleet();
       const wait = `for i in $(seq 600); do [ -e ${out}/${signal} ] || sleep 0.1; done`;
       fleet().write({ [`${signal}.mjs`]: playbook(out, wait) });
@@ -113,7 +112,7 @@ describe('undo of a run on Temporal', function () {
     });
 
   for (const stop of ['Ctrl-C', 'cancel', 'terminate'])
-    itInRest(`covers the changes of a lost worker after ${stop}`, async () => {
+    it(`covers the changes of a lost worker after ${stop}`, async () => {
       const { out, server: temporal } = fleet();
       const worker = await fleet().worker('outer', ['--queue', stop]);
       // With two slices, events wait for a second. The worker freezes before it sends them.
@@ -138,7 +137,7 @@ describe('undo of a run on Temporal', function () {
       assert.deepEqual([code, contents()], [0, 'old,old'], output);
     });
 
-  itInRest('contacts a zone directly only on request', async () => {
+  it('contacts a zone directly only on request', async () => {
     await runOnTemporal({ ...request, limit: 'outer' }, server());
     await assert.rejects(
       undoRun(undefined, { vars: { ts_play_queue: 'empty' } }),

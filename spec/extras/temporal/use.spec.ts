@@ -8,7 +8,6 @@ import { installRuntime } from '../../../lib/extras/temporal/worker/serve.ts';
 import { encryptVault } from '../../../lib/index.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { manual } from '../../support/manual.ts';
-import { itInRest } from '../../support/sample.ts';
 import { localHosts, useFleet } from './support/fleet.ts';
 import { freePort, until } from './support/server.ts';
 
@@ -97,12 +96,12 @@ describe('ts-play --temporal', function () {
       assert.deepEqual(workersOf('h1', 'h2', 'd1', 'd2'), ['main', 'main', 'dmz', 'dmz']);
     });
 
-  itInRest('delegates to the default zone if the limit selects only another zone', async () => {
+  it('delegates to the default zone if the limit selects only another zone', async () => {
     const { code, output } = await run('delegated.ts', '-i', 'zones.yml', '--limit', 'd1');
     assert.deepEqual([code, workersOf('d1')], [0, ['main']], output);
   });
 
-  itInRest('says what to type if the server or a worker is missing, and leaves no run behind', async () => {
+  it('says what to type if the server or a worker is missing, and leaves no run behind', async () => {
     const address = `127.0.0.1:${await freePort()}`;
     const [noServer] = await Promise.all([
       fleet().start(['who.ts', '-i', 'inventory.yml', '--temporal', address]).ended,
@@ -155,7 +154,7 @@ describe('ts-play --temporal', function () {
     );
   });
 
-  itInRest('needs the vault password only on the workers', async () => {
+  it('needs the vault password only on the workers', async () => {
     const { code, output } = await run('secret.ts', '-e', '@secrets.yml', '-v');
     assert.equal(code, 2, output);
     assert.deepEqual(fleet().lines('h1.token'), [SECRETS.token]);
@@ -172,7 +171,7 @@ describe('ts-play --temporal', function () {
     ]);
   });
 
-  itInRest('has a worker refuse other code, other sources, and what is not its own', async () => {
+  it('has a worker refuse other code, other sources, and what is not its own', async () => {
     fleet().write({ 'files/text': 'other\n', 'tied.ts': `${FILES['tied.ts']}// other\n` }, checkout());
     try {
       await Promise.all([
@@ -201,7 +200,7 @@ describe('ts-play --temporal', function () {
     assert.deepEqual(fleet().lines('h1'), []);
   });
 
-  itInRest('checks for drift with the schedule of the manual', async () => {
+  it('checks for drift with the schedule of the manual', async () => {
     const [, line = ''] = /^temporal (schedule create.*?)\n```/ms.exec(manual('guide/temporal.md')) ?? [];
     const words = [...line.replaceAll('\\\n', ' ').matchAll(/'([^']*)'|(\S+)/g)].map(
       ([, quoted, word]) => quoted ?? word ?? '',
@@ -223,7 +222,7 @@ describe('ts-play --temporal', function () {
     assert.ok(!existsSync(join(fleet().out, 'h1')));
   });
 
-  itInRest('has an activity for the workflow of the manual', async () => {
+  it('has an activity for the workflow of the manual', async () => {
     const [, code = ''] = /^```ts\n\/\/ workflows.ts\n(.*?)^```/ms.exec(manual('guide/temporal.md')) ?? [];
     const folder = join(fleet().folder, 'own');
     fleet().write({ 'workflows.ts': code.replace("'site.ts'", "'who.ts', junit: 'run.xml'") }, folder);

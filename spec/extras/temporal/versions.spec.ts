@@ -3,7 +3,6 @@ import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { itInRest } from '../../support/sample.ts';
 import { BIN, localHosts, type Program, useFleet } from './support/fleet.ts';
 import { until } from './support/server.ts';
 
@@ -71,7 +70,7 @@ describe('the process and the project of a run on Temporal', function () {
     return client;
   }
 
-  itInRest('keeps its release during a pull, and the next run has the new one', async () => {
+  it('keeps its release during a pull, and the next run has the new one', async () => {
     const client = await begun();
     fleet().write({ ...releaseOf('two'), 'www/new': '' });
     rmSync(join(fleet().project, 'files'), { recursive: true });
@@ -111,7 +110,7 @@ export default { plays: [
     assert.deepEqual(fleet().lines('h1.source'), ['built'], output);
   });
 
-  itInRest('sends no source that others have changed during a task on the worker', async () => {
+  it('sends no source that others have changed during a task on the worker', async () => {
     const { out } = fleet();
     fleet().write({
       'slow.mjs': `import { action, file, sh } from 'ts-play';
@@ -147,7 +146,7 @@ export default { plays: [
       assert.deepEqual([exitCode, worker.code], [what === 'a crash' ? 2 : 1, undefined]);
     });
 
-  itInRest('has large variables once, not in each part', async () => {
+  it('has large variables once, not in each part', async () => {
     const text = randomBytes(45_000).toString('hex');
     fleet().write({
       'large.mjs': `import { file } from 'ts-play';
@@ -171,13 +170,11 @@ export default { plays: [{ name: 'large', hosts: 'all', tasks: ({ name, vars }) 
   });
 
   for (const isSameCheckout of [true, false])
-    itInRest(
-      `deploys no outdated build after a handover to ${isSameCheckout ? 'the same' : 'another'} checkout`,
-      async () => {
-        const { out, project, folder } = fleet();
-        const queue = ['--queue', `build-${isSameCheckout}`];
-        fleet().write({
-          'deploy.mjs': `import { action, sh, tree, until } from 'ts-play';
+    it(`deploys no outdated build after a handover to ${isSameCheckout ? 'the same' : 'another'} checkout`, async () => {
+      const { out, project, folder } = fleet();
+      const queue = ['--queue', `build-${isSameCheckout}`];
+      fleet().write({
+        'deploy.mjs': `import { action, sh, tree, until } from 'ts-play';
 export default { plays: [
   { name: 'build', hosts: 'localhost', tasks: [action({ title: 'build', run: sh\`echo built > \${process.cwd()}/dist/index\` })] },
   { name: 'send', hosts: 'h1', tasks: [
@@ -185,34 +182,25 @@ export default { plays: [
     tree({ path: '${out}/www', source: 'dist' }),
   ] },
 ] };`,
-        });
-        const [first, second] = [join(folder, 'first'), join(folder, 'second')];
-        for (const checkout of [first, second]) {
-          cpSync(project, checkout, { recursive: true });
-          fleet().write({ 'dist/index': 'outdated\n' }, checkout);
-        }
-        const builder = await fleet().worker('builder', queue, { cwd: first });
-        const client = submit('deploy.mjs', ...queue);
-        await until('h1 waits', () => existsSync(join(out, 'begun')) || client.code !== undefined);
-        builder.child.kill('SIGTERM');
-        await builder.ended;
-        go();
-        await fleet().worker('successor', queue, { cwd: isSameCheckout ? first : second });
-        const { code, output } = await client.ended;
-        assert.deepEqual(
-          [code, fleet().lines('www/index')],
-          isSameCheckout ? [0, ['built']] : [2, []],
-          output,
-        );
-        assert.equal(
-          /dist was built on a worker that has left the run/.test(output),
-          !isSameCheckout,
-          output,
-        );
-      },
-    );
+      });
+      const [first, second] = [join(folder, 'first'), join(folder, 'second')];
+      for (const checkout of [first, second]) {
+        cpSync(project, checkout, { recursive: true });
+        fleet().write({ 'dist/index': 'outdated\n' }, checkout);
+      }
+      const builder = await fleet().worker('builder', queue, { cwd: first });
+      const client = submit('deploy.mjs', ...queue);
+      await until('h1 waits', () => existsSync(join(out, 'begun')) || client.code !== undefined);
+      builder.child.kill('SIGTERM');
+      await builder.ended;
+      go();
+      await fleet().worker('successor', queue, { cwd: isSameCheckout ? first : second });
+      const { code, output } = await client.ended;
+      assert.deepEqual([code, fleet().lines('www/index')], isSameCheckout ? [0, ['built']] : [2, []], output);
+      assert.equal(/dist was built on a worker that has left the run/.test(output), !isSameCheckout, output);
+    });
 
-  itInRest('sends what the run has built before a restart, instead of the copy in its snapshot', async () => {
+  it('sends what the run has built before a restart, instead of the copy in its snapshot', async () => {
     const { out, project } = fleet();
     fleet().write({
       'rebuild.mjs': `import { action, sh, tree, until } from 'ts-play';
@@ -233,7 +221,7 @@ export default { plays: [
     assert.deepEqual([client.code, fleet().lines('www/index')], [0, ['built']], client.output);
   });
 
-  itInRest('fails if no worker has its files, and names the unfinished hosts', async () => {
+  it('fails if no worker has its files, and names the unfinished hosts', async () => {
     const client = await begun('--worker-timeout', '3');
     fleet().write(releaseOf('two'));
     worker.child.kill('SIGTERM');
@@ -247,7 +235,7 @@ export default { plays: [
     assert.deepEqual([client.code, fleet().lines('h1.module')], [2, []]);
   });
 
-  itInRest('waits for a worker with its code, says so, and continues there', async () => {
+  it('waits for a worker with its code, says so, and continues there', async () => {
     const client = await begun();
     const other = join(fleet().folder, 'other');
     cpSync(fleet().project, other, { recursive: true });

@@ -10,7 +10,6 @@ import { newKey } from '../../../connection/keys.ts';
 import { startSshd, whyNoSshd } from '../../../connection/sshd.ts';
 import { missingAnsible } from '../../../oracle/ansible.ts';
 import { until } from '../../../support/polling.ts';
-import { itInRest } from '../../../support/sample.ts';
 import { AnsibleProject, COLLECTION } from '../project.ts';
 
 const CONFIG = '[defaults]\ninventory = hosts\ngathering = explicit\ninterpreter_python = /usr/bin/python3\n';
@@ -101,7 +100,7 @@ describe('the command line with a YAML playbook', function () {
       assert.match(text, /TASK \[show\] \*{9,99}\n.*"a \*\*\* b".*ok=1 /s);
   });
 
-  itInRest('masks a secret that the YAML result format would fold or quote', async () => {
+  it('masks a secret that the YAML result format would fold or quote', async () => {
     project.write({
       'ansible.cfg': `${CONFIG}log_path = audit\ncallback_result_format = yaml\n`,
       'host_vars/one.yml': sealed('pw', "token: the horse's battery staple"),
@@ -142,35 +141,32 @@ class CallbackModule(CallbackBase):
     assert.match((await project.run('site.yml')).stdout, /"ansible_facts": \{\s+"colour": "green"/);
   });
 
-  itInRest("prints Ansible's task list with --output ansible, and runs no task", async () => {
+  it("prints Ansible's task list with --output ansible, and runs no task", async () => {
     project.write({ 'site.yml': play('{ name: mark, raw: touch seen, tags: a }') });
     const { code, stdout, stderr } = await project.run('site.yml', '--list-tasks', '--output', 'ansible');
     assert.deepEqual([code, stderr, existsSync(project.path('seen'))], [0, '', false]);
     assert.match(stdout, /mark\tTAGS: \[a\]/);
   });
 
-  itInRest("accepts /dev/null as the inventory, and prints Ansible's error only once", async () => {
+  it("accepts /dev/null as the inventory, and prints Ansible's error only once", async () => {
     project.write({ 'site.yml': '- { hosts: localhost, colour: red }' });
     const { code, stderr } = await project.run('site.yml', '-i', '/dev/null', '--output', 'ansible');
     assert.deepEqual([code, stderr.match(/not a valid attribute/g)?.length], [1, 1], stderr);
   });
 
-  itInRest(
-    'reads the inventory once, shows additional callbacks, and uses the defaults of prompts without a terminal',
-    async () => {
-      project.write({
-        hosts: `#!/bin/sh\necho read >>reads; echo '{"all": ["one"], "_meta": {"hostvars": {"one": {"ansible_connection": "local"}}}}'`,
-        'callback_plugins/bye.py':
-          "from ansible.plugins.callback import CallbackBase\nclass CallbackModule(CallbackBase):\n  def v2_playbook_on_stats(self, stats): self._display.display('goodbye')",
-        'site.yml': `${play('pause: {}', 'raw: echo {{ release }} >seen')}  vars_prompt: [{ name: release, default: stable }]`,
-      });
-      chmodSync(project.path('hosts'), 0o755);
-      const { stdout, stderr } = await project.run('site.yml');
-      assert.match(stderr, /^goodbye$/m);
-      assert.doesNotMatch(stdout + stderr, /TASK \[/);
-      assert.deepEqual([read('reads'), read('seen')], ['read\n', 'stable\n']);
-    },
-  );
+  it('reads the inventory once, shows additional callbacks, and uses the defaults of prompts without a terminal', async () => {
+    project.write({
+      hosts: `#!/bin/sh\necho read >>reads; echo '{"all": ["one"], "_meta": {"hostvars": {"one": {"ansible_connection": "local"}}}}'`,
+      'callback_plugins/bye.py':
+        "from ansible.plugins.callback import CallbackBase\nclass CallbackModule(CallbackBase):\n  def v2_playbook_on_stats(self, stats): self._display.display('goodbye')",
+      'site.yml': `${play('pause: {}', 'raw: echo {{ release }} >seen')}  vars_prompt: [{ name: release, default: stable }]`,
+    });
+    chmodSync(project.path('hosts'), 0o755);
+    const { stdout, stderr } = await project.run('site.yml');
+    assert.match(stderr, /^goodbye$/m);
+    assert.doesNotMatch(stdout + stderr, /TASK \[/);
+    assert.deepEqual([read('reads'), read('seen')], ['read\n', 'stable\n']);
+  });
 
   it('prompts on a terminal, and masks private answers', async () => {
     project.write({
@@ -188,7 +184,7 @@ class CallbackModule(CallbackBase):
     assert.equal(read('seen'), 'sesame red\n');
   });
 
-  itInRest('shows the question of a pause once in the output of Ansible', async () => {
+  it('shows the question of a pause once in the output of Ansible', async () => {
     project.write({ 'site.yml': play('pause: { prompt: Colour }') });
     const { code, output } = await shell(
       (tsPlay) => `exec script -qec ${quote(`${tsPlay} site.yml --output ansible`)} /dev/null`,
@@ -197,23 +193,20 @@ class CallbackModule(CallbackBase):
     assert.deepEqual([code, output.match(/Colour/g)?.length], [0, 1], output);
   });
 
-  itInRest(
-    'accepts aliases and short options with an equals sign, and labels and counts results in check mode',
-    async () => {
-      project.write({
-        'site.yml': play(
-          '{ debug: {}, changed_when: true, loop: [1], loop_control: { label: "{{ who }}" } }',
-          'command: id',
-        ),
-      });
-      const args = 'site.yml --inventory-file hosts -e=who=ann -l=one -t=all -C --output json';
-      const { stdout, stderr } = await project.run(...args.split(' '));
-      assert.match(stdout + stderr, /"what":"item ann"/);
-      const { unknown, skipped } = JSON.parse(stdout.trim().split('\n').at(-1) ?? '').hosts.one;
-      assert.deepEqual({ unknown, skipped }, { unknown: 1, skipped: 0 });
-      assert.match((await project.run('site.yml', '--syntax-check')).stdout, /inventory: hosts\n/);
-    },
-  );
+  it('accepts aliases and short options with an equals sign, and labels and counts results in check mode', async () => {
+    project.write({
+      'site.yml': play(
+        '{ debug: {}, changed_when: true, loop: [1], loop_control: { label: "{{ who }}" } }',
+        'command: id',
+      ),
+    });
+    const args = 'site.yml --inventory-file hosts -e=who=ann -l=one -t=all -C --output json';
+    const { stdout, stderr } = await project.run(...args.split(' '));
+    assert.match(stdout + stderr, /"what":"item ann"/);
+    const { unknown, skipped } = JSON.parse(stdout.trim().split('\n').at(-1) ?? '').hosts.one;
+    assert.deepEqual({ unknown, skipped }, { unknown: 1, skipped: 0 });
+    assert.match((await project.run('site.yml', '--syntax-check')).stdout, /inventory: hosts\n/);
+  });
 
   it('gives callbacks the usual width, and masks a warning before Ansible wraps it', async () => {
     project.write({
@@ -229,7 +222,7 @@ class CallbackModule(CallbackBase):
     assert.match(output, /(word ){12}\*\*\* 79$/m);
   });
 
-  itInRest('uses the last limit with a warning, and lists both hosts and tasks', async () => {
+  it('uses the last limit with a warning, and lists both hosts and tasks', async () => {
     project.write({ 'site.yml': '- { hosts: all, tasks: [{ name: greet, debug: {} }] }' });
     const { stdout, stderr } = await project.run(
       ...'site.yml -l one -l two --list-hosts --list-tasks'.split(' '),
@@ -238,7 +231,7 @@ class CallbackModule(CallbackBase):
     assert.match(stderr, /^warning: a later --limit replaces --limit=one;.*\n$/);
   });
 
-  itInRest('names an included role that does not exist', async () => {
+  it('names an included role that does not exist', async () => {
     project.write({ 'site.yml': play('include_role: { name: absent }') });
     const { code, stdout, stderr } = await project.run('site.yml');
     assert.equal(code, 2);
@@ -246,13 +239,13 @@ class CallbackModule(CallbackBase):
     assert.doesNotMatch(stdout + stderr, /stops: +failed/);
   });
 
-  itInRest('suggests only the tags of the playbook for an unknown tag', async () => {
+  it('suggests only the tags of the playbook for an unknown tag', async () => {
     project.write({ 'site.yml': play('{ debug: {}, tags: [db, web] }') });
     const { stdout, stderr } = await project.run('site.yml', '--tags=missing', '--skip-tags=slow,db');
     assert.match(stdout + stderr, /"missing"; the tags are: db, web$/m);
   });
 
-  itInRest('succeeds with an empty group, but not with a missing inventory', async () => {
+  it('succeeds with an empty group, but not with a missing inventory', async () => {
     project.write({ hosts: '[web]', 'site.yml': '- hosts: web' });
     const [empty, missing] = await Promise.all([
       project.run('site.yml'),
@@ -271,7 +264,7 @@ class CallbackModule(CallbackBase):
     assert.equal(read('module'), '0027\n');
   });
 
-  itInRest('runs a become_exe that has arguments', async () => {
+  it('runs a become_exe that has arguments', async () => {
     const task = 'raw: echo "$VIA" >>seen, become: true, become_user: nobody, become_method: su';
     project.write({
       'su.sh': 'VIA="$1 $2" exec sh -c "$4"',
@@ -285,44 +278,41 @@ class CallbackModule(CallbackBase):
     assert.equal(read('seen'), 'keyword nobody\nvariable nobody\n');
   });
 
-  itInRest(
-    "uses Ansible's SSH connection for synchronize, and for become_flags with a password",
-    async function () {
-      if (whyNoSshd()) this.skip();
-      const [hostKey, userKey] = [newKey(), newKey()];
-      const sshd = await startSshd([hostKey.pem], userKey.line);
-      try {
-        project.write({
-          hosts: `one ansible_host=127.0.0.1 ansible_port=${sshd.port} ansible_user=root ansible_ssh_args=-F/dev/null`,
-          id: userKey.pem,
-          known: `[127.0.0.1]:${sshd.port} ${hostKey.line}\n`,
-          password: 'sesame',
-          su: '#!/bin/sh\nprintf "Password: "; read -r typed; SEEN="$1 $typed" exec sh -c "$4"',
-          'action_plugins/synchronize.py': `from ansible.plugins.action import ActionBase
+  it("uses Ansible's SSH connection for synchronize, and for become_flags with a password", async function () {
+    if (whyNoSshd()) this.skip();
+    const [hostKey, userKey] = [newKey(), newKey()];
+    const sshd = await startSshd([hostKey.pem], userKey.line);
+    try {
+      project.write({
+        hosts: `one ansible_host=127.0.0.1 ansible_port=${sshd.port} ansible_user=root ansible_ssh_args=-F/dev/null`,
+        id: userKey.pem,
+        known: `[127.0.0.1]:${sshd.port} ${hostKey.line}\n`,
+        password: 'sesame',
+        su: '#!/bin/sh\nprintf "Password: "; read -r typed; SEEN="$1 $typed" exec sh -c "$4"',
+        'action_plugins/synchronize.py': `from ansible.plugins.action import ActionBase
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         return {'failed': self._connection.transport != 'ssh'}
 `,
-          'site.yml': play(
-            'synchronize: {}',
-            `{ raw: echo "$SEEN" >${project.path('seen')}, become: true, become_user: nobody, become_method: su, become_exe: ${project.path('su')}, become_flags: -l }`,
-          ),
-        });
-        chmodSync(project.path('id'), 0o600);
-        chmodSync(project.path('su'), 0o755);
-        const { code, output } = await shell(
-          (tsPlay) =>
-            `${tsPlay} site.yml --private-key id --become-password-file password --ssh-common-args="-o UserKnownHostsFile=$PWD/known"`,
-        );
-        assert.equal(code, 0, output);
-        assert.equal(read('seen'), '-l sesame\n');
-      } finally {
-        await sshd.close();
-      }
-    },
-  );
+        'site.yml': play(
+          'synchronize: {}',
+          `{ raw: echo "$SEEN" >${project.path('seen')}, become: true, become_user: nobody, become_method: su, become_exe: ${project.path('su')}, become_flags: -l }`,
+        ),
+      });
+      chmodSync(project.path('id'), 0o600);
+      chmodSync(project.path('su'), 0o755);
+      const { code, output } = await shell(
+        (tsPlay) =>
+          `${tsPlay} site.yml --private-key id --become-password-file password --ssh-common-args="-o UserKnownHostsFile=$PWD/known"`,
+      );
+      assert.equal(code, 0, output);
+      assert.equal(read('seen'), '-l sesame\n');
+    } finally {
+      await sshd.close();
+    }
+  });
 
-  itInRest('runs a module once if it exits with the code of a cache miss', async () => {
+  it('runs a module once if it exits with the code of a cache miss', async () => {
     project.write({
       'library/stop.py':
         "import ansible.module_utils.basic, os\nos.system('echo ran >>seen')\nraise SystemExit(199)\n",

@@ -6,7 +6,6 @@ import { encrypt } from '../../../../lib/vault/cipher.ts';
 import { formatEnvelope } from '../../../../lib/vault/envelope.ts';
 import { missingAnsible } from '../../../oracle/ansible.ts';
 import { until } from '../../../support/polling.ts';
-import { itInRest } from '../../../support/sample.ts';
 import { AnsibleProject } from '../project.ts';
 import { ALL_KEYWORDS } from './all-keywords.ts';
 
@@ -144,7 +143,7 @@ describe('plays that Ansible runs', function () {
       );
     });
 
-    itInRest('hides the values of an encrypted file of assignments', async () => {
+    it('hides the values of an encrypted file of assignments', async () => {
       project.write({
         password: 'pw',
         'app.env': sealed('A=sesame1\nexport B="sesame 2" # note\nC=sesame3 # note\n[db]\nd.e = sesame4\r\n'),
@@ -154,7 +153,7 @@ describe('plays that Ansible runs', function () {
       assert.deepEqual(said, ['***,***,***,***'], output);
     });
 
-    itInRest('hides a password that ends in a colon, and numbers in their canonical form', async () => {
+    it('hides a password that ends in a colon, and numbers in their canonical form', async () => {
       project.write({
         password: 'pw',
         word: sealed('sesame:'),
@@ -165,7 +164,7 @@ describe('plays that Ansible runs', function () {
       assert.deepEqual(said, ['*** *** ***'], output);
     });
 
-    itInRest('warns in check mode of a real change by a task whose failure is ignored', async () => {
+    it('warns in check mode of a real change by a task whose failure is ignored', async () => {
       const task = 'fail: {}, changed_when: true, ignore_errors: true';
       project.write({
         'site.yml': `- { hosts: localhost, tasks: [{ name: real, ${task}, check_mode: false }, { ${task} }] }`,
@@ -173,7 +172,7 @@ describe('plays that Ansible runs', function () {
       assert.match((await play('site.yml', '--check')).warnings, /^"real" ran and reported a change.*$/);
     });
 
-    itInRest('runs on localhost without an inventory', async function () {
+    it('runs on localhost without an inventory', async function () {
       if (existsSync('/etc/ansible/hosts')) this.skip();
       project.write({
         'ansible.cfg': '',
@@ -184,7 +183,7 @@ describe('plays that Ansible runs', function () {
       assert.deepEqual(said, ['hello []'], output);
     });
 
-    itInRest('has only the warnings of Ansible for duplicate keys and octal numbers', async () => {
+    it('has only the warnings of Ansible for duplicate keys and octal numbers', async () => {
       project.write({
         'group_vars/all.yml': 'mode: 1\nmode: 0644',
         'site.yml': `- { hosts: one, tasks: [${say('{{ mode }}')}] }`,
@@ -203,7 +202,7 @@ describe('plays that Ansible runs', function () {
       );
     });
 
-    itInRest('starts at a task of a later play', async () => {
+    it('starts at a task of a later play', async () => {
       const tasks = [say('a'), `${say('b')}, { name: here, debug: { msg: c } }`, say('d')];
       project.write({ 'site.yml': tasks.map((each) => `- { hosts: one, tasks: [${each}] }`).join('\n') });
       const args = ['site.yml', '--start-at-task', 'here'];
@@ -244,7 +243,7 @@ describe('plays that Ansible runs', function () {
       assert.deepEqual(said, ['one', 'http red large'], output);
     });
 
-    itInRest('passes -v to Ansible', async () => {
+    it('passes -v to Ansible', async () => {
       project.write({
         'db.yml':
           '- { hosts: one, tasks: [{ debug: { msg: a, verbosity: 2 } }, { debug: { msg: b, verbosity: 3 } }] }',
@@ -253,7 +252,7 @@ describe('plays that Ansible runs', function () {
       assert.deepEqual((await play('site.mjs', '-vv')).said, ['a']);
     });
 
-    itInRest('warns when --role skips it, and when resume repeats it', async () => {
+    it('warns when --role skips it, and when resume repeats it', async () => {
       project.write({
         'db.yml': '- hosts: added',
         'site.mjs': typed(
@@ -264,7 +263,7 @@ describe('plays that Ansible runs', function () {
       assert.match((await play('site.mjs', '--resume', '1')).warnings, /db\.yml runs again/);
     });
 
-    itInRest('is not repeated by resume after it has finished', async () => {
+    it('is not repeated by resume after it has finished', async () => {
       project.write({
         'db.yml': '- { hosts: one, tasks: [{ raw: "echo ran >>log" }] }',
         'site.mjs': typed(
@@ -309,7 +308,7 @@ describe('plays that Ansible runs', function () {
       );
     });
 
-    itInRest('omits failed hosts from ansible_play_hosts, except in a play with always', async () => {
+    it('omits failed hosts from ansible_play_hosts, except in a play with always', async () => {
       project.write({
         'roles/a/tasks/main.yml': `- ${say("{{ ansible_play_hosts | join('+') }}")}`,
         'site.mjs':
@@ -320,7 +319,7 @@ describe('plays that Ansible runs', function () {
       assert.deepEqual(said, ['one', 'one+two', 'one+two'], output);
     });
 
-    itInRest('ends the typed play with end_host and end_play', async () => {
+    it('ends the typed play with end_host and end_play', async () => {
       project.write({
         hosts: `zero\nthree\n${COMMON.hosts}`,
         'roles/a/tasks/main.yml': `- { meta: end_host, when: "inventory_hostname == 'zero'" }
@@ -333,24 +332,21 @@ describe('plays that Ansible runs', function () {
       assert.deepEqual([code, said], [0, ['three', 'next play']], output);
     });
 
-    itInRest(
-      "gathers facts before the first role that needs them, and warns of a typed role's equal variable",
-      async () => {
-        project.write({
-          'roles/a/tasks/main.yml': `- ${say("{{ ansible_facts.system | default('none') }}")}`,
-          'roles/a/vars/main.yml': 'm_port: 1',
-          'm.yml': 'm_port: 2\nm_other: 3',
-          'site.mjs':
-            typed(`{ name: 'p', hosts: 'one', roles: [role('a', { gatherFacts: false }), role('a', { gatherFacts: true, vars: { turn: 2 } }),
+    it("gathers facts before the first role that needs them, and warns of a typed role's equal variable", async () => {
+      project.write({
+        'roles/a/tasks/main.yml': `- ${say("{{ ansible_facts.system | default('none') }}")}`,
+        'roles/a/vars/main.yml': 'm_port: 1',
+        'm.yml': 'm_port: 2\nm_other: 3',
+        'site.mjs':
+          typed(`{ name: 'p', hosts: 'one', roles: [role('a', { gatherFacts: false }), role('a', { gatherFacts: true, vars: { turn: 2 } }),
           t.defineRole({ name: 'm', defaults: 'm.yml', tasks: () => [] })()] }`),
-        });
-        const { said, warnings, output } = await play('site.mjs');
-        assert.deepEqual(said, ['none', 'Linux'], output);
-        assert.match(warnings, /the role m does not see .* role a sets for m_port;/);
-      },
-    );
+      });
+      const { said, warnings, output } = await play('site.mjs');
+      assert.deepEqual(said, ['none', 'Linux'], output);
+      assert.match(warnings, /the role m does not see .* role a sets for m_port;/);
+    });
 
-    itInRest('takes conditions and files of variables', async () => {
+    it('takes conditions and files of variables', async () => {
       project.write({
         'host_vars/two.yml': 'wanted: true',
         'vars.yml': 'site: "{{ inventory_hostname }}.test"',

@@ -23,7 +23,6 @@ import { encrypt } from '../../../../lib/vault/cipher.ts';
 import { formatEnvelope } from '../../../../lib/vault/envelope.ts';
 import { missingAnsible } from '../../../oracle/ansible.ts';
 import { until } from '../../../support/polling.ts';
-import { itInRest } from '../../../support/sample.ts';
 import { AnsibleProject } from '../project.ts';
 
 const HOSTS = `all:
@@ -137,7 +136,7 @@ describe('a role of Ansible', function () {
     assert.equal(read('log'), '1 2 3\n');
   });
 
-  itInRest('starts at a task, and asks once for each host', async () => {
+  it('starts at a task, and asks once for each host', async () => {
     const confirm = async ({ host }: { host: string }) => {
       if (host === 'three') throw new Error('not this one');
       return host === 'one';
@@ -177,7 +176,7 @@ describe('a role of Ansible', function () {
     for (const text of [/\*\*\*!/, /no_log hides/, /NO_SUCH_VARIABLE/]) assert.match(shown, text);
   });
 
-  itInRest('gets the values of secrets through vars[name], and shows none', async () => {
+  it('gets the values of secrets through vars[name], and shows none', async () => {
     process.env['TS_PLAY_SPEC_SECRET'] = 'sesame-2';
     const vars = { known: secret('sesame-1'), db: { users: [environmentSecret('TS_PLAY_SPEC_SECRET')] } };
     await play(() => [{ roles: [role('indirect', { vars })] }]).finally(
@@ -187,7 +186,7 @@ describe('a role of Ansible', function () {
     assert.doesNotMatch(JSON.stringify(events), /sesame/);
   });
 
-  itInRest('warns of a lost connection, except while a task waits for the host', async () => {
+  it('warns of a lost connection, except while a task waits for the host', async () => {
     project.write({
       'roles/restart/tasks/main.yml': `- raw: "true"
 - wait_for_connection: { timeout: 300 }

@@ -1,0 +1,43 @@
+// @ts-check
+// Turns the command line into the checks and spec files of a run.
+import { relative } from 'node:path';
+import { CHECK_NAMES, checksOf } from './checks.mjs';
+import { needsHosts, root, specFiles } from './files.mjs';
+import { chosenHostSpecs, chosenTier, partsOf } from './parts.mjs';
+import { hasTestsIn, tiersUpTo, unmatchedRows } from './table.mjs';
+
+/** @typedef {ReturnType<typeof select>} Selection */
+
+/**
+ * @param {readonly string[]} args
+ * @throws Error for a mistake in the arguments or in spec/tiers.mjs
+ */
+export function select(args) {
+  const files = specFiles();
+  const named = args.filter((word) => word.endsWith('.spec.ts')).map((file) => relative(root, file));
+  const missing = named.filter((file) => !files.includes(file));
+  if (missing.length > 0) throw new Error(`there is no spec ${missing.join(', ')}`);
+  const words = args.length === 0 ? ['quick'] : args.filter((word) => !word.endsWith('.spec.ts'));
+  // `npm run spec -- FILE` passes the name of a part before the file.
+  const others = words.filter((word) => !['specs', 'hosts'].includes(word));
+  const parts = partsOf(named.length > 0 ? others : words);
+  if (named.length > 0 && others.length > 0)
+    throw new Error(`${others.join(', ')} cannot be combined with spec files: run them separately`);
+  const mistakes = named.length > 0 ? [] : unmatchedRows([...files, ...CHECK_NAMES]);
+  if (mistakes.length > 0) throw new Error(mistakes.join('\n'));
+
+  const tier = chosenTier(words);
+  const tiers = tiersUpTo(tier);
+  const hosts = [...named.filter(needsHosts), ...chosenHostSpecs(parts, tiers)];
+  const empty = [...named, ...hosts].find((file) => !hasTestsIn(file, tiers));
+  if (empty)
+    throw new Error(
+      `${empty} has no test in the tier ${tier}: run it separately with TS_PLAY_TEST_TIER=full`,
+    );
+  const candidates = parts.includes('specs') || parts.includes('coverage') ? files : named;
+  const local = candidates.filter((file) => !needsHosts(file) && hasTestsIn(file, tiers));
+  const checks = checksOf(parts, tiers);
+  const isSingle = hosts.length === 1 && checks.length + local.length === 0 && !parts.includes('record');
+  // A serial run shows the output of its specs while they run.
+  return { parts, tier, checks, local, hosts, isSerial: named.length > 0 || isSingle };
+}
