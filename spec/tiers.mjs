@@ -42,6 +42,8 @@ export const TIERS = {
   'spec/journal/': 'quick',
   'spec/lint/': 'quick',
   'spec/model/': 'quick',
+  'spec/over-ssh.spec.ts': 'quick',
+  'spec/playbooks.spec.ts': 'quick',
   'spec/roles/': 'quick',
   'spec/run/': 'quick',
   'spec/tasks/': 'quick',

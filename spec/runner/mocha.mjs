@@ -3,7 +3,7 @@
 import { pathToFileURL } from 'node:url';
 import Mocha from 'mocha';
 import { takeCpuSeconds } from './cpu-time.mjs';
-import { compiledPath } from './files.mjs';
+import { compiledPath, needsHosts } from './files.mjs';
 import { makeResult, recordSkip, timeLine } from './results.mjs';
 import { fragmentsOf, tierOf, unmatchedFragments } from './table.mjs';
 
@@ -17,6 +17,11 @@ process.setSourceMapsEnabled(true);
 process.env['TS_PLAY_APPLY_NAME'] = `tsp${process.pid}`;
 // Programs that specs start run the bundle, which would count as a whole. The library needs the variable to exist.
 if (process.env['NODE_V8_COVERAGE']) process.env['NODE_V8_COVERAGE'] = '';
+
+/** The rejections that nothing has handled so far, which Mocha ignores. @type {Map<Promise<unknown>, unknown>} */
+const rejections = new Map();
+process.on('unhandledRejection', (reason, promise) => rejections.set(promise, reason));
+process.on('rejectionHandled', (promise) => rejections.delete(promise));
 
 // Exit explicitly, so that a leftover handle can't keep the process alive.
 process.on('disconnect', () => process.exit(0));
@@ -40,6 +45,9 @@ async function runFile(file, tiers) {
   const result = makeResult(file, { matched, failures: unmatchedFragments((key) => key === file, matched) });
   await new Promise((resolve) => collect(mocha.run(resolve), result));
   mocha.dispose();
+  // A spec on real hosts may abandon the clients of a host that it has stopped.
+  if (!needsHosts(file)) for (const reason of rejections.values()) result.failures.push(`unhandled rejection: ${reasonOf(reason)}`);
+  rejections.clear();
   // Warnings about scripts that no run has reported would otherwise appear in the next file.
   const { scriptWarnings } = await import(pathToFileURL(compiledPath('lib/util/shell/warnings.ts')).href);
   scriptWarnings();
@@ -73,9 +81,9 @@ function collect(runner, result) {
   });
 }
 
-/** Joins the lines of a message, because the later lines have the actual and the expected value. @param {Error | undefined} error */
+/** Joins the lines of a message, because the later lines have the actual and the expected value. @param {unknown} error */
 function reasonOf(error) {
-  return String(error?.message ?? error)
+  return String(error instanceof Error ? error.message : error)
     .replaceAll(/\s+/g, ' ')
     .slice(0, MAX_REASON_LENGTH);
 }

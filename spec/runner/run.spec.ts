@@ -1,47 +1,46 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { packageRoot, version } from '../../lib/util/package.ts';
+import { version } from '../../lib/util/package.ts';
+import { SmallClone } from './small-clone.ts';
 
-/** Runs a copy of the runner on two small specs, which boot no lab. */
-describe('npm test -- rest', () => {
-  let clone = '';
+const ROWS = { 'spec/': 'ci', 'spec/hosts/one.spec.ts': 'full', 'spec/hosts/two.spec.ts': { tier: 'full', isLong: true } };
 
-  function write(path: string, text: string): void {
-    mkdirSync(dirname(join(clone, path)), { recursive: true });
-    writeFileSync(join(clone, path), text);
-  }
+describe('npm test -- full', () => {
+  let clone: SmallClone;
 
   function writeSpec(name: string, body = ''): void {
-    const record = `process.getBuiltinModule('fs').appendFileSync('ran', '${name} ')`;
-    write(`dist/spec/hosts/${name}.spec.js`, `it('works', function () { ${record}; ${body} });`);
+    clone.writeSpec(`hosts/${name}`, `it('works', function () { ran('${name}'); ${body} });`);
   }
 
-  function rest(...words: readonly string[]) {
-    write('ran', '');
-    const options = { cwd: clone, encoding: 'utf8', env: { PATH: process.env['PATH'] } } as const;
-    const { status, stdout } = spawnSync(process.execPath, ['spec/run.mjs', 'rest', ...words], options);
-    const ran = readFileSync(join(clone, 'ran'), 'utf8').trim().split(' ').sort();
-    return { status, stdout, ran, totals: stdout.trimEnd().split('\n').at(-1) };
+  function full(...words: readonly string[]) {
+    const result = clone.run(['full', ...words]);
+    return { ...result, ran: result.ran.sort() };
   }
 
-  before(function () {
-    // Without root, the runner starts no spec on real hosts.
-    if (process.getuid?.() !== 0) this.skip();
-  });
   beforeEach(() => {
-    clone = mkdtempSync(join(tmpdir(), 'ts-play-runner-'));
-    for (const path of ['package.json', 'lib/launch', 'spec/runner', 'spec/run.mjs'])
-      cpSync(join(packageRoot, path), join(clone, path), { recursive: true });
-    symlinkSync(join(packageRoot, 'node_modules'), join(clone, 'node_modules'));
-    write('spec/runner/checks.mjs', 'export const checksOf = () => [], COVERAGE = {};');
-    write('spec/host-specs.json', '{ "one": { "part": "rare" }, "two": { "part": "long" } }');
+    clone = new SmallClone();
+    clone.writeTable(ROWS);
     writeSpec('one');
     writeSpec('two');
   });
-  afterEach(() => rmSync(clone, { recursive: true }));
+  afterEach(() => clone.dispose());
+
+  it('has the alias rest, whereas all, hosts, e2e and rare omit the long specs', () => {
+    assert.deepEqual(clone.run(['rest', 'afresh']).ran.sort(), ['one', 'two']);
+    for (const word of ['all', 'hosts', 'e2e', 'rare']) assert.deepEqual(clone.run([word]).ran, ['one']);
+  });
+
+  it('repeats specs without hosts only after a change of the source, and names the older results', () => {
+    clone.writeSpec('local', "it('works', () => ran('local'));");
+    writeSpec('two', "throw new Error('planted')");
+    full();
+    const same = full();
+    assert.deepEqual(same.ran, ['two']);
+    assert.doesNotMatch(same.stdout, /OTHER SOURCE/);
+    clone.write('lib/fix.ts', '');
+    const changed = full();
+    assert.deepEqual(changed.ran, ['local', 'two']);
+    assert.match(changed.stdout, /^OTHER SOURCE: spec\/hosts\/one\.spec\.ts/m);
+  });
 
   for (const [how, body] of [
     ['fails', "throw new Error('planted')"],
@@ -49,66 +48,66 @@ describe('npm test -- rest', () => {
   ]) {
     it(`fails if a spec ${how}`, () => {
       writeSpec('two', body);
-      const { status, totals } = rest();
+      const { status, totals } = full();
       assert.deepEqual([status, totals], [1, '1 passed, 1 failed']);
     });
   }
 
   it('shows more than the first line of an error in the summary', () => {
     writeSpec('two', "throw new Error('values differ:\\n  1 is not 2')");
-    assert.match(rest().stdout, /^FAILED: .*values differ: 1 is not 2$/m);
+    assert.match(full().stdout, /^FAILED: .*values differ: 1 is not 2$/m);
   });
 
   it('repeats only what has not passed, and counts the earlier results', () => {
     writeSpec('two', "throw new Error('planted')");
-    rest();
+    full();
     writeSpec('two');
-    const { status, ran, totals } = rest();
+    const { status, ran, totals } = full();
     assert.deepEqual([status, ran, totals], [0, ['two'], '2 passed, 0 failed']);
   });
 
   it('records the version and the last result of each spec that has run', () => {
     const recorded = () =>
       Object.entries<{ version: string; passed: number; failed: number }>(
-        JSON.parse(readFileSync(join(clone, 'spec/last-runs.json'), 'utf8')).runs,
+        JSON.parse(clone.read('spec/last-runs.json')).runs,
       ).map(([name, run]) => [name, run.version, run.passed, run.failed]);
     const one = ['one', version(), 1, 0];
     writeSpec('two', 'this.skip()');
-    rest();
+    full();
     assert.deepEqual(recorded(), [one]);
     writeSpec('two', "throw new Error('planted')");
-    rest();
+    full();
     assert.deepEqual(recorded(), [one, ['two', version(), 0, 1]]);
     writeSpec('two');
-    rest();
+    full();
     assert.deepEqual(recorded(), [one, ['two', version(), 1, 0]]);
   });
 
   it('continues with a spec that was skipped', () => {
     writeSpec('two', 'this.skip()');
-    rest();
-    assert.deepEqual(rest().ran, ['two']);
+    full();
+    assert.deepEqual(full().ran, ['two']);
   });
 
   it('fails if a spec is skipped in CI', () => {
     writeSpec('two', "process.env.CI = 'true'; this.skip()");
-    const { status, totals } = rest();
+    const { status, totals } = full();
     assert.deepEqual([status, totals], [1, '1 passed, 1 failed']);
   });
 
   it('repeats everything with afresh', () => {
     writeSpec('two', "throw new Error('planted')");
-    rest();
-    assert.deepEqual(rest('afresh').ran, ['one', 'two']);
+    full();
+    assert.deepEqual(full('afresh').ran, ['one', 'two']);
   });
 
   it('repeats everything after a run that has passed', () => {
-    rest();
-    assert.deepEqual(rest().ran, ['one', 'two']);
+    full();
+    assert.deepEqual(full().ran, ['one', 'two']);
   });
 
   it('fails a spec that does not run a playbook which is listed for it', () => {
-    write('spec/host-specs.json', '{ "one": { "part": "rare", "playbooks": ["site.ts"] } }');
-    assert.match(rest().stdout, /FAILED: spec\/hosts\/one\.spec\.ts: no run of site\.ts succeeded/);
+    clone.writeTable({ ...ROWS, 'spec/hosts/one.spec.ts': { tier: 'full', playbooks: ['site.ts'] } });
+    assert.match(full().stdout, /FAILED: spec\/hosts\/one\.spec\.ts: no run of site\.ts succeeded/);
   });
 });

@@ -4,7 +4,7 @@ import { relative } from 'node:path';
 import { CHECK_NAMES, checksOf } from './checks.mjs';
 import { needsHosts, root, specFiles } from './files.mjs';
 import { chosenHostSpecs, chosenTier, partsOf } from './parts.mjs';
-import { hasTestsIn, tiersUpTo, unmatchedRows } from './table.mjs';
+import { hasTestsIn, tiersUpTo, tableMistakes } from './table.mjs';
 
 /** @typedef {ReturnType<typeof select>} Selection */
 
@@ -23,7 +23,7 @@ export function select(args) {
   const parts = partsOf(named.length > 0 ? others : words);
   if (named.length > 0 && others.length > 0)
     throw new Error(`${others.join(', ')} cannot be combined with spec files: run them separately`);
-  const mistakes = named.length > 0 ? [] : unmatchedRows([...files, ...CHECK_NAMES]);
+  const mistakes = named.length > 0 ? [] : tableMistakes([...files, ...CHECK_NAMES]);
   if (mistakes.length > 0) throw new Error(mistakes.join('\n'));
 
   const tier = chosenTier(words);

@@ -53,14 +53,17 @@ export const hasTestsIn = (file, tiers) =>
   tiers.includes(tierOf(file)) || fragmentsOf(file).some(({ tier }) => tiers.includes(tier));
 
 /**
- * Describes rows without a file or check, and the reverse. A spec on real hosts needs a row for its position.
+ * Describes invalid and missing rows. A spec on real hosts needs a row for its position.
  * @param {readonly string[]} names all spec files and checks
  */
-export function unmatchedRows(names) {
+export function tableMistakes(names) {
   const hasRow = (/** @type {string} */ name) => (needsHosts(name) ? name in TIERS : rowsOf(name).length > 0);
   return [
     ...ROWS.filter(({ key }) => !names.some((name) => isCovering(key, name))).map(
       ({ key }) => `the row "${key}" matches no spec or check: correct it in spec/tiers.mjs`,
+    ),
+    ...ROWS.filter(({ tier }) => !TIER_NAMES.includes(tier)).map(
+      ({ key, tier }) => `the row "${key}" has the unknown tier "${tier}": correct it in spec/tiers.mjs`,
     ),
     ...names.filter((name) => !hasRow(name)).map((name) => `${name} has no row: add one to spec/tiers.mjs`),
   ];

@@ -1,0 +1,68 @@
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { buildSync } from 'esbuild';
+import { packageRoot } from '../../lib/util/package.ts';
+
+const NO_CHECKS = `import { makeResult } from './results.mjs';
+export const CHECK_NAMES = [], checksOf = () => [], runChecks = () => {};
+export const COVERAGE = { name: 'coverage', run: () => makeResult('coverage') };`;
+
+/** Mocha as one file, because an ordinary user may be unable to follow a link to this clone's packages. */
+const MOCHA = buildSync({
+  stdin: { contents: "export { default } from 'mocha';", resolveDir: packageRoot },
+  banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
+  bundle: true,
+  format: 'esm',
+  platform: 'node',
+  write: false,
+  logLevel: 'error',
+}).outputFiles.map(({ text }) => text).join('');
+
+/** A copy of the runner in a private directory. It has no checks, installs nothing and boots no lab. */
+export class SmallClone {
+  readonly #root = mkdtempSync(join(tmpdir(), 'ts-play-runner-'));
+
+  constructor() {
+    for (const path of ['package.json', 'lib/launch', 'spec/runner', 'spec/run.mjs'])
+      cpSync(join(packageRoot, path), join(this.#root, path), { recursive: true, filter: (file) => !file.endsWith('.ts') });
+    this.write('node_modules/mocha/package.json', '{ "exports": "./index.mjs" }');
+    this.write('node_modules/mocha/index.mjs', MOCHA);
+    this.write('spec/runner/checks.mjs', NO_CHECKS);
+    this.write('spec/runner/programs.mjs', 'export const getPrograms = () => {};');
+    this.write('lib/launch/lab-probe.mjs', 'export const whyNoLab = () => process.env.NO_LAB;');
+    this.write('dist/lib/util/shell/warnings.js', 'export const scriptWarnings = () => [];');
+  }
+
+  read(path: string): string {
+    return readFileSync(join(this.#root, path), 'utf8');
+  }
+
+  write(path: string, text: string): void {
+    mkdirSync(dirname(join(this.#root, path)), { recursive: true });
+    writeFileSync(join(this.#root, path), text);
+  }
+
+  writeTable(rows: object): void {
+    this.write('spec/tiers.mjs', `export const TIERS = ${JSON.stringify(rows)};`);
+  }
+
+  /** Only the compiled file gets the code, so the source stays the same. The code can call `ran(word)`. */
+  writeSpec(name: string, code: string): void {
+    this.write(`spec/${name}.spec.ts`, '');
+    this.write(`dist/spec/${name}.spec.js`, `const ran = (word) => console.log('RAN', word);\n${code}`);
+  }
+
+  run(words: readonly string[], variables: Readonly<Record<string, string>> = {}) {
+    const env = { PATH: process.env['PATH'], ...variables };
+    const options = { cwd: this.#root, encoding: 'utf8', env } as const;
+    const { status, stdout, stderr } = spawnSync(process.execPath, ['spec/run.mjs', ...words], options);
+    const ran = [...stdout.matchAll(/^RAN (.*)/gm)].map(([, word]) => word);
+    return { status, stdout, stderr, ran, totals: stdout.trimEnd().split('\n').at(-1) };
+  }
+
+  dispose(): void {
+    rmSync(this.#root, { recursive: true });
+  }
+}

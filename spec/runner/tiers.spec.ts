@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict';
+import { SmallClone } from './small-clone.ts';
+
+const ROWS = {
+  'spec/': { tier: 'ci', full: ['variant'] },
+  'spec/core.spec.ts': { tier: 'quick', ci: ['outer inner'] },
+  'spec/hosts/site.spec.ts': { tier: 'full', ci: ['builds'] },
+};
+
+describe('the tiers of npm test', () => {
+  let clone: SmallClone;
+
+  const writeCore = (body: string) =>
+    clone.writeSpec(
+      'core',
+      `it('is fast', function () { ${body} });
+      describe('outer', () => describe('inner', () => {
+        before(() => ran('hook'));
+        it('is slow', () => ran('slow'));
+        it('is a variant', () => ran('variant'));
+      }));`,
+    );
+
+  beforeEach(() => {
+    clone = new SmallClone();
+    clone.writeTable(ROWS);
+    writeCore("ran('fast')");
+    clone.writeSpec('hosts/site', "it('builds', () => ran('site')); it('is killed', () => ran('kill'));");
+  });
+  afterEach(() => clone.dispose());
+
+  it('run only quick tests and their hooks by default, and name the command for the cluster', () => {
+    const { status, stdout, ran, totals } = clone.run([]);
+    assert.deepEqual([status, ran, totals], [0, ['fast'], '1 passed, 0 failed']);
+    assert.match(stdout, /To test the cluster .* `npm test -- site`/);
+  });
+
+  it('run each test of ci once, starting with the quick tier without root', () => {
+    writeCore("ran(process.getuid() === 0 ? 'root' : 'user')");
+    const { status, ran, totals } = clone.run(['ci']);
+    assert.deepEqual([status, ran, totals], [0, ['user', 'hook', 'slow', 'site'], '3 passed, 0 failed']);
+  });
+
+  it('stop ci after a phase that has failed, which a skipped test does', () => {
+    writeCore('this.skip()');
+    const { status, ran, totals } = clone.run(['ci'], { CI: 'true' });
+    assert.deepEqual([status, ran, totals], [1, [], '0 passed, 1 failed']);
+  });
+
+  it('run everything in full', () => {
+    assert.deepEqual(clone.run(['full']).ran, ['fast', 'hook', 'slow', 'variant', 'site', 'kill']);
+  });
+
+  it('run a named spec completely, or at the tier in TS_PLAY_TEST_TIER', () => {
+    assert.deepEqual(clone.run(['site']).ran, ['site', 'kill']);
+    assert.deepEqual(clone.run(['site'], { TS_PLAY_TEST_TIER: 'ci' }).ran, ['site']);
+    assert.match(clone.run(['site'], { TS_PLAY_TEST_TIER: 'quick' }).stderr, /has no test in the tier quick/);
+    assert.match(clone.run(['site'], { TS_PLAY_TEST_TIER: 'fast' }).stderr, /one of quick, ci, full/);
+  });
+
+  it('skip the hosts with the reason if no lab can run, but fail at the start in CI', () => {
+    const skipped = clone.run(['site'], { NO_LAB: 'the lab needs root' });
+    assert.deepEqual([skipped.status, skipped.totals], [0, '0 passed, 0 failed, 1 skipped']);
+    assert.match(skipped.stdout, /^SKIPPED: .*the lab needs root$/m);
+    const { status, ran } = clone.run(['ci'], { NO_LAB: 'the lab needs root', CI: 'true' });
+    assert.deepEqual([status, ran], [1, []]);
+  });
+
+  for (const [what, code] of [
+    ['cannot be loaded', "throw new Error('planted');"],
+    ['ends its worker', "it('exits', () => process.exit(0));"],
+    ['has an exclusive test', "it.only('is alone', () => {});"],
+    ['leaves a rejection unhandled', "it('rejects', (done) => { Promise.reject(new Error('planted')); setTimeout(done, 1); });"],
+  ] as const)
+    it(`fail for a file that ${what}, and run the other files`, () => {
+      clone.writeSpec('broken', code);
+      const { status, stdout, ran } = clone.run(['specs']);
+      assert.deepEqual([status, ran], [1, ['fast', 'hook', 'slow', 'variant']]);
+      assert.match(stdout, /^FAILED: spec\/broken\.spec\.ts/m);
+    });
+
+  for (const [what, rows, message] of [
+    ['a path that matches nothing', { 'spec/gone/': 'ci' }, /"spec\/gone\/" matches no spec/],
+    ['a host spec without a row', { 'spec/hosts/site.spec.ts': undefined }, /site\.spec\.ts has no row/],
+    ['an unknown tier', { 'spec/core.spec.ts': 'fast' }, /has the unknown tier "fast"/],
+    ['an unmatched fragment of a file', { 'spec/core.spec.ts': { tier: 'full', ci: ['gone'] } }, /has "gone"/],
+    ['an unmatched fragment of a directory', { 'spec/': { tier: 'ci', full: ['gone'] } }, /has "gone"/],
+  ] as const)
+    it(`fail for ${what}`, () => {
+      clone.writeTable({ ...ROWS, ...rows });
+      const { status, stdout, stderr } = clone.run(['specs']);
+      assert.equal(status, 1);
+      assert.match(stdout + stderr, message);
+    });
+});
