@@ -3,8 +3,6 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunEvent } from '../../lib/index.ts';
 import * as tasks from '../../lib/tasks/index.ts';
-import { leftOut } from '../support/left-out.ts';
-import { IS_SAMPLE } from '../support/sample.ts';
 import { releasesSince } from './releases.ts';
 import { FIXTURES, Site, succeeded } from './site.ts';
 
@@ -15,8 +13,8 @@ const NOT_PLANNED =
   );
 const READ_ONLY = ['check', 'until', 'waitForPort', 'debug', 'fail'];
 
-/** The releases whose plans have the same hash version as the next release's plans. */
-const SAME_HASH_VERSION = ['5f4b7636', 'dc1be971'];
+/** These task types have their own plans and specs. */
+const PLANNED_SEPARATELY = ['compose'];
 
 const installed = (names: string) => `dpkg-query -W -f '\${db:Status-Want} \${Version} ' ${names}`;
 
@@ -76,7 +74,7 @@ function typesOf(release: string): readonly string[] {
   const api = readFileSync(join(FIXTURES, release, 'api.txt'), 'utf8');
   const names = /^exports ts-play:(.*)/m.exec(api)?.[1]?.split(',');
   assert.ok(names);
-  return names.filter((name) => name in tasks && !NOT_PLANNED.includes(name));
+  return names.filter((name) => name in tasks && ![...NOT_PLANNED, ...PLANNED_SEPARATELY].includes(name));
 }
 
 for (const release of releasesSince('53eb2831'))
@@ -99,9 +97,6 @@ for (const release of releasesSince('53eb2831'))
         [],
       );
     });
-
-    if (IS_SAMPLE && SAME_HASH_VERSION.includes(release))
-      return leftOut('is applied', '`npm test -- rest` runs it');
 
     describe('is applied', () => {
       const site = new Site();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { itForRelease, releasesSince } from './releases.ts';
+import { releasesSince } from './releases.ts';
 import { FIXTURES, Site } from './site.ts';
 
 for (const release of releasesSince('b3a84e82'))
@@ -52,7 +52,7 @@ for (const release of releasesSince('b3a84e82'))
       ['a value inside of quotes', 'more.yml', 'my site', 'my shop', /"holes in quotes": the script/],
     ] as const;
     for (const [what, name, from, to, reason] of CHANGES) {
-      itForRelease(release, `is refused after a change of ${what}`, () => {
+      it(`is refused after a change of ${what}`, () => {
         site.edit(name, from, to);
         const { code, stdout, stderr } = site.inside('apply more.json');
         assert.match(stdout + stderr, reason);

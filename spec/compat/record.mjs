@@ -11,7 +11,7 @@ assert.ok(commit, 'usage: node spec/compat/record.mjs COMMIT');
 await prepareClone({ specs: true });
 const compiled = new URL('../../dist/spec/compat/', import.meta.url);
 /** @type {typeof import('./site.ts')} */
-const { FIXTURES, Site, succeeded } = await import(`${compiled}site.js`);
+const { FIXTURES, Site, SNAPSHOT, succeeded } = await import(`${compiled}site.js`);
 /** @type {typeof import('./surface.ts')} */
 const { surfaceOf, surfaceText } = await import(`${compiled}surface.js`);
 
@@ -53,13 +53,11 @@ if (existsSync(join(release, 'roles/domain/migration'))) await recordMigrations(
 /** Archives the host after a run with undo records, and during `confirmed`. Git would lose the modes and times that undo compares. */
 function recordUndo() {
   const site = new Site();
-  const snapshot =
-    'tar --format=posix --numeric-owner --exclude=host/behind -czf snapshot.tar.gz host var system/proc';
   site.resetSystem();
-  succeeded(site.shell(`ts_play undo.ts -i hosts.yml; ${snapshot} state`, release));
+  succeeded(site.shell(`ts_play undo.ts -i hosts.yml; ${SNAPSHOT} state`, release));
   cpSync(site.path('snapshot.tar.gz'), join(folder, 'undo.tar.gz'));
   site.resetSystem();
-  site.write({ 'snapshot.sh': snapshot });
+  site.write({ 'snapshot.sh': SNAPSHOT });
   succeeded(site.inside('confirmed.ts -i hosts.yml', release));
   cpSync(site.path('snapshot.tar.gz'), join(folder, 'confirmed.tar.gz'));
   site.dispose();

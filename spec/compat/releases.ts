@@ -1,5 +1,3 @@
-import { isSampled, itInRest } from '../support/sample.ts';
-
 /** The commits of the releases, oldest first. Each has a folder in `fixtures`. */
 export const RELEASES: readonly string[] = [
   '4ea9c33',
@@ -8,16 +6,11 @@ export const RELEASES: readonly string[] = [
   '5f4b7636',
   'dc1be971',
   'eb4ee7d7',
+  '0a0234e4',
 ];
 
 /** This release and all later releases. */
 export function releasesSince(first: string): readonly string[] {
   if (!RELEASES.includes(first)) throw new Error(`${first} is not a release`);
   return RELEASES.slice(RELEASES.indexOf(first));
-}
-
-/** Declares a test that is repeated for each release. A sample has it for the latest release, and for some earlier releases. */
-export function itForRelease(release: string, title: string, test: () => void): void {
-  if (release === RELEASES.at(-1) || isSampled(`${release} ${title}`)) it(title, test);
-  else itInRest(title, test);
 }

@@ -19,6 +19,10 @@ export const HOST_FILES = {
   'host/conf': 'port=80\na=1\nb=1\nc=1\nd=1\ne=1\nf=1\ng=1\n',
 };
 
+/** Archives the host and any further paths, for {@link Site.restore}. */
+export const SNAPSHOT =
+  'tar --format=posix --numeric-owner --exclude=host/behind -czf snapshot.tar.gz host var system/proc';
+
 /** The key of the plans' hashes of secrets. */
 const KEY = '0123456789abcdef0123456789abcdef';
 
@@ -70,6 +74,7 @@ export class Site extends Workplace {
     this.resetMore();
     cpSync(join(FIXTURES, 'system'), this.folder, { recursive: true });
     execFileSync('sh', ['system.sh'], { cwd: this.folder });
+    symlinkSync(process.execPath, this.path('system/run/node'));
   }
 
   /** Also tells types.mjs which task types the release has. */
@@ -79,7 +84,7 @@ export class Site extends Workplace {
   }
 
   /** Restores the host as a run of a release has left it. */
-  restore(release: string, snapshot: 'undo' | 'confirmed'): void {
+  restore(release: string, snapshot: 'undo' | 'confirmed' | 'compose' | 'compose-failed'): void {
     this.resetSystem();
     rmSync(this.path('host'), { recursive: true });
     const archive = join(FIXTURES, release, `${snapshot}.tar.gz`);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readlinkSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { leftOut } from '../support/left-out.ts';
-import { itForRelease, releasesSince } from './releases.ts';
+import { releasesSince } from './releases.ts';
 import { FIXTURES, HOST_FILES, Site } from './site.ts';
 
 for (const release of releasesSince('53eb2831'))
@@ -81,7 +81,7 @@ for (const release of releasesSince('53eb2831'))
         );
         continue;
       }
-      itForRelease(release, `a plan is refused after a change of ${what}`, () => {
+      it(`a plan is refused after a change of ${what}`, () => {
         // With the hash of the variables, any changed variable would refuse app/text before the task under test.
         site.write({ 'plan.json': site.read('plan.json').replace(/,"variables":{[^}]*}/, '') });
         site.edit(name, from, to);
