@@ -54,13 +54,13 @@ export default { name: 'site', plays: [{ name: 'app', hosts: 'all', become: fals
     assert.match(await succeed('--check', '--diff'), /\+ ?port = 80/);
     assert.equal(existsSync(place.path('app')), false);
 
-    assert.match(await succeed(), /changed=2/);
+    assert.match(await succeed(), /1 host, 2 changed/);
     assert.equal(read('app/app.conf'), 'port = 80\n');
     assert.equal(statSync(place.path('app/app.conf')).mode & 0o777, 0o640);
-    assert.match(await succeed(), /changed=0/);
+    assert.match(await succeed(), /1 host, 0 changed/);
 
     place.write({ 'app/app.conf': 'port = 81\n' });
-    assert.match(await succeed(), /changed=1/);
+    assert.match(await succeed(), /1 host, 1 changed/);
     assert.equal(read('app/app.conf'), 'port = 80\n');
     assert.equal(server.connections, 4);
   });

@@ -1,4 +1,4 @@
-# The tests that need no hosts. `.ci/run` also runs the shipped playbooks in the lab.
+# The tests of the ci tier that need no hosts. `.ci/run` also runs the shipped playbooks in the lab.
 name: test
 
 on:
@@ -33,4 +33,6 @@ jobs:
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$PWD"
-      - run: npm test -- lint types scripts package api newest-ansible specs
+      - run: npm test -- checks specs
+        env:
+          TS_PLAY_TEST_TIER: ci

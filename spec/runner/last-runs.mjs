@@ -1,5 +1,5 @@
 // @ts-check
-// Writes the last result of each spec that runs outside CI to spec/last-runs.json. The support matrix is generated from that file.
+// Writes the last result of each host spec and check of the full tier to spec/last-runs.json. The support matrix is generated from that file.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, specName } from './files.mjs';

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The major versions of Node.js on which the quick specs run, in addition to the oldest supported one. */
+/** The major versions of Node.js on which the specs without hosts run, in addition to the oldest supported one. */
 export const NODE_LINES = ['22', '24', '26'];
 
 /** Downloads the `node` of a major version from the npm registry into the clone. @returns its path */

@@ -3,7 +3,7 @@
 // originals may be in a directory that only root can read.
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root, temporaryDirectory } from './files.mjs';
@@ -16,12 +16,14 @@ const NOT_COPIED = ['.git', '.ts-play', '.cache', 'coverage', 'node_modules'];
 
 /** @returns {Promise<Result[]>} */
 export async function runQuickTierAsNobody() {
-  const canUseTmpdir =
-    spawnSync('/bin/sh', ['-c', 'cd "$0"', tmpdir()], { ...NOBODY, cwd: '/' }).status === 0;
-  const home = temporaryDirectory(canUseTmpdir ? tmpdir() : '/tmp');
+  const home = temporaryDirectory(canNobodyRead(tmpdir(), '-maxdepth', '0') ? tmpdir() : '/tmp');
   const [clone, bin] = [join(home, 'ts-play'), join(home, 'bin')];
   copyEntries(root, clone);
-  copyEntries(join(root, 'node_modules'), join(clone, 'node_modules'));
+  // The packages are large, so they are copied only if necessary. The setup never reinstalls linked packages.
+  const packages = realpathSync(join(root, 'node_modules'));
+  const readable = canNobodyRead(packages, '-name', '.cache', '-prune', '-o') ? packages : join(home, 'node_modules');
+  if (readable !== packages) copyEntries(packages, readable);
+  symlinkSync(readable, join(clone, 'node_modules'));
   mkdirSync(bin);
   copyFileSync(process.execPath, join(bin, 'node'));
   execFileSync('chown', ['-hR', `${NOBODY.uid}:${NOBODY.gid}`, home]);
@@ -39,6 +41,12 @@ export async function runQuickTierAsNobody() {
   await once(child, 'close');
   rmSync(home, { recursive: true });
   return results;
+}
+
+/** @param {string[]} selection the arguments of `find` that select the files */
+function canNobodyRead(...selection) {
+  const { status, stdout } = spawnSync('find', [...selection, '!', '-readable', '-print', '-quit'], { ...NOBODY, cwd: '/' });
+  return status === 0 && stdout.length === 0;
 }
 
 /** The copies keep their modification times, so nothing is built again. @type {(from: string, to: string) => void} */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
+import { seededBytes } from '../support/seeded-bytes.ts';
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { archive, download, file, type Task, template, tree } from '../../lib/index.ts';
 import { sha256Of } from '../../lib/tasks/files/support/checksum.ts';
@@ -37,7 +37,7 @@ describe('encrypted files on the controller', () => {
 
   it('arrive decrypted and private, without their content or checksum in any event', async () => {
     site.write({ 'tls/certificate': 'public', 'tls/readme': 'public' });
-    for (const content of [Buffer.from('k7-first-key\n'), Buffer.from('k7-next-key\n'), randomBytes(700)]) {
+    for (const content of [Buffer.from('k7-first-key\n'), Buffer.from('k7-next-key\n'), seededBytes(700)]) {
       encrypted('tls/key', content);
       assert.equal(await deploy(() => copies()), 'changed');
       for (const name of COPIES)
@@ -49,7 +49,7 @@ describe('encrypted files on the controller', () => {
   });
 
   it('accept a world-readable mode, and cause a warning if the task has no mode', async () => {
-    encrypted('tls/key', randomBytes(40));
+    encrypted('tls/key', seededBytes(40));
     const warnings = () => site.events.filter(({ type }) => type === 'warning').length;
     await deploy(() => copies({ mode: '0644' }));
     assert.deepEqual([COPIES.map(modeOf), warnings()], [[0o644, 0o644, 0o644], 0]);

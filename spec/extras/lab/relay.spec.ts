@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
+import { seededBytes } from '../../support/seeded-bytes.ts';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
@@ -61,7 +61,7 @@ describe('lab relay', () => {
   }
 
   it('transfers bytes in both directions, also after a half close', async () => {
-    const sent = randomBytes(3_000_000);
+    const sent = seededBytes(3_000_000);
     const socket = await dial();
     socket.end(sent);
     const got = await readAll(socket);
@@ -86,7 +86,7 @@ describe('lab relay', () => {
     // With one chunk of 64 KiB per round trip, it would outlast the spec.
     await relayDelay(path, 1000);
     const socket = await dial();
-    const sent = randomBytes(8_000_000);
+    const sent = seededBytes(8_000_000);
     socket.end(sent);
     const got = await readAll(socket);
     assert.ok(got.subarray(0, sent.length).equals(sent));

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
+import { seededBytes } from '../../support/seeded-bytes.ts';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { connectLocal } from '../../../lib/connection/local.ts';
 import { Replies } from '../../../lib/extras/temporal/worker/replies.ts';
@@ -142,7 +142,7 @@ describe('the next attempt of a run on Temporal', function () {
     const checkpoint = { version: 1, outcomes: {}, signals: 0, bytes: 0 };
     const replies = new Replies(checkpoint);
     const isLostAfter = (name: string) => {
-      replies.keep(name, { code: 0, stdout: randomBytes(150_000).toString('base64'), stderr: '' });
+      replies.keep(name, { code: 0, stdout: seededBytes(150_000, name).toString('base64'), stderr: '' });
       return new Replies(checkpoint).isLost(name);
     };
     assert.deepEqual(['one', 'two', 'three'].map(isLostAfter), [false, true, true]);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
+import { seededBytes } from '../../support/seeded-bytes.ts';
 import { Attempt } from '../../../lib/extras/temporal/worker/attempt.ts';
 import type { Services } from '../../../lib/extras/temporal/worker/process/messages.ts';
 
@@ -7,7 +7,7 @@ function isStored(share: number): Promise<boolean> {
   const worker = { save: async (_packed: string) => true } as Services;
   const attempt = new Attempt({ run: 'r', activityId: 'a', queue: 'q', attempt: 1, left: undefined }, worker);
   attempt.share = share;
-  attempt.checkpoint.replies = { large: randomBytes(150_000).toString('base64') };
+  attempt.checkpoint.replies = { large: seededBytes(150_000).toString('base64') };
   return attempt.save();
 }
 

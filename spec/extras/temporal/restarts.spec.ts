@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
+import { seededBytes } from '../../support/seeded-bytes.ts';
 import { chmodSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Program, useFleet } from './support/fleet.ts';
@@ -41,7 +41,7 @@ export default { plays: [${plays}] };`,
   }
 
   it('keeps a shared variable and a large file intact on one worker', async () => {
-    const large = randomBytes(600_000).toString('hex');
+    const large = seededBytes(600_000).toString('hex');
     fleet().write({ large });
     const { code, output } = await submit(`
       { name: 'ask', hosts: 'e1', tasks: withResult(log('ask'), ({ stdout }) => { answer = stdout; return []; }) },

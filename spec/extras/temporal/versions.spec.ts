@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
+import { seededBytes } from '../../support/seeded-bytes.ts';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
@@ -147,7 +147,7 @@ export default { plays: [
     });
 
   it('has large variables once, not in each part', async () => {
-    const text = randomBytes(45_000).toString('hex');
+    const text = seededBytes(45_000).toString('hex');
     fleet().write({
       'large.mjs': `import { file } from 'ts-play';
 export default { plays: [{ name: 'large', hosts: 'all', tasks: ({ name, vars }) => [file({ path: vars.out + '/' + name, content: vars.text })] }] };`,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
+import { seededBytes } from '../../../support/seeded-bytes.ts';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { connectLocal } from '../../../../lib/connection/local.ts';
@@ -160,7 +160,7 @@ describe('a role of Ansible', function () {
 
   it('gets secrets, vault passwords and files, and shows no secret', async () => {
     const password = '{{ "sesame\'s" }}';
-    const large = randomBytes(700_000);
+    const large = seededBytes(700_000);
     const locked = formatEnvelope(encrypt(Buffer.from('p\\w é'), Buffer.from('locked: "!"'), undefined));
     project.write({ 'roles/secrets/vars/locked.yml': locked, password: 'p\\w é\n' });
     writeFileSync(project.path('large'), large);

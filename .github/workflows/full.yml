@@ -1,5 +1,5 @@
-# Runs `npm test -- rest` every week. The artifact has the new spec/last-runs.json and support matrix, for a maintainer to commit.
-name: rest
+# Runs `npm test -- full` every week. The artifact has the new spec/last-runs.json and support matrix, for a maintainer to commit.
+name: full
 
 on:
   schedule:
@@ -10,10 +10,10 @@ permissions:
   contents: read
 
 concurrency:
-  group: rest
+  group: full
 
 jobs:
-  rest:
+  full:
     # The lab needs root and Debian, and the run may exceed the six hours that hosted runners allow.
     runs-on: [self-hosted, linux, x64]
     timeout-minutes: 1200
@@ -28,7 +28,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: npm test -- rest afresh
+      - run: npm test -- full afresh
       - if: ${{ !cancelled() }}
         run: npm run generate
       - if: ${{ !cancelled() }}
