@@ -45,159 +45,241 @@ export const TIERS = {
   'spec/over-ssh.spec.ts': 'quick',
   'spec/playbooks.spec.ts': 'quick',
   'spec/roles/': 'quick',
-  'spec/run/': 'quick',
-  'spec/tasks/': 'quick',
-  'spec/template/': 'quick',
-  'spec/util/': 'quick',
   'spec/roles/domain/build/': 'ci',
-  'spec/roles/domain/shared-settings/partial-runs.spec.ts': 'ci',
+  'spec/roles/domain/shared-settings/partial-runs.spec.ts': {
+    tier: 'full',
+    ci: ['begins with a cluster in which the judge finds no fault', 'for erlang_cookie'],
+  },
   'spec/roles/rabbit-leftovers/variables.spec.ts': 'ci',
+  'spec/run/': 'quick',
   'spec/run/support/': 'ci',
-  'spec/tasks/git/git.spec.ts': 'ci',
-  'spec/tasks/transfers/': 'ci',
-
-  // Commands and extras.
-  'spec/cli/large-fleet.spec.ts': { tier: 'ci', full: ["don't keep the tasks of all hosts in memory"] },
-  'spec/cli/mac-controller.spec.ts': { tier: 'ci', full: ['runs an Ansible playbook'] },
-  'spec/cli/plan.spec.ts': {
-    tier: 'ci',
-    full: [
-      'is not applied to a host that somebody has already changed, or that has other variables',
-      'fails a host to which another plan was applied',
-      'is applied to all its hosts with a wider limit',
-      'takes encrypted variables and the password file from the options of the plan',
+  'spec/run/support/table.spec.ts': { tier: 'full', ci: ['about state and'] },
+  'spec/tasks/': 'quick',
+  'spec/tasks/git/git.spec.ts': {
+    tier: 'full',
+    ci: [
+      'clones the default branch',
+      'clones only an annotated tag (ansible#7340',
+      'keeps an ignored file, also in a second run',
     ],
   },
-  'spec/dev/new.spec.ts': {
-    tier: 'ci',
-    full: ['creates a task type, a role and a playbook whose specs pass'],
+  'spec/tasks/transfers/': 'ci',
+  'spec/tasks/transfers/archive-merge.spec.ts': {
+    tier: 'full',
+    ci: [
+      'are merged by default only in shared directories',
+      'share a directory with the members of another archive',
+      'are upgraded, rolled back and downgraded without touching other files',
+      'are removed if only the previous archive had them, unless they were modified (sh)',
+    ],
   },
-  'spec/extras/ansible/play/command.spec.ts': {
+  'spec/template/': 'quick',
+  'spec/util/': 'quick',
+
+  // Compatibility: `ci` has each release's API and each stored format.
+  'spec/compat/': 'ci',
+  'spec/compat/all-types.spec.ts': {
+    tier: 'full',
+    ci: ['has a predicted change', '0a0234e4 with all task types'],
+  },
+  'spec/compat/compose.spec.ts': {
+    tier: 'full',
+    ci: ['0a0234e4 is updated by its stored plan', '0a0234e4 is rolled back after a failed update'],
+  },
+  'spec/compat/plan-of-types.spec.ts': {
+    tier: 'full',
+    ci: [
+      'b3a84e82 with many task types is applied',
+      'b3a84e82 with many task types is refused after a change of a secret',
+      '5f4b7636 with many task types is applied',
+      '5f4b7636 with many task types is refused after a change of a secret',
+    ],
+  },
+  'spec/compat/programs.spec.ts': { tier: 'full', ci: ['passes a strict type check', 'the program of'] },
+  'spec/compat/stored.spec.ts': {
+    tier: 'full',
+    ci: [
+      '53eb2831 has stored a plan is shown',
+      '53eb2831 has stored a plan is applied',
+      '53eb2831 has stored a journal',
+      '53eb2831 has stored a failed run',
+      '53eb2831 has stored cached facts',
+      '53eb2831 has stored a plan is refused after a change of a command',
+    ],
+  },
+  'spec/compat/undo.spec.ts': {
+    tier: 'full',
+    ci: [
+      'undo of a run of the release 5f4b7636',
+      'undo of a run of the release dc1be971',
+      'undo of a run of the release eb4ee7d7',
+      '5f4b7636 still reverts',
+    ],
+  },
+
+  // Commands, extras and other slow specs: `ci` has a real run of each, and the tests of secret masking.
+  'spec/cli/advised-commands.spec.ts': { tier: 'ci', full: ['in the description and examples of'] },
+  'spec/cli/guard.spec.ts': {
+    tier: 'full',
+    ci: [
+      'a playbook that tries to end the process while it is loading by process.exit(0)',
+      'by process.exit(0) in a timer',
+      'can report a failure with process.exitCode',
+    ],
+  },
+  'spec/cli/init.spec.ts': {
+    tier: 'full',
+    ci: ['passes its type check and --syntax-check', 'runs on this machine', 'is never overwritten'],
+  },
+  'spec/cli/large-fleet.spec.ts': 'full',
+  'spec/cli/mac-controller.spec.ts': {
+    tier: 'full',
+    ci: ['runs a build once, with its handler and its result'],
+  },
+  'spec/cli/main.spec.ts': {
     tier: 'ci',
     full: [
+      'ends on SIGTERM: stops its tasks',
+      'ends on SIGHUP: stops its tasks',
+      'ends cleanly when its terminal is closed',
+    ],
+  },
+  'spec/cli/plan.spec.ts': {
+    tier: 'full',
+    ci: [
+      'changes nothing, can be shown with its diffs',
+      'is not applied to a host whose state has moved',
+      'does not contain secrets',
+    ],
+  },
+  'spec/cli/resume.spec.ts': {
+    tier: 'full',
+    ci: [
+      'can be resumed: only roles and hosts that are not finished run again',
+      'can’t be resumed without the secrets of its command line',
+    ],
+  },
+  'spec/cli/syntax-check.spec.ts': {
+    tier: 'full',
+    ci: ['prints what it checked', 'finds wrong types, variables and connection settings'],
+  },
+  'spec/cli/types.spec.ts': {
+    tier: 'full',
+    ci: ['writes the types of roles and of the inventory', 'reports stale types'],
+  },
+  'spec/dev/new.spec.ts': { tier: 'ci', full: ['creates a task type'] },
+  'spec/extras/ansible/modules.spec.ts': {
+    tier: 'full',
+    ci: [
+      'refuses what it could not pass on',
+      'changes a file once',
+      'has no URL in its title',
+      'keeps a secret out of events and of the output of the host',
+      'predicts without a change',
+    ],
+  },
+  'spec/extras/ansible/play/command.spec.ts': {
+    tier: 'full',
+    ci: [
+      'takes its result and counts from Ansible',
+      "masks Ansible's output and log",
       'masks a secret that the YAML result format would fold or quote',
-      "prints Ansible's task list with --output ansible, and runs no task",
-      "accepts /dev/null as the inventory, and prints Ansible's error only once",
-      'reads the inventory once, shows additional callbacks, and uses the defaults of prompts without a terminal',
-      'shows the question of a pause once in the output of Ansible',
-      'accepts aliases and short options with an equals sign, and labels and counts results in check mode',
-      'uses the last limit with a warning, and lists both hosts and tasks',
-      'names an included role that does not exist',
-      'suggests only the tags of the playbook for an unknown tag',
-      'succeeds with an empty group, but not with a missing inventory',
-      'runs a become_exe that has arguments',
-      "uses Ansible's SSH connection for synchronize, and for become_flags with a password",
-      'runs a module once if it exits with the code of a cache miss',
+      'masks no count of the recap',
+      'prompts on a terminal',
+      'gives callbacks the usual width',
     ],
   },
   'spec/extras/ansible/play/playbook.spec.ts': {
-    tier: 'ci',
-    full: [
+    tier: 'full',
+    ci: [
+      'shows no encrypted value in its output',
       'hides the values of an encrypted file of assignments',
-      'hides a password that ends in a colon, and numbers in their canonical form',
-      'warns in check mode of a real change by a task whose failure is ignored',
-      'runs on localhost without an inventory',
-      'has only the warnings of Ansible for duplicate keys and octal numbers',
-      'starts at a task of a later play',
-      'passes -v to Ansible',
-      'warns when --role skips it, and when resume repeats it',
-      'is not repeated by resume after it has finished',
-      'omits failed hosts from ansible_play_hosts, except in a play with always',
-      'ends the typed play with end_host and end_play',
-      "gathers facts before the first role that needs them, and warns of a typed role's equal variable",
-      'takes conditions and files of variables',
+      'hides a password that ends in a colon',
+      'shares failed hosts with typed plays',
     ],
   },
   'spec/extras/ansible/play/role.spec.ts': {
-    tier: 'ci',
-    full: [
-      'starts at a task, and asks once for each host',
-      'gets the values of secrets through vars[name], and shows none',
-      'warns of a lost connection, except while a task waits for the host',
+    tier: 'full',
+    ci: [
+      'gets secrets, vault passwords and files',
+      'gets the values of secrets through vars[name]',
+      'refuses what is no name',
+      'warns that become_user has no effect',
+      'warns of a variable among its options',
+    ],
+  },
+  'spec/extras/ansible/play/ssh.spec.ts': { tier: 'full', ci: ['gives raw and script a terminal'] },
+  'spec/extras/ansible/play/twins.spec.ts': 'full',
+  'spec/extras/temporal/attempts.spec.ts': {
+    tier: 'full',
+    ci: [
+      'calls the function of withResult with the first result',
+      'fails all hosts, but cleans up, if the result has a secret',
+      'fails all hosts, but cleans up, if the result is encrypted for another worker',
     ],
   },
   'spec/extras/temporal/faults.spec.ts': {
-    tier: 'ci',
-    full: [
-      'keeps the result of a slice that takes longer than the worker timeout',
-      'ends while the first worker is frozen, which changes nothing when it continues',
-      'lets a worker that is stopped finish its action, and leave the rest',
-      'survives its client and the server, also if an action ends meanwhile',
-      'lets a worker that is stopped leave a wait to the next one',
-      'stops its scripts if it is terminated, and says why',
-      'says who has cancelled it',
-      'stops its scripts if',
-      "stops its scripts if a user's worker with createActivities shuts down",
-      "is cancelled with a user's workflow that calls runPlaybook",
-    ],
+    tier: 'full',
+    ci: ['continues on another worker after one is killed'],
   },
-  'spec/extras/temporal/handover.spec.ts': {
-    tier: 'ci',
-    full: ['ends like a local run or with an unknown action, for the random playbook'],
-  },
-  'spec/extras/temporal/meaning.spec.ts': {
-    tier: 'ci',
-    full: [
-      'shows a task with once that the tags exclude for only one host',
-      'changes no host if more than maxFailed are unreachable, and starts no slice after too many failures',
-      'continues without an unreachable host, omits it from ansible_play_hosts, and stops at a failure',
-      'predicts in check mode what earlier plays would have made',
-      'can be rolled back completely after its workflow has continued as new',
-    ],
-  },
-  'spec/extras/temporal/restarts.spec.ts': {
-    tier: 'ci',
-    full: [
-      'keeps a shared variable and a large file intact on one worker',
-      "warns if the first worker's inventory lists fewer hosts than the client's",
-      'leaves all slices to the worker whose process id the run has',
-    ],
-  },
-  'spec/extras/temporal/takeover-values.spec.ts': {
-    tier: 'ci',
-    full: [
-      'is the same timestamp on two workers, and after their restart',
-      "is a program's first output after a restart",
-      "warns of the client's variable that only a task with facts uses",
-      'is the same ansible_date_time in all steps',
-      'keeps the run on one of two workers if it is random',
-      'is the same timestamp after a restart during runPlaybook',
-    ],
-  },
-  'spec/extras/temporal/undo.spec.ts': {
-    tier: 'ci',
-    full: [
-      'rolls back an attached run from a program in another directory',
-      'does not select an older run instead of a detached run',
-      'covers the hosts that changed after the client got',
-      'covers the changes of a lost worker after',
-      'contacts a zone directly only on request',
-    ],
-  },
+  'spec/extras/temporal/handover.spec.ts': 'full',
+  'spec/extras/temporal/histories.spec.ts': { tier: 'full', ci: ['histories of b3a84e82'] },
+  'spec/extras/temporal/meaning.spec.ts': { tier: 'full', ci: ['has the result of a local run'] },
+  'spec/extras/temporal/restarts.spec.ts': 'full',
+  'spec/extras/temporal/takeover-values.spec.ts': 'full',
+  'spec/extras/temporal/undo.spec.ts': { tier: 'full', ci: ["uses the run's zones and connections"] },
   'spec/extras/temporal/use.spec.ts': {
-    tier: 'ci',
-    full: [
-      'delegates to the default zone if the limit selects only another zone',
-      'says what to type if the server or a worker is missing, and leaves no run behind',
+    tier: 'full',
+    ci: [
+      'returns an id with --detach',
+      'shows diffs and output to its user',
       'needs the vault password only on the workers',
-      'has a worker refuse other code, other sources, and what is not its own',
-      'checks for drift with the schedule of the manual',
-      'has an activity for the workflow of the manual',
+      'sends no secret of the command line',
     ],
   },
-  'spec/extras/temporal/versions.spec.ts': {
-    tier: 'ci',
-    full: [
-      'keeps its release during a pull, and the next run has the new one',
-      'sends no source that others have changed during a task on the worker',
-      'has large variables once, not in each part',
-      'deploys no outdated build after a handover to',
-      'sends what the run has built before a restart, instead of the copy in its snapshot',
-      'fails if no worker has its files, and names the unfinished hosts',
-      'waits for a worker with its code, says so, and continues there',
-    ],
+  'spec/extras/temporal/versions.spec.ts': 'full',
+  'spec/load/toolchains.spec.ts': {
+    tier: 'full',
+    ci: ["runs a role's spec in node:test", 'is one instance for require and import in Node.js'],
   },
   'spec/oracle/oracle.spec.ts': { tier: 'ci', full: ['except for deliberate differences'] },
+  'spec/packages.spec.ts': {
+    tier: 'full',
+    ci: [
+      'runs in a playbook in TypeScript',
+      'type-checks in a strict project with nodenext',
+      'is refused when it needs an incompatible version',
+    ],
+  },
+  'spec/saved-plan/other-version.spec.ts': {
+    tier: 'full',
+    ci: [
+      'is applied, with a warning about the arguments that are functions',
+      'is refused after a change of an argument',
+      'is refused after a change of a secret',
+      'may lack fields, but not have other values',
+      'the plan of a ts-play for which the strings of encrypted files were Secret objects is applied',
+    ],
+  },
+  'spec/undo/command.spec.ts': {
+    tier: 'full',
+    ci: ['takes the hosts from the journal', 'ends with the trash and the counts', 'needs no journal'],
+  },
+  'spec/undo/confirmed.spec.ts': {
+    tier: 'full',
+    ci: [
+      'keeps changes after a new login',
+      'reverts all, with the handlers',
+      'reverts a file that gets a secret in a later task',
+      'reverts at once if a task fails',
+      'keeps the mode of a file to which a later run has added a secret',
+    ],
+  },
+  'spec/undo/property.spec.ts': { tier: 'full', ci: ['with seed 1:', 'with seed 2:', 'with seed 4:'] },
+  'spec/undo/restarts.spec.ts': {
+    tier: 'full',
+    ci: ['is repeated when confirmed reverts: restarted', 'is repeated by undo: restarted'],
+  },
 
   // Specs on real hosts start in this order. `site` compiles the proxies, and `demo` saves the cluster, for later specs.
   // Short specs come last, so that both labs end at about the same time.

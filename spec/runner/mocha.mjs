@@ -46,7 +46,9 @@ async function runFile(file, tiers) {
   await new Promise((resolve) => collect(mocha.run(resolve), result));
   mocha.dispose();
   // A spec on real hosts may abandon the clients of a host that it has stopped.
-  if (!needsHosts(file)) for (const reason of rejections.values()) result.failures.push(`unhandled rejection: ${reasonOf(reason)}`);
+  if (!needsHosts(file))
+    for (const reason of rejections.values())
+      result.failures.push(`unhandled rejection: ${reasonOf(reason)}`);
   rejections.clear();
   // Warnings about scripts that no run has reported would otherwise appear in the next file.
   const { scriptWarnings } = await import(pathToFileURL(compiledPath('lib/util/shell/warnings.ts')).href);

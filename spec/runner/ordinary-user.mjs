@@ -21,7 +21,9 @@ export async function runQuickTierAsNobody() {
   copyEntries(root, clone);
   // The packages are large, so they are copied only if necessary. The setup never reinstalls linked packages.
   const packages = realpathSync(join(root, 'node_modules'));
-  const readable = canNobodyRead(packages, '-name', '.cache', '-prune', '-o') ? packages : join(home, 'node_modules');
+  const readable = canNobodyRead(packages, '-name', '.cache', '-prune', '-o')
+    ? packages
+    : join(home, 'node_modules');
   if (readable !== packages) copyEntries(packages, readable);
   symlinkSync(readable, join(clone, 'node_modules'));
   mkdirSync(bin);
@@ -45,7 +47,10 @@ export async function runQuickTierAsNobody() {
 
 /** @param {string[]} selection the arguments of `find` that select the files */
 function canNobodyRead(...selection) {
-  const { status, stdout } = spawnSync('find', [...selection, '!', '-readable', '-print', '-quit'], { ...NOBODY, cwd: '/' });
+  const { status, stdout } = spawnSync('find', [...selection, '!', '-readable', '-print', '-quit'], {
+    ...NOBODY,
+    cwd: '/',
+  });
   return status === 0 && stdout.length === 0;
 }
 

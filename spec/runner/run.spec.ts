@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { version } from '../../lib/util/package.ts';
 import { SmallClone } from './small-clone.ts';
 
-const ROWS = { 'spec/': 'ci', 'spec/hosts/one.spec.ts': 'full', 'spec/hosts/two.spec.ts': { tier: 'full', isLong: true } };
+const ROWS = {
+  'spec/': 'ci',
+  'spec/hosts/one.spec.ts': 'full',
+  'spec/hosts/two.spec.ts': { tier: 'full', isLong: true },
+};
 
 describe('npm test -- full', () => {
   let clone: SmallClone;

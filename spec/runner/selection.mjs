@@ -4,7 +4,7 @@ import { relative } from 'node:path';
 import { CHECK_NAMES, checksOf } from './checks.mjs';
 import { needsHosts, root, specFiles } from './files.mjs';
 import { chosenHostSpecs, chosenTier, partsOf } from './parts.mjs';
-import { hasTestsIn, tiersUpTo, tableMistakes } from './table.mjs';
+import { hasTestsIn, tableMistakes, tiersUpTo } from './table.mjs';
 
 /** @typedef {ReturnType<typeof select>} Selection */
 

@@ -18,7 +18,9 @@ const MOCHA = buildSync({
   platform: 'node',
   write: false,
   logLevel: 'error',
-}).outputFiles.map(({ text }) => text).join('');
+})
+  .outputFiles.map(({ text }) => text)
+  .join('');
 
 /** A copy of the runner in a private directory. It has no checks, installs nothing and boots no lab. */
 export class SmallClone {
@@ -26,7 +28,10 @@ export class SmallClone {
 
   constructor() {
     for (const path of ['package.json', 'lib/launch', 'spec/runner', 'spec/run.mjs'])
-      cpSync(join(packageRoot, path), join(this.#root, path), { recursive: true, filter: (file) => !file.endsWith('.ts') });
+      cpSync(join(packageRoot, path), join(this.#root, path), {
+        recursive: true,
+        filter: (file) => !file.endsWith('.ts'),
+      });
     this.write('node_modules/mocha/package.json', '{ "exports": "./index.mjs" }');
     this.write('node_modules/mocha/index.mjs', MOCHA);
     this.write('spec/runner/checks.mjs', NO_CHECKS);

@@ -70,7 +70,10 @@ describe('the tiers of npm test', () => {
     ['cannot be loaded', "throw new Error('planted');"],
     ['ends its worker', "it('exits', () => process.exit(0));"],
     ['has an exclusive test', "it.only('is alone', () => {});"],
-    ['leaves a rejection unhandled', "it('rejects', (done) => { Promise.reject(new Error('planted')); setTimeout(done, 1); });"],
+    [
+      'leaves a rejection unhandled',
+      "it('rejects', (done) => { Promise.reject(new Error('planted')); setTimeout(done, 1); });",
+    ],
   ] as const)
     it(`fail for a file that ${what}, and run the other files`, () => {
       clone.writeSpec('broken', code);
@@ -83,7 +86,11 @@ describe('the tiers of npm test', () => {
     ['a path that matches nothing', { 'spec/gone/': 'ci' }, /"spec\/gone\/" matches no spec/],
     ['a host spec without a row', { 'spec/hosts/site.spec.ts': undefined }, /site\.spec\.ts has no row/],
     ['an unknown tier', { 'spec/core.spec.ts': 'fast' }, /has the unknown tier "fast"/],
-    ['an unmatched fragment of a file', { 'spec/core.spec.ts': { tier: 'full', ci: ['gone'] } }, /has "gone"/],
+    [
+      'an unmatched fragment of a file',
+      { 'spec/core.spec.ts': { tier: 'full', ci: ['gone'] } },
+      /has "gone"/,
+    ],
     ['an unmatched fragment of a directory', { 'spec/': { tier: 'ci', full: ['gone'] } }, /has "gone"/],
   ] as const)
     it(`fail for ${what}`, () => {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { seededBytes } from '../support/seeded-bytes.ts';
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { archive, download, file, type Task, template, tree } from '../../lib/index.ts';
 import { sha256Of } from '../../lib/tasks/files/support/checksum.ts';
@@ -8,6 +7,7 @@ import { formatError, type PlayError } from '../../lib/util/errors.ts';
 import { seal } from '../../lib/vault/vault.ts';
 import { readPem } from '../../roles/domain/certificates/pem.ts';
 import { TemplateSite } from '../facts/site.ts';
+import { seededBytes } from '../support/seeded-bytes.ts';
 
 describe('encrypted files on the controller', () => {
   let site: TemplateSite;

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { seededBytes } from '../../support/seeded-bytes.ts';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
@@ -8,6 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { askRelay, relayDelay } from '../../../lib/connection/lab/relay-client.ts';
 import { createRelay } from '../../../lib/extras/lab/network/relay-server.ts';
+import { seededBytes } from '../../support/seeded-bytes.ts';
 
 describe('lab relay', () => {
   let folder: string;

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { seededBytes } from '../../support/seeded-bytes.ts';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { connectLocal } from '../../../lib/connection/local.ts';
 import { Replies } from '../../../lib/extras/temporal/worker/replies.ts';
@@ -21,6 +20,7 @@ import {
   withResult,
 } from '../../../lib/index.ts';
 import { Workplace } from '../../cli/command.ts';
+import { seededBytes } from '../../support/seeded-bytes.ts';
 import { attempted } from './support/attempts.ts';
 
 const inventory = parseInventory(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { seededBytes } from '../../support/seeded-bytes.ts';
 import { Attempt } from '../../../lib/extras/temporal/worker/attempt.ts';
 import type { Services } from '../../../lib/extras/temporal/worker/process/messages.ts';
+import { seededBytes } from '../../support/seeded-bytes.ts';
 
 function isStored(share: number): Promise<boolean> {
   const worker = { save: async (_packed: string) => true } as Services;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { seededBytes } from '../../support/seeded-bytes.ts';
 import { chmodSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { seededBytes } from '../../support/seeded-bytes.ts';
 import { type Program, useFleet } from './support/fleet.ts';
 import { until } from './support/server.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { seededBytes } from '../../support/seeded-bytes.ts';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
+import { seededBytes } from '../../support/seeded-bytes.ts';
 import { BIN, localHosts, type Program, useFleet } from './support/fleet.ts';
 import { until } from './support/server.ts';
 

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { seededBytes } from '../../../support/seeded-bytes.ts';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { connectLocal } from '../../../../lib/connection/local.ts';
@@ -23,6 +22,7 @@ import { encrypt } from '../../../../lib/vault/cipher.ts';
 import { formatEnvelope } from '../../../../lib/vault/envelope.ts';
 import { missingAnsible } from '../../../oracle/ansible.ts';
 import { until } from '../../../support/polling.ts';
+import { seededBytes } from '../../../support/seeded-bytes.ts';
 import { AnsibleProject } from '../project.ts';
 
 const HOSTS = `all:
