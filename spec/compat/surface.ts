@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createJiti } from 'jiti';
+import { WITHOUT_EXTRA_CERTIFICATES } from '../support/certificates-env.ts';
 import { declared, NEXT_FORM, type Surface } from './types.ts';
 
 interface Entry {
@@ -121,6 +122,7 @@ function names(
 function flags(root: string, command: readonly string[] = []): Surface {
   const help = execFileSync(process.execPath, [join(root, 'lib/bin.mjs'), ...command, '--help'], {
     encoding: 'utf8',
+    env: { ...process.env, ...WITHOUT_EXTRA_CERTIFICATES },
   });
   const [, list = ''] = /^Commands:\n((?: .*\n)*)/m.exec(help) ?? [];
   const commands = (list.match(/(?<=^ {2})[a-z][\w-]*/gm) ?? []).filter((name) => name !== 'help');
