@@ -5,7 +5,7 @@ import { caseCount } from '../support/sample.ts';
 import { Case, variantOf } from './generator/case.ts';
 import { violations } from './generator/guarantees.ts';
 import { webApplication } from './generator/scenarios.ts';
-import { eachWorld, saidIn } from './world.ts';
+import { eachWorld, itWithBusyBox, saidIn } from './world.ts';
 
 const FIRST = Number(process.env['SEED'] ?? 1);
 const CASES = caseCount('TS_PLAY_UNDO_CASES', 30);
@@ -18,7 +18,8 @@ describe('the rollback of a generated playbook', () => {
   for (let seed = FIRST; seed < FIRST + CASES; seed += 1) {
     const { generators, run, trouble, host } = variantOf(seed);
     const scenarios = generators.map(({ name }) => name).join(' and ');
-    it(`keeps all guarantees with seed ${seed}: ${scenarios}; ${run} run; ${host}; trouble: ${trouble}`, async () => {
+    const test = host === 'BusyBox' ? itWithBusyBox : it;
+    test(`keeps all guarantees with seed ${seed}: ${scenarios}; ${run} run; ${host}; trouble: ${trouble}`, async () => {
       const generated = new Case(world(), seed);
       cases.push(generated);
       const observation = await generated.observe();

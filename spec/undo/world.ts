@@ -23,7 +23,7 @@ export type Replacements = readonly (readonly [string, string])[];
 export const IS_ROOT = process.getuid?.() === 0;
 
 const BUSYBOX = process.env['TS_PLAY_BUSYBOX'] ?? 'busybox';
-export const HAS_BUSYBOX = spawnSync(BUSYBOX, ['true']).status === 0;
+const HAS_BUSYBOX = spawnSync(BUSYBOX, ['true']).status === 0;
 
 /** Declares a test that is skipped, with the reason, on a machine without BusyBox. */
 export function itWithBusyBox(title: string, test: Mocha.AsyncFunc): void {

@@ -1,4 +1,4 @@
-import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 export interface FileState {
   /** With the type. */
@@ -10,16 +10,14 @@ export interface FileState {
 
 export type Files = ReadonlyMap<string, FileState>;
 
-/** Reads everything below a directory, without any code of ts-play. */
-export function readFiles(directory: string, found = new Map<string, FileState>()): Files {
-  for (const name of existsSync(directory) ? readdirSync(directory) : []) {
-    const path = `${directory}/${name}`;
-    const stats = lstatSync(path);
-    const target = stats.isSymbolicLink() ? `-> ${readlinkSync(path)}` : undefined;
-    const content = stats.isFile() ? readFileSync(path, 'latin1') : target;
-    found.set(path, { mode: stats.mode, owner: `${stats.uid}:${stats.gid}`, content });
-    if (stats.isDirectory()) readFiles(path, found);
-  }
+/** Reads a path and everything below it, without any code of ts-play. */
+export function readFiles(path: string, found = new Map<string, FileState>()): Files {
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) return found;
+  const target = stats.isSymbolicLink() ? `-> ${readlinkSync(path)}` : undefined;
+  const content = stats.isFile() ? readFileSync(path, 'latin1') : target;
+  found.set(path, { mode: stats.mode, owner: `${stats.uid}:${stats.gid}`, content });
+  for (const name of stats.isDirectory() ? readdirSync(path) : []) readFiles(`${path}/${name}`, found);
   return found;
 }
 
