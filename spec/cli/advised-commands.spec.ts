@@ -53,7 +53,7 @@ describe('the commands that messages advise, in a project from init', function (
   const helps = new Map<string, string>();
   before(async () => {
     messages = allMessages();
-    place = new Workplace({ typeCheck: false });
+    place = new Workplace({ typeCheck: false, inProcess: true });
     const init = 'init --template rabbitmq --brokers a,b,c --proxies a,b --vip 192.0.2.200/24 --no-host-keys';
     const { code, stderr } = await place.run(...init.split(' '));
     assert.equal(code, 0, stderr);

@@ -13,7 +13,7 @@ export default definePlaybook({ plays: [
 `;
 
 describe('the identity of a change', () => {
-  const place = new Workplace({ typeCheck: false });
+  const place = new Workplace({ typeCheck: false, inProcess: true });
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
   const set = (given: object) => {
     const vars = {

@@ -5,24 +5,26 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
 import { WITHOUT_EXTRA_CERTIFICATES } from '../support/certificates-env.ts';
+import { type CommandOutput, mainInProcess } from './main-in-process.ts';
 
 /** The program as users start it: the bundle loads twice as fast as the separate modules. */
 const BIN = join(packageRoot, 'lib', 'bin.mjs');
 
-export interface CommandOutput {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+export type { CommandOutput };
 
-/** A user's folder, in which the command line runs as a separate process. */
+/** A user's folder, in which the command line runs. */
 export class Workplace {
   readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'ts-play-cli-')));
 
   readonly #hasTypeCheck: boolean;
+  readonly #isInProcess: boolean;
 
-  /** @param typeCheck `false` halves the time of a run, for specs whose playbooks have no types to test */
-  constructor({ typeCheck = true } = {}) {
+  /**
+   * @param typeCheck `false` halves the time of a run, for specs whose playbooks have no types to test
+   * @param inProcess makes `run` use {@link mainInProcess}, for specs with many variants of a command
+   */
+  constructor({ typeCheck = true, inProcess = false } = {}) {
+    this.#isInProcess = inProcess;
     this.#hasTypeCheck = typeCheck;
     mkdirSync(this.path('cache'));
   }
@@ -72,7 +74,9 @@ export class Workplace {
   }
 
   run(...args: readonly string[]): Promise<CommandOutput> {
-    return this.start(...args).ended;
+    if (!this.#isInProcess) return this.start(...args).ended;
+    const { argv, options } = this.commandLine(...args);
+    return mainInProcess(argv, options);
   }
 
   dispose(): void {

@@ -19,7 +19,7 @@ export default definePlaybook({
 `;
 
 describe('ts-play drift', () => {
-  const place = new Workplace({ typeCheck: false });
+  const place = new Workplace({ typeCheck: false, inProcess: true });
   before(() => place.write({ 'hosts.yml': INVENTORY, 'site.ts': PLAYBOOK(place.folder) }));
   after(() => place.dispose());
 

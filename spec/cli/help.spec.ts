@@ -8,7 +8,7 @@ import { Workplace } from './command.ts';
 describe('help', () => {
   let place: Workplace;
   before(() => {
-    place = new Workplace({ typeCheck: false });
+    place = new Workplace({ typeCheck: false, inProcess: true });
   });
   after(() => place.dispose());
 

@@ -51,7 +51,7 @@ const MISTAKES = [
 ];
 
 describe('many mistakes in the input', () => {
-  const place = new Workplace();
+  const place = new Workplace({ inProcess: true });
   before(() => place.write({ 'site.mjs': SITE, 'hosts.yml': HOSTS }));
   after(() => place.dispose());
 

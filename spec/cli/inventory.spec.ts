@@ -85,7 +85,7 @@ const SECRETS = `all:
 `;
 
 describe('ts-play inventory', () => {
-  const place = new Workplace();
+  const place = new Workplace({ inProcess: true });
   before(() => place.write({ 'hosts.yml': HOSTS, 'site.ts': PLAYBOOK, 'secrets.yml': SECRETS }));
   after(() => place.dispose());
 

@@ -19,7 +19,7 @@ export default definePlaybook({ plays: [{ name: 'brokers', hosts: 'brokers', rol
 `;
 
 describe('ts-play lint', () => {
-  const place = new Workplace({ typeCheck: false });
+  const place = new Workplace({ typeCheck: false, inProcess: true });
   before(() =>
     place.write({
       'site.ts': PLAYBOOK,

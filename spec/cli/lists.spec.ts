@@ -14,7 +14,7 @@ const HOSTS = `all: { hosts: { here: { ansible_connection: local, folder: "/srv/
   there: { ansible_host: "{{ release }}.example.org", folder: x } } }`;
 
 describe('a playbook that needs a variable from -e', () => {
-  const place = new Workplace();
+  const place = new Workplace({ inProcess: true });
   const run = (...args: readonly string[]) => place.run('site.mjs', '-i', 'hosts.yml', ...args);
   before(() => place.write({ 'site.mjs': PLAYBOOK, 'hosts.yml': HOSTS }));
   after(() => place.dispose());

@@ -85,7 +85,7 @@ export default definePlaybook({ printsReports: true, plays: [{ name: 'p', hosts:
 };
 
 describe('the command line', () => {
-  const place = new Workplace();
+  const place = new Workplace({ inProcess: true });
   before(() => place.write(INPUTS));
   after(() => place.dispose());
 
@@ -117,7 +117,7 @@ describe('the command line', () => {
   describe('usage', () => {
     it('prints its version', async () => {
       for (const flag of ['--version', '-V'])
-        assert.deepEqual(await place.run(flag), { code: 0, stdout: `${version()}\n`, stderr: '' });
+        assert.deepEqual(await place.start(flag).ended, { code: 0, stdout: `${version()}\n`, stderr: '' });
     });
 
     it('prints its help with --help and without arguments', async () => {

@@ -56,7 +56,7 @@ export default definePlaybook({
 `;
 
 describe('parameters as options', () => {
-  const place = new Workplace({ typeCheck: false });
+  const place = new Workplace({ typeCheck: false, inProcess: true });
   before(() => place.write({ 'hosts.yml': INVENTORY, 'tell.ts': PLAYBOOK, 'plain.ts': PLAIN }));
   after(() => place.dispose());
   beforeEach(() => rmSync(place.path('out'), { force: true }));

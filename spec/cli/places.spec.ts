@@ -51,7 +51,7 @@ export default definePlaybook({
 describe("places in the user's files", () => {
   let place: Workplace;
   before(() => {
-    place = new Workplace({ typeCheck: false });
+    place = new Workplace({ typeCheck: false, inProcess: true });
     mkdirSync(place.path('project/roles'), { recursive: true });
     place.write({
       'hosts.yml': HOSTS,

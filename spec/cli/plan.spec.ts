@@ -22,7 +22,7 @@ export default definePlaybook({
 `;
 
 describe('a plan', () => {
-  const place = new Workplace({ typeCheck: false });
+  const place = new Workplace({ typeCheck: false, inProcess: true });
   const hosts = (names: string, vars = '') =>
     `all:\n  vars: { ansible_connection: local, ansible_become: false, folder: ${place.folder}${vars} }\n  hosts: { ${names} }\n`;
   const plan = (...args: readonly string[]) =>

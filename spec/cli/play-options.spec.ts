@@ -4,7 +4,7 @@ import { Workplace } from './command.ts';
 
 describe('a project with varsFiles, env and preTasks', function () {
   this.timeout('5m');
-  const place = new Workplace();
+  const place = new Workplace({ inProcess: true });
   const undo = process.env['TS_PLAY_UNDO'];
   after(() => {
     process.env['TS_PLAY_UNDO'] = undo ?? '';

@@ -27,7 +27,7 @@ export default definePlaybook({
 `;
 
 describe('the report of a run', () => {
-  const place = new Workplace({ typeCheck: false });
+  const place = new Workplace({ typeCheck: false, inProcess: true });
   before(() => {
     place.write({
       'site.ts': SITE,
@@ -49,7 +49,7 @@ describe('the report of a run', () => {
 
   it('is written when the run is interrupted', async () => {
     const args = ['site.ts', '-i', 'hosts.yml', '-e', 'seconds=60', '--report', 'interrupted.html'];
-    const begun = new Workplace({ typeCheck: false });
+    const begun = new Workplace({ typeCheck: false, inProcess: true });
     const { child, ended } = place.start(...args, '-e', `folder=${begun.folder}`);
     while (!existsSync(begun.path('begun')) && child.exitCode === null) await sleep(50);
     child.kill('SIGINT');

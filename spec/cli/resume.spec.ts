@@ -20,7 +20,7 @@ export default definePlaybook({
 `;
 
 describe('a run that failed', () => {
-  const place = new Workplace({ typeCheck: false });
+  const place = new Workplace({ typeCheck: false, inProcess: true });
   const site = ['site.ts', '-i', 'hosts.yml'];
   const done = () => {
     const log = place.path('log');

@@ -35,7 +35,7 @@ function errorsIn(schema: JsonSchema, yaml: string): readonly string[] {
 }
 
 describe('ts-play schema', () => {
-  const place = new Workplace();
+  const place = new Workplace({ inProcess: true });
   let inventory: JsonSchema;
   let vars: JsonSchema;
   before(async () => {

@@ -28,7 +28,7 @@ export default definePlaybook({ plays: [web] });
 describe('the command line', () => {
   let place: Workplace;
   before(() => {
-    place = new Workplace({ typeCheck: false });
+    place = new Workplace({ typeCheck: false, inProcess: true });
     place.write(FILES);
   });
   after(() => place.dispose());

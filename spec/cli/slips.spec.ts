@@ -25,7 +25,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'one', roles: [db()]
 ] }] });`;
 
 describe('a slip on the command line or in a variable', () => {
-  const place = new Workplace();
+  const place = new Workplace({ inProcess: true });
   const site = ['site.mjs', '-i', 'hosts'];
   const inSubdirectory = (...args: string[]) => {
     const { argv, options } = place.commandLine(...args);

@@ -25,7 +25,7 @@ export default definePlaybook({ plays: [web] });
 `;
 
 describe('--syntax-check', () => {
-  const place = new Workplace();
+  const place = new Workplace({ inProcess: true });
   before(() =>
     place.write({
       'hosts.yml': HOSTS,

@@ -7,7 +7,7 @@ const HOSTS = 'all: { hosts: { h: { ansible_connection: local } } }';
 describe('what the command line shows and records', () => {
   let place: Workplace;
   beforeEach(() => {
-    place = new Workplace();
+    place = new Workplace({ inProcess: true });
   });
   afterEach(() => place.dispose());
   const read = (name: string) => readFileSync(place.path(name), 'utf8');

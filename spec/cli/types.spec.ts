@@ -13,7 +13,7 @@ export default definePlaybook({
 
 describe('ts-play types, with the role of the manual', function () {
   this.timeout('5m');
-  const place = new Workplace();
+  const place = new Workplace({ inProcess: true });
   after(() => place.dispose());
   const text = manual('guide/ansible.md');
   const inventory = (vars: string) =>

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { Workplace } from './command.ts';
 
 describe('tasks after a command with unpredicted effects', () => {
-  const place = new Workplace({ typeCheck: false });
+  const place = new Workplace({ typeCheck: false, inProcess: true });
   const conf = place.path('conf');
   const site = ['site.mjs', '-i', 'hosts.ini'];
   before(() =>
