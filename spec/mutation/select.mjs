@@ -1,44 +1,75 @@
 // @ts-check
-import { readFileSync } from 'node:fs';
-import { GROUPS } from './groups.mjs';
+// Selects the lines to mutate, and a sample of their mutants.
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 
-/** @param {string} entry of a group's `code` */
-export const fileOf = (entry) => entry.replace(/#.*/, '');
+/** @import { Mutant } from './instrument.mjs' */
+/** @typedef {Map<string, readonly (readonly [first: number, last: number])[]>} Lines ranges of lines by file */
 
 /**
- * The groups that the words name. A file stands for its group without the other files.
- * @param {readonly string[]} words
- * @throws Error for a word that is neither
+ * Returns all lines of the TypeScript files under the paths, or the lines in which the work tree differs from a commit.
+ * @param {string} cwd the root of the repository
+ * @param {readonly string[]} paths
+ * @param {string} [since]
+ * @returns {Lines}
  */
-export function select(words) {
-  const groups = Object.entries(GROUPS).map(([name, group]) => ({ name, ...group }));
-  if (words.length === 0) return groups;
-  return words.map((word) => {
-    const group = groups.find(({ name, code }) => name === word || code.map(fileOf).includes(word));
-    if (group === undefined)
-      throw new Error(
-        `there is no group or file ${word}\ngive a file of spec/mutation/groups.mjs, or: ${Object.keys(GROUPS).join(', ')}`,
-      );
-    return { ...group, code: group.code.filter((entry) => word === group.name || word === fileOf(entry)) };
-  });
+export function selectLines(cwd, paths, since) {
+  const git = (/** @type {string[]} */ ...args) => {
+    const { status, stdout, stderr, error } = spawnSync('git', [...args, '--', ...paths], {
+      cwd,
+      encoding: 'utf8',
+      maxBuffer: 2 ** 28,
+    });
+    if (status !== 0) throw new Error(`git ${args[0]} failed: ${error?.message ?? stderr.trim()}`);
+    return stdout;
+  };
+  const whole = git(
+    'ls-files',
+    '-z',
+    '--others',
+    '--exclude-standard',
+    ...(since === undefined ? ['--cached'] : []),
+  );
+  /** @type {Lines} */
+  const lines = new Map(whole.split('\0').map((file) => [file, [[1, Infinity]]]));
+  if (since !== undefined) {
+    const format = ['--unified=0', '--find-renames', '--no-prefix', '--no-color', '--no-ext-diff'];
+    for (const patch of git('diff', ...format, '--end-of-options', since).split(/^diff --git /m)) {
+      const hunks = [...patch.matchAll(/^@@ \S+ \+(\d+)(?:,([1-9]\d*))? @@/gm)];
+      const file = /^\+\+\+ ([^\t\n]+)/m.exec(patch)?.[1];
+      if (file && hunks.length > 0)
+        lines.set(
+          file,
+          hunks.map(([, first, count = 1]) => [Number(first), Number(first) + Number(count) - 1]),
+        );
+    }
+  }
+  return new Map([...lines].filter(([file]) => file.endsWith('.ts') && existsSync(join(cwd, file))));
 }
 
 /**
- * An entry as Stryker takes it: `FILE`, or `FILE:FIRST-LAST` for each function. It relies on the formatter's indentation.
- * @param {string} entry of a group's `code`
- * @throws Error if the file or a function does not exist
+ * Whether a mutant starts on a selected line.
+ * @param {Mutant} mutant
+ * @param {Lines} lines
  */
-export function rangesOf(entry) {
-  const [file = '', names] = entry.split('#');
-  const text = readFileSync(file, 'utf8');
-  const lineAt = (/** @type {number} */ index) => text.slice(0, index).split('\n').length;
-  return (
-    names?.split(',').map((name) => {
-      const head = `(?:export )?(?:async )?function ${name}\\(|(  )${name}\\(.*\\{$`;
-      const found = new RegExp(`^(?:${head})[^]*?^\\1},?$`, 'm').exec(text);
-      if (found === null)
-        throw new Error(`${file} has no function ${name}: correct spec/mutation/groups.mjs`);
-      return `${file}:${lineAt(found.index)}-${lineAt(found.index + found[0].length)}`;
-    }) ?? [file]
-  );
+export function isSelected({ file, line }, lines) {
+  return (lines.get(file) ?? []).some(([first, last]) => first <= line && line <= last);
+}
+
+/**
+ * Every mutant has the same chance. Its rank does not depend on other files, so an edit changes little of a seed's sample.
+ * @param {readonly Mutant[]} mutants
+ * @param {number} count
+ * @param {string} seed
+ */
+export function sample(mutants, count, seed) {
+  const rankOf = (/** @type {Mutant} */ { file, line, column, original, replacement }) =>
+    createHash('sha256').update([seed, file, line, column, original, replacement].join('\0')).digest();
+  const ranked = mutants
+    .map((mutant) => ({ mutant, rank: rankOf(mutant) }))
+    .sort((a, b) => a.rank.compare(b.rank));
+  const chosen = new Set(ranked.slice(0, count).map(({ mutant }) => mutant));
+  return mutants.filter((mutant) => chosen.has(mutant));
 }
