@@ -45,7 +45,7 @@ function limitsOf({ use, host }: Wanted): readonly Finding[] {
 function differsByHost(use: LintUse<Vars>): readonly Finding[] {
   const [first, ...rest] = use.hosts;
   return rest.flatMap((host): Finding[] => {
-    const name = Object.keys(host.vars).find(
+    const name = Object.keys({ ...first?.vars, ...host.vars }).find(
       (key) =>
         JSON.stringify(host.vars[key as keyof Vars]) !== JSON.stringify(first?.vars[key as keyof Vars]),
     );
@@ -66,7 +66,7 @@ function differsByHost(use: LintUse<Vars>): readonly Finding[] {
 
 function checkPair(one: Wanted, other: Wanted): readonly Finding[] {
   const [a, b] = [one.host.vars, other.host.vars];
-  if (a.ha_policy_vhost !== b.ha_policy_vhost || !canOverlap(a, b)) return [];
+  if (a.ha_policy_vhost !== b.ha_policy_vhost) return [];
   const hosts = [...new Set([one.host.name, other.host.name])];
   const at = (wanted: Wanted, variable: string) => ({ ...wanted.use.at(wanted.host.name, variable), hosts });
   if (a.ha_policy_name === b.ha_policy_name) {
@@ -82,6 +82,7 @@ function checkPair(one: Wanted, other: Wanted): readonly Finding[] {
       },
     ];
   }
+  if (!canOverlap(a, b)) return [];
   const [pa, pb] = [a.ha_policy_pattern, b.ha_policy_pattern];
   if (a.ha_policy_priority === b.ha_policy_priority) {
     if (!covers(pa, pb) && !covers(pb, pa)) return [];
@@ -121,7 +122,7 @@ function isQueues(applyTo: string): boolean {
 
 /** Whether one pattern certainly matches everything that the other matches. Detects only simple cases. */
 export function covers(wide: string, narrow: string): boolean {
-  if (wide === narrow || /^\^?(\.\*)?\$?$/.test(wide)) return true;
+  if (wide === narrow || /^(\^?\.\*\$?|[$^]?)$/.test(wide)) return true;
   if (wide === '^(?!amq\\.).*' || wide === '^(?!amq\\.)') return !/^\^?(amq|\.\*|\(|\[|$)/.test(narrow);
   const prefix = literalPrefix(wide);
   return prefix !== undefined && startOf(narrow)?.startsWith(prefix) === true;

@@ -1,5 +1,6 @@
 import type { Finding, LintContext, LintUse } from '../../lib/index.ts';
 import { clientAddress } from '../domain/haproxy/client-address.ts';
+import { frontsIn } from '../domain/haproxy/fronts.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { keepalivedSettings } from '../domain/settings/keepalived.ts';
@@ -38,11 +39,9 @@ function frontOf(uses: readonly LintUse<HaproxyVars>[], context: LintContext): F
   };
 }
 
-/** All ports for clients, plain or TLS. */
+/** All ports for AMQP clients, plain or TLS. */
 function frontPorts(vars: HaproxyVars): readonly number[] {
-  return Object.entries(vars).flatMap(([name, value]) =>
-    /^haproxy_(front|tls)_(.*_)?port$/.test(name) && typeof value === 'number' ? [value] : [],
-  );
+  return frontsIn(vars).flatMap(({ protocol, port }) => (protocol === 'amqp' ? port : []));
 }
 
 type Problem = Pick<Finding, 'severity' | 'rule' | 'what' | 'why' | 'next'>;

@@ -57,6 +57,8 @@ function timeouts(use: Use, { name, vars }: Host, context: LintContext): readonl
   const heartbeat = heartbeatOf(vars.haproxy_backend_group, context);
   return (['haproxy_timeout_client', 'haproxy_timeout_server'] as const).flatMap((variable): Finding[] => {
     const seconds = secondsOf(vars[variable]);
+    // Zero means no timeout.
+    if (seconds === 0) return [];
     const spot = use.at(name, variable);
     if (heartbeat > 0 && seconds < heartbeat) {
       // Each side sends a heartbeat every half interval.
@@ -86,15 +88,13 @@ function timeouts(use: Use, { name, vars }: Host, context: LintContext): readonl
   });
 }
 
-/** The shortest heartbeat of the brokers behind the proxy, in seconds; 0 for none. */
+/** The longest heartbeat of the brokers behind the proxy, in seconds; 0 for none. */
 function heartbeatOf(group: string, context: LintContext): number {
   const configured = context
     .group(group)
     .map((broker) => Number(lineOf(broker, 'heartbeat')?.value ?? DEFAULT_HEARTBEAT));
-  return Math.min(
-    ...configured.filter((seconds) => seconds >= 0),
-    ...(configured.length === 0 ? [DEFAULT_HEARTBEAT] : []),
-  );
+  const valid = configured.filter((seconds) => seconds >= 0);
+  return valid.length === 0 ? DEFAULT_HEARTBEAT : Math.max(...valid);
 }
 
 /** Converts a time of HAProxy's configuration to seconds. Without a unit it is in milliseconds. */

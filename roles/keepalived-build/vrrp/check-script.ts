@@ -5,7 +5,8 @@ type Problem = Pick<Finding, 'severity' | 'rule' | 'what' | 'why' | 'next'>;
 
 /** `${ps …}`, where `$(ps …)` was meant. */
 const BROKEN = /\$\{([A-Za-z_]\w*)\s[^}]*\}/;
-const STOPS = /\b(systemctl\s+stop|service)\s+keepalived\b|\b(pkill|killall)\b.*\bkeepalived\b/;
+const STOPS =
+  /\b(systemctl\s+stop\s+keepalived|service\s+keepalived\s+stop)\b|\b(pkill|killall)\b.*\bkeepalived\b/;
 
 /** Whether a script fails with a bad substitution, and so never does its work. */
 export function isBroken(text: string): boolean {
