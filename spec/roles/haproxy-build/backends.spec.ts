@@ -73,6 +73,14 @@ describe('the backends', () => {
     ]);
   });
 
+  it('include in check mode a stopped broker whose data is unknown, but never a member twice', () => {
+    const nodes = { a: running('a', pair), b: running('b', pair), c: down('c', [c]) };
+    assert.deepEqual(found(nodes, true), {
+      names: ['a', 'b', 'c'],
+      warnings: ['backends only after they join the cluster of a: c'],
+    });
+  });
+
   it('are never empty: no cluster, or more than one, is an error with the reason', () => {
     assert.throws(
       () => found({}),

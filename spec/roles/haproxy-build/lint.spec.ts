@@ -92,6 +92,21 @@ describe('the linter of haproxy-build', () => {
       assert.match((await lint('client_port: [5673, 5674]'))[0]?.what ?? '', /port 5674/);
     });
 
+    it('offers only the AMQP ports that are open, in ascending order', async () => {
+      const tls = 'haproxy_tls_port: 5671, haproxy_tls_pem_file: front.pem, haproxy_mqtt_port: 1884';
+      const why = async (vars: string) => (await lint(`${tls}, ${vars}`))[0]?.why;
+      assert.equal(await why('client_port: 1884'), 'the proxies listen on 5671, 5673');
+      assert.equal(await why('client_port: 5673, haproxy_tls_only: true'), 'the proxies listen on 5671');
+    });
+
+    it('advises the virtual IP, and names the address that clients use', async () => {
+      const advice = async (target: string) =>
+        (await lint(`app: 'amqp://app:pw@${target}'`)).map(({ what, next }) => `${what}; ${next}`).join();
+      for (const target of ['mq3:5673', 'mq1:5673'])
+        assert.match(await advice(target), /; connect to 192.0.2.200:5673$/);
+      assert.match(await advice('192.0.2.200:1'), /port 1 of 192.0.2.200,/);
+    });
+
     it('reports URLs that do not use the VIP', async () => {
       const url = (text: string) => rules(`app: { env: ['BROKER=amqp${text}'] }`);
       assert.deepEqual(await url('://app:pw@192.0.2.200:5673/v'), []);

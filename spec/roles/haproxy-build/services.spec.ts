@@ -56,6 +56,15 @@ describe('the ports of HAProxy for other protocols', () => {
       /maxconn 6244\n[\s\S]*:1\n +maxconn 1024\n/,
     ));
 
+  it('have no section without brokers', () =>
+    assert.equal(
+      haproxyConfig(haproxyWith({ haproxy_mqtt_port: 1884 }), []),
+      haproxyConfig(haproxyWith(), []),
+    ));
+
+  it('balance like AMQP by default', () =>
+    assert.match(section('mqtt', { haproxy_mqtt_port: 1884, haproxy_balance: 'source' }), /balance source/));
+
   it('give clients of streams each broker in turn', () =>
     assert.match(
       section('stream', { haproxy_stream_port: 5553, haproxy_balance: 'source' }),
@@ -147,6 +156,16 @@ describe('the check of the ports for other protocols', () => {
   ];
   for (const [reason, ...given] of refused)
     it(`refuses with: ${reason.source}`, () => assert.throws(() => validate(...given), reason));
+
+  it('names the settings of the plugin that cannot be reached', () => {
+    assert.throws(() => validate(mqtt, lines({ 'mqtt.listeners.tcp': 'none' })), {
+      next: /with mqtt.listeners.tcp in/,
+    });
+    assert.throws(
+      () => validate({ haproxy_management_port: 80 }, lines({ 'management.tcp.ip': '127.0.0.1' })),
+      { next: /management.tcp.ip in/ },
+    );
+  });
 
   it('accepts the port of the plugin on an address that the broker does not use', () => {
     const changed = { haproxy_mqtt_port: 1883, haproxy_front_addresses: ['192.0.2.200'] };

@@ -62,6 +62,26 @@ describe('a switch between TLS on the proxies and passthrough', () => {
     assert.equal(await rejection(deployed, onProxy(wide)), '');
   });
 
+  it('compares the deployed certificate of a broker whose certificate is unmanaged', async () => {
+    const vars = { rabbit_config_settings: { 'listeners.ssl.1': '5671' }, haproxy_backend_port: 5671 };
+    assert.match(
+      await rejection({ proxy: wide, broker: narrow, port: 5672 }, vars),
+      /on broker is not valid/,
+    );
+    assert.equal(await rejection({ proxy: wide, broker: wide, port: 5672 }, vars), '');
+  });
+
+  it('is not assumed for a plain backend, a renewal, or an unmanaged proxy', async () => {
+    const deployed = { proxy: wide, broker: wide, port: 5671 };
+    for (const vars of [
+      { ...passthrough(narrow), haproxy_backend_port: 5672 },
+      { ...passthrough(narrow), haproxy_install: 'keep' },
+      onProxy(narrow),
+    ])
+      assert.equal(await rejection(deployed, vars), '');
+    assert.equal(await rejection({ broker: wide, port: 5671 }, passthrough(narrow)), '');
+  });
+
   it("ignores a broker's certificate that does not serve the virtual IP", async () => {
     assert.equal(await rejection({ broker: wide, port: 5672 }, onProxy(narrow)), '');
   });

@@ -38,6 +38,22 @@ describe('the variables of haproxy-build', () => {
     }
   });
 
+  it('list no groups if the inventory has none', () => {
+    const group = (name: string) => (name === 'all' ? [known('x', 'x', ['all', 'ungrouped'])] : []);
+    assert.throws(() => validateHaproxy([proxy(web)], { group }), { what: /no hosts in that group$/ });
+  });
+
+  it('are named if their value cannot be written to the configuration', () => {
+    for (const name of [
+      'haproxy_user',
+      'haproxy_group',
+      'haproxy_front_bind',
+      'haproxy_stats_bind',
+      'haproxy_metrics_bind',
+    ])
+      assert.throws(() => validate({ haproxy_metrics_port: 8405, [name]: 'a\nb' }), new RegExp(name));
+  });
+
   it('must not use a port twice', () => {
     assert.throws(
       () => validate({ haproxy_stats_port: 5673 }),

@@ -105,6 +105,21 @@ ${GOLDEN.slice(GOLDEN.indexOf('vrrp_instance'))
     );
   });
 
+  it('puts each peer on its own line, and custom sections last', () => {
+    const host = holder(proxies[0], { keepalived_unicast: true, keepalived_extra_config: '  # custom\n\n' });
+    const text = keepalivedConfig(
+      host.vars,
+      siteOf(host, NETWORK, [...proxies, known('third', '192.0.2.13')], ORDER),
+    );
+    assert.match(text, /192.0.2.12\n +192.0.2.13\n.*\n {2}# custom\n$/s);
+  });
+
+  it('names a variable whose value cannot be written', () => {
+    for (const name of ['keepalived_script_user', 'keepalived_router_id'])
+      assert.throws(() => config({ [name]: 'a\nb' }), new RegExp(name));
+    assert.throws(() => keepalivedAuth(secret('a\nb')), /keepalived_auth_pass/);
+  });
+
   it('preempts only with keepalived_preempt', () => {
     assert.doesNotMatch(config({ keepalived_preempt: true }), /nopreempt/);
     assert.match(config({ keepalived_preempt: true, keepalived_state: 'MASTER' }), /state MASTER/);

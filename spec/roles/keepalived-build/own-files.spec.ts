@@ -26,6 +26,11 @@ describe('the auth.conf of Keepalived', () => {
     for (const password of ['s3cretpw', 'former']) assert.deepEqual(await reasons(released(password)), []);
   });
 
+  it('is rejected if somebody has added a line', async () => {
+    for (const text of [`# note\n${released('x')}`, `${released('x')}# note\n`])
+      assert.equal((await reasons(text)).length, 1);
+  });
+
   it('is refused in that form next to the keepalived.conf of somebody else', async () => {
     assert.match(
       (await reasons(released('theirs'), 'foreign')).join(),

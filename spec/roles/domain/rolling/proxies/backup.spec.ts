@@ -81,3 +81,19 @@ inEveryShell("the backup of a proxy's configuration", (box) => {
     assert.equal(read('config'), 'bad');
   });
 });
+
+describe('the tasks of a backup', () => {
+  it('warn about an unfinished change until the backup is restored or discarded', () => {
+    for (const service of ['haproxy', 'keepalived'] as const) {
+      const { id, warning = '' } = backUp(service, 'p', []).temporary ?? assert.fail();
+      assert.match(warning, service === 'haproxy' ? /unfinished:/ : /may be stopped/);
+      for (const end of [restoreBackup(service, 'p', sh`:`), discardBackup(service, 'p')])
+        assert.deepEqual(end.temporary, { id });
+    }
+  });
+
+  it('are not reported as changes', () => {
+    for (const task of [backUp('haproxy', 'p', []), discardBackup('haproxy', 'p')])
+      assert.equal(task.judge?.hasChanged, false);
+  });
+});

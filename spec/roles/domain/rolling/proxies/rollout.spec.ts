@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
-import { mock } from 'node:test';
-import timers from 'node:timers/promises';
 import {
   debug,
   flushHandlers,
@@ -19,6 +16,7 @@ import { watchVips } from '../../../../../roles/domain/keepalived/vip.ts';
 import { proxySteps } from '../../../../../roles/domain/rolling/proxies/steps.ts';
 import { knownHost } from '../../../../known-host.ts';
 import { inEveryShell } from '../../../../support/sandbox.ts';
+import { useSimulatedClock } from '../../../scene.ts';
 import { context } from '../../rabbitmq/nodes.ts';
 
 const VIPS = ['192.0.2.200', '192.0.2.201'];
@@ -38,6 +36,8 @@ interface World {
   readonly states?: Readonly<Record<string, string>>;
   /** Receives the hosts that are observed after their change. */
   readonly observed?: string[];
+  /** Receives the hosts and the virtual IPs of each login test. */
+  readonly logins?: string[];
   readonly isConverged?: boolean;
   readonly isSimultaneous?: boolean;
   readonly check?: boolean;
@@ -79,6 +79,7 @@ async function rolled({
   state = 'running',
   states,
   observed,
+  logins,
   isConverged,
   isSimultaneous = false,
   check = false,
@@ -107,7 +108,8 @@ async function rolled({
         observed?.push(...changed.map(({ name }) => name));
         if (observeError) throw observeError;
       },
-      async testLogins(_, changed) {
+      async testLogins(_, changed, held) {
+        logins?.push([...changed.map(({ name }) => name), ...held].join());
         if (changed.some(({ name }) => name === rejectsLogins))
           throw new PlayError({ kind: 'failed', what: 'no login' });
       },
@@ -159,20 +161,7 @@ const WORLDS: readonly World[] = ['a', 'ab', 'abc'].flatMap(([...names]) =>
 );
 
 describe('a rolling change of the proxies', () => {
-  // A simulated clock, which advances only while the code sleeps.
-  beforeEach(() => {
-    let now = 0;
-    mock.method(performance, 'now', () => now);
-    mock.method(timers, 'setTimeout', async (milliseconds: number) => {
-      now += milliseconds;
-      assert.ok(now < 600_000, 'the wait does not end');
-    });
-    syncBuiltinESMExports();
-  });
-  afterEach(() => {
-    mock.reset();
-    syncBuiltinESMExports();
-  });
+  useSimulatedClock();
 
   const PAIR: World = { names: ['a', 'b'], holders: ['a', 'a'] };
   const tasksMatching = async (pattern: RegExp, world: Partial<World>) =>
@@ -307,6 +296,27 @@ describe('a rolling change of the proxies', () => {
     ]);
     const stop = planned.find(isRescue)?.assess({ code: 0, stdout: '', stderr: '' }, []).apply();
     assert.match(String(stop?.script), /systemctl stop '?keepalived/);
+  });
+
+  it('logs in once through each changed proxy, with the virtual IPs that it holds', async () => {
+    for (const [world, expected] of [
+      [PAIR, ['b', `a,${VIPS}`]],
+      [{ names: ['a'], holders: [] }, ['a']],
+      [{ names: ['a'], holders: ['a'] }, [`a,${VIPS[0]}`]],
+    ] as const) {
+      const logins: string[] = [];
+      await rolled({ ...world, logins });
+      assert.deepEqual(logins, expected);
+    }
+  });
+
+  it('treats a drained service that was started by hand as running', async () => {
+    assert.deepEqual(await tasksMatching(/start/, { state: 'running drained' }), ['b start', 'a start']);
+  });
+
+  it('does not roll back for invalid input', async () => {
+    const observeError = new PlayError({ kind: 'input', what: 'invalid' });
+    await assert.rejects(rolled({ ...PAIR, observeError }), observeError);
   });
 
   it('does not expect a drained standby to take over', async () => {
