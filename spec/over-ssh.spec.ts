@@ -57,7 +57,7 @@ export default { name: 'site', plays: [{ name: 'app', hosts: 'all', become: fals
     assert.match(await succeed(), /1 host, 2 changed/);
     assert.equal(read('app/app.conf'), 'port = 80\n');
     assert.equal(statSync(place.path('app/app.conf')).mode & 0o777, 0o640);
-    assert.match(await succeed(), /1 host, 0 changed/);
+    assert.match(await succeed(), /^web1 +2 +0 /m);
 
     place.write({ 'app/app.conf': 'port = 81\n' });
     assert.match(await succeed(), /1 host, 1 changed/);

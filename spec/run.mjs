@@ -32,6 +32,7 @@ const description = spawnSync('git', ['describe', '--always', '--dirty'], { enco
 const commit = description.stdout?.trim() || 'an unknown commit';
 const progress = parts.includes('full') ? new Progress(join(root, '.ts-play/tests/full.json')) : undefined;
 if (parts.includes('afresh')) progress?.clear();
+/** @type {Result[]} */
 const results = progress?.read() ?? [];
 const hasPassed = () => results.every(({ failures }) => failures.length === 0);
 const notes = [`Tier ${tier}, SEED=${process.env['SEED'] ?? 1}, Node.js ${process.version}`];

@@ -40,3 +40,4 @@ jobs:
             spec/last-runs.json
             docs/reference/support.md
             .ts-play/tests/*.log
+            .ts-play/tests/*-hosts

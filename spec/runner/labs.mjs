@@ -1,6 +1,6 @@
 // @ts-check
 // Runs the specs on real hosts in two labs, each spec in a new process.
-import { mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, specName, temporaryDirectory } from './files.mjs';
 import { HOST_ROWS } from './table.mjs';
@@ -43,12 +43,31 @@ async function runOnLab(file, tiers, lab, shared) {
     TS_PLAY_TEST_LAB: lab,
     TS_PLAY_TEST_PLAYBOOK_LOG: playbookLog,
   };
-  const worker = new Worker(env, log);
-  const result = await worker.run(file, tiers);
-  await worker.end();
+  const result = await runHostSpec(file, tiers, env, log);
   const succeeded = readFileSync(playbookLog, { encoding: 'utf8', flag: 'a+' }).split('\n');
   for (const playbook of HOST_ROWS.find(({ key }) => key === file)?.playbooks ?? [])
     if (!succeeded.includes(playbook))
       result.failures.push(`no run of ${playbook} succeeded, although spec/tiers.mjs lists it`);
+  return result;
+}
+
+/**
+ * The spec saves the logs of its hosts when it removes a lab. They are kept only after a failure.
+ * @param {string} file
+ * @param {readonly Tier[]} tiers
+ * @param {NodeJS.ProcessEnv} [env]
+ * @param {string} [log] receives the spec's output
+ */
+export async function runHostSpec(file, tiers, env, log) {
+  const hostLogs = join(LOGS, `${specName(file)}-hosts`);
+  rmSync(hostLogs, { recursive: true, force: true });
+  const worker = new Worker({ ...env, TS_PLAY_TEST_HOST_LOGS: hostLogs }, log);
+  const result = await worker.run(file, tiers);
+  await worker.end();
+  if (result.failures.length === 0) rmSync(hostLogs, { recursive: true, force: true });
+  else if (existsSync(hostLogs)) {
+    result.note = `the hosts' logs are in ${hostLogs}`;
+    console.log(`${file} failed, and ${result.note}`);
+  }
   return result;
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { COVERAGE, runChecks } from './checks.mjs';
 import { readDurations } from './durations.mjs';
 import { root } from './files.mjs';
-import { runOnLabs } from './labs.mjs';
+import { runHostSpec, runOnLabs } from './labs.mjs';
 import { runQuickTierAsNobody } from './ordinary-user.mjs';
 import { runInPool } from './pool.mjs';
 import { getPrograms } from './programs.mjs';
@@ -66,11 +66,12 @@ export function phasesOf({ parts, tier, checks, local, hosts, isSerial }, result
 
   async function runSerially() {
     if (tier !== 'quick') getPrograms([...local, ...hosts]);
-    for (const files of [local, ...hosts.map((file) => [file])].filter(({ length }) => length > 0)) {
+    if (local.length > 0) {
       const worker = new Worker({});
-      for (const file of new Set(files)) record(await worker.run(file, tiers));
+      for (const file of new Set(local)) record(await worker.run(file, tiers));
       await worker.end();
     }
+    for (const file of hosts) record(await runHostSpec(file, tiers));
   }
 
   if (isSerial) return [{ name: 'the named specs', run: runSerially }];

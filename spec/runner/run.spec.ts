@@ -57,6 +57,16 @@ describe('npm test -- full', () => {
     });
   }
 
+  it("keeps the hosts' logs only for a spec that has failed", () => {
+    const save = `const to = process.env.TS_PLAY_TEST_HOST_LOGS + '/log';
+      process.getBuiltinModule('fs').cpSync('package.json', to);`;
+    writeSpec('one', save);
+    writeSpec('two', `${save} throw new Error('planted')`);
+    assert.match(full().stdout, /the hosts' logs are in .*two-hosts$/m);
+    assert.equal(clone.read('.ts-play/tests/two-hosts/log'), clone.read('package.json'));
+    assert.throws(() => clone.read('.ts-play/tests/one-hosts/log'), { code: 'ENOENT' });
+  });
+
   it('shows more than the first line of an error in the summary', () => {
     writeSpec('two', "throw new Error('values differ:\\n  1 is not 2')");
     assert.match(full().stdout, /^FAILED: .*values differ: 1 is not 2$/m);
