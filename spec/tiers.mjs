@@ -39,22 +39,49 @@ export const TIERS = {
 
   // The core and the roles. A quick test needs no root, and only the programs of a minimal Debian.
   'spec/inventory/': 'quick',
+  'spec/inventory/properties.spec.ts': 'ci',
   'spec/journal/': 'quick',
   'spec/lint/': 'quick',
   'spec/model/': 'quick',
+  'spec/model/arguments/all-types.spec.ts': 'ci',
   'spec/over-ssh.spec.ts': 'quick',
   'spec/playbooks.spec.ts': 'quick',
   'spec/roles/': 'quick',
   'spec/roles/domain/build/': 'ci',
+  'spec/roles/domain/certificates/signature.spec.ts': 'ci',
+  'spec/roles/domain/haproxy/server-state.spec.ts': { tier: 'quick', ci: ['can be used with python3'] },
+  'spec/roles/domain/rabbitmq/erlang/modules.spec.ts': 'ci',
+  'spec/roles/domain/rabbitmq/install/series-pin.spec.ts': 'ci',
+  'spec/roles/domain/rabbitmq/writer/queue-versions.spec.ts': 'ci',
+  'spec/roles/domain/shared-settings/gate.spec.ts': 'ci',
   'spec/roles/domain/shared-settings/partial-runs.spec.ts': {
     tier: 'full',
     ci: ['begins with a cluster in which the judge finds no fault', 'for erlang_cookie'],
   },
-  'spec/roles/rabbit-leftovers/variables.spec.ts': 'ci',
+  'spec/roles/operations/rabbit-migrate/replace.spec.ts': 'ci',
+  'spec/roles/rabbit-clients/own-ports.spec.ts': 'ci',
+  'spec/roles/rabbit-clients/plain-ports.spec.ts': 'ci',
+  'spec/roles/rabbit-config/rejoin.spec.ts': 'ci',
+  'spec/roles/rabbit-leftovers/role.spec.ts': 'ci',
+  'spec/roles/rabbit-leftovers/variables.spec.ts': {
+    tier: 'full',
+    ci: ['has the variables of all roles in site.ts', 'for erlang_cookie'],
+  },
   'spec/run/': 'quick',
+  'spec/run/predict/foresee.spec.ts': { tier: 'quick', ci: ['names the task that creates the user of'] },
+  'spec/run/prepare/inherited-options.spec.ts': {
+    tier: 'quick',
+    ci: ['sends downloads and git through a proxy'],
+  },
+  'spec/run/schedule/hosts/lock.spec.ts': 'ci',
+  'spec/run/schedule/relay-as.spec.ts': 'ci',
+  'spec/run/sources.spec.ts': 'ci',
   'spec/run/support/': 'ci',
   'spec/run/support/table.spec.ts': { tier: 'full', ci: ['about state and'] },
   'spec/tasks/': 'quick',
+  'spec/tasks/compose/scripts.spec.ts': 'ci',
+  'spec/tasks/cron/cron.spec.ts': 'ci',
+  'spec/tasks/files/file.spec.ts': { tier: 'quick', ci: ['sets owner and group', 'under busybox sh'] },
   'spec/tasks/git/git.spec.ts': {
     tier: 'full',
     ci: [
@@ -63,6 +90,9 @@ export const TIERS = {
       'keeps an ignored file, also in a second run',
     ],
   },
+  'spec/tasks/network/http.spec.ts': 'ci',
+  'spec/tasks/new-paths.spec.ts': 'ci',
+  'spec/tasks/options.spec.ts': 'ci',
   'spec/tasks/transfers/': 'ci',
   'spec/tasks/transfers/archive-merge.spec.ts': {
     tier: 'full',
@@ -73,8 +103,25 @@ export const TIERS = {
       'are removed if only the previous archive had them, unless they were modified (sh)',
     ],
   },
+  'spec/tasks/transfers/archive.spec.ts': {
+    tier: 'full',
+    ci: [
+      'compares the stamp',
+      'refuses to replace a directory that it did not unpack',
+      'refuses a missing file or a wrong checksum before it contacts a host',
+      'has a title with the file name',
+      'unpacks, replaces the whole directory',
+      'keeps set-id bits only for the owner and the group that the archive names',
+      'needs force for files that were written',
+      'with curl',
+    ],
+  },
   'spec/template/': 'quick',
+  'spec/template/ansible/': 'ci',
+  'spec/template/budget.spec.ts': 'ci',
   'spec/util/': 'quick',
+  'spec/util/file-bytes.spec.ts': 'ci',
+  'spec/util/sh-corpus.spec.ts': 'ci',
 
   // Compatibility: `ci` has each release's API and each stored format.
   'spec/compat/': 'ci',
@@ -92,7 +139,6 @@ export const TIERS = {
       'b3a84e82 with many task types is applied',
       'b3a84e82 with many task types is refused after a change of a secret',
       '5f4b7636 with many task types is applied',
-      '5f4b7636 with many task types is refused after a change of a secret',
     ],
   },
   'spec/compat/programs.spec.ts': { tier: 'full', ci: ['passes a strict type check', 'the program of'] },
@@ -107,6 +153,10 @@ export const TIERS = {
       '53eb2831 has stored a plan is refused after a change of a command',
     ],
   },
+  'spec/compat/strict.spec.ts': {
+    tier: 'ci',
+    full: ['for allowed-query', 'for unset-secret', 'for unused-extra-var', 'for incomplete-query'],
+  },
   'spec/compat/undo.spec.ts': {
     tier: 'full',
     ci: [
@@ -118,32 +168,23 @@ export const TIERS = {
   },
 
   // Commands, extras and other slow specs: `ci` has a real run of each, and the tests of secret masking.
-  'spec/cli/advised-commands.spec.ts': { tier: 'ci', full: ['in the description and examples of'] },
+  'spec/cli/advised-commands.spec.ts': 'full',
   'spec/cli/guard.spec.ts': {
     tier: 'full',
     ci: [
-      'a playbook that tries to end the process while it is loading by process.exit(0)',
-      'by process.exit(0) in a timer',
-      'can report a failure with process.exitCode',
+      'while it is loading by process.exit(0)',
+      "can't hide a failure in an exit listener",
+      'during a run in a tasks function',
     ],
   },
-  'spec/cli/init.spec.ts': {
+  'spec/cli/init.spec.ts': { tier: 'full', ci: ['runs on this machine'] },
+  'spec/cli/init/greeting.spec.ts': 'full',
+  'spec/cli/init/template.spec.ts': {
     tier: 'full',
-    ci: ['passes its type check and --syntax-check', 'runs on this machine', 'is never overwritten'],
+    ci: ['writes a project that passes --syntax-check and lint', 'keeps the passwords in a vault'],
   },
   'spec/cli/large-fleet.spec.ts': 'full',
-  'spec/cli/mac-controller.spec.ts': {
-    tier: 'full',
-    ci: ['runs a build once, with its handler and its result'],
-  },
-  'spec/cli/main.spec.ts': {
-    tier: 'ci',
-    full: [
-      'ends on SIGTERM: stops its tasks',
-      'ends on SIGHUP: stops its tasks',
-      'ends cleanly when its terminal is closed',
-    ],
-  },
+  'spec/cli/mac-controller.spec.ts': 'full',
   'spec/cli/plan.spec.ts': {
     tier: 'full',
     ci: [
@@ -152,22 +193,21 @@ export const TIERS = {
       'does not contain secrets',
     ],
   },
-  'spec/cli/resume.spec.ts': {
+  'spec/cli/schema.spec.ts': 'full',
+  'spec/connection/openssh.spec.ts': {
     tier: 'full',
     ci: [
-      'can be resumed: only roles and hosts that are not finished run again',
-      'can’t be resumed without the secrets of its command line',
+      'takes the login user from ssh_config when nothing else sets one',
+      'uses the program that the inventory names',
+      'is used instead of ssh for a security key',
+      'returns the exit code',
+      'transfers any bytes',
+      'logs in with a password',
+      'reports a wrong password',
     ],
   },
-  'spec/cli/syntax-check.spec.ts': {
-    tier: 'full',
-    ci: ['prints what it checked', 'finds wrong types, variables and connection settings'],
-  },
-  'spec/cli/types.spec.ts': {
-    tier: 'full',
-    ci: ['writes the types of roles and of the inventory', 'reports stale types'],
-  },
   'spec/dev/new.spec.ts': { tier: 'ci', full: ['creates a task type'] },
+  'spec/extras/ansible/judge.spec.ts': 'full',
   'spec/extras/ansible/modules.spec.ts': {
     tier: 'full',
     ci: [
@@ -224,7 +264,7 @@ export const TIERS = {
   },
   'spec/extras/temporal/handover.spec.ts': 'full',
   'spec/extras/temporal/histories.spec.ts': { tier: 'full', ci: ['histories of b3a84e82'] },
-  'spec/extras/temporal/meaning.spec.ts': { tier: 'full', ci: ['has the result of a local run'] },
+  'spec/extras/temporal/meaning.spec.ts': 'full',
   'spec/extras/temporal/restarts.spec.ts': 'full',
   'spec/extras/temporal/takeover-values.spec.ts': 'full',
   'spec/extras/temporal/undo.spec.ts': { tier: 'full', ci: ["uses the run's zones and connections"] },
@@ -238,17 +278,28 @@ export const TIERS = {
     ],
   },
   'spec/extras/temporal/versions.spec.ts': 'full',
+  'spec/host/batch.spec.ts': { tier: 'ci', ci: ['under bash --posix', 'under busybox sh'] },
   'spec/load/toolchains.spec.ts': {
     tier: 'full',
     ci: ["runs a role's spec in node:test", 'is one instance for require and import in Node.js'],
   },
   'spec/oracle/oracle.spec.ts': { tier: 'ci', full: ['except for deliberate differences'] },
+  'spec/oracle/role-precedence.spec.ts': 'full',
   'spec/packages.spec.ts': {
     tier: 'full',
     ci: [
       'runs in a playbook in TypeScript',
       'type-checks in a strict project with nodenext',
       'is refused when it needs an incompatible version',
+    ],
+  },
+  'spec/runner/run.spec.ts': {
+    tier: 'full',
+    ci: [
+      'fails if a spec',
+      'repeats specs without hosts',
+      'does not run a playbook',
+      "keeps the hosts' logs",
     ],
   },
   'spec/saved-plan/other-version.spec.ts': {
@@ -260,6 +311,10 @@ export const TIERS = {
       'may lack fields, but not have other values',
       'the plan of a ts-play for which the strings of encrypted files were Secret objects is applied',
     ],
+  },
+  'spec/shellcheck/scripts.spec.ts': {
+    tier: 'full',
+    ci: ['finds nothing in any template of the product', 'finds a fault in a template'],
   },
   'spec/undo/command.spec.ts': {
     tier: 'full',
@@ -279,6 +334,19 @@ export const TIERS = {
   'spec/undo/restarts.spec.ts': {
     tier: 'full',
     ci: ['is repeated when confirmed reverts: restarted', 'is repeated by undo: restarted'],
+  },
+  'spec/undo/undo.spec.ts': {
+    tier: 'full',
+    ci: [
+      'shows its changes, puts them back in reverse order',
+      'refuses what has changed since',
+      'writes nothing through a directory that has become a link',
+      'refuses a damaged copy',
+      'restore a rotated private key',
+      'restore a crontab with a secret without printing it',
+      'are private, cost a run without changes nothing',
+      'keep no copy for a task with secret',
+    ],
   },
 
   // Specs on real hosts start in this order. `site` compiles the proxies, and `demo` saves the cluster, for later specs.
