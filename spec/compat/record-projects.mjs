@@ -13,7 +13,7 @@ assert.ok(commit, 'usage: node spec/compat/record-projects.mjs COMMIT');
 await prepareClone({ specs: true });
 const compiled = new URL('../../dist/spec/compat/', import.meta.url);
 /** @type {typeof import('./site.ts')} */
-const { FIXTURES, Site, SNAPSHOT, succeeded } = await import(`${compiled}site.js`);
+const { FIXTURES, Site, succeeded } = await import(`${compiled}site.js`);
 /** @type {typeof import('./strict-cases.ts')} */
 const { CASES, resultOf } = await import(`${compiled}strict-cases.js`);
 
@@ -47,7 +47,7 @@ function recordResults() {
 function recordCompose() {
   const deploy = 'deploy.mjs -i hosts.yml -e release';
   const archive = (/** @type {string} */ name, /** @type {string} */ paths) => {
-    succeeded(site.shell(`${SNAPSHOT} ${paths}`));
+    succeeded(site.shell(`${Site.SNAPSHOT} ${paths}`));
     cpSync(site.path('snapshot.tar.gz'), join(directory, `${name}.tar.gz`));
   };
   site.resetSystem();

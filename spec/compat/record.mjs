@@ -11,7 +11,7 @@ assert.ok(commit, 'usage: node spec/compat/record.mjs COMMIT');
 await prepareClone({ specs: true });
 const compiled = new URL('../../dist/spec/compat/', import.meta.url);
 /** @type {typeof import('./site.ts')} */
-const { FIXTURES, Site, SNAPSHOT, succeeded } = await import(`${compiled}site.js`);
+const { FIXTURES, Site, succeeded } = await import(`${compiled}site.js`);
 /** @type {typeof import('./surface.ts')} */
 const { surfaceOf, surfaceText } = await import(`${compiled}surface.js`);
 
@@ -54,10 +54,10 @@ if (existsSync(join(release, 'roles/domain/migration'))) await recordMigrations(
 function recordUndo() {
   const site = new Site();
   site.resetSystem();
-  succeeded(site.shell(`ts_play undo.ts -i hosts.yml; ${SNAPSHOT} state`, release));
+  succeeded(site.shell(`ts_play undo.ts -i hosts.yml; ${Site.SNAPSHOT} state`, release));
   cpSync(site.path('snapshot.tar.gz'), join(folder, 'undo.tar.gz'));
   site.resetSystem();
-  site.write({ 'snapshot.sh': SNAPSHOT });
+  site.write({ 'snapshot.sh': Site.SNAPSHOT });
   succeeded(site.inside('confirmed.ts -i hosts.yml', release));
   cpSync(site.path('snapshot.tar.gz'), join(folder, 'confirmed.tar.gz'));
   site.dispose();

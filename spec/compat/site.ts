@@ -19,10 +19,6 @@ export const HOST_FILES = {
   'host/conf': 'port=80\na=1\nb=1\nc=1\nd=1\ne=1\nf=1\ng=1\n',
 };
 
-/** Archives the host and any further paths, for {@link Site.restore}. */
-export const SNAPSHOT =
-  'tar --format=posix --numeric-owner --exclude=host/behind -czf snapshot.tar.gz host var system/proc';
-
 /** The key of the plans' hashes of secrets. */
 const KEY = '0123456789abcdef0123456789abcdef';
 
@@ -50,6 +46,10 @@ export function succeeded({ code, stdout, stderr }: CommandOutput): string {
 
 /** A project and its host. Plans hash paths and owners, so its commands see it as /srv, and themselves as root. */
 export class Site extends Workplace {
+  /** A command that archives the host and any further paths, for {@link Site.restore}. */
+  static readonly SNAPSHOT =
+    'tar --format=posix --numeric-owner --exclude=host/behind -czf snapshot.tar.gz host var system/proc';
+
   /** Restores the project and the host. */
   reset(): void {
     rmSync(this.path('system'), { recursive: true, force: true });

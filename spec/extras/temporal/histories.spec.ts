@@ -6,7 +6,8 @@ import { follow } from '../../../lib/extras/temporal/client/follow.ts';
 import type { Reached } from '../../../lib/extras/temporal/client/reach.ts';
 import { installRuntime } from '../../../lib/extras/temporal/worker/serve.ts';
 import { workflowBundle } from '../../../lib/extras/temporal/worker/workflow-bundle.ts';
-import type { RunEvent } from '../../../lib/model/results/events.ts';
+import type { Listener, RunEvent } from '../../../lib/model/results/events.ts';
+import { resultOf } from '../../../lib/run/result.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { releasesSince } from '../../compat/releases.ts';
 
@@ -38,7 +39,10 @@ for (const release of releasesSince('b3a84e82'))
       const client = { withAbortSignal: direct, withDeadline: direct, workflowService };
       const shown: RunEvent[] = [];
       const reached = { client, server: {} } as unknown as Reached;
-      await follow(reached, { workflowId: id, runId: undefined }, { onEvent: (event) => shown.push(event) });
+      const show: Listener = (event) => void shown.push(event);
+      const read = (onEvent: Listener) => follow(reached, { workflowId: id, runId: undefined }, { onEvent });
+      // Since 0.2.2, `resultOf` adds the outcomes and errors to the recap that a client shows.
+      await (releasesSince('0a0234e4').includes(release) ? resultOf([show], undefined, read) : read(show));
       const timeless = (all: readonly RunEvent[]) =>
         JSON.parse(JSON.stringify(all.map((event) => ({ ...event, durationMs: 0 }))));
       assert.deepEqual(timeless(shown), timeless(events));
