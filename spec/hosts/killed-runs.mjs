@@ -76,7 +76,7 @@ async function round(number, times) {
   const nofile = 10_000 + number;
   const settings = { rabbit_nofile: nofile, haproxy_maxconn: 3000 + number };
   for (let i = 0; i < times; i += 1) {
-    const { code, output } = await site(settings, Math.random() * LONGEST_MS);
+    const { code, output } = await site(settings, random() * LONGEST_MS);
     if (code === 0 || code === null) killed += code === null ? 1 : 0;
     else return [`a run with --wait ended with ${code}\n${output}`];
   }
@@ -95,7 +95,8 @@ async function round(number, times) {
   ];
 }
 
-await prepareClone();
+await prepareClone({ specs: true });
+const { random } = await import('../../dist/spec/hosts/support/random.js');
 let killed = 0;
 let overlapping = 0;
 const watch = setInterval(() => {

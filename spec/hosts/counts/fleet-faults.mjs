@@ -6,10 +6,16 @@
 //   --restarts N  servers killed with SIGKILL and started again (5)
 //   --name LAB    name of the lab (fleet-faults)
 //   --keep        use a lab that is up, and leave it
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { prepareClone } from '../../../lib/launch/setup.mjs';
 import { withFleet } from '../../bench/fleet/fleet.mjs';
-import { names, tsPlay } from '../../bench/lab.mjs';
+import { names, root, tsPlay } from '../../bench/lab.mjs';
+
+await prepareClone({ specs: true });
+/** @type {typeof import('../support/random.ts')} */
+const { random } = await import(`${root}/dist/spec/hosts/support/random.js`);
 
 const { values } = parseArgs({
   options: {
@@ -45,7 +51,7 @@ const INVENTORY = JSON.stringify({
 });
 
 const faults = /** @type {const} */ (['kills', 'freezes', 'restarts'])
-  .flatMap((kind) => Array.from({ length: Number(values[kind]) }, () => ({ kind, rank: Math.random() })))
+  .flatMap((kind) => Array.from({ length: Number(values[kind]) }, () => ({ kind, rank: random() })))
   .sort((one, other) => one.rank - other.rank);
 const counts = {
   runs: 0,
@@ -79,7 +85,7 @@ async function count(fleet) {
     const client = fleet.submit(['work.ts', '-i', 'inventory.json', ...options]);
     const limit = setTimeout(() => client.child.kill('SIGKILL'), 1_800_000);
     while (client.code === undefined) {
-      await sleep(1000 + Math.random() * 3000);
+      await sleep(1000 + random() * 3000);
       // As systemd would: a worker ends if it starts while the server is away.
       for (const [at, { code }] of workers.entries())
         if (code !== undefined) workers[at] = fleet.submit(['worker']);
@@ -94,11 +100,11 @@ async function count(fleet) {
         workers[at] = fleet.submit(['worker']);
       } else if (fault.kind === 'freezes') {
         worker.child.kill('SIGSTOP');
-        await sleep((TIMEOUT + 2 + Math.random() * 6) * 1000);
+        await sleep((TIMEOUT + 2 + random() * 6) * 1000);
         worker.child.kill('SIGCONT');
       } else {
         await fleet.server.kill();
-        await sleep(Math.random() * 2 * TIMEOUT * 1000);
+        await sleep(random() * 2 * TIMEOUT * 1000);
         await fleet.server.start();
       }
       faults.shift();

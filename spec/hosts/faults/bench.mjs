@@ -6,10 +6,11 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const { hostCommand } = await import('../../../dist/lib/extras/lab/inside.js');
+const { random } = await import('../../../dist/spec/hosts/support/random.js');
 
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 /** A random number of milliseconds. */
-export const between = (from, to) => from + Math.random() * (to - from);
+export const between = (from, to) => from + random() * (to - from);
 
 /** Starts a program. `ended` resolves with its exit code and output, in any case. */
 function start(program, args, { stdin = '', env = {} } = {}) {

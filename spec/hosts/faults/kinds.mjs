@@ -106,7 +106,7 @@ const BIG = 1024;
 
 async function copy(bench) {
   const big = join(bench.folder, 'big');
-  const part = Buffer.alloc(1024 * 1024, String(Math.random()));
+  const part = Buffer.alloc(1024 * 1024, String(between(0, 1)));
   const handle = await open(big, 'w');
   for (let i = 0; i < BIG; i += 1) await handle.write(part);
   await handle.close();

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../../../lib/util/package.ts';
 import { scriptsEnded } from '../../support/cluster.ts';
 import { LAB, tsPlay } from '../../support/lab.ts';
+import { random } from '../../support/random.ts';
 
 export interface Kill {
   /** The name of a shipped playbook. */
@@ -28,7 +29,7 @@ export async function killedRun({ playbook, inventory, args = [], hosts, at, nth
     {
       onLine(line, kill) {
         if (at.test(line)) matches += 1;
-        if (matches === nth) timer ??= setTimeout(() => kill('SIGKILL'), Math.random() * within);
+        if (matches === nth) timer ??= setTimeout(() => kill('SIGKILL'), random() * within);
       },
     },
   );
