@@ -6,6 +6,7 @@ import { hostCommand } from '../../../lib/extras/lab/inside.ts';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { WITHOUT_EXTRA_CERTIFICATES } from '../../support/certificates-env.ts';
+import { keepLogs } from './logs.ts';
 
 /**
  * The lab that all tests on real hosts share; other labs are not touched. For parallel test runs, set TS_PLAY_TEST_LAB.
@@ -92,6 +93,9 @@ export function tsPlay(args: readonly string[], options?: Options): Promise<Ende
 
 /** Runs `ts-play lab …` for the lab of the tests, with the profile of the playbooks. @throws Error when it fails */
 export async function lab(verb: string, ...args: readonly string[]): Promise<string> {
+  // The runner deletes this directory if the spec passes.
+  const logs = process.env.TS_PLAY_TEST_HOST_LOGS;
+  if (verb === 'down' && logs) keepLogs(LAB, logs);
   const profile = verb === 'up' ? ['--profile', PROFILE] : [];
   const { code, stdout, stderr } = await tsPlay(['lab', verb, '--name', LAB, ...profile, ...args]);
   if (code !== 0) throw new Error(`lab ${verb} ${args.join(' ')}: exit ${code}\n${stdout}${stderr}`);
