@@ -4,21 +4,21 @@ import {
   ADMIN_CURL,
   BROKERS,
   type ClusterStatus,
-  client,
   fingerprint,
   mainPids,
   PROXIES,
   partitionHandling,
   rabbit,
-  underLoad,
   untilBackendsUp,
   VIP,
   vipHolder,
   vipHolders,
 } from './support/cluster.ts';
 import { describeContents } from './support/contents.ts';
+import { itRepairsDriftByRole } from './support/drift.ts';
 import { lab, on, site, troubles } from './support/lab.ts';
 import { describeLeftOut } from './support/left-out.ts';
+import { assertServesClient, underLoad } from './support/load/load.ts';
 import {
   assertAsPredicted,
   assertRejected,
@@ -26,40 +26,9 @@ import {
   changedTasks,
   succeeded,
 } from './support/outcomes.ts';
-import { erlang, itNamesSabotages } from './support/sabotages.ts';
+import { itNamesSabotages } from './support/sabotages.ts';
 import { clusterLab } from './support/snapshot.ts';
 import { describeWalk } from './support/walk/walk.ts';
-
-const COOKIE = '/var/lib/rabbitmq/.erlang.cookie';
-
-/** A role, a host, a manual change there, and a script whose output shows that change. */
-const DRIFT_BY_ROLE = [
-  ['erlang-cookie', 'hadoop003', `printf ANOTHERCOOKIEVALUE0123456789 >${COOKIE}`, `sha256sum ${COOKIE}`],
-  [
-    'rabbit-join',
-    'hadoop003',
-    erlang('rabbit_nodes:set_cluster_name(<<"other">>, <<>>)'),
-    erlang('rabbit_nodes:cluster_name()'),
-  ],
-  [
-    'ha-policy',
-    'hadoop003',
-    erlang('rabbit_policy:delete(<<"/">>, <<"ha-all">>, <<>>)'),
-    erlang('length(rabbit_policy:list())'),
-  ],
-  [
-    'haproxy-build',
-    'hadoop001',
-    'echo "# by hand" >>/etc/haproxy/haproxy.cfg',
-    'cat /etc/haproxy/haproxy.cfg',
-  ],
-  [
-    'keepalived-build',
-    'hadoop001',
-    'chmod 700 /etc/keepalived/auth.conf',
-    'stat -c %a /etc/keepalived/auth.conf',
-  ],
-] as const;
 
 async function vipMovesTo(host: string): Promise<void> {
   await until(vipHolders, (hosts) => hosts.join() === host, 60);
@@ -170,16 +139,7 @@ describe('site.ts on a cluster in operation', function () {
   describeContents();
   describeLeftOut();
 
-  for (const [role, host, drift, probe] of DRIFT_BY_ROLE)
-    it(`repairs the drift of ${role} with only that role`, async () => {
-      const before = await on(host, probe);
-      await on(host, drift);
-      assert.notEqual(await on(host, probe), before);
-      const only = succeeded(await site(['--role', role]));
-      assert.equal(await on(host, probe), before);
-      const roles = new Set(only.events.flatMap((event) => (event.type === 'task' ? [event.role] : [])));
-      assert.deepEqual([...roles], [role, 'rabbit-clients']);
-    });
+  itRepairsDriftByRole(site);
 
   it('works with a login user who needs a password for sudo, in as few round trips', async () => {
     const password = 'ops-sudo-password';
@@ -217,19 +177,16 @@ describe('site.ts on a cluster in operation', function () {
   it('moves the virtual IP when HAProxy dies and stays down, and clients continue', async () => {
     const holder = await vipHolder();
     const other = PROXIES.find((host) => host !== holder) ?? '';
-    const report = await underLoad(async (confirms) => {
-      await confirms();
+    const report = await underLoad(async () => {
       await on(holder, 'systemctl mask --runtime haproxy && systemctl kill -s KILL haproxy');
       await vipMovesTo(other);
-      await confirms();
     });
-    assert.equal(report.lost, 0, JSON.stringify(report));
     assert.ok(report.reconnects >= 1, JSON.stringify(report));
     await on(holder, 'systemctl unmask --runtime haproxy; systemctl start haproxy');
     // Without preemption the virtual IP stays on its new host.
     await new Promise((resolve) => setTimeout(resolve, 8000));
     assert.deepEqual(await vipHolders(), [other]);
-    assert.equal((await client(2)).lost, 0);
+    await assertServesClient();
   });
 
   it('moves the virtual IP when keepalived stops', async () => {
@@ -268,7 +225,7 @@ describe('site.ts on a cluster in operation', function () {
       );
     await untilBackendsUp();
     await vipHolder();
-    assert.ok((await underLoad((confirms) => confirms())).confirmed > 0);
+    await underLoad((confirms) => confirms());
     assertUnchanged(await site());
   });
 });

@@ -3,8 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until, waitAtMost } from '../support/polling.ts';
-import { backends, client, freshLab, PROXIES, vipHolders } from './support/cluster.ts';
+import { backends, freshLab, PROXIES, vipHolders } from './support/cluster.ts';
 import { INVENTORY, lab, on, play, SITE, troubles } from './support/lab.ts';
+import { assertServesClient } from './support/load/load.ts';
 
 const [PROXY] = PROXIES;
 const BROKER = 'hadoop003';
@@ -60,7 +61,7 @@ describe('the health of proxies and their brokers on real hosts', function () {
     await rule('add', holder);
     try {
       await until(vipHolders, (hosts) => hosts.join() === others.join(), 90);
-      assert.ok((await client(2)).confirmed > 0);
+      await assertServesClient();
     } finally {
       await rule('del', holder);
     }

@@ -10,17 +10,10 @@ import { brokers, haproxyWith } from '../roles/haproxy-build/hosts.ts';
 import { pem } from '../roles/haproxy-build/pem.ts';
 import { until } from '../support/polling.ts';
 import { describeClients, describeClientsWithTls } from './support/clients.ts';
-import {
-  BROKERS,
-  backends,
-  FRONT_PORT,
-  mainPids,
-  PROXIES,
-  underLoad,
-  vipHolders,
-} from './support/cluster.ts';
+import { BROKERS, backends, FRONT_PORT, mainPids, PROXIES, vipHolders } from './support/cluster.ts';
 import { describeDrain } from './support/drain.ts';
 import { LAB, lab, on, type Played, play, site, tasksWith, troubles, tsPlay } from './support/lab.ts';
+import { underLoad } from './support/load/load.ts';
 import { assertAsPredicted, assertRejected, assertUnchanged } from './support/outcomes.ts';
 import { describeProxyChanges } from './support/proxy-changes.ts';
 import { describeFailedSettings, describeOneSide } from './support/shared-settings.ts';
@@ -287,11 +280,10 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
       assert.equal(await on('hadoop003', settings), expected);
       for (const proxy of PROXIES) assert.deepEqual(Object.values(await backends(proxy)), ['UP', 'UP', 'UP']);
     };
-    const report = await underLoad(async () => {
+    await underLoad(async () => {
       await switched(['-e', JSON.stringify(changed)], '[true,33]');
       await switched([], '[false,60]');
     });
-    assert.ok(report.confirmed > 100 && report.lost === 0, JSON.stringify(report));
     assertUnchanged(await site());
   });
 

@@ -7,9 +7,10 @@ import { labPaths } from '../../lib/connection/lab/paths.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { manual } from '../support/manual.ts';
 import { follow } from '../support/walkthrough.ts';
-import { freshLab, PROXIES, underLoad } from './support/cluster.ts';
+import { freshLab, PROXIES } from './support/cluster.ts';
 import { copyPackages, offerPackages } from './support/debian-packages.ts';
 import { command, LAB, lab, on } from './support/lab.ts';
+import { underLoad } from './support/load/load.ts';
 import { IN_LAB, NPM } from './support/project.ts';
 
 const README = readFileSync(join(packageRoot, 'README.md'), 'utf8');
@@ -78,8 +79,7 @@ describe("the README's commands, with a local git URL", function () {
   it('create a project, and build a cluster that serves a client', async () => {
     for (const line of runs) await inLab(line);
     const vault = parse(await inLab('npx ts-play vault view group_vars/all/vault.yml'));
-    const report = await underLoad((confirms) => confirms(), vault.rabbit_admin_password);
-    assert.ok(report.confirmed > 20 && report.lost === 0, JSON.stringify(report));
+    await underLoad((confirms) => confirms(), { password: vault.rabbit_admin_password });
   });
 
   it("use Debian's packages of the proxies", async () => {

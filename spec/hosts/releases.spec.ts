@@ -7,12 +7,12 @@ import {
   BROKERS,
   brokerVersions,
   type ClusterStatus,
-  client,
   declared,
   labWithoutBrokers,
   rabbit,
 } from './support/cluster.ts';
 import { lab, on, play, troubles } from './support/lab.ts';
+import { underLoad } from './support/load/load.ts';
 import { assertRejected, changedTasks } from './support/outcomes.ts';
 import { brokerRelease, onlyErlang } from './support/releases.ts';
 
@@ -49,21 +49,9 @@ describe('one inventory through four release series of RabbitMQ', function () {
 
   /** Upgrades while clients publish to a queue of this type. */
   async function upgrade(version: string, type?: 'quorum'): Promise<void> {
-    let isOver = false;
-    const publish = async () => {
-      let confirmed = 0;
-      while (!isOver) {
-        const report = await client(30, type);
-        assert.equal(report.lost, 0, JSON.stringify(report));
-        confirmed += report.confirmed;
-      }
-      return confirmed;
-    };
-    const upgraded = succeeds('upgrade-rolling', version).finally(() => {
-      isOver = true;
-    });
-    const [confirmed] = await Promise.all([publish(), upgraded]);
-    assert.ok(confirmed > 100, `${confirmed} confirmed messages`);
+    // RabbitMQ 4 has no mirrored queues.
+    const parked = type && ([type, 'stream'] as const);
+    await underLoad(() => succeeds('upgrade-rolling', version), { type, parked });
     assert.deepEqual(await brokerVersions(BROKERS), [version, version, version]);
   }
 

@@ -15,12 +15,12 @@ import {
   rabbit,
   STATS_CURL,
   STATS_PORT,
-  underLoad,
   untilBackendsUp,
   vipHolder,
   vipHolders,
 } from './support/cluster.ts';
 import { CACHE, lab, on, ownCache, type Played, site, tasksWith, troubles } from './support/lab.ts';
+import { underLoad } from './support/load/load.ts';
 import { assertAsPredicted, assertUnchanged } from './support/outcomes.ts';
 import { ProcessWatch } from './support/process-watch.ts';
 import { countedSite, type RunCost } from './support/run-cost.ts';
@@ -169,9 +169,7 @@ describe('site.ts on real hosts', function () {
   });
 
   it('serves a real client through virtual IP and HAProxy, with a mirrored queue', async () => {
-    const report = await underLoad((confirms) => confirms());
-    assert.ok(report.confirmed > 20, JSON.stringify(report));
-    assert.equal(report.lost, 0);
+    await underLoad((confirms) => confirms());
     const queues = await rabbit<readonly { name: string; slave_pids: readonly string[] }[]>(
       'hadoop001',
       'list_queues name slave_pids',

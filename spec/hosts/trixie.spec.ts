@@ -6,16 +6,9 @@ import { lines, sh } from '../../lib/index.ts';
 import { defineDiskMembers } from '../../roles/domain/rabbitmq/scripts/data-folder.ts';
 import { findBroker } from '../../roles/domain/rabbitmq/scripts/process.ts';
 import { until } from '../support/polling.ts';
-import {
-  ADMIN_CURL,
-  BROKERS,
-  type ClusterStatus,
-  client,
-  declared,
-  rabbit,
-  vipHolders,
-} from './support/cluster.ts';
+import { ADMIN_CURL, BROKERS, type ClusterStatus, declared, rabbit, vipHolders } from './support/cluster.ts';
 import { INVENTORY, LAB, lab, on, type Played, run, SITE, site, tasksWith, troubles } from './support/lab.ts';
+import { assertServesClient, underLoad } from './support/load/load.ts';
 import { assertAsPredicted, assertUnchanged, changedTasks } from './support/outcomes.ts';
 
 interface QueueInfo {
@@ -61,9 +54,7 @@ describe('site.ts on RabbitMQ 4.0 with the same inventory', function () {
 
   it('creates quorum queues with a member on every node for clients that set no type', async () => {
     assert.equal((await vipHolders()).length, 1);
-    const report = await client(4);
-    assert.ok(report.confirmed > 20, JSON.stringify(report));
-    assert.equal(report.lost, 0);
+    await assertServesClient({ startWithin: 4 });
     const declared = (await queues()).find(({ name }) => name === 'e2e.client');
     assert.equal(declared?.type, 'quorum');
     assert.deepEqual(
@@ -175,12 +166,8 @@ describe('site.ts on RabbitMQ 4.0 with the same inventory', function () {
   });
 
   it('loses no message when a broker loses power under load', async () => {
-    const running = client(15);
-    await new Promise((resolve) => setTimeout(resolve, 4000));
-    await lab('kill', 'hadoop003');
-    const report = await running;
-    assert.ok(report.confirmed > 20, JSON.stringify(report));
-    assert.equal(report.lost, 0, JSON.stringify(report));
+    // With the standard failover, the other brokers wait a minute for a silent node.
+    await underLoad(() => lab('kill', 'hadoop003'), { maxWait: 120 });
     await lab('start', 'hadoop003');
     await until(
       () => rabbit<ClusterStatus>('hadoop001', 'cluster_status'),

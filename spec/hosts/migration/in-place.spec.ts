@@ -209,10 +209,13 @@ describe('migrate-queues.ts on real brokers', function () {
 
   // A suite, because those above run after all single tests.
   describe('afterwards', () => {
-    it('lets upgrade-rolling.ts reach 4.x while clients work, and migrates there too', async () => {
+    it('lets upgrade-rolling.ts reach 4.x while clients work', async () => {
       await describeCluster(NEW);
       await upgradeWithClients();
       assert.deepEqual(await brokerVersions(BROKERS), [NEW, NEW, NEW]);
+    });
+
+    it('migrates on 4.x too', async () => {
       await namesOldClient(8192);
       const scale = { vhosts: ['new'], queues: 2, backlog: 200, withoutTtl: true };
       await createVhosts(FIRST, scale);

@@ -3,9 +3,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { reports } from '../migration/support/playbooks.ts';
-import { ADMIN_CURL, brokerVersions, client } from '../support/cluster.ts';
+import { ADMIN_CURL, brokerVersions } from '../support/cluster.ts';
 import { useRelease } from '../support/debian-packages.ts';
 import { lab, on, troubles, tsPlay } from '../support/lab.ts';
+import { assertServesClient } from '../support/load/load.ts';
 import { assertRejected, assertUnchanged } from '../support/outcomes.ts';
 import { packagedProject } from './project.ts';
 
@@ -110,8 +111,7 @@ describe('from Debian 12 to 13 on the same hosts', function () {
     );
     assert.match(queues, /^orders\tquorum\t0\t.*max-length\D+77.*hadoop00.*hadoop00/m);
     await on(FIRST, "grep -rq 'left behind' /var/lib/rabbitmq/mnesia/debian12");
-    const { confirmed, lost } = await client(3, 'quorum');
-    assert.deepEqual([confirmed > 0, lost], [true, 0]);
+    await assertServesClient({ type: 'quorum', startWithin: 3 });
   });
 
   it('pins the new series, and leaves nothing to do for site.ts', async () => {

@@ -3,18 +3,11 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
-import {
-  BROKERS,
-  PROXIES,
-  scriptsEnded,
-  underLoad,
-  untilBackendsUp,
-  vipHolder,
-  vipHolders,
-} from './cluster.ts';
+import { BROKERS, PROXIES, scriptsEnded, untilBackendsUp, vipHolder, vipHolders } from './cluster.ts';
 import { api, CLASSIC, QUORUM } from './dead-letters.ts';
 import { offerPackages } from './debian-packages.ts';
 import { type Options, on, play, troubles } from './lab.ts';
+import { underLoad } from './load/load.ts';
 import { assertKilled, assertUnchanged, changedTasks } from './outcomes.ts';
 import { erlang } from './sabotages.ts';
 
@@ -160,7 +153,7 @@ export function describeRebootsOfProxies(): void {
       const before = await boots();
       const predicted = await succeeds('reboot-rolling.ts', ...args, '--check');
       assert.deepEqual(await boots(), before);
-      const report = await underLoad(async () => {
+      await underLoad(async () => {
         await assertKilled(
           shipped('reboot-rolling.ts', args, {
             onLine: (line, kill) => void (/"applying".*"put back the broker"/.test(line) && kill('SIGKILL')),
@@ -182,7 +175,6 @@ export function describeRebootsOfProxies(): void {
         assert.notDeepEqual(changed, []);
         assert.deepEqual(changed, changedTasks(predicted).filter(ofSecond));
       });
-      assert.ok(report.confirmed > 100 && report.lost === 0, JSON.stringify(report));
       await assertInService();
       for (const name of QUEUES) {
         const got = await api(FIRST, 'POST', 'queues', `${name}/get`, {

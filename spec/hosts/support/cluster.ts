@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { labPaths } from '../../../lib/connection/lab/paths.ts';
+import { initOf } from '../../../lib/extras/lab/host.ts';
 import { until } from '../../support/polling.ts';
 import { command, LAB, lab, on, tsPlay } from './lab.ts';
 
@@ -20,14 +21,17 @@ export const FRONT_PORT = 5673;
 /** The hosts that have the virtual IP, according to their kernels. */
 export async function vipHolders(hosts: readonly string[] = PROXIES): Promise<readonly string[]> {
   const holds = await Promise.all(
-    hosts.map(async (host) => (await on(host, `ip -o -4 addr show to ${VIP}`).catch(() => '')).includes(VIP)),
+    hosts.map(async (host) => {
+      const isRunning = (await initOf(labPaths(LAB), host)) !== undefined;
+      return isRunning && (await on(host, `ip -o -4 addr show to ${VIP}`)).includes(VIP);
+    }),
   );
   return hosts.filter((_, index) => holds[index]);
 }
 
 /** The proxy with the virtual IP. While it moves, none or both have it. */
-export async function vipHolder(): Promise<string> {
-  const holders = await until(vipHolders, (hosts) => hosts.length === 1, 60);
+export async function vipHolder(seconds = 60): Promise<string> {
+  const holders = await until(vipHolders, (hosts) => hosts.length === 1, seconds);
   return holders.join();
 }
 
@@ -101,86 +105,6 @@ export function fingerprint(host: string): Promise<string> {
 systemctl list-unit-files --no-legend --no-pager | awk '{print $1, $2}' | sort
 systemctl list-units --all --type=service --no-legend --plain --no-pager | awk '{print $1, $3, $4}' | grep -v user@ | sort`,
   );
-}
-
-export interface ClientReport {
-  readonly confirmed: number;
-  readonly consumed: number;
-  readonly lost: number;
-  readonly reconnects: number;
-  /** The most seconds without a confirm, from the first one to the end. */
-  readonly longestWait: number;
-  readonly node: string;
-}
-
-interface ClientOptions {
-  /** Tried in turn. */
-  readonly urls?: readonly string[];
-  /** Milliseconds between two messages. */
-  readonly pause?: number;
-}
-
-/** Runs a real AMQP client in the lab's network through virtual IP and HAProxy, for some seconds. */
-export async function client(
-  seconds: number,
-  type?: 'quorum',
-  password = 'lab-admin-password',
-  onLine: (line: string) => void = () => {},
-  { urls = [`amqp://admin@${VIP}:${FRONT_PORT}`], pause = 10 }: ClientOptions = {},
-): Promise<ClientReport> {
-  const script = new URL('./amqp-client.js', import.meta.url).pathname;
-  const { code, stdout, stderr } = await tsPlay(
-    [
-      'lab',
-      'enter',
-      '--name',
-      LAB,
-      '--',
-      process.execPath,
-      script,
-      urls.join(),
-      String(seconds),
-      ...(type ? [type] : []),
-    ],
-    { stdin: password, limit: (seconds + 180) * 1000, onLine, env: { CLIENT_PAUSE: String(pause) } },
-  );
-  if (code !== 0) throw new Error(`the client ended with ${code}: ${stdout}${stderr}`);
-  return JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as ClientReport;
-}
-
-/** Runs the client for as long as the work takes. With `confirms`, the work waits for at least 25 further confirms. */
-export async function underLoad(
-  work: (confirms: () => Promise<void>) => Promise<void>,
-  password?: string,
-  options?: ClientOptions,
-): Promise<ClientReport> {
-  let started: (pid: string) => void = () => {};
-  const pid = new Promise<string>((resolve) => {
-    started = resolve;
-  });
-  let lines = 0;
-  const report = client(
-    1200,
-    undefined,
-    password,
-    (line) => {
-      lines += 1;
-      started(line);
-    },
-    options,
-  );
-  const confirms = async () => {
-    const wanted = lines + 2;
-    await until(
-      () => lines >= wanted,
-      Boolean,
-      180,
-      () => 'the client gets no confirms',
-    );
-  };
-  await Promise.race([pid, report]);
-  await work(confirms).finally(async () => process.kill(Number(await pid), 'SIGUSR2'));
-  return report;
 }
 
 /**

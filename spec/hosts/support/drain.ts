@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { until } from '../../support/polling.ts';
-import { backends, PROXIES, underLoad, vipHolders } from './cluster.ts';
+import { backends, PROXIES, vipHolders } from './cluster.ts';
 import { on, type Played, troubles } from './lab.ts';
+import { underLoad } from './load/load.ts';
 import { assertRejected, assertUnchanged } from './outcomes.ts';
 import { assertAllInService, gateReasons, run } from './rolling.ts';
 
 /** It is a broker and a proxy, and the host through which site.ts changes the cluster. */
-const HOST = 'hadoop001';
+export const DRAINED = 'hadoop001';
 const OUT_OF_SERVICE = /^(DRAIN|DOWN)/;
 
 async function succeeds(name: string, ...args: readonly string[]): Promise<Played> {
@@ -15,16 +16,16 @@ async function succeeds(name: string, ...args: readonly string[]): Promise<Playe
   return played;
 }
 
-async function assertDrained(): Promise<void> {
+export async function assertDrained(): Promise<void> {
   assert.equal(
-    await on(HOST, 'systemctl is-active keepalived rabbitmq-server; ss -Hltn sport = :5672'),
+    await on(DRAINED, 'systemctl is-active keepalived rabbitmq-server; ss -Hltn sport = :5672'),
     'inactive\nactive',
   );
   assert.deepEqual(await vipHolders(), ['hadoop002']);
   for (const proxy of PROXIES) {
-    const state = async () => (await backends(proxy))[HOST] ?? '';
+    const state = async () => (await backends(proxy))[DRAINED] ?? '';
     // After a reboot, the host's own HAProxy has no clients, and needs some health checks to notice the closed port.
-    if (proxy === HOST) await until(state, (now) => OUT_OF_SERVICE.test(now), 60);
+    if (proxy === DRAINED) await until(state, (now) => OUT_OF_SERVICE.test(now), 60);
     else assert.match(await state(), OUT_OF_SERVICE, proxy);
   }
 }
@@ -33,11 +34,7 @@ async function assertDrained(): Promise<void> {
 export function describeDrain(isThorough = false): void {
   describe('a drained host', () => {
     it('leaves service while a client loses no message', async () => {
-      const report = await underLoad(async (confirms) => {
-        await succeeds('drain', '--node', HOST);
-        await confirms();
-      });
-      assert.equal(report.lost, 0);
+      await underLoad(() => succeeds('drain', '--node', DRAINED));
       await assertDrained();
     });
 
@@ -52,9 +49,9 @@ export function describeDrain(isThorough = false): void {
     if (isThorough) itStaysDrained();
 
     it('returns to service', async () => {
-      await succeeds('undrain', '--node', HOST);
+      await succeeds('undrain', '--node', DRAINED);
       await assertAllInService();
-      assert.equal(await on(HOST, 'find /etc/systemd/system -name ts-play-drained.conf'), '');
+      assert.equal(await on(DRAINED, 'find /etc/systemd/system -name ts-play-drained.conf'), '');
     });
   });
 }
@@ -67,7 +64,7 @@ function itStaysDrained(): void {
   });
 
   it('stays drained after a reboot', async () => {
-    await succeeds('reboot-rolling', '--always', '--limit', HOST);
+    await succeeds('reboot-rolling', '--always', '--limit', DRAINED);
     await assertDrained();
   });
 

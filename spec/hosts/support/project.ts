@@ -79,8 +79,10 @@ export class UserProject {
     await this.#ok(['chown', '-R', 'nobody:', '.']);
   }
 
+  /** @param options `env.PATH` adds directories to the user's PATH */
   tsPlay(args: readonly string[], options: Options = {}): Promise<Ended> {
-    const env = ['env', '-i', `HOME=${this.#home}`, `PATH=${this.#home}/bin`];
+    const path = [`${this.#home}/bin`, options.env?.PATH ?? []].flat().join(':');
+    const env = ['env', '-i', `HOME=${this.#home}`, `PATH=${path}`];
     return command([...IN_LAB, ...AS_USER, ...env, 'node_modules/.bin/ts-play', ...args], {
       ...options,
       cwd: this.folder,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { PROXIES, scriptsEnded, underLoad, vipHolder, vipHolders } from './cluster.ts';
+import { PROXIES, scriptsEnded, vipHolder, vipHolders } from './cluster.ts';
 import { type Options, on, type Played, site, troubles } from './lab.ts';
+import { underLoad } from './load/load.ts';
 import { assertAsPredicted } from './outcomes.ts';
 
 const SECOND_VIP = '192.0.2.201';
@@ -58,7 +59,7 @@ export function describeProxyChanges(): void {
       const report = await underLoad(async () => {
         assertAsPredicted(await succeeds(vars), predicted);
       });
-      assert.deepEqual([report.reconnects, report.lost], [0, 0]);
+      assert.equal(report.reconnects, 0);
     });
 
     it('is completed by the next run after Ctrl-C', async () => {

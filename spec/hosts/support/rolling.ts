@@ -1,17 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
-import {
-  BROKERS,
-  mainPids,
-  PROXIES,
-  rabbit,
-  scriptsEnded,
-  underLoad,
-  untilBackendsUp,
-  vipHolder,
-} from './cluster.ts';
+import { BROKERS, mainPids, PROXIES, rabbit, scriptsEnded, untilBackendsUp, vipHolder } from './cluster.ts';
 import { type Options, on, type Played, play, site, troubles } from './lab.ts';
+import { underLoad } from './load/load.ts';
 import { assertKilled, assertRejected } from './outcomes.ts';
 
 /** Runs a shipped playbook. */
@@ -44,7 +36,7 @@ export async function assertAllInService(): Promise<void> {
 export async function restartsUnderLoad(earlierRun?: () => Promise<void>): Promise<void> {
   const before = await mainPids('rabbitmq-server', BROKERS);
   let other: Promise<Played> | undefined;
-  const report = await underLoad(async () => {
+  await underLoad(async () => {
     await earlierRun?.();
     const rolled = await run('restart-rolling', [], {
       onLine(line) {
@@ -60,8 +52,6 @@ export async function restartsUnderLoad(earlierRun?: () => Promise<void>): Promi
   const after = await mainPids('rabbitmq-server', BROKERS);
   for (const [i, host] of BROKERS.entries()) assert.notEqual(after[i], before[i], host);
   await assertAllInService();
-  assert.ok(report.confirmed > 100, JSON.stringify(report));
-  assert.equal(report.lost, 0, JSON.stringify(report));
 }
 
 /** Kills restart-rolling.ts while the second broker is out of service, and requires that the next run completes the restart. */

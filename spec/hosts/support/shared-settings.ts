@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { BROKERS, mainPids, underLoad, untilBackendsUp } from './cluster.ts';
+import { BROKERS, mainPids, untilBackendsUp } from './cluster.ts';
 import { on, type Played, site, troubles } from './lab.ts';
+import { underLoad } from './load/load.ts';
 import { assertKilled, assertRejected, assertUnchanged } from './outcomes.ts';
 
 const [FIRST, ...LATER] = BROKERS;
@@ -62,10 +63,7 @@ export function describeOneSide(): void {
 export function describeFailedSettings(): void {
   describe('settings with which the first broker fails', () => {
     it('are taken back under load if the proxies get no answer', async () => {
-      const report = await underLoad(() =>
-        takenBack(() => site(LOCAL), /hadoop001 answers .*Connection refused/),
-      );
-      assert.ok(report.confirmed > 0 && report.lost === 0, JSON.stringify(report));
+      await underLoad(() => takenBack(() => site(LOCAL), /hadoop001 answers .*Connection refused/));
     });
 
     it('are taken back if it does not boot, also by the run after a killed one', async () => {

@@ -64,6 +64,7 @@ export async function clusterConfiguration(hosts: readonly string[]): Promise<Co
 export async function assertBecomes(
   read: () => Promise<Configuration>,
   wanted: Configuration,
+  seconds = 60,
 ): Promise<void> {
   const only = (sign: string, one: Configuration, other: Configuration) =>
     Object.entries(one).flatMap(([name, lines]) =>
@@ -74,7 +75,7 @@ export async function assertBecomes(
     const reordered = Object.keys(wanted).filter((name) => !isDeepStrictEqual(found[name], wanted[name]));
     return `not as on fresh hosts:\n${differences.join('\n') || `lines are reordered or repeated in ${reordered.join(', ')}`}`;
   };
-  await until(read, (now) => isDeepStrictEqual(now, wanted), 60, explain);
+  await until(read, (now) => isDeepStrictEqual(now, wanted), seconds, explain);
 }
 
 /** Reads a cluster's configuration once HAProxy has finished its first checks. */

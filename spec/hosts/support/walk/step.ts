@@ -1,16 +1,9 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  BROKERS,
-  type ClientReport,
-  client,
-  FRONT_PORT,
-  PROXIES,
-  scriptsEnded,
-  underLoad,
-  VIP,
-} from '../cluster.ts';
+import { BROKERS, FRONT_PORT, PROXIES, scriptsEnded, VIP } from '../cluster.ts';
 import { type Options, on, type Played, site, tasksWith, troubles } from '../lab.ts';
+import { assertServesClient, underLoad } from '../load/load.ts';
+import type { QueueReport } from '../load/model.ts';
 import type { Variables } from './inventories.ts';
 import type { Stop } from './stops.ts';
 
@@ -33,7 +26,7 @@ export async function siteWith(variables: Variables, args: readonly string[] = [
   return played;
 }
 
-interface StepReport extends ClientReport {
+interface StepReport extends QueueReport {
   readonly codes: readonly unknown[];
   /** The seconds without a virtual IP that the runs warned about. */
   readonly announcedOutage: number;
@@ -47,10 +40,11 @@ export async function takeStep(stop: Stop): Promise<StepReport> {
     if (runs.some(hasTouchedHosts)) await sleep(SETTLE);
     await assertOneHolder();
   };
-  const report = await underLoad(work, undefined, { urls: URLS, pause: 200 });
+  // After Ctrl-C, clients may have to wait for the next run.
+  const limit = stop.kind === 'interrupted' && { maxWait: 180 };
+  const report = await underLoad(work, { urls: URLS, pause: 200, ...limit });
   const urls = stop.kind === 'full' || stop.kind === 'interrupted' ? [urlOf(stop.variables)] : URLS;
-  const { confirmed, lost } = await client(0, undefined, undefined, undefined, { urls });
-  assert.deepEqual({ confirmed, lost }, { confirmed: 1, lost: 0 }, `a new client fails at ${urls}`);
+  await assertServesClient({ urls, startWithin: 0 });
   const outages = runs.map(({ stdout }) => Number(/unreachable for about ([\d.]+) s/.exec(stdout)?.[1] ?? 0));
   return { ...report, codes: runs.map(({ code }) => code), announcedOutage: Math.max(...outages) };
 }
