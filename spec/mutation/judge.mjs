@@ -16,30 +16,33 @@ const timeoutOf = (/** @type {Step} */ { ms }) => 45_000 + 5 * ms;
  */
 export async function judge(mutant, { isStatic, steps }, { shared, isolated }) {
   if (steps.length === 0) return 'not reached';
-  const verdict = await runSteps(mutant, steps, isStatic ? isolated : shared, shared).finally(() =>
-    isolated.stop(),
-  );
-  if (verdict !== 'unstable spec') return verdict;
-  // A test may depend on an earlier test, or a mutant may have damaged the state of a module.
-  const wholeSpecs = steps.map((step) => ({ ...step, titles: undefined }));
-  return runSteps(mutant, wholeSpecs, isolated, shared).finally(() => isolated.stop());
+  try {
+    const verdict = await runSteps(mutant, steps, isStatic ? isolated : shared, isStatic);
+    if (verdict !== 'unstable spec') return verdict;
+    // A test may depend on an earlier test, or a mutant may have damaged the state of a module.
+    const wholeSpecs = steps.map((step) => ({ ...step, titles: undefined }));
+    return await runSteps(mutant, wholeSpecs, isolated, true);
+  } finally {
+    isolated.stop();
+  }
 }
 
 /**
  * @param {string} mutant
  * @param {readonly Step[]} steps
- * @param {Tester} tester runs the specs with the mutant
- * @param {Tester} control repeats a failed spec without the mutant
+ * @param {Tester} tester
+ * @param {boolean} isIsolated whether the run without the mutant needs a new process too
  * @returns {Promise<Verdict>}
  */
-async function runSteps(mutant, steps, tester, control) {
+async function runSteps(mutant, steps, tester, isIsolated) {
   for (const step of steps) {
     const request = { spec: step.spec, path: compiledPath(step.spec), titles: step.titles };
     const { status } = await tester.run({ ...request, mutant }, timeoutOf(step));
     if (status === 'passed') continue;
     if (status === 'aborted') return 'timed out or crashed';
-    if ((await control.run(request, timeoutOf(step))).status === 'passed') return 'caught';
-    control.stop();
+    if (isIsolated) tester.stop();
+    if ((await tester.run(request, timeoutOf(step))).status === 'passed') return 'caught';
+    tester.stop();
     return 'unstable spec';
   }
   return 'survived';

@@ -19,8 +19,8 @@ export function parseSpec(spec, source) {
 }
 
 /**
- * A spec is related to a file if its directory mirrors the file's directory or a parent, or if it imports from the file's directory.
- * If the file has an area of specs, such as `spec/roles`, the other areas are ignored.
+ * A spec is related to a file if its directory mirrors the file's directory, a parent or a subdirectory, or if it imports from
+ * the file's directory. If the file has an area of specs, such as `spec/roles`, the other areas are ignored.
  * @param {Spec} spec
  * @param {string} file
  */
@@ -29,7 +29,7 @@ export function isRelated({ spec, imports }, file) {
   const area = mirror.split('/', 2).join('/');
   const isImporter = imports.some((path) => dirname(path) === dirname(file));
   if (!spec.startsWith(`${area}/`)) return isImporter && !existsSync(area);
-  return isImporter || mirror.startsWith(`${dirname(spec)}/`);
+  return isImporter || mirror.startsWith(`${dirname(spec)}/`) || spec.startsWith(`${dirname(mirror)}/`);
 }
 
 /**

@@ -121,6 +121,7 @@ describe('the related specs of a file', () => {
   const importer = "import {\n  x,\n} from '../../../lib/run/a/other.ts';";
   for (const [spec, source, expected] of [
     ['spec/run/a/x.spec.ts', '', true],
+    ['spec/run/a/inner/x.spec.ts', '', true],
     ['spec/run/x.spec.ts', '', true],
     ['spec/run/b/x.spec.ts', importer, true],
     ['spec/run/c/x.spec.ts', '', false],

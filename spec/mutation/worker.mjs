@@ -19,6 +19,9 @@ import { tierOf } from '../runner/table.mjs';
 /** A mutant throws an error after this many executions, which ends an endless loop without a clock. */
 const HIT_LIMIT = 1_000_000;
 
+/** Specs may replace the global clock. */
+const now = performance.now.bind(performance);
+
 /** The instrumented code reads and writes this object. */
 const stryker = {
   activeMutant: '',
@@ -61,7 +64,7 @@ async function run({ spec, path, titles }, report) {
   if (!loaded.has(path)) await load(path);
   loaded.add(path);
   const first = takeHits();
-  const start = performance.now();
+  const start = now();
   const mocha = await load(path);
   const second = takeHits();
   report.staticHits = Object.keys(first).filter((id) => first[id] !== second[id]);
@@ -73,12 +76,12 @@ async function run({ spec, path, titles }, report) {
       .run(resolve)
       .on('test', () => {
         report.sharedHits.push(...Object.keys(takeHits()));
-        testStart = performance.now();
+        testStart = now();
       })
       .on('pass', (test) => {
         report.tests.push({
           title: test.fullTitle(),
-          ms: performance.now() - testStart,
+          ms: now() - testStart,
           hits: Object.keys(takeHits()),
         });
       })
@@ -89,7 +92,7 @@ async function run({ spec, path, titles }, report) {
   );
   report.sharedHits.push(...Object.keys(takeHits()));
   report.staticHits.push(...moduleHits.splice(0));
-  report.ms = performance.now() - start;
+  report.ms = now() - start;
   mocha.dispose();
 }
 
