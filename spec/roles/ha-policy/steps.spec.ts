@@ -223,6 +223,18 @@ describe('the steps after the policy', () => {
     }
   });
 
+  it("name the broker's policy that takes precedence", async () => {
+    const reports: string[] = [];
+    const facts = {
+      'queues that the policy does not replicate': { total: 1, queues: [{ name: 'q', policy: 'x' }] },
+    };
+    const policies = [{ ...MIRRORS, name: 'x', priority: 1 }];
+    await cluster({}, { policies }, facts, { report: ({ text }) => reports.push(text) }).tasksOf(
+      reportQueues,
+    );
+    assertMatches(reports, /the policy x of priority 1/);
+  });
+
   it('do nothing if a lookup fails', async () => {
     for (const state of [MODERN, { version: null }])
       for (const step of [addMembers, reportQueues])
