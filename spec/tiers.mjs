@@ -39,7 +39,7 @@ export const TIERS = {
 
   // The core and the roles. A quick test needs no root, and only the programs of a minimal Debian.
   'spec/inventory/': 'quick',
-  'spec/inventory/properties.spec.ts': 'ci',
+  'spec/inventory/properties.spec.ts': 'full',
   'spec/journal/': 'quick',
   'spec/lint/': 'quick',
   'spec/model/': 'quick',
@@ -118,7 +118,7 @@ export const TIERS = {
   },
   'spec/template/': 'quick',
   'spec/template/ansible/': 'ci',
-  'spec/template/budget.spec.ts': 'ci',
+  'spec/template/budget.spec.ts': 'full',
   'spec/util/': 'quick',
   'spec/util/file-bytes.spec.ts': 'ci',
   'spec/util/sh-corpus.spec.ts': 'ci',
@@ -169,6 +169,7 @@ export const TIERS = {
 
   // Commands, extras and other slow specs: `ci` has a real run of each, and the tests of secret masking.
   'spec/cli/advised-commands.spec.ts': 'full',
+  'spec/cli/change-identity.spec.ts': 'full',
   'spec/cli/guard.spec.ts': {
     tier: 'full',
     ci: [
@@ -181,7 +182,11 @@ export const TIERS = {
   'spec/cli/init/greeting.spec.ts': 'full',
   'spec/cli/init/template.spec.ts': {
     tier: 'full',
-    ci: ['writes a project that passes --syntax-check and lint', 'keeps the passwords in a vault'],
+    ci: [
+      'asks for missing values on a terminal',
+      'writes a project that passes --syntax-check and lint',
+      'keeps the passwords in a vault',
+    ],
   },
   'spec/cli/large-fleet.spec.ts': 'full',
   'spec/cli/mac-controller.spec.ts': 'full',
@@ -267,7 +272,7 @@ export const TIERS = {
   'spec/extras/temporal/meaning.spec.ts': 'full',
   'spec/extras/temporal/restarts.spec.ts': 'full',
   'spec/extras/temporal/takeover-values.spec.ts': 'full',
-  'spec/extras/temporal/undo.spec.ts': { tier: 'full', ci: ["uses the run's zones and connections"] },
+  'spec/extras/temporal/undo.spec.ts': 'full',
   'spec/extras/temporal/use.spec.ts': {
     tier: 'full',
     ci: [
@@ -279,19 +284,21 @@ export const TIERS = {
   },
   'spec/extras/temporal/versions.spec.ts': 'full',
   'spec/host/batch.spec.ts': { tier: 'ci', ci: ['under bash --posix', 'under busybox sh'] },
-  'spec/load/toolchains.spec.ts': {
+  'spec/load/toolchains.spec.ts': 'full',
+  'spec/load/tsconfig.spec.ts': {
     tier: 'full',
-    ci: ["runs a role's spec in node:test", 'is one instance for require and import in Node.js'],
+    ci: ['loads and checks aliases of an extended file', 'loads and checks the defaults of TypeScript 5'],
   },
   'spec/oracle/oracle.spec.ts': { tier: 'ci', full: ['except for deliberate differences'] },
   'spec/oracle/role-precedence.spec.ts': 'full',
   'spec/packages.spec.ts': {
     tier: 'full',
-    ci: [
-      'runs in a playbook in TypeScript',
-      'type-checks in a strict project with nodenext',
-      'is refused when it needs an incompatible version',
-    ],
+    ci: ['runs in a playbook in TypeScript', 'type-checks in a strict project with nodenext'],
+  },
+  'spec/parsers.spec.ts': 'full',
+  'spec/request/examples.spec.ts': {
+    tier: 'full',
+    ci: ['run a playbook', 'encrypt a variable, and hide it in the output of a command'],
   },
   'spec/runner/run.spec.ts': {
     tier: 'full',
@@ -316,6 +323,7 @@ export const TIERS = {
     tier: 'full',
     ci: ['finds nothing in any template of the product', 'finds a fault in a template'],
   },
+  'spec/testing/docs-examples.spec.ts': { tier: 'full', ci: ['pass: test a role'] },
   'spec/undo/command.spec.ts': {
     tier: 'full',
     ci: ['takes the hosts from the journal', 'ends with the trash and the counts', 'needs no journal'],
@@ -330,7 +338,13 @@ export const TIERS = {
       'keeps the mode of a file to which a later run has added a secret',
     ],
   },
+  'spec/undo/joint.spec.ts': { tier: 'full', ci: ['leave the same as one by one, with new and old files'] },
+  'spec/undo/missing-copies.spec.ts': {
+    tier: 'full',
+    ci: ['keeps a moved file', 'moves the last copy of a private key to the trash'],
+  },
   'spec/undo/property.spec.ts': { tier: 'full', ci: ['with seed 1:', 'with seed 2:', 'with seed 4:'] },
+  'spec/undo/references.spec.ts': { tier: 'full', ci: ['keeps a link whose old target was deleted'] },
   'spec/undo/restarts.spec.ts': {
     tier: 'full',
     ci: ['is repeated when confirmed reverts: restarted', 'is repeated by undo: restarted'],
@@ -347,6 +361,10 @@ export const TIERS = {
       'are private, cost a run without changes nothing',
       'keep no copy for a task with secret',
     ],
+  },
+  'spec/vault/ordinary-vault.spec.ts': {
+    tier: 'ci',
+    full: ['gives a new file mode', 'gives an existing file mode'],
   },
 
   // Specs on real hosts start in this order. `site` compiles the proxies for later specs, and in `full`, `demo` saves its
