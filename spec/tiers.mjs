@@ -182,11 +182,7 @@ export const TIERS = {
   'spec/cli/init/greeting.spec.ts': 'full',
   'spec/cli/init/template.spec.ts': {
     tier: 'full',
-    ci: [
-      'asks for missing values on a terminal',
-      'writes a project that passes --syntax-check and lint',
-      'keeps the passwords in a vault',
-    ],
+    ci: ['names all missing and wrong values without a terminal'],
   },
   'spec/cli/large-fleet.spec.ts': 'full',
   'spec/cli/mac-controller.spec.ts': 'full',
@@ -361,10 +357,6 @@ export const TIERS = {
       'are private, cost a run without changes nothing',
       'keep no copy for a task with secret',
     ],
-  },
-  'spec/vault/ordinary-vault.spec.ts': {
-    tier: 'ci',
-    full: ['gives a new file mode', 'gives an existing file mode'],
   },
 
   // Specs on real hosts start in this order. `site` compiles the proxies for later specs, and in `full`, `demo` saves its
