@@ -50,9 +50,8 @@ async function runFile(file, tiers) {
     for (const reason of rejections.values())
       result.failures.push(`unhandled rejection: ${reasonOf(reason)}`);
   rejections.clear();
-  // Warnings about scripts that no run has reported would otherwise appear in the next file.
-  const { scriptWarnings } = await import(pathToFileURL(compiledPath('lib/util/shell/warnings.ts')).href);
-  scriptWarnings();
+  const { resetProcess } = await import(pathToFileURL(compiledPath('spec/support/reset-process.ts')).href);
+  await resetProcess();
   result.seconds = (performance.now() - started) / 1000;
   result.cpuSeconds = takeCpuSeconds();
   console.log(timeLine(result));

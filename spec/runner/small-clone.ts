@@ -37,7 +37,7 @@ export class SmallClone {
     this.write('spec/runner/checks.mjs', NO_CHECKS);
     this.write('spec/runner/programs.mjs', 'export const getPrograms = () => {};');
     this.write('lib/launch/lab-probe.mjs', 'export const whyNoLab = () => process.env.NO_LAB;');
-    this.write('dist/lib/util/shell/warnings.js', 'export const scriptWarnings = () => [];');
+    this.write('dist/spec/support/reset-process.js', 'export const resetProcess = () => {};');
   }
 
   read(path: string): string {
