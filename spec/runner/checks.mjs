@@ -29,7 +29,7 @@ const MAX_REASON_LENGTH = 300;
  * @param {() => readonly string[]} prepare returns the command line
  * @returns {Check}
  */
-function check(name, prepare) {
+export function check(name, prepare) {
   const run = async () => {
     console.log(`\n== ${name}`);
     const started = performance.now();

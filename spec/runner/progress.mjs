@@ -45,12 +45,12 @@ export class Progress {
   }
 
   /**
-   * Stores a result if it has passed.
+   * Stores a result if all its tests have run and passed.
    * @param {Result} result
    * @param {string} commit the code that was tested
    */
   add(result, commit) {
-    if (result.failures.length > 0 || result.passed === 0) return;
+    if (result.failures.length > 0 || result.skipped > 0 || result.passed === 0) return;
     const results = [...this.read(), { ...result, source: this.#source, note: `earlier run, at ${commit}` }];
     mkdirSync(dirname(this.#path), { recursive: true });
     writeFileSync(`${this.#path}.new`, JSON.stringify({ version: VERSION, results }));

@@ -40,6 +40,8 @@ describe('npm test -- full', () => {
     const same = full();
     assert.deepEqual(same.ran, ['two']);
     assert.doesNotMatch(same.stdout, /OTHER SOURCE/);
+    clone.write('roles/fix.ts', '');
+    assert.deepEqual(full().ran, ['local', 'two']);
     clone.write('lib/fix.ts', '');
     const changed = full();
     assert.deepEqual(changed.ran, ['local', 'two']);
@@ -101,6 +103,23 @@ describe('npm test -- full', () => {
     writeSpec('two', 'this.skip()');
     full();
     assert.deepEqual(full().ran, ['two']);
+  });
+
+  for (const [how, body] of [
+    ['was skipped', 'this.skip()'],
+    ['has failed', "throw new Error('planted')"],
+  ])
+    it(`repeats a spec in which one of two tests ${how}`, () => {
+      clone.writeSpec('hosts/one', `it('works', () => ran('one')); it('other', function () { ${body} });`);
+      writeSpec('two', "throw new Error('planted')");
+      full();
+      assert.deepEqual(full().ran, ['one', 'two']);
+    });
+
+  it('rejects a seed that is no number', () => {
+    const { status, stderr, ran } = clone.run(['full'], { SEED: 'abc' });
+    assert.deepEqual([status, ran], [1, []]);
+    assert.match(stderr, /SEED is "abc"/);
   });
 
   it('fails if a spec is skipped in CI', () => {

@@ -13,6 +13,8 @@ import { hasTestsIn, tableMistakes, tiersUpTo } from './table.mjs';
  * @throws Error for a mistake in the arguments or in spec/tiers.mjs
  */
 export function select(args) {
+  const { SEED = '1' } = process.env;
+  if (!/^\d+$/.test(SEED)) throw new Error(`SEED is "${SEED}": set it to a whole number, such as SEED=7`);
   const files = specFiles();
   const named = args.filter((word) => word.endsWith('.spec.ts')).map((file) => relative(root, file));
   const missing = named.filter((file) => !files.includes(file));

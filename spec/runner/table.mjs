@@ -7,6 +7,7 @@ import { needsHosts } from './files.mjs';
 
 /** Each tier includes the tiers before it. @type {readonly Tier[]} */
 export const TIER_NAMES = ['quick', 'ci', 'full'];
+const PROPERTIES = ['tier', ...TIER_NAMES, 'playbooks', 'isLong'];
 
 /** @type {readonly (Row & { key: string })[]} */
 const ROWS = Object.entries(TIERS).map(([key, row]) => ({
@@ -64,6 +65,11 @@ export function tableMistakes(names) {
     ),
     ...ROWS.filter(({ tier }) => !TIER_NAMES.includes(tier)).map(
       ({ key, tier }) => `the row "${key}" has the unknown tier "${tier}": correct it in spec/tiers.mjs`,
+    ),
+    ...ROWS.flatMap(({ key, ...row }) =>
+      Object.keys(row)
+        .filter((name) => !PROPERTIES.includes(name))
+        .map((name) => `the row "${key}" has the unknown property "${name}": correct it in spec/tiers.mjs`),
     ),
     ...names.filter((name) => !hasRow(name)).map((name) => `${name} has no row: add one to spec/tiers.mjs`),
   ];

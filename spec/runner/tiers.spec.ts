@@ -85,6 +85,7 @@ describe('the tiers of npm test', () => {
   for (const [what, rows, message] of [
     ['a path that matches nothing', { 'spec/gone/': 'ci' }, /"spec\/gone\/" matches no spec/],
     ['a host spec without a row', { 'spec/hosts/site.spec.ts': undefined }, /site\.spec\.ts has no row/],
+    ['an unknown property', { 'spec/core.spec.ts': { tier: 'quick', cl: [] } }, /unknown property "cl"/],
     ['an unknown tier', { 'spec/core.spec.ts': 'fast' }, /has the unknown tier "fast"/],
     [
       'an unmatched fragment of a file',
