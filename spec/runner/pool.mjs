@@ -1,5 +1,5 @@
 // @ts-check
-// Runs the specs without hosts in one worker per core.
+// Runs the specs without hosts in one worker per core and one more, because specs wait for timers and other processes.
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { temporaryDirectory } from './files.mjs';
@@ -28,7 +28,7 @@ export async function runInPool(files, tiers, env, record) {
       for (const result of results) record(result);
     }
   };
-  await Promise.all(Array.from({ length: availableParallelism() }, (_, lane) => runLane(lane)));
+  await Promise.all(Array.from({ length: availableParallelism() + 1 }, (_, lane) => runLane(lane)));
 }
 
 /**
