@@ -169,7 +169,7 @@ export const TIERS = {
 
   // Commands, extras and other slow specs: `ci` has a real run of each, and the tests of secret masking.
   'spec/cli/advised-commands.spec.ts': 'full',
-  'spec/cli/change-identity.spec.ts': 'full',
+  'spec/cli/change-identity.spec.ts': { tier: 'full', ci: ['if a text with a secret has changed'] },
   'spec/cli/guard.spec.ts': {
     tier: 'full',
     ci: [
@@ -182,7 +182,11 @@ export const TIERS = {
   'spec/cli/init/greeting.spec.ts': 'full',
   'spec/cli/init/template.spec.ts': {
     tier: 'full',
-    ci: ['names all missing and wrong values without a terminal'],
+    ci: [
+      'names all missing and wrong values without a terminal',
+      'asks for missing values on a terminal',
+      'keeps the passwords in a vault',
+    ],
   },
   'spec/cli/large-fleet.spec.ts': 'full',
   'spec/cli/mac-controller.spec.ts': 'full',
@@ -192,6 +196,7 @@ export const TIERS = {
       'changes nothing, can be shown with its diffs',
       'is not applied to a host whose state has moved',
       'does not contain secrets',
+      'takes encrypted variables and the password file',
     ],
   },
   'spec/cli/schema.spec.ts': 'full',
