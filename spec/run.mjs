@@ -9,16 +9,19 @@ import { readDurations, slowerParts, writeDurations } from './runner/durations.m
 import { root } from './runner/files.mjs';
 import { recordLastRun } from './runner/last-runs.mjs';
 import { phasesOf } from './runner/phases.mjs';
-import { Progress } from './runner/progress.mjs';
+import { forgetPass, Progress } from './runner/progress.mjs';
 import { makeResult, mergeByName, minutes, recordSkip, summary } from './runner/results.mjs';
 import { select } from './runner/selection.mjs';
 
 /** @import { Result } from './runner/results.mjs' */
 
+const PROGRESS = join(root, '.ts-play/tests/full.json');
 const CLUSTER_HINT =
   'This tier starts no broker. To test the cluster on real hosts, run `npm test -- site` or `npm test -- ci` as root on Debian.';
 
 process.chdir(root);
+// The exit listeners remove the temporary directories.
+process.once('SIGINT', () => process.exit(130));
 const selection = selectOrExit();
 const { parts, tier } = selection;
 
@@ -30,7 +33,7 @@ process.env['TS_PLAY_TEST_TIER'] = tier;
 
 const description = spawnSync('git', ['describe', '--always', '--dirty'], { encoding: 'utf8' });
 const commit = description.stdout?.trim() || 'an unknown commit';
-const progress = parts.includes('full') ? new Progress(join(root, '.ts-play/tests/full.json')) : undefined;
+const progress = parts.includes('full') ? new Progress(PROGRESS) : undefined;
 if (parts.includes('afresh')) progress?.clear();
 /** @type {Result[]} */
 const results = progress?.read() ?? [];
@@ -88,6 +91,7 @@ async function runPhases() {
 function record(result) {
   results.push(result);
   progress?.add(result, commit);
+  if (result.failures.length > 0) forgetPass(PROGRESS, result.name);
   if (parts.includes('record') && tier === 'full' && !selection.local.includes(result.name))
     recordLastRun(result, commit);
 }

@@ -43,6 +43,8 @@ async function runFile(file, tiers) {
   const titles = selectTests(mocha.suite, (title) => tiers.includes(tierOf(file, title)));
   const matched = fragmentsOf(file).filter(({ text }) => titles.some((title) => title.includes(text)));
   const result = makeResult(file, { matched, failures: unmatchedFragments((key) => key === file, matched) });
+  if (titles.length === 0 && !needsHosts(file))
+    result.failures.push('the file declares no test: call `it` synchronously inside `describe`');
   await new Promise((resolve) => collect(mocha.run(resolve), result));
   mocha.dispose();
   // A spec on real hosts may abandon the clients of a host that it has stopped.

@@ -8,13 +8,14 @@ import { needsHosts, root } from './files.mjs';
 /** @import { Result } from './results.mjs' */
 
 const VERSION = 2;
-const SOURCE_DIRECTORIES = ['docs', 'inventory', 'lib', 'playbooks', 'roles', 'spec'];
+const SOURCE_DIRECTORIES = ['.ci', '.github', 'docs', 'inventory', 'lib', 'playbooks', 'roles', 'spec'];
 /** The run itself writes these files. */
 const OUTPUTS = ['docs/api/', 'spec/last-runs.json'].map((path) => join(root, path));
 
 export class Progress {
   #path;
   #source = sourceHash();
+  #seed = process.env['SEED'] ?? '1';
 
   /** @param {string} path the file with the progress */
   constructor(path) {
@@ -22,14 +23,14 @@ export class Progress {
   }
 
   /**
-   * What has passed so far. After a change of the source, only the specs on real hosts are kept, because they take hours.
+   * What has passed with this seed. After a change of the source, only the specs on real hosts are kept, because they take hours.
    * @returns {(Result & { source: string })[]}
    */
   read() {
     if (!existsSync(this.#path)) return [];
-    /** @type {{ version: number, results: (Result & { source: string })[] }} */
-    const { version, results } = JSON.parse(readFileSync(this.#path, 'utf8'));
-    return version === VERSION
+    /** @type {{ version: number, seed: string, results: (Result & { source: string })[] }} */
+    const { version, seed, results } = JSON.parse(readFileSync(this.#path, 'utf8'));
+    return version === VERSION && seed === this.#seed
       ? results.filter(({ name, source }) => source === this.#source || needsHosts(name))
       : [];
   }
@@ -52,14 +53,27 @@ export class Progress {
   add(result, commit) {
     if (result.failures.length > 0 || result.skipped > 0 || result.passed === 0) return;
     const results = [...this.read(), { ...result, source: this.#source, note: `earlier run, at ${commit}` }];
-    mkdirSync(dirname(this.#path), { recursive: true });
-    writeFileSync(`${this.#path}.new`, JSON.stringify({ version: VERSION, results }));
-    renameSync(`${this.#path}.new`, this.#path);
+    write(this.#path, { version: VERSION, seed: this.#seed, results });
   }
 
   clear() {
     rmSync(this.#path, { force: true });
   }
+}
+
+/** Removes a stored pass, because a later run of any tier has contradicted it. @type {(path: string, name: string) => void} */
+export function forgetPass(path, name) {
+  if (!existsSync(path)) return;
+  /** @type {{ results: Result[] }} */
+  const stored = JSON.parse(readFileSync(path, 'utf8'));
+  write(path, { ...stored, results: stored.results.filter((result) => result.name !== name) });
+}
+
+/** @type {(path: string, content: object) => void} */
+function write(path, content) {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(`${path}.new`, JSON.stringify(content), { flush: true });
+  renameSync(`${path}.new`, path);
 }
 
 function sourceHash() {

@@ -116,6 +116,26 @@ describe('npm test -- full', () => {
       assert.deepEqual(full().ran, ['one', 'two']);
     });
 
+  it('repeats everything with another seed', () => {
+    writeSpec('two', "throw new Error('planted')");
+    full();
+    assert.deepEqual(clone.run(['full'], { SEED: '7' }).ran.sort(), ['one', 'two']);
+  });
+
+  it('repeats a spec that has failed in another run since it passed', () => {
+    writeSpec('two', "throw new Error('planted')");
+    full();
+    writeSpec('one', "throw new Error('planted')");
+    clone.run(['one']);
+    assert.deepEqual(full().ran, ['one', 'two']);
+  });
+
+  it('rejects words that select no test', () => {
+    const { status, stderr } = clone.run(['record']);
+    assert.equal(status, 1);
+    assert.match(stderr, /record selects no test/);
+  });
+
   it('rejects a seed that is no number', () => {
     const { status, stderr, ran } = clone.run(['full'], { SEED: 'abc' });
     assert.deepEqual([status, ran], [1, []]);

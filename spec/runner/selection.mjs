@@ -39,6 +39,8 @@ export function select(args) {
   const candidates = parts.includes('specs') || parts.includes('coverage') ? files : named;
   const local = candidates.filter((file) => !needsHosts(file) && hasTestsIn(file, tiers));
   const checks = checksOf(parts, tiers);
+  if (checks.length + local.length + hosts.length === 0)
+    throw new Error(`${args.join(' ')} selects no test: add a tier or the name of a spec`);
   const isSingle = hosts.length === 1 && checks.length + local.length === 0 && !parts.includes('record');
   // A serial run shows the output of its specs while they run.
   return { parts, tier, checks, local, hosts, isSerial: named.length > 0 || isSingle };

@@ -70,6 +70,7 @@ describe('the tiers of npm test', () => {
     ['cannot be loaded', "throw new Error('planted');"],
     ['ends its worker', "it('exits', () => process.exit(0));"],
     ['has an exclusive test', "it.only('is alone', () => {});"],
+    ['declares no test', "describe('empty', () => {});"],
     [
       'leaves a rejection unhandled',
       "it('rejects', (done) => { Promise.reject(new Error('planted')); setTimeout(done, 1); });",
