@@ -1,3 +1,5 @@
+import type { Strictness } from './results/warning-codes.ts';
+
 /** The defaults of a project. A setting has the name of the option that overrides it. */
 export interface ProjectConfig {
   /** As for `-i`, one or several. Relative paths start in the folder of the configuration file. */
@@ -18,8 +20,8 @@ export interface ProjectConfig {
   readonly publicVars?: readonly string[];
   /** False turns off the deprecated `.reveal()` and `instanceof Secret` for strings from encrypted files. Default `true`. */
   readonly secretStringMethods?: boolean;
-  /** Warnings that almost always mean a mistake are errors, before the change that they concern. Default `false`. */
-  readonly strict?: boolean;
+  /** The warnings up to this level are errors, before the change that they concern. `true` is level 1. Default `false`. */
+  readonly strict?: Strictness;
   /** How a run is shown. */
   readonly output?: 'live' | 'plain' | 'json';
   /** Show the changes in text files. */

@@ -10,6 +10,7 @@ import { askingFor, checkPrograms } from './programs.ts';
 import { claimsOf, withClaims } from './resources/claims.ts';
 import { predicted as predictedOf } from './resources/predicted.ts';
 import { WHOLE_STATE, wholeState, wholeStateId } from './resources/whole-state.ts';
+import { withRules } from './results/warning.ts';
 import { oddTexts } from './slips/odd-texts.ts';
 import type {
   Assessment,
@@ -112,7 +113,7 @@ export function defineTask<Want, State>(
           want: args.revealed.length === 0 ? written : want,
           state,
           changes,
-          ...(type.warnings && { warnings: type.warnings(state, want) }),
+          ...(type.warnings && withRules((rule) => type.warnings?.(state, want, rule))),
           ...(type.dependsOn && {
             dependsOn: pending.filter((each) => type.dependsOn?.(each, want, state)).map(({ task }) => task),
           }),

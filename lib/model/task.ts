@@ -13,6 +13,8 @@ import type { Claims } from './resources/claims.ts';
 import type { Pending } from './resources/pending.ts';
 import type { Resource, SideEffects } from './resources/resource.ts';
 import type { Undo } from './resources/undo.ts';
+import type { MarkRule } from './results/warning.ts';
+import type { StrictCode } from './results/warning-codes.ts';
 import type { OddTexts } from './slips/odd-texts.ts';
 import type { TaskOrigin } from './task-origin.ts';
 import type { VarsSchema } from './vars/schema.ts';
@@ -164,7 +166,7 @@ export interface TaskType<Want, State> {
   /** @internal Adds to the state what follows from the task's place in the playbook. */
   withOrigin?(state: State, want: Want, origin: () => TaskOrigin): State;
   /** What the user should know although the task succeeds, also in check mode. */
-  warnings?(state: State, want: Want): readonly string[];
+  warnings?(state: State, want: Want, /** @internal */ rule?: MarkRule): readonly string[];
   /**
    * For check mode: the state that the task would find after the earlier tasks, from `predicted`. Throws if that can't be
    * known. Without it, the task is ok if they would fulfil all its wishes, and is otherwise compared with the host.
@@ -455,6 +457,8 @@ export interface Assessment {
   readonly changes: readonly Change[];
   /** What the user should know although the task succeeds. */
   readonly warnings?: readonly string[] | undefined;
+  /** @internal For each warning that belongs to a rule of strict mode, the rule. */
+  readonly rules?: ReadonlyMap<string, StrictCode> | undefined;
   /** @internal The titles of the earlier tasks that make the changes an estimate. */
   readonly dependsOn?: readonly string[] | undefined;
   /** Returns a fact that completes this assessment with what the changes would cause. */

@@ -51,6 +51,7 @@ export const UNDO: Kind = [
   'true, false or an absolute path without a final slash',
 ];
 const JOURNAL: Kind = [(value) => value === false || filled[0](value), 'a directory or false'];
+const STRICT: Kind = [(value) => flag[0](value) || value === 1 || value === 2, 'true, false, 1 or 2'];
 const OUTPUTS = ['live', 'plain', 'json'];
 
 /** Flags appear in the help in this order. */
@@ -169,7 +170,7 @@ export const OPTIONS: { readonly [Name in OptionName]: Row<Name> } = {
   scripts: ['request run', flag, false],
   journal: ['request config', JOURNAL, false],
   undo: ['request run config', UNDO, false],
-  strict: ['request run config', flag, false],
+  strict: ['request run config', STRICT, false],
   output: ['config', [oneOf(OUTPUTS)[0], OUTPUTS.join(', ')]],
   publicVars: ['config', texts],
   secretStringMethods: ['run config', flag],

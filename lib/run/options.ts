@@ -3,6 +3,7 @@ import type { AskSecret, ConnectionType } from '../connection/definition.ts';
 import type { Inventory, InventoryHost } from '../inventory/inventory.ts';
 import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
 import type { Basis, Listener, TaskRef } from '../model/results/events.ts';
+import type { Strictness } from '../model/results/warning-codes.ts';
 import type { Change } from '../model/task.ts';
 import type { PlayError } from '../util/errors.ts';
 import { userCacheDirectory } from '../util/files/cache-directory.ts';
@@ -93,8 +94,8 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly acceptNew?: boolean;
   /** False turns off the deprecated `.reveal()` and `instanceof Secret` for strings from encrypted files. Default `true`. */
   readonly secretStringMethods?: boolean;
-  /** Warnings that almost always mean a mistake are errors, before the change that they concern. Default `false`. */
-  readonly strict?: boolean;
+  /** The warnings up to this level are errors, before the change that they concern. `true` is level 1. Default `false`. */
+  readonly strict?: Strictness;
   /**
    * How long to try to connect again after a connection was lost, in seconds. Default 30. A change continues on its host
    * meanwhile, and the run then waits for its end.

@@ -7,7 +7,7 @@ import type { Gate } from '../../lib/model/flow/gate.ts';
 import { withResult } from '../../lib/model/flow/with-result.ts';
 import { playSteps } from '../../lib/model/operation.ts';
 import type { Play } from '../../lib/model/play.ts';
-import type { StrictCode } from '../../lib/model/results/strict.ts';
+import type { StrictCode } from '../../lib/model/results/warning-codes.ts';
 import { defineRole, type RoleOptions } from '../../lib/model/role.ts';
 import type { Task } from '../../lib/model/task.ts';
 import { template } from '../../lib/tasks/files/template.ts';

@@ -1,6 +1,7 @@
 import type { HostView } from '../host-view.ts';
 import { keysOf } from '../keys.ts';
 import type { AllowOption } from '../results/strict.ts';
+import type { StrictCode } from '../results/warning-codes.ts';
 import type { StepContext } from '../step.ts';
 import type { HandoffContext } from './handoff.ts';
 
@@ -19,6 +20,8 @@ export interface GateContext
   readonly next: readonly HostView[];
   /** The names of the roles and operations that the play runs, without those that `--role` leaves out. */
   readonly roles: readonly string[];
+  /** @internal Warns about a rule of strict mode. From the rule's level it throws, so the gate fails. */
+  readonly raise?: ((text: string, code: StrictCode) => void) | undefined;
   /** @internal The controller's cache. */
   readonly cacheDir?: string | undefined;
   /** @internal In a preflight: whether other tasks or roles may change the hosts before the play's self-contained roles. */

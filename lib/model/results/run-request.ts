@@ -1,4 +1,5 @@
 import type { Vars } from '../../inventory/inventory.ts';
+import type { Strictness } from './warning-codes.ts';
 
 /**
  * What to run, as data that survives JSON. A field means the same as the option of the command line with its name. Missing ones
@@ -59,8 +60,8 @@ export interface RunRequest {
   readonly journal?: string | false;
   /** False: hosts keep no records for `ts-play undo`. An absolute path: the folder for them on the hosts. */
   readonly undo?: boolean | string;
-  /** Warnings that almost always mean a mistake are errors, before the change that they concern. Default `false`. */
-  readonly strict?: boolean;
+  /** The warnings up to this level are errors, before the change that they concern. `true` is level 1. Default `false`. */
+  readonly strict?: Strictness;
   /** The file for the HTML page of the run. */
   readonly report?: string;
   /** The file for its JUnit report. */

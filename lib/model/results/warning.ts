@@ -1,7 +1,28 @@
-/** Reports a warning. Programs select warnings by their code, so a released code never changes. */
-export type CodedWarn = (text: string, code: string) => void;
+import type { StrictCode, WarningCode } from './warning-codes.ts';
+
+/** Reports a warning. */
+export type CodedWarn = (text: string, code: WarningCode) => void;
 
 /** Adapts `warn` for a function whose warnings all have the same code. */
-export function withCode(warn: CodedWarn, code: string): (text: string) => void {
+export function withCode(warn: CodedWarn, code: WarningCode): (text: string) => void {
   return (text) => warn(text, code);
+}
+
+/** Returns the warnings of a task unchanged, and records that they belong to a rule of strict mode. */
+export type MarkRule = (code: StrictCode, texts: readonly string[]) => readonly string[];
+
+/** The default for a caller that needs only the texts. */
+export const unmarked: MarkRule = (_, texts) => texts;
+
+/** The warnings of a task, with the rules that `find` has marked. */
+export function withRules(find: (rule: MarkRule) => readonly string[] | undefined): {
+  readonly warnings: readonly string[] | undefined;
+  readonly rules?: ReadonlyMap<string, StrictCode>;
+} {
+  const rules = new Map<string, StrictCode>();
+  const warnings = find((code, texts) => {
+    for (const text of texts) rules.set(text, code);
+    return texts;
+  });
+  return { warnings, ...(rules.size > 0 && { rules }) };
 }

@@ -1,9 +1,11 @@
 // The default `secret('')` marks a variable as secret. It is rarely meant as the variable's value.
+
 import type { Place } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { Secret, secretsIn } from '../../util/secrets/secret.ts';
 import { deferUnsetRead } from '../../util/secrets/unset-reads.ts';
-import { type AllowOption, strictError, withDeclaration } from '../results/strict.ts';
+import { type AllowOption, strictError } from '../results/strict.ts';
+import { withDeclaration } from '../results/warning-codes.ts';
 import { mapParts } from './schema-parts.ts';
 
 /** Whether the current run is strict, whether it has unset secrets, and for each of its warnings, whether it was reported. */

@@ -1,5 +1,6 @@
 import type { Answer } from '../../host/look.ts';
 import type { Fact } from '../../model/fact.ts';
+import { strictFailure } from '../../model/results/strict.ts';
 import type { Assessment, Predicted } from '../../model/task.ts';
 import { resourcesBeside } from '../predict/claims.ts';
 import { isCondition } from './continuation.ts';
@@ -10,8 +11,14 @@ import type { Entry } from './task-list.ts';
 /** Determines the changes that the task needs, and shows its warnings. */
 export async function assess(entry: Entry, step: HostStep): Promise<Assessment> {
   const assessment = await reassess(entry, step);
-  for (const text of assessment.warnings ?? []) step.warn(text, 'task');
+  checkRules(assessment, step);
+  for (const text of assessment.warnings ?? []) step.warn(text, assessment.rules?.get(text) ?? 'task');
   return assessment;
+}
+
+/** @throws PlayError `failed` if strict mode turns a warning of the task into an error */
+export function checkRules({ rules }: Assessment, step: Pick<HostStep, 'isFatal'>): void {
+  for (const [text, code] of rules ?? []) if (step.isFatal?.(code)) throw strictFailure(text, code);
 }
 
 /** If this fails, the task is probed once more, alone: the other probes may have used up the time, or the answer may be outdated. */

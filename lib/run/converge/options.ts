@@ -1,6 +1,7 @@
 import type { Shell } from '../../host/session.ts';
 import type { CallHost } from '../../model/call.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
+import type { StrictCode } from '../../model/results/warning-codes.ts';
 import type { Apply, Change, ScriptResult, Task } from '../../model/task.ts';
 import type { TaskOrigin } from '../../model/task-origin.ts';
 import type { StepRecords } from '../../undo/record/step-records.ts';
@@ -60,5 +61,7 @@ export interface ConvergeOptions {
   readonly onInsert?: (tasks: readonly Task[]) => void;
   readonly progressOf: (task: Task) => Progress;
   readonly warn: CodedWarn;
+  /** Whether this rule of strict mode fails the task that raises it. */
+  isFatal?(code: StrictCode): boolean;
   readonly signal?: AbortSignal | undefined;
 }

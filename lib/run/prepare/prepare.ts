@@ -98,7 +98,7 @@ export async function prepareRun(
     requested,
     asked.drift ? { ...asked, check: true } : asked,
   );
-  watchUnsetSecrets(given.strict === true && !isList);
+  watchUnsetSecrets(Boolean(given.strict) && !isList);
   const warnings = new Warnings();
   const warn = warnings.add;
   const { playbook, inventory } = await withForeignPlays(
@@ -144,7 +144,7 @@ export async function prepareRun(
   );
   for (const secret of secretsIn([vars, options.password]))
     if (!(secret instanceof UnsetSecret)) runRedactor().add(secret);
-  if (options.strict && !isList) warnings.refuseStrictCodes();
+  if (!isList) warnings.refuseStrictCodes(options.strict);
   return { ...checked, extra, warnings };
 }
 

@@ -1,5 +1,11 @@
 import type { RunEvent } from '../../model/results/events.ts';
-import { isStrictCode, strictError } from '../../model/results/strict.ts';
+import { strictError } from '../../model/results/strict.ts';
+import {
+  isFatal,
+  isStrictCode,
+  type Strictness,
+  type WarningCode,
+} from '../../model/results/warning-codes.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 
@@ -7,16 +13,16 @@ import { Mistakes } from '../../util/mistakes.ts';
 export class Warnings {
   readonly #byText = new Map<string, { readonly code: string; readonly hosts: Set<string> }>();
 
-  readonly add = (text: string, code: string, host?: string): void => {
+  readonly add = (text: string, code: WarningCode, host?: string): void => {
     const { hosts } = getOrInsert(this.#byText, text, () => ({ code, hosts: new Set<string>() }));
     if (host !== undefined) hosts.add(host);
   };
 
   /** @throws PlayError `input` with all warnings that are errors with `strict` */
-  refuseStrictCodes(): void {
+  refuseStrictCodes(strict: Strictness | undefined): void {
     const mistakes = new Mistakes();
     for (const [text, { code }] of this.#byText)
-      if (isStrictCode(code)) mistakes.add(strictError(text, code));
+      if (isStrictCode(code) && isFatal(code, strict)) mistakes.add(strictError(text, code));
     mistakes.refuse();
   }
 

@@ -4,6 +4,7 @@ import { isOnceBarrier } from '../../model/flow/once.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
 import { strictly } from '../../model/results/strict.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
+import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Change, Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { groupBy } from '../../util/group-by.ts';
@@ -131,6 +132,7 @@ export async function runHostStep(
     ...(!stage.isSelfContained && { onSuccess: historyOf(host, batch, warn) }),
     progressOf: (task) => taskEvents(task, shown, running, () => shells.canBecome(host)),
     warn,
+    isFatal: (code) => isFatal(code, options.strict, stage.use),
     signal: options.signal,
   });
   once.end(ok);

@@ -37,7 +37,7 @@ export async function checkPlayGates(
       ...gate,
       ...(!waits && { within: 0 }),
       check: (context) =>
-        gate.check({ ...context, group, query: completeQuery(context.query, unread, warn) }),
+        gate.check({ ...context, group, raise: warn, query: completeQuery(context.query, unread, warn) }),
     };
   });
   taskCache().hasUntrackedState ||= gates.length > 0;

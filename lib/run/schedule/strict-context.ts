@@ -1,7 +1,9 @@
 // `group` and `query` for steps and gates. A result that lacks hosts is a warning, or an error with `strict`.
+
 import type { Fact } from '../../model/fact.ts';
-import { type AllowOption, strictly, withDeclaration } from '../../model/results/strict.ts';
+import { type AllowOption, strictly } from '../../model/results/strict.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
+import { withDeclaration } from '../../model/results/warning-codes.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import type { StepMode, StepView } from '../prepare/steps/step-context.ts';

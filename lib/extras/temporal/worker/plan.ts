@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import type { RunEvent } from '../../../model/results/events.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
-import { strictError, withDeclaration } from '../../../model/results/strict.ts';
+import { strictError } from '../../../model/results/strict.ts';
+import { withDeclaration } from '../../../model/results/warning-codes.ts';
 import { redacting } from '../../../run/emit.ts';
 import { runEvent } from '../../../run/open-running.ts';
 import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';

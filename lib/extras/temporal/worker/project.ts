@@ -146,7 +146,7 @@ export class OwnRun {
   ): Promise<T> {
     playbookEvaluation.epoch = inputs?.epoch;
     const warn = (text: string) => emit({ type: 'warning', code: 'temporal-values', text });
-    return this.variables.during({ inputs, isStrict: options.strict, warn }, work);
+    return this.variables.during({ inputs, isStrict: Boolean(options.strict), warn }, work);
   }
 
   /** Makes the values of this process the values of the run. */

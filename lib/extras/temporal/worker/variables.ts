@@ -1,4 +1,5 @@
-import { strictError, withDeclaration } from '../../../model/results/strict.ts';
+import { strictError } from '../../../model/results/strict.ts';
+import { withDeclaration } from '../../../model/results/warning-codes.ts';
 import { inputError } from '../../../util/errors.ts';
 import { type Comparison, compareVariable } from '../environment-digest.ts';
 import type { Inputs } from '../protocol.ts';

@@ -5,6 +5,7 @@ import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
 import type { Apply } from '../../../model/task.ts';
 import type { TaskChange } from '../../../undo/engine.ts';
 import { lines, sh } from '../../../util/sh.ts';
+import { checkRules } from '../assess.ts';
 import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
 import { unitReload } from '../unit-reloads.ts';
@@ -121,12 +122,14 @@ function planSeries({ index }: Entry, step: HostStep): readonly Planned[] {
   return members[0]?.change ? members.slice(0, end) : [];
 }
 
-function planMember(entry: Entry, { answers, markers, isConfirmed }: HostStep): Planned | undefined {
+function planMember(entry: Entry, step: HostStep): Planned | undefined {
+  const { answers, markers, isConfirmed } = step;
   const { index, task } = entry;
   const answer = answers.known(entry);
   if (typeof answer !== 'object' || answer.code !== 0) return undefined;
   try {
     const assessment = task.assess(answer, []);
+    checkRules(assessment, step);
     const member = { entry, index, probe: task.probe.script, found: answer.stdout };
     if (assessment.changes.length === 0) return member;
     const apply = assessment.apply();

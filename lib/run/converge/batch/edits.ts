@@ -7,6 +7,7 @@ import { handlersOf, notifies } from '../../../model/handler.ts';
 import type { Apply, Predicted } from '../../../model/task.ts';
 import type { TaskChange } from '../../../undo/engine.ts';
 import { lines } from '../../../util/sh.ts';
+import { checkRules } from '../assess.ts';
 import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
 import { unitReload } from '../unit-reloads.ts';
@@ -79,6 +80,7 @@ function planEdits(first: Edit, step: HostStep): readonly Edit[] {
       const { task } = entry;
       if (!isDeepStrictEqual(keyOf(entry), key)) break;
       const assessment = left ? task.assess(reply, [], left) : first.assessment;
+      checkRules(assessment, step);
       if (assessment.changes.length > 0) {
         left = assessment.deferred?.();
         if (!left || !step.isConfirmed(task, assessment.changes)) break;

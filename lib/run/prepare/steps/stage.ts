@@ -163,7 +163,7 @@ export function joined(
 
 /** Whether the other hosts wait for the tasks with `once`. Check mode changes nothing that they could depend on. */
 export function hasOnceBarriers({ strict, check }: RunOptions, use?: RoleUse): boolean {
-  return strict === true && !check && !use?.allow?.includes('failed-once');
+  return Boolean(strict) && !check && !use?.allow?.includes('failed-once');
 }
 
 interface Source extends Omit<Stage, 'step' | 'layOut' | 'layOutReading'>, Omit<Staging, 'tags'> {

@@ -1,0 +1,206 @@
+// The table of all warning codes, from which docs/reference/warnings.md is generated. Temporal's workflow code may import it.
+
+/** The setting `strict`: the level of the warnings that stop a run. `true` is level 1, and `false` stops at no warning. */
+export type Strictness = boolean | 1 | 2;
+
+interface Warning {
+  readonly cause: string;
+}
+
+/** A warning that stops a strict run. */
+interface Rule extends Warning {
+  /** The first level at which it stops the run. A released level never gains a rule. */
+  readonly level: Exclude<Strictness, boolean>;
+  /** How to declare what is intended. */
+  readonly declaration: string;
+  /** The code in events, if the warning was released with that code before it became a rule. */
+  readonly reportedAs?: 'task';
+}
+
+/** Programs select warnings by their code, so a released code never changes. */
+export const WARNING_CODES = {
+  'incomplete-query': {
+    level: 1,
+    cause:
+      'A query or a template needs a fact of a host that is unreachable or whose fact cannot be read, or a step queries its `hosts` after the play has lost a host.',
+    declaration: "if hosts may be missing, give the role or gate allow: ['incomplete-query']",
+  },
+  'unknown-group': {
+    level: 1,
+    cause: '`group()` gets a name that the inventory does not have.',
+    declaration: "if the group is optional, give the role or gate allow: ['unknown-group']",
+  },
+  'unset-secret': {
+    level: 1,
+    cause: "A selected task uses an unset variable with the default `secret('')`.",
+    declaration:
+      "if the secret may be empty, set the variable to '', or give the role allow: ['unset-secret']",
+  },
+  'failed-once': {
+    level: 1,
+    cause: 'A task with `once` fails or does not run on the first host.',
+    declaration: 'if the other hosts do not depend on the task, give it ignoreFailure: true',
+  },
+  'unused-extra-var': {
+    level: 1,
+    cause: 'Nothing reads a `-e` variable.',
+    declaration: 'to pass a variable that may be unused, put it in a file: -e @vars.yml',
+  },
+  'misspelled-variable': {
+    level: 1,
+    cause: 'A variable differs from a known variable only by a typo.',
+    declaration: 'if they are different variables, set both in the inventory',
+  },
+  'missing-source': {
+    level: 1,
+    cause: 'A source is missing, and only tasks that depend on a fact or result may create it.',
+    declaration: "if such a task creates the source, give the role allow: ['missing-source']",
+  },
+  'early-error': {
+    level: 1,
+    cause: 'A step has an error before the run, but may read a value that earlier code sets.',
+    declaration:
+      "if earlier code sets a value that the step reads, use a handoff, or give the role allow: ['early-error']",
+  },
+  'temporal-values': {
+    level: 1,
+    cause: 'A task or a variable differs between the client and a Temporal worker.',
+    declaration:
+      "pass a value such as a version or a timestamp with -e; if it may differ, give the role allow: ['temporal-values']",
+  },
+  'failed-play': {
+    level: 2,
+    cause: 'Every host of a play has failed or is unreachable, and more plays follow.',
+    declaration: 'if a later play must run anyway, give it always: true',
+  },
+  'failed-fact': {
+    level: 2,
+    cause: 'The script of a custom fact ends with an exit code that the fact does not handle.',
+    declaration: "if the exit code is expected, list it in the fact's exitCodes",
+  },
+  'missing-key': {
+    level: 2,
+    cause: 'Code reads a key that the default of a map has and its value lacks.',
+    declaration: "set the key, or give the role allow: ['missing-key'] if the key is optional",
+  },
+  'guessed-mode': {
+    level: 2,
+    cause: 'A task without `mode` writes a secret or an encrypted value, and the right mode is unclear.',
+    declaration: 'give the task a mode',
+    reportedAs: 'task',
+  },
+  'guessed-series': {
+    level: 2,
+    cause: 'A merging `archive` without `series` would delete files of an earlier archive.',
+    declaration: 'give releases of one product the same series, and unrelated archives different series',
+  },
+  'edited-download': {
+    level: 2,
+    cause: 'The URL of a `download` has changed, and the file was modified after its download.',
+    declaration: 'give the task update: true, update: false or sha256',
+    reportedAs: 'task',
+  },
+  'unset-compose-variable': {
+    level: 2,
+    cause: 'A Compose file uses a variable that is not set.',
+    declaration: 'set the variable, or give it a default in the Compose file',
+  },
+  'unprotected-retry-queue': {
+    level: 2,
+    cause: 'Stopping the cluster may lose the messages of a retry queue.',
+    declaration: 'wait until the queues are empty, or accept the loss',
+  },
+  ansible: { cause: 'Ansible or one of its modules reports a warning.' },
+  arguments: { cause: 'A task, role or play has an unknown key or a doubtful argument.' },
+  'check-before-handler': { cause: 'A check has passed before a pending handler ran.' },
+  'compared-secret': { cause: 'Code compares a secret with a string.' },
+  'connection-setting': { cause: 'A connection setting is unsupported or has no effect.' },
+  'daemon-reload-failed': { cause: 'systemd could not be reloaded after a unit file changed.' },
+  deprecated: { cause: 'The project uses a deprecated variable or function.' },
+  'gate-query': { cause: 'A failed gate could not read a fact of a host.' },
+  'host-lease': { cause: 'The run waits for another run that is changing the host.' },
+  'host-pattern': { cause: 'A part of a host pattern matches no host.' },
+  'incomplete-list': { cause: 'A list omits tasks or tags that are known only during a run.' },
+  'invalid-for-run': { cause: 'A listing has succeeded, but a run would be rejected.' },
+  inventory: { cause: 'An inventory source has content that is ignored or doubtful.' },
+  'jinja-in-text': { cause: 'A TypeScript string contains Jinja syntax, which is not evaluated.' },
+  journal: { cause: 'The journal of the run could not be written.' },
+  'localhost-outside-limit': { cause: 'A play runs on `localhost` although `--limit` does not select it.' },
+  'lock-out': { cause: 'A new login to the host fails after a change.' },
+  'login-wait': { cause: 'The run waits for the first login to a host.' },
+  'missing-output': { cause: 'Some output of a run on Temporal is unavailable.' },
+  'orphaned-handler': { cause: 'A handler is pending from an earlier run, but no task notifies it.' },
+  'pending-handler': { cause: 'Handlers stay pending although their task has changed nothing.' },
+  'plan-comparison': { cause: '`apply` cannot compare a part of the run with the plan.' },
+  'play-stopped': { cause: 'A play has stopped before all of its batches finished.' },
+  'play-without-hosts': { cause: 'A play has no hosts.' },
+  'play-without-tasks': { cause: 'A play has no roles, tasks or gates.' },
+  'printed-secret': { cause: 'The playbook has printed a secret.' },
+  reconnect: { cause: 'A connection was lost, and the run connects again.' },
+  'resume-skips-change': { cause: 'A resumed run skips a task that needs a change.' },
+  retry: { cause: 'A task has failed and is tried again.' },
+  role: { cause: 'A role has called `warn`.' },
+  'rollback-timer': { cause: 'The host has a rollback timer from an earlier run.' },
+  'run-refused': { cause: 'A gate has rejected the run before its first change.' },
+  'run-stopped': { cause: 'The run stops without starting its remaining plays.' },
+  'script-quoting': { cause: 'A value in a script may be executed as code or quoted incorrectly.' },
+  'secret-as-text': { cause: 'Code converts a secret to a string, which gives `***`.' },
+  'source-text': { cause: 'The source of the playbook has a likely mistake in a string.' },
+  'stale-types': { cause: 'The generated types of the variables are outdated.' },
+  task: { cause: 'A task type reports something about the state of the host.' },
+  'task-order': { cause: 'A task reverts or contradicts an earlier task.' },
+  'task-result': { cause: 'The function of `withResult` uses the result in a doubtful way.' },
+  'temporal-detached': { cause: 'The client has stopped following a run that continues on Temporal.' },
+  'temporal-inventory': {
+    cause: 'The inventory of a worker has fewer hosts than the inventory of the client.',
+  },
+  'temporal-parallelism': { cause: 'A play cannot be divided among workers.' },
+  'temporal-takeover': { cause: 'A worker continues the hosts of a worker that has stopped.' },
+  'temporal-waiting': { cause: 'The run waits for a worker or for the Temporal server.' },
+  'temporary-state': { cause: 'The run has stopped while a host was in a temporary state.' },
+  'unbuilt-source': { cause: 'A source is missing, and an earlier script may create it.' },
+  'unchecked-step': { cause: 'A step fails before the run, but an earlier task may resolve the error.' },
+  'undefined-in-text': {
+    cause: 'A string contains the word `undefined`, which may come from an unset value.',
+  },
+  'undo-record': { cause: 'A change cannot be recorded or protected for a rollback.' },
+  'unknown-start-task': { cause: 'No task matches `--start-at-task`.' },
+  'unknown-tag': { cause: 'No task has a tag that `--tags` or `--skip-tags` names.' },
+  'unreachable-not-fatal': { cause: 'A play continues although a host is unreachable.' },
+  'variable-value': { cause: 'YAML reads a value as a number that differs from its text.' },
+  'waiting-for-lock': { cause: 'The run waits for a lock that another run holds.' },
+  'wrong-expectation': { cause: 'The function `expects` of a task type has accepted a wrong state.' },
+} satisfies Readonly<Record<string, Warning | Rule>>;
+
+/** The code of any warning. */
+export type WarningCode = keyof typeof WARNING_CODES;
+
+/** The code of a warning that stops a run from some level of the option `strict`. */
+export type StrictCode = {
+  [Code in WarningCode]: (typeof WARNING_CODES)[Code] extends Rule ? Code : never;
+}[WarningCode];
+
+/** Whether a warning with this code stops a run at some level. */
+export function isStrictCode(code: unknown): code is StrictCode {
+  return typeof code === 'string' && 'level' in Object(Reflect.get(WARNING_CODES, code));
+}
+
+/** Whether a rule stops a run with this setting. @param owner the role or gate that causes the warning */
+export function isFatal(
+  code: StrictCode,
+  strict: Strictness | undefined,
+  owner?: { readonly allow?: readonly StrictCode[] | undefined },
+): boolean {
+  return Number(strict ?? false) >= WARNING_CODES[code].level && !owner?.allow?.includes(code);
+}
+
+/** The code that the event of a rule's warning has. */
+export function reportedCode(code: StrictCode): WarningCode {
+  const rule: Rule = WARNING_CODES[code];
+  return rule.reportedAs ?? code;
+}
+
+/** The text of a warning, followed by the declaration that removes it. */
+export function withDeclaration(text: string, code: WarningCode): string {
+  return isStrictCode(code) ? `${text}; ${WARNING_CODES[code].declaration}` : text;
+}
