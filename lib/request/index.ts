@@ -93,6 +93,7 @@ export function undoRun(
     approve,
     force,
     login,
+    serial,
     within,
     temporal,
     ...context
@@ -108,6 +109,7 @@ export function undoRun(
       approve,
       force,
       login,
+      serial,
       within,
       temporal,
     }),

@@ -42,7 +42,7 @@ interface Undoing extends Opening, Omit<UndoOptions, 'id' | 'store'>, Pick<Reque
 export async function openUndoing(
   run: number | string | undefined,
   changes: Partial<RunRequest>,
-  { approve, force, login, within, temporal, ...opening }: Undoing,
+  { approve, force, login, serial, within, temporal, ...opening }: Undoing,
 ): Promise<Job> {
   const name = run?.toString();
   const isId = name !== undefined && /^[0-9a-f]{12,}$/.test(name);
@@ -54,7 +54,7 @@ export async function openUndoing(
   const open = (some: readonly RecordPlace[], store?: string) =>
     undoPlays(
       journal ? targetsOf(some) : [{ hosts: 'all' }],
-      { id, store, approve, force, login, within },
+      { id, store, approve, force, login, serial, within },
       attempts,
     );
   const job = await openJob({ ...request, journal: false }, { ...opening, playbook: open(places) });

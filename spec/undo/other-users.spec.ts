@@ -34,7 +34,7 @@ describe('undo of a run with and without become', () => {
   }
 
   /** The user changes the service's file, root runs its tasks, and the run is rolled back. */
-  async function undoAfter(asRoot: readonly Task[], { isRootFirst = false } = {}) {
+  async function undoAfter(asRoot: readonly Task[], { isRootFirst = false, answers = [true, true] } = {}) {
     world().sh('mkdir app; echo old | tee app/conf ../app.loaded; chown -R 65534:65534 ..');
     const plays = [
       {
@@ -60,12 +60,23 @@ describe('undo of a run with and without become', () => {
       0,
       saidIn(events),
     );
-    const { exitCode } = await undoRun(undefined, { journal }, context);
+    const { exitCode } = await undoRun(
+      undefined,
+      { journal },
+      { ...context, approve: () => answers.shift() === true },
+    );
     return { state: [exitCode, world().sh('cat app/conf ../app.loaded')], said: saidIn(events) };
   }
 
   const restart = () => service({ name: 'app', state: 'restarted' });
   const ownFile = () => file({ path: world().at('other'), content: '' });
+
+  for (const answer of [true, false])
+    it(`fails if only the ${answer ? 'first' : 'second'} user's rollback is approved`, async () => {
+      const { state, said } = await undoAfter([ownFile()], { answers: [answer, !answer] });
+      assert.equal(state[0], 2);
+      assert.match(said, /has no verified result/);
+    });
 
   it('fails and names a restart that it has not repeated', async () => {
     const { state, said } = await undoAfter([restart()]);

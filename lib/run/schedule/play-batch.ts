@@ -107,6 +107,7 @@ export class PlayBatch {
         differing: (host, some) => differingTasks(mode, host, some.filter(stage.selected)),
       };
       const context = stepContext(...withLostHosts(this.view(stage), own, lost, warn));
+      const { reads } = this.planned.views;
       const layout = await orAborted(this.facts.step(stage, context, warn), options.signal);
       // Read it only once: if this host fails meanwhile, no other host may get its tasks with `once`.
       const first = this.first(stage);
@@ -121,7 +122,7 @@ export class PlayBatch {
           (all ?? []).map((task) => shells.withUser(host.name, task)),
         );
       });
-      const call = { stage, layout, first, tasks, reading, hosts: this.hosts.left, context };
+      const call = { stage, layout, first, tasks, reading, hosts: this.hosts.left, step: { context, reads } };
       for (const [host, error] of await taskSlips(call, strictly(this.warn, options.strict, stage.use)))
         this.hosts.drop(host, error.at(placeOf(stage)));
       return { stage, tasks, layout, first, awaits };
@@ -171,7 +172,7 @@ export class PlayBatch {
       hosts: () =>
         this.hosts.left
           .filter(stage.includes)
-          .map((host) => this.planned.views.withVars(host, stage.vars(host))),
+          .map((host) => this.planned.views.counting(this.planned.views.withVars(host, stage.vars(host)))),
       playHosts: this.planned.allHosts,
       pending: (name) => this.running.pendingChanges(name).pending,
       group: (name) => this.planned.views.group(name, strictWarn(this.running, stage.use)),

@@ -110,7 +110,11 @@ function changedValueOf(
 }
 
 function isKnownValue(key: string, edits: readonly ValueEdit[], { values }: Current): boolean {
-  return edits.some(({ before, after }) => [before, after].includes(values.get(key)?.sha256));
+  // An interrupted task has recorded no result, so the current value is taken as its result. The trash keeps that value.
+  const isInterrupted = edits.slice(-1).some(({ task }) => task.entry.after === undefined);
+  return (
+    isInterrupted || edits.some(({ before, after }) => [before, after].includes(values.get(key)?.sha256))
+  );
 }
 
 function valueDifference(

@@ -27,6 +27,8 @@ export interface UndoOptions {
    * must stay. What has changed since the run still stays.
    */
   readonly force?: boolean | undefined;
+  /** Roll back this many hosts at a time, and stop after a batch in which a host fails. Default: all hosts at once. */
+  readonly serial?: number | undefined;
   /** The login that must work afterwards, if the rollback changes the SSH user, port or address. */
   readonly login?: Login | undefined;
   /** Seconds that a rollback which may affect logins has until the host cancels it, from 5 to 3600. Default: 60, and more for a large rollback. */

@@ -3,6 +3,7 @@ import { playSteps } from '../../model/operation.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import type { Task } from '../../model/task.ts';
 import { confirmed } from '../../tasks/commands/confirmed.ts';
+import { inputError } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
 import type { Attempt } from './attempts.ts';
 import type { UndoOptions } from './options.ts';
@@ -17,7 +18,7 @@ type TasksByHost = ReadonlyMap<string, readonly Task[]>;
 /**
  * One play for each target. The records of the later targets are loaded first, because each plan depends on all records of its host.
  * @param attempts from the journals, if the run has them
- * @throws PlayError `input` for an invalid `within` or `login`
+ * @throws PlayError `input` for an invalid `serial`, `within` or `login`
  */
 export function undoPlays(
   targets: readonly Target[],
@@ -25,30 +26,46 @@ export function undoPlays(
   attempts: readonly Attempt[] = [],
 ): Playbook {
   confirmed({ tasks: [], within: options.within, login: options.login });
+  const { serial } = options;
+  if (serial !== undefined && !(Number.isInteger(serial) && serial > 0))
+    throw inputError(`serial of undo must be a positive whole number, not ${JSON.stringify(serial)}`, {
+      next: 'give the number of hosts to roll back at a time, as in --serial 1',
+    });
   const rollback = perRun(() => new Rollback(options, attempts));
   const surveys = targets.map((target, i) =>
-    playOf(`read records ${i + 1}`, target, (context) =>
-      rollback()
-        .load(i, context)
-        .then(() => new Map()),
-    ),
+    playOf(`read records ${i + 1}`, target, async (context) => void (await rollback().load(i, context))),
   );
-  const plays = targets.map((target, i) =>
-    playOf(i === 0 ? 'undo' : `undo ${i + 1}`, target, (context) => rollback().tasks(i, context)),
-  );
-  return { name: 'undo', plays: [...surveys.slice(1), ...plays] };
+  const steps = targets.flatMap((target, i) => {
+    const name = i === 0 ? 'undo' : `undo ${i + 1}`;
+    const prepare = async (context: Context) => void (await rollback().prepare(i, context));
+    const restore = (context: Context) => rollback().tasks(i, context);
+    // The choice of the run and the approval concern all hosts, so they come before the first batch.
+    return serial === undefined
+      ? playOf(name, target, (context) => prepare(context).then(() => restore(context)))
+      : [playOf(`prepare ${name}`, target, prepare), { ...playOf(name, target, restore), serial }];
+  });
+  const plays = [...surveys.slice(1), ...steps];
+  return {
+    name: 'undo',
+    plays: serial === undefined ? plays : plays.map((play) => ({ ...play, maxFailed: 0 })),
+  };
 }
 
-function playOf(name: string, target: Target, step: (context: Context) => Promise<TasksByHost>): Play {
+function playOf(
+  name: string,
+  target: Target,
+  step: (context: Context) => Promise<TasksByHost | undefined>,
+): Play {
   const role = playSteps(
     'undo',
     [
       async (context) => {
         const tasks = await step(context);
-        return (host) => tasks.get(host.name) ?? [];
+        return (host) => tasks?.get(host.name) ?? [];
       },
     ],
-    { allow: ['incomplete-query'] },
+    // The step asks the operator and keeps state, so it must be called only in its turn.
+    { allow: ['incomplete-query', 'early-error'] },
   );
   return { name, ...target, roles: [role] };
 }

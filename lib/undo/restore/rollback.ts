@@ -27,6 +27,7 @@ import { tasksOf } from './tasks.ts';
 import { withSpaceForTimer } from './timer-space.ts';
 
 const NO_RECORDS = 'has no records of this run: they have expired, or were never written';
+const UNVERIFIED = 'the rollback of this host is incomplete, and has no verified result: run undo again';
 const MAX_SECONDS = 3600;
 
 /** One `ts-play undo`: loads the records, plans, asks, and collects the results of each host. */
@@ -38,6 +39,11 @@ export class Rollback {
   readonly #results = new Map<Account, { readonly plan: Plan; readonly result: UndoResult }>();
   /** The selected hosts of all targets, including unreachable hosts. */
   readonly #selected = new Set<string>();
+  /** The targets whose rollback the operator has declined. */
+  readonly #declined = new Set<number>();
+  /** The hosts whose result waits for the rollback of another user's changes. */
+  readonly #unreported = new Set<string>();
+  readonly #warned = new Set<Account>();
   /** Newest first. */
   #runs: readonly StoredRun[] = [];
 
@@ -55,24 +61,44 @@ export class Rollback {
     return accounts;
   }
 
-  /** The tasks of each host of a target. @throws PlayError `failed` if the run can't be rolled back at all */
-  async tasks(target: number, context: Context): Promise<ReadonlyMap<string, readonly Task[]>> {
+  /** Selects the runs, and asks for approval. @throws PlayError `failed` if the run can't be rolled back at all */
+  async prepare(target: number, context: Context): Promise<void> {
     const accounts = await this.load(target, context);
-    if (accounts.length === 0) return new Map();
+    if (accounts.length === 0) return;
     if (this.#runs.length === 0) this.#selectRuns(context);
-    const owners = accounts.filter(({ aliasOf }) => !aliasOf);
-    const plans = await this.#approvedPlans(owners, context);
-    if (plans === undefined) return new Map();
+    const { approve } = this.#options;
+    const [run] = this.#runs;
+    if (!approve || !run || context.check) return;
+    const plans = [...(await this.#plans(accounts, context))];
+    if (plans.every(([, plan]) => actionsOf(plan).length === 0)) return;
+    if (!(await approve(plans.map(([{ host }, plan]) => proposalOf(host, run, plan)))))
+      this.#declined.add(target);
+  }
+
+  /** The tasks of each host of a batch. It plans again, because the hosts may have changed since the approval. */
+  async tasks(target: number, context: Context): Promise<ReadonlyMap<string, readonly Task[]>> {
+    const batch = new Set(context.hosts.map(({ name }) => name));
+    const accounts = this.#accounts.get(target)?.filter(({ host }) => batch.has(host)) ?? [];
+    const plans = this.#declined.has(target) ? undefined : await this.#plans(accounts, context);
     const tasksFor = (account: Account) => {
-      const plan = plans.get(account);
+      const plan = plans?.get(account);
       if (plan) return this.#tasksOf(account, plan, context);
+      if (this.#unreported.has(account.host) && !this.#hasLaterRecords(account)) return [fail(UNVERIFIED)];
+      if (!plans) return [];
       return account.aliasOf ? aliasTasks(account, context) : this.#withoutRecords(account, context);
     };
     return new Map(accounts.map((account) => [account.host, tasksFor(account)]));
   }
 
+  /** Whether a later play rolls back more changes of the account's host. */
+  #hasLaterRecords(account: Account): boolean {
+    const targetOf = (one: Account) =>
+      [...this.#accounts].find(([, all]) => all.includes(one))?.[0] ?? Infinity;
+    return this.#recordedOn(account.host).some((each) => !each.aliasOf && targetOf(each) > targetOf(account));
+  }
+
   #selectRuns({ group, hosts, warn }: Context): void {
-    const { id, force } = this.#options;
+    const { id, force, serial } = this.#options;
     const accounts = [...this.#accounts.values()].flat();
     const runs = runsToUndo(accounts, this.#attempts, id);
     const excluded = new Set(group('all').flatMap(({ name }) => (this.#selected.has(name) ? [] : name)));
@@ -88,9 +114,9 @@ export class Rollback {
       warn(
         `the last run changed no file; to roll back the run at ${earlier.since} too: ts-play undo ${earlier.id}`,
       );
-    if (hosts.length > 1 && runs.some(({ isRolling }) => isRolling))
+    if (serial === undefined && hosts.length > 1 && runs.some(({ isRolling }) => isRolling))
       warn(
-        'undo ignores serial and restores the files of all hosts at once: use --limit for one host at a time',
+        'undo ignores serial in the playbook, and restores the files of all hosts at once: add --serial 1 for one host at a time',
       );
     this.#runs = runs;
   }
@@ -109,24 +135,15 @@ export class Rollback {
     return users.size > this.#recordedOn(host).length ? [fail(`the host ${NO_RECORDS}`)] : [];
   }
 
-  /** @returns undefined if the operator declines */
-  async #approvedPlans(
-    accounts: readonly Account[],
-    context: Context,
-  ): Promise<ReadonlyMap<Account, Plan> | undefined> {
-    const { approve } = this.#options;
-    const [run] = this.#runs;
-    const planAll = async () =>
-      new Map((await Promise.all(accounts.map((each) => this.#plan(each, context)))).flat());
-    const plans = await planAll();
-    for (const [{ host }, plan] of plans)
-      if (restartsWithMixedFiles(plan))
-        context.warn(`${host}: undo repeats a restart with a mix of old and new files`);
-    const hasActions = [...plans.values()].some((plan) => actionsOf(plan).length > 0);
-    if (!approve || !run || context.check || !hasActions) return plans;
-    const isApproved = await approve([...plans].map(([{ host }, plan]) => proposalOf(host, run, plan)));
-    // The hosts may have changed while the question was open.
-    return isApproved ? planAll() : undefined;
+  async #plans(accounts: readonly Account[], context: Context): Promise<ReadonlyMap<Account, Plan>> {
+    const owners = accounts.filter(({ aliasOf }) => !aliasOf);
+    const plans = new Map((await Promise.all(owners.map((each) => this.#plan(each, context)))).flat());
+    for (const [account, plan] of plans) {
+      if (this.#warned.has(account) || !restartsWithMixedFiles(plan)) continue;
+      this.#warned.add(account);
+      context.warn(`${account.host}: undo repeats a restart with a mix of old and new files`);
+    }
+    return plans;
   }
 
   async #plan(account: Account, { query }: Context): Promise<readonly (readonly [Account, Plan])[]> {
@@ -178,7 +195,11 @@ export class Rollback {
     this.#results.set(account, { plan, result });
     const accounts = this.#recordedOn(host).filter(({ aliasOf }) => !aliasOf);
     const finished = accounts.flatMap((each) => this.#results.get(each) ?? []);
-    if (finished.length < accounts.length) return undefined;
+    if (finished.length < accounts.length) {
+      this.#unreported.add(host);
+      return this.#hasLaterRecords(account) ? undefined : new PlayError({ kind: 'failed', what: UNVERIFIED });
+    }
+    this.#unreported.delete(host);
     const plans = [...this.#results].flatMap(([each, own]) => (each.host === host ? own.plan : []));
     const sum = sumOf(finished.map((each) => each.result));
     const places = this.#attempts.flatMap(({ places, relation }) => (relation === 'previous' ? [] : places));
@@ -210,7 +231,7 @@ function guardError({ playbook, guard, isOwnGuard }: StoredRun): PlayError {
     kind: 'failed',
     what: `undo cannot roll back this run of ${playbook}, and has changed nothing`,
     why: `the playbook protects its changes with ${guard}; undo would change all hosts at once, without that protection`,
-    next: `restore the old variables, and run the playbook again${isOwnGuard ? '; or add --force, and --limit for one host at a time' : ''}`,
+    next: `restore the old variables, and run the playbook again${isOwnGuard ? '; or add --force, and --serial 1 for one host at a time' : ''}`,
   });
 }
 

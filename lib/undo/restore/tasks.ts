@@ -107,5 +107,5 @@ function verifyTask(history: History, trash: string, { verify }: Execution): Tas
       verify(...found);
       return [];
     },
-  })({});
+  })({}, { tags: ['always'] });
 }

@@ -20,6 +20,7 @@ interface UndoFlags {
   readonly temporal?: string | false;
   readonly yes?: boolean;
   readonly force?: boolean;
+  readonly serial?: number;
   readonly within?: number;
   readonly loginUser?: string;
   readonly loginPort?: number;
@@ -38,6 +39,11 @@ export function undoCommand({ args, exit }: CommandContext): Command {
       '--force',
       "skip the playbook's gates and lock, and roll back changes even if related changes must stay",
     )
+    .option(
+      '--serial <number>',
+      'roll back this many hosts at a time, and stop after a failed batch',
+      integer,
+    )
     .option('-C, --check', 'only show what would be restored')
     .option(
       '--within <seconds>',
@@ -53,7 +59,7 @@ export function undoCommand({ args, exit }: CommandContext): Command {
     .option('--queue <name>', "the task queue of hosts without ts_play_queue; default: the run's queue")
     .action(async (run: string | undefined, given: Omit<AdHocFlags, 'temporal'> & UndoFlags) => {
       const { yes, force, within, loginUser: user, loginPort: port, loginAddress: address, ...rest } = given;
-      const { temporal: server, namespace, queue, ...flags } = rest;
+      const { temporal: server, namespace, queue, serial, ...flags } = rest;
       const temporal =
         (server ?? namespace ?? queue) === undefined
           ? undefined
@@ -77,6 +83,7 @@ export function undoCommand({ args, exit }: CommandContext): Command {
           openUndoing(run, changes, {
             ...opening,
             force,
+            serial,
             within,
             login,
             approve: yes ? undefined : approve,

@@ -25,8 +25,8 @@ import { type OnUnset, watchContext, watchHost } from './watch.ts';
 /** A call of a step, and the tasks that it has given, by host. */
 export interface StepCall {
   readonly stage: Stage;
-  /** Without it, only the function that the step has returned is called again. */
-  readonly context?: StepContext<CheckedVars>;
+  /** The step's context, and the variable reads before its call. The step is called again only if it has read a variable. */
+  readonly step?: { readonly context: StepContext<CheckedVars>; readonly reads: number };
   readonly layout: Layout<CheckedVars>;
   readonly hosts: readonly InventoryHost[];
   /** The host with the tasks that run once. */
@@ -41,7 +41,7 @@ const shown = perRun(() => new Set<string>());
 
 /** Warns about unknown keys and Jinja in the tasks, once in a run. @returns by host, the error for a value that has become text */
 export async function taskSlips(
-  { stage, context, layout, hosts, first, tasks, reading }: StepCall,
+  { stage, step, layout, hosts, first, tasks, reading }: StepCall,
   warn: CodedWarn,
 ): Promise<ReadonlyMap<string, PlayError>> {
   const known = shown();
@@ -59,6 +59,7 @@ export async function taskSlips(
       : stage.layOut(host, watched, first);
     return ((await own) ?? []).filter(stage.selected);
   };
+  const context = step && stage.planned.views.reads > step.reads && step.context;
   const unset = await findUnsetVars(selected, async (onUnset) => {
     const again =
       context && stage.hasContext

@@ -89,8 +89,10 @@ function textOf(tasks: readonly Task[]): string {
       seen.add(value);
       return Object.values(value).map(within).join('');
     }
-    const hasText = value instanceof Script || (value instanceof Secret && value.matches(EITHER, false));
-    return hasText ? within(value.reveal()) : '';
+    // The literal code of a script means what it says.
+    if (value instanceof Script)
+      return EITHER.test(value.reveal()) ? within(value.source?.values ?? value.reveal()) : '';
+    return value instanceof Secret && value.matches(EITHER, false) ? within(value.reveal()) : '';
   };
   return within(
     tasks.map((task) => [task.given?.(), task.claims, task.options.as, task.options.env, notified(task)]),

@@ -106,7 +106,9 @@ export class StepCheck {
       const tasks = new Map<string, readonly Task[]>();
       for (const host of hosts) tasks.set(host.name, await this.#checkHost(call, host));
       if (this.#hasAsked) continue;
-      for (const error of (await taskSlips({ ...call, context, hosts, tasks }, this.#pass.warn)).values())
+      for (const error of (
+        await taskSlips({ ...call, step: { context, reads: -1 }, hosts, tasks }, this.#pass.warn)
+      ).values())
         this.#report(error, !stage.hasContext);
     }
   }

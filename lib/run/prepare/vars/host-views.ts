@@ -26,6 +26,9 @@ export class HostViews {
   /** By role and host: the `varsFiles` of the role's play. */
   readonly #varsFiles = new Map<RoleUse, Map<string, Play['varsFiles']>>();
   readonly #known = new Map<InventoryHost, HostView>();
+  readonly #counted = new Map<InventoryHost, HostView>();
+  /** Increases when code accesses the variables of a host that it has from a step's context. */
+  reads = 0;
   /** By schema, then by variable and host. Roles read the same settings of all hosts in many steps. */
   readonly #settings = new Map<VarsSchema, Map<string, unknown>>();
 
@@ -48,6 +51,20 @@ export class HostViews {
   }
 
   of(host: InventoryHost): HostView {
+    return getOrInsert(this.#counted, host, () => this.counting(this.#plain(host)));
+  }
+
+  /** Lets a host count {@link reads}. Its variables stay ordinary objects, because `structuredClone` rejects a proxy. */
+  counting<H extends HostView>(view: H): H {
+    return new Proxy(view, {
+      get: (target, key) => {
+        if (key === 'vars' || key === 'inventoryVars' || key === 'setting') this.reads += 1;
+        return Reflect.get(target, key);
+      },
+    });
+  }
+
+  #plain(host: InventoryHost): HostView {
     return getOrInsert(this.#known, host, () => ({
       name: host.name,
       // A getter, so that an address with a template is an error only if it is used.
@@ -75,7 +92,7 @@ export class HostViews {
   /** A host with its variables for one role. */
   withVars(host: InventoryHost, vars: CheckedVars): RoleHost<CheckedVars> {
     // Spreading an object that has a getter is slow.
-    return Object.assign({}, this.of(host), { vars: varsForCode(vars) });
+    return Object.assign({}, this.#plain(host), { vars: varsForCode(vars) });
   }
 
   /** What templates see on a host. @param role one of the play's roles; none for the play's own tasks */
@@ -83,7 +100,7 @@ export class HostViews {
     return new RoleScope(
       {
         host,
-        view: this.of(host),
+        view: this.#plain(host),
         inventory: this.#inventory,
         extra: this.extra,
         roles: play.roles ?? [],
@@ -148,6 +165,6 @@ export class HostViews {
       { roles: uses, varsFiles: this.#varsFiles.get(reader)?.get(host.name) },
       reader,
     );
-    return roleVar({ role, host, extra: this.extra, scope }, name, of.defaults?.(this.of(host)));
+    return roleVar({ role, host, extra: this.extra, scope }, name, of.defaults?.(this.#plain(host)));
   }
 }

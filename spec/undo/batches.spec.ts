@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { type UndoOptions, undoPlaybook } from '../../lib/adhoc/index.ts';
+import { file, PlayError, parseInventory, type RunOptions, sh } from '../../lib/index.ts';
+import { eachWorld, rewriting } from './world.ts';
+
+describe('undo with serial', () => {
+  const world = eachWorld();
+  const inventory = parseInventory(
+    'all: { vars: { ansible_connection: local }, hosts: { a: , b: , c: } }',
+    'hosts.yml',
+  );
+  const store = () => `${world().top}/HOST`;
+  const options = (down?: string): Partial<RunOptions> => ({
+    inventory,
+    undo: store(),
+    async connect({ name }) {
+      if (name === down) throw new PlayError({ kind: 'unreachable', what: 'no route' });
+      return rewriting(world(), [
+        [store(), `${world().top}/store-${name}`],
+        ['/var/lib/ts-play/owed', `${world().top}/owed-${name}`],
+      ]);
+    },
+  });
+  const undo = (given: UndoOptions, down?: string) =>
+    world().undo({ store: store(), ...given }, options(down));
+  const files = () => world().sh('cat a b c');
+
+  /** Each host's handler logs the files of all hosts. */
+  async function deploy(content = '1', limit = 'all'): Promise<void> {
+    world().sh('[ -e a ] || printf 0 | tee a b c');
+    const tasks = ({ name }: { readonly name: string }) => {
+      const script = sh`cd ${world().root}; echo ${name} "$(cat a b c)" >>log; [ ! -e ${name}.broken ]`;
+      return [file({ path: world().at(name), content }, { notify: { name: 'restart', script } })];
+    };
+    const { exitCode, said } = await world().run(
+      { plays: [{ name: 'p', hosts: 'all', serial: 3, tasks }] },
+      { ...options(), limit },
+    );
+    assert.equal(exitCode, 0, said);
+    world().sh('rm log');
+  }
+
+  it('asks once, and finishes each batch before the next', async () => {
+    await deploy();
+    const asked: string[] = [];
+    const approve: UndoOptions['approve'] = (all) => asked.push(all.map(({ host }) => host).join()) > 0;
+    const { exitCode, said } = await undo({ serial: 1, approve });
+    assert.deepEqual([exitCode, said, asked], [0, '', ['a,b,c']]);
+    assert.equal(world().sh('cat log'), 'a 011\nb 001\nc 000');
+  });
+
+  it('stops at a failed batch, also when it is repeated', async () => {
+    await deploy();
+    world().sh('touch b.broken');
+    for (const attempt of ['first', 'second']) {
+      const { exitCode, said } = await undo({ serial: 2 });
+      assert.deepEqual([exitCode, files()], [2, '001'], `${attempt}: ${said}`);
+      assert.match(said, /hosts not changed: c/);
+    }
+    world().sh('rm b.broken');
+    assert.deepEqual([(await undo({ serial: 2 })).exitCode, files()], [0, '000']);
+  });
+
+  it('selects the run from the records of all hosts', async () => {
+    await deploy();
+    await deploy('2', 'c');
+    assert.deepEqual([(await undo({ serial: 1 })).exitCode, files()], [0, '111']);
+  });
+
+  it('changes nothing without approval, or if a host is unreachable', async () => {
+    await deploy();
+    await undo({ serial: 1, approve: () => false });
+    assert.deepEqual([(await undo({ serial: 1 }, 'c')).exitCode, files()], [4, '111']);
+  });
+
+  it('rejects an invalid size', () => {
+    for (const serial of [0, 1.5])
+      assert.throws(() => undoPlaybook('all', { serial }), /serial of undo must be/);
+  });
+});
