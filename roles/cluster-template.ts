@@ -164,9 +164,12 @@ all:
     ${data === undefined ? '# ' : ''}rabbit_data_dir: ${data ?? '/srv/rabbitmq'}
     ${names === 'long' ? '' : '# '}rabbit_long_names: true
     # On RabbitMQ 4, the type of queues that clients declare without one. Choose it before the first run.
-    # quorum: replicated, but queues with x-expires (delay queues), x-max-priority or x-queue-mode need x-queue-type: classic.
+    # quorum: replicated, but queues with x-expires, x-max-priority or x-queue-mode need x-queue-type: classic.
     # keep: RabbitMQ's default, classic queues with only one copy.
     ha_policy_default_queue_type: quorum
+    # Quorum queues keep each dead letter until its target has it, so retry queues lose nothing. The cost: a full quorum
+    # queue rejects new messages instead of dropping old ones, and dead letters that match no binding stay in their queue.
+    ha_policy_dead_letter_strategy: at-least-once
     # site.ts removes only the resources that an inventory with this name has created. Do not change it.
     rabbit_leftovers_owner: project-${randomBytes(4).toString('hex')}
     # The brokers' administrator. The password is in group_vars/all/vault.yml.

@@ -1,4 +1,5 @@
 import { can, reaches, takesKey } from '../domain/rabbitmq/capabilities.ts';
+import { CONFIRMED, canConfirm, companionName } from '../domain/rabbitmq/dead-letters/strategy.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import { copyName, type Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { mirrorCopies, quorumMembers } from './intent.ts';
@@ -49,6 +50,23 @@ const LOWER = 100;
 /** The policy for another virtual host. */
 export function copyOf(policy: Policy, vhost: string): Policy {
   return { ...policy, vhost, name: copyName(policy.name), priority: policy.priority - LOWER };
+}
+
+/** Whether at-least-once dead-lettering is configured, and this version supports it. */
+export function hasConfirms(vars: Vars, version: string): boolean {
+  return vars.ha_policy_dead_letter_strategy === 'at-least-once' && takesKey(version, 'dead-letter-strategy');
+}
+
+/** At-least-once dead-lettering for a virtual host in which neither the policy nor its copy applies to quorum queues. */
+export function companionOf({ name, pattern, priority }: Policy, vhost: string): Policy {
+  return {
+    vhost,
+    name: companionName(name),
+    pattern,
+    applyTo: 'queues',
+    priority: priority - LOWER - 1,
+    definition: CONFIRMED,
+  };
 }
 
 /** The variables without what is only for classic queues. */
@@ -104,6 +122,7 @@ function quorumDefinition(vars: Vars, nodes: number, version: string): Policy['d
     }),
     ...(takesKey(version, 'target-group-size') && { 'target-group-size': quorumMembers(vars, nodes) }),
     ...deliveryLimit(vars, version),
+    ...(hasConfirms(vars, version) && canConfirm(more) && CONFIRMED),
     ...more,
   };
 }

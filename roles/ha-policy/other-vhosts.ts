@@ -1,6 +1,7 @@
 import type { HostView, RoleHost, StepContext, Task } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
-import { madeEntity } from '../domain/ownership/in-cluster.ts';
+import { entriesIn, madeEntity } from '../domain/ownership/in-cluster.ts';
+import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
 import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
 import { batched } from '../domain/rabbitmq/entities/combined.ts';
 import { hasDefinitionsFile, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
@@ -10,11 +11,11 @@ import { askOccupied, replication } from '../domain/rabbitmq/entities/replicatio
 import { queue } from '../domain/rabbitmq/entities/topology.ts';
 import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
 import { defaultTypeClaim } from '../domain/rabbitmq/facts/entities.ts';
-import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import { entitiesSettings } from '../domain/settings/rabbitmq/entities.ts';
 import { copyName, policySettings, type Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { classicLimitWarning, limitsOnlyQuorumQueues } from './classic-limits.ts';
-import { asMigrated, type Compiled, compile, copyOf } from './definition.ts';
+import { asMigrated, type Compiled, companionOf, compile, copyOf, hasConfirms } from './definition.ts';
 
 /**
  * Adds the tasks that replicate the inventory's other virtual hosts, and tells later roles what all of them manage.
@@ -37,8 +38,12 @@ export async function withOtherVhosts(
   const wantedOn = (name: string) =>
     compile(asMigrated(host.vars, live, name), context.playHosts.length, version);
   const wanted = wantedOn(own);
-  const others = before.main === own && mode !== 'none' ? await chosen(context, host, live) : [];
-  const tasks = [...main, ...tasksFor(others, host, wantedOn)];
+  const names = before.main === own && mode !== 'none' ? candidates(context, host, live) : [];
+  const others = await chosen(context, host, live, names);
+  const companions = (hasConfirms(host.vars, version) ? [own, ...names] : [])
+    .filter((name) => wantedOn(name).kind === 'mirrors' || (name !== own && !others.includes(name)))
+    .map((name) => companionOf(wanted.policy, name));
+  const tasks = [...main, ...tasksFor(others, companions, host, wantedOn)];
   if (limitsOnlyQuorumQueues(wanted) && host.vars.ha_policy_apply_to !== 'quorum_queues') {
     const typed = wanted.defaultQueueType ? withoutFixedType([own, ...others], host) : [];
     const untyped = [own, ...others].filter((name) => !typed.includes(name));
@@ -70,12 +75,8 @@ function declared({ setting }: HostView): readonly Entity[] {
   ];
 }
 
-/** The virtual hosts that get a copy. Warns about those that need one, but have queues already. */
-async function chosen(
-  { query, warn, pending, playHosts }: StepContext<Vars>,
-  host: RoleHost<Vars>,
-  live: Live,
-): Promise<readonly string[]> {
+/** The other virtual hosts of the inventory that exist or are being created. */
+function candidates({ pending }: StepContext<Vars>, host: RoleHost<Vars>, live: Live): readonly string[] {
   const copy = copyName(host.vars.ha_policy_name);
   const excluded = [
     host.vars.ha_policy_vhost,
@@ -87,11 +88,25 @@ async function chosen(
   ];
   const isComing = (name: string) =>
     pending(host.name).some(({ claims }) => claimOf('virtual host', name) in claims);
-  const names = [...new Set(declared(host).flatMap((each) => each.vhost ?? []))].filter(
+  return [...new Set(declared(host).flatMap((each) => each.vhost ?? []))].filter(
     (name) => !excluded.includes(name) && (live.vhosts?.includes(name) || isComing(name)),
   );
+}
+
+/** The virtual hosts that get a copy. Warns about those that need one, but have queues already. */
+async function chosen(
+  { query, warn, playHosts }: StepContext<Vars>,
+  host: RoleHost<Vars>,
+  live: Live,
+  names: readonly string[],
+): Promise<readonly string[]> {
   if (names.length === 0) return [];
-  const hasCopy = (name: string) => live.policies?.some((each) => each.vhost === name && each.name === copy);
+  const copy = copyName(host.vars.ha_policy_name);
+  // A copy that ts-play has created is restored, even if the virtual host has queues by now.
+  const created = new Set(entriesIn(live, ownerOf(host)));
+  const hasCopy = (name: string) =>
+    created.has(entryOf({ what: 'policy', vhost: name, name: copy })) ||
+    live.policies?.some((each) => each.vhost === name && each.name === copy);
   const answers = await query([host], askOccupied);
   const { used, unreplicated } = answers.get(host.name) ?? { used: names, unreplicated: names };
   const left =
@@ -108,21 +123,23 @@ async function chosen(
 
 function tasksFor(
   names: readonly string[],
+  companions: readonly Policy[],
   host: RoleHost<Vars>,
   wantedOn: (vhost: string) => Compiled,
 ): readonly Task[] {
-  if (names.length === 0) return [];
+  if (names.length + companions.length === 0) return [];
   const name = copyName(host.vars.ha_policy_name);
-  const policies = names.map((on) => {
-    const { pattern, applyTo, priority, definition } = copyOf(wantedOn(on).policy, on);
-    return definedPolicy({ vhost: on, name, pattern, 'apply-to': applyTo, priority, definition });
-  });
+  const policies = names.map((on) => entityOf(copyOf(wantedOn(on).policy, on)));
   const typed = names.filter((on) => wantedOn(on).defaultQueueType);
   const types = typed.length > 0 ? withoutFixedType(typed, host).map(quorumByDefault) : [];
   const held = askEntities(types);
-  return [...batched(`policies ${name}`, policies), ...batched('default queue types', types)].map((entity) =>
+  return [...batched(`policies ${name}`, policies), ...batched('policies for dead letters', companions.map(entityOf)), ...batched('default queue types', types)].map((entity) =>
     madeEntity(host, entity, held),
   );
+}
+
+function entityOf({ vhost: on, name, pattern, applyTo, priority, definition }: Policy): Entity {
+  return definedPolicy({ vhost: on, name, pattern, 'apply-to': applyTo, priority, definition });
 }
 
 function withoutFixedType(names: readonly string[], host: HostView): readonly string[] {

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Change, HostView, Task } from '../../lib/index.ts';
 import { madeInCluster } from '../domain/ownership/in-cluster.ts';
 import { type ClusterBody, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
+import { canConfirm } from '../domain/rabbitmq/dead-letters/strategy.ts';
 import { type PolicyChange, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import type { Live, Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { competing, overlapping } from '../domain/rabbitmq/rules/overlap.ts';
@@ -10,7 +11,7 @@ import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { copyName } from '../domain/settings/rabbitmq/policy.ts';
 import { advise } from './advice.ts';
 import { askKept, defaultQueueType } from './default-queue-type.ts';
-import { asMigrated, type Compiled, compile, copyOf } from './definition.ts';
+import { asMigrated, type Compiled, compile, copyOf, hasConfirms } from './definition.ts';
 import { withExistingLimit } from './delivery-limit.ts';
 import { missingLosses } from './intent.ts';
 import { withOtherVhosts } from './other-vhosts.ts';
@@ -145,6 +146,7 @@ function warningsFor(own: Vars, nodes: number, wanted: Compiled, live: Live | un
     ...overlapping(live?.policies ?? [], ours, own.ha_policy_absent).map((other) =>
       competing(ours.name, other),
     ),
+    ...strategyWarnings(own, wanted, live?.version),
     ...(short > 0
       ? [
           `${own.ha_policy_count} mirrors would survive the loss of ${(own.ha_policy_count ?? 1) - 1} nodes, but a quorum queue on ${nodes} nodes survives only ${(wanted.members ?? 1) >> 1}`,
@@ -155,5 +157,17 @@ function warningsFor(own: Vars, nodes: number, wanted: Compiled, live: Live | un
           `RabbitMQ ${live?.version} can't change the default queue type of a virtual host: clients must declare queues with x-queue-type: quorum`,
         ]
       : []),
+  ];
+}
+
+function strategyWarnings(own: Vars, { kind }: Compiled, version?: string | null): readonly string[] {
+  if (own.ha_policy_dead_letter_strategy !== 'at-least-once' || !version) return [];
+  const what = 'ha_policy_dead_letter_strategy has no effect';
+  if (!hasConfirms(own, version)) return [`${what} on RabbitMQ ${version}: upgrade to 3.10 or later`];
+  if ((own.ha_policy_operator.overflow ?? 'reject-publish') !== 'reject-publish')
+    return [`${what} on ${own.ha_policy_vhost}: set overflow: reject-publish in ha_policy_operator`];
+  if (kind === 'mirrors' || canConfirm(own.ha_policy_definition)) return [];
+  return [
+    `${what} on the policy ${own.ha_policy_name}: in ha_policy_definition, set overflow: reject-publish and no other dead-letter-strategy`,
   ];
 }

@@ -17,6 +17,7 @@ import {
   firstHostOr,
   runningMembers,
 } from '../domain/rabbitmq/cluster-step.ts';
+import { isAtLeastOnce } from '../domain/rabbitmq/dead-letters/strategy.ts';
 import { askEntities, type Entity, removesAny } from '../domain/rabbitmq/entities/entity.ts';
 import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
@@ -28,6 +29,7 @@ import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts'
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
+import { withConfirmedDeadLetters } from './dead-letters.ts';
 import { lintUsers } from './lint.ts';
 import { lintQueues } from './lint-queues.ts';
 import { undeclaredPolicies, withMirroring } from './mirroring.ts';
@@ -77,7 +79,9 @@ function entitiesStep(
     const claimed = new Set((await context.received(replication, () => undefined))?.claimed);
     const byJoin = takenByJoin(host);
     const isTaken = (thing: string) => claimed.has(thing) || byJoin(thing);
-    const entities = wanted(await withMirroring(context, host, live), { isTaken });
+    const mirrored = await withMirroring(context, host, live);
+    const isConfirmed = wanted === wantedEntities && isAtLeastOnce(host);
+    const entities = wanted(isConfirmed ? withConfirmedDeadLetters(context, mirrored, live) : mirrored, { isTaken });
     if (entities.length === 0) return;
     const held = askEntities(entities);
     const state = live?.running ? (await query([host], held)).get(host.name) : undefined;

@@ -1,4 +1,5 @@
 import type { Finding, LintUse } from '../../lib/index.ts';
+import { isAtLeastOnce } from '../domain/rabbitmq/dead-letters/strategy.ts';
 import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
 import { MIRRORED, unconfirmedDeadLetters } from '../domain/rabbitmq/rules/promise.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
@@ -8,16 +9,16 @@ type Queue = Vars['rabbit_entities_queues'][number];
 /** Finds policies and queues with which RabbitMQ can lose confirmed messages. */
 export function lintQueues(uses: readonly LintUse<Vars>[]): readonly Finding[] {
   return uses.flatMap((use) =>
-    use.hosts.flatMap(({ name: host, vars }) => [
+    use.hosts.flatMap(({ name: host, vars, setting }) => [
       ...vars.rabbit_entities_policies
         .flatMap(({ name, definition }) => [
           ...('ha-mode' in definition ? [{ ...MIRRORED, what: `the policy ${name} mirrors queues` }] : []),
-          ...unconfirmedDeadLetters(`the policy ${name}`, definition),
+          ...unconfirmedDeadLetters(`the policy ${name}`, definition, isAtLeastOnce({ setting })),
         ])
         .map((limit) => ({ ...use.at(host, 'rabbit_entities_policies'), ...limit })),
       ...vars.rabbit_entities_queues
         .filter((queue) => queue.durable && 'x-dead-letter-exchange' in queue.arguments)
-        .flatMap((queue) => unconfirmedDeadLetters(`the queue ${queue.name}`, keysOf(queue, vars)))
+        .flatMap((queue) => unconfirmedDeadLetters(`the queue ${queue.name}`, keysOf(queue, vars), isAtLeastOnce({ setting })))
         .map((limit) => ({ ...use.at(host, 'rabbit_entities_queues'), ...limit })),
     ]),
   );

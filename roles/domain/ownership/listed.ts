@@ -1,7 +1,9 @@
 import type { HostView } from '../../../lib/index.ts';
 import { can } from '../rabbitmq/capabilities.ts';
+import { companionName, isAtLeastOnce } from '../rabbitmq/dead-letters/strategy.ts';
 import type { Thing } from '../rabbitmq/entities/thing.ts';
 import type { Live } from '../rabbitmq/facts/snapshot.ts';
+import { entitiesSettings } from '../settings/rabbitmq/entities.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { copyName, policySettings } from '../settings/rabbitmq/policy.ts';
 import { entityThings } from './listed-entities.ts';
@@ -43,8 +45,14 @@ function policyThings({ setting }: HostView, declared: readonly string[], live: 
     setting(policySettings, 'ha_policy_replication') === 'quorum' ||
     !can(live.version ?? '', 'mirrors') ||
     live.migrated?.includes(main);
+  const isConfirmed = isAtLeastOnce({ setting });
+  const accompanied = [
+    ...(keeps || isConfirmed ? [main, ...others].map((vhost) => ({ vhost, name })) : []),
+    ...(isConfirmed ? setting(entitiesSettings, 'rabbit_entities_policies') : []),
+  ];
   return [
     { what: 'policy', vhost: main, name },
+    ...accompanied.map((each) => ({ what: 'policy', vhost: each.vhost, name: companionName(each.name) }) as const),
     ...others.map((vhost) => ({ what: 'policy', vhost, name: copyName(name) }) as const),
     ...(hasOperator ? [{ what: 'parameter', vhost: main, component: 'operator_policy', name } as const] : []),
     ...[...(hasTypes ? [main, ...others] : []), ...(live.migrated ?? [])].map(

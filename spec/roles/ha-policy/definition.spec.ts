@@ -176,3 +176,22 @@ describe('the conversion of variables to a policy', () => {
     }
   });
 });
+
+describe('ha_policy_dead_letter_strategy', () => {
+  const keys = (version: string, more = {}) => {
+    const vars = given({ ha_policy_dead_letter_strategy: 'at-least-once', ha_policy_definition: more });
+    const { definition } = compile(vars, 3, version).policy;
+    return [definition['dead-letter-strategy'], definition['overflow']];
+  };
+
+  it('adds its keys to a policy for quorum queues, and never to one for mirrors', () => {
+    assert.deepEqual(keys('4.3.6'), ['at-least-once', 'reject-publish']);
+    assert.deepEqual(keys('3.10.8'), [undefined, undefined]);
+  });
+
+  it('leaves a policy that drops the oldest messages', () => {
+    assert.deepEqual(keys('4.3.6', { 'max-length': 5 }), [undefined, undefined]);
+    assert.deepEqual(keys('4.3.6', { overflow: 'drop-head' }), [undefined, 'drop-head']);
+    assert.equal(keys('4.3.6', { 'max-length': 5, overflow: 'reject-publish' })[0], 'at-least-once');
+  });
+});

@@ -43,6 +43,23 @@ describe('the other virtual hosts of the inventory', () => {
     assert.deepEqual(await run({ ha_policy_other_vhosts: 'none' }), { titles: [], warnings: [] });
   });
 
+  it('get a deleted policy back despite their queues, if this inventory has created it', async () => {
+    const entries = ['{"name":"ha-all-fallback","vhost":"old","what":"policy"}'];
+    const titles = async (key: string) => (await run({}, { made: { format: 1, [key]: entries } })).titles;
+    assert.deepEqual(await titles('things'), [NEW, 'policy ha-all-fallback on old']);
+    assert.deepEqual(await titles('things of another'), [NEW]);
+  });
+
+  it('get a policy for dead letters where the replication policy does not reach quorum queues', async () => {
+    const vhosts = async (version: string) =>
+      (await run({ ha_policy_dead_letter_strategy: 'at-least-once' }, { version })).titles.flatMap(
+        (title) => /^policy ha-all-dead-letters on (.*)/.exec(title)?.[1] ?? [],
+      );
+    assert.deepEqual(await vhosts('3.9.13'), []);
+    assert.deepEqual(await vhosts('3.10.8'), ['/', 'new', 'old']);
+    assert.deepEqual(await vhosts('4.3.6'), ['old']);
+  });
+
   it('get quorum queues by default on 4.0, unless the inventory needs classic ones', async () => {
     const modern = { version: '4.0.5' };
     assert.deepEqual((await run({}, modern)).titles, [NEW, 'default queue type quorum on new']);

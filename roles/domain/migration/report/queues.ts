@@ -92,10 +92,12 @@ function ofPolicies({ queue, converts }: PlannedQueue, survey: Survey, after: Po
   const candidates = effectiveAfter(queue, type, after);
   const shown = (value: unknown) => (value === undefined ? 'none' : JSON.stringify(value));
   for (const { name, definition } of candidates) {
+    const later = (key: string) => settingOf({ ...queue, type, effective: definition }, key, after);
+    const isLimited = (later('max-length') ?? later('max-length-bytes')) !== undefined;
     const changes = BEHAVIOUR.flatMap((key) => {
       const from = settingOf(queue, key, survey);
-      const to = settingOf({ ...queue, type, effective: definition }, key, after);
-      if (isDeepStrictEqual(from, to)) return [];
+      const to = later(key);
+      if (isDeepStrictEqual(from, to) || (key === 'overflow' && !isLimited)) return [];
       const wins = isDeepStrictEqual(queue.effective[key], definition[key]);
       return `${key} from ${shown(from)} to ${shown(to)}${wins ? ` (x-${key} and the policy disagree, and the other one wins)` : ''}`;
     });

@@ -8,7 +8,7 @@ import { askDeadLetters } from './topology.ts';
 const ALLOW = 'rabbit_allow_lost_dead_letters';
 
 /** What to do about {@link deadLettersAtRisk}. */
-export const KEEP_DEAD_LETTERS = `to keep these dead letters, let quorum queues send them, with a policy that has ${AT_LEAST_ONCE}; or let a queue with mirrors or a quorum queue with 3 members get them. To accept their loss, add: -e ${ALLOW}=true`;
+export const KEEP_DEAD_LETTERS = `to keep these dead letters, let quorum queues send them, with ${AT_LEAST_ONCE}; or let a queue with mirrors or a quorum queue with 3 members get them. To accept their loss, add: -e ${ALLOW}=true`;
 
 /**
  * The dead letters that the restarts of these hosts would lose, unless the variables allow that.

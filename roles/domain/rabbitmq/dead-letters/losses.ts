@@ -4,7 +4,10 @@ import { idOf, routesOf } from './routes.ts';
 import type { DeadLetters, Source } from './topology.ts';
 
 /** What makes RabbitMQ confirm dead letters. */
-export const AT_LEAST_ONCE = 'dead-letter-strategy: at-least-once and overflow: reject-publish';
+export const AT_LEAST_ONCE = 'ha_policy_dead_letter_strategy: at-least-once';
+
+/** How to protect the dead letters of a queue. */
+export const PROTECT = `use quorum queues in a virtual host of the inventory, set ${AT_LEAST_ONCE} and run site.ts. A policy that has a length limit or is not in the variables needs the keys dead-letter-strategy: at-least-once and overflow: reject-publish`;
 
 /**
  * The dead letters that a restart of one of these nodes would drop, one sentence for each queue that would miss them. Queues with
@@ -60,6 +63,6 @@ export function deadLetterNotes(found: DeadLetters | undefined): readonly string
   if (found === undefined || found.sources.length === 0) return [];
   const titles = found.sources.map(queueTitle).sort();
   return [
-    `RabbitMQ does not confirm the dead letters of ${few(titles)}, so a broker that fails can lose some; a quorum queue keeps them if its policy has ${AT_LEAST_ONCE}`,
+    `RabbitMQ does not confirm the dead letters of ${few(titles)}, so a broker that fails or a stop of the cluster can lose some; ${PROTECT}`,
   ];
 }

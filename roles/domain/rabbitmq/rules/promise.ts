@@ -1,5 +1,6 @@
 import type { Finding } from '../../../../lib/index.ts';
 import { AT_LEAST_ONCE } from '../dead-letters/losses.ts';
+import { CONFIRMED, canConfirm } from '../dead-letters/strategy.ts';
 
 /** Findings of the linter for designs with which RabbitMQ can lose confirmed messages. */
 type Limit = Pick<Finding, 'severity' | 'rule' | 'what' | 'why' | 'next'>;
@@ -15,11 +16,14 @@ export const MIRRORED: Limit = {
 /**
  * A finding if a queue with these keys of a policy dead-letters without confirms.
  * @param what as in `the policy jobs`
+ * @param isAtLeastOnce whether ha_policy_dead_letter_strategy adds its keys
  */
 export function unconfirmedDeadLetters(
   what: string,
-  keys: Readonly<Record<string, unknown>>,
+  given: Readonly<Record<string, unknown>>,
+  isAtLeastOnce: boolean,
 ): readonly Limit[] {
+  const keys: typeof given = { ...given, ...(isAtLeastOnce && !('ha-mode' in given) && canConfirm(given) && CONFIRMED) };
   const isSafe =
     keys['dead-letter-strategy'] === 'at-least-once' &&
     keys['overflow'] === 'reject-publish' &&
@@ -31,7 +35,7 @@ export function unconfirmedDeadLetters(
       rule: 'dead-letters-unconfirmed',
       what: `${what} dead-letters at most once`,
       why: 'a broker that fails loses the dead letters in transit, and all that are sent while the target queue is unavailable',
-      next: `use quorum queues with ${AT_LEAST_ONCE}; a full queue then rejects messages`,
+      next: `use quorum queues with ${AT_LEAST_ONCE}, and overflow: reject-publish with a length limit; a full queue then rejects messages`,
     },
   ];
 }

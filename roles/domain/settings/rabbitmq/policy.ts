@@ -69,6 +69,12 @@ export const vars = {
       description:
         'How many times a quorum queue redelivers a message before the message is dead-lettered or dropped; -1 means no limit. Default: unlimited before RabbitMQ 4.0, and 20 from 4.0 on.',
     },
+    ha_policy_dead_letter_strategy: {
+      type: 'string',
+      enum: ['at-most-once', 'at-least-once'],
+      description:
+        'With `at-least-once`, a quorum queue keeps each dead letter until its target has confirmed it, and rejects new messages when it is full. This also applies to `rabbit_entities_policies`, and needs RabbitMQ 3.10. Default: `at-most-once`.',
+    },
     ha_policy_default_queue_type: {
       type: 'string',
       enum: ['quorum', 'keep'],
