@@ -97,7 +97,9 @@ function ofPolicies({ queue, converts }: PlannedQueue, survey: Survey, after: Po
     const changes = BEHAVIOUR.flatMap((key) => {
       const from = settingOf(queue, key, survey);
       const to = later(key);
-      if (isDeepStrictEqual(from, to) || (key === 'overflow' && !isLimited)) return [];
+      if (isDeepStrictEqual(from, to)) return [];
+      // At-least-once dead-lettering needs this mode, which has no other effect without a limit.
+      if (key === 'overflow' && from === 'drop-head' && !isLimited) return [];
       const wins = isDeepStrictEqual(queue.effective[key], definition[key]);
       return `${key} from ${shown(from)} to ${shown(to)}${wins ? ` (x-${key} and the policy disagree, and the other one wins)` : ''}`;
     });
