@@ -35,9 +35,11 @@ function limitsOf({ use, host }: Wanted): readonly Finding[] {
     ...(isQuorum(host.vars, version) || use.hosts.length === 1
       ? []
       : [{ ...at('ha_policy_mode'), ...MIRRORED }]),
-    ...unconfirmedDeadLetters(`the policy ${host.vars.ha_policy_name}`, host.vars.ha_policy_definition, host.vars.ha_policy_dead_letter_strategy === 'at-least-once' && isQuorum(host.vars, version)).map(
-      (limit) => ({ ...at('ha_policy_definition'), ...limit }),
-    ),
+    ...unconfirmedDeadLetters(
+      `the policy ${host.vars.ha_policy_name}`,
+      host.vars.ha_policy_definition,
+      host.vars.ha_policy_dead_letter_strategy === 'at-least-once' && isQuorum(host.vars, version),
+    ).map((limit) => ({ ...at('ha_policy_definition'), ...limit })),
   ];
 }
 

@@ -133,9 +133,11 @@ function tasksFor(
   const typed = names.filter((on) => wantedOn(on).defaultQueueType);
   const types = typed.length > 0 ? withoutFixedType(typed, host).map(quorumByDefault) : [];
   const held = askEntities(types);
-  return [...batched(`policies ${name}`, policies), ...batched('policies for dead letters', companions.map(entityOf)), ...batched('default queue types', types)].map((entity) =>
-    madeEntity(host, entity, held),
-  );
+  return [
+    ...batched(`policies ${name}`, policies),
+    ...batched('policies for dead letters', companions.map(entityOf)),
+    ...batched('default queue types', types),
+  ].map((entity) => madeEntity(host, entity, held));
 }
 
 function entityOf({ vhost: on, name, pattern, applyTo, priority, definition }: Policy): Entity {

@@ -1,5 +1,11 @@
 import { validateAll } from '../../lib/index.ts';
-import { everReaches, isNumericKey, OPERATOR_KEYS } from '../domain/rabbitmq/capabilities.ts';
+import {
+  everReaches,
+  isNumericKey,
+  NEWEST_KNOWN,
+  OPERATOR_KEYS,
+  takesOperatorKey,
+} from '../domain/rabbitmq/capabilities.ts';
 import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 
 /** Refuses settings that are wrong for every version of RabbitMQ. Runs before any host is contacted. */
@@ -79,7 +85,9 @@ function wrongValue({ ha_policy_definition: definition }: Vars): string | undefi
 }
 
 function unknownKeys(vars: Vars): string | undefined {
-  const unsupported = Object.keys(vars.ha_policy_operator).find((key) => !OPERATOR_KEYS.includes(key));
+  const unsupported = Object.keys(vars.ha_policy_operator).find(
+    (key) => !takesOperatorKey(NEWEST_KNOWN, key),
+  );
   if (unsupported !== undefined) {
     return `an operator policy can't contain ${unsupported}; supported are ${OPERATOR_KEYS.join(', ')}`;
   }

@@ -37,8 +37,15 @@ export function withConfirmedDeadLetters(
   const replaced = new Map<Listed, readonly Listed[]>();
   for (const policy of listed.filter(isForQuorum).sort((a, b) => b.priority - a.priority)) {
     const confirmed = { ...policy, definition: { ...policy.definition, ...CONFIRMED } };
-    const companion: Listed = { ...confirmed, ...companionOf(policy), apply_to: 'queues', priority: policy.priority + 1 };
-    const rival = fixed.find(({ vhost, priority }) => vhost === policy.vhost && priority === companion.priority);
+    const companion: Listed = {
+      ...confirmed,
+      ...companionOf(policy),
+      apply_to: 'queues',
+      priority: policy.priority + 1,
+    };
+    const rival = fixed.find(
+      ({ vhost, priority }) => vhost === policy.vhost && priority === companion.priority,
+    );
     if (canConfirm(policy.definition) && !hasName(named, companion)) {
       if (policy.apply_to === 'quorum_queues' || 'dead-letter-strategy' in policy.definition)
         replaced.set(policy, [confirmed]);
@@ -51,6 +58,12 @@ export function withConfirmedDeadLetters(
     if (!replaced.get(policy)?.includes(companion)) fixed.push(policy);
   }
   const policies = listed.flatMap((each) => replaced.get(each) ?? each);
-  const outdated = named.map(companionOf).filter((each) => hasName(existing, each) && !hasName([...policies, ...absent], each));
-  return { ...vars, rabbit_entities_policies: policies, rabbit_entities_policies_absent: [...absent, ...outdated] };
+  const outdated = named
+    .map(companionOf)
+    .filter((each) => hasName(existing, each) && !hasName([...policies, ...absent], each));
+  return {
+    ...vars,
+    rabbit_entities_policies: policies,
+    rabbit_entities_policies_absent: [...absent, ...outdated],
+  };
 }

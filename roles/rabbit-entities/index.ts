@@ -81,7 +81,9 @@ function entitiesStep(
     const isTaken = (thing: string) => claimed.has(thing) || byJoin(thing);
     const mirrored = await withMirroring(context, host, live);
     const isConfirmed = wanted === wantedEntities && isAtLeastOnce(host);
-    const entities = wanted(isConfirmed ? withConfirmedDeadLetters(context, mirrored, live) : mirrored, { isTaken });
+    const entities = wanted(isConfirmed ? withConfirmedDeadLetters(context, mirrored, live) : mirrored, {
+      isTaken,
+    });
     if (entities.length === 0) return;
     const held = askEntities(entities);
     const state = live?.running ? (await query([host], held)).get(host.name) : undefined;

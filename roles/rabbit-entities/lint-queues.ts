@@ -18,7 +18,9 @@ export function lintQueues(uses: readonly LintUse<Vars>[]): readonly Finding[] {
         .map((limit) => ({ ...use.at(host, 'rabbit_entities_policies'), ...limit })),
       ...vars.rabbit_entities_queues
         .filter((queue) => queue.durable && 'x-dead-letter-exchange' in queue.arguments)
-        .flatMap((queue) => unconfirmedDeadLetters(`the queue ${queue.name}`, keysOf(queue, vars), isAtLeastOnce({ setting })))
+        .flatMap((queue) =>
+          unconfirmedDeadLetters(`the queue ${queue.name}`, keysOf(queue, vars), isAtLeastOnce({ setting })),
+        )
         .map((limit) => ({ ...use.at(host, 'rabbit_entities_queues'), ...limit })),
     ]),
   );

@@ -1,3 +1,4 @@
+import { few } from '../domain/few.ts';
 import { serverName } from '../domain/haproxy/names.ts';
 import type { Health } from '../domain/rabbitmq/facts/health.ts';
 import { metadataRepair } from '../domain/rabbitmq/rules/cluster-faults.ts';
@@ -36,25 +37,42 @@ export function memberProblems(views: readonly Health[], stale: readonly string[
           brief: 'omitted',
         }),
       ),
-    ...unknownHealth(views).map((text) => ({ text, next: "see the broker's log" })),
+    ...unknownHealth(views).map(
+      (text): Problem => ({ text, next: "see the broker's log", follows: ['links'] }),
+    ),
   ];
 }
 
-/** Running members that another member does not see. */
-export function disconnected(views: readonly Health[]): readonly Problem[] {
-  const running = views.filter((view) => view.running);
-  return running.flatMap(({ node, members, up }) =>
+/** One problem for all running members that do not see each other. @param health by host */
+export function disconnected(health: Seen['health']): readonly Problem[] {
+  const running = [...health].filter(([, view]) => view.running).map(([host, view]) => ({ host, ...view }));
+  const misses = (one: Health, { node }: Health) =>
+    node !== one.node && one.members.includes(node) && !one.up.includes(node);
+  const pairs = running.flatMap((one, index) =>
     running
-      .filter((other) => members.includes(other.node) && !up.includes(other.node))
-      .map(
-        (other): Problem => ({
-          text: `${node} does not see ${other.node}, which runs`,
-          next: `open the ports 4369 and 25672 between their hosts; if that persists, run systemctl restart ${BROKER_SERVICE} on one of them`,
-          follows: ['partition'],
-          brief: 'omitted',
-        }),
-      ),
+      .filter((other, at) => misses(one, other) && !(at < index && misses(other, one)))
+      .map((other) => [one, other] as const),
   );
+  if (pairs.length === 0) return [];
+  const between = pairs.map(([one, other]) => `between ${one.host} and ${other.host}`);
+  return [
+    {
+      text: pairs.map(([one, other]) => `${one.node} does not see ${other.node}, which runs`).join('; '),
+      next: `restore the network and open the ports 4369 and 25672 ${few(between)}; if the brokers do not reconnect, run systemctl restart ${BROKER_SERVICE} on one of them`,
+      follows: ['partition', 'cookies'],
+      explains: [
+        'links',
+        'brokers',
+        'cluster',
+        ...pairs
+          .flat()
+          .flatMap(
+            ({ host, node }) => [`link ${host}`, `node ${node}`, `broker ${serverName(host)}`] as const,
+          ),
+      ],
+      brief: 'omitted',
+    },
+  ];
 }
 
 /** Members whose metadata differs from the majority's. */
@@ -64,6 +82,7 @@ export function divergent({ live, health }: Seen, stale: readonly string[] = [])
     return {
       text: `${node} differs from the other members: ${what}`,
       next: metadataRepair(host, view?.store === 'khepri'),
+      follows: [`link ${host}`],
     };
   });
 }

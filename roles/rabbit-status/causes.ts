@@ -2,8 +2,9 @@ import { few } from '../domain/few.ts';
 
 /** Something that is broken, through which one problem can explain another. */
 export type Subject =
-  | `${'record' | 'state' | 'broker' | 'node' | 'haproxy' | 'proxy'} ${string}`
+  | `${'record' | 'state' | 'broker' | 'node' | 'haproxy' | 'proxy' | 'link'} ${string}`
   | 'partition'
+  | 'links'
   | 'cookies'
   | 'address'
   | 'cluster'

@@ -10,6 +10,16 @@ export interface Details {
   readonly drained: readonly string[];
   /** The quorum queues with an expiry. Their number of consumers is null if their leader is down. */
   readonly expiring: readonly (Named & { readonly consumers: number | null })[];
+  readonly stranded?: readonly Stranded[];
+  /** The queues with a backlog of dead letters that no target has confirmed. */
+  readonly waiting?: readonly Named[];
+}
+
+/** An unreplicated classic queue whose node is down, and to which exchanges still route. */
+export interface Stranded extends Named {
+  readonly node: string;
+  readonly durable: boolean;
+  readonly exchanges: readonly string[];
 }
 
 /** Undefined if the broker does not run or answer. */
@@ -25,6 +35,15 @@ export function expiryNotes(details: Details | undefined): readonly string[] {
     .map(queueTitle);
   if (names.length === 0) return [];
   return [
-    `delay queues and other expiring quorum queues without consumers can lose confirmed messages: ${few(names)}; ${NO_RENEWAL}, so the broker deletes the queue with its messages. Declare them with x-queue-type: classic, or use a virtual host with default_queue_type: classic in rabbit_entities_vhosts`,
+    `delay queues and other expiring quorum queues without consumers can lose confirmed messages: ${few(names)}; ${NO_RENEWAL}, so the broker deletes the queue with its messages. Declare them without x-expires. If a framework sets it, use a virtual host with default_queue_type: classic in rabbit_entities_vhosts`,
+  ];
+}
+
+/** With at-least-once dead-lettering, a few undeliverable dead letters hold up all others of their queue. */
+export function waitingNotes(details: Details | undefined): readonly string[] {
+  const names = (details?.waiting ?? []).map(queueTitle);
+  if (names.length === 0) return [];
+  return [
+    `dead letters are accumulating in ${few(names)}: check that their dead-letter exchange exists, and routes each of them to a running queue that is not full`,
   ];
 }

@@ -94,7 +94,10 @@ export const rabbitStatus = defineRole({
         context.playHosts.filter(({ name }) => snapshots.has(name)),
         askPeers(peers),
       );
-      const running = ready.filter(({ name }) => health.get(name)?.running);
+      const reach = ({ name }: HostView) => health.get(name)?.up.length ?? 0;
+      const running = ready
+        .filter(({ name }) => health.get(name)?.running)
+        .sort((a, b) => reach(b) - reach(a));
       const stopped = playHosts.filter((host) => hosts.has(host.name) && !running.includes(host));
       const [[deadLetters], [details], locations, stoppedDisks, retried] = await Promise.all([
         query(running.slice(0, 1), askDeadLetters).then((each) => each.values()),

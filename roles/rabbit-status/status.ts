@@ -2,14 +2,14 @@ import type { ConnectionInfo } from '../domain/client-test/connection-info.ts';
 import type { Verdict } from '../domain/client-test/judge.ts';
 import { few } from '../domain/few.ts';
 import { describeUnderway } from '../domain/migration/progress/unfinished.ts';
-import { unknownSeriesWarnings } from '../domain/rabbitmq/capabilities.ts';
+import { canApply } from '../domain/migration/report/policies.ts';
+import { NEWEST_KNOWN, unknownSeriesWarnings } from '../domain/rabbitmq/capabilities.ts';
 import { deadLetterNotes } from '../domain/rabbitmq/dead-letters/losses.ts';
 import type { QueueHealth, RaftGroup } from '../domain/rabbitmq/facts/health.ts';
 import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import { isActive } from '../domain/rabbitmq/facts/snapshot.ts';
 import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
-import { kindsOf } from '../domain/rabbitmq/rules/apply-to.ts';
 import { checklistNotes } from '../domain/rabbitmq/rules/checklist.ts';
 import { isUnreplicated } from '../domain/rabbitmq/rules/safety.ts';
 import { WEAK_COOKIE_NOTE } from '../domain/rabbitmq/rules/weak-cookie.ts';
@@ -18,7 +18,7 @@ import { alarmsOf } from './alarms.ts';
 import { disconnected, divergent, memberProblems, stateProblem, unknownMembers } from './brokers.ts';
 import { type Cause, causesOf, type Problem } from './causes.ts';
 import { clientFindings } from './clients.ts';
-import { expiryNotes } from './details.ts';
+import { expiryNotes, waitingNotes } from './details.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
 import { fullFrontends } from './limits.ts';
 import { type Loss, lossesOf, lossProblems } from './losses.ts';
@@ -28,6 +28,7 @@ import { partitionOf, partitionProblem, partitionRisks } from './partitions.ts';
 import { pathProblems, proxyProblems, vipProblem } from './proxies.ts';
 import { degradedQueues, firstQueues, groupProblems } from './replicas.ts';
 import type { Seen } from './seen.ts';
+import { strandedProblems } from './stranded.ts';
 import { unlikeBrokers } from './unlike.ts';
 import { updateNotes } from './updates.ts';
 import { waitingProblems } from './waiting.ts';
@@ -81,8 +82,10 @@ export interface Status {
 export function statusOf(seen: Seen): Status {
   const partition = partitionOf(seen.health);
   const current = new Map([...seen.health].filter(([, { node }]) => !partition?.stale.includes(node)));
-  // A node whose application is stopped knows nothing about the others.
-  const views = [...current.values()].sort((a, b) => Number(b.running) - Number(a.running));
+  // A node whose application is stopped knows nothing about the others, and a node that is cut off knows too little.
+  const views = [...current.values()].sort(
+    (a, b) => Number(b.running) - Number(a.running) || b.up.length - a.up.length,
+  );
   const [view] = views;
   const queues = view?.queues ?? [];
   const losses = lossesOf({ ...seen, health: current });
@@ -112,14 +115,17 @@ export function statusOf(seen: Seen): Status {
     ...(partition ? [partitionProblem(partition)] : []),
     ...memberProblems(views, partition?.stale),
     ...alarmsOf(view, seen),
-    ...disconnected(views),
+    ...disconnected(current),
     ...divergent(seen, partition?.stale),
     ...nodes.flatMap(({ host, state }) => stateProblem(host, state, seen) ?? []),
     ...standaloneProblems(seen),
-    ...seen.connections.map((text) => ({
-      text,
-      next: 'correct the name resolution or the firewall of these hosts',
-    })),
+    ...seen.connections.map(
+      (text): Problem => ({
+        text,
+        next: 'correct the name resolution or the firewall of these hosts',
+        follows: ['links', 'partition'],
+      }),
+    ),
     ...(view?.running && view.queues === null
       ? [{ text: 'the queues could not be listed', next: `see the log of ${view.node}` }]
       : []),
@@ -129,6 +135,7 @@ export function statusOf(seen: Seen): Status {
     ...unlike.problems.map((text) => ({ text, next: 'run ts-play site.ts to enable the plugin' })),
     ...groupProblems(view),
     ...firstQueues(degraded),
+    ...strandedProblems(seen),
     ...fullFrontends(seen),
     ...proxyProblems(seen),
     ...vips
@@ -169,9 +176,10 @@ export function statusOf(seen: Seen): Status {
       ...unlike.notes,
       ...(single.length > 0 ? [`${single.length} queues are on one node only: ${few(single)}`] : []),
       ...(seen.wantsLimits ? unlimited(queues) : []),
-      ...overlaps(seen.policies, queues),
+      ...overlaps(seen.policies, queues, view?.version ?? NEWEST_KNOWN),
       ...(disabledFlags.length > 0 ? [`feature flags not enabled: ${few(disabledFlags)}`] : []),
       ...partitionRisks(seen, queues),
+      ...waitingNotes(seen.details),
       ...deadLetterNotes(seen.deadLetters),
       ...checklistNotes(seen.checklists, nodeCount),
       ...clocks(seen.hosts, seen.took),
@@ -212,15 +220,16 @@ function versions(all: readonly string[]): readonly string[] {
 }
 
 /** Policies with the same priority that match the same queue: it is undefined which one applies. */
-function overlaps(policies: readonly Policy[], queues: readonly QueueHealth[]): readonly string[] {
+function overlaps(
+  policies: readonly Policy[],
+  queues: readonly QueueHealth[],
+  version: string,
+): readonly string[] {
   const pairs = new Set<string>();
   for (const { vhost, name, type } of queues) {
-    const kind = type === 'stream' ? 'streams' : `${type}_queues`;
     const matching = policies.filter(
       (policy) =>
-        policy.vhost === vhost &&
-        kindsOf(policy.applyTo).includes(kind) &&
-        patternMatches(policy.pattern, name),
+        policy.vhost === vhost && canApply(policy, type, version) && patternMatches(policy.pattern, name),
     );
     const top = Math.max(...matching.map(({ priority }) => priority));
     const equal = matching.filter(({ priority }) => priority === top).map((policy) => policy.name);

@@ -4,7 +4,7 @@
 
 read() ->
     case cluster:state() of
-        running -> #{drained => drained(), expiring => expiring()};
+        running -> #{drained => drained(), expiring => expiring(), stranded => stranded(), waiting => waiting()};
         _ -> null
     end.
 
@@ -12,6 +12,22 @@ read() ->
 drained() ->
     [Node || Node <- cluster:members() -- cluster:up(),
              (catch rabbit_maintenance:is_being_drained_local_read(Node)) =:= true].
+
+stranded() ->
+    [#{vhost => Vhost, name => Name, node => Node, durable => amqqueue:is_durable(Queue), exchanges => Exchanges}
+     || Node <- cluster:members() -- cluster:up(), Queue <- rabbit_amqqueue:list(),
+        amqqueue:get_type(Queue) =:= rabbit_classic_queue, replicas:leader(Queue) =:= Node, replicas:mirrors(Queue) =:= [],
+        {resource, Vhost, _, Name} = Id <- [amqqueue:get_name(Queue)],
+        [_ | _] = Exchanges <- [[Source || {binding, {resource, _, _, Source}, _, _, _} <- rabbit_binding:list_for_destination(Id),
+                                           Source =/= <<>>]]].
+
+%% A queue forwards only so many dead letters at a time. If that many are unconfirmed, all others wait behind them.
+waiting() ->
+    Prefetch = application:get_env(rabbit, dead_letter_worker_consumer_prefetch, 32),
+    {Tables, _} = rpc:multicall(cluster:up(), ets, tab2list, [queue_metrics], 2000),
+    lists:usort([#{vhost => Vhost, name => Name}
+                 || Rows <- Tables, is_list(Rows), {{resource, Vhost, _, Name}, Metrics, 0} <- Rows,
+                    {_, Count} <- [lists:keyfind(messages_dlx, 1, Metrics)], is_integer(Count), Count >= Prefetch]).
 
 expiring() ->
     [#{vhost => Vhost, name => Name, consumers => consumers(Queue)}

@@ -108,7 +108,8 @@ export const WARNING_CODES = {
   'unprotected-retry-queue': {
     level: 2,
     cause: 'Stopping the cluster may lose the messages of a retry queue.',
-    declaration: 'wait until the queues are empty, or accept the loss',
+    declaration:
+      'wait until the queues are empty, or accept the loss with -e rabbit_allow_lost_dead_letters=true',
   },
   ansible: { cause: 'Ansible or one of its modules reports a warning.' },
   arguments: { cause: 'A task, role or play has an unknown key or a doubtful argument.' },

@@ -52,7 +52,9 @@ function policyThings({ setting }: HostView, declared: readonly string[], live: 
   ];
   return [
     { what: 'policy', vhost: main, name },
-    ...accompanied.map((each) => ({ what: 'policy', vhost: each.vhost, name: companionName(each.name) }) as const),
+    ...accompanied.map(
+      (each) => ({ what: 'policy', vhost: each.vhost, name: companionName(each.name) }) as const,
+    ),
     ...others.map((vhost) => ({ what: 'policy', vhost, name: copyName(name) }) as const),
     ...(hasOperator ? [{ what: 'parameter', vhost: main, component: 'operator_policy', name } as const] : []),
     ...[...(hasTypes ? [main, ...others] : []), ...(live.migrated ?? [])].map(

@@ -88,8 +88,9 @@ export function everReaches(key: string, kind: QueueKind): boolean {
   return KEYS[key]?.[kind] !== false;
 }
 
-/** Whether this version accepts the key in an operator policy. */
+/** Whether this version accepts the key in an operator policy. True for unknown keys, which the broker checks. */
 export function takesOperatorKey(version: string, key: string): boolean {
+  if (!Object.hasOwn(KEYS, key)) return true;
   const since = KEYS[key]?.operator;
   return since !== undefined && within(version, { since });
 }

@@ -8,6 +8,7 @@ import {
   type StepContext,
   step,
 } from '../../../lib/index.ts';
+import { keepsRetries } from '../../domain/rabbitmq/dead-letters/gate.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { healthOf, runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
@@ -24,7 +25,7 @@ export const rabbitStop = defineOperation({
   ...CLUSTER_ROLE,
   description: 'Stops a whole cluster, one node at a time, and records the order.',
   params,
-  gates: () => [restartable()],
+  gates: () => [restartable(), keepsRetries],
   steps: ({ record }) => [
     step('record the order', async (context) => {
       const order = await orderOf(context);

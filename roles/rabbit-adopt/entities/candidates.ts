@@ -7,7 +7,7 @@ import {
   vhostLimits,
 } from '../../domain/rabbitmq/entities/parameter.ts';
 import { permission, topicPermission } from '../../domain/rabbitmq/entities/permission.ts';
-import { MADE_PARAMETER } from '../../domain/rabbitmq/entities/thing.ts';
+import { isRecordPart } from '../../domain/rabbitmq/entities/thing.ts';
 import { binding, exchange, queue } from '../../domain/rabbitmq/entities/topology.ts';
 import { user } from '../../domain/rabbitmq/entities/user.ts';
 import { vhost } from '../../domain/rabbitmq/entities/vhost.ts';
@@ -34,7 +34,6 @@ const OWN_PARAMETERS = [
   'cluster_tags',
   'internal_cluster_id',
   'imported_definition_hash_value',
-  MADE_PARAMETER,
 ];
 
 /**
@@ -89,7 +88,7 @@ export function candidatesOf(state: Entities, managed: readonly string[]): reado
     kind(
       'global_parameters',
       'list_global_parameters',
-      state.globalParameters.filter(({ name }) => !OWN_PARAMETERS.includes(name)),
+      state.globalParameters.filter(({ name }) => !OWN_PARAMETERS.includes(name) && !isRecordPart(name)),
       (each) => [each, globalParameter(each)],
     ),
     kind('policies', 'list_policies', state.policies, (each) => {

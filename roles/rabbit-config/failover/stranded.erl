@@ -1,7 +1,6 @@
 %% With Khepri, RabbitMQ keeps the exclusive queues of a lost node, and rejects every message that is routed to one.
-%% This loop deletes them. It requires the watchdog, which closes the connections of a node without a majority: an
-%% exclusive queue ends with its connection, so nothing is deleted that a client could still read. All other queues
-%% stay, because their messages survive a partition.
+%% This loop deletes them, as RabbitMQ does with Mnesia. An exclusive queue ends with its connection, and that connection
+%% is closed at the latest when its node returns. All other queues stay, because their messages survive a partition.
 -module(stranded).
 -export([watch/0, step/1]).
 

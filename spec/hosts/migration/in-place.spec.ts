@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { progressStored } from '../../../roles/domain/migration/progress/progress.ts';
+import { CONFIRMED } from '../../../roles/domain/rabbitmq/dead-letters/strategy.ts';
 import { leftOut } from '../../support/left-out.ts';
 import { until } from '../../support/polling.ts';
 import { BROKERS, brokerVersions, labWithoutBrokers } from '../support/cluster.ts';
@@ -58,6 +59,7 @@ describe('migrate-queues.ts on real brokers', function () {
     const { brokers } = all.children;
     Object.assign(brokers.vars, {
       rabbit_source: await brokerRelease(version, folder),
+      ha_policy_dead_letter_strategy: 'at-least-once',
       rabbit_entities_plugins: [ESTATE_PLUGIN],
       rabbit_entities_queues: [{ name: 'declared', type: 'classic', arguments: { 'x-queue-mode': 'lazy' } }],
       rabbit_entities_policies: [
@@ -74,8 +76,13 @@ describe('migrate-queues.ts on real brokers', function () {
 
   async function upgradeWithClients(): Promise<void> {
     const vhosts = SCALE === LARGE ? SCALE.vhosts : ['/'];
-    // RabbitMQ does not confirm these dead letters. rolling-faults tests how a restart protects them.
-    const workload = { ...WORKLOAD, vhosts, withoutTtl: true, withoutRejects: true };
+    // ha_policy_dead_letter_strategy does not reach virtual hosts outside the inventory.
+    for (const vhost of vhosts.filter((name) => name !== '/'))
+      await on(
+        FIRST,
+        `rabbitmqctl set_policy -p '${vhost}' --priority 9 jobs '^jobs$' '${JSON.stringify(CONFIRMED)}'`,
+      );
+    const workload = { ...WORKLOAD, vhosts, withoutTtl: true };
     const ledger = await underWorkload(workload, async () => void (await succeeds('upgrade-rolling')));
     console.log(`      ${summary(ledger)}`);
     assertNothingLost(ledger, workload);

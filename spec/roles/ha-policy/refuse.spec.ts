@@ -65,6 +65,7 @@ describe('the check for one version', () => {
       ['4.0.5', { ha_policy_definition: { 'dead-letter-exchange': 'x', 'a-plugins-key': 'y' } }],
       ['4.0.5', { ha_policy_apply_to: 'quorum_queues', ha_policy_delivery_limit: -1 }],
       ['3.12.8', { ha_policy_operator: { overflow: 'reject-publish' } }],
+      ['4.4.1', { ha_policy_operator: { 'member-placement-tag': 'zone' } }],
       ['4.3.1', { ha_policy_operator: { 'delayed-retry-type': 'all', 'delayed-retry-min': 9 } }],
       ['3.13.7', { ha_policy_operator: { 'target-group-size': 3, 'max-length': 9 } }],
       ['3.12.1', { ha_policy_apply_to: 'classic_queues', ha_policy_delivery_limit: -1 }],
@@ -102,8 +103,8 @@ describe('the check for all versions, before any host is contacted', () => {
     [{ ha_policy_survive: 3 }, /ha_policy_survive is 3, but there are only 3 nodes/],
     [{ ha_policy_survive: 2, ha_policy_replication: 'quorum' }, /need 5 nodes, but there are only 3/],
     [
-      { ha_policy_operator: { 'max-lenght': 5 } },
-      /an operator policy can't contain max-lenght; supported are .*max-length/,
+      { ha_policy_operator: { 'max-age': 5 } },
+      /an operator policy can't contain max-age; supported are .*max-length/,
     ],
     [
       { ha_policy_definition: { 'delivery-limit': '5' } },

@@ -8,12 +8,20 @@ import { known } from '../domain/rabbitmq/nodes.ts';
 const RETRY = { vhost: '/', name: 'retry', pattern: '^r', priority: 5, definition: { 'message-ttl': 9 } };
 
 function outcome(listed: readonly object[], existing: readonly Partial<Policy>[] = []) {
-  const vars = varsOf<Vars>(known('a', 'a', { rabbit_entities_policies: listed.map((each) => ({ ...RETRY, ...each })) }), entitiesSettings);
+  const vars = varsOf<Vars>(
+    known('a', 'a', { rabbit_entities_policies: listed.map((each) => ({ ...RETRY, ...each })) }),
+    entitiesSettings,
+  );
   const warnings: string[] = [];
   const policies = existing.map((each) => ({ ...RETRY, applyTo: 'queues', ...each }));
-  const result = withConfirmedDeadLetters({ warn: (text) => void warnings.push(text) }, vars, { version: '4.3.6', policies });
+  const result = withConfirmedDeadLetters({ warn: (text) => void warnings.push(text) }, vars, {
+    version: '4.3.6',
+    policies,
+  });
   return [
-    ...result.rabbit_entities_policies.map(({ name, priority, definition }) => `${name} ${priority}: ${Object.values(definition)}`),
+    ...result.rabbit_entities_policies.map(
+      ({ name, priority, definition }) => `${name} ${priority}: ${Object.values(definition)}`,
+    ),
     ...result.rabbit_entities_policies_absent.map(({ name }) => `${name} absent`),
     ...warnings,
   ];
@@ -40,7 +48,11 @@ describe('at-least-once dead-lettering in rabbit_entities_policies', () => {
   });
 
   it('removes the companion of a policy that no longer qualifies', () => {
-    for (const change of [{ apply_to: 'exchanges' }, { definition: { 'max-length': 9 } }, { definition: { 'max-age': 9 } }])
+    for (const change of [
+      { apply_to: 'exchanges' },
+      { definition: { 'max-length': 9 } },
+      { definition: { 'max-age': 9 } },
+    ])
       assert.deepEqual(outcome([change], [companion]), ['retry 5: 9', 'retry-dead-letters absent']);
   });
 });

@@ -26,10 +26,12 @@ describe('the global parameters of a definitions file', () => {
   });
 
   it('lack the id of the other cluster, and its record of what ts-play made', () => {
-    const global_parameters = ['internal_cluster_id', 'ts-play-made', 'own'].map((name) => ({
-      name,
-      value: name,
-    }));
+    const global_parameters = ['internal_cluster_id', 'ts-play-made', 'ts-play-made-2', 'own'].map(
+      (name) => ({
+        name,
+        value: name,
+      }),
+    );
     assert.deepEqual(imported({ global_parameters }), ['own']);
   });
 });

@@ -559,6 +559,54 @@ describe('the status of three brokers', () => {
     assert.match(statusOf(facts).causes?.[0]?.next ?? '', /^start c or restore SSH access/);
   });
 
+  const admitting = { suspended: [], stopped: [], reached: [], rejecting: [] };
+  const subscriber = { vhost: '/', name: 'sub', node: c, durable: false, exchanges: ['events'] };
+
+  it('reports a cut link as one problem with one next step', () => {
+    const up: Readonly<Record<string, string[]>> = { a: [a, b, c], b: [a, b], c: [a, c] };
+    const { causes = [] } = three(
+      (name) => ({ up: up[name] ?? [], queues: [aQueue({ online: up[name] ?? [] })] }),
+      {
+        accepted: ['address'],
+        connections: ["b can't connect to port 25672 of c"],
+        admissions: new Map([['b', { ...admitting, suspended: [5672] }]]),
+        fronts: new Map([['a', { servers: { a: 'UP', b: 'DOWN', c: 'DOWN' }, addresses: ['192.0.2.200'] }]]),
+        proxies: ['a'],
+        details: { drained: [], expiring: [], stranded: [subscriber] },
+      },
+    );
+    assert.deepEqual(
+      causes.map(({ what }) => what),
+      ['rabbit@b does not see rabbit@c, which runs'],
+    );
+    assert.match(causes[0]?.next ?? '', /25672 between b and c;/);
+  });
+
+  it('names each reached limit once, and the full queues of all brokers', () => {
+    const reached = [
+      { scope: 'user', limit: 'max-connections', name: 'app' },
+      { scope: 'vhost', limit: 'max-connections', name: '/' },
+      { scope: 'vhost', limit: 'max-queues', name: 'shop' },
+    ] as const;
+    const admissions = new Map(
+      ['a', 'b'].map((name) => [name, { ...admitting, reached, rejecting: [{ vhost: '/', name }] }]),
+    );
+    assert.deepEqual(wrong({ admissions }), [
+      'users have reached their max-connections: app',
+      'virtual hosts have reached their max-connections: /',
+      'virtual hosts have reached their max-queues: shop',
+      'queues are full and reject new messages: a, b',
+    ]);
+  });
+
+  it('names the bound queues of a node that is down, and advises deleting only transient ones', () => {
+    const stranded = [subscriber, { ...subscriber, name: 'audit', durable: true }];
+    const { causes = [] } = statusOf(seen({ details: { drained: [], expiring: [], stranded } }));
+    const [transient = '', durable = ''] = causes.map(({ what, next }) => `${what}; ${next}`);
+    assert.match(transient, /^publishers to events .* of rabbit@c: sub; .*internal_delete/);
+    assert.match(durable, /of rabbit@c: audit; start that broker.*rabbit_binding:remove/);
+  });
+
   it('notes expiring quorum queues that have no consumer', () => {
     const expiring = [0, 1, null].map((consumers) => ({ vhost: '/', name: `with-${consumers}`, consumers }));
     const status = three(() => ({}), { details: { drained: [], expiring } });

@@ -1,6 +1,6 @@
 import { formatSize } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
-import { blocker, difference, type Remark, type Target } from './model.ts';
+import { blocker, difference, type Remark, since, type Target } from './model.ts';
 import { settingOf } from './settings.ts';
 import type { Survey, SurveyedQueue } from './survey.ts';
 
@@ -99,13 +99,10 @@ function tooLarge(
       ),
     ];
   // Only the store of classic queues has an index with sizes.
-  return queue.type !== 'classic' || transient > limit
-    ? [
-        difference(
-          'message-size',
-          `the sizes of its messages are unknown; ${over}, and a larger one stops the move`,
-          remedy,
-        ),
-      ]
-    : [];
+  if (queue.type === 'classic' && transient <= limit) return [];
+  const unknown = `the sizes of its messages are unknown; ${over}, and a larger one`;
+  // From 4.4.1, a shovel drops a message that its destination finds too large.
+  return since(survey, '4.4.1')
+    ? [blocker('message-size', `${unknown} would be dropped`, remedy)]
+    : [difference('message-size', `${unknown} stops the move`, remedy)];
 }

@@ -1,6 +1,6 @@
-%% Where unconfirmed dead letters come from and can go: `DeadLetters` of topology.ts. Reads only tables.
+%% Where unconfirmed dead letters come from and can go: `DeadLetters` of topology.ts.
 -module(dead_letter_routes).
--export([read/0]).
+-export([read/0, filled/0]).
 
 read() ->
     case rabbit:is_running() of
@@ -15,6 +15,21 @@ read() ->
                          {resource, Vhost, _, Name} <- [amqqueue:get_name(Queue)]]};
         false -> null
     end.
+
+%% The sources that this node leads and that have messages, or do not answer.
+filled() ->
+    [#{vhost => Vhost, name => Name}
+     || rabbit:is_running(), HasConfirms <- [has_confirms()], Queue <- rabbit_amqqueue:list(),
+        replicas:leader(Queue) =:= node(), #{vhost := Vhost, name := Name} <- sources([Queue], HasConfirms),
+        not is_empty(replicas:type(Queue), Queue)].
+
+%% The metrics of a quorum queue are up to five seconds old, so its process is asked.
+is_empty(quorum, Queue) ->
+    case catch ra:local_query(amqqueue:get_pid(Queue), erlang:make_fun(rabbit_fifo, query_messages_total, 1), 2000) of
+        {ok, {_, Count}, _} -> Count =:= 0;
+        _ -> false
+    end;
+is_empty(_, Queue) -> rpc:call(node(), rabbit_amqqueue, info, [Queue, [messages]], 2000) =:= [{messages, 0}].
 
 %% Confirms for dead letters need 3.10 and its flag stream_queue.
 has_confirms() ->

@@ -1,14 +1,15 @@
 import type { Gate, GateContext, HostView } from '../../../../lib/index.ts';
+import { few } from '../../few.ts';
 import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
-import { askHealth, type QueueHealth } from '../facts/health.ts';
-import { AT_LEAST_ONCE, lostDeadLetters } from './losses.ts';
-import { askDeadLetters } from './topology.ts';
+import { askHealth, type QueueHealth, queueTitle } from '../facts/health.ts';
+import { AT_LEAST_ONCE, lostDeadLetters, PROTECT } from './losses.ts';
+import { askDeadLetters, askFilledSources } from './topology.ts';
 
 const ALLOW = 'rabbit_allow_lost_dead_letters';
 
 /** What to do about {@link deadLettersAtRisk}. */
-export const KEEP_DEAD_LETTERS = `to keep these dead letters, let quorum queues send them, with ${AT_LEAST_ONCE}; or let a queue with mirrors or a quorum queue with 3 members get them. To accept their loss, add: -e ${ALLOW}=true`;
+export const KEEP_DEAD_LETTERS = `to keep these dead letters, let quorum queues send them, with ${AT_LEAST_ONCE}; or send them to a quorum queue with 3 members. To accept their loss, add: -e ${ALLOW}=true`;
 
 /**
  * The dead letters that the restarts of these hosts would lose, unless the variables allow that.
@@ -47,5 +48,25 @@ export const keepsDeadLetters: Gate = {
   async check(context) {
     const reasons = await deadLettersAtRisk(context.query, context.next);
     return reasons.length === 0 ? [] : [...reasons, KEEP_DEAD_LETTERS];
+  },
+};
+
+/**
+ * A message that expires during a stop is dead-lettered at the next start, possibly before its target has a leader. A TTL can be
+ * a property of the message, so every source with messages is at risk.
+ */
+export const keepsRetries: Gate = {
+  name: 'retry queues are protected or empty',
+  allow: PARTIAL_CLUSTER,
+  at: ['before'],
+  async check({ query, next, raise }) {
+    const asked = next.filter((host) => !host.setting(joinSettings, ALLOW));
+    const filled = [...(await query(asked, askFilledSources)).values()].flatMap((queues) => queues ?? []);
+    if (filled.length > 0)
+      raise?.(
+        `messages that expire while the cluster stops or starts can be lost from ${few(filled.map(queueTitle).sort())}. To protect them, ${PROTECT}`,
+        'unprotected-retry-queue',
+      );
+    return [];
   },
 };

@@ -34,3 +34,9 @@ export const readDeadLetters = brokerReader<[], DeadLetters>('dead_letter_routes
 
 /** Undefined if the broker does not run or answer. */
 export const askDeadLetters = readDeadLetters();
+
+/** The sources that this broker leads and that have messages. Undefined if the broker does not answer. */
+export const askFilledSources = brokerReader<[], readonly Named[]>('dead_letter_routes:filled', {
+  name: 'messages in retry queues',
+  fresh: true,
+})();

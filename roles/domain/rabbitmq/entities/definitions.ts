@@ -6,7 +6,7 @@ import { decoded, parsedJson } from './definitions-text.ts';
 import { type Entity, leftOut } from './entity.ts';
 import { definedParameter, definedPolicy, exportedParameter } from './parameter.ts';
 import { permission, topicPermission } from './permission.ts';
-import { MADE_PARAMETER } from './thing.ts';
+import { isRecordPart } from './thing.ts';
 import { binding, exchange, queue } from './topology.ts';
 import { user, type WantedUser } from './user.ts';
 import { vhost } from './vhost.ts';
@@ -52,7 +52,7 @@ const KINDS: Readonly<
       : definedParameter({ ...texts(item, 'vhost', 'component', 'name'), value: item['value'] }),
   // The id of the exported cluster, and its record of what ts-play made, must not be copied to this one.
   global_parameters: (item, _version, hasPairs) =>
-    item['name'] === 'internal_cluster_id' || item['name'] === MADE_PARAMETER
+    item['name'] === 'internal_cluster_id' || isRecordPart(item['name'])
       ? undefined
       : exportedParameter({ name: text(item, 'name'), value: item['value'] }, hasPairs),
   policies: (item) =>

@@ -1,6 +1,6 @@
 %% How a broker admits clients.
 -module(clients).
--export([close/0, listeners/0, plugin_listeners/0, admission/0, count_by_user/1]).
+-export([close/0, listeners/0, plugin_listeners/0, count_by_user/1]).
 
 %% Closes the broker's ports, which fails the checks of the proxies, and ends its connections. They are
 %% killed, because an orderly close waits for each one, also for one that hangs. The next start of the
@@ -28,19 +28,5 @@ has_proxy_protocol(mqtt) -> application:get_env(rabbitmq_mqtt, proxy_protocol, f
 has_proxy_protocol(stomp) -> application:get_env(rabbitmq_stomp, proxy_protocol, false);
 has_proxy_protocol(_) -> false.
 
-%% `Admission` of rabbit-status/admission.ts.
-admission() ->
-    #{suspended => ask(fun() ->
-          lists:usort([Port || {{acceptor, _, Port} = Ref, _} <- ranch_server:get_listener_sups(),
-                               ranch:get_status(Ref) =:= suspended])
-      end),
-      stopped => ask(fun() -> [V || V <- rabbit_vhost:list_names(), not rabbit_vhost_sup_sup:is_vhost_alive(V)] end),
-      full => ask(fun() ->
-          [V || V <- rabbit_vhost:list_names(), {true, _} <- [rabbit_vhost_limit:is_over_connection_limit(V)]]
-      end)}.
-
 %% The number of each user's connections, on all nodes.
 count_by_user(Users) -> [length(rabbit_connection_tracking:list_of_user(User)) || User <- Users].
-
-%% Null if the query fails.
-ask(Fun) -> case rabbit:is_running() of true -> prelude:within(5000, Fun, null); false -> [] end.

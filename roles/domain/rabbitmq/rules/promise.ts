@@ -23,7 +23,10 @@ export function unconfirmedDeadLetters(
   given: Readonly<Record<string, unknown>>,
   isAtLeastOnce: boolean,
 ): readonly Limit[] {
-  const keys: typeof given = { ...given, ...(isAtLeastOnce && !('ha-mode' in given) && canConfirm(given) && CONFIRMED) };
+  const keys: typeof given = {
+    ...given,
+    ...(isAtLeastOnce && !('ha-mode' in given) && canConfirm(given) && CONFIRMED),
+  };
   const isSafe =
     keys['dead-letter-strategy'] === 'at-least-once' &&
     keys['overflow'] === 'reject-publish' &&

@@ -88,7 +88,7 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Restart or remove a broker even if a dead-letter queue becomes unavailable as a result. Dead letters are lost while that queue is unavailable.',
+        'Restart or remove a broker even if a dead-letter queue becomes unavailable as a result. Dead letters are lost while that queue is unavailable. It also lets `stop-cluster.ts` stop unprotected retry queues that have messages.',
     },
     rabbit_allow_refused_clients: {
       type: 'boolean',

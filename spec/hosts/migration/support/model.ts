@@ -8,8 +8,6 @@ export interface Scale {
   readonly backlog: number;
   /** No messages expire: a broker that dies can lose dead letters. */
   readonly withoutTtl?: boolean;
-  /** pika rejects no message: an election in the dead-letter queue can lose dead letters. */
-  readonly withoutRejects?: boolean;
 }
 
 export const SMALL: Scale = { vhosts: ['/', 'bücher & co'], queues: 6, backlog: 1200 };

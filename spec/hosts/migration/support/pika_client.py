@@ -25,7 +25,7 @@ def is_over():
 
 
 def on_job(channel, method, _properties, body):
-    if int(body.split()[-1]) % 3 == 0 and not spec.get("withoutRejects"):
+    if int(body.split()[-1]) % 3 == 0:
         channel.basic_reject(method.delivery_tag, requeue=False)
     else:
         say("deliver", body.decode())

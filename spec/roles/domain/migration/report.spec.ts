@@ -71,6 +71,21 @@ describe('the report of a migration', () => {
     it(`judges ${what}`, () =>
       assert.equal(judged({ queues: [queue('q', given)] }, target).of(given.name ?? 'q'), verdict));
 
+  it('blocks messages of unknown sizes from 4.4.1, whose shovels drop those that are too large', () => {
+    const queues = [queue('q', { type: 'quorum', ...filled(100_000, 100 * MIB) })];
+    const from = (version: string) => judged({ version, queues }, { version: '4.4.1' }).of('q');
+    assert.equal(from('4.4.0'), 'moves with a difference message-size exchange');
+    assert.equal(from('4.4.1'), 'blocks message-size exchange');
+  });
+
+  it('blocks the overflow mode of at-least-once dead-lettering only for a queue with a limit', () => {
+    const definition = { 'dead-letter-strategy': 'at-least-once', overflow: 'reject-publish' };
+    const policies = [{ vhost: '/', name: 'p', pattern: 'q', applyTo: 'queues', priority: 0, definition }];
+    const of = (given = {}) => judged({ queues: [queue('q', { arguments: given })] }, { policies }).of('q');
+    assert.equal(of(), 'moves as it is');
+    assert.match(String(of({ 'x-max-length': 5 })), /^blocks policy/);
+  });
+
   it('says what a queue loses', () => {
     const text = (given: Partial<SurveyedQueue>, version: string) =>
       judged({ queues: [queue('q', given)] }, { version }).text;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { GateContext } from '../../../../lib/index.ts';
-import { keepsDeadLetters } from '../../../../roles/domain/rabbitmq/dead-letters/gate.ts';
+import { keepsDeadLetters, keepsRetries } from '../../../../roles/domain/rabbitmq/dead-letters/gate.ts';
 import { deadLettersHandedOver, movesOf } from '../../../../roles/domain/rabbitmq/dead-letters/handover.ts';
 import { deadLetterNotes, lostDeadLetters } from '../../../../roles/domain/rabbitmq/dead-letters/losses.ts';
 import { routesOf } from '../../../../roles/domain/rabbitmq/dead-letters/routes.ts';
@@ -149,6 +149,22 @@ describe('the refusal to lose dead letters', () => {
       next: hosts,
     };
   }
+
+  it('names the unprotected queues with messages before a stop, unless their loss is accepted', async () => {
+    const raised = async (leaders: string, vars = {}) => {
+      const said: string[] = [];
+      const led = (host: string) => (leaders.includes(host) ? [{ vhost: '/', name: `wait-${host}` }] : []);
+      await keepsRetries.check({
+        ...cluster({}, vars),
+        query: async (asked, fact) => new Map(asked.map(({ name }) => [name, fact.parse(packed(led(name)))])),
+        raise: (text, code) => void said.push(`${code}: ${text}`),
+      });
+      return said.join();
+    };
+    assert.match(await raised('ac'), /^unprotected-retry-queue: .* from wait-a, wait-c\. .*at-least-once/);
+    assert.equal(await raised(''), '');
+    assert.equal(await raised('ac', { rabbit_allow_lost_dead_letters: true }), '');
+  });
 
   it('comes before the first host for the last one, once, with the remedy and the option', async () => {
     assert.ok(keepsDeadLetters.at?.includes('preflight'));

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { withStubs } from './stubbed.ts';
+
+/** This node, b and c. The node c has an exclusive and a shared queue, and b has an exclusive queue. */
+const CLUSTER = `({erlang, module_loaded}, _) -> true; ({rabbit, is_running}, _) -> true;
+({rabbit_khepri, is_enabled}, _) -> true; ({rabbit_khepri, locally_known_nodes}, _) -> [node(), b, c];
+({erlang, nodes}, []) -> get(node());
+({rpc, multicall}, [Nodes | _]) -> {lists:map(fun erlang:get/1, Nodes), []};
+({rabbit_amqqueue, list}, _) -> [of_b, of_c, shared];
+({amqqueue, get_exclusive_owner}, [Queue]) -> maps:get(Queue, #{of_b => whereis(init), of_c => self()}, none);
+({erlang, node}, [Pid]) -> if Pid =:= self() -> c; true -> b end;
+({amqqueue, get_name}, [Queue]) -> Queue; ({rabbit_amqqueue, lookup}, [Queue]) -> {ok, Queue};
+({rabbit_misc, rs}, _) -> ""; ({logger, warning}, _) -> ok;
+({rabbit_amqqueue, internal_delete}, [Queue, _]) -> put(done, get(done) ++ [Queue]);
+({erlang, exit}, [_, kill]) -> put(done, get(done) ++ [closed])`;
+
+/** @param phases each `{ROUNDS, PEERS OF THIS NODE, PEERS OF b}` */
+const doneAfter = (phases: string) =>
+  withStubs(
+    ['stranded:step'],
+    CLUSTER,
+    `put(done, []),
+lists:foldl(fun({Own, OfB}, State) -> put(node(), Own), put(b, OfB), Stranded@step(State) end,
+  {#{}, []}, [{Own, OfB} || {Rounds, Own, OfB} <- [${phases}], _ <- lists:seq(1, Rounds)]),
+get(done)`,
+  );
+
+describe('the exclusive queues of a lost node', () => {
+  it('are deleted after ten rounds, and their connections are closed once if the node returns', () =>
+    assert.equal(doneAfter('{10, [b], []}, {2, [b, c], [c]}'), '[of_c,closed]'));
+
+  it('stay after shorter outages, while a peer sees the node, and without a majority', () =>
+    assert.equal(
+      doneAfter('{9, [b], []}, {1, [b, c], [c]}, {9, [b], []}, {11, [b], [c]}, {11, [], []}'),
+      '[]',
+    ));
+});
