@@ -40,6 +40,8 @@ export interface Change {
         readonly hidesContext?: boolean;
         /** The old text is not world-readable, so the values in removed lines are masked. */
         readonly isPrivate?: boolean;
+        /** @internal Both texts already have `***` for everything that may be secret. */
+        readonly isMasked?: boolean;
       }
     | undefined;
 }

@@ -4,7 +4,7 @@ import type { Inventory, InventoryHost } from '../inventory/inventory.ts';
 import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
 import type { Basis, Listener, TaskRef } from '../model/results/events.ts';
 import type { Strictness } from '../model/results/warning-codes.ts';
-import type { Change } from '../model/task.ts';
+import type { Change, Task } from '../model/task.ts';
 import type { PlayError } from '../util/errors.ts';
 import { userCacheDirectory } from '../util/files/cache-directory.ts';
 import type { Secret } from '../util/secrets/secret.ts';
@@ -18,6 +18,7 @@ export interface Proposal extends Omit<TaskRef, 'id'> {
   readonly isRescue: boolean;
   /** For a task from `withResult`: the titles under which check mode reports it as unknown. */
   readonly follows?: readonly string[];
+  /** @internal */ readonly resources?: Task['resources'];
 }
 
 /** The options of a run. They have the same names as on the command line. */

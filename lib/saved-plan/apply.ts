@@ -1,11 +1,12 @@
 import { undoName } from '../model/play.ts';
 import type { RunEvent } from '../model/results/events.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
+import type { TaskEvent } from '../report/state.ts';
 import type { Proposal, RunOptions } from '../run/options.ts';
 import { withinLimit } from '../run/prepare/hosts-of.ts';
 import { execute } from '../run/run.ts';
 import { inputError, PlayError } from '../util/errors.ts';
-import { differenceOf, isBeyondPlan, type Predicted, predictedBy, unplanned } from './compare.ts';
+import { differenceOf, goalOf, isBeyondPlan, type Predicted, predictedBy, unplanned } from './compare.ts';
 import { withComparableSecrets } from './secrets.ts';
 import { OtherVersion } from './versions/other-version.ts';
 
@@ -33,7 +34,7 @@ export function runOfPlan(
       execute(playbook, {
         ...options,
         ...check,
-        basisOf: other?.basisOf(),
+        basisOf: withGoal(other?.basisOf()),
         onEvent: (event) => events.push(event),
       });
     const checked = await predict(now);
@@ -62,11 +63,34 @@ export function runOfPlan(
     const refused = refusals(remaining, predicted, now, other?.name, applied);
     const isDone = refused.size === 0 && predicted.size === 0;
     if (!isDone && !options.signal?.aborted)
-      return execute(playbook, { ...options, onEvent, ...guard(remaining, refused, playsOf(planned)) });
+      return execute(playbook, {
+        ...options,
+        onEvent,
+        ...guard(withGoalsOf(predicted, remaining), refused, playsOf(planned)),
+      });
     // There is nothing to change, or the user has interrupted the run.
     for (const event of now) onEvent(event);
     return checked;
   };
+}
+
+/** Adds the goal to the basis of each change, unless the task itself says that it depends on earlier tasks. */
+function withGoal(basisOf: RunOptions['basisOf']): RunOptions['basisOf'] {
+  return (change) => ({
+    ...(basisOf?.(change) ?? change.basis),
+    goal: change.assessment.dependsOn?.length ? undefined : goalOf(change.task),
+  });
+}
+
+/** A plan can't store goals, so its uncertain changes are replaced with today's, which have been compared with them. */
+function withGoalsOf(now: Predicted, planned: Predicted): Predicted {
+  const hasGoal = ({ status, dependsOn }: TaskEvent) => status === 'would change' && dependsOn !== undefined;
+  return new Map(
+    [...planned].map(([host, tasks]) => [
+      host,
+      [...tasks.filter((task) => !hasGoal(task)), ...(now.get(host) ?? []).filter(hasGoal)],
+    ]),
+  );
 }
 
 /** The limit of `apply` replaces the limit of the plan, but must not add hosts. @throws PlayError `input` if no host is left */

@@ -4,13 +4,14 @@ import type { Change } from '../model/task.ts';
 import type { TaskEvent } from '../report/state.ts';
 import { describeChanges } from '../report/text/describe.ts';
 import type { Proposal } from '../run/options.ts';
+import { hashOf } from '../run/predict/basis.ts';
 import { groupBy } from '../util/group-by.ts';
 import { isMaskOf } from '../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { unifiedDiff } from '../util/text/diff.ts';
 
 /** `want` and `rendered` count only where the script of another ts-play differs. */
-type Part = Exclude<keyof Basis, 'want' | 'rendered'>;
+type Part = Exclude<keyof Basis, 'want' | 'rendered' | 'goal'>;
 
 /** What a prediction rests on, for people. */
 const PARTS: Readonly<Record<Part, string>> = {
@@ -48,15 +49,24 @@ export function differenceOf(planned: readonly TaskEvent[], now: readonly TaskEv
   return gone && `"${gone.task}": planned: ${resultOf(gone)}; now: no change`;
 }
 
-/** Why a change is not in the plan; undefined if it is. A task that was uncertain may change anything. */
+/** Why a change is not in the plan; undefined if it is. A task that was uncertain may make any change towards its goal. */
 export function unplanned(planned: readonly TaskEvent[], proposal: Proposal): string | undefined {
   const stands = (task: TaskEvent) =>
     proposal.follows?.some((title) => isSameTask(task, { ...proposal, task: title }));
   if (planned.some((task) => task.status === 'unknown' && stands(task))) return undefined;
   const same = planned.filter((task) => isSameTask(task, proposal));
-  if (same.some((task) => isUncertain(task) || isWithin(proposal.changes, task))) return undefined;
+  const keepsGoal = ({ basis }: TaskEvent) => basis?.goal === undefined || basis.goal === goalOf(proposal);
+  if (same.some((task) => (isUncertain(task) && keepsGoal(task)) || isWithin(proposal.changes, task)))
+    return undefined;
+  if (same.some(isUncertain))
+    return "the task's arguments or content have changed since the plan was checked";
   const [task] = same;
   return `planned: ${task ? resultOf(task) : 'no change'}; needed: ${describeChanges(proposal.changes)}`;
+}
+
+/** Identifies the state that a task wants, within this process. */
+export function goalOf({ resources }: Pick<Proposal, 'resources'>): string {
+  return hashOf(resources?.map(({ kind, id, state }) => [kind, id, state]));
 }
 
 /** Whether the task's changes are unknown, or depend on unpredicted effects of earlier tasks. */

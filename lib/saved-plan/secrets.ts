@@ -27,14 +27,14 @@ export async function withComparableSecrets(
     if (!basis || !is || !was) return task;
     if (was.key === undefined || was.key !== is.key) {
       warnings.add(OTHER_KEY);
-      return { ...task, basis: { ...basis, secrets: was } };
+      return { ...task, basis: { ...basis, goal: undefined, secrets: was } };
     }
     if (was.script === undefined || was.script === is.script) return task;
     again ??= predictAgain();
     const next = secretsIn(await again, task);
     if (next === undefined || next.script === is.script) return task;
     warnings.add(`"${task.task}" has a new secret in each run, so its content is not compared with the plan`);
-    return { ...task, basis: { ...basis, secrets: { ...is, script: was.script } } };
+    return { ...task, basis: { ...basis, goal: undefined, secrets: { ...is, script: was.script } } };
   };
   const predicted = new Map<string, readonly TaskEvent[]>();
   for (const [host, tasks] of now) predicted.set(host, await Promise.all(tasks.map(comparable)));

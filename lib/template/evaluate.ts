@@ -17,6 +17,7 @@ import { compares } from './python/compare.ts';
 import { callMethod } from './python/methods.ts';
 import type { Scope } from './scope.ts';
 import type { Args, Node } from './syntax/syntax.ts';
+import { trackRead } from './taint.ts';
 import { tests } from './tests.ts';
 import { unsupported } from './unsupported.ts';
 import {
@@ -129,6 +130,7 @@ function compute(node: Node, scope: Scope): unknown {
 
 function variable(name: string, scope: Scope): unknown {
   const value = scope.read(name);
+  trackRead(value);
   if (value !== undefined) return value;
   return new Undefined(() => undefinedError(`"${name}" is not defined`, scope.advice(name)));
 }

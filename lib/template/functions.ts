@@ -2,10 +2,12 @@ import { inputError } from '../util/errors.ts';
 import { LIMITS } from '../util/limits.ts';
 import { playbookEvaluation } from '../util/playbook-evaluation.ts';
 import { isSecretRefusal } from '../util/secrets/deferred-secret.ts';
+import { TAINT } from '../util/secrets/template-diff.ts';
 import { counted, joinTexts } from './budget.ts';
 import type { Arguments } from './operations.ts';
 import { asNamespace, dict } from './python/mutable.ts';
 import type { Scope } from './scope.ts';
+import { taint, trackMutation } from './taint.ts';
 import { unsupported } from './unsupported.ts';
 import { entriesOf, isTrue, itemsOf, kindOf, mapOf, numberOf, text, Undefined } from './values.ts';
 
@@ -30,7 +32,10 @@ const functions: Readonly<Record<string, (args: Arguments, scope: Scope) => unkn
       get current() {
         return items[at % items.length];
       },
-      next: () => items[at++ % items.length],
+      next() {
+        trackMutation();
+        return items[at++ % items.length];
+      },
       reset,
     };
   },
@@ -66,6 +71,7 @@ function lookup(args: Arguments, scope: Scope): readonly unknown[] {
 function found({ positional: [kind, ...terms], named }: Arguments, scope: Scope): readonly unknown[] {
   const plugin = text(kind).replace(/^ansible\.builtin\./, '');
   const words = terms.flatMap((term) => (Array.isArray(term) ? itemsOf(term) : [term])).map(text);
+  if (plugin === 'env' || plugin === 'file') taint(TAINT.value);
   if (plugin === 'env') {
     for (const word of words) playbookEvaluation.lookUp(word);
     return words.map((word) => process.env[word] ?? named.get('default') ?? '');

@@ -1,3 +1,5 @@
+import { trackLocal } from './taint.ts';
+
 export interface TemplateFile {
   readonly path: string;
   readonly text: string;
@@ -25,6 +27,10 @@ export interface Scope {
 export function withLocals(scope: Scope, locals: ReadonlyMap<string, unknown>): Scope {
   return {
     ...scope,
-    read: (name) => (locals.has(name) ? locals.get(name) : scope.read(name)),
+    read(name) {
+      if (!locals.has(name)) return scope.read(name);
+      trackLocal(locals, name);
+      return locals.get(name);
+    },
   };
 }

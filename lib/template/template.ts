@@ -1,16 +1,18 @@
 import { decryptedSecret, secretOrigin } from '../util/secrets/decrypted-secret.ts';
 import { Secret } from '../util/secrets/secret.ts';
+import { recordSpans, TAINT } from '../util/secrets/template-diff.ts';
 import { budgeted, called } from './budget.ts';
 import { encryptedTemplates } from './errors.ts';
 import { mayChangeValues, withCopies } from './python/mutable.ts';
 import { type Scope, type TemplateFile, withLocals } from './scope.ts';
-import { textOf } from './statements/frame.ts';
+import { type Piece, textOf } from './statements/frame.ts';
 import { noTemplate, runPage } from './statements/pages.ts';
 import { run } from './statements/render.ts';
 import { type Dialect, HEADER, USUAL, withHeader } from './syntax/dialect.ts';
 import { parseTemplate } from './syntax/parse.ts';
 import type { Template } from './syntax/syntax.ts';
-import { finished, plain, watchSecrets, withSecrecy } from './values.ts';
+import { capturedSpans, confidentialValues, currentTaint, taint, tracked } from './taint.ts';
+import { finished, plain, scalarsIn, watchSecrets, withSecrecy } from './values.ts';
 
 /** Parsed templates by their text: a group's variable has the same one on each host. */
 const parsed = new Map<string, Template>();
@@ -36,26 +38,43 @@ export function templateIn(value: unknown): boolean {
  * @throws PlayError `input` with the expression, but without a place
  */
 export function evaluateTemplate(template: string, scope: Scope): unknown {
-  const { result, secrecy } = watchSecrets(() => budgeted(() => resultOf(template, scope)));
-  return secrecy ? finished(result, secrecy) : result;
+  return tracked(() => {
+    const { result, secrecy } = watchSecrets(() => budgeted(() => resultOf(template, scope)));
+    const value = secrecy ? finished(result, secrecy) : result;
+    if (currentTaint() > TAINT.none) for (const scalar of scalarsIn(value)) confidentialValues().add(scalar);
+    return value;
+  });
 }
 
 /**
  * The text of a template file, as Ansible's module `template` writes it. It is a Secret if it uses one.
+ * @param fromCode the variables that the playbook's code has computed
  * @throws PlayError `input` with the place of the expression
  */
-export function renderFile(file: TemplateFile, scope: Scope, options: Partial<Dialect>): string | Secret {
-  const { result, secrecy } = watchSecrets(() =>
-    budgeted(() => fileText(file, scope, { ...USUAL, ...options })),
-  );
-  return withSecrecy(result, secrecy);
+export function renderFile(
+  file: TemplateFile,
+  scope: Scope,
+  options: Partial<Dialect>,
+  fromCode?: object,
+): string | Secret {
+  const render = () => {
+    const { result, secrecy } = watchSecrets(() =>
+      budgeted(() => fileText(file, scope, { ...USUAL, ...options })),
+    );
+    const value = withSecrecy(result, secrecy);
+    const spans = capturedSpans(result);
+    if (value instanceof Secret && spans) recordSpans(value, spans);
+    return value;
+  };
+  return tracked(render, new Set(scalarsIn(fromCode)));
 }
 
 function resultOf(written: string, scope: Scope): unknown {
   const template = parsed.get(written) ?? parseTemplate(written.replace(/\n$/, ''), USUAL);
   parsed.set(written, template);
   const pieces = piecesOf(template, mayChangeValues(written) ? withCopies(scope) : scope, USUAL);
-  const value = pieces.length === 1 ? pieces[0] : textOf(pieces);
+  taint(pieces[0]?.taint);
+  const value = pieces.length === 1 ? pieces[0]?.value : textOf(pieces);
   if (value instanceof Secret) return withSecrecy(withBreaks(written, value.reveal()), secretOrigin(value));
   return typeof value === 'string' ? withBreaks(written, value) : value;
 }
@@ -70,16 +89,19 @@ function fileText(file: TemplateFile, scope: Scope, given: Dialect): string {
     HEADER.test(whole) ? 2 : 1,
   );
   const pieces = piecesOf(template, mayChangeValues(text) ? withCopies(scope) : scope, dialect);
-  return withBreaks(text, textOf(pieces), dialect.newline_sequence);
+  return textOf(pieces, (joined) => withBreaks(text, joined, dialect.newline_sequence));
 }
 
-function piecesOf(template: Template, scope: Scope, dialect: Dialect): readonly unknown[] {
+function piecesOf(template: Template, scope: Scope, dialect: Dialect): readonly Piece[] {
+  const encrypted = new Set<string>();
   const loaded = new Map<string, Template | undefined>();
   const load = (name: string) => {
     if (!loaded.has(name)) {
       const file = scope.template?.(name);
       loaded.set(name, file && parseFile(file, dialect, 1));
+      if (file?.isEncrypted) encrypted.add(name);
     }
+    if (encrypted.has(name)) taint(TAINT.secret);
     return loaded.get(name);
   };
   const rendered: Scope['rendered'] = (name, vars) => {

@@ -3,8 +3,10 @@ import { decryptedSecret, namedSecret, secretOrigin } from '../util/secrets/decr
 import { type Origin, strongerOrigin } from '../util/secrets/origin.ts';
 import { findOrigin } from '../util/secrets/plain-values.ts';
 import { Secret } from '../util/secrets/secret.ts';
+import { TAINT } from '../util/secrets/template-diff.ts';
 import { CONTAINER, copied, lettersOf, spend } from './budget.ts';
 import { undefinedError, withoutValues } from './errors.ts';
+import { taint, trackScalar } from './taint.ts';
 
 /** The value of a name or a path that leads to nothing. Only `default` and a few others accept it. */
 export class Undefined {
@@ -153,15 +155,26 @@ export function plain(value: unknown): unknown {
   if (value instanceof Undefined) return value === BLANK ? '' : value.fail();
   if (typeof value === 'function')
     throw inputError('a macro is used as a value', { next: 'call it: name()' });
-  if (value instanceof WholeFloat) return value.value;
+  if (value instanceof WholeFloat) {
+    trackScalar(value.value);
+    return value.value;
+  }
+  if (typeof value === 'string' || typeof value === 'number') trackScalar(value);
   // A numeric password keeps its type, so only its value identifies it.
   const origin = typeof value === 'number' && value >= 100_000 ? findOrigin(String(value)) : undefined;
   if (origin?.isCredential) used = strongerOrigin(used || undefined, origin);
   if (!(value instanceof Secret)) return value;
   used = strongerOrigin(used || undefined, secretOrigin(value));
+  taint(TAINT.secret);
   const revealed = value.reveal();
   spend(revealed.length);
   return revealed;
+}
+
+/** The strings and numbers in a value, at any depth. */
+export function scalarsIn(value: unknown): readonly unknown[] {
+  if (typeof value === 'object' && value !== null) return Object.values(value).flatMap(scalarsIn);
+  return typeof value === 'number' || (typeof value === 'string' && value !== '') ? [value] : [];
 }
 
 /** The result of a template with plain numbers, for code outside templates. */
@@ -194,15 +207,15 @@ export function isTrue(value: unknown): boolean {
 
 /** Python's `str()`. */
 export function text(value: unknown): string {
-  if (value instanceof WholeFloat) return String(value);
   const known = plain(value);
+  if (value instanceof WholeFloat) return String(value);
   return typeof known === 'string' ? known : written(known);
 }
 
 /** Python's `repr()`. */
 export function written(value: unknown): string {
-  if (value instanceof WholeFloat) return String(value);
   const known = plain(value);
+  if (value instanceof WholeFloat) return String(value);
   if (typeof known === 'string') return quoted(known);
   if (known === null || known === undefined) return 'None';
   if (typeof known === 'boolean') return known ? 'True' : 'False';

@@ -262,6 +262,31 @@ describe('a vault with words and credentials', () => {
     ]);
   });
 
+  for (const check of [true, false])
+    it(`shows the literal text of a template with a credential in a ${check ? 'dry' : 'real'} run`, async () => {
+      const tasks = render(
+        'type master;\nkey "{{ db_password | upper }}";\nzone {{ inventory_hostname }}\ntype master;\n',
+      );
+      const lines = async () => (await deploy({ tasks }, { check, scripts: true })).diff.split('\n').slice(3);
+      const added = ['+key "***";', '+zone here', '+type master;'];
+      assert.deepEqual(await lines(), ['+type master;', ...added]);
+      write('f', 'type master;\nauth old-4711\n');
+      assert.deepEqual(await lines(), [' type master;', '-auth ***', ...added]);
+    });
+
+  it('masks the secret lines that a validator prints, and all lines with secret: true', async () => {
+    write('f.j2', 'type master;\nkey {{ db_password | upper }}\n');
+    for (const secret of [false, true]) {
+      const task = template({
+        path: path(),
+        source: world().at('f.j2'),
+        secret,
+        validate: (file) => sh`! cat ${file}`,
+      });
+      assert.equal((await deploy({ tasks: [task] })).output.includes('type master'), !secret);
+    }
+  });
+
   /** Runs a program in a new process, because other specs in this process may have patched the global objects. */
   function outputOf(tasks: string, options: Partial<RunOptions> = {}): string {
     write(

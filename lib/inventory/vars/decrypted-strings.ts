@@ -1,3 +1,4 @@
+import { confidentialKeys, confidentialValues } from '../../template/taint.ts';
 import { isTemplate } from '../../template/template.ts';
 import { isMap, mapFrom, pairsOf } from '../../template/values.ts';
 import { isInRun, perRun } from '../../util/run-scope.ts';
@@ -44,7 +45,9 @@ function register(origin: Origin, value: string | number): void {
   loaded().set(value, strongerOrigin(loaded().get(value), origin));
   if (!isInRun()) return;
   encryptedNames().add(origin.name);
+  for (const key of origin.name.split('.').slice(1)) confidentialKeys().add(key);
   if (typeof value === 'number') {
+    confidentialValues().add(value);
     if (origin.isCredential && value >= 100_000) recordPlainValue(String(value), origin);
   } else if (!isTemplate(value) && (origin.isCredential || (isDistinctive(value) && !value.includes('\n'))))
     announce(value);

@@ -10,6 +10,8 @@ interface Rendered {
   readonly source: string;
   /** One more folder with the files that it names. */
   readonly folder: string;
+  /** The variables that the task adds. */
+  readonly vars?: object;
   readonly trimBlocks: boolean;
   readonly lstripBlocks: boolean;
 }
@@ -24,8 +26,6 @@ export function renderTemplate(
   // The folder of an Ansible role.
   const role = /^(.*)\/templates\//.exec(source)?.[1] ?? own;
   const scope = scopeWith(vars, { ...host, folders: [role, folder] })({ file: source });
-  return renderFile(readTemplate(source), scope, {
-    trim_blocks: options.trimBlocks,
-    lstrip_blocks: options.lstripBlocks,
-  });
+  const dialect = { trim_blocks: options.trimBlocks, lstrip_blocks: options.lstripBlocks };
+  return renderFile(readTemplate(source), scope, dialect, options.vars);
 }

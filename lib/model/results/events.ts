@@ -95,6 +95,8 @@ export interface Basis {
   readonly want?: string | undefined;
   /** Only in a plan of 0.2.1 or later: the user's scripts as `sh` has quoted them, hashed like `want`. */
   readonly rendered?: string | undefined;
+  /** @internal Only within `apply`: the desired state, which must stay the same even if the starting state does not. */
+  readonly goal?: string | undefined;
   /** For a script with secrets, whose values the other hashes leave out. Empty if the run has no key. */
   readonly secrets?: {
     /** Tells one key from another. */

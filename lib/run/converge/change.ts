@@ -1,21 +1,14 @@
 // What all kinds with a probe and a script have in common.
 import type { Reply } from '../../model/fact.ts';
 import { isRepeatable } from '../../model/resources/reversible.ts';
+import { explainFailure } from '../../model/script-failure.ts';
 import { HIDDEN_OUTPUT, maskOutput } from '../../model/secret-output.ts';
 import type { Apply, Assessment } from '../../model/task.ts';
 import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
 import { assess, reassess } from './assess.ts';
 import { sendChange } from './batch/changes.ts';
-import {
-  checkReversible,
-  checkUntil,
-  cutShort,
-  exitFailure,
-  failed,
-  interruptedApply,
-  lastLines,
-} from './failures.ts';
+import { checkReversible, checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
 import { describeChange, NOT_CONFIRMED, OK, type Outcome, skipped } from './outcome.ts';
 import { notifyHandlers } from './pending-handlers.ts';
 import type { HostStep } from './step.ts';
@@ -88,7 +81,7 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   if (task.hasSecretOutput) maskOutput(reply);
   const shown = task.hasSecretOutput ? { code: reply.code, stdout: '', stderr: HIDDEN_OUTPUT } : reply;
   const what = failure ? failure(reply) : exitFailure(shown);
-  if (what !== undefined) throw failed(what, { why: lastLines(shown) });
+  if (what !== undefined) throw failed(what, explainFailure(shown));
   const report = sent.report?.(reply.stdout);
   for (const text of report?.warnings ?? []) step.warn(text, 'task');
   await finish?.(entry, step);

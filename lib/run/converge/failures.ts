@@ -4,6 +4,7 @@ import { isRefusal } from '../../host/shell/frame.ts';
 import type { Reply } from '../../model/fact.ts';
 import { notFoundIn } from '../../model/programs.ts';
 import { rejectionByConfirmed } from '../../model/resources/reversible.ts';
+import { explainFailure } from '../../model/script-failure.ts';
 import { HIDDEN_OUTPUT, withHiddenErrors } from '../../model/secret-output.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError, PlayError, type Trouble } from '../../util/errors.ts';
@@ -62,7 +63,7 @@ export function cutShort(how: Cut, { options }: Task, noun: 'change' | 'task'): 
 /** The error of a call whose script has ended without its answer. */
 export function unansweredCall(reply: Reply | string | undefined, task: Task): PlayError {
   if (typeof reply !== 'object') return cutShort(reply === 'died' ? reply : 'timeout', task, 'task');
-  return failed(`the task ended with exit code ${reply.code} and no result`, { why: lastLines(reply) });
+  return failed(`the task ended with exit code ${reply.code} and no result`, explainFailure(reply));
 }
 
 /** For tasks that `confirmed` could not examine in advance. @throws PlayError `failed` if it rejects the task */
@@ -84,12 +85,6 @@ export function exitFailure({ code, stderr }: Reply): string | undefined {
   if (code === 0) return undefined;
   const missing = code === 127 && notFoundIn(stderr);
   return `the change failed with exit code ${code}${missing ? `: the host has no ${missing}` : ''}`;
-}
-
-/** The last lines that a failed script printed: from stderr, or from stdout if stderr is empty. */
-export function lastLines({ stdout, stderr }: Reply): string {
-  const text = stderr.trim() || stdout.trim() || 'the script printed nothing';
-  return text.split('\n').slice(-15).join('\n');
 }
 
 /** Adds the pending handlers to an error, because the task may need them. */

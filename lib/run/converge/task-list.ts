@@ -22,8 +22,8 @@ export interface Entry<Name extends Kind['name'] = Kind['name']> extends Member 
   checked?: string | undefined;
   /** For an edit that shares a write with other edits: its assessments before and after its change, which replace its probes. */
   assessments?: Assessment[];
-  /** Set after a shared write has failed. */
-  editsAlone?: boolean;
+  /** The reply to a shared write that has failed. */
+  failedWrite?: Reply;
   /** For a handler: true from a notification until it has run. Undefined while only its markers can tell. */
   isDue?: boolean;
   /** Whether it has a result. After an `interim` result, a handler may run again. */

@@ -70,8 +70,8 @@ export class PendingChanges {
     })?.task;
   }
 
-  /** The earlier packages and scripts that may change the result of a task that finds no difference now. */
-  doubt(task: Task, assessment: Pick<Assessment, 'leaves'>, isSelfContained: boolean): readonly string[] {
+  /** The earlier packages and scripts that may change the result of a task. */
+  doubt(task: Task, assessment: Partial<Assessment>, isSelfContained: boolean): readonly string[] {
     const causes = this.#causes.filter((cause) => !(isSelfContained && cause.isSelfContained));
     return causesOfDoubt(causes, this.#pending, task, assessment)
       .slice(-MAX_CAUSES)

@@ -45,9 +45,13 @@ export class Prediction {
   /** Records a task that would make these changes. */
   changed(
     task: Task,
-    { changes, leaves, dependsOn = [] }: Pick<Assessment, 'changes' | 'leaves' | 'dependsOn'>,
+    { changes, leaves, dependsOn: own = [] }: Pick<Assessment, 'changes' | 'leaves' | 'dependsOn'>,
     basis?: Basis,
   ): Outcome {
+    // A plan must allow for another starting state, such as the default configuration that a package installs.
+    const hasState = basis && !task.always && task.type !== 'handler';
+    const causes = hasState ? this.#of(task).doubt(task, { changes }, this.#isSelfContained) : [];
+    const dependsOn = [...new Set([...own, ...causes])];
     this.#record({ ...task, resources: leaves?.() ?? task.resources }, changes);
     for (const handler of notified(task)) this.wouldNotify.add(handler.name);
     return { status: 'changed', changes, basis, ...(dependsOn.length > 0 && { dependsOn }) };
@@ -86,7 +90,7 @@ export class Prediction {
   estimated(task: Task, outcome: Outcome, writers: readonly string[]): Outcome {
     const dependsOn = [...new Set([...(outcome.dependsOn ?? []), ...writers])];
     for (const { name } of notified(task)) this.doubts.set(name, dependsOn);
-    return { ...outcome, dependsOn };
+    return { ...outcome, dependsOn, basis: outcome.basis && { ...outcome.basis, goal: undefined } };
   }
 
   /** Records a task whose result can't be predicted. */

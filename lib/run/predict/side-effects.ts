@@ -17,12 +17,12 @@ export interface Cause {
 /** A package replaces what is there. In `/etc`, it keeps existing files. */
 const PACKAGED = /^\/(?:usr(?!\/local)|lib\w*|s?bin|boot|opt|var\/www)\//;
 
-/** The causes that may change the result of a task that finds no difference now. */
+/** The causes that may change the result of a task. Any package or script may alter what a change starts from. */
 export function causesOfDoubt(
   causes: readonly Cause[],
   pending: readonly Pending[],
   task: Task,
-  { leaves }: Pick<Assessment, 'leaves'>,
+  { leaves, changes = [] }: Partial<Assessment>,
 ): readonly Cause[] {
   if (causes.length === 0) return [];
   const own = wishesOf(task);
@@ -32,7 +32,7 @@ export function causesOfDoubt(
     const open = wishes.filter(({ kind, id }) => (pendingWishes(pending, kind, id).at(-1)?.at ?? -1) < at);
     if (typeof effects === 'object')
       return open.some(({ kind, id }) => kind === 'file' && id.startsWith(`${effects.fills}/`));
-    if (wishes.length === 0) return true;
+    if (wishes.length === 0 || changes.length > 0) return true;
     return effects === 'anything' || own.length === 0 ? open.length > 0 : open.some(isUndoneByAdditions);
   });
 }

@@ -76,6 +76,7 @@ export async function runHostStep(
     ...of,
     task: shownTitle(task),
     changes,
+    resources: task.resources,
     isRescue: isRescue(task),
     follows: followedTitles(task, selected),
   });

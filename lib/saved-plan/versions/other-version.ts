@@ -11,7 +11,7 @@ import { shownTitle } from '../../run/schedule/task-events.ts';
 import { isMaskOf } from '../../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { someOf } from '../../util/text/some-of.ts';
-import { isUncertain, predictedBy } from '../compare.ts';
+import { isSameTask, isUncertain, predictedBy } from '../compare.ts';
 import { isAddedAfter, isDroppedAfter } from './added-tasks.ts';
 import { buildHash, variablesHash } from './origin.ts';
 import { hasUncertainQuoting } from './quoting.ts';
@@ -36,6 +36,8 @@ export class OtherVersion {
   readonly #requoted = new Set<string>();
   /** The titles of the tasks that are newer than the plan. */
   readonly #added = new Set<string>();
+  /** Versions mask the diffs of these tasks differently, so only the hashes of their texts are compared. */
+  readonly #secretTemplates: Named[] = [];
 
   /** Undefined for a plan of this ts-play. */
   static of(plan: RecordedRun, options: RunOptions): OtherVersion | undefined {
@@ -89,7 +91,9 @@ export class OtherVersion {
     const take = taker(this.#planned.filter((event) => event.type === 'task' && event.basis));
     return (change) => {
       const { play, role, host, task, basis } = change;
-      const was = take({ play, role, host: host.name, task: shownTitle(task) })?.basis;
+      const named = { play, role, host: host.name, task: shownTitle(task) };
+      if (change.assessment.changes.some(({ text }) => text?.isMasked)) this.#secretTemplates.push(named);
+      const was = take(named)?.basis;
       return was ? this.#comparable(was.secrets ? change : this.#withoutPlainSecrets(change), was) : basis;
     };
   }
@@ -111,12 +115,16 @@ export class OtherVersion {
       if (today === undefined) return isDroppedAfter(this.#program, event) ? [] : event;
       // Today's diffs may hide more secrets. Before 0.2.0, an edit with a string of an encrypted file had no diff.
       const wasHidden = event.diff === undefined && Boolean(event.basis?.secrets && today.basis?.secrets);
-      const diff = wasHidden || isMaskOf(event.diff ?? '', today.diff ?? '') ? today.diff : event.diff;
+      const isRemasked = this.#secretTemplates.some(
+        (task) => task.host === today.host && isSameTask(task, today),
+      );
+      const diff =
+        wasHidden || isRemasked || isMaskOf(event.diff ?? '', today.diff ?? '') ? today.diff : event.diff;
       const changes = event.changes.map((was, at) => asNamedToday(was, today.changes[at]));
       // What a change removes or reaches on its way follows from the host's state, too.
       const removed = today.changes
         .slice(changes.length)
-        .filter(({ what, to }) => to === 'removed' || what === 'contents');
+        .filter(({ what, to }) => to === 'removed' || what === 'line' || what === 'contents');
       return { ...event, task: today.task, diff, changes: [...changes, ...removed] };
     });
   }
@@ -200,8 +208,13 @@ function asNamedToday(was: Change, is: Change | undefined): Change {
     // Before 0.2.2, a merging archive did not name its previous version.
     (was.what === 'archive' && was.from === 'absent') ||
     /^(?:present|number \d+)$/.test(was.from) ||
-    isMaskOf(was.from, is?.from ?? '');
-  return isVague && is?.what === was.what && is.to === was.to ? { ...was, from: is.from } : was;
+    isMaskOf(was.from, is?.from ?? '') ||
+    isMaskOf(is?.from ?? '', was.from);
+  // Before 0.2.3, `replace` did not name its new lines, and all lines of a template with a secret were masked everywhere.
+  const isUnnamed =
+    was.what === 'content' ? was.to === undefined : was.what === 'line' && was.to === 'removed';
+  const hasSameGoal = isUnnamed || isMaskOf(is?.to ?? '', was.to ?? '');
+  return isVague && is?.what === was.what && hasSameGoal ? is : was;
 }
 
 type Named = Pick<TaskEvent, 'play' | 'role' | 'host' | 'task'>;

@@ -13,19 +13,20 @@ import {
   attributeChanges,
   setChanged,
   validateAttributes,
+  withAttributes,
 } from '../files/support/attributes.ts';
 import { type BackupLocation, backupWarnings, validateBackup } from '../files/support/backup.ts';
-import { exists } from '../files/support/entry.ts';
+import { exists, newEntry } from '../files/support/entry.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import type { Validate } from '../files/support/replace.ts';
 import { modeWarnings, secretMode } from '../files/support/secret-mode.ts';
 import { expectedText } from '../support/expected.ts';
-import { losses } from '../support/losses.ts';
+import { losses, MOST_NAMED } from '../support/losses.ts';
 import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent, willExist } from '../support/pending.ts';
 import { type HostText, parseText, shownTexts, textProbe, writeText } from './host-text.ts';
-import { addedLines, lostLines } from './lost-lines.ts';
+import { addedLines, lostLines, successorsOf } from './lost-lines.ts';
 
 /** The arguments of every task type that changes a part of a file. */
 export interface EditedFile extends Attributes, BackupLocation {
@@ -56,6 +57,8 @@ export interface FileEdit {
   readonly ifMissing: 'create' | 'nothing' | 'ask for create' | 'fail';
   /** Names what the edit removes from this text. Default: its lines, as far as they may be shown. */
   readonly lost?: (text: string) => readonly string[];
+  /** Whether the edit changes parts of lines, so that a line that differs is not lost as a whole. */
+  readonly isWithinLines?: boolean;
   /** Returns the wanted text. Throws if there is none. */
   edit(text: string): string;
 }
@@ -73,8 +76,8 @@ export interface EditType<Want> extends TaskType<Want, HostText> {
   apply(want: Want, changes: readonly Change[], state: HostText): Script;
 }
 
-/** For a state with deferred edits: the text that the host still has. */
-const hostTexts = new WeakMap<HostText, string>();
+/** For a state with deferred edits: what the host still has, and the mode that the first edit has chosen. */
+const deferred = new WeakMap<HostText, { readonly onHost: HostText; readonly mode: Attributes['mode'] }>();
 /** The last edit of each state. Several functions of a task type need the result, which is slow to compute for a large file. */
 const lastEdits = new WeakMap<HostText, { readonly want: unknown; readonly next: string }>();
 
@@ -173,18 +176,21 @@ export function editType<Want>(
     deferral: {
       key(want) {
         const edit = editOf(want);
-        const { owner, group, mode, validate, backup } = edit.file;
+        const { owner, group, mode, validate, backup, backupDirectory } = edit.file;
         const check = validate?.(sh`"$candidate"`).reveal();
-        return backup ? undefined : JSON.stringify([owner, group, mode, isHidden(edit), check]);
+        if (backup && !validate) return undefined;
+        return JSON.stringify([owner, group, mode, isHidden(edit), check, !backup, backupDirectory]);
       },
       after(state, want) {
         const { entry, text } = state;
-        const edit = editFor(want, state);
-        if (!exists(entry) || attributeChanges(entry, edit.file).length > 0) return undefined;
+        const edit = editOn(want, state);
+        const { file } = edit;
+        if (!file.validate && (!exists(entry) || attributeChanges(entry, file).length > 0)) return undefined;
         // Each write to a kernel file has an effect. The size of such a file is not the size of its text.
-        if (!hostTexts.has(state) && entry.size !== bytesOf(text).length) return undefined;
-        const next = { entry, text: edit.edit(text) };
-        hostTexts.set(next, hostTexts.get(state) ?? text);
+        if (!deferred.has(state) && exists(entry) && entry.size !== bytesOf(text).length) return undefined;
+        const base = exists(entry) ? entry : newEntry('file', isHidden(edit) ? 0o600 : 0o644);
+        const next = { entry: withAttributes(base, file), text: edit.edit(text) };
+        deferred.set(next, deferred.get(state) ?? { onHost: state, mode: file.mode });
         return next;
       },
     },
@@ -202,8 +208,17 @@ function diff({ entry, text }: HostText, edit: FileEdit, pending: readonly Pendi
     const attributes = attributeChanges(entry, edit.file);
     if (next === text) return attributes;
     const shown = isHidden(edit) ? 'number' : isPrivate ? 'name' : 'text';
-    const [from, ...others] = edit.lost?.(text) ?? lostLines(text, next, shown);
-    return [{ ...edit.change, ...(from && { from }), ...texts }, ...attributes, ...losses('line', others)];
+    const lost = edit.lost?.(text) ?? lostLines(text, next, shown);
+    const [from, ...others] = lost;
+    const [to, ...later] = edit.isWithinLines ? successorsOf(lost, text, next, shown) : [];
+    const further = losses('line', others).map((loss, at) =>
+      to ? { ...loss, to: at < MOST_NAMED ? later[at] : 'rewritten' } : loss,
+    );
+    return [
+      { ...edit.change, ...(from && { from }), ...(to && { to }), ...texts },
+      ...attributes,
+      ...further,
+    ];
   }
   if (edit.ifMissing === 'fail') throw new Error(`${path} doesn't exist`);
   if (edit.ifMissing !== 'create' && !willExist(pending, path, false))
@@ -213,12 +228,13 @@ function diff({ entry, text }: HostText, edit: FileEdit, pending: readonly Pendi
 }
 
 function apply(edit: FileEdit, changes: readonly Change[], state: HostText): Script {
-  const { owner, group, mode, validate, backup, backupDirectory } = edit.file;
+  const { owner, group, validate, backup, backupDirectory } = edit.file;
+  const { onHost, mode } = deferred.get(state) ?? { onHost: state, mode: edit.file.mode };
   const path = hostPath(edit.file.path);
   if (!changes.some(({ what }) => what === 'file' || what === edit.change.what))
     return setChanged(sh`${path}`, edit.file, changes);
   const attributes = { owner, group, mode };
-  return writeText({ ...state, text: hostTexts.get(state) ?? state.text }, edit.edit(state.text), {
+  return writeText(onHost, edit.edit(state.text), {
     path,
     attributes,
     validate,

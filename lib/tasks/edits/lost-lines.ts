@@ -27,6 +27,21 @@ export function lostLines(before: string, after: string, shown: Shown): readonly
   });
 }
 
+/** What each of the {@link lostLines} has become. Empty if the edit only deletes lines. */
+export function successorsOf(
+  lost: readonly string[],
+  before: string,
+  after: string,
+  shown: Shown,
+): readonly string[] {
+  const gained = lostLines(after, before, shown);
+  if (gained.length === 0) return [];
+  // The new line may contain the part of the old line that is hidden.
+  const canName = shown === 'text' && gained.length === lost.length;
+  const visible = new Set(canName ? linesOf(withoutSecrets(before)).map((line) => line.trim()) : []);
+  return lost.map((line, at) => (visible.has(line) && gained[at]) || 'rewritten');
+}
+
 /** The lines of the new text that the old text has nowhere. */
 export function addedLines(before: string, after: string): readonly string[] {
   if (before === after) return [];

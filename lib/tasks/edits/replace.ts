@@ -95,6 +95,7 @@ function fileEdit(want: ReplaceWant): FileEdit {
     part: `matches of ${want.secret ? fingerprint(patterns) : patterns}`,
     wish: fingerprint(want.with),
     change: { what: 'content' },
+    isWithinLines: true,
     ifMissing: 'fail',
     edit(text) {
       const next = replaced(text);

@@ -16,7 +16,7 @@ export interface FileState {
   readonly sha256?: string | undefined;
   /** The content of the file, if it differs and may be shown. */
   readonly text?: string | undefined;
-  /** The same for a secret file, of which only the names of settings may be shown. */
+  /** The same for a secret file, which must be masked before it is shown. */
   readonly secretText?: string | undefined;
 }
 

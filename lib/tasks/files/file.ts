@@ -2,10 +2,11 @@ import { defineTask } from '../../model/define-task.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { restoredSecret, secretOrigin } from '../../util/secrets/decrypted-secret.ts';
-import { changedSettings } from '../../util/secrets/masked-diff.ts';
 import { type Origin, UNKNOWN_ORIGIN } from '../../util/secrets/origin.ts';
 import { findOrigin } from '../../util/secrets/plain-values.ts';
+import { publicLines } from '../../util/secrets/redact.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { type MaskedText, maskedTexts, maskedVersions } from '../../util/secrets/template-diff.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { expectedEntry } from '../support/expected.ts';
@@ -23,7 +24,7 @@ import {
   validateAttributes,
 } from './support/attributes.ts';
 import { type BackupLocation, backupWarnings, validateBackup } from './support/backup.ts';
-import { type Content, DIFF_LIMIT, isLarge, localContent, textContent } from './support/content.ts';
+import { type Content, isLarge, localContent, textContent } from './support/content.ts';
 import { type Entry, exists, isPrivate } from './support/entry.ts';
 import { modeAfter } from './support/mode.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
@@ -102,7 +103,7 @@ export const fileType: TaskType<FileWant, FileState> = {
   localPaths: (want, absolute) =>
     want.source === undefined ? want : { ...want, source: absolute(want.source) },
   validate,
-  fact: (want) => fileFact(want, contentOf(want), showsSettings(want)),
+  fact: (want) => fileFact(want, contentOf(want), maskedTextOf(want) !== undefined),
   accounts: accountsOf,
   diff,
   warnings: (state, want) => [...warnings(state, want), ...backupWarnings(want, [want.path])],
@@ -136,6 +137,11 @@ export const renderedFile: typeof file = defineTask<FileWant, FileState>({
   validate(want) {
     rendered.add(want);
     validate(want);
+    const masked = maskedTextOf(want);
+    if (masked === undefined) return;
+    const text = reveal(want.content ?? '');
+    const { after } = maskedVersions('', text, masked);
+    publicLines().set(text, new Set((want.shown?.(after) ?? after).split('\n').map((line) => line.trim())));
   },
 });
 
@@ -185,30 +191,17 @@ function diff(
   }
   requireParent(entry, hostPath(want.path), pending);
   const content = contentOf(want);
-  const { path, shown: mask = (each: string) => each } = want;
-  const shown = (before: string | undefined) =>
-    before === undefined || content?.text === undefined
-      ? {}
-      : {
-          text: {
-            before: mask(before),
-            after: mask(content.text),
-            path,
-            ...(isPrivate(entry) && !want.shown && { isPrivate: true }),
-          },
-        };
   const isLink = want.follow === false && entry.kind === 'dangling';
   if (!exists(entry))
-    return [{ what: 'file', from: isLink ? 'link' : 'absent', to: 'present', ...shown('') }];
+    return [
+      { what: 'file', from: isLink ? 'link' : 'absent', to: 'present', ...shownTexts('', entry, want) },
+    ];
   if (entry.kind !== 'file')
     throw new Error(`${want.path} is ${entry.kind === 'directory' ? 'a directory' : 'not a regular file'}`);
   if (want.update === false) return [];
   const changes: Change[] = [];
-  if (sha256 !== content?.sha256) {
-    const old = showsSettings(want) ? (text ?? secretText) : undefined;
-    const settings = old !== undefined && changedSettings(mask(old), mask(reveal(content?.inline ?? '')));
-    changes.push({ what: 'content', ...(settings ? { text: { ...settings, path } } : shown(text)) });
-  }
+  if (sha256 !== content?.sha256)
+    changes.push({ what: 'content', ...shownTexts(text ?? secretText, entry, want) });
   return [...changes, ...attributeChanges(entry, wantedAttributes(want, entry))];
 }
 
@@ -250,10 +243,21 @@ function apply(want: FileWant, changes: readonly Change[], state: FileState): Sc
   };
 }
 
-/** The diff of a template with a secret names the settings that change. */
-function showsSettings(want: FileWant): boolean {
-  const content = contentOf(want);
-  return rendered.has(want) && !want.secret && content?.secret === true && content.size <= DIFF_LIMIT;
+/** The texts for `--diff`, if they may be shown. */
+function shownTexts(before: string | undefined, entry: Entry, want: FileWant): Pick<Change, 'text'> {
+  const { path, shown = (each: string) => each } = want;
+  const masked = maskedTextOf(want);
+  const after = masked ? reveal(want.content ?? '') : contentOf(want)?.text;
+  if (before === undefined || after === undefined) return {};
+  const texts = masked
+    ? maskedVersions(before, after, masked)
+    : { before, after, ...(isPrivate(entry) && !want.shown && { isPrivate: true }) };
+  return { text: { ...texts, before: shown(texts.before), after: shown(texts.after), path } };
+}
+
+/** What a diff may show of a template with a secret. */
+function maskedTextOf({ content, secret }: FileWant): MaskedText | undefined {
+  return secret ? undefined : maskedTexts.get(Object(content));
 }
 
 function secrecyOf(want: FileWant): Origin | undefined {

@@ -12,7 +12,7 @@ import { CONTENT_LIMIT } from './support/content.ts';
 
 /**
  * The template is rendered for each host; see [template files](../../../docs/guide/templates.md#template-files). If the
- * template uses a secret, the diff hides the values of its settings.
+ * template uses a secret, the diff hides the values that depend on it.
  */
 export interface TemplateWant extends FileOptions {
   /** The template on the controller, relative to the calling file. */

@@ -3,6 +3,7 @@ import { counted, joinTexts, lettersOf } from '../budget.ts';
 import { center } from '../filters/layout-filters.ts';
 import { capitalize, replaceText, split, splitLines, strip } from '../filters/text-filters.ts';
 import { type Arguments, type Operation, run } from '../operations.ts';
+import { trackMutation } from '../taint.ts';
 import {
   isMap,
   isTrue,
@@ -140,7 +141,11 @@ export function callMethod(value: unknown, name: string, args: Arguments): unkno
   const known = plain(value);
   const table = typeof known === 'string' ? texts : isMap(known) ? maps : Array.isArray(known) ? lists : {};
   const method = Object.hasOwn(table, name) ? table[name] : undefined;
-  if (method !== undefined) return run(method, name, value, args);
+  if (method !== undefined) {
+    const result = run(method, name, value, args);
+    if (method === listChanges[name] || method === mapChanges[name]) trackMutation();
+    return result;
+  }
   const names = Object.keys(table);
   throw inputError(`the method "${name}" of ${kindOf(known)} is not supported`, {
     next: names.length === 0 ? undefined : `the supported methods are: ${names.join(', ')}`,

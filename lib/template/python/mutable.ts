@@ -3,6 +3,7 @@ import { inputError } from '../../util/errors.ts';
 import { grown } from '../budget.ts';
 import type { Arguments, Operation } from '../operations.ts';
 import type { Scope } from '../scope.ts';
+import { trackMutation } from '../taint.ts';
 import {
   isMap,
   isTrue,
@@ -137,6 +138,7 @@ export function setAttribute(namespace: unknown, name: string, value: unknown): 
       next: 'create one first: {% set ns = namespace() %}',
     });
   update(namespace, [[name, value]]);
+  trackMutation();
 }
 
 function update(map: unknown, pairs: readonly (readonly [unknown, unknown])[]): null {

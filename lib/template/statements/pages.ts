@@ -4,11 +4,12 @@ import { called } from '../budget.ts';
 import { evaluate } from '../evaluate.ts';
 import { type Scope, withLocals } from '../scope.ts';
 import type { Body, CodeOf, Node, Template } from '../syntax/syntax.ts';
+import { currentTaint, taint } from '../taint.ts';
 import { text } from '../values.ts';
-import { captured, type Frame, inner, type Page, type Renderer } from './frame.ts';
+import { assign, captured, type Frame, inner, type Page, type Piece, type Renderer, write } from './frame.ts';
 
 /** Runs a template and those that it extends. The frame has its output and the variables of its top level. */
-export function runPage(template: Template, outer: Scope, renderer: Renderer, output: unknown[] = []): Frame {
+export function runPage(template: Template, outer: Scope, renderer: Renderer, output: Piece[] = []): Frame {
   const locals = new Map<string, unknown>();
   const page: Page = { scope: withLocals(outer, locals), blocks: new Map() };
   const frame = { renderer, page, scope: page.scope, locals, output };
@@ -24,6 +25,7 @@ function runChain({ body, blocks }: Template, frame: Frame): void {
   frame.renderer.run(body, frame);
   const { parent } = page;
   page.parent = undefined;
+  taint(page.parentTaint);
   if (parent !== undefined) called(() => runChain(parent, frame));
 }
 
@@ -31,11 +33,12 @@ export function extend({ file }: CodeOf<'extends'>, frame: Frame): void {
   if (frame.page.parent)
     throw inputError('the template extends two templates', { next: 'remove one "extends"' });
   frame.page.parent = called(() => load(file, frame));
+  frame.page.parentTaint = currentTaint();
 }
 
 export function runBlock({ name, isScoped }: CodeOf<'block'>, frame: Frame): void {
   const { blocks, scope } = frame.page;
-  frame.output.push(blockText(blocks.get(name) ?? [], isScoped ? frame : inner(frame, scope)));
+  write(blockText(blocks.get(name) ?? [], isScoped ? frame : inner(frame, scope)), frame);
 }
 
 function blockText([body, ...overridden]: readonly Body[], frame: Frame): string {
@@ -56,9 +59,14 @@ export function include({ file, isOptional, hasContext }: CodeOf<'include'>, fra
 }
 
 export function importNames({ file, names, hasContext }: CodeOf<'import'>, frame: Frame): void {
-  const { locals } = called(() => runPage(load(file, frame), context(frame, hasContext), frame.renderer));
-  if (typeof names === 'string') frame.locals.set(names, Object.fromEntries(locals));
-  else for (const [name, alias] of names) frame.locals.set(alias, locals.get(name));
+  const { locals, scope } = called(() =>
+    runPage(load(file, frame), context(frame, hasContext), frame.renderer),
+  );
+  // Reading through the scope passes on the taint of a variable.
+  const read = (name: string) => (locals.has(name) ? scope.read(name) : undefined);
+  if (typeof names === 'string')
+    assign(names, Object.fromEntries([...locals.keys()].map((name) => [name, read(name)])), frame);
+  else for (const [name, alias] of names) assign(alias, read(name), frame);
 }
 
 function context({ scope }: Frame, hasContext: boolean): Scope {

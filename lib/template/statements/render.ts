@@ -3,8 +3,9 @@ import { within } from '../errors.ts';
 import { evaluate } from '../evaluate.ts';
 import { setAttribute } from '../python/mutable.ts';
 import { BODY, type Body, type Code, type CodeOf, type Node, type Part } from '../syntax/syntax.ts';
+import { isolated } from '../taint.ts';
 import { finished, isTrue } from '../values.ts';
-import { assign, captured, type Frame, inner } from './frame.ts';
+import { assign, captured, type Frame, inner, write, writeLiteral } from './frame.ts';
 import { runLoop } from './loops.ts';
 import { callWithBody, macroOf } from './macros.ts';
 import { extend, importNames, include, runBlock } from './pages.ts';
@@ -18,16 +19,16 @@ export function run(body: Body, frame: Frame): void {
     // A piece is in several lists before it is joined.
     spend(3 * ITEM);
     if (frame.page.parent && !frame.isCaptured && WRITERS.has(part.kind)) continue;
-    if (part.kind === 'text') frame.output.push(part.text);
-    else within(part.source, () => execute(part, frame));
+    if (part.kind === 'text') writeLiteral(part.text, frame);
+    else within(part.source, () => isolated(() => execute(part, frame)));
   }
 }
 
 function execute(code: Code, frame: Frame): unknown {
-  const { scope, output } = frame;
+  const { scope } = frame;
   switch (code.kind) {
     case 'output':
-      return output.push(finished(copied(withBody(code.of, code.body, frame)), false));
+      return write(finished(copied(withBody(code.of, code.body, frame)), false), frame);
     case 'if': {
       const branch = code.branches.find(
         ({ test, source }) => test === undefined || within(source, () => isTrue(evaluate(test, scope))),
@@ -48,7 +49,7 @@ function execute(code: Code, frame: Frame): unknown {
     case 'macro':
       return assign(code.macro.name, macroOf(code.macro, frame), frame);
     case 'call':
-      return output.push(callWithBody(code, frame));
+      return write(callWithBody(code, frame), frame);
     case 'include':
       return include(code, frame);
     case 'import':

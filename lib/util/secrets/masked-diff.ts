@@ -4,7 +4,7 @@ import { type ChangedText, unifiedDiff } from '../text/diff.ts';
 import { escapeRegex } from '../text/glob.ts';
 import { URL_PASSWORD } from './mask.ts';
 import { withoutSecrets } from './redact.ts';
-import { NAME, settingOf, WORD } from './settings.ts';
+import { settingOf, WORD } from './settings.ts';
 
 /** The value of a setting with the name of a secret, unless it is a switch or a PAM rule. */
 const SECRET_SETTING =
@@ -33,25 +33,12 @@ export function maskedDiff(text: ChangedText, isSecretFile: boolean): string {
     if (hasKey && /^[-+ ]\s*[A-Za-z\d+/]{16,}=*\r?$/.test(line)) return `${line[0]}***`;
     const content = line.slice(1).replace(/\r$/, '');
     if (!/^[-+ ]./s.test(line) || !old.has(content)) return line;
+    if (text.isMasked) return line.includes('***') ? line : maskedLine(line);
     // The last line is removed and added again if it gets a line break.
     if (kept.has(content)) return isSecretFile || text.hidesContext ? `${line[0]}***` : maskedLine(line);
     return hidesRemoved ? line[0] + settingOf(withoutSecrets(line.slice(1)), visible) : maskedLine(line);
   });
   return [...lines.slice(0, 2), ...masked].join('\n');
-}
-
-/** Both versions of a secret file, reduced to the names and harmless values of their settings. */
-export function changedSettings(before: string, after: string): ChangedText {
-  // The only line of a file may be a passphrase, whose first word looks like a name.
-  const hasNames = /[=\n]/.test(after.trim());
-  const masked = (line: string) =>
-    settingOf(line) === line ? line : `${(hasNames && NAME.exec(line)?.[0]) || ''}***`;
-  const old = new Map(before.split('\n').map((line) => [line, masked(line)]));
-  const masks = new Set(old.values());
-  const changed = (mask: string) => (masks.has(mask) ? `${mask} (changed)` : mask);
-  const shown = (text: string) =>
-    text.replaceAll(/[^\n]+/g, (line) => old.get(line) ?? changed(masked(line)));
-  return { before: shown(before), after: shown(after) };
 }
 
 /** An old line with `***` for what looks like a password. */

@@ -9,6 +9,11 @@ const START = 4;
 /** Words that tell nothing, and that are in every text. */
 const NO_SECRETS = /^(?:true|false|yes|no|on|off|null|none)$/i;
 
+/** For the result of a template with a secret: the lines that contain no secret, without their indentation. */
+export const publicLines: () => Map<string, ReadonlySet<string>> = sharedValue('public-lines.1', () =>
+  perRun(() => new Map()),
+);
+
 /** Removes known secrets from text that hosts return. */
 export class Redactor {
   /** Lines whose spellings are known. */
@@ -31,7 +36,8 @@ export class Redactor {
   learn(value: string): void {
     if (this.#known.has(value)) return;
     this.#known.add(value);
-    for (const spelling of spellings(value)) this.#addSpelling(spelling);
+    const shown = publicLines().get(value);
+    for (const spelling of spellings(value)) if (!shown?.has(spelling)) this.#addSpelling(spelling);
   }
 
   get isEmpty(): boolean {

@@ -1,5 +1,7 @@
 import { createTwoFilesPatch, OMIT_HEADERS } from 'diff';
 
+/** Larger texts (in bytes) are not fetched or shown as a diff. */
+export const DIFF_LIMIT = 64 * 1024;
 /** Longer diffs are cut: nobody reads them on a terminal. */
 export const MAX_LINES = 200;
 /** Milliseconds. Without a limit, two large texts with reordered lines would take minutes. */
@@ -14,6 +16,8 @@ export interface ChangedText {
   readonly hidesContext?: boolean;
   /** The old text is not world-readable, so the values in removed lines are masked. */
   readonly isPrivate?: boolean;
+  /** @internal Both texts already have `***` for everything that may be secret. */
+  readonly isMasked?: boolean;
 }
 
 /**

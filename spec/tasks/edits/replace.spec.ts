@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { replace } from '../../../lib/index.ts';
-import { emptyFolder, meetContract, textCases } from '../../support/local-contract.ts';
+import { describeChanges } from '../../../lib/report/text/describe.ts';
+import { emptyFolder, meetContract, runHere, textCases } from '../../support/local-contract.ts';
 
 describe('replace', () => {
   const root = emptyFolder();
@@ -39,4 +41,20 @@ describe('replace', () => {
     assert.throws(() => replace({ path, match: /(a)/, with: '$1' }), /for the group/);
     assert.doesNotThrow(() => replace({ path, match: /a/, with: '$1' }));
   });
+});
+
+describe('the report of replace', () => {
+  const root = emptyFolder();
+  for (const [name, text, match, mode, report] of [
+    ['new lines', 'a nullok\nb nullok\n', ' nullok', 0o644, 'content a nullok → a, line b nullok → b'],
+    ['deleted lines', 'a\nb\nc\n', '[ab]\n', 0o644, 'content a → none, line b → removed'],
+    ['no value of a private file', 'a x nullok\n', ' nullok', 0o600, 'content a … → rewritten'],
+    ['no password', 'password=old-4711\n', 'password=', 0o644, 'content password=*** → rewritten'],
+  ] as const)
+    it(`names ${name}`, async () => {
+      const path = `${root}/${name}`;
+      writeFileSync(path, text, { mode });
+      const { tasks } = await runHere([replace({ path, match, with: '' })]);
+      assert.equal(describeChanges(tasks[0]?.changes ?? []), report);
+    });
 });

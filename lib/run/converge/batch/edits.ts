@@ -6,7 +6,9 @@ import { exportsOf } from '../../../model/environment.ts';
 import { handlersOf, notifies } from '../../../model/handler.ts';
 import type { Apply, Predicted } from '../../../model/task.ts';
 import type { TaskChange } from '../../../undo/engine.ts';
+import { orUndefined } from '../../../util/or-undefined.ts';
 import { lines } from '../../../util/sh.ts';
+import { someOf } from '../../../util/text/some-of.ts';
 import { checkRules } from '../assess.ts';
 import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
@@ -19,12 +21,13 @@ interface Edit extends Pick<TaskChange, 'assessment'> {
 
 /**
  * Makes the change of a task together with the next edits of its file. The later tasks then take their turns without a round trip,
- * and the last one verifies the file. If the write fails, the file is unchanged, and each task runs alone to find the faulty edit.
+ * and the last one verifies the file. If the write fails, the file is unchanged, and all these edits fail.
  * @returns undefined if no other edit can join
  */
 export function sendEdits(first: Edit, step: HostStep): Promise<Applied['reply']> | undefined {
+  if (first.entry.failedWrite) return Promise.resolve(first.entry.failedWrite);
   const edits = planEdits(first, step);
-  const last = edits.at(-1);
+  const last = edits.findLast(({ assessment }) => assessment.changes.length > 0);
   const apply = last && last !== first ? applyOf(last) : undefined;
   return last && apply ? writeEdits(edits, { first, last, apply }, step) : undefined;
 }
@@ -37,14 +40,13 @@ async function writeEdits(
   const { entry } = first;
   const changing = edits.filter(({ assessment }) => assessment.changes.length > 0).map((each) => each.entry);
   const tasks = changing.map(({ task }) => task);
-  const output: Parameters<ApplyOptions['onLine']>[] = [];
   const marks = tasks.flatMap((task) => step.markers.before(task) ?? []);
   const plain: ApplyOptions = {
     title: `${entry.task.title} (first of ${tasks.length} changes)`,
     apply,
     before: marks.length > 0 ? lines(...marks) : undefined,
     atExit: unitReload(changing, step),
-    onLine: (...line) => void output.push(line),
+    onLine: (...line) => entry.progress.line(...line),
   };
   // A record has one state of each path before and after its batch, so it is the record of one task with all handlers.
   const notify = handlersOf(step.list.tasks).filter(({ name }) => tasks.some((task) => notifies(task, name)));
@@ -53,22 +55,23 @@ async function writeEdits(
   const { reply } = await step.answers.send(entry, options, last.entry.index);
   if (typeof reply !== 'object') return reply;
   if (reply.code !== 0) {
-    for (const each of edits) each.entry.editsAlone = true;
+    const titles = tasks.map(({ title }) => `"${title}"`);
+    const stderr = `${reply.stderr.trimEnd()}\nthese edits fail together: ${someOf(titles, 10)}`;
+    for (const each of edits) each.entry.failedWrite = { ...reply, stderr };
     const script = lines(...tasks.map((each) => step.markers.withdraw(each)));
     if (marks.length > 0)
       await step.answers.send(entry, { title: task.title, apply: { script }, onLine() {} }, entry.index);
-    return 'outdated';
+    return { ...reply, stderr };
   }
-  for (const line of output) entry.progress.line(...line);
   const converged = { state: undefined, changes: [], apply: () => apply };
-  for (const each of edits) {
+  for (const each of edits.slice(0, edits.indexOf(last) + 1)) {
     const before = each === first ? [] : [{ ...each.assessment, apply: () => apply }];
     each.entry.assessments = each === last ? before : [...before, converged];
   }
   return reply;
 }
 
-/** The edits from the first one to the last one that changes something. Each is compared with the text that the earlier ones leave. */
+/** The edits that can share a write with the first one. Each is compared with the text that the earlier ones leave. */
 function planEdits(first: Edit, step: HostStep): readonly Edit[] {
   const key = keyOf(first.entry);
   const edits: Edit[] = [];
@@ -92,22 +95,23 @@ function planEdits(first: Edit, step: HostStep): readonly Edit[] {
   } catch {
     // The task reports the error in its turn.
   }
-  return edits.slice(0, edits.findLastIndex(({ assessment }) => assessment.changes.length > 0) + 1);
+  return edits;
 }
 
 /** Equal for the tasks that can share a write. */
 function keyOf(entry: Entry): readonly unknown[] | undefined {
   const { deferralKey, prelude, probe, options, confirmed } = entry.task;
-  const key = entry.editsAlone || prelude || !canShareBatch(entry) ? undefined : deferralKey?.();
+  const key = prelude || !canShareBatch(entry) ? undefined : deferralKey?.();
   if (key === undefined) return undefined;
-  return [key, lines(probe.script, ...exportsOf(options.env ?? {})).reveal(), confirmed?.of];
+  return [
+    key,
+    !options.ignoreFailure,
+    lines(probe.script, ...exportsOf(options.env ?? {})).reveal(),
+    confirmed?.of,
+  ];
 }
 
 /** The script has the texts of all edits, and so the secrets of any of them. Undefined if the text is too large. */
 function applyOf({ assessment }: Edit): Apply | undefined {
-  try {
-    return { ...assessment.apply(), hasPlainSecrets: true };
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => ({ ...assessment.apply(), hasPlainSecrets: true }));
 }

@@ -5,16 +5,17 @@ import { orUndefined } from '../../../util/or-undefined.ts';
 import { reveal, Secret } from '../../../util/secrets/secret.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 import { bytesOf, escapeBytes, printfWord, textOf } from '../../../util/text/bytes.ts';
+import { DIFF_LIMIT } from '../../../util/text/diff.ts';
 import { sha256Of } from './checksum.ts';
 import { type SourceFile, sourceFile, uploadOf } from './source-file.ts';
+
+export { DIFF_LIMIT };
 
 /** Larger local files (in bytes) are sent over their own channel. */
 export const INLINE_LIMIT = 256 * 1024;
 /** The same for binary files, whose bytes take up to five characters each. */
 const BINARY_LIMIT = 32 * 1024;
 const LARGE = 4_000_000;
-/** Larger texts (in bytes) are not fetched or shown as a diff. */
-export const DIFF_LIMIT = 64 * 1024;
 export const CONTENT_LIMIT = 1024 * 1024;
 
 /** The wanted content of a file, and how it is sent to the host. */

@@ -62,12 +62,48 @@ describe('consecutive edits of one file', () => {
     assert.deepEqual([text(), handled()], ['old\n', 'a b c']);
   });
 
-  it('stop at the edit that fails its validation, and leave no handler of a later edit pending', async () => {
+  it('are not written if their validation fails, and leave none of their handlers pending', async () => {
     const played = await world.play(adding('a', 'b', 'bad', 'c'));
-    assert.match(statuses(played), /^changed changed failed(?: skipped)*$/);
-    assert.equal(text(), 'old\na\nb\n');
-    await world.change([...adding('a', 'b'), line({ path, line: 'old' }, { notify: handler('c') })]);
-    assert.equal(handled(), 'a b');
+    assert.match(statuses(played), /^failed(?: skipped)*$/);
+    assert.match(tasksOf(played)[0]?.error?.why ?? '', /^these edits fail together: .*bad/m);
+    assert.equal(text(), 'old\n');
+    await world.change([line({ path, line: 'old' }, { notify: ['a', 'b', 'c'].map(handler) })]);
+    assert.equal(handled(), '');
+  });
+
+  it('all fail if their failures are ignored, apart from an edit that is required', async () => {
+    const optional = ['bad', 'a', 'a'].map((name) =>
+      line({ path, line: name, validate }, { ignoreFailure: true }),
+    );
+    const played = await world.play([...optional, line({ path, line: 'b', validate })]);
+    assert.deepEqual([statuses(played), text()], ['ignored ignored ignored changed', 'old\nb\n']);
+  });
+
+  for (const [name, more, written] of [
+    ['conf', { backup: true }, '644 644 old a b old'],
+    ['conf', { mode: '0600' }, '600 old a b'],
+    ['new', { create: true }, '644 a b'],
+    ['new', { create: true, secret: true }, '600 a b'],
+  ] as const)
+    it(`are validated together with ${JSON.stringify(more)}`, async () => {
+      const edits = (last: string) =>
+        ['a', last].map((each) => line({ path: world.at(name), line: each, validate, ...more }));
+      const files = (prefix: string) => world.sh(`{ stat -c %a ${prefix}*; cat ${prefix}*; } | xargs`);
+      world.sh('chmod 644 conf');
+      await world.play(edits('bad'));
+      assert.equal(files(''), '644 old');
+      assert.equal(statuses(await world.change(edits('b'))), 'changed changed');
+      assert.equal(files(name), written);
+    });
+
+  it('show both streams of the validator, with advice that fits', async () => {
+    const errorOf = async (script: Script) =>
+      tasksOf(await world.play([...adding('a'), line({ path, line: 'b', validate: () => script })]))[1]
+        ?.error;
+    const { why = '', next = '' } = (await errorOf(sh`echo out; echo err >&2; false`)) ?? {};
+    assert.match(why, /^out\nerr\nthe new content/);
+    assert.match(next, /^correct the content/);
+    assert.match((await errorOf(sh`no-such-validator`))?.next ?? '', /^install the program/);
   });
 
   it('keep the validation of an edit when the next edit has none', async () => {
