@@ -274,7 +274,7 @@ mount --bind /root/drain ${tool}`,
     assert.match(await on('hadoop002', 'printf app-password | rabbitmqctl authenticate_user app'), /Success/);
     assert.match(
       await on('hadoop003', 'rabbitmqctl -q list_queues; rabbitmqctl -q list_policies'),
-      /bills[\s\S]*ha-all/,
+      /bills[\s\S]*ha-all\s/,
     );
     assertUnchanged(await restore());
   });
