@@ -8,11 +8,10 @@ groups(Store, Alive) ->
         ++ group(coordinator, rabbit_stream_coordinator, Alive).
 
 %% Maps each node to its registered names. A running member of a Raft group is a registered process.
+%% A node that does not answer is omitted, because the state of its members is unknown.
 registered(Nodes) ->
-    maps:from_list([{Node, case rpc:call(Node, erlang, registered, [], 5000) of
-                               Names when is_list(Names) -> maps:from_list(lists:zip(Names, Names));
-                               _ -> #{}
-                           end} || Node <- Nodes]).
+    maps:from_list([{Node, maps:from_list(lists:zip(Names, Names))}
+                    || Node <- Nodes, Names <- [rpc:call(Node, erlang, registered, [], 5000)], is_list(Names)]).
 
 %% Empty if no member runs. The leader is asked first, because a removed member may have an outdated list.
 group(Type, Process, Alive) ->

@@ -39,6 +39,7 @@ with_queues(List) ->
       running => Runs,
       clusterName => try true = IsUp, text(rabbit_nodes:cluster_name()) catch _:_ -> null end,
       up => Up,
+      unresponsive => [Node || IsUp, Node <- Up, not is_map_key(Node, Alive)],
       ram => cluster:ram(),
       store => Store,
       certificate => try text(proplists:get_value(certfile, application:get_env(rabbit, ssl_options, []), null))

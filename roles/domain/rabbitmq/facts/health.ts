@@ -33,6 +33,8 @@ export interface Health
   readonly erlang: string | null;
   readonly members: readonly string[];
   readonly up: readonly string[];
+  /** The nodes in `up` that did not answer. A cluster needs up to `net_ticktime` to notice that a node is gone. */
+  readonly unresponsive?: readonly string[];
   readonly store: 'mnesia' | 'khepri';
   /** As in `memory` on a node. The node is null for an alarm of the whole cluster. */
   readonly alarms: readonly { readonly what: string; readonly node: string | null }[];

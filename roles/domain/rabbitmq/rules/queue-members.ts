@@ -1,5 +1,5 @@
 import type { Health, QueueHealth } from '../facts/health.ts';
-import { hasMajority } from './raft.ts';
+import { hasMajority, servingNodes } from './raft.ts';
 
 /** The members of a queue if neither a policy nor an argument sets their number. The broker's default for new quorum queues. */
 const USUAL_MEMBERS = 3;
@@ -29,11 +29,9 @@ export function isTooSmall(queue: QueueHealth, nodes: number): boolean {
  * members and is left out.
  * @param only plan members only on this node
  */
-export function missingMembers(
-  { members, up, draining, queues }: Health,
-  only?: string,
-): readonly NewMember[] {
-  const nodes = up.filter((node) => !draining.includes(node) && (only === undefined || node === only));
+export function missingMembers(health: Health, only?: string): readonly NewMember[] {
+  const { members, up, queues } = health;
+  const nodes = servingNodes(health).filter((node) => only === undefined || node === only);
   return placeMembers(queues ?? [], nodes, (queue) => {
     const changeable = queue.leader !== null && up.includes(queue.leader) && hasMajority(queue);
     return changeable ? targetSize(queue, members.length) - queue.members.length : 0;

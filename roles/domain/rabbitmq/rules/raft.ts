@@ -29,9 +29,14 @@ export function hasMajority(
   return online.filter((node) => !without.includes(node)).length > members.length / 2;
 }
 
-/** The faults that are not explained by a node that is down or drained. */
+/** The nodes that can run members: they are up, answer, and are not drained. */
+export function servingNodes({ up, draining, unresponsive = [] }: Health): readonly string[] {
+  return up.filter((node) => !draining.includes(node) && !unresponsive.includes(node));
+}
+
+/** The faults that are not explained by a node that is down, unresponsive or drained. */
 export function memberFaults(health: Health, groups = groupsOf(health)): readonly MemberFault[] {
-  const serving = health.up.filter((node) => !health.draining.includes(node));
+  const serving = servingNodes(health);
   return groups.flatMap((group) => {
     const { type, members, online } = group;
     const faultOn = (node: string): MemberFault['fault'] | false => {

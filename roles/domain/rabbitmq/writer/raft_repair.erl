@@ -32,13 +32,11 @@ restore(#{<<"type">> := <<"quorum">>, <<"vhost">> := Vhost, <<"name">> := Name},
      || {ok, Queue} <- [rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name))],
         {Process, _} <- [amqqueue:get_pid(Queue)]].
 
-%% RabbitMQ 3.8 has only one Ra system.
+%% False only if the node confirms that the member does not run. The member of a node that has become
+%% unreachable may be intact, and must not be removed. RabbitMQ 3.8 has only one Ra system.
 restart(System, {Process, Node} = Member) ->
     try ra:restart_server(System, Member) catch error:undef -> ra:restart_server(Member) end,
-    case rpc:call(Node, erlang, whereis, [Process], 5000) of
-        undefined -> false;
-        Pid when is_pid(Pid) -> true
-    end.
+    rpc:call(Node, erlang, whereis, [Process], 5000) =/= undefined.
 
 %% The coordinator's leader adds and removes members by itself, but only about once a minute.
 resize(Tries) ->

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Health } from '../../../../../roles/domain/rabbitmq/facts/health.ts';
+import { missingMembers } from '../../../../../roles/domain/rabbitmq/rules/queue-members.ts';
 import { risksOfDrain, risksOfRestart } from '../../../../../roles/domain/rabbitmq/rules/safety.ts';
 import { membersRunning } from '../../../../../roles/domain/rabbitmq/tasks/members-running.ts';
 import { packed } from '../packed.ts';
@@ -32,6 +33,17 @@ describe('Raft groups', () => {
         'the stream coordinator on rabbit@c: missing',
         'quorum queue q on rabbit@b: stopped',
       ],
+    );
+  });
+
+  it('get no repair and no new member on a node that counts as up, but does not answer', () => {
+    const degraded = { ...coordinator([a, b, c], [a, b]), queues: [queue({ online: [a, b] })] };
+    assert.equal(repairs(degraded).length, 2);
+    assert.deepEqual(repairs({ ...degraded, unresponsive: [c] }), []);
+    const small = health({ queues: [queue({ members: [a], online: [a] })], unresponsive: [c] });
+    assert.deepEqual(
+      missingMembers(small).map(({ node }) => node),
+      [b],
     );
   });
 
