@@ -36,6 +36,7 @@ import { install } from './parts/install.mjs';
 import { latency, rounds as latencyRounds } from './parts/latency.mjs';
 import { manyHosts, rounds as manyHostsRounds, someHosts } from './parts/many-hosts.mjs';
 import { queueCluster, queues } from './parts/queues.mjs';
+import { rollingRestart } from './parts/rolling-restart.mjs';
 import { size } from './parts/size.mjs';
 import { loading, loadingRounds, startUp, versionRounds } from './parts/start-up.mjs';
 import { webapp } from './parts/webapp.mjs';
@@ -56,6 +57,7 @@ const parts = {
   floor: { measure: againstFloor, rounds: 9, lab: true, clusters: true },
   'floor-far': { measure: (bench) => againstFloor(bench, 50), rounds: 3, lab: true, clusters: true },
   converged: { measure: converged, rounds: convergedRounds, peer: true, lab: true, clusters: true },
+  'rolling-restart': { measure: rollingRestart, rounds: 3, lab: true },
   webapp: { measure: webapp, rounds: 3, peer: true, lab: true },
   latency: { measure: latency, rounds: latencyRounds, lab: true },
   'ad-hoc': { measure: adHoc, rounds: adHocRounds, lab: true },
