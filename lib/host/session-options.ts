@@ -1,5 +1,5 @@
 import type { Reply } from '../model/fact.ts';
-import type { Transfer } from '../model/results/events.ts';
+import type { Listener, Transfer } from '../model/results/events.ts';
 import type { Apply } from '../model/task.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
@@ -99,6 +99,8 @@ export interface SessionOptions {
   readonly reconnectSeconds?: number;
   /** What to do when another run is changing the host. Default: refuse. */
   readonly patience?: Patience | undefined;
+  /** Receives the `slow-query` events. */
+  readonly onSlowQuery?: Listener | undefined;
   /** Called with a text for the user when a change waits for another run, or the host weakens a guarantee. */
   readonly onWait?: ((text: string) => void) | undefined;
   /** Awaited before each change, when the run has the lease. */

@@ -3,6 +3,7 @@ import type { Connection } from '../connection/connection.ts';
 import { isLoss } from '../connection/renewable.ts';
 import { identifyChange } from '../model/change-identity.ts';
 import type { Probe, Reply } from '../model/fact.ts';
+import type { Listener } from '../model/results/events.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import { AnswerCache, type CacheView } from './answer-cache.ts';
@@ -17,6 +18,7 @@ import { type Answer, type Cut, cutIn, Look } from './look.ts';
 import { type PollOptions, poll } from './poll.ts';
 import type { Applied, ApplyOptions, ExecOptions, RelayOptions, SessionOptions } from './session-options.ts';
 import type { OnLine } from './shell/frame.ts';
+import { reportIfSlow } from './slow-query.ts';
 import { claimFolder, type Delivery, type UploadFolder } from './upload-folder.ts';
 
 /** Default time limit of one look, in seconds. */
@@ -55,6 +57,7 @@ export class HostSession {
   readonly #waiting = new Set<Request>();
   readonly #renew: SessionOptions['renew'];
   readonly #onScript: SessionOptions['onScript'];
+  readonly #onSlowQuery: Listener;
   readonly #resetConnection: () => void;
   #changeCount = 0;
   #lastReceipt: Receipt | undefined;
@@ -80,6 +83,7 @@ export class HostSession {
       reconnectSeconds = 0,
       patience = 'refuse',
       onWait = () => {},
+      onSlowQuery = () => {},
       beforeChange,
       isPosixOnly = false,
     }: SessionOptions = {},
@@ -112,6 +116,7 @@ export class HostSession {
     this.#changes = new HostChanges(this.#batches, { host: name, patience, onWait, shared, beforeChange });
     this.#renew = renew;
     this.#onScript = onScript;
+    this.#onSlowQuery = onSlowQuery;
     this.#resetConnection = resetConnection;
   }
 
@@ -150,7 +155,7 @@ export class HostSession {
     if (known.isCached) return known.answers;
     const request = { probes, seconds, fresh, isSpeculative };
     this.#waiting.add(request);
-    return this.#batches.inTurn(async () => {
+    const answers = this.#batches.inTurn(async () => {
       // Another batch may have brought the answers in the meantime.
       let left = new Look(probes, cached);
       try {
@@ -169,6 +174,7 @@ export class HostSession {
       await store(async () => look.read(await this.#batches.send(look.parts, seconds)));
       return look.answers.slice(0, probes.length);
     });
+    return isSpeculative ? answers : reportIfSlow(answers, probes, this.name, this.#onSlowQuery);
   }
 
   /**

@@ -14,9 +14,24 @@ export function longChanges(plays: readonly PlayState[], now: number): readonly 
     .flatMap(({ applying }) => [...applying.values()])
     .filter(({ since }) => now - since >= LONG_MS)
     .sort((a, b) => a.since - b.since);
-  const lines = found
-    .slice(0, MAX_LONG)
-    .map(({ ref, since }) => `still running: ${describeRef(ref)} (${elapsed(now - since)})`);
-  const more = found.length - lines.length;
-  return more > 0 ? [...lines, `still running: ${more} more`] : lines;
+  return linesOf(
+    'still running',
+    found.map(({ ref, since }) => [describeRef(ref), since]),
+    now,
+  );
+}
+
+/** A line for each slow query. @param queries the start time of each query, by its description */
+export function longQueries(queries: ReadonlyMap<string, number>, now: number): readonly string[] {
+  return linesOf('waiting for', [...queries], now);
+}
+
+function linesOf(
+  label: string,
+  all: readonly (readonly [text: string, since: number])[],
+  now: number,
+): readonly string[] {
+  const lines = all.slice(0, MAX_LONG).map(([text, since]) => `${label}: ${text} (${elapsed(now - since)})`);
+  const more = all.length - lines.length;
+  return more > 0 ? [...lines, `${label}: ${more} more`] : lines;
 }

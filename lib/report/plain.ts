@@ -1,5 +1,5 @@
 import type { EventError, RunEvent, TaskRef } from '../model/results/events.ts';
-import { LONG_MS, longChanges } from './long-changes.ts';
+import { LONG_MS, longChanges, longQueries } from './long-changes.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
 import { recapText } from './recap.ts';
 import { countTasks, isQuiet, type TaskEvent } from './state.ts';
@@ -154,9 +154,9 @@ class PlainLines {
     }
   }
 
-  /** See {@link longChanges}. */
+  /** See {@link longChanges} and {@link longQueries}. */
   long(now: number): readonly string[] {
-    return longChanges(this.#tracker.plays, now);
+    return [...longChanges(this.#tracker.plays, now), ...longQueries(this.#tracker.slowQueries, now)];
   }
 
   /** The name of the play, for a line that is not below its own title: the lines of plays that run side by side are mixed. */

@@ -11,7 +11,7 @@ import {
   type RoleState,
   taskError,
 } from './state.ts';
-import { outputLine } from './text/text.ts';
+import { oneLine, outputLine } from './text/text.ts';
 
 /** How many lines of a running apply's output are kept per host. */
 const TAIL_LINES = 4;
@@ -30,6 +30,8 @@ export class Tracker {
   readonly stops: EventOf<'gate'>[] = [];
   /** The last warning of each host that has not continued since then, such as why it waits. */
   readonly notices = new Map<string, string>();
+  /** The slow queries that have not ended, with their start times (milliseconds). The key is the text for the user. */
+  readonly slowQueries = new Map<string, number>();
   /** The reports of roles and the reasons of failed gates, in order. */
   readonly reports: { readonly title: string; readonly text: string }[] = [];
   recap: RecapEvent | undefined;
@@ -58,6 +60,9 @@ export class Tracker {
       case 'warning':
         this.warnings.push(event);
         if (event.host !== undefined) this.notices.set(event.host, event.text);
+        return;
+      case 'slow-query':
+        this.#trackQuery(event, now);
         return;
       case 'report':
         this.reports.push(event);
@@ -134,6 +139,12 @@ export class Tracker {
   /** The names of the plays that are running. */
   get running(): readonly string[] {
     return this.plays.filter(isRunning).map(({ play }) => play);
+  }
+
+  #trackQuery({ host, fact, durationMs, hasEnded }: EventOf<'slow-query'>, now: number): void {
+    const text = `${host} | ${oneLine(fact)}`;
+    if (hasEnded) this.slowQueries.delete(text);
+    else this.slowQueries.set(text, now - durationMs);
   }
 
   #startPlay({ play: name, hosts }: EventOf<'play'>, now: number): void {

@@ -119,6 +119,14 @@ export type RunEvent =
   | { readonly type: 'connecting'; readonly host: string }
   | { readonly type: 'connected'; readonly host: string; readonly durationMs: number }
   | { readonly type: 'unreachable'; readonly host: string; readonly error: EventError }
+  /** A host has not answered a query for ten seconds. The event is repeated with `hasEnded` when the query ends. */
+  | {
+      readonly type: 'slow-query';
+      readonly host: string;
+      readonly fact: string;
+      readonly durationMs: number;
+      readonly hasEnded: boolean;
+    }
   /** A gate was checked. It holds if `reasons` is empty. */
   | {
       readonly type: 'gate';
@@ -197,7 +205,7 @@ export type RunEvent =
       readonly dependsOn?: readonly string[] | undefined;
       /** When a plan is applied: the plan could not predict this change. */
       readonly unplanned?: boolean | undefined;
-      /** In check mode: the task only prepares or ends another task's change. Text output lists it only with `-v`. */
+      /** The task only prepares or ends another task's change. Text output lists it only with `-v`. */
       readonly auxiliary?: boolean | undefined;
       /** With the option `basis`, for `would change`. */
       readonly basis?: Basis | undefined;

@@ -1,3 +1,4 @@
+import { longQueries } from '../long-changes.ts';
 import { countTasks, type HostState, hasFailed, hostTasks, isRunning, type PlayState } from '../state.ts';
 import { describeCounts } from '../text/describe.ts';
 import { elapsed, oneLine, plural } from '../text/text.ts';
@@ -60,13 +61,12 @@ export function frame(context: DrawContext, height: number): ReadonlyMap<PlaySta
 }
 
 /** Why a host waits, for example for another run. With several hosts, only one of them. */
-export function noticeLines({ tracker, paint }: DrawContext, columns: number): readonly string[] {
-  const [first] = tracker.notices;
-  if (first === undefined) return [];
-  const [host, text] = first;
+export function noticeLines({ tracker, paint, now }: DrawContext, columns: number): readonly string[] {
+  const [notice] = tracker.notices;
+  const text = longQueries(tracker.slowQueries, now)[0] ?? notice?.join(': ');
+  if (text === undefined) return [];
   const width = Math.max(20, columns - INDENT);
-  const wrapped =
-    oneLine(`${host}: ${text}`).match(new RegExp(`.{1,${width}}(?: |$)|.{${width}}`, 'g')) ?? [];
+  const wrapped = oneLine(text).match(new RegExp(`.{1,${width}}(?: |$)|.{${width}}`, 'g')) ?? [];
   return wrapped.slice(0, NOTICE_LINES).map((line) => paint('yellow', line.trimEnd()));
 }
 

@@ -101,7 +101,7 @@ export class Merge {
       const name = `${event.type} ${event.host}`;
       if (!this.#once.has(name)) this.emit(event);
       this.#once.set(name, part);
-    } else if (event.type === 'script') this.emit(event);
+    } else if (event.type === 'script' || event.type === 'slow-query') this.emit(event);
     else if ('id' in event) this.#showOfTask(event, part, open);
     else {
       // A later attempt knows that a host has failed or a gate has not held, but not why.

@@ -250,6 +250,7 @@ export class Pool {
         pendingTimers(customStore(run.undo), warn('rollback-timer')),
       ),
       onWait: warn('host-lease'),
+      onSlowQuery: emit,
       isPosixOnly: isPosixOnly(host, run),
       beforeChange,
     });
