@@ -387,7 +387,7 @@ export interface Task {
    * A run that stops in between shows the warning.
    */
   readonly temporary?: { readonly id: string; readonly warning?: string };
-  /** @internal The task only prepares or ends another task's change, so check mode lists it only with `-v`. */
+  /** @internal The task only prepares or ends another task's change, so text output lists it only with `-v`. */
   readonly isAuxiliary?: boolean;
   /** @internal From `withResult`: returns the tasks that run next. */
   continuation?(result: ScriptResult): unknown;

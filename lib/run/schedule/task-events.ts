@@ -49,7 +49,7 @@ export function taskEvents(
         type: 'task',
         ...ref(),
         ...result,
-        ...(options.check && task.isAuxiliary && !error && { auxiliary: true }),
+        ...(task.isAuxiliary && !error && { auxiliary: true }),
       });
       if (isHandlerTask(task)) current = undefined;
     },

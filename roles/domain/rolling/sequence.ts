@@ -26,15 +26,19 @@ export function rollingSequence(phases: Phases): readonly Task[] {
 }
 
 /**
- * The sequence around a restart. Check mode lists only the tasks of the restart itself.
+ * The sequence around a restart. Without `-v`, text output lists only the restart, a rollback, and the tasks that the phases mark.
  * @param phasesAround returns the phases that contain these tasks
  */
 export function restartSequence(
   restart: readonly Task[],
   phasesAround: (change: readonly Task[]) => Phases,
 ): readonly Task[] {
-  const change = restart.map((task) => ({ ...task, isAuxiliary: false }));
-  return rollingSequence(phasesAround(change)).map((task) => ({ isAuxiliary: true, ...task }));
+  const listed = (tasks: readonly Task[] = []) => tasks.map((task) => ({ ...task, isAuxiliary: false }));
+  const phases = phasesAround(listed(restart));
+  return rollingSequence({ ...phases, rollback: listed(phases.rollback) }).map((task) => ({
+    isAuxiliary: true,
+    ...task,
+  }));
 }
 
 /** The first half of the sequence. */

@@ -1,11 +1,14 @@
 import { type Script, sh } from '../../../../lib/index.ts';
 import { compareVersions } from '../../versions.ts';
-import { brokerWord } from '../erlang/writer.ts';
+import { brokerWord, brokerWriter } from '../erlang/writer.ts';
 import { writer } from '../writer/writer.ts';
 
 /** Prints whether the broker is in maintenance mode: `on` or `off`; `none` if it has no such mode or does not answer. */
 export const maintenanceMode: Script = sh`${brokerWord<[]>('words:maintenance')()}
 case $answer in true) echo on ;; false) echo off ;; *) echo none ;; esac`;
+
+/** Starts maintenance mode. If the direct call fails, RabbitMQ's slower tool repeats it, and explains a second failure. */
+export const enterMaintenance: Script = sh`( ${brokerWriter<[]>('maintenance:drain')()} ) || ${writer.drain()}`;
 
 /** Ends maintenance mode if the broker is in it. */
 export const leaveMaintenance: Script = sh`if [ "$( ${maintenanceMode} )" = on ]; then

@@ -1,5 +1,5 @@
 import { type Script, sh } from '../../../../lib/index.ts';
-import { brokerWriter } from '../erlang/writer.ts';
+import { brokerWord, brokerWriter } from '../erlang/writer.ts';
 import type { Named, Policy } from '../facts/entities.ts';
 import { tool } from '../scripts/commands.ts';
 import { findBroker } from '../scripts/process.ts';
@@ -42,6 +42,7 @@ function pluginsTool(verb: string, names: readonly string[], isForeign: boolean)
 }
 
 const PUBLIC = { isPublic: true };
+const applicationState = brokerWord<[]>('cluster:state');
 const ctl = commandsOf('rabbitmqctl');
 const queues = commandsOf('rabbitmq-queues');
 const streams = commandsOf('rabbitmq-streams');
@@ -72,7 +73,14 @@ export const writer = {
   startApp: () => ctl('start_app'),
   stopApp: () => ctl('stop_app'),
   shutdown: () => ctl('shutdown'),
-  awaitStartup: (seconds: number, on?: string) => ctl('await_startup', [], { timeout: seconds, node: on }),
+  /** `systemctl start` and `start_app` return after the boot, so the tool is rarely needed for the host's own broker. */
+  awaitStartup(seconds: number, on?: string): Script {
+    const wait = ctl('await_startup', [], { timeout: seconds, node: on });
+    return on === undefined
+      ? sh`{ ( ${applicationState()}
+[ "$answer" = running ] ) || ${wait}; }`
+      : wait;
+  },
   /**
    * Starts maintenance mode: the broker closes its clients' connections and transfers its queue leaders. Before 4.2.9 and
    * 4.3.3, a slow channel or federation link can fail the first call with exit code 69.

@@ -14,7 +14,7 @@ import { isRunning, parseSnapshot, type Snapshot, snapshotScript } from '../../r
 import { forgetOutdated } from '../../rabbitmq/rollback/previous-settings.ts';
 import { restartUnit, startUnit, stopUnit } from '../../rabbitmq/scripts/boot.ts';
 import { BROKER_SERVICE, underLock } from '../../rabbitmq/scripts/commands.ts';
-import { leaveMaintenance, maintenanceMode } from '../../rabbitmq/scripts/maintenance.ts';
+import { enterMaintenance, leaveMaintenance, maintenanceMode } from '../../rabbitmq/scripts/maintenance.ts';
 import { writer } from '../../rabbitmq/writer/writer.ts';
 import { serverBehind } from './server.ts';
 
@@ -66,7 +66,7 @@ export const maintenance: Component = {
   id: 'maintenance',
   title: "the broker's clients (maintenance mode)",
   probe: sh`case $( ${maintenanceMode} ) in on) echo out ;; off) echo in ;; *) echo none ;; esac`,
-  remove: writer.drain(),
+  remove: enterMaintenance,
   // A restart also ends maintenance mode, and a stopped broker has none.
   restore: leaveMaintenance,
 };

@@ -63,6 +63,8 @@ export function brokerPhases(host: HostView, survey: Survey, turn: Turn): Phases
   const routes = survey.routes.filter(({ broker }) => broker.name === host.name);
   const unused = settings?.isUntried ? [] : routes.filter(({ fault }) => fault !== undefined);
   const [revive, commit] = [putBack(components.maintenance), [components.removeRecord]];
+  // A real run also lists when the broker stops and starts to serve clients.
+  const listed = survey.context.check ? {} : { isAuxiliary: false };
   const resume = (without: readonly Tried[]) => resumeTasks(host, survey, components, without);
   return {
     check: [
@@ -74,9 +76,9 @@ export function brokerPhases(host: HostView, survey: Survey, turn: Turn): Phases
       ...vipsHandedOver(host, survey, components.keepalived),
       ...controlled(survey.proxies).map((on) => takeOut(components.server(on), { on })),
       deadLettersHandedOver(),
-      takeOut(components.maintenance, { timeLimit: 300 }),
+      { ...takeOut(components.maintenance, { timeLimit: 300 }), ...listed },
     ],
-    change: [...change, revive],
+    change: [...change, { ...revive, ...listed }],
     verify: clientTests(host, survey, routes),
     resume: resume(routes.filter(isLagging)),
     rollback: settings

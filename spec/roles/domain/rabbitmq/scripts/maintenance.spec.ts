@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import {
+  enterMaintenance,
   leaveMaintenance,
   maintenanceMode,
 } from '../../../../../roles/domain/rabbitmq/scripts/maintenance.ts';
@@ -41,6 +42,16 @@ inEveryShell("a broker's maintenance mode", (box) => {
     assert.equal(await mode(), 'none');
     broker(undefined, 'TSPLAY=true:END', 'inactive');
     assert.equal(await mode(), 'none');
+  });
+
+  it('is started by the slower tool only if the direct call fails', async () => {
+    const enter = () => box().run(enterMaintenance, { setE: true });
+    broker('{ok, ts_play_done}');
+    assert.equal((await enter()).code, 0);
+    broker('{ok, "TS-PLAY FAILED: timeout"}', 'drained');
+    assert.equal((await enter()).stdout, 'drained');
+    broker('{ok, "TS-PLAY FAILED: timeout"}');
+    assert.equal((await enter()).code, 1);
   });
 
   it('is ended only when it is on', async () => {

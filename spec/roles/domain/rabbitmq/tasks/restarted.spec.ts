@@ -41,13 +41,14 @@ inEveryShell('the restart for a changed configuration', (box) => {
     writeFileSync(box().path('conf'), '');
     box().standIn('runuser');
     box().standIn('sleep');
+    box().standIn('erl_call', 'echo TSPLAY=booting:END');
     const { script } = (await look(box(), task())).apply();
     box().calls();
     assert.equal((await box().run(script, { setE: true })).code, 0);
     const commands = box()
       .calls()
       .map((call) => call.join(' '))
-      .filter((call) => !/^(sleep|hostname|systemctl show|systemctl is-active)/.test(call))
+      .filter((call) => !/^(sleep|erl_call|hostname|systemctl show|systemctl is-active)/.test(call))
       .map((call) => call.replace(/^runuser .*\/bin\//, ''));
     assert.deepEqual(commands, [
       'systemctl daemon-reload',

@@ -23,6 +23,18 @@ inEveryShell("the writer's commands", (box) => {
   }
   beforeEach(() => box().standIn('runuser'));
 
+  it('start no tool to wait for a broker that has booted', async () => {
+    box().standIn('runuser', 'exit 75');
+    for (const [state, code] of [
+      ['running', 0],
+      ['booting', 75],
+      ['idle', 75],
+    ] as const) {
+      box().standIn('erl_call', `echo '{ok, "TSPLAY=${state}:END"}'`);
+      assert.equal((await box().run(lines(writer.awaitStartup(5), sh`:`), { setE: true })).code, code, state);
+    }
+  });
+
   it('repeat a drain once after exit code 69', async () => {
     box().standIn('runuser', '[ -e @ROOT@/tried ] || { : >@ROOT@/tried; exit 69; }');
     assert.equal((await box().run(writer.drain(), { setE: true })).code, 0);

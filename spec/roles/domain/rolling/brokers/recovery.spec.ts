@@ -214,15 +214,20 @@ describe('the restarts of a role', () => {
     }
   });
 
-  it('are listed in a dry run without the tasks around them', async () => {
+  it('are listed in a dry run alone, and in a real run with maintenance mode', async () => {
     const step = rollingStep({
       proxyGroup: 'proxies',
       due: async () => WANTS,
       action: () => [debug('', { title: 'upgrade' })],
       after: [debug('')],
     });
-    assert.deepEqual(titlesOf((await cluster().tasksOf(step)).filter(({ isAuxiliary }) => !isAuxiliary)), [
+    const listed = async (check: boolean) =>
+      titlesOf((await cluster({}, { check }).tasksOf(step)).filter(({ isAuxiliary }) => !isAuxiliary));
+    assert.deepEqual(await listed(true), ['upgrade']);
+    assert.deepEqual(await listed(false), [
+      "take out the broker's clients (maintenance mode)",
       'upgrade',
+      "put back the broker's clients (maintenance mode)",
     ]);
   });
 });
