@@ -82,6 +82,7 @@ export const TIERS = {
   'spec/run/support/table.spec.ts': { tier: 'full', ci: ['about state and'] },
   'spec/tasks/': 'quick',
   'spec/tasks/compose/scripts.spec.ts': 'ci',
+  'spec/tasks/guesses.spec.ts': { tier: 'ci', full: ['extracts the next archive'] },
   'spec/tasks/cron/cron.spec.ts': 'ci',
   'spec/tasks/files/file.spec.ts': { tier: 'quick', ci: ['sets owner and group', 'under busybox sh'] },
   'spec/tasks/git/git.spec.ts': {

@@ -12,6 +12,7 @@ import { allVariables, MAIN_ROLES, roleIndex, roleReadme, shippedFolders } from 
 import { argumentShapes, optionShapes } from './shapes.mjs';
 import { supportTable } from './support-table.mjs';
 import { taskReference } from './task-reference.mjs';
+import { warningTables } from './warning-tables.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const checkOnly = process.argv.includes('--check');
@@ -33,6 +34,7 @@ put(SUPPORT, withRecordedRuns(read(SUPPORT), JSON.parse(read('spec/last-runs.jso
 if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
   await prepareClone({ specs: true });
   putTable('docs/reference/task-kinds.md', 'support', await supportTable(root));
+  putTable('docs/reference/warnings.md', 'warnings', await warningTables(root));
   for (const folder of shippedFolders(root))
     if (!MAIN_ROLES.includes(folder.name)) put(`${folder.path}/README.md`, await roleReadme(root, folder));
   putTable('docs/reference/variables.md', 'variables', await allVariables(root));

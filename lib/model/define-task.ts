@@ -4,6 +4,7 @@ import { callerFolder } from '../util/stack.ts';
 import type { Checked } from './arguments/check.ts';
 import { containsPlainSecrets, recordRevealedSecrets } from './arguments/plain-secrets.ts';
 import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments.ts';
+import { unlistedExitCode } from './fact-failure.ts';
 import { NO_RUN, renewable, renewed, wouldWait } from './flow/renewal.ts';
 import { localPath } from './local-path.ts';
 import { askingFor, checkPrograms } from './programs.ts';
@@ -113,7 +114,11 @@ export function defineTask<Want, State>(
           want: args.revealed.length === 0 ? written : want,
           state,
           changes,
-          ...(type.warnings && withRules((rule) => type.warnings?.(state, want, rule))),
+          ...((type.warnings || fact.exitCodes) &&
+            withRules((rule) => [
+              ...rule('failed-fact', unlistedExitCode(fact, reply)),
+              ...(type.warnings?.(state, want, rule) ?? []),
+            ])),
           ...(type.dependsOn && {
             dependsOn: pending.filter((each) => type.dependsOn?.(each, want, state)).map(({ task }) => task),
           }),

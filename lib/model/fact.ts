@@ -36,6 +36,11 @@ export interface Fact<T> extends Probe {
   readonly fresh?: boolean | undefined;
   /** Seconds for which a step or a gate waits for it. Default: 60. */
   readonly timeLimit?: number | undefined;
+  /**
+   * The exit codes other than 0 that are not a failure, such as `[1]` for `grep`. Any other code causes the warning `failed-fact`.
+   * Default: all codes if `parse` reads `code` or the fact is the state of a task, and otherwise none.
+   */
+  readonly exitCodes?: readonly number[] | undefined;
   /** Parses the output. Throws an Error if it can't. */
   parse(reply: Reply): T;
 }

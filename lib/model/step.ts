@@ -35,9 +35,13 @@ export interface StepContext<V, Hosts = readonly HostView[]> extends HandoffCont
   /**
    * Reads a fact from hosts in parallel, also from those outside the play. The result maps host names to values, in the order of
    * `hosts`. If a host can't be read, it is missing from the result, with the warning `incomplete-query`; a host of the
-   * play is also removed from the play.
+   * play is also removed from the play. `allow` removes that warning for this query.
    */
-  query<T>(hosts: readonly { readonly name: string }[], fact: Fact<T>): Promise<ReadonlyMap<string, T>>;
+  query<T>(
+    hosts: readonly { readonly name: string }[],
+    fact: Fact<T>,
+    options?: { readonly allow?: readonly 'incomplete-query'[] | undefined },
+  ): Promise<ReadonlyMap<string, T>>;
   /** Copies a file from a host to the controller and returns its hex sha256. An interrupted copy leaves no partial file. */
   download(host: { readonly name: string }, path: string, to: string): Promise<string>;
   /** A directory on the controller that is kept between runs. */

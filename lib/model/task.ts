@@ -98,7 +98,7 @@ export interface Apply {
 }
 
 /** @internal Additional changes that a script has made, and its warnings. */
-export interface ApplyReport {
+export interface ApplyReport extends Pick<Assessment, 'rules'> {
   readonly changes: readonly Change[];
   readonly warnings: readonly string[];
 }

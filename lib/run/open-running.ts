@@ -1,7 +1,7 @@
 import PQueue from 'p-queue';
 import { makeAuthor } from '../host/lease/apply-record.ts';
 import type { Listener, RunEvent } from '../model/results/events.ts';
-import { unsetSecretWarnings } from '../model/vars/unset-secret.ts';
+import { reportReads } from '../model/vars/read-rules.ts';
 import { orAborted } from '../util/abort.ts';
 import { getOrInsert } from '../util/get-or-insert.ts';
 import { orInterrupted } from '../util/interrupt.ts';
@@ -44,7 +44,7 @@ export function runEvent(prepared: PreparedRun): RunEvent {
 export async function closeRunning(running: Running): Promise<void> {
   try {
     running.pool.orphans.warn(running.emit);
-    for (const text of unsetSecretWarnings()) running.emit({ type: 'warning', code: 'unset-secret', text });
+    reportReads((text, code) => running.emit({ type: 'warning', code, text }));
     if (running.loginRisks.size > 0 && !running.options.signal?.aborted)
       await (await import('./schedule/hosts/lock-outs.ts')).warnOfLockOuts(running);
   } finally {

@@ -75,7 +75,7 @@ export class PlayError extends Error {
   override readonly name = 'PlayError';
   readonly kind: Kind;
   /** Missing only in an error from a copy of ts-play before 0.2.2. */
-  readonly code?: ErrorCode | undefined;
+  declare readonly code?: ErrorCode | undefined;
   readonly what: string;
   readonly where: Place;
   readonly why: string | undefined;
@@ -88,7 +88,8 @@ export class PlayError extends Error {
   constructor(trouble: Trouble) {
     super(trouble.what, trouble.cause === undefined ? undefined : { cause: trouble.cause });
     this.kind = trouble.kind;
-    this.code = trouble.code ?? trouble.kind;
+    // A subclass may define `code` as a getter.
+    if (!Reflect.has(this, 'code')) this.code = trouble.code ?? trouble.kind;
     this.what = trouble.what;
     this.where = trouble.where ?? {};
     this.why = trouble.why;
@@ -108,7 +109,7 @@ export class PlayError extends Error {
     return {
       kind: this.kind,
       // The default must follow the kind of the new error.
-      ...(this.code !== this.kind && { code: this.code }),
+      ...(this.code !== this.kind && typeof this.code === 'string' && { code: this.code }),
       what: this.what,
       where: this.where,
       why: this.why,
@@ -192,7 +193,9 @@ export function sourceLine({ kind, where }: PlayError): string | undefined {
  * Formats an error for display, with its location, cause and advice. For a mistake in a file, the line of the file is
  * shown with a caret. Its `others` follow, and then their number.
  */
-export function formatError(error: PlayError): string {
+export function formatError(given: PlayError | Omit<PlayError, 'code'>): string {
+  // A subclass may have a code of another type.
+  const error: PlayError = given;
   const all = errorsIn(error);
   if (all.length === 1) return formatOne(error);
   const cut = all.length > MOST_ERRORS ? `; the first ${MOST_ERRORS} are shown` : '';

@@ -1,3 +1,5 @@
+import { hasPlainPrototype } from './absent-reads.ts';
+
 /** Ends the comparison of data that contains itself. */
 const MAX_DEPTH = 12;
 
@@ -18,7 +20,7 @@ function partsOf(value: unknown): readonly unknown[] | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   if (Array.isArray(value)) return value;
   if (value instanceof Map || value instanceof Set) return [...value.keys(), ...value.values()];
-  if (Object.getPrototypeOf(value) !== Object.prototype) return undefined;
+  if (!hasPlainPrototype(value)) return undefined;
   // The getters of variables would evaluate their templates.
   const slots = Object.values(Object.getOwnPropertyDescriptors(value));
   return [...Object.keys(value), ...slots.map((slot) => slot.get ?? slot.value)];

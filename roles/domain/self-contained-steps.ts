@@ -1,13 +1,13 @@
 import { playSteps, type RoleUse, type StrictCode } from '../../lib/index.ts';
 
 /**
- * The cluster's roles and gates judge missing answers themselves: a broker may be down or outside `--limit`. They also accept
+ * The cluster's roles and gates judge missing answers and failed scripts themselves: a broker may be down or outside `--limit`. They also accept
  * missing groups, as in a cluster without proxies, and validate the groups that they need.
  */
-export const PARTIAL_CLUSTER: readonly StrictCode[] = ['incomplete-query', 'unknown-group'];
+export const PARTIAL_CLUSTER: readonly StrictCode[] = ['incomplete-query', 'unknown-group', 'failed-fact'];
 
-/** The options that all roles and operations of the cluster have. */
-export const CLUSTER_ROLE = { selfContained: true, allow: PARTIAL_CLUSTER } as const;
+/** The options that all roles and operations of the cluster have. Their files with secrets all have a mode. */
+export const CLUSTER_ROLE = { selfContained: true, allow: [...PARTIAL_CLUSTER, 'guessed-mode'] } as const;
 
 /** `playSteps` with the options of the cluster's roles. */
 export function selfContainedSteps(name: string, steps: Parameters<typeof playSteps>[1]): RoleUse {

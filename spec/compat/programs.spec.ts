@@ -56,6 +56,10 @@ describe('code that was written for a release', function () {
     assert.equal(tool('typescript/bin/tsc'), '');
   });
 
+  it('the program of subclasses with their own error codes runs', () => {
+    assert.equal(tool('jiti/lib/jiti-cli.mjs', 'error-subclasses.ts'), '');
+  });
+
   for (const release of RELEASES) {
     it(`the program of ${release} runs`, () => {
       assert.equal(tool('jiti/lib/jiti-cli.mjs', `${release}/program.ts`), 'done\n');

@@ -9,6 +9,7 @@ import {
   loadInventory,
   type Play,
   parseExtraVars,
+  playSteps,
   type RunOptions,
   secret,
   secretEnv,
@@ -56,6 +57,37 @@ describe('a vault with words and credentials', () => {
       diff: events.map((event) => (event.type === 'task' && event.diff) || '').join(''),
     };
   }
+
+  it('stays encrypted in a serialized host and in its copies', async () => {
+    let json = '';
+    let password: unknown;
+    const exporting = playSteps('export', [
+      ({ group }) => {
+        const copies = group('staging').map((host) => ({ ...host, rack: 1 }));
+        json = JSON.stringify([group('staging'), copies]);
+        password = copies[0]?.vars['db_password'];
+      },
+    ]);
+    await deploy({ roles: [exporting] });
+    assert.match(json, /"name":"here".*"rack":1/);
+    assert.doesNotMatch(json, /k7-example/);
+    assert.equal(password, 'k7-example');
+  });
+
+  it('has maps whose missing keys are reported to code, but not to a template with a default', async () => {
+    write('group_vars/staging.yml', await encryptVault('db: { password: k7-example }', vault));
+    write('defaults.yml', 'db: { password: none, tls: true }');
+    const common = { name: 'r', defaults: world().at('defaults.yml') };
+    const reading = defineRole({ ...common, tasks: ({ vars }) => (Object(vars).db.tls ? render('') : []) });
+    await assert.rejects(deploy({ roles: [reading()] }, { strict: 2 }), /db.tls is read, but not set/);
+    for (const role of [
+      defineRole({ ...common, tasks: render('{{ db.tls | default(5) }}') }),
+      defineRole({ name: 'r', defaults: { db: { tls: true } }, tasks: render('{{ db.tls | default(5) }}') }),
+    ]) {
+      await deploy({ roles: [role()] }, { strict: 2 });
+      assert.equal(world().sh('cat f; rm f'), '5');
+    }
+  });
 
   const restricted = (to: string, name: string) =>
     new RegExp(`/f gets mode 0${to} because .* variable ${name}:`);

@@ -31,7 +31,8 @@ export function configFile(vaultId?: string): Project['files'] {
 export default defineConfig({
   inventory: 'inventory.yml',
 ${vault}  // Warnings that almost always mean a mistake, such as an unknown group, are errors.
-  strict: true,
+  // The number is a level. A level never gains a rule, so an upgrade of ts-play adds no errors.
+  strict: 2,
   // Turns off the deprecated additions to String.prototype, which only older playbooks need.
   secretStringMethods: false,
 });

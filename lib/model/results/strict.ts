@@ -50,3 +50,17 @@ export function checkAllow({ allow = [] }: AllowOption, subject: string): readon
     next: `the codes are: ${Object.keys(WARNING_CODES).filter(isStrictCode).join(', ')}`,
   });
 }
+
+/** Whether the options of a query allow `incomplete-query`. @throws PlayError `input` for any other option */
+export function isIncompleteAllowed(options: AllowOption = {}): boolean {
+  const { allow = [], ...others } = options;
+  if (
+    Object.keys(others).length === 0 &&
+    Array.isArray(allow) &&
+    allow.every((code) => code === 'incomplete-query')
+  )
+    return allow.length > 0;
+  throw inputError(`invalid options of a query: ${JSON.stringify(options)}`, {
+    next: "the only option is { allow: ['incomplete-query'] }",
+  });
+}

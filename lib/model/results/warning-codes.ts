@@ -23,7 +23,8 @@ export const WARNING_CODES = {
     level: 1,
     cause:
       'A query or a template needs a fact of a host that is unreachable or whose fact cannot be read, or a step queries its `hosts` after the play has lost a host.',
-    declaration: "if hosts may be missing, give the role or gate allow: ['incomplete-query']",
+    declaration:
+      "if hosts may be missing, write query(hosts, fact, { allow: ['incomplete-query'] }), or give the role or gate allow: ['incomplete-query']",
   },
   'unknown-group': {
     level: 1,
@@ -92,12 +93,12 @@ export const WARNING_CODES = {
   'guessed-series': {
     level: 2,
     cause: 'A merging `archive` without `series` would delete files of an earlier archive.',
-    declaration: 'give releases of one product the same series, and unrelated archives different series',
+    declaration: 'give the task a series to delete such files, or series: false to keep them',
   },
   'edited-download': {
     level: 2,
     cause: 'The URL of a `download` has changed, and the file was modified after its download.',
-    declaration: 'give the task update: true, update: false or sha256',
+    declaration: 'delete the file to download it again, or set update: true or update: false',
     reportedAs: 'task',
   },
   'unset-compose-variable': {

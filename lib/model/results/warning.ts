@@ -15,8 +15,8 @@ export type MarkRule = (code: StrictCode, texts: readonly string[]) => readonly 
 export const unmarked: MarkRule = (_, texts) => texts;
 
 /** The warnings of a task, with the rules that `find` has marked. */
-export function withRules(find: (rule: MarkRule) => readonly string[] | undefined): {
-  readonly warnings: readonly string[] | undefined;
+export function withRules(find: (rule: MarkRule) => readonly string[]): {
+  readonly warnings: readonly string[];
   readonly rules?: ReadonlyMap<string, StrictCode>;
 } {
   const rules = new Map<string, StrictCode>();

@@ -1,4 +1,5 @@
 // JavaScript turns any value into text. A task notes the texts that look like the result of that, and the run judges them.
+import { hasPlainPrototype } from '../../util/absent-reads.ts';
 import { currentStack } from '../../util/caller.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { Secret } from '../../util/secrets/secret.ts';
@@ -22,7 +23,7 @@ export function oddTexts(given: readonly unknown[]): OddTexts | undefined {
     if (typeof value === 'string' || Number.isNaN(value)) {
       if (ODD.test(String(value))) texts.push(String(value));
     } else if (typeof value !== 'object' || value === null) continue;
-    else if (Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype)
+    else if (Array.isArray(value) || hasPlainPrototype(value))
       // Getters of variables would evaluate their templates.
       for (const each of Object.values(Object.getOwnPropertyDescriptors(value))) values.add(each.value);
     else if (value instanceof Script) {

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { hasPlainPrototype } from '../../util/absent-reads.ts';
 import { currentStack } from '../../util/caller.ts';
 import { filePlace, inputError, type Place, PlayError } from '../../util/errors.ts';
 import { ownPlace } from '../../util/stack.ts';
@@ -54,7 +55,7 @@ export function checkKeys(
 
 /** False for an instance of a class, which may have fields of its own. */
 export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;
+  return typeof value === 'object' && value !== null && hasPlainPrototype(value);
 }
 
 /** @param hasBoth beside `uid`, `gid` is a word of its own */

@@ -1,6 +1,8 @@
 // Code sees the same values whether or not their file is encrypted. Templates keep the secrets, so that their results are secret, too.
+
 import type { Vars } from '../../inventory/inventory.ts';
 import { mappedVars } from '../../inventory/vars/templates.ts';
+import { watchLike } from '../../util/absent-reads.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { hasDecryptedSecrets, isDecrypted, originOf } from '../../util/secrets/decrypted-secret.ts';
 import { plainValues, recordPlainValue } from '../../util/secrets/plain-values.ts';
@@ -28,6 +30,12 @@ export function originalVars(vars: CheckedVars): CheckedVars {
   return originals.get(vars) ?? vars;
 }
 
+/** The `toJSON` of a host and of its copies. Serializing a host does not decrypt its variables. */
+export function maskedHost(this: { readonly vars?: CheckedVars }): object {
+  const fields = Object.entries({ ...this, vars: this.vars && originalVars(this.vars) });
+  return Object.fromEntries(fields.filter(([, value]) => typeof value !== 'function'));
+}
+
 /** The value with ordinary strings for the strings of encrypted files, at any depth. */
 export function valueForCode(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || !hasDecryptedSecrets()) return value;
@@ -36,7 +44,7 @@ export function valueForCode(value: unknown): unknown {
 }
 
 function converted(value: object): unknown {
-  if (!(value instanceof Secret)) return mapParts(value, valueForCode);
+  if (!(value instanceof Secret)) return watchLike(value, mapParts(value, valueForCode));
   const text = value.reveal();
   recordPlainValue(text, originOf(value));
   if (text !== '') plainValues().untyped.add(text);

@@ -4,16 +4,15 @@ import type { Place } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { Secret, secretsIn } from '../../util/secrets/secret.ts';
 import { deferUnsetRead } from '../../util/secrets/unset-reads.ts';
-import { type AllowOption, strictError } from '../results/strict.ts';
-import { withDeclaration } from '../results/warning-codes.ts';
+import type { AllowOption } from '../results/strict.ts';
+import { ruleOnRead } from './read-rules.ts';
 import { mapParts } from './schema-parts.ts';
 
-/** Whether the current run is strict, whether it has unset secrets, and for each of its warnings, whether it was reported. */
-const unsetSecrets = perRun(() => ({ isStrict: false, exist: false, warnings: new Map<string, boolean>() }));
+const unsetSecrets = perRun(() => ({ exist: false }));
 
 /** The empty default of a secret variable. Reading its value causes the warning `unset-secret`. */
 export class UnsetSecret extends Secret {
-  readonly #run = unsetSecrets();
+  readonly #raise = ruleOnRead('unset-secret');
   readonly #path: string;
   readonly #place: Place;
 
@@ -22,14 +21,13 @@ export class UnsetSecret extends Secret {
     super('');
     this.#path = path;
     this.#place = place;
-    this.#run.exist = true;
+    unsetSecrets().exist = true;
   }
 
   override reveal(): string {
     if (deferUnsetRead(this)) return '';
     const text = `the secret variable ${this.#path} is used, but not set, so its value is empty`;
-    if (this.#run.isStrict) throw strictError(text, 'unset-secret').at(this.#place);
-    if (!this.#run.warnings.has(text)) this.#run.warnings.set(text, false);
+    this.#raise(text, () => this.#place);
     return '';
   }
 }
@@ -49,18 +47,4 @@ export function withUnsetSecrets(
   const place = { file: 'the playbook', ...role.source?.place };
   if (value instanceof Secret) return value.reveal() === '' ? new UnsetSecret(path, place) : value;
   return mapParts(value, (part, key) => withUnsetSecrets(part, `${path}.${key}`, role));
-}
-
-/** Begins an execution of a playbook. `apply` executes a playbook twice, and shows only the second execution. */
-export function watchUnsetSecrets(isStrict: boolean): void {
-  unsetSecrets().isStrict = isStrict;
-  unsetSecrets().warnings.clear();
-}
-
-/** The warnings that the run has not reported yet. */
-export function unsetSecretWarnings(): readonly string[] {
-  const { warnings } = unsetSecrets();
-  const texts = [...warnings].flatMap(([text, isReported]) => (isReported ? [] : text));
-  for (const text of texts) warnings.set(text, true);
-  return texts.map((text) => withDeclaration(text, 'unset-secret'));
 }

@@ -83,7 +83,7 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   const what = failure ? failure(reply) : exitFailure(shown);
   if (what !== undefined) throw failed(what, explainFailure(shown));
   const report = sent.report?.(reply.stdout);
-  for (const text of report?.warnings ?? []) step.warn(text, 'task');
+  for (const text of report?.warnings ?? []) step.warn(text, report?.rules?.get(text) ?? 'task');
   await finish?.(entry, step);
   checkUntil(task, reply);
   if (hasChanged !== false && hasChanged(reply))

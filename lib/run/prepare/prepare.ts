@@ -8,7 +8,8 @@ import { wholeRunOf } from '../../model/foreign.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../../model/play.ts';
 import { withCode } from '../../model/results/warning.ts';
 import { sourceWarnings } from '../../model/slips/odd-texts.ts';
-import { UnsetSecret, watchUnsetSecrets } from '../../model/vars/unset-secret.ts';
+import { watchReads } from '../../model/vars/read-rules.ts';
+import { UnsetSecret } from '../../model/vars/unset-secret.ts';
 import { inputError } from '../../util/errors.ts';
 import { interruptible } from '../../util/interrupt.ts';
 import { Mistakes, validateAll } from '../../util/mistakes.ts';
@@ -98,7 +99,7 @@ export async function prepareRun(
     requested,
     asked.drift ? { ...asked, check: true } : asked,
   );
-  watchUnsetSecrets(Boolean(given.strict) && !isList);
+  watchReads(!isList && given.strict);
   const warnings = new Warnings();
   const warn = warnings.add;
   const { playbook, inventory } = await withForeignPlays(

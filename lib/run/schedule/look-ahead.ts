@@ -1,6 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import type { Answer } from '../../host/look.ts';
 import type { Fact, Probe } from '../../model/fact.ts';
+import { parseQueried } from '../../model/fact-failure.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import type { Layout, Step } from '../../model/step.ts';
 import { groupBy } from '../../util/group-by.ts';
@@ -90,7 +91,10 @@ class ProbeQueue {
     else known.set(key, await this.add(host, fact));
     const reply = known.get(key);
     try {
-      return typeof reply === 'object' ? fact.parse(reply) : never();
+      if (typeof reply !== 'object') return never();
+      return parseQueried(fact, reply, (text) => {
+        throw new Error(text);
+      });
     } catch {
       return never();
     }

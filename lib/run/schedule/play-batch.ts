@@ -1,7 +1,7 @@
 import { orAborted } from '../../connection/abort.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Fact } from '../../model/fact.ts';
-import { strictly } from '../../model/results/strict.ts';
+import { type AllowOption, strictly } from '../../model/results/strict.ts';
 import { type CodedWarn, withCode } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError, type PlayError } from '../../util/errors.ts';
@@ -97,7 +97,7 @@ export class PlayBatch {
     let awaits = false;
     try {
       const unread = new Map<string, PlayError>();
-      const mode = this.mode(placeOf(stage), shells, unread);
+      const mode = this.mode(placeOf(stage), shells, unread, stage.use);
       const warn = strictWarn(this.running, stage.use);
       // Without strict, the error of each lost host is enough.
       const lost = options.strict && stage.hasContext ? this.#lostHosts(stage) : [];
@@ -152,7 +152,8 @@ export class PlayBatch {
     return {
       settle: (code) => orAborted(this.#settle(stage, code), signal),
       // Meanwhile a play in another branch may have set its own facts.
-      query: (fact) => readFact(shells, name, fact).finally(() => this.facts.gather([])),
+      query: (fact) =>
+        readFact(shells, name, fact, this.running, stage.use).finally(() => this.facts.gather([])),
     };
   }
 
@@ -180,11 +181,16 @@ export class PlayBatch {
   }
 
   /** The mode of a run: queries read the hosts, and a host of the batch that can't be read fails. `unread` collects the errors. */
-  mode(place: ReturnType<typeof placeOf>, shells: Shells, unread?: Map<string, PlayError>): StepMode {
+  mode(
+    place: ReturnType<typeof placeOf>,
+    shells: Shells,
+    unread?: Map<string, PlayError>,
+    owner?: AllowOption,
+  ): StepMode {
     const { emit, handoffs } = this.running;
     const read = async <T>(name: string, fact: Fact<T>) => {
       try {
-        return [[name, await readFact(shells, name, fact)] as const];
+        return [[name, await readFact(shells, name, fact, this.running, owner)] as const];
       } catch (thrown) {
         const error = asPlayError(thrown, 'failed', place);
         if (error.kind === 'aborted') throw error;

@@ -1,6 +1,7 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Gate, GateMoment } from '../../model/flow/gate.ts';
 import { isInProcessPlay } from '../../model/in-process.ts';
+import type { AllowOption } from '../../model/results/strict.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { defaultCacheDir } from '../options.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
@@ -31,13 +32,14 @@ export async function checkPlayGates(
   const unread = new Map<string, PlayError>();
   const gates = gatesOf(planned).map((gate): Gate => {
     const owners = [gate, ...planned.roles.flatMap(({ use }) => (use.gates?.includes(gate) ? use : []))];
-    const warn = strictWarn(running, { allow: owners.flatMap(({ allow = [] }) => allow) });
+    const owner = { allow: owners.flatMap(({ allow = [] }) => allow) };
+    const warn = strictWarn(running, owner);
     const group = (name: string) => planned.views.group(name, warn);
     return {
       ...gate,
       ...(!waits && { within: 0 }),
       check: (context) =>
-        gate.check({ ...context, group, raise: warn, query: completeQuery(context.query, unread, warn) }),
+        gate.check({ ...context, group, raise: warn, query: completeQuery(queryOf(owner), unread, warn) }),
     };
   });
   taskCache().hasUntrackedState ||= gates.length > 0;
@@ -46,9 +48,10 @@ export async function checkPlayGates(
   if (gates.length === 0 || (check && (moment === 'between' || moment === 'after'))) return true;
   const { name, roles, views, allHosts } = planned;
   const batch = new PlayBatch(planned, [], running);
+  const queryOf = (owner?: AllowOption) => batch.mode({ role: 'gates' }, batch.shells, unread, owner).query;
   const context = {
     ...handoffContext(running.handoffs),
-    query: batch.mode({ role: 'gates' }, batch.shells, unread).query,
+    query: queryOf(),
     moment,
     next: next.map((host) => views.of(host)),
     roles: roles.map(({ use }) => use.name),

@@ -1,10 +1,15 @@
 import type { Fact, Reply } from '../../model/fact.ts';
+import { parseQueried } from '../../model/fact-failure.ts';
+import { type AllowOption, strictFailure } from '../../model/results/strict.ts';
+import { isFatal } from '../../model/results/warning-codes.ts';
 import { notePrinted } from '../../model/slips/odd-texts.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { unanswered } from '../converge/failures.ts';
 import type { StepMode } from '../prepare/steps/step-context.ts';
 import type { Shells } from './hosts/shells.ts';
+import type { Running } from './running.ts';
+import { warnOnce } from './strict-context.ts';
 
 /** The tasks that are not in their desired state on a host. Running them later reuses the answers. */
 export async function differingTasks(
@@ -28,14 +33,25 @@ function isDiffering(task: Task, reply: Reply): boolean {
 }
 
 /** @throws if the fact can't be read or parsed */
-export async function readFact<T>(shells: Shells, host: string, fact: Fact<T>): Promise<T> {
+export async function readFact<T>(
+  shells: Shells,
+  host: string,
+  fact: Fact<T>,
+  running: Running,
+  owner?: AllowOption,
+): Promise<T> {
   try {
     const shell = await shells.of(host);
     const seconds = fact.timeLimit ?? shell.lookSeconds;
     const [reply] = await shell.ask([fact], { fresh: fact.fresh ?? false, seconds });
     if (typeof reply !== 'object') throw unanswered(reply, `"${fact.name}"`, seconds);
     notePrinted(reply);
-    return fact.parse(reply);
+    return parseQueried(fact, reply, (text) => {
+      // In check mode, the script may need an earlier change that was not made.
+      const strict = running.pendingChanges(host).pending.length === 0 && running.options.strict;
+      if (isFatal('failed-fact', strict, owner)) throw strictFailure(text, 'failed-fact');
+      if (!owner?.allow?.includes('failed-fact')) warnOnce(running, text, 'failed-fact', host);
+    });
   } catch (thrown) {
     throw asPlayError(thrown, 'failed', { host, task: fact?.name });
   }

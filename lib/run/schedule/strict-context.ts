@@ -1,9 +1,8 @@
 // `group` and `query` for steps and gates. A result that lacks hosts is a warning, or an error with `strict`.
 
-import type { Fact } from '../../model/fact.ts';
-import { type AllowOption, strictly } from '../../model/results/strict.ts';
+import { type AllowOption, isIncompleteAllowed, strictly } from '../../model/results/strict.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
-import { withDeclaration } from '../../model/results/warning-codes.ts';
+import { type WarningCode, withDeclaration } from '../../model/results/warning-codes.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import type { StepMode, StepView } from '../prepare/steps/step-context.ts';
@@ -13,12 +12,15 @@ import type { Running } from './running.ts';
 const MOST_NAMES = 10;
 
 /** The function that reports the warnings of a role or a gate, each once in a run. */
-export function strictWarn({ shownWarnings, emit, options }: Running, owner?: AllowOption): CodedWarn {
-  const show: CodedWarn = (text, code) => {
-    if (!shownWarnings.has(text)) emit({ type: 'warning', code, text: withDeclaration(text, code) });
-    shownWarnings.add(text);
-  };
-  return strictly(show, options.strict, owner);
+export function strictWarn(running: Running, owner?: AllowOption): CodedWarn {
+  return strictly((text, code) => warnOnce(running, text, code), running.options.strict, owner);
+}
+
+/** Shows a warning with its declaration, unless the run has already shown it. */
+export function warnOnce({ shownWarnings, emit }: Running, text: string, code: WarningCode, host = ''): void {
+  if (!shownWarnings.has(host + text))
+    emit({ type: 'warning', code, ...(host && { host }), text: withDeclaration(text, code) });
+  shownWarnings.add(host + text);
 }
 
 /** Adds the warning `incomplete-query` to a query. @param unread where the query stores its errors, by host */
@@ -27,11 +29,12 @@ export function completeQuery(
   unread: ReadonlyMap<string, PlayError>,
   warn: CodedWarn,
 ): StepMode['query'] {
-  return async <T>(hosts: readonly { readonly name: string }[], fact: Fact<T>) => {
+  return async (hosts, fact, options) => {
+    const mayLackHosts = isIncompleteAllowed(options);
     const answers = await query(hosts, fact);
     const missing = hosts.flatMap(({ name }) => (answers.has(name) ? [] : name));
     const cause = unread.get(missing[0] ?? '')?.what;
-    if (missing.length > 0)
+    if (missing.length > 0 && !mayLackHosts)
       warn(
         `the result of the query "${fact?.name}" lacks ${someOf(missing, MOST_NAMES)}: ${cause}`,
         'incomplete-query',
@@ -57,13 +60,13 @@ export function withLostHosts(
     for (const host of remaining) given.add(host);
     return remaining;
   };
-  const query: StepMode['query'] = async (asked, fact) => {
-    if (asked.some((host) => given.has(host)))
+  const query: StepMode['query'] = async (asked, fact, options) => {
+    if (asked.some((host) => given.has(host)) && !isIncompleteAllowed(options))
       warn(
         `the result of the query "${fact?.name}" lacks ${someOf(lost, MOST_NAMES)}: the step's hosts do not include hosts that are unreachable or have failed`,
         'incomplete-query',
       );
-    return mode.query(asked, fact);
+    return mode.query(asked, fact, options);
   };
   return [
     { ...view, hosts },

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { isRescue } from '../../model/flow/block.ts';
+import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
 import type { TaskOrigin } from '../../model/task-origin.ts';
 import type { Stage } from '../prepare/steps/stage.ts';
@@ -10,7 +11,7 @@ export function originOf(
   task: Task,
   tasks: readonly Task[],
   host: string,
-  { planned, role, index }: Stage,
+  { planned, role, index, use: owner }: Stage,
   { playbook, options }: Running,
 ): TaskOrigin {
   const isAmbiguous =
@@ -20,6 +21,7 @@ export function originOf(
   return {
     target: task.options.on ?? host,
     list: isAmbiguous ? undefined : JSON.stringify([playbookName, planned.name, role, index, host]),
+    isFatal: (code) => isFatal(code, options.strict, owner),
     others: tasks
       .filter((other) => other !== task && !isRescue(other))
       .map((other) => ({

@@ -3,9 +3,12 @@ import { type Script, sh } from '../../util/sh.ts';
 import type { UserWant } from './user-state.ts';
 
 const DAY_SECONDS = 86_400;
+/** Smaller Unix times lie before March 1973. */
+const FIRST_LIKELY_TIME = 100_000_000;
 
 /** The wanted expiry as a date or `never`. @throws Error if it is not valid */
-export function expiryOf({ name, expires }: UserWant): string | undefined {
+export function expiryOf({ name, expires: given }: UserWant): string | undefined {
+  const expires = compactDate(given) ?? given;
   if (expires === undefined || expires === 'never') return expires;
   const isTime = /^-?\d+(?:\.\d+)?$/.test(String(expires));
   if (isTime && Number(expires) < 0) return 'never';
@@ -17,6 +20,19 @@ export function expiryOf({ name, expires }: UserWant): string | undefined {
       `user ${name}: expires must be a date such as '2030-12-31', or 'never', not '${expires}'`,
     );
   return date;
+}
+
+/** Warns about a number that may be a year, a date or a number of days. 0 and 1 are the usual ways to disable an account. */
+export function expiryWarnings(want: UserWant): readonly string[] {
+  const time = Number(compactDate(want.expires) ?? want.expires);
+  const text = `user ${want.name}: expires: ${time} is a Unix time in seconds and means ${expiryOf(want)}, which disables the account: write a date such as '2030-12-31'`;
+  return time > 1 && time < FIRST_LIKELY_TIME ? [text] : [];
+}
+
+/** Adds the dashes to a date in the basic format of ISO 8601, such as 20301231. Undefined for any other value. */
+function compactDate(value: UserWant['expires']): string | undefined {
+  const date = /^(\d{4})(\d\d)(\d\d)$/.exec(String(value))?.slice(1).join('-');
+  return date && dateOf(Date.parse(date) / 1000 / DAY_SECONDS) === date ? date : undefined;
 }
 
 /** Prints `expires DAYS`, or `expires unreadable`. The password hash stays on the host. */

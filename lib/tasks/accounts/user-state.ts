@@ -27,7 +27,7 @@ export interface UserWant {
    */
   readonly passwordHash?: string | Secret | undefined;
   /**
-   * The date on which the account is disabled, as `'YYYY-MM-DD'`, or `'never'`. As in Ansible, a number is a Unix time in
+   * The date on which the account is disabled, as `'YYYY-MM-DD'` or `YYYYMMDD`, or `'never'`. As in Ansible, any other number is a Unix time in
    * seconds, and a negative number means never. Default: unchanged.
    */
   readonly expires?: string | number | undefined;

@@ -10,7 +10,7 @@ import { ACCOUNT, validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
 import { forChanges } from '../support/programs.ts';
 import { accountProgram, makeHome, setPassword, validatePasswordHash } from './account.ts';
-import { expiryOf, expiryOption } from './expiry.ts';
+import { expiryOf, expiryOption, expiryWarnings } from './expiry.ts';
 import { groupsOf, userFact } from './user-fact.ts';
 import { removeUser } from './user-removal.ts';
 import { userAfter, userResource } from './user-resource.ts';
@@ -42,6 +42,7 @@ export const userType: TaskType<UserWant, UserState> = {
       : [accountProgram('chpasswd', forChanges('user', 'password'))]),
   ],
   fact: userFact,
+  warnings: (_, want) => expiryWarnings(want),
   diff,
   apply,
 };

@@ -1,5 +1,6 @@
 import { containsRevealedSecret } from '../../model/arguments/plain-secrets.ts';
 import { defineFact } from '../../model/fact.ts';
+import { unmarked } from '../../model/results/warning.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { currentStack } from '../../util/caller.ts';
 import type { Origin } from '../../util/secrets/origin.ts';
@@ -149,9 +150,9 @@ export function editType<Want>(
     },
     accounts: (want) => accountsOf(editOf(want).file),
     diff: (state, want, pending) => diff(state, editFor(want, state), pending),
-    warnings(state, want) {
+    warnings(state, want, rule = unmarked) {
       const { file } = editOf(want);
-      return [...secretWarnings(state, want), ...backupWarnings(file, [file.path])];
+      return [...rule('guessed-mode', secretWarnings(state, want)), ...backupWarnings(file, [file.path])];
     },
     resources(want) {
       const edit = editOf(want);

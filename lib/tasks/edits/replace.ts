@@ -56,7 +56,10 @@ const editingType = editType<ReplaceWant>(
  */
 export const replace = defineTask<ReplaceWant, HostText>({
   ...editingType,
-  warnings: (state, want) => [...(editingType.warnings?.(state, want) ?? []), ...unmatched(state, want)],
+  warnings: (state, want, rule) => [
+    ...(editingType.warnings?.(state, want, rule) ?? []),
+    ...unmatched(state, want),
+  ],
 });
 
 function unmatched({ text }: HostText, want: ReplaceWant): readonly string[] {

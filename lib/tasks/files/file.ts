@@ -1,4 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
+import { unmarked } from '../../model/results/warning.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { restoredSecret, secretOrigin } from '../../util/secrets/decrypted-secret.ts';
@@ -106,7 +107,10 @@ export const fileType: TaskType<FileWant, FileState> = {
   fact: (want) => fileFact(want, contentOf(want), maskedTextOf(want) !== undefined),
   accounts: accountsOf,
   diff,
-  warnings: (state, want) => [...warnings(state, want), ...backupWarnings(want, [want.path])],
+  warnings: (state, want, rule = unmarked) => [
+    ...rule('guessed-mode', warnings(state, want)),
+    ...backupWarnings(want, [want.path]),
+  ],
   apply,
   expects(want) {
     const content = contentOf(want);

@@ -532,7 +532,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
     fields: {
       to: ['string'],
       merge: ['boolean'],
-      series: ['string'],
+      series: ['string', { literal: false }],
       restore: ['boolean'],
       owner: ['string'],
       group: ['string'],

@@ -20,7 +20,7 @@ import { losses, MOST_NAMED } from '../support/losses.ts';
 import { fetchedResource, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { isParent } from '../support/pending.ts';
-import { lineageOf, type Predecessor } from './archive/lineage.ts';
+import { lineageOf } from './archive/lineage.ts';
 import { managedIn, recordMembers, unintended } from './archive/members.ts';
 import { mergeArchive } from './archive/merge.ts';
 import { type ArchiveState, archiveFact } from './archive/state.ts';
@@ -73,7 +73,15 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   withOrigin(now, want, origin) {
     if (!isMerged(want)) return now;
     const { stamps = [], ...rest } = now;
-    return { ...rest, lineage: lineageOf(want, now.stamp, stamps, origin()) };
+    const place = origin();
+    const lineage = lineageOf(want, now.stamp, stamps, place);
+    const previous = stamps.filter(({ file }) =>
+      lineage.predecessors.some((each) => each.file === file && each.overlap !== 'never'),
+    );
+    if (previous.length === 0) return { ...rest, lineage };
+    const needsSeries = want.series === undefined && place.isFatal?.('guessed-series');
+    const previousMembers = [...new Set(previous.flatMap(({ members }) => members))];
+    return { ...rest, lineage, previousMembers, ...(needsSeries && { needsSeries }) };
   },
   warnings: ({ missing = [] }, { to, restore }) =>
     missing.length > 0 && restore === undefined
@@ -123,22 +131,8 @@ function validate(want: ArchiveWant): void {
     );
 }
 
-function diff(
-  {
-    entry,
-    stamp,
-    full: isFull,
-    mounts,
-    source,
-    local = [],
-    remade,
-    missing = [],
-    contents,
-    lineage,
-  }: ArchiveState,
-  want: ArchiveWant,
-  pending: readonly Pending[],
-): readonly Change[] {
+function diff(state: ArchiveState, want: ArchiveWant, pending: readonly Pending[]): readonly Change[] {
+  const { entry, stamp, full: isFull, mounts, source, local = [], remade, missing = [], contents } = state;
   const full = isFull || isParent(pending, hostPath(want.to));
   const wanted = stamp === stampOf(want) ? stamp : stampOf(want, sourceSum(want, source, pending));
   if (entry.kind === 'dangling' || entry.kind === 'broken')
@@ -149,7 +143,7 @@ function diff(
     const repair = { what: 'members', from: `missing: ${someOf(missing, MOST_NAMED)}`, to: 'present' };
     return [...(missing.length > 0 ? [repair] : []), ...attributeChanges(entry, directoryAttributes(want))];
   }
-  if (isMerged(want)) return mergeChanges(wanted, lineage?.predecessors ?? []);
+  if (isMerged(want)) return mergeChanges(wanted, state);
   refuseMounts(
     hostPath(want.to),
     mounts?.filter((point) => point !== '.'),
@@ -175,17 +169,24 @@ function diff(
 }
 
 /** Which members are obsolete is known only after the new archive is extracted. */
-function mergeChanges(wanted: string, predecessors: readonly Predecessor[]): readonly Change[] {
-  const previous = predecessors.find(({ overlap }) => overlap === 'none' || overlap === 'one');
-  const condition = previous?.overlap === 'none' ? '' : ' (if the new archive is its next release)';
+function mergeChanges(
+  wanted: string,
+  { lineage, previousMembers, needsSeries }: ArchiveState,
+): readonly Change[] {
+  const previous = lineage?.predecessors.find(({ overlap }) => overlap === 'none' || overlap === 'one');
+  const guess = needsSeries
+    ? 'if there are any, the task fails and asks for series'
+    : 'if the new archive is its next release';
+  const condition = previous?.overlap === 'none' ? '' : ` (${guess})`;
+  const names = previousMembers?.length ? ` among ${someOf(previousMembers, MOST_NAMED)}` : '';
   const obsolete = {
     what: 'previous archive',
-    from: `unmodified obsolete members${condition}`,
+    from: `unmodified obsolete members${names}${condition}`,
     to: 'removed',
   };
   return [
     { what: 'archive', from: previous?.stamp.slice(0, 12) ?? 'absent', to: wanted.slice(0, 12) },
-    ...(predecessors.some(({ overlap }) => overlap !== 'never') ? [obsolete] : []),
+    ...(previousMembers ? [obsolete] : []),
   ];
 }
 

@@ -6,13 +6,16 @@ import { findRecords, recordFile, writeRecord } from '../support/records.ts';
 export const OTHER_URL = 'other URL';
 export const MODIFIED = 'modified after a download from another URL';
 export const UNRECORDED = 'not a recorded download';
+export const NO_RECORD = 'no record';
 /** Stands for the URL of a file that was copied from the controller or the host. */
 const NO_URL = '-';
 
-/** Prints {@link UNRECORDED} if no download had the checksum `$sum` of the file `$p`. */
+/** Prints {@link UNRECORDED} if no download had the checksum `$sum` of the file `$p`, or {@link NO_RECORD} if none is known. */
 export function contentProbe(path: string): Script {
   return sh`${findRecords('transfers.1')}
-if [ -f "$p" ] && ! { [ -n "$records" ] && grep -qs "^\${sum%% *} " ${recordFile(path)}; }; then echo ${UNRECORDED}; fi`;
+if [ ! -f "$p" ]; then :
+elif [ -z "$records" ] || [ ! -f ${recordFile(path)} ]; then echo ${NO_RECORD}
+elif ! grep -qs "^\${sum%% *} " ${recordFile(path)}; then echo ${UNRECORDED}; fi`;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { unmarked } from '../../model/results/warning.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import {
@@ -23,6 +24,7 @@ import { forChanges } from '../support/programs.ts';
 import {
   contentProbe,
   MODIFIED,
+  NO_RECORD,
   OTHER_URL,
   originProbe,
   recordOrigin,
@@ -70,6 +72,8 @@ interface DownloadState {
   readonly isModified?: true;
   /** Set if the source has a known checksum, and no recorded download had the file's content. */
   readonly isUnrecorded?: true;
+  /** Set in addition if the path has no record at all, so nothing suggests that the file was modified. */
+  readonly hasNoRecord?: true;
 }
 
 export const downloadType: TaskType<DownloadWant, DownloadState> = {
@@ -137,16 +141,20 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
  */
 export const download = defineTask(downloadType);
 
-function warnings({ entry, isModified, isUnrecorded }: DownloadState, want: DownloadWant): readonly string[] {
+function warnings(
+  { entry, isModified, isUnrecorded, hasNoRecord }: DownloadState,
+  want: DownloadWant,
+  rule = unmarked,
+): readonly string[] {
   if (isModified && exists(entry))
-    return [
-      `${want.to} is not downloaded from its new URL, because the file was modified after its download: set update: true to replace it, or update: false to keep it`,
-    ];
+    return rule('edited-download', [
+      `${want.to} is not downloaded from its new URL, because the file was modified after its download: delete it to download it again, set update: true to replace it whenever it differs, or set update: false to keep it`,
+    ]);
   const isDecrypted = want.update !== false && localSource(want)?.decrypted;
   const loss = `${want.to} is replaced, although it may have been modified: its content matches no recorded download. Set update: true to always replace it, or update: false to keep it`;
   return [
-    ...(isUnrecorded && exists(entry) ? [loss] : []),
-    ...(isDecrypted ? exposureWarnings(want.to, entry, want.mode) : []),
+    ...(isUnrecorded && !hasNoRecord && exists(entry) ? [loss] : []),
+    ...(isDecrypted ? rule('guessed-mode', exposureWarnings(want.to, entry, want.mode)) : []),
   ];
 }
 
@@ -176,10 +184,12 @@ function parse({ stdout, stderr }: Reply, want: DownloadWant): DownloadState {
   if (entry.kind === 'broken') throw new Error(`${to} is a dangling symbolic link`);
   if (served === 'failed') throw new Error(`can't download the source of ${to}: ${stderr}`);
   if (served === MODIFIED) return { entry, sha256: sum.slice(0, 64), isModified: true };
-  if (served === UNRECORDED) {
+  if (served === UNRECORDED || served === NO_RECORD) {
     const state = { entry, sha256: sum.slice(0, 64), ...source };
     const wanted = knownSum(want) ?? state.source?.sha256;
-    return wanted === undefined || wanted === state.sha256 ? state : { ...state, isUnrecorded: true };
+    return wanted === undefined || wanted === state.sha256
+      ? state
+      : { ...state, isUnrecorded: true, ...(served === NO_RECORD && { hasNoRecord: true }) };
   }
   if (served === OTHER_URL) return { entry, sha256: sum.slice(0, 64), isFromOtherUrl: true };
   return { entry, sha256: sum.slice(0, 64), ...source, ...(served && { served: served.slice(0, 64) }) };

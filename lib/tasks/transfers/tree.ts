@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
+import { unmarked } from '../../model/results/warning.ts';
 import type { TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
@@ -31,10 +32,15 @@ const treeType: TaskType<TreeWant, TreeState> = {
   programs: () => [FIND],
   undo: (want, state) => ({ files: treeTouches(compare(state, want, sourceOf(want)), want) }),
   fact: (want) => treeFact(want, sourceOf(want)),
-  warnings: ({ found }, want) => [
+  warnings: ({ found }, want, rule = unmarked) => [
     ...backupWarnings(want, want.backup ? sourceOf(want).map(({ name }) => posix.join(want.path, name)) : []),
     ...sourceOf(want).flatMap(({ name, decrypted }) =>
-      decrypted ? exposureWarnings(posix.join(want.path, name), found.get(name)?.entry, want.mode) : [],
+      decrypted
+        ? rule(
+            'guessed-mode',
+            exposureWarnings(posix.join(want.path, name), found.get(name)?.entry, want.mode),
+          )
+        : [],
     ),
   ],
   diff: (state, want) => changesOf(compare(state, want, sourceOf(want)), want),

@@ -33,6 +33,14 @@ describe('user', () => {
       assert.throws(() => changes(wrong, ''), /expires must be a date/);
   });
 
+  it('reads an expiry date without dashes, and warns about other small numbers', () => {
+    const of = (expires: string | number) => assess({ expires }, `${ann}\nexpires `);
+    for (const date of [20301231, '20301231']) assert.equal(of(date).changes[0]?.to, '2030-12-31');
+    for (const right of [20301231, 1924905600, 1, -1, 'never']) assert.deepEqual(of(right).warnings, []);
+    for (const slip of [2030, 22279, 20300231, 31122030])
+      assert.match(String(of(slip).warnings), /means 1970-/);
+  });
+
   it('never sets the expiry to day 0, which some programs read as never', () => {
     assert.deepEqual(assess({ expires: 0 }, `${ann}\nexpires `).changes, [
       { what: 'expires', from: 'never', to: '1970-01-02' },

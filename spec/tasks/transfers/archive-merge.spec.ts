@@ -82,15 +82,15 @@ describe('the members of an archive', () => {
         const options = shell === 'sh' ? {} : { connect: async () => withBusyBox(world()) };
         world().sh('mkdir -p ../v1; ln -s old ../v1/link');
         await world().change(
-          [pack('v1', String.raw`bin/go old 'a\b *' edited lib/x/y data/old type`)],
+          [pack('v1', String.raw`bin/go bin/fmt old 'a\b *' edited lib/x/y data/old type`)],
           options,
         );
         world().sh('cd opt; echo v9 >edited; touch -r old edited; touch data/new');
-        const [before, v2] = [world().state(), pack('v2', 'bin/go type/file')];
+        const [before, v2] = [world().state(), pack('v2', 'bin/go bin/fmt type/file')];
         const { events } = await world().change([v2], { ...options, check: true });
         assert.match(JSON.stringify(events), /"from":"unmodified obsolete members[^"]*","to":"removed"/);
         await world().change([v2], options);
-        assert.equal(tree(), 'bin bin/go data data/new edited type type/file');
+        assert.equal(tree(), 'bin bin/fmt bin/go data data/new edited type type/file');
         assert.equal((await world().undo({}, options)).exitCode, 0);
         assert.equal(world().state(), before);
       },
@@ -107,10 +107,10 @@ describe('the members of an archive', () => {
 
   it('stay with a warning if the same list extracts another application', async () => {
     await world().change([pack('helm', 'helm LICENSE README.md')]);
-    const { said } = await world().change([pack('k9s-1', 'k9s old LICENSE README.md')]);
+    const { said } = await world().change([pack('k9s-1', 'k9s lib old LICENSE README.md')]);
     assert.match(said, /keeps files of an earlier archive.*: helm\. .*series/);
-    await world().change([pack('k9s-2', 'k9s LICENSE README.md')]);
-    assert.equal(tree(), 'LICENSE README.md bin helm k9s');
+    await world().change([pack('k9s-2', 'k9s lib LICENSE README.md')]);
+    assert.equal(tree(), 'LICENSE README.md bin helm k9s lib');
   });
 
   it('are removed if an archive with another name overwrites half of them', async () => {
@@ -127,18 +127,21 @@ describe('the members of an archive', () => {
   });
 
   it('stay if another task manages them', async () => {
-    await world().change([pack('v1', 'index etc/conf old')]);
-    await world().change([file({ path: world().at('opt/etc/conf'), content: 'v1\n' }), pack('v2', 'index')]);
-    assert.equal(tree(), 'bin etc etc/conf index');
+    await world().change([pack('v1', 'index main etc/conf old')]);
+    await world().change([
+      file({ path: world().at('opt/etc/conf'), content: 'v1\n' }),
+      pack('v2', 'index main'),
+    ]);
+    assert.equal(tree(), 'bin etc etc/conf index main');
   });
 
   it('are not removed by another task of the list, even if tags exclude their own task', async () => {
     const tagged = (task: Task) => ({ ...task, options: { tags: ['go'] } });
     const jq = pack('jq', 'bin/jq LICENSE');
     await world().change([jq]);
-    await world().change([tagged(pack('go1', 'bin/go old LICENSE')), jq], { tags: ['go'] });
-    await world().change([pack('go2', 'bin/go'), jq]);
-    assert.equal(tree(), 'LICENSE bin bin/go bin/jq');
+    await world().change([tagged(pack('go1', 'bin/go bin/fmt old LICENSE')), jq], { tags: ['go'] });
+    await world().change([pack('go2', 'bin/go bin/fmt'), jq]);
+    assert.equal(tree(), 'LICENSE bin bin/fmt bin/go bin/jq');
   });
 
   it('are not removed by another task after their own task has left the list', async () => {

@@ -75,8 +75,9 @@ inEveryShell('download', (box) => {
     assert.equal(await fetch('2'), '2');
     writeFileSync(to, 'edited');
     assert.deepEqual([await fetch('2'), await fetch('1')], ['edited', 'edited']);
-    const { warnings } = await look(box(), download({ source: { url: 'http://127.0.0.1/1' }, to }));
-    assert.match(String(warnings), /modified after its download: set update: true/);
+    const { warnings, rules } = await look(box(), download({ source: { url: 'http://127.0.0.1/1' }, to }));
+    assert.match(String(warnings), /modified after its download: .*set update: true/);
+    assert.equal(rules?.get(String(warnings)), 'edited-download');
     assert.equal(await fetch('1', true), '1');
   });
 
@@ -85,6 +86,8 @@ inEveryShell('download', (box) => {
     const warnings = async (update?: boolean) =>
       String((await look(box(), download({ source: { onHost }, to, update }))).warnings);
     writeFileSync(onHost, '1');
+    writeFileSync(to, 'copied by 0.2.1, which kept no record');
+    assert.equal(await warnings(), '');
     await converge(box(), download({ source: { onHost }, to }));
     writeFileSync(onHost, '2');
     assert.equal(await warnings(), '');

@@ -6,7 +6,7 @@ import { type CodedWarn, withCode } from '../../../model/results/warning.ts';
 import { SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
-import { unsetSecretWarnings } from '../../../model/vars/unset-secret.ts';
+import { reportReads } from '../../../model/vars/read-rules.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
@@ -85,7 +85,7 @@ export async function taskSlips(
   }
   if (hasDeferredSecrets())
     for (const text of comparedSecrets(stage, hosts)) warnOnce(text, 'compared-secret');
-  for (const text of unsetSecretWarnings()) warn(text, 'unset-secret');
+  reportReads(warn);
   for (const text of conversionWarnings()) warn(text, 'secret-as-text');
   for (const text of scriptWarnings()) warn(text, 'script-quoting');
   return found;

@@ -30,6 +30,8 @@ interface Reading {
   readonly scope: RoleScope;
   /** The value, with text from `-e` or INI as the schema reads it. */
   read(name: string, schema: Schema): unknown;
+  /** Makes a valid value report reads of its missing keys. */
+  watch(name: string, value: unknown): void;
   refusal(problem: ValueProblem): PlayError;
 }
 
@@ -47,7 +49,7 @@ export function withFileVars(checked: CheckedVars, reading: Reading): CheckedVar
   return addFacts(reading.host, vars);
 }
 
-function typed(name: string, { source, scope, read, refusal }: Reading): unknown {
+function typed(name: string, { source, scope, read, watch, refusal }: Reading): unknown {
   const schema = typesInFiles(source).get(name);
   if (schema === undefined || Object.keys(schema).length === 0) return scope.vars[name];
   const isNumber = schema.type === 'number';
@@ -60,7 +62,10 @@ function typed(name: string, { source, scope, read, refusal }: Reading): unknown
     { [name]: converted(value, schema) },
   );
   const [problem] = problems;
-  if (problem === undefined) return values[name];
+  if (problem === undefined) {
+    watch(name, values[name]);
+    return values[name];
+  }
   const isVersion = isNumber && typeof value === 'string' && /^-?\d+\.\d*0$/.test(value);
   throw asRefusal(refusal(isVersion ? { ...problem, ...lostZero(name, value) } : problem));
 }

@@ -5,7 +5,7 @@ import type { CheckedVars, HostView, RoleHost, RoleSettings } from '../../../mod
 import type { Play } from '../../../model/play.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
 import type { RoleUse } from '../../../model/role.ts';
-import { valueForCode, varsForCode } from '../../../model/vars/decrypted-vars.ts';
+import { maskedHost, valueForCode, varsForCode } from '../../../model/vars/decrypted-vars.ts';
 import type { SettingOf, VarsSchema } from '../../../model/vars/schema.ts';
 import type { Place } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
@@ -78,6 +78,7 @@ export class HostViews {
       get vars() {
         return varsForCode(host.vars);
       },
+      toJSON: maskedHost,
       // The schema check guarantees the type.
       setting: (of, name) => this.#setting(host, of, name) as SettingOf<typeof of.vars, typeof name>,
       selection: () => this.selection.of(host.name),

@@ -9,6 +9,7 @@ import { hasTemplates, writtenVar } from '../../../inventory/vars/templates.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import { fromText } from '../../../model/vars/from-text.ts';
+import { watchMissingKeys } from '../../../model/vars/missing-keys.ts';
 import type { Schema, VarsSchema } from '../../../model/vars/schema.ts';
 import { withUnsetSecrets } from '../../../model/vars/unset-secret.ts';
 import {
@@ -24,7 +25,7 @@ import { isInRun, perRun } from '../../../util/run-scope.ts';
 import { decryptedValue, isDecrypted, originOf } from '../../../util/secrets/decrypted-secret.ts';
 import { didYouMean, isTypo } from '../../../util/text/nearest.ts';
 import { withFileVars, withFraction } from './file-vars.ts';
-import { namesInFiles } from './role-files.ts';
+import { namesInFiles, roleFiles } from './role-files.ts';
 import type { RoleScope } from './role-scope.ts';
 import { isNear, refuseTypo } from './typos.ts';
 import { varsWithWords, withWordText } from './word-text.ts';
@@ -63,12 +64,21 @@ export function roleVars(reading: Reading, defaults: CheckedVars = {}): CheckedV
   mistakes.refuse();
   for (const name of unset)
     if (name in values) Object.assign(values, { [name]: withUnsetSecrets(values[name], name, role) });
+  const watch = (name: string, value: unknown) => {
+    if (role.allow?.includes('missing-key') || typeof value !== 'object') return;
+    const inFiles = roleFiles(role.source).defaults.flatMap(({ candidates }) => candidates);
+    const own = [defaults[name], ...inFiles.map(({ entries }) => entries.get(name)?.value)].filter(Boolean);
+    const part = { path: name, schema: role.schema.properties[name], defaults: own };
+    watchMissingKeys(value, part, () => ({ host: host.name, ...placeOf({ name }, reading) }));
+  };
+  for (const [name, value] of Object.entries(values)) if (!unset.includes(name)) watch(name, value);
   const checked = Object.defineProperties(values, late);
   if (role.source?.files === undefined) return checked;
   return withFileVars(checked, {
     host: host.name,
     source: role.source,
     scope,
+    watch,
     read: (name, schema) => givenValue(name, schema, reading),
     refusal: (problem) => variableError(reading, problem),
   });
@@ -306,7 +316,10 @@ function reportingRole({ role, host }: Reading, name: string): string {
 }
 
 /** The place of the wrong part of a value. */
-function placeOf({ name, keys = [] }: ValueProblem, { role, host, extra, scope }: Reading): Place {
+function placeOf(
+  { name, keys = [] }: Pick<ValueProblem, 'name' | 'keys'>,
+  { role, host, extra, scope }: Reading,
+): Place {
   const schema = role.schema.properties[name] ?? {};
   const written = writtenName(extra.vars, name, schema);
   if (written !== undefined) {

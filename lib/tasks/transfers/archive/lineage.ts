@@ -10,6 +10,8 @@ import { type ArchiveWant, stampOf } from './want.ts';
 export interface StampHeader {
   readonly file: string;
   readonly stamp: string;
+  /** Its files if they are few, or else its top-level entries. */
+  readonly members: readonly string[];
   /** The task that wrote it. Undefined in a stamp from before 0.2.2. */
   readonly author?: Author;
 }
@@ -25,8 +27,11 @@ export interface Author {
 }
 
 /** An archive whose obsolete members a new extraction removes, or reports if the evidence is too weak. */
-export interface Predecessor extends Omit<StampHeader, 'author'> {
-  /** How many of its files the new archive must overwrite to count as its next release. `never` only reports them. */
+export interface Predecessor extends Omit<StampHeader, 'author' | 'members'> {
+  /**
+   * How many of its files the new archive must overwrite to count as its next release. `one` means more than one, or half of them.
+   * `never` only reports them. Stored plans have a hash of these values.
+   */
   readonly overlap: 'none' | 'one' | 'half' | 'never';
   /** Whether the kept members are reported even if the archives have no file in common. */
   readonly isSameList: boolean;
@@ -38,6 +43,8 @@ export interface Lineage {
 }
 
 const NONE = '-';
+/** The series of an archive with `series: false`, which no other archive replaces. */
+const STANDALONE = 'false';
 /** A URL's query, a commit hash, or a version number. */
 const VERSION = /\?[^"]*|\b[0-9a-f]{7,}\b|\d+(?:[._-]\d+)*/g;
 
@@ -71,7 +78,7 @@ export function lineageOf(
       );
     });
   const predecessors = headers
-    .filter((header) => !isOfOtherTask(header))
+    .filter((header) => want.series !== false && !isOfOtherTask(header))
     .map(({ file, stamp, author }) => {
       const isSameList = list !== undefined && author?.list === own.list;
       return { file, stamp, isSameList, overlap: requiredOverlap(own, author, isSameList) };
@@ -107,6 +114,6 @@ function authorOf(want: ArchiveWant, list: string | undefined): Author {
     list: hash(list),
     source: hash(JSON.stringify([want.source, stampOf(want, '')])),
     name: hash(JSON.stringify(want.source).replaceAll(VERSION, '#')),
-    series: hash(want.series),
+    series: want.series === false ? STANDALONE : hash(want.series),
   };
 }

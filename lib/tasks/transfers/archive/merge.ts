@@ -19,6 +19,7 @@ import {
   defineChecksums,
   FORMAT,
   findObsolete,
+  rejectObsolete,
   removeObsolete,
   reportObsolete,
 } from './obsolete.ts';
@@ -37,7 +38,7 @@ export function mergeArchive(
   want: ArchiveWant,
   sha256: string | undefined,
   isRepair: boolean,
-  { removed = [], lineage, managed = [] }: Pick<ArchiveState, 'removed' | 'lineage' | 'managed'>,
+  { removed = [], lineage, managed = [], needsSeries }: ArchiveState,
 ): Apply {
   const stamp = stampOf(want, sha256);
   const { script: fetch, uploads } = obtain(want, sha256, sh`"$file"`);
@@ -52,7 +53,11 @@ trap 'exit 143' HUP INT TERM`,
     defineChecksums,
     defineStamps(want, isRepair),
   );
-  const extraction = lines(setup, extract(want, fetch, findObsolete(lineage?.predecessors ?? [], managed)));
+  const extraction = lines(
+    setup,
+    extract(want, fetch, findObsolete(lineage?.predecessors ?? [], managed)),
+    needsSeries && rejectObsolete(want.to),
+  );
   const installation = install(want, stamp, lineage);
   const finish = (stdout: string) => {
     const [first = '', ...rows] = Buffer.from(stdout, 'base64').toString().split('\0');
@@ -69,7 +74,7 @@ trap 'exit 143' HUP INT TERM`,
   return {
     script: lines(extraction, installation),
     uploads,
-    report: (stdout) => reportObsolete(stdout, want.to),
+    report: (stdout) => reportObsolete(stdout, want),
     staged: {
       script: lines(extraction, sh`printf %s "$stage/plan" | base64; stage=`),
       listing: (stdout) => sh`base64 <${Buffer.from(stdout, 'base64').toString()}`,

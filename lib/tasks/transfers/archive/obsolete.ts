@@ -1,11 +1,15 @@
 // The members that only the previous archive of a merging task had. Modified files and the files of other archives stay.
+
+import { strictError } from '../../../model/results/strict.ts';
+import { withRules } from '../../../model/results/warning.ts';
+import { withDeclaration } from '../../../model/results/warning-codes.ts';
 import type { ApplyReport } from '../../../model/task.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { losses, MOST_NAMED } from '../../support/losses.ts';
 import { listUnmodifiedFiles, MEMBERS } from '../local-files.ts';
 import { STAMP } from '../replace-tree.ts';
 import type { Predecessor } from './lineage.ts';
-import { SHARED_DIRECTORY } from './want.ts';
+import { type ArchiveWant, SHARED_DIRECTORY } from './want.ts';
 
 /** Directories, and files that unrelated archives have in common. */
 export const COMMON_NAMES = '/((readme|licen[cs]e|copying|notice|change(log|s)|authors)[^/]*)?$';
@@ -56,11 +60,14 @@ const withinDirectory = sh`grep -v -e '/\.\./' -e ${`^\\./\\${STAMP}`} | while I
   [ "$parent" != . ] || printf '%s\n' "$name"
 done`;
 
+const OVERWRITES_ANY = sh`[ "$both" -gt 0 ]`;
+const OVERWRITES_HALF = sh`${OVERWRITES_ANY} && [ $((both * 2)) -ge "$before" ] && [ $((after * 2)) -gt "$before" ]`;
+
 /** Tests on the numbers of files in the old archive, in the new archive, and in both. A patch is smaller than a release. */
 const OVERLAP_TESTS: Record<Predecessor['overlap'], Script> = {
   none: sh`true`,
-  one: sh`[ "$both" -gt 0 ]`,
-  half: sh`[ "$both" -gt 0 ] && [ $((both * 2)) -ge "$before" ] && [ $((after * 2)) -gt "$before" ]`,
+  one: sh`[ "$both" -gt 1 ] || { ${OVERWRITES_HALF}; }`,
+  half: OVERWRITES_HALF,
   never: sh`false`,
 };
 
@@ -87,7 +94,7 @@ compare() {
       ({ file, overlap, isSameList }) => sh`if [ -f ${file} ]; then
   compare ${file}
   if ${OVERLAP_TESTS[overlap]}; then printf '%s\n' ${file} >>"$stage/previous"
-  elif ${OVERLAP_TESTS[isSameList ? 'none' : 'one']}; then printf '%s\n' ${file} >>"$stage/uncertain"; fi
+  elif ${isSameList ? sh`true` : OVERWRITES_ANY}; then printf '%s\n' ${file} >>"$stage/uncertain"; fi
 fi`,
     ),
     sh`{ cat -- "$stage/names"; printf './%s\n' '' ${managed.flatMap((name) => [name, `${name}/`])}; } >"$stage/kept"
@@ -119,6 +126,19 @@ exit 0)`,
   );
 }
 
+/** Fails if {@link findObsolete} has listed anything to remove. */
+export function rejectObsolete(to: string): Script {
+  const {
+    what,
+    why = '',
+    next = '',
+  } = strictError(`${to} would lose files of an earlier archive:`, 'guessed-series');
+  return sh`if [ -s "$stage/removed" ]; then
+  printf '%s' ${what}; sed "s|^[.]/| |; "${`${MOST_NAMED}q`} "$stage/removed" | tr '\n' ,
+  printf ' %s in total\n%s: %s\n' "$(grep -c '' "$stage/removed")" ${why} ${next}; exit 1
+fi >&2`;
+}
+
 /** Removes what {@link findObsolete} has listed. A directory that has got another file since then stays. */
 export const removeObsolete = sh`[ ! -s "$stage/removed" ] || (cd "$path/"
 delete() { rm -f -- "$@"; }
@@ -136,15 +156,22 @@ for list in removed left; do
 done`;
 
 /** Reads the output of {@link removeObsolete}. */
-export function reportObsolete(stdout: string, to: string): ApplyReport {
+export function reportObsolete(stdout: string, { to, series }: ArchiveWant): ApplyReport {
   const rows = (prefix: string) =>
     stdout.split('\n').flatMap((row) => (row.startsWith(prefix) ? row.slice(prefix.length) : []));
   const total = (list: string) => Number(rows(`total ${list}: `)[0] ?? 0);
-  const left = rows('left ');
-  const more = total('left') > left.length ? ` and ${total('left') - left.length} more` : '';
-  const warning = `${to} keeps files of an earlier archive, because the new archive may not be its next release: ${left.join(', ')}${more}. Delete them if they are obsolete. To declare which archives replace each other, give their tasks the same series, such as series: 'shop', and give unrelated archives different series`;
+  const named = (list: string) =>
+    rows(`${list} `).join(', ') + (total(list) > MOST_NAMED ? ` and ${total(list) - MOST_NAMED} more` : '');
+  const warning = `${to} keeps files of an earlier archive, because the new archive may not be its next release: ${named('left')}. Delete them if they are obsolete. To declare which archives replace each other, give their tasks the same series, such as series: 'shop', and give unrelated archives series: false`;
+  const guess = withDeclaration(
+    `the new archive in ${to} seems to be the next release of an earlier archive, so the task has deleted ${named('removed')}`,
+    'guessed-series',
+  );
   return {
     changes: losses('obsolete member', rows('removed '), total('removed')),
-    warnings: left.length > 0 ? [warning] : [],
+    ...withRules((rule) => [
+      ...(total('left') > 0 ? [warning] : []),
+      ...rule('guessed-series', total('removed') > 0 && series === undefined ? [guess] : []),
+    ]),
   };
 }

@@ -38,6 +38,10 @@ export interface ArchiveState {
   readonly managed?: readonly string[];
   /** For a merging task in a run. It replaces `stamps`. */
   readonly lineage?: Lineage;
+  /** With `lineage`: the members of the archives that the task may replace. */
+  readonly previousMembers?: readonly string[];
+  /** With `lineage`: set if strict mode forbids deleting any of them, because the task has no `series`. */
+  readonly needsSeries?: true;
 }
 
 export function archiveFact(want: ArchiveWant): Fact<ArchiveState> {
@@ -72,6 +76,7 @@ function mergedProbe(want: ArchiveWant): Script {
       [ -f "$f" ] && [ -r "$f" ] || continue
       stamp= author=; { read -r stamp; read -r author; read -r author; } <"$f"
       printf 'stamp %s\t%s\t%s\n' "\${f##*/}" "$stamp" "$author"
+      ${listNames(sh`grep '^\./.*[^/]$' "$f"`, sh`"member \${f##*/}"`)}
     done
   fi
 fi`;
@@ -81,10 +86,15 @@ function missingProbe({ restore }: ArchiveWant): Script {
   return restore === false ? sh`:` : listMissing;
 }
 
-const listContents = sh`(cd "$p" || exit 0
-files() { find . -xdev ! -type d ! -name ${STAMP} 2>/dev/null; }
+/** Prints the files that a command lists if they are few, or else their top-level entries, each after the label. */
+function listNames(files: Script, label: Script): Script {
+  return sh`files() { ${files}; }; label=${label}
 if [ -z "$(files | sed -n ${`${MOST_NAMED + 1}{p;q;}`})" ]; then files; else files | sed 's|^\(\./[^/]*/\).*|\1|'; fi |
-  sort -u | sed -n 's|^\./|contains |p')`;
+  sort -u | sed -n "s|^[.]/|$label |p"`;
+}
+
+const listContents = sh`(cd "$p" || exit 0
+${listNames(sh`find . -xdev ! -type d ! -name ${STAMP} 2>/dev/null`, sh`contains`)})`;
 
 function directoryProbe(want: ArchiveWant): Script {
   return sh`if [ -d "$p" ]; then
@@ -120,7 +130,9 @@ function parse({ stdout }: Reply, to: string): ArchiveState {
       .filter((name) => !spared.some((start) => name.startsWith(start)));
   const [local, missing] = [named('local '), named('missing ')];
   const contents = named('contains ').filter((name) => !local.includes(name));
-  const stamps = named('stamp ').map(parseHeader);
+  const stamps = named('stamp ')
+    .map(parseHeader)
+    .map((header) => ({ ...header, members: named(`member ${header.file} `) }));
   return {
     entry: parseEntry(first, to),
     full: full === 'full',
@@ -134,7 +146,7 @@ function parse({ stdout }: Reply, to: string): ArchiveState {
   };
 }
 
-function parseHeader(row: string): StampHeader {
+function parseHeader(row: string): Omit<StampHeader, 'members'> {
   const [file = '', stamp = '', line = ''] = row.split('\t');
   const author = parseAuthor(line);
   return { file, stamp, ...(author && { author }) };

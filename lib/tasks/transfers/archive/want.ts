@@ -24,9 +24,10 @@ export interface ArchiveWant extends Sourced, Unpacking {
   readonly merge?: boolean | undefined;
   /**
    * With `merge`: names the application. An archive replaces the earlier archives of the same series in the directory, and no
-   * archive of another series. Default: an archive replaces the task's previous archive only if it is clearly its next release.
+   * archive of another series. If false, it replaces no archive. Default: the task guesses whether the archive is the next
+   * release of its previous archive.
    */
-  readonly series?: string | undefined;
+  readonly series?: string | false | undefined;
   /**
    * If true, the task extracts missing members again, unless another task in the same list removes them. Set it to false if a
    * handler or the application deletes members. Default: true, with a warning.

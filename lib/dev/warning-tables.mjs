@@ -1,0 +1,27 @@
+// @ts-check
+// Generated from the table of warning codes: the tables in docs/reference/warnings.md.
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { table } from './task-reference.mjs';
+
+/** @param {string} root the repository, with compiled code */
+export async function warningTables(root) {
+  /** @type {typeof import('../model/results/warning-codes.ts')} */
+  const { WARNING_CODES } = await import(
+    pathToFileURL(join(root, 'dist/lib/model/results/warning-codes.js')).href
+  );
+  const rules = [];
+  const others = [];
+  for (const [code, row] of Object.entries(WARNING_CODES)) {
+    const cause =
+      'reportedAs' in row ? `${row.cause} Its event has the code \`${row.reportedAs}\`.` : row.cause;
+    if ('level' in row) rules.push([`\`${code}\``, String(row.level), cause, row.declaration]);
+    else others.push([`\`${code}\``, cause]);
+  }
+  return [
+    '## Warnings that stop a strict run',
+    table(['code', 'level', 'cause', 'how to declare your intent'], rules),
+    '## Other warnings',
+    table(['code', 'cause'], others),
+  ].join('\n\n');
+}
