@@ -1,15 +1,18 @@
 // The exported form of the error class. A subclass from before 0.2.2 may have a `code` of any type.
 import { PlayError as OwnError, type Trouble } from './errors.ts';
 
-/** An error of the library. */
-export type PlayError = OwnError;
+interface ExtensibleError extends OwnError {
+  // biome-ignore lint/suspicious/noExplicitAny: no other type can be both overridden freely and read as an ErrorCode
+  readonly code?: any;
+}
+
+type Constructor = new (trouble: Trouble) => ExtensibleError;
 
 /**
  * The library's error class, with the fields `what`, `where`, `why` and `next`. An error of another copy of the library
  * is an instance, too.
  */
-export const PlayError: Pick<typeof OwnError, keyof typeof OwnError> &
-  // biome-ignore lint/suspicious/noExplicitAny: no other type can be both overridden freely and read as an ErrorCode
-  (new (
-    trouble: Trouble,
-  ) => OwnError & { readonly code?: any }) = OwnError;
+export const PlayError: Pick<typeof OwnError, keyof typeof OwnError> & Constructor = OwnError;
+
+/** An error of the library. */
+export type PlayError = OwnError;

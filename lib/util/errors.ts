@@ -193,9 +193,7 @@ export function sourceLine({ kind, where }: PlayError): string | undefined {
  * Formats an error for display, with its location, cause and advice. For a mistake in a file, the line of the file is
  * shown with a caret. Its `others` follow, and then their number.
  */
-export function formatError(given: PlayError | Omit<PlayError, 'code'>): string {
-  // A subclass may have a code of another type.
-  const error: PlayError = given;
+export function formatError(error: PlayError | Omit<PlayError, 'code'>): string {
   const all = errorsIn(error);
   if (all.length === 1) return formatOne(error);
   const cut = all.length > MOST_ERRORS ? `; the first ${MOST_ERRORS} are shown` : '';

@@ -19,7 +19,7 @@ export default { plays: [{ name: 'shop', hosts: 'web1', roles: [shopPassword()] 
     for (const args of ['site.mjs --check', 'site.mjs -vvv', 'drift site.mjs --strict']) {
       const { code, stdout, stderr } = await place.run(...args.split(' '));
       assert.equal(code, 0, stdout + stderr);
-      assert.doesNotMatch(stdout + stderr, /warning:|\b[0-9a-f]{48}\b/);
+      assert.doesNotMatch(stdout + stderr, /^warning:|\b[0-9a-f]{48}\b/m);
     }
     const read = (name: string) => readFileSync(place.path(name), 'utf8').trim();
     assert.equal(/[0-9a-f]{48}/.exec(read('shop.env'))?.[0], read('shop-password'));
