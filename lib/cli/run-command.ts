@@ -56,11 +56,11 @@ async function printPrepared(
     playbook,
     { ...options, designOnly: true, syntaxCheck: true },
     false,
-    listTasks ? 'tasks' : isList ? 'hosts' : 'check',
+    listTasks || listTags ? 'tasks' : isList ? 'hosts' : 'check',
   );
   const warn = (text: string) => prepared.warnings.add(text, 'incomplete-list');
   const plays = listTasks ? await listPlays(prepared, warn) : [];
-  const tags = listTags ? await listedTags(prepared) : [];
+  const tags = listTags ? listedTags(prepared) : [];
   const warnings = prepared.warnings.events.map(({ host, text }) =>
     host === undefined ? text : `${host}: ${text}`,
   );

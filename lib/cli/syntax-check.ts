@@ -28,8 +28,8 @@ export function syntaxLines(
     ...plays.flatMap(({ name, hosts }) => [
       `  play ${name}: variables and connection settings of ${plural(hosts.length, 'host')}`,
       ...steps
-        .filter(({ stage, unchecked }) => unchecked && stage.planned.hosts === hosts)
-        .map((step) => withoutSecrets(`    not fully checked: ${stepLabel(step)}: ${step.unchecked}`)),
+        .filter(({ stage, unknown }) => unknown && stage.planned.hosts === hosts)
+        .map((step) => withoutSecrets(`    not fully checked: ${stepLabel(step)}: ${step.unknown}`)),
     ]),
   ];
 }

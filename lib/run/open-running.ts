@@ -17,7 +17,6 @@ import { Handoffs } from './prepare/steps/handoffs.ts';
 import { Omissions } from './prepare/steps/omissions.ts';
 import { runTags } from './prepare/steps/unknown-tags.ts';
 import { Pool, type PoolOptions } from './schedule/hosts/pool.ts';
-import { SecretFiles } from './schedule/hosts/secret-files.ts';
 import type { Running } from './schedule/running.ts';
 
 /** What an executor adds that runs only a part of a run in this process. */
@@ -112,7 +111,6 @@ export function openRunning(
     ids: { last: 0 },
     turns: new Turns(),
     controllerWrites: [],
-    secretFiles: options.diff ? new SecretFiles() : undefined,
     forks: new PQueue({ concurrency: options.forks ?? Number.POSITIVE_INFINITY }),
     ...hooks,
   };

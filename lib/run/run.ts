@@ -17,7 +17,6 @@ import type { RunOptions } from './options.ts';
 import { withForeignPrograms } from './prepare/foreign-playbooks.ts';
 import { type PreparedRun, prepareRun } from './prepare/prepare.ts';
 import { conversionWarnings } from './prepare/slips/masked-secrets.ts';
-import { findSecretFiles } from './prepare/steps/offline-layout.ts';
 import { taskCache } from './prepare/steps/task-cache.ts';
 import { type RunResult, resultOf } from './result.ts';
 import { withLock } from './schedule/hosts/lock.ts';
@@ -75,7 +74,6 @@ async function runPrepared(
   if (options.syntaxCheck) return emit({ type: 'recap', exitCode: EXIT.ok, durationMs: 0, hosts: {} });
   let aborted = false;
   try {
-    if (options.diff) await findSecretFiles(plays.slice(1), running);
     await withLock(running, () => runPlays(plays, running));
   } catch (thrown) {
     if (!options.signal?.aborted && asPlayError(thrown, 'failed').kind !== 'aborted') throw thrown;

@@ -23,14 +23,14 @@ describe('undo with serial', () => {
   });
   const undo = (given: UndoOptions, down?: string) =>
     world().undo({ store: store(), ...given }, options(down));
-  const files = () => world().sh('cat a b c');
+  const files = () => world().sh('cat */f');
 
   /** Each host's handler logs the files of all hosts. */
   async function deploy(content = '1', limit = 'all'): Promise<void> {
-    world().sh('[ -e a ] || printf 0 | tee a b c');
+    world().sh('[ -e a ] || { mkdir a b c; printf 0 | tee a/f b/f c/f; }');
     const tasks = ({ name }: { readonly name: string }) => {
-      const script = sh`cd ${world().root}; echo ${name} "$(cat a b c)" >>log; [ ! -e ${name}.broken ]`;
-      return [file({ path: world().at(name), content }, { notify: { name: 'restart', script } })];
+      const script = sh`cd ${world().root}; echo ${name} "$(cat */f)" >>log; [ ! -e ${name}.broken ]`;
+      return [file({ path: world().at(`${name}/f`), content }, { notify: { name: 'restart', script } })];
     };
     const { exitCode, said } = await world().run(
       { plays: [{ name: 'p', hosts: 'all', serial: 3, tasks }] },

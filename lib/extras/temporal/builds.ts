@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import type { Task } from '../../model/task.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
-import { layOutOffline } from '../../run/prepare/steps/offline-layout.ts';
+import { previewOf } from '../../run/prepare/steps/preview.ts';
 import { stagesOf } from '../../run/prepare/steps/stage.ts';
 import { runSources } from '../../util/run-sources.ts';
 
@@ -12,13 +12,12 @@ export async function buildsOf({ plays, options }: PreparedRun): Promise<readonl
   if (runSources().size === 0) return builds;
   // A drift check omits actions, but the output of their earlier runs is still on the worker.
   for (const stage of plays.flatMap((play) => stagesOf(play, { options: { ...options, drift: false } }))) {
-    const host = stage.planned.hosts.find(stage.includes);
-    if (!host || stage.hasContext) continue;
-    // The run reports an error when it reaches the step.
-    await layOutOffline({ ...stage, planned: { ...stage.planned, hosts: [host] } }, (task) => {
-      const isLocal = task.download || (task.options.on ?? host.name) === 'localhost';
-      if (isLocal && stage.selected(task)) builds.push(task);
-    }).catch(() => {});
+    await previewOf(stage, stage.planned.hosts.filter(stage.includes).slice(0, 1), 'files', {
+      onHost({ host, tasks = [] }) {
+        const isLocal = (task: Task) => task.download || (task.options.on ?? host.name) === 'localhost';
+        builds.push(...tasks.filter(isLocal).filter(stage.selected));
+      },
+    });
   }
   return builds;
 }

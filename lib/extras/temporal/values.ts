@@ -1,13 +1,12 @@
 // Each process evaluates the playbook again, so a timestamp or an environment variable can give it other tasks. Processes compare
 // digests of the tasks that are known without a host.
 import { basename } from 'node:path';
-import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises';
-import { factBook } from '../../inventory/facts/book.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { RoleUse } from '../../model/role.ts';
 import type { Task } from '../../model/task.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
-import { offlineContext } from '../../run/prepare/steps/offline-layout.ts';
+import { type HostPreview, previewOf } from '../../run/prepare/steps/preview.ts';
 import { type Stage, stagesOf } from '../../run/prepare/steps/stage.ts';
 import { undoPlay } from '../../run/schedule/roll-work.ts';
 import { groupBy } from '../../util/group-by.ts';
@@ -87,28 +86,25 @@ async function stepValues(stage: Stage, count: number): Promise<Values> {
   const values = new Map<string, readonly Value[]>();
   // The tasks of a self-contained role depend only on its variables and its hosts.
   if (stage.isSelfContained || !isCompared(stage.use)) return values;
-  // A step that takes an argument may have side effects. It is called early under the same conditions as in the checks of a run.
-  if (stage.hasContext && (!stage.options.strict || stage.use?.allow?.includes('early-error'))) return values;
-  const call = async () => stage.step(offlineContext(stage, stage.planned.hosts, { ask() {}, stops: true }));
-  const layout = await Promise.race([call().catch(() => undefined), turn()]);
-  if (layout === undefined) return values;
-  // The run reports an error when it reaches the step.
-  const evaluate = (host: InventoryHost) =>
-    orUndefined(() => factBook().attempt(() => stage.layOut(host, layout, host.name)).value)
+  const evaluate = (host: InventoryHost, tasks: readonly Task[] | undefined) =>
+    tasks
       ?.filter((task) => stage.selected(task) && !task.say)
       .map((task) => ({ name: `the task "${task.title}" on ${host.name}`, digests: digestsOfTask(task) }));
   const included = stage.planned.hosts.filter(stage.includes);
   const onePerGroups = [...groupBy(included, ({ groups }) => groups.join()).values()].flatMap(
     ([host]) => host ?? [],
   );
-  const hosts = [...new Set([...onePerGroups, ...included])].slice(0, stage.isSameForAll ? 1 : count);
-  const first = hosts.map(evaluate);
+  const hosts = [...new Set([...onePerGroups, ...included])].slice(0, count);
+  const previews: (HostPreview & { readonly first: readonly Value[] | undefined })[] = [];
+  await previewOf(stage, hosts, 'values', {
+    onHost: (own) => previews.push({ ...own, first: evaluate(own.host, own.tasks) }),
+  });
   // A value that changes between two calls for one host is not one value in a local run either. The clock must advance to show it.
-  await sleep(2);
-  for (const [index, host] of hosts.entries()) {
-    const list = evaluate(host)?.map(({ name, digests }, at) => ({
+  if (previews.length > 0) await sleep(2);
+  for (const { host, first, again } of previews) {
+    const list = evaluate(host, orUndefined(again))?.map(({ name, digests }, at) => ({
       name,
-      digests: isEqual(digests, first[index]?.[at]?.digests) ? digests : [],
+      digests: isEqual(digests, first?.[at]?.digests) ? digests : [],
     }));
     if (list) values.set(host.name, list);
   }

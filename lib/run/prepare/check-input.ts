@@ -5,15 +5,17 @@ import { isTemplateRefusal } from '../../inventory/vars/evaluation.ts';
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { foreignPlayOf } from '../../model/foreign.ts';
 import type { Playbook } from '../../model/play.ts';
-import { withCode } from '../../model/results/warning.ts';
 import { errorsIn, filePlace } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import type { RunOptions } from '../options.ts';
+import { SecretFiles } from '../schedule/hosts/secret-files.ts';
 import { becomeUser } from './become.ts';
 import { draftPlan, type PlanDraft, type PlannedPlay, type PlannedRun } from './plan.ts';
 import { checkSteps } from './steps/check-steps.ts';
-import type { CheckedStep, Purpose } from './steps/step-check.ts';
-import { refuseUnknownTags } from './steps/unknown-tags.ts';
+import type { Purpose } from './steps/preview.ts';
+import type { CheckedStep } from './steps/step-check.ts';
+import { TagBook } from './steps/tag-book.ts';
+import { checkTags, declaredTags } from './steps/unknown-tags.ts';
 import { rejectUnsupported } from './unsupported.ts';
 import type { Warnings } from './warnings.ts';
 
@@ -22,6 +24,9 @@ export interface CheckedInput extends PlanDraft, PlannedRun {
   readonly connections: Connections;
   /** None if another process has checked them. */
   readonly steps: readonly CheckedStep[];
+  readonly knownTags: readonly string[];
+  /** Only in a run with diffs. */
+  readonly secretFiles: SecretFiles | undefined;
   /** The hosts of the plays and of the lock. */
   readonly contacted: ReadonlySet<InventoryHost>;
 }
@@ -46,17 +51,19 @@ export async function checkInput(
   const { plays, locked } = draftPlan(playbook, { inventory, extra, selection: options, warn, mistakes });
   if (options.basis) mistakes.attempt(() => rejectUnsupported(plays, 'plan'));
   const ofRun = isList ? new Mistakes() : mistakes;
+  const tags = new TagBook(options);
+  const secretFiles = options.diff ? new SecretFiles() : undefined;
+  const staging = { options, tags, secretFiles };
   const steps = isChecked
     ? []
-    : await checkSteps(plays, options, { mistakes: ofRun, warn, purpose }).catch((thrown: unknown) => {
+    : await checkSteps(plays, staging, { mistakes: ofRun, warn, purpose }).catch((thrown: unknown) => {
         ofRun.add(thrown);
         return [];
       });
   // Only with right variables are the tasks known, and so their tags.
-  if (!isChecked && mistakes.error === undefined)
-    await refuseUnknownTags({ playbook, plays, options }, withCode(warn, 'unknown-tag')).catch(
-      (thrown: unknown) => mistakes.add(thrown),
-    );
+  if (!mistakes.error) tags.add(declaredTags(playbook));
+  if (!isChecked && !mistakes.error && !ofRun.error)
+    checkTags({ playbook, plays, options }, steps, tags, { mistakes, warn });
   const connections = mistakes.attempt(() => connectionsOf(playbook, options));
   if (connections === undefined) throw mistakes.error;
   const hostsOf = ({ hosts, play }: PlannedPlay) =>
@@ -64,26 +71,32 @@ export async function checkInput(
       ? hosts.filter((host) => inventory.hosts.has(host.name) && !needsPlayVars(host, connections))
       : hosts;
   const contacted = new Set([...plays.flatMap(hostsOf), ...locked]);
-  if (isChecked) {
-    mistakes.refuse();
-    return { playbook, options, plays, locked, connections, contacted, steps };
-  }
-  for (const host of contacted) {
+  for (const host of isChecked ? [] : contacted) {
     const route = ofRun.attempt(() => connections.route(host));
     for (const text of route?.warnings ?? []) warnings.add(text, 'connection-setting', host.name);
   }
   const checkBecome = (host: InventoryHost, play: boolean | string | undefined) =>
     ofRun.attempt(() => becomeUser(host, play, { options, connections }));
-  for (const { hosts, play } of plays)
+  for (const { hosts, play } of isChecked ? [] : plays)
     for (const host of foreignPlayOf(play) ? [] : hosts) checkBecome(host, play.become);
-  for (const host of locked) checkBecome(host, true);
+  for (const host of isChecked ? [] : locked) checkBecome(host, true);
   mistakes.refuse();
   for (const { what, where, why } of ofRun.error ? errorsIn(ofRun.error) : [])
     warn(
       `a run would be rejected: ${[filePlace(where), what, why].filter(Boolean).join(': ')}`,
       'invalid-for-run',
     );
-  return { playbook, options, plays, locked, connections, contacted, steps };
+  return {
+    playbook,
+    options,
+    plays,
+    locked,
+    connections,
+    contacted,
+    steps,
+    secretFiles,
+    knownTags: tags.known,
+  };
 }
 
 /** Whether a connection variable has a template that only the program of a play may be able to evaluate. */

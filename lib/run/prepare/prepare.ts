@@ -27,7 +27,7 @@ import { withForeignPlays } from './foreign-playbooks.ts';
 import { makePlaybook } from './make.ts';
 import { checkPlaybookOptions } from './slips/playbook-options.ts';
 import { type ListedPlay, listPlays } from './steps/listing.ts';
-import type { Purpose } from './steps/step-check.ts';
+import type { Purpose } from './steps/preview.ts';
 import { declaredVars } from './vars/file-vars.ts';
 import { loadUsedSecrets, staticTasks } from './vars/load-secrets.ts';
 import { refuseUnknownExtraVars } from './vars/play-vars.ts';
@@ -58,7 +58,7 @@ export function prepare(
   return asRun(async () => {
     checkOptions(options);
     return interruptible(options.signal, async () => {
-      const prepared = await prepareRun(playbook, { ...options, write: false }, false, 'check');
+      const prepared = await prepareRun(playbook, { ...options, write: false }, false, 'prepare');
       return { plays: await listPlays(prepared), warnings: prepared.warnings.events };
     });
   });

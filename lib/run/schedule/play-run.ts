@@ -5,6 +5,7 @@ import type { Task } from '../../model/task.ts';
 import { allEnded } from '../../util/all-ended.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { expectedFacts } from '../prepare/steps/check-steps.ts';
+import { hasSideEffects } from '../prepare/steps/preview.ts';
 import { joined, type Reading, type Stage, stagesOf } from '../prepare/steps/stage.ts';
 import { workOf } from '../prepare/work.ts';
 import { StepBuilds } from '../sources/step-builds.ts';
@@ -102,7 +103,9 @@ export async function readAhead(stages: readonly Stage[], batch: PlayBatch): Pro
   const { planned, running, hosts, shells } = batch;
   // A single step has no other steps to share round trips with.
   if (stages.length < 2 || isInProcessPlay(planned.play)) return;
-  const steps = stages.filter(({ use }) => !use?.foreign).map((stage) => aheadStep(stage, batch));
+  const steps = stages
+    .filter((stage) => !stage.use?.foreign && !hasSideEffects(stage))
+    .map((stage) => aheadStep(stage, batch));
   const options = { seconds: AHEAD_SECONDS, isSpeculative: true };
   const ask: Ask = async (name, probes) =>
     running.pool.isDeferred(name)

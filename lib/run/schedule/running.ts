@@ -15,7 +15,6 @@ import type { Omissions } from '../prepare/steps/omissions.ts';
 import type { TagBook } from '../prepare/steps/tag-book.ts';
 import type { ControllerWrite } from '../sources/writes.ts';
 import type { Pool } from './hosts/pool.ts';
-import type { SecretFiles } from './hosts/secret-files.ts';
 
 /** A host, and the `become` of the play that changes it. */
 export interface LoginTarget {
@@ -61,8 +60,6 @@ export interface Running extends PreparedRun {
   /** The hosts that earlier plays and batches have removed from the current play. */
   readonly removed?: ReadonlySet<string>;
   readonly redactor: Redactor;
-  /** Only in a run with diffs. */
-  readonly secretFiles?: SecretFiles | undefined;
   /** Selects tasks by their tags. */
   readonly tags: TagBook;
   readonly omissions: Omissions;

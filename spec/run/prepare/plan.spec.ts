@@ -366,7 +366,11 @@ describe('plan', () => {
       );
       const check = async (plays: ReturnType<typeof plan>) => {
         const mistakes = new Mistakes();
-        await checkSteps(plays, { inventory: templated }, { mistakes, warn: () => {}, purpose: 'run' });
+        await checkSteps(
+          plays,
+          { options: { inventory: templated } },
+          { mistakes, warn: () => {}, purpose: 'run' },
+        );
         mistakes.refuse();
       };
       const use = (tasks: Play['tasks'], extra = noExtra) => {

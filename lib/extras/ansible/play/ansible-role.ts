@@ -92,8 +92,8 @@ export function ansibleRole(name: string, options: AnsibleRoleOptions = {}): Rol
     steps: [
       async (context) => {
         const { tasks, hasIncludes } = outlineOf(role);
-        // A step that asks has tasks and tags that only a run knows.
-        if (hasIncludes) await context.query([], nothing);
+        // A step that asks has tasks and tags that only a run knows. Before the run, the query never ends.
+        if (hasIncludes) void context.query([], nothing);
         const all = tasks.map(({ title, tags: own }) => standIn(() => title, { tags: own }));
         // The engine gives these steps the same hosts as the tasks of a play.
         return (host) => (appliesTo(host as unknown as TaskHost, when, name) ? all : []);

@@ -3,8 +3,8 @@ import { closeRunning, openRunning, type RunHooks, runEvent } from '../../../run
 import type { Connect } from '../../../run/options.ts';
 import { HostOutcomes } from '../../../run/outcomes.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
-import { findSecretFiles } from '../../../run/prepare/steps/offline-layout.ts';
-import type { Stage } from '../../../run/prepare/steps/stage.ts';
+import { previewOf } from '../../../run/prepare/steps/preview.ts';
+import { type Stage, stagesOf } from '../../../run/prepare/steps/stage.ts';
 import { withLock } from '../../../run/schedule/hosts/lock.ts';
 import { hostsByName } from '../../../run/schedule/hosts/shells.ts';
 import { PlayBatch } from '../../../run/schedule/play-batch.ts';
@@ -89,7 +89,9 @@ export async function runPart(
     work.kind === 'span' ? [...new Set(plays.slice(work.play, work.end).flatMap(namesIn))] : work.hosts;
   let found: Found = {};
   try {
-    if (options.diff) await findSecretFiles(onlyOn(plays, names), running);
+    // Diffs must mask the files to which other parts write secrets.
+    for (const stage of options.diff ? plays.flatMap((play) => stagesOf(play, running)) : [])
+      await previewOf(stage, among(stage.planned, names), 'files');
     if (options.check && work.kind !== 'survey')
       await predictAgain(plays.slice(0, work.play), drifted, names, running);
     if (work.kind !== 'span') found = await runSlice(work, running, { code: ticket.code ?? {}, owner });
@@ -159,8 +161,4 @@ async function predictAgain(
 
 function namesIn({ hosts }: PlannedPlay): readonly string[] {
   return hosts.map(({ name }) => name);
-}
-
-function onlyOn(plays: readonly PlannedPlay[], names: readonly string[]): readonly PlannedPlay[] {
-  return plays.map((planned) => ({ ...planned, hosts: among(planned, names) }));
 }

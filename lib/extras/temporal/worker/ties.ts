@@ -1,7 +1,5 @@
 // What keeps a play from being cut into slices. Each reason is a clause that follows the name of the play.
 
-import { setImmediate as turn } from 'node:timers/promises';
-import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
 import { notified } from '../../../model/handler.ts';
@@ -9,7 +7,7 @@ import { supportOf } from '../../../model/kinds/support.ts';
 import type { Task } from '../../../model/task.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
 import type { PreparedRun } from '../../../run/prepare/prepare.ts';
-import { offlineStep, portionsOf } from '../../../run/prepare/steps/offline-layout.ts';
+import { type HostPreview, previewOf } from '../../../run/prepare/steps/preview.ts';
 import { hasReadActiveHosts } from '../../../run/prepare/steps/run-vars.ts';
 import { joined, type Stage, stagesOf } from '../../../run/prepare/steps/stage.ts';
 import { TagBook } from '../../../run/prepare/steps/tag-book.ts';
@@ -112,19 +110,16 @@ export async function tiesOf(
     barriers: [0, ...(options.check ? ends.slice(-1) : ends)],
   };
   for (const stage of [...stages, ...undoing].filter(({ hasContext }) => !hasContext)) {
-    const layout = await Promise.race([offlineStep(stage).catch(() => undefined), turn()]);
-    const found: Inspection = {
-      ties,
-      stage,
-      prepared,
-      code,
-      mayHaveOnce: layout === undefined,
-      hasOnce: false,
+    const found: Inspection = { ties, stage, prepared, code, mayHaveOnce: false, hasOnce: false };
+    const addUnknownStep = () => {
+      ties.needsFacts = true;
+      found.mayHaveOnce = true;
     };
-    if (layout === undefined) ties.needsFacts = true;
-    else
-      for await (const some of portionsOf(stage, hosts))
-        for (const host of some) inspect(found, host, () => stage.layOut(host, layout, host.name));
+    const { needsRun } = await previewOf(stage, hosts, 'slices', {
+      onHost: (own) => inspect(found, own),
+      onError: (thrown, own) => (own ? addError(ties, thrown) : addUnknownStep()),
+    });
+    if (needsRun) addUnknownStep();
     if (stage.use && !ties.why && (await isRecomputed(stage)))
       ties.why = `has the role ${stage.role}, whose step computes new values at each call`;
     if (!found.mayHaveOnce) continue;
@@ -150,25 +145,23 @@ interface Inspection {
   hasOnce: boolean;
 }
 
-function inspect(found: Inspection, host: InventoryHost, layOut: () => readonly Task[] | undefined): void {
+function inspect(found: Inspection, { host, tasks = [], missing = new Set(), isAsync }: HostPreview): void {
   const { ties, stage } = found;
-  try {
-    const { value: tasks = [], missing = new Set<string>() } = factBook().attempt(
-      () => layOut() ?? addCallback(found, false),
-    );
-    ties.needsFacts ||= missing.size > 0;
-    found.mayHaveOnce ||= missing.size > 0 || tasks.some(({ options }) => options.once);
-    for (const name of missing)
-      if (!hostsByName(stage.planned).has(name)) ties.factSources.add(name);
-      else if (name !== host.name) ties.why ??= PEER_FACTS_TIE;
-    for (const task of tasks.filter(stage.selected)) inspectTask(found, host, task);
-  } catch (thrown) {
-    if (isTemplateRefusal(thrown) || isSecretRefusal(thrown)) throw thrown;
-    // It may need a value that an earlier play sets, or a file that one makes.
-    ties.why ??= 'has tasks that are not known before it begins';
-    ties.isShared = true;
-    ties.readsHere = true;
-  }
+  if (isAsync) addCallback(found, false);
+  ties.needsFacts ||= missing.size > 0;
+  found.mayHaveOnce ||= missing.size > 0 || tasks.some(({ options }) => options.once);
+  for (const name of missing)
+    if (!hostsByName(stage.planned).has(name)) ties.factSources.add(name);
+    else if (name !== host.name) ties.why ??= PEER_FACTS_TIE;
+  for (const task of tasks.filter(stage.selected)) inspectTask(found, host, task);
+}
+
+function addError(ties: Ties, thrown: unknown): void {
+  if (isTemplateRefusal(thrown) || isSecretRefusal(thrown)) throw thrown;
+  // It may need a value that an earlier play sets, or a file that one makes.
+  ties.why ??= 'has tasks that are not known before it begins';
+  ties.isShared = true;
+  ties.readsHere = true;
 }
 
 function inspectTask(found: Inspection, host: InventoryHost, task: Task): void {
@@ -193,14 +186,13 @@ function inspectTask(found: Inspection, host: InventoryHost, task: Task): void {
 }
 
 /** Notes a function whose tasks are known only during the run. */
-function addCallback(found: Inspection, isResult: boolean): readonly Task[] {
+function addCallback(found: Inspection, isResult: boolean): void {
   const { ties, code } = found;
   const why = callbackTie(code, isResult);
   found.mayHaveOnce = true;
   ties.readsHere = true;
   ties.why ??= why;
   if (why !== undefined) Object.assign(ties, { isShared: true, includesLaterPlays: true });
-  return [];
 }
 
 function hasSource(task: Task): boolean {

@@ -2,13 +2,12 @@
 import { foreignPlayOf } from '../../../model/foreign.ts';
 import type { Play } from '../../../model/play.ts';
 import { perRun } from '../../../util/run-scope.ts';
-import type { RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
 import { EarlierTasks } from '../slips/earlier-tasks.ts';
 import { jinjaInValues } from '../slips/odd-texts.ts';
 import { taskVars } from '../vars/play-vars.ts';
 import { Conflicts } from './conflicts.ts';
-import { stagesOf } from './stage.ts';
+import { type Staging, stagesOf } from './stage.ts';
 import { type CheckedStep, type Pass, StepCheck } from './step-check.ts';
 import { TagBook } from './tag-book.ts';
 
@@ -17,11 +16,11 @@ export const expectedFacts = perRun(() => new Map<Play, ReadonlySet<string>>());
 
 /**
  * Calls the steps, and adds the mistakes in their templates, secrets and arguments, and their conflicts, to `mistakes`. The errors
- * therefore come before an earlier play has changed anything.
+ * therefore come before an earlier play has changed anything. `staging` collects the tags and the secret files.
  */
 export async function checkSteps(
   plays: readonly PlannedPlay[],
-  options: RunOptions,
+  staging: Staging,
   given: Pick<Pass, 'mistakes' | 'warn' | 'purpose'>,
 ): Promise<readonly CheckedStep[]> {
   const { mistakes, warn } = given;
@@ -43,9 +42,9 @@ export async function checkSteps(
     );
     expectedFacts().set(play, expected);
     const pass = { ...given, earlier, hosts, expected, conflicts: new Conflicts() };
-    for (const stage of stagesOf(planned, { options })) steps.push(await new StepCheck(stage, pass).run());
+    for (const stage of stagesOf(planned, staging)) steps.push(await new StepCheck(stage, pass).run());
     const undo = play.undo && { ...planned, roles: [], play: { ...play, tasks: play.undo } };
-    for (const stage of undo ? stagesOf(undo, { options, tags: new TagBook() }) : [])
+    for (const stage of undo ? stagesOf(undo, { ...staging, tags: new TagBook() }) : [])
       steps.push(await new StepCheck(stage, { ...pass, isUndo: true }).run());
   }
   return steps;

@@ -1,14 +1,12 @@
 import type { Warn } from '../../../inventory/patterns/patterns.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
 import { type ForeignPlay, foreignPlayOf } from '../../../model/foreign.ts';
-import { isHandlerTask } from '../../../model/handler.ts';
-import type { Task } from '../../../model/task.ts';
 import { asInputError, messageOf, PlayError } from '../../../util/errors.ts';
 import { groupAdjacent } from '../../../util/group-adjacent.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
 import type { CheckedInput } from '../check-input.ts';
 import { watchHost } from '../slips/watch.ts';
-import { layOutOffline } from './offline-layout.ts';
+import { previewOf } from './preview.ts';
 import type { Stage } from './stage.ts';
 import type { CheckedStep } from './step-check.ts';
 
@@ -66,16 +64,15 @@ function foreignRoles({ roles, tasks }: ForeignPlay): ListedPlay['roles'] {
 
 async function titlesOf(step: CheckedStep, warn?: Warn): Promise<readonly (string | null)[]> {
   const { stage, error } = step;
-  const titles = new Set(step.titles);
-  let { hasMore } = step;
+  let { titles, hasMore } = step;
   if (warn && error !== undefined && !stage.use) {
     const reasons = new Set<string>();
-    const add = (task: Task) => stage.selected(task) && !isHandlerTask(task) && titles.add(task.title);
-    const again = await layOutOffline(withNames(stage, reasons), add).catch((thrown: unknown) => {
-      // No variable is the cause.
-      if (reasons.size === 0 || messageOf(thrown) === messageOf(error)) throw asInputError(error);
-    });
-    hasMore = again?.needsFacts;
+    const again = await previewOf(withNames(stage, reasons), stage.planned.hosts, 'names');
+    // No variable is the cause.
+    if (again.error !== undefined && (reasons.size === 0 || messageOf(again.error) === messageOf(error)))
+      throw asInputError(error);
+    titles = new Set([...titles, ...again.titles]);
+    hasMore = again.hasMore;
     warn(`the play "${stage.planned.name}" may have other tasks in a run: ${[...reasons].join('; ')}`);
   }
   return [...new Set([...titles].map((title) => withoutSecrets(title))), ...(hasMore ? [null] : [])];

@@ -1,11 +1,12 @@
 // A play can begin with delegated tasks that create a host or wait for it. That host logs in at its first own task.
 import { isLoss } from '../../../connection/renewable.ts';
-import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import type { Task } from '../../../model/task.ts';
-import { offlineStep } from '../../prepare/steps/offline-layout.ts';
-import { type Stage, stagesOf } from '../../prepare/steps/stage.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
+import { type Preview, previewOf } from '../../prepare/steps/preview.ts';
+import { stagesOf } from '../../prepare/steps/stage.ts';
 import type { PlayBatch } from '../play-batch.ts';
+
+const previews = new WeakMap<PlayBatch, Promise<readonly Preview[]>>();
 
 /** Logs in at the start of a batch. @returns false if the login has failed and can be deferred */
 export async function logInOrDefer(host: InventoryHost, batch: PlayBatch): Promise<boolean> {
@@ -18,20 +19,33 @@ export async function logInOrDefer(host: InventoryHost, batch: PlayBatch): Promi
   }
 }
 
-/** Whether the host's first task is delegated. Failure limits and `once` need to know the reachable hosts before the first task. */
-export async function canDefer(host: InventoryHost, { planned, running }: PlayBatch): Promise<boolean> {
-  if (planned.play.maxFailed !== undefined || planned.play.ignoreUnreachable) return false;
-  const tasks: (Task | undefined)[] = [];
-  for (const stage of stagesOf(planned, running).filter(({ includes }) => includes(host)))
-    tasks.push(...((await knownTasks(stage, host).catch(() => undefined)) ?? [undefined]));
-  return (tasks[0]?.options.on ?? host.name) !== host.name && !tasks.some((task) => task?.options.once);
+/** Whether the host's first task is known to be delegated. Failure limits and `once` need to know the reachable hosts before it. */
+export async function canDefer(host: InventoryHost, batch: PlayBatch): Promise<boolean> {
+  const { maxFailed, ignoreUnreachable } = batch.planned.play;
+  if (maxFailed !== undefined || ignoreUnreachable) return false;
+  const steps = (await getOrInsert(previews, batch, () => stepsOf(batch))).filter(({ stage }) =>
+    stage.includes(host),
+  );
+  const [first = host.name] = steps.flatMap(({ stage, firstTargets }) => {
+    const own = stage.isSameForAll ? [...firstTargets.values()][0] : firstTargets.get(host.name);
+    // A self-contained role decides itself which hosts it needs.
+    return stage.isSelfContained ? undefined : own;
+  });
+  return first !== host.name && !steps.some(({ hasOnce }) => hasOnce);
 }
 
-/** The selected tasks of a step. Undefined if they depend on the hosts, or if the role decides itself which hosts it needs. */
-async function knownTasks(stage: Stage, host: InventoryHost): Promise<readonly Task[] | undefined> {
-  if (stage.isSelfContained) return undefined;
-  const layout = await offlineStep(stage);
-  return factBook()
-    .attempt(() => stage.layOut(host, layout, host.name))
-    .value?.filter(stage.selected);
+/** What the checks before the run have found. A worker has not performed them, and an earlier play may have resolved an error. */
+function stepsOf({ planned, running, hosts }: PlayBatch): Promise<readonly Preview[]> {
+  // A play and its `undo` share their hosts.
+  const checked = running.steps.filter(
+    ({ stage }) => stage.planned.hosts === planned.hosts && stage.planned.play.tasks === planned.play.tasks,
+  );
+  return Promise.all(
+    stagesOf(planned, running).map((stage, at) => {
+      const known = checked[at];
+      return known && (stage.hasContext || known.error === undefined)
+        ? known
+        : previewOf(stage, hosts.left, 'run');
+    }),
+  );
 }

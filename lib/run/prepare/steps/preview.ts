@@ -1,0 +1,267 @@
+// The only code that calls steps without hosts.
+import { setImmediate as turn } from 'node:timers/promises';
+import { factBook } from '../../../inventory/facts/book.ts';
+import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { isHandlerTask } from '../../../model/handler.ts';
+import type { CheckedVars } from '../../../model/host-view.ts';
+import type { CodedWarn } from '../../../model/results/warning.ts';
+import type { StepContext } from '../../../model/step.ts';
+import type { Task } from '../../../model/task.ts';
+import { withSecrets } from '../../../util/secrets/slow-secrets.ts';
+import { layOutEarly, type StepCall } from '../slips/task-slips.ts';
+import { Handoffs, handoffContext } from './handoffs.ts';
+import type { Stage } from './stage.ts';
+
+interface Rule {
+  /** When to call a step that takes a context. Projects without `strict` may rely on the order of its side effects. */
+  readonly withContext: 'always' | 'strict' | 'never';
+  /** Loads the secrets that the tasks need, and explains their errors. */
+  readonly validates?: true;
+  /** Waits for asynchronous code. */
+  readonly waits?: true;
+  /** Collects titles, and answers queries with empty results. Otherwise a step never continues after a query. */
+  readonly lists?: true;
+  /** Ignores batches, and treats each host as the first host. */
+  readonly isPerHost?: true;
+}
+
+const RULES = {
+  run: { withContext: 'strict', validates: true },
+  check: { withContext: 'always', validates: true, waits: true },
+  // No run follows the lists: `prepare`, `--list-hosts`, `--list-tasks` or `--list-tags`, and mere suggestions.
+  prepare: { withContext: 'always', validates: true, waits: true, lists: true },
+  hosts: { withContext: 'strict', validates: true },
+  tasks: { withContext: 'always', validates: true, waits: true, lists: true },
+  names: { withContext: 'always', waits: true, lists: true },
+  // An executor compares tasks between processes, divides plays into slices, and looks for builds and secret files.
+  values: { withContext: 'strict', isPerHost: true },
+  slices: { withContext: 'never', isPerHost: true },
+  files: { withContext: 'never', waits: true },
+} as const satisfies Record<string, Rule>;
+
+export type Purpose = keyof typeof RULES;
+
+/** The most hosts whose tasks are in memory. Timers and signals get their turn between portions. */
+const PORTION = 50;
+const RUN_STATE = 'the state of a run';
+
+/** What is known of a step without hosts. */
+export interface Preview {
+  readonly stage: Stage;
+  /** Only for lists. Without handlers, which run only after a change. */
+  readonly titles: Set<string>;
+  /** The `on` of each host's first selected task; an empty list if it has no task. See `isSameForAll`. */
+  readonly firstTargets: Map<string, readonly (string | undefined)[]>;
+  hasOnce?: boolean;
+  /** Whether a run has tasks that are missing here. */
+  hasMore?: boolean;
+  /** Whether the step itself needs a run, so that its tasks and errors may differ there. */
+  needsRun?: boolean;
+  /** Why only a run knows all tasks, as in `it needs facts`. */
+  unknown?: string | undefined;
+  /** The first error that its code has thrown. */
+  error?: unknown;
+}
+
+/** The tasks of one host, including those that tags exclude. */
+export interface HostPreview {
+  readonly host: InventoryHost;
+  readonly tasks: readonly Task[] | undefined;
+  /** The hosts whose facts the function has tried to read. */
+  readonly missing: ReadonlySet<string> | undefined;
+  readonly isAsync: boolean;
+  /** Calls the function again, but not the step. */
+  again(): readonly Task[] | undefined;
+}
+
+interface Visitor {
+  onHost?(own: HostPreview, step: Preview): void;
+  onError?(thrown: unknown, own: Failed | undefined, step: Preview): void;
+  /** These two are not called for a step that needs a run. */
+  onPortion?(call: StepCall): Promise<void>;
+  readonly warn?: CodedWarn;
+}
+
+type Failed = Pick<HostPreview, 'host' | 'isAsync'>;
+type Call = Pick<StepCall, 'stage' | 'layout' | 'first'>;
+
+/** Whether the role declares that this step must be called only in its turn. */
+export function hasSideEffects({ hasContext, use }: Stage): boolean {
+  return hasContext && use?.allow?.includes('early-error') === true;
+}
+
+/** Calls a step for these hosts without contacting them, as far as the rule of the purpose permits. */
+export async function previewOf(
+  stage: Stage,
+  all: readonly InventoryHost[],
+  purpose: Purpose,
+  visitor: Visitor = {},
+): Promise<Preview> {
+  const rule: Rule = RULES[purpose];
+  const found: Preview = { stage, titles: new Set(), firstTargets: new Map() };
+  // The step of another program's role is our own code.
+  const isPermitted = { always: true, strict: stage.options.strict || stage.use?.foreign, never: false };
+  if (hasSideEffects(stage) || (stage.hasContext && !isPermitted[rule.withContext]))
+    return { ...found, needsRun: true, hasMore: true, unknown: 'it may have side effects' };
+  const { planned } = stage;
+  const wanted = new Set(stage.isSameForAll ? all.slice(0, 1) : all);
+  const first = all.find(stage.includes)?.name;
+  for (const batch of stage.hasContext ? (rule.isPerHost ? [planned.hosts] : planned.batches) : [all]) {
+    const own = batch.filter((host) => wanted.has(host));
+    const called = own.length > 0 && (await callStep(batch, found, rule, visitor));
+    for (let at = 0; called && at < own.length; at += PORTION) {
+      if (at > 0) await turn();
+      const call = { ...called, stage, first, hosts: own.slice(at, at + PORTION) };
+      const tasks = new Map<string, readonly Task[]>();
+      for (const host of call.hosts) {
+        const ofHost = rule.isPerHost ? { ...call, first: host.name } : call;
+        tasks.set(host.name, await visitHost(ofHost, host, found, rule, visitor));
+      }
+      if (!found.needsRun) await visitor.onPortion?.({ ...call, tasks });
+    }
+    if (found.needsRun && !called && !rule.lists) break;
+  }
+  return found;
+}
+
+async function callStep(
+  batch: readonly InventoryHost[],
+  found: Preview,
+  rule: Rule,
+  visitor: Visitor,
+): Promise<Pick<StepCall, 'layout' | 'step'> | undefined> {
+  const { stage } = found;
+  const needs = (what: string) => {
+    found.needsRun = true;
+    found.unknown ??= `it needs ${what}`;
+  };
+  let stop = () => {};
+  const stopped = new Promise<void>((resolve) => {
+    stop = resolve;
+  });
+  const context = offlineContext(stage, batch, {
+    needs,
+    answer(what, guess) {
+      needs(what);
+      return rule.lists ? guess() : new Promise<never>(() => stop());
+    },
+    warn: (...given) => found.needsRun || visitor.warn?.(...given),
+  });
+  const step = { context, reads: stage.planned.views.reads };
+  const { reads } = factBook();
+  const called = factBook().attempt(() => stage.step(context)).value;
+  const limit = rule.waits ? stopped.then(() => turn(undefined)) : turn(undefined);
+  const [result] = await Promise.allSettled([Promise.race([called, limit])]);
+  if (factBook().reads > reads) needs('facts');
+  if (result.status === 'rejected') return void fail(result.reason, undefined, found, visitor);
+  if (result.value) return { step, layout: result.value };
+  needs('to wait');
+  // A diff must know all files with secrets.
+  const layout =
+    stage.options.diff && rule.validates && !stage.hasContext && (await called?.catch(() => undefined));
+  return layout ? { step, layout } : undefined;
+}
+
+async function visitHost(
+  call: Call,
+  host: InventoryHost,
+  found: Preview,
+  rule: Rule,
+  visitor: Visitor,
+): Promise<readonly Task[]> {
+  const { stage, layout, first } = call;
+  let isAsync = false;
+  const attempt = () =>
+    factBook().attempt(() => {
+      const tasks = rule.validates ? layOutEarly(call, host) : stage.layOut(host, layout, first);
+      isAsync = tasks === undefined;
+      return tasks;
+    });
+  try {
+    const { value, missing } = rule.validates ? await withSecrets(attempt) : attempt();
+    const tasks =
+      isAsync && !missing && rule.validates && rule.waits ? await awaitedTasks(call, host) : value;
+    const selected = tasks?.filter((task) => stage.selected(task) && !isHandlerTask(task));
+    if (missing || !tasks) found.unknown ??= 'it needs facts';
+    if (tasks?.some((task) => task.continuation))
+      found.unknown ??= 'some tasks depend on the result of a task';
+    found.hasMore ||= !selected?.every((task) => !task.continuation);
+    found.hasOnce ||= selected?.some(({ options }) => options.once) === true;
+    if (selected) found.firstTargets.set(host.name, selected[0] ? [selected[0].options.on] : []);
+    if (rule.lists) for (const { title } of selected ?? []) found.titles.add(title);
+    visitor.onHost?.({ host, tasks, missing, isAsync, again: () => attempt().value }, found);
+    return tasks ?? [];
+  } catch (thrown) {
+    fail(thrown, { host, isAsync }, found, visitor);
+    return [];
+  }
+}
+
+function fail(thrown: unknown, own: Failed | undefined, found: Preview, { onError }: Visitor): void {
+  found.hasMore = true;
+  found.error ??= thrown;
+  onError?.(thrown, own, found);
+}
+
+/** The tasks of an async function; undefined if it asks for a fact. */
+async function awaitedTasks(
+  { stage, layout, first }: Call,
+  host: InventoryHost,
+): Promise<readonly Task[] | undefined> {
+  const { reads } = factBook();
+  const [result] = await Promise.allSettled([
+    new Promise<readonly Task[] | undefined>((resolve, reject) => {
+      const query = () => new Promise<never>(() => resolve(undefined));
+      stage
+        .layOutReading(host, layout, first, { query, settle: async (code) => code() })
+        .then(resolve, reject);
+    }),
+  ]);
+  if (factBook().reads > reads) return undefined;
+  if (result.status === 'rejected') throw result.reason;
+  return result.value;
+}
+
+/** How a step is answered if it asks for something that only a run has. */
+interface Offline {
+  needs(what: string): void;
+  answer<T>(what: string, guess: () => Promise<T>): Promise<T>;
+  readonly warn: CodedWarn;
+}
+
+function offlineContext(
+  stage: Stage,
+  batch: readonly InventoryHost[],
+  { needs, answer, warn }: Offline,
+): StepContext<CheckedVars> {
+  const { allHosts, views } = stage.planned;
+  const included = batch.filter(stage.includes);
+  // The step of a play's own tasks asks only whether there is a host.
+  const seen = stage.use ? included : included.slice(0, 1);
+  const context: StepContext<CheckedVars> = {
+    hosts: seen.map((host) => views.counting(views.withVars(host, stage.use ? stage.vars(host) : {}))),
+    playHosts: allHosts,
+    check: true,
+    cacheDir: stage.options.cacheDir ?? '',
+    pending: () => {
+      needs(RUN_STATE);
+      return [];
+    },
+    group: (name) => views.group(name, warn),
+    query: () => answer('facts', async () => new Map()),
+    download: () => answer('a download', () => Promise.reject(new Error('downloads need a run'))),
+    handOff: () => {},
+    received: (handoff, otherwise) =>
+      answer(`the value "${handoff.name}"`, () =>
+        handoffContext(new Handoffs()).received(handoff, otherwise),
+      ),
+    warn: () => {},
+    report: () => {},
+  };
+  return new Proxy(context, {
+    get(target, key) {
+      if (['check', 'cacheDir', 'hasChanged', 'differing'].includes(String(key))) needs(RUN_STATE);
+      return Reflect.get(target, key);
+    },
+  });
+}

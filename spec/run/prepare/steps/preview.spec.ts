@@ -1,0 +1,130 @@
+import assert from 'node:assert/strict';
+import {
+  debug,
+  defineRole,
+  type Play,
+  prepare,
+  type RunOptions,
+  type Step,
+  sh,
+} from '../../../../lib/index.ts';
+import { inventory, role, Site } from '../../site.ts';
+import { action, thing, thingValue } from '../../things.ts';
+
+const fact = thingValue('a', sh`get a`);
+const first = { tasks: () => [action({ name: 'first' }), debug('slow', { tags: ['slow'] })] };
+
+/** A role whose step logs each call, and the number of answers that it gets. */
+function logged(allow: readonly 'early-error'[] = [], ...others: Step<object>[]) {
+  const log: (string | number)[] = [];
+  const step: Step<object> = async ({ hosts, query }) => {
+    log.push('call');
+    log.push((await query(hosts, fact)).size);
+    return () => [debug('undefined', { tags: ['late'] })];
+  };
+  const roles = [
+    defineRole({ name: 'r', allow: [...allow, 'incomplete-query'], steps: [...others, step] })(),
+  ];
+  return { log, roles };
+}
+
+describe('the calls of a step with a context', () => {
+  const variants: readonly (readonly [string, Partial<RunOptions>, string[]])[] = [
+    ['no option', {}, []],
+    ['tags', { tags: ['late'] }, []],
+    ['skipped tags', { skipTags: ['slow', 'none'] }, []],
+    ['diffs', { diff: true }, []],
+    ['unreachable hosts', {}, ['h1', 'h2']],
+  ];
+  for (const [title, options, down] of variants)
+    it(`depend only on strict and allow, with ${title}`, async () => {
+      const logWith = async (strict: boolean, allow?: readonly 'early-error'[]) => {
+        const { log, roles } = logged(allow);
+        await new Site(undefined, down).run([{ ...first, hosts: 'rest' }, { roles }], { ...options, strict });
+        return log;
+      };
+      const turn = ['call', 3 - down.length];
+      assert.deepEqual(await logWith(false), turn);
+      assert.deepEqual(await logWith(true), ['call', ...turn]);
+      assert.deepEqual(await logWith(true, ['early-error']), turn);
+    });
+
+  it('include the look-ahead only without allow', async () => {
+    const both = [logged([], () => {}), logged(['early-error'], () => {})];
+    for (const { roles } of both) await new Site().run([{ roles }]);
+    assert.deepEqual(
+      both.map(({ log }) => log.join()),
+      ['call,3,call,3', 'call,3'],
+    );
+  });
+
+  it('stop at a query in a syntax check, and continue in a list', async () => {
+    for (const [allow, calls, tasks] of [
+      [[], ['call', 'call', 0], [debug('undefined').title]],
+      [['early-error'], [], [null]],
+    ] as const) {
+      const { log, roles } = logged(allow);
+      await new Site().run([{ roles }], { syntaxCheck: true });
+      const { plays } = await prepare({ plays: [{ name: 'p', hosts: 'web', roles }] }, { inventory });
+      assert.deepEqual([log, plays[0]?.roles[0]?.tasks], [calls, tasks]);
+    }
+  });
+
+  it('ignore the word undefined in a script, and leave variables cloneable', async () => {
+    const log: unknown[] = [];
+    const notify = { name: 'n', script: sh`undefined=${1}` };
+    const use = role('r', ({ hosts }) => {
+      log.push(structuredClone(hosts[0]?.vars));
+      return ({ name }) => {
+        log.push(name);
+        return [thing({ name: 't', value: 'old' }, { notify })];
+      };
+    });
+    await new Site().run([{ hosts: 'h1', roles: [use()] }]);
+    assert.deepEqual(log, [{}, 'h1']);
+  });
+
+  it("find an unset variable that the step's function reads from the context", async () => {
+    const use = role('r', ({ hosts }) => () => [debug(`${hosts[0]?.vars.r_password}`)]);
+    await assert.rejects(new Site().run([{ roles: [use()] }], { strict: true }), /r_password is not set/);
+    const { errors } = await new Site().run([{ roles: [use()] }]);
+    assert.match(JSON.stringify(errors), /r_password is not set/);
+  });
+});
+
+describe('the first task of an unreachable host', () => {
+  const create = action({ name: 'create' }, { on: 'h9' });
+  const delegated = async (plays: readonly Partial<Play>[], strict = false) => {
+    const site = new Site(undefined, ['h2']);
+    await site.run(plays, { strict });
+    return site.host('h9').done.length;
+  };
+
+  it('is known from the checks before the run', async () => {
+    const calls: string[] = [];
+    const preTasks: Play['tasks'] = ({ name }) => (calls.push(name) > 0 && name === 'h1' ? [create] : []);
+    assert.equal(
+      await delegated([
+        { ...first, hosts: 'h1' },
+        { hosts: 'h2', preTasks, tasks: first.tasks },
+      ]),
+      0,
+    );
+    assert.deepEqual(calls, ['h2']);
+    assert.equal(await delegated([{ preTasks, tasks: [create] }]), 4);
+    assert.equal(await delegated([{ roles: [role('r', (_context) => () => [create])()] }], true), 3);
+  });
+
+  it('is not guessed after a step that only the run knows', async () => {
+    assert.equal(await delegated([{ roles: logged().roles, tasks: [create] }], true), 2);
+  });
+
+  it('may need a value of an earlier play', async () => {
+    let isReady = false;
+    const sets = role('r', (_context) => {
+      isReady = true;
+    });
+    const tasks = () => (isReady ? [create] : assert.fail('not yet'));
+    assert.equal(await delegated([{ hosts: 'h1', roles: [sets()] }, { tasks }]), 3);
+  });
+});
