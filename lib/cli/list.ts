@@ -1,6 +1,6 @@
 import type { PreparedRun } from '../run/prepare/prepare.ts';
 import type { ListedPlay } from '../run/prepare/steps/listing.ts';
-import { hasAllTags } from '../run/prepare/steps/unknown-tags.ts';
+import { declaredTags, hasAllTags } from '../run/prepare/steps/unknown-tags.ts';
 import { plural } from '../util/text/plural.ts';
 
 /** `--list-hosts`: the hosts of each play. */
@@ -26,11 +26,11 @@ export function taskLines(plays: readonly ListedPlay[]): readonly string[] {
 }
 
 /** `--list-tags`: the tags that are known without contacting a host. Adds a warning if a run may have more. */
-export function listedTags({ steps, knownTags, warnings }: PreparedRun): readonly string[] {
+export function listedTags({ playbook, steps, stepTags, warnings }: PreparedRun): readonly string[] {
   if (!hasAllTags(steps))
     warnings.add(
       'the list of tags may be incomplete, because some tasks are known only during a run',
       'incomplete-list',
     );
-  return knownTags;
+  return [...new Set([...declaredTags(playbook), ...stepTags])].sort();
 }

@@ -2,15 +2,12 @@
 // primitive string. Only the prototype of strings can serve both. For all other strings these properties are undefined.
 import { types } from 'node:util';
 import { filePlace } from '../util/errors.ts';
+import { warnLater } from '../util/late-warnings.ts';
 import { runPatch } from '../util/run-patch.ts';
-import { perRun } from '../util/run-scope.ts';
 import { isUntypedValue, plainValues } from '../util/secrets/plain-values.ts';
 import { Secret } from '../util/secrets/secret.ts';
 import { ownLine } from '../util/stack.ts';
 import { deepTrace, isBundled, isCalledByUser } from '../util/user-caller.ts';
-
-/** The deprecation warnings of the current run. */
-export const secretStringWarnings: () => Set<string> = perRun(() => new Set());
 
 /** Lets code treat the untyped strings of encrypted files as `Secret` objects until the current run ends. */
 export function enableSecretStrings(): void {
@@ -45,7 +42,8 @@ const addMethods = runPatch(() =>
 
 function warn(usage: string, called: (value: unknown) => unknown): void {
   const place = ownLine(deepTrace(called));
-  secretStringWarnings().add(
+  warnLater(
     `${place ? `${filePlace(place)}: ` : ''}${usage} is deprecated for a string from an encrypted file: use the string itself, or secret(value) if you need a Secret`,
+    'deprecated',
   );
 }

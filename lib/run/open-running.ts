@@ -1,10 +1,10 @@
 import PQueue from 'p-queue';
 import { makeAuthor } from '../host/lease/apply-record.ts';
 import type { Listener, RunEvent } from '../model/results/events.ts';
-import { reportReads } from '../model/vars/read-rules.ts';
 import { orAborted } from '../util/abort.ts';
 import { getOrInsert } from '../util/get-or-insert.ts';
 import { orInterrupted } from '../util/interrupt.ts';
+import { reportLateWarnings } from '../util/late-warnings.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
 import { Turns } from './converge/turns.ts';
@@ -43,7 +43,7 @@ export function runEvent(prepared: PreparedRun): RunEvent {
 export async function closeRunning(running: Running): Promise<void> {
   try {
     running.pool.orphans.warn(running.emit);
-    reportReads((text, code) => running.emit({ type: 'warning', code, text }));
+    reportLateWarnings((text, code) => running.emit({ type: 'warning', code, text }));
     if (running.loginRisks.size > 0 && !running.options.signal?.aborted)
       await (await import('./schedule/hosts/lock-outs.ts')).warnOfLockOuts(running);
   } finally {
@@ -96,7 +96,7 @@ export function openRunning(
     emit,
     pool,
     redactor,
-    tags: runTags(playbook, options),
+    tags: runTags(playbook, options, prepared.stepTags),
     omissions: new Omissions(options),
     author,
     stop: (error) => stopping.abort(error),

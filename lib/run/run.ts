@@ -1,13 +1,11 @@
-import { secretStringWarnings } from '../deprecated/secret-strings.ts';
 import { wholeRunOf } from '../model/foreign.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { Listener } from '../model/results/events.ts';
 import { EXIT, exitCodeOf } from '../model/results/exit-code.ts';
 import { asPlayError } from '../util/errors.ts';
 import { unlessAborted } from '../util/interrupt.ts';
-import { printedSecretWarnings } from '../util/secrets/printed-output.ts';
+import { repeatLateWarnings } from '../util/late-warnings.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
-import { repeatScriptWarnings, scriptWarnings } from '../util/shell/warnings.ts';
 import { checkOptions } from './check-options.ts';
 import { conclude } from './conclude.ts';
 import { temporaryStates } from './converge/temporary-states.ts';
@@ -16,7 +14,6 @@ import { closeRunning, openRunning, runEvent } from './open-running.ts';
 import type { RunOptions } from './options.ts';
 import { withForeignPrograms } from './prepare/foreign-playbooks.ts';
 import { type PreparedRun, prepareRun } from './prepare/prepare.ts';
-import { conversionWarnings } from './prepare/slips/masked-secrets.ts';
 import { taskCache } from './prepare/steps/task-cache.ts';
 import { type RunResult, resultOf } from './result.ts';
 import { withLock } from './schedule/hosts/lock.ts';
@@ -34,7 +31,7 @@ export async function execute(
   const started = performance.now();
   checkOptions(given);
   taskCache().enable();
-  repeatScriptWarnings();
+  repeatLateWarnings();
   return resultOf([given.onEvent], given.signal, (listener, signal) =>
     withForeignPrograms(async () => {
       const prepared = await unlessAborted(signal, async () => unlocked(await prepareRun(requested, given)));
@@ -81,11 +78,6 @@ async function runPrepared(
   } finally {
     await closeRunning(running);
   }
-  // Gates and the functions of task types run after the tasks were checked.
-  for (const text of conversionWarnings()) emit({ type: 'warning', code: 'secret-as-text', text });
-  for (const text of printedSecretWarnings()) emit({ type: 'warning', code: 'printed-secret', text });
-  for (const text of secretStringWarnings()) emit({ type: 'warning', code: 'deprecated', text });
-  for (const text of scriptWarnings()) emit({ type: 'warning', code: 'script-quoting', text });
   for (const text of temporaryStates().values()) emit({ type: 'warning', code: 'temporary-state', text });
   const stop = stopOf(options.signal);
   if (stop) emit({ type: 'error', error: eventError(stop) });

@@ -1,11 +1,11 @@
+import { reportLateWarnings } from '../../lib/util/late-warnings.ts';
 import { sharedValue } from '../../lib/util/shared.ts';
-import { scriptWarnings } from '../../lib/util/shell/warnings.ts';
 import { defaultVaultOptions, useVaultPasswords } from '../../lib/vault/current.ts';
 
 /** The runner calls this after each spec file, so that the order of the files in a worker does not matter. */
 export async function resetProcess(): Promise<void> {
   // Warnings about scripts that no run has reported would appear in the next run.
-  scriptWarnings();
+  reportLateWarnings(() => {});
   if (defaultVaultOptions() === undefined) return;
   await useVaultPasswords({});
   // Even an empty default vault takes precedence over the passwords in the environment.

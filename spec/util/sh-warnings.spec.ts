@@ -2,8 +2,14 @@ import assert from 'node:assert/strict';
 import { inNewScope } from '../../lib/util/run-scope.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
 import { quote, type Script } from '../../lib/util/sh.ts';
-import { scriptWarnings } from '../../lib/util/shell/warnings.ts';
-import { corpus, SPECIAL, userSh as sh, tagArguments, warningsOf } from './sh-corpus/judge.ts';
+import {
+  corpus,
+  SPECIAL,
+  scriptWarnings,
+  userSh as sh,
+  tagArguments,
+  warningsOf,
+} from './sh-corpus/judge.ts';
 
 describe('the warnings of sh', () => {
   const warns = (template: string, value = SPECIAL) =>

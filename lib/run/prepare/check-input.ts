@@ -15,7 +15,7 @@ import { checkSteps } from './steps/check-steps.ts';
 import type { Purpose } from './steps/preview.ts';
 import type { CheckedStep } from './steps/step-check.ts';
 import { TagBook } from './steps/tag-book.ts';
-import { checkTags, declaredTags } from './steps/unknown-tags.ts';
+import { checkTags } from './steps/unknown-tags.ts';
 import { rejectUnsupported } from './unsupported.ts';
 import type { Warnings } from './warnings.ts';
 
@@ -24,7 +24,7 @@ export interface CheckedInput extends PlanDraft, PlannedRun {
   readonly connections: Connections;
   /** None if another process has checked them. */
   readonly steps: readonly CheckedStep[];
-  readonly knownTags: readonly string[];
+  readonly stepTags: readonly string[];
   /** Only in a run with diffs. */
   readonly secretFiles: SecretFiles | undefined;
   /** The hosts of the plays and of the lock. */
@@ -60,8 +60,8 @@ export async function checkInput(
         ofRun.add(thrown);
         return [];
       });
+  const stepTags = tags.known;
   // Only with right variables are the tasks known, and so their tags.
-  if (!mistakes.error) tags.add(declaredTags(playbook));
   if (!isChecked && !mistakes.error && !ofRun.error)
     checkTags({ playbook, plays, options }, steps, tags, { mistakes, warn });
   const connections = mistakes.attempt(() => connectionsOf(playbook, options));
@@ -95,7 +95,7 @@ export async function checkInput(
     contacted,
     steps,
     secretFiles,
-    knownTags: tags.known,
+    stepTags,
   };
 }
 

@@ -1,5 +1,8 @@
 // A secret becomes `***` in an ordinary string. That string can be stored, encoded and used at any later time, so every conversion
 // in the user's code is recorded. Runs warn about them, and refuse tasks that contain the mask.
+
+import { filePlace } from '../errors.ts';
+import { warnLater } from '../late-warnings.ts';
 import { currentScope, isInRun } from '../run-scope.ts';
 import { sharedValue } from '../shared.ts';
 import { ownLine } from '../stack.ts';
@@ -30,6 +33,8 @@ export function recordConversion(called: (...args: never[]) => unknown): void {
   conversion.runs.add(currentScope());
   byLine.delete(key);
   byLine.set(key, conversion);
+  const text = `${filePlace(place)}: a string gets ${MASK} instead of a secret: for a host, write secret\`…\`, secretJson(…) or secret(encode(password.reveal())); to log it, pass the secret itself to console.log or debug`;
+  warnLater(text, 'secret-as-text', 'every');
 }
 
 /** All conversions of this process, the latest last. */

@@ -21,6 +21,7 @@ describe('a secret that is converted to a string', () => {
   afterEach(() => {
     place.dispose();
     sharedValue('secret-conversions.1', () => new Map()).clear();
+    sharedValue('late-warnings.1', () => ({ every: new Map() })).every.clear();
   });
 
   const source = (library: string, tasks: string, top = '') =>

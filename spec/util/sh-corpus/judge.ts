@@ -5,10 +5,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
+import { reportLateWarnings } from '../../../lib/util/late-warnings.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { inNewScope } from '../../../lib/util/run-scope.ts';
 import { sh } from '../../../lib/util/sh.ts';
-import { scriptWarnings } from '../../../lib/util/shell/warnings.ts';
 
 export const SPECIAL = 'it\'s  "a" $HOME `b` $(c); \\q * & é #';
 const REAL = ['dash', 'bash', 'cat', 'echo', 'env', 'flock', 'nice', 'nohup', 'timeout', 'xargs'];
@@ -29,6 +29,13 @@ export function tagArguments(template: string, value: string): [TemplateStringsA
 
 /** Calls `sh` from a playbook outside of the package, because only such templates cause warnings. */
 export const userSh: typeof sh = runInThisContext('(sh) => (...all) => sh(...all)', '/project/site.ts')(sh);
+
+/** The warnings about scripts that the current run has not reported yet. */
+export function scriptWarnings(): readonly string[] {
+  const texts: string[] = [];
+  reportLateWarnings((text, code) => code === 'script-quoting' && texts.push(text));
+  return texts;
+}
 
 /** The warnings about the scripts that a function creates, one on each line. */
 export function warningsOf(create: () => unknown): string {

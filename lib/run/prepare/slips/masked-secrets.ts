@@ -1,11 +1,11 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { writtenVar } from '../../../inventory/vars/templates.ts';
 import { notified } from '../../../model/handler.ts';
+import { nestedStrings } from '../../../model/slips/nested-values.ts';
 import { ownFiles, printedAsterisks } from '../../../model/slips/odd-texts.ts';
 import { isPlainObject, SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Task } from '../../../model/task.ts';
 import { filePlace, inputError, type PlayError } from '../../../util/errors.ts';
-import { perRun } from '../../../util/run-scope.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import {
   allConversions,
@@ -13,8 +13,6 @@ import {
   currentConversions,
   MASK,
 } from '../../../util/secrets/conversions.ts';
-import { ComposedSecret, Secret } from '../../../util/secrets/secret.ts';
-import { Script } from '../../../util/sh.ts';
 import { callerFile } from '../../../util/stack.ts';
 import { hasMask, writtenAsterisks } from './asterisks.ts';
 import { READS, sourceOf } from './odd-texts.ts';
@@ -24,18 +22,7 @@ const ADVICE =
   "write secret`key=${password}` for a string, secretJoin(lines, '\\n') instead of join, and secretJson({ password }), secretYaml(…) or secretEnv(…) for a file";
 /** Code or Jinja that can make any number of asterisks: `'*'.repeat(60)`, `padEnd(60, '*')`, `'*' * 60`. */
 const REPEATS = /['"`]\*+['"`]\s*[.)*]/;
-
-const reported = perRun(() => new Set<Conversion>());
-
-/** The warnings for the conversions that this run has not reported yet. */
-export function conversionWarnings(): readonly string[] {
-  const fresh = currentConversions().filter((conversion) => !reported().has(conversion));
-  for (const conversion of fresh) reported().add(conversion);
-  return fresh.map(
-    ({ place }) =>
-      `${filePlace(place)}: a string gets ${MASK} instead of a secret: for a host, write secret\`…\`, secretJson(…) or secret(encode(password.reveal())); to log it, pass the secret itself to console.log or debug`,
-  );
-}
+const ASTERISKS = /\*{3}/;
 
 /** The error for the first task of a host that contains the mask of a secret. */
 export function findMaskedSecret(tasks: readonly Task[], host: InventoryHost): PlayError | undefined {
@@ -53,7 +40,7 @@ export function findMaskedSecret(tasks: readonly Task[], host: InventoryHost): P
 }
 
 function containsMask(task: Task, host: InventoryHost, conversions: readonly Conversion[]): boolean {
-  const texts = textsWithAsterisks(sentValues(task));
+  const texts = nestedStrings(sentValues(task), ASTERISKS);
   if (texts.length === 0) return false;
   const caller = task.odd && callerFile(task.odd.origin);
   const files = [
@@ -62,9 +49,10 @@ function containsMask(task: Task, host: InventoryHost, conversions: readonly Con
     ...ownFiles,
     ...runSources(),
   ].flat();
+  const values = Object.keys(host.vars).map((name) => writtenVar(host.vars, name).value);
   const written = [
     ...[...new Set(files)].map(sourceOf),
-    ...textsWithAsterisks(Object.keys(host.vars).map((name) => writtenVar(host.vars, name).value)),
+    ...nestedStrings(values, ASTERISKS),
     ...printedAsterisks(),
   ];
   const canMakeBanner = written.some((text) => REPEATS.test(text) || READS.test(text));
@@ -84,20 +72,4 @@ function sentValues(task: Task): readonly unknown[] {
     task.options.env,
     scripts,
   ];
-}
-
-function textsWithAsterisks(roots: readonly unknown[]): readonly string[] {
-  // The set grows in the loop, and ends it for data that contains itself.
-  const values = new Set(roots);
-  for (const value of values) for (const part of partsOf(value)) values.add(part);
-  return [...values].filter((value): value is string => typeof value === 'string' && value.includes(MASK));
-}
-
-function partsOf(value: unknown): readonly unknown[] {
-  if (value instanceof Script) return value.source?.values ?? [];
-  if (value instanceof Secret)
-    return ComposedSecret.partsOf(value) ?? (value.matches(/\*{3}/, false) ? [value.reveal()] : []);
-  if (!Array.isArray(value) && !isPlainObject(value)) return [];
-  // The getters of variables would evaluate their templates.
-  return Object.entries(Object.getOwnPropertyDescriptors(value)).flatMap(([key, each]) => [key, each.value]);
 }

@@ -122,7 +122,8 @@ function jinjaAdvice(name: string, type: string): string {
   return `{{ ${name} }} stays as it is in task ${type}: write \${${value}} in backticks, or use template() for a file`;
 }
 
-function remedyFor(word: string): string {
+/** The advice for a word that a value other than a string has become. */
+export function remedyFor(word: string): string {
   if (word === '[object Promise]') return 'write await before the value, and async before its function';
   if (word === '[native code]') return 'call the function: write () after its name';
   if (word.startsWith('[object')) return 'use one of its fields, or write JSON.stringify(…) around it';

@@ -1,25 +1,22 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
+import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { ArgumentError } from '../../../model/arguments/argument-error.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
-import { type CodedWarn, withCode } from '../../../model/results/warning.ts';
+import type { CodedWarn } from '../../../model/results/warning.ts';
 import { SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
-import { reportReads } from '../../../model/vars/read-rules.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
-import { perRun } from '../../../util/run-scope.ts';
+import { reportLateWarnings, warnLater } from '../../../util/late-warnings.ts';
 import { hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
-import { scriptWarnings } from '../../../util/shell/warnings.ts';
 import { ownPlace } from '../../../util/stack.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
 import type { Reading, Stage } from '../steps/stage.ts';
 import { comparedSecrets } from './compared-secrets.ts';
-import { conversionWarnings, findMaskedSecret } from './masked-secrets.ts';
+import { findMaskedSecret } from './masked-secrets.ts';
 import { judgeTexts, undefinedWarnings } from './odd-texts.ts';
-import { findOddVar } from './odd-vars.ts';
-import { findUnsetVars } from './unset-vars.ts';
+import { findOddVar, findUnsetVars } from './unset-vars.ts';
 import { type OnUnset, watchContext, watchHost } from './watch.ts';
 
 /** A call of a step, and the tasks that it has given, by host. */
@@ -36,21 +33,13 @@ export interface StepCall {
   reading?(host: InventoryHost): Reading;
 }
 
-/** A step is called for each batch, and some also before the run. */
-const shown = perRun(() => new Set<string>());
-
 /** Warns about unknown keys and Jinja in the tasks, once in a run. @returns by host, the error for a value that has become text */
 export async function taskSlips(
   { stage, step, layout, hosts, first, tasks, reading }: StepCall,
   warn: CodedWarn,
 ): Promise<ReadonlyMap<string, PlayError>> {
-  const known = shown();
-  const warnOnce: CodedWarn = (text, code) => {
-    if (!known.has(text)) warn(text, code);
-    known.add(text);
-  };
   for (const text of [...tasks.values()].flat().flatMap(({ warnings = [] }) => warnings))
-    warnOnce(text, 'arguments');
+    warnLater(text, 'arguments');
   const selected = new Map([...tasks].map(([host, own]) => [host, own.filter(stage.selected)]));
   const layOutAgain = async (host: InventoryHost, again: typeof layout, onUnset: OnUnset) => {
     const watched: typeof layout = (view) => again(watchHost(view, onUnset));
@@ -77,17 +66,15 @@ export async function taskSlips(
     const odd = selected.get(host.name)?.filter((task) => task.odd) ?? [];
     if (odd.length === 0 || found.has(host.name)) continue;
     const vars = stage.vars(host);
-    for (const text of undefinedWarnings(odd, host, vars, !reading)) warnOnce(text, 'undefined-in-text');
+    for (const text of undefinedWarnings(odd, host, vars, !reading)) warnLater(text, 'undefined-in-text');
     const error =
-      (await findOddVar(odd, (onUnset) => layOutAgain(host, layout, onUnset), [vars as Vars, host.vars])) ??
-      judgeTexts(odd, host, vars, withCode(warnOnce, 'jinja-in-text'));
+      (await findOddVar(odd, (onUnset) => layOutAgain(host, layout, onUnset), [vars, host.vars])) ??
+      judgeTexts(odd, host, vars, (text) => warnLater(text, 'jinja-in-text'));
     if (error) found.set(host.name, error.at({ host: host.name }));
   }
   if (hasDeferredSecrets())
-    for (const text of comparedSecrets(stage, hosts)) warnOnce(text, 'compared-secret');
-  reportReads(warn);
-  for (const text of conversionWarnings()) warn(text, 'secret-as-text');
-  for (const text of scriptWarnings()) warn(text, 'script-quoting');
+    for (const text of comparedSecrets(stage, hosts)) warnLater(text, 'compared-secret');
+  reportLateWarnings(warn);
   return found;
 }
 

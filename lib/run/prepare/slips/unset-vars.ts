@@ -1,30 +1,28 @@
 // A template literal turns an unset variable into the text `undefined`, which users' own texts may contain, too. So code that
 // returns this word is called again, with null for one unset variable. `??`, `?.` and conditions treat both alike; only a
-// conversion to text puts `null` where `undefined` was.
+// conversion to text puts `null` where `undefined` was. The same method finds the variables behind `null` and `[object Object]`.
 
 import { notified } from '../../../model/handler.ts';
-import { isPlainObject, SLIP } from '../../../model/slips/unknown-keys.ts';
+import { nestedStrings, nestedValues } from '../../../model/slips/nested-values.ts';
+import { SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Task } from '../../../model/task.ts';
 import { currentStack } from '../../../util/caller.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
-import { Secret } from '../../../util/secrets/secret.ts';
-import { Script } from '../../../util/sh.ts';
 import { ownPlace, stackLines } from '../../../util/stack.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
+import { remedyFor } from './odd-texts.ts';
 import type { OnUnset } from './watch.ts';
 
 /** Calls the code again. Its result returns the tasks of a host, or throws. */
 export type Replay = (onUnset: OnUnset) => Promise<(host: string) => Promise<readonly Task[]>>;
 
-/** One place in the code that reads an unset variable. */
+/** One place in the code that reads a variable. */
 interface Read {
   readonly path: string;
-  readonly siblings: () => readonly string[];
+  readonly siblings: (() => readonly string[]) | undefined;
   readonly trace: Error;
 }
 
-const WORD = /undefined/i;
-const EITHER = /undefined|null/i;
 /** So many characters before the word identify its place in a text. */
 const BEFORE = 8;
 
@@ -36,7 +34,7 @@ export async function findUnsetVars(
   const found = new Map<string, PlayError>();
   const suspects = [...all]
     .map(([host, tasks]) => ({ host, text: textOf(tasks) }))
-    .filter(({ text }) => WORD.test(text));
+    .filter(({ text }) => text.includes('undefined'));
   if (suspects.length === 0) return found;
   const textsWith = async (onUnset: OnUnset) => {
     const tasksOf = await replay(onUnset);
@@ -44,33 +42,76 @@ export async function findUnsetVars(
     return Promise.all(texts.map((text) => text.catch(() => undefined)));
   };
   const reads = new Map<string, Read>();
-  const trial = (key?: string, value?: unknown) =>
-    textsWith((path, siblings) => {
-      // All items of a list share one trial, or the time would grow with the square of its length.
-      const name = `${path.replaceAll(/\.\d+\./g, '.')} `;
-      // Stacks take long.
-      if (key !== undefined && !key.startsWith(name)) return undefined;
-      const trace = currentStack();
-      // The capture, this function, the watcher, and the code that reads.
-      const own = name + stackLines(trace).split('\n', 4);
-      if (key === undefined && !reads.has(own)) reads.set(own, { path, siblings, trace });
-      return own === key ? value : undefined;
-    });
+  const trial = (key?: string, value?: unknown) => textsWith(replacing(reads, undefined, key, value));
   await trial();
   for (const [key, read] of reads) {
     const withNull = await trial(key, null);
     // A task may refuse null where it takes undefined.
     const withWord = withNull.includes(undefined) ? await trial(key, 'null') : [];
+    const next =
+      didYouMean(read.path, read.siblings?.() ?? []) ??
+      'set it in the inventory or with -e, or write a default after it: ?? …';
     for (const [index, { host, text }] of suspects.entries())
       if (!found.has(host) && isReplaced(text, withNull[index] ?? withWord[index] ?? text))
-        found.set(host, unsetError(host, read));
+        found.set(host, textError(read, 'is not set', 'the word "undefined"', next).at({ host }));
   }
   return found;
 }
 
+/**
+ * The error for a map or a variable without a value that has become text in the tasks of one host.
+ * @param again calls the code again
+ * @param vars all that the code can read
+ */
+export async function findOddVar(
+  tasks: readonly Task[],
+  again: (onUnset: OnUnset) => Promise<readonly Task[]>,
+  vars: readonly unknown[],
+): Promise<PlayError | undefined> {
+  const text = tasks.flatMap(({ odd }) => odd?.texts ?? []).join();
+  const hasMap = text.includes('[object Object]');
+  if (!hasMap && !(/\bnull\b/.test(text) && nestedValues(vars).includes(null))) return undefined;
+  const [maps, nulls] = [new Map<string, Read>(), new Map<string, Read>()];
+  const onText = replacing(maps, undefined);
+  const trial = (key?: string, value?: unknown) =>
+    again(Object.assign(() => undefined, { onText, onNull: replacing(nulls, null, key, value) }))
+      .then((own) => JSON.stringify(own.map((task) => task.given?.())))
+      .catch(() => '');
+  const before = await trial();
+  const [map] = hasMap ? maps.values() : [];
+  if (map) return textError(map, 'is a map', '"[object Object]"', remedyFor('[object Object]'));
+  for (const [key, read] of nulls) {
+    // `??` hides the first, and JSON the second. Only a conversion to text shows both.
+    const shows = async (value: unknown) => growthOf(before, await trial(key, value))(String(value)) > 0;
+    const next = "give it one, or write a default after it, as in ?? '' or ?? 'null'";
+    if ((await shows(undefined)) && (await shows(Number.NaN)))
+      return textError(read, 'has no value', '"null"', next);
+  }
+  return undefined;
+}
+
+/** A watcher that gives `value` to the read with this key, and `usual` to the others. Without a key, it collects the reads. */
+function replacing(reads: Map<string, Read>, usual: unknown, key?: string, value?: unknown) {
+  return (path: string, siblings?: Read['siblings']): unknown => {
+    // All items of a list share one trial, or the time would grow with the square of its length.
+    const name = `${path.replaceAll(/\.\d+(?=\.|$)/g, '')} `;
+    // Stacks take long.
+    if (key !== undefined && !key.startsWith(name)) return usual;
+    const trace = currentStack();
+    // The capture, this function, the watcher, and the code that reads.
+    const own = name + stackLines(trace).split('\n', 4);
+    if (key === undefined && !reads.has(own)) reads.set(own, { path, siblings, trace });
+    return own === key ? value : usual;
+  };
+}
+
+function growthOf(before: string, after: string): (part: string) => number {
+  return (part) => after.split(part).length - before.split(part).length;
+}
+
 /** Whether `null` has taken the place of an `undefined`. */
 function isReplaced(before: string, after: string): boolean {
-  const growth = (part: string) => after.split(part).length - before.split(part).length;
+  const growth = growthOf(before, after);
   if (growth('undefined') >= 0) return false;
   return before
     .split('undefined')
@@ -81,30 +122,17 @@ function isReplaced(before: string, after: string): boolean {
 
 /** The texts of the tasks that have one of the two words, in lower case, each after a NUL. */
 function textOf(tasks: readonly Task[]): string {
-  const seen = new Set<unknown>();
-  const within = (value: unknown): string => {
-    if (typeof value === 'string') return EITHER.test(value) ? `\0${value.toLowerCase()}` : '';
-    if (seen.has(value)) return '';
-    if (Array.isArray(value) || isPlainObject(value)) {
-      seen.add(value);
-      return Object.values(value).map(within).join('');
-    }
-    // The literal code of a script means what it says.
-    if (value instanceof Script)
-      return EITHER.test(value.reveal()) ? within(value.source?.values ?? value.reveal()) : '';
-    return value instanceof Secret && value.matches(EITHER, false) ? within(value.reveal()) : '';
-  };
-  return within(
-    tasks.map((task) => [task.given?.(), task.claims, task.options.as, task.options.env, notified(task)]),
-  );
+  const values = tasks.map((task) => [
+    task.given?.(),
+    task.claims,
+    task.options.as,
+    task.options.env,
+    notified(task),
+  ]);
+  return ['', ...nestedStrings(values, /undefined|null/i)].join('\0').toLowerCase();
 }
 
-function unsetError(host: string, { path, siblings, trace }: Read): PlayError {
-  return inputError(`the variable ${path} is not set, but a task uses it as text`, {
-    where: { host, ...ownPlace(trace) },
-    why: 'the host would get the word "undefined"',
-    next:
-      didYouMean(path, siblings()) ?? 'set it in the inventory or with -e, or write a default after it: ?? …',
-    cause: SLIP,
-  });
+function textError({ path, trace }: Read, state: string, text: string, next: string): PlayError {
+  const details = { where: ownPlace(trace), why: `the host would get ${text}`, next, cause: SLIP };
+  return inputError(`the variable ${path} ${state}, but a task uses it as text`, details);
 }

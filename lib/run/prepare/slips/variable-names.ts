@@ -5,6 +5,7 @@ import { join, relative } from 'node:path';
 import { extraVarPlace, noExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { writtenVar } from '../../../inventory/vars/templates.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
+import { nestedValues } from '../../../model/slips/nested-values.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { processPath } from '../../../util/working-directory.ts';
@@ -39,7 +40,9 @@ export function checkNames(
       ...[...runSources(), ...templatesAndVars(inventory.playbookFolder ?? processPath('.'))].map(sourceOf),
       ...hosts
         .flatMap(({ vars }) => Object.keys(vars).map((each) => writtenVar(vars, each)))
-        .flatMap(({ value, template }) => (template ? stringsIn(value) : [])),
+        .flatMap(({ value, template }) =>
+          template ? nestedValues(value).filter((part) => typeof part === 'string') : [],
+        ),
     ]);
     return RESERVED.test(name) || otherWords.has(name);
   };
@@ -93,11 +96,6 @@ function isTypo(name: string, meant: string): boolean {
 function wordsIn(texts: readonly string[]): ReadonlySet<string> {
   const parts = [...new Set(texts)].flatMap((text) => text.match(/\{[{%].{0,2000}?[%}]\}|^\w+:/gms) ?? []);
   return new Set(parts.join(' ').match(/\w+/g));
-}
-
-function stringsIn(value: unknown): readonly string[] {
-  if (typeof value === 'string') return [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
 }
 
 /** Tasks that depend on a host are not known yet, so their files are found by name. */

@@ -2,6 +2,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { isOnceBarrier } from '../../../model/flow/once.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
@@ -186,9 +187,9 @@ async function visitHost(
     if (tasks?.some((task) => task.continuation))
       found.unknown ??= 'some tasks depend on the result of a task';
     found.hasMore ||= !selected?.every((task) => !task.continuation);
-    found.hasOnce ||= selected?.some(({ options }) => options.once) === true;
+    found.hasOnce ||= selected?.some((task) => task.options.once || isOnceBarrier(task)) === true;
     if (selected) found.firstTargets.set(host.name, selected[0] ? [selected[0].options.on] : []);
-    if (rule.lists) for (const { title } of selected ?? []) found.titles.add(title);
+    if (rule.lists) for (const task of selected ?? []) if (!isOnceBarrier(task)) found.titles.add(task.title);
     visitor.onHost?.({ host, tasks, missing, isAsync, again: () => attempt().value }, found);
     return tasks ?? [];
   } catch (thrown) {

@@ -20,6 +20,7 @@ export function checkTags(
   { mistakes, warn }: { readonly mistakes: Mistakes; readonly warn: CodedWarn },
 ): void {
   if (wholeRunOf(playbook)) return;
+  tags.add(declaredTags(playbook));
   const selected = new Set(plays.map(({ play }) => play));
   // Excluded roles and plays may have these tags.
   const isComplete =
@@ -48,8 +49,9 @@ export function declaredTags({ plays }: Playbook): readonly string[] {
 }
 
 /** The tags at the start of a run. A skipped tag is valid even if `--limit` excludes the only play that has it. */
-export function runTags(playbook: Playbook, options: TagOptions): TagBook {
+export function runTags(playbook: Playbook, options: TagOptions, ofSteps: readonly string[]): TagBook {
   const tags = new TagBook(options);
+  tags.add(ofSteps);
   tags.add((options.skipTags ?? []).filter((tag) => declaredTags(playbook).includes(tag)));
   return tags;
 }

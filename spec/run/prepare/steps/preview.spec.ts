@@ -20,7 +20,7 @@ function logged(allow: readonly 'early-error'[] = [], ...others: Step<object>[])
   const step: Step<object> = async ({ hosts, query }) => {
     log.push('call');
     log.push((await query(hosts, fact)).size);
-    return () => [debug('undefined', { tags: ['late'] })];
+    return () => [action({ name: 'undefined' }, { tags: ['late'] })];
   };
   const roles = [
     defineRole({ name: 'r', allow: [...allow, 'incomplete-query'], steps: [...others, step] })(),
@@ -50,7 +50,7 @@ describe('the calls of a step with a context', () => {
     });
 
   it('include the look-ahead only without allow', async () => {
-    const both = [logged([], () => {}), logged(['early-error'], () => {})];
+    const both = [logged([], () => () => []), logged(['early-error'], () => () => [])];
     for (const { roles } of both) await new Site().run([{ roles }]);
     assert.deepEqual(
       both.map(({ log }) => log.join()),
@@ -60,7 +60,7 @@ describe('the calls of a step with a context', () => {
 
   it('stop at a query in a syntax check, and continue in a list', async () => {
     for (const [allow, calls, tasks] of [
-      [[], ['call', 'call', 0], [debug('undefined').title]],
+      [[], ['call', 'call', 0], [action({ name: 'undefined' }).title]],
       [['early-error'], [], [null]],
     ] as const) {
       const { log, roles } = logged(allow);
@@ -85,7 +85,7 @@ describe('the calls of a step with a context', () => {
   });
 
   it("find an unset variable that the step's function reads from the context", async () => {
-    const use = role('r', ({ hosts }) => () => [debug(`${hosts[0]?.vars.r_password}`)]);
+    const use = role('r', ({ hosts }) => () => [action({ name: `${hosts[0]?.vars.r_password}` })]);
     await assert.rejects(new Site().run([{ roles: [use()] }], { strict: true }), /r_password is not set/);
     const { errors } = await new Site().run([{ roles: [use()] }]);
     assert.match(JSON.stringify(errors), /r_password is not set/);
@@ -123,6 +123,7 @@ describe('the first task of an unreachable host', () => {
     let isReady = false;
     const sets = role('r', (_context) => {
       isReady = true;
+      return () => [];
     });
     const tasks = () => (isReady ? [create] : assert.fail('not yet'));
     assert.equal(await delegated([{ hosts: 'h1', roles: [sets()] }, { tasks }]), 3);

@@ -93,14 +93,19 @@ describe('an unknown tag', () => {
       assert.match(skip.of('warning')[0]?.text ?? '', /^--skip-tags: .* "nosuchtag"/);
     });
 
-    it('is only a warning if no host is reachable', async () => {
+    it('is not reported if no host reached a task', async () => {
       const site = new Site(undefined, ['h1', 'h2', 'h3']);
       assert.equal((await site.run(plays, { tags: ['laet'] })).exitCode, 4);
-      assert.deepEqual(
-        site.of('warning').map(({ code }) => code),
-        ['unknown-tag'],
-      );
+      assert.deepEqual(site.of('warning'), []);
     });
+  });
+
+  it('is not a tag that only an unreachable host has', async () => {
+    const site = new Site(undefined, ['h9']);
+    await site.run([{ tasks: [tagged('a')] }, { hosts: 'rest', tasks: () => [tagged('b')] }], {
+      tags: ['b'],
+    });
+    assert.deepEqual(site.of('warning'), []);
   });
 
   describe('in --skip-tags, if tasks depend on a result', () => {

@@ -1,0 +1,43 @@
+// Scripts, secrets and variables are used anywhere in the user's code. Their warnings wait here until the run reports them.
+import { isInRun, perRun } from './run-scope.ts';
+import { sharedValue } from './shared.ts';
+
+/** The codes of warnings that can wait. */
+export type LateCode =
+  | 'arguments'
+  | 'compared-secret'
+  | 'deprecated'
+  | 'jinja-in-text'
+  | 'printed-secret'
+  | 'script-quoting'
+  | 'secret-as-text'
+  | 'undefined-in-text';
+
+/** Each map has the codes of the warnings, by their texts. */
+const late = sharedValue('late-warnings.1', () => ({
+  next: new Map<string, LateCode>(),
+  every: new Map<string, LateCode>(),
+  ofRun: perRun(() => ({ warnings: new Map<string, LateCode>(), reported: new Set<string>() })),
+}));
+
+/** Records a warning for the current run. @param runs the runs that get it if no run is active */
+export function warnLater(text: string, code: LateCode, runs: 'next' | 'every' = 'next'): void {
+  (isInRun() ? late.ofRun().warnings : late[runs]).set(text, code);
+}
+
+/** Reports each warning once in a run. */
+export function reportLateWarnings(warn: (text: string, code: LateCode) => void): void {
+  const { warnings, reported } = late.ofRun();
+  for (const [text, code] of [...late.every, ...late.next]) warnings.set(text, code);
+  late.next.clear();
+  for (const [text, code] of warnings) {
+    if (reported.has(text)) continue;
+    reported.add(text);
+    warn(text, code);
+  }
+}
+
+/** Reports all warnings again: `apply` executes a playbook twice, and shows only the second execution. */
+export function repeatLateWarnings(): void {
+  late.ofRun().reported.clear();
+}
