@@ -8,10 +8,12 @@ export type LateCode =
   | 'compared-secret'
   | 'deprecated'
   | 'jinja-in-text'
+  | 'missing-key'
   | 'printed-secret'
   | 'script-quoting'
   | 'secret-as-text'
-  | 'undefined-in-text';
+  | 'undefined-in-text'
+  | 'unset-secret';
 
 /** Each map has the codes of the warnings, by their texts. */
 const late = sharedValue('late-warnings.1', () => ({
