@@ -17,17 +17,32 @@ export class ClaimBook {
   readonly #removed = new Map<string, Held>();
   readonly #filled = new Map<string, Held>();
   readonly #removers: Held[] = [];
+  /** Reverts what the current call of `add` has stored. */
+  #reverts: (() => unknown)[] = [];
 
-  /** @param tasks those of one step @throws PlayError `failed` that names both tasks */
+  /** Adds all tasks of a step, or none. @throws PlayError `failed` that names both tasks */
   add(tasks: readonly Task[]): void {
     const cleanups = tasks.filter(({ blocks }) => blocks?.some(({ part }) => part === 'always'));
     const all = tasks.flatMap((task) =>
       lastingWishes(task, cleanups).map((wish) => ({ ...wish, task: task.title })),
     );
-    for (const [at, wish] of all.entries()) {
-      const later = wish.yieldsTo && all.slice(at + 1).find(({ name }) => name === wish.name);
-      if (!(later && wish.yieldsTo?.(later.state))) this.#add(wish);
+    try {
+      for (const [at, wish] of all.entries()) {
+        const later = wish.yieldsTo && all.slice(at + 1).find(({ name }) => name === wish.name);
+        if (!(later && wish.yieldsTo?.(later.state))) this.#add(wish);
+      }
+    } catch (thrown) {
+      for (const revert of this.#reverts.reverse()) revert();
+      throw thrown;
+    } finally {
+      this.#reverts = [];
     }
+  }
+
+  #set<T>(map: Map<string, T>, key: string, value: T): void {
+    const old = map.get(key);
+    this.#reverts.push(() => (old === undefined ? map.delete(key) : map.set(key, old)));
+    map.set(key, value);
   }
 
   #add(wish: Held): void {
@@ -35,6 +50,7 @@ export class ClaimBook {
     if (wish.removes) {
       for (const other of [...this.#held.values()].flat()) refuseRemoved(wish, other);
       this.#removers.push(wish);
+      this.#reverts.push(() => this.#removers.pop());
     }
     const held = this.#held.get(wish.name) ?? [];
     for (const other of held) {
@@ -42,7 +58,7 @@ export class ClaimBook {
       if (wants) throw conflict(other, wish, wants);
     }
     if (held.some(({ state, claim }) => claim === wish.claim && isDeepStrictEqual(state, wish.state))) return;
-    this.#held.set(wish.name, [...held, wish]);
+    this.#set(this.#held, wish.name, [...held, wish]);
     if (wish.kind === 'file') this.#refuseRemovedFolder(wish);
   }
 
@@ -50,7 +66,7 @@ export class ClaimBook {
   #refuseRemovedFolder(wish: Held): void {
     const isRemoved = wish.state['exists'] === false;
     for (const path of isRemoved ? [wish.id] : parentsOf(wish.id)) {
-      (isRemoved ? this.#removed : this.#filled).set(path, wish);
+      this.#set(isRemoved ? this.#removed : this.#filled, path, wish);
       const [folder, inside] = [this.#removed.get(path), this.#filled.get(path)];
       if (folder && inside) throw conflict(folder, inside, ['absent', inside.name]);
     }

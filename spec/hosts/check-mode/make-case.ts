@@ -20,7 +20,7 @@ const HANDLERS = ['first handler', 'second handler'];
  * would change the same things in every run.
  */
 function consistent(tasks: readonly TaskCase[], folder: string): readonly TaskCase[] {
-  const accepted: TaskCase[] = [];
+  const book = new ClaimBook();
   const units = tasks.flatMap(({ type, want }) => (type === 'service' ? [`/${want['name']}.service`] : []));
   return tasks.filter((task) => {
     const { path, state } = task.want;
@@ -33,10 +33,7 @@ function consistent(tasks: readonly TaskCase[], folder: string): readonly TaskCa
       return false;
     if (state === 'absent' && units.some((unit) => String(path).endsWith(unit))) return false;
     try {
-      // A book keeps the task that it has refused, and would accept a second equal task.
-      const book = new ClaimBook();
-      for (const each of [...accepted, task]) book.add([made(each, folder)]);
-      accepted.push(task);
+      book.add([made(task, folder)]);
       return true;
     } catch {
       return false;

@@ -29,6 +29,15 @@ describe('ClaimBook', () => {
     );
   });
 
+  it('keeps nothing of a list that it has refused', () => {
+    const book = new ClaimBook();
+    const inside = file({ path: '/srv/d/f', content: '' });
+    book.add([directory({ path: '/srv/d', state: 'absent' })]);
+    for (const tasks of [[thing({ name: 'x', value: 'on' }), inside], [inside]])
+      assert.throws(() => book.add(tasks), /different states of file \/srv/);
+    book.add([thing({ name: 'x', value: 'off' })]);
+  });
+
   it('accepts two tasks that want the same state', () => {
     const book = new ClaimBook();
     book.add([thing({ name: 'x', value: 'on' })]);
