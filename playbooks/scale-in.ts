@@ -49,6 +49,8 @@ export default defineParametricPlaybook({
     const table = queueTable();
     // Each play depends on the previous ones, most of all the change of the inventory file.
     const all = { become: true, anyErrorsFatal: true };
+    // A broker can be removed while no proxy is reachable.
+    const onProxies = { ...all, hosts: 'proxies', allow: ['failed-play'] } as const;
     const proxyPlay: Play = {
       name: 'virtual address',
       hosts: 'proxies',
@@ -57,7 +59,7 @@ export default defineParametricPlaybook({
       roles: [proxyLeave({ host: node })],
     };
     const brokerPlays: readonly Play[] = [
-      { name: 'clients', hosts: 'proxies', ...all, roles: [noNewClients(node)] },
+      { name: 'clients', ...onProxies, roles: [noNewClients(node)] },
       {
         name: 'node',
         hosts: 'brokers',
@@ -83,7 +85,7 @@ export default defineParametricPlaybook({
         },
         ...(isProxy ? [proxyPlay] : []),
         ...(isBroker ? brokerPlays : []),
-        { name: 'proxies', hosts: 'proxies', ...all, roles: proxyRoles },
+        { name: 'proxies', ...onProxies, roles: proxyRoles },
         ...(isBroker
           ? [
               {

@@ -28,7 +28,7 @@ export default defineParametricPlaybook({
         { name: 'brokers', hosts: 'brokers', ...all, roles: brokerRoles() },
         { name: 'queues', hosts: 'brokers', ...all, roles: [rabbitGrow(params)] },
         // Last, so that the node gets clients only after it has its queue members.
-        { name: 'proxies', hosts: 'proxies', ...all, roles: [haproxyUpdate()] },
+        { name: 'proxies', hosts: 'proxies', ...all, allow: ['failed-play'], roles: [haproxyUpdate()] },
         { name: 'last restarts', hosts: 'brokers', ...all, roles: [rabbitLastRestarts()] },
         { name: 'leftovers', hosts: 'brokers:proxies', ...all, roles: [rabbitLeftovers()] },
         { name: 'clients', hosts: 'brokers:proxies', ...all, roles: [rabbitClients()] },

@@ -25,6 +25,9 @@ export function brokerRoles({ allowPartial = false } = {}): readonly RoleUse[] {
   ];
 }
 
+/** The brokers can be maintained while no proxy is available. */
+const onProxies = { hosts: 'proxies', become: true, allow: ['failed-play'] } as const;
+
 /** Builds or updates a highly available RabbitMQ cluster. */
 export default defineParametricPlaybook({
   name: 'site',
@@ -56,15 +59,10 @@ export default defineParametricPlaybook({
           anyErrorsFatal: true,
           roles: brokerRoles({ allowPartial: params.allow_partial }),
         },
-        { name: 'haproxy source', hosts: 'proxies', become: true, roles: [haproxySource()] },
-        { name: 'keepalived source', hosts: 'proxies', become: true, roles: [keepalivedSource()] },
+        { name: 'haproxy source', ...onProxies, roles: [haproxySource()] },
+        { name: 'keepalived source', ...onProxies, roles: [keepalivedSource()] },
       ),
-      {
-        name: 'proxies',
-        hosts: 'proxies',
-        become: true,
-        roles: [haproxyBuild(), keepalivedBuild()],
-      },
+      { name: 'proxies', ...onProxies, roles: [haproxyBuild(), keepalivedBuild()] },
       // For a setting that both sides share, such as the PROXY protocol, half of the brokers change before the proxies, and the others now.
       { name: 'last restarts', hosts: 'brokers', become: true, roles: [rabbitLastRestarts()] },
       // Only now does no host need an old plugin, port or certificate.

@@ -75,6 +75,10 @@ export const TIERS = {
     tier: 'quick',
     ci: ['sends downloads and git through a proxy'],
   },
+  'spec/run/schedule/failed-turns.spec.ts': {
+    tier: 'full',
+    ci: ['restarts that host first', 'holds the other host'],
+  },
   'spec/run/schedule/hosts/lock.spec.ts': 'ci',
   'spec/run/schedule/relay-as.spec.ts': 'ci',
   'spec/run/sources.spec.ts': 'ci',
@@ -293,6 +297,7 @@ export const TIERS = {
     tier: 'full',
     ci: ['loads and checks aliases of an extended file', 'loads and checks the defaults of TypeScript 5'],
   },
+  'spec/oracle/failures/ansible.spec.ts': 'full',
   'spec/oracle/oracle.spec.ts': { tier: 'ci', full: ['except for deliberate differences'] },
   'spec/oracle/role-precedence.spec.ts': 'full',
   'spec/packages.spec.ts': {

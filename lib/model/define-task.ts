@@ -1,6 +1,6 @@
 import { withoutWaiting } from '../util/secrets/slow-secrets.ts';
 import { collectingUnsetReads } from '../util/secrets/unset-reads.ts';
-import { callerFolder } from '../util/stack.ts';
+import { callerFolder, callSite } from '../util/stack.ts';
 import type { Checked } from './arguments/check.ts';
 import { containsPlainSecrets, recordRevealedSecrets } from './arguments/plain-secrets.ts';
 import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments.ts';
@@ -81,6 +81,7 @@ export function defineTask<Want, State>(
         },
       }),
       options,
+      ...(options.once && { callSite: callSite() }),
       warnings,
       odd: oddTexts([given, options]),
       given: () => [want, type.title(want)],
@@ -201,6 +202,7 @@ function draftOf<Want, State>(
     always: type.always ?? false,
     ...(type.hasSecretOutput?.(want) && { hasSecretOutput: true }),
     options,
+    ...(options.once && { callSite: callSite() }),
     warnings,
     odd: oddTexts([given, options]),
     assess,

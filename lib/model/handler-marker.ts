@@ -48,6 +48,13 @@ export class Markers {
 echo ${notifier} >>"$folder"/${`${this.prefix}${script}.${step}`}`;
   }
 
+  /** Adds a line to the existing markers. */
+  append(line: string): Script {
+    return inMarkerFolders(sh`for marker in "$folder"/${this.prefix}*; do
+    [ ! -f "$marker" ] || [ -L "$marker" ] || grep -qxF ${line} "$marker" || echo ${line} >>"$marker"
+  done`);
+  }
+
   /** Takes back the last {@link Markers.write}. */
   withdraw({ script, step }: Pick<Marker, 'script' | 'step'>): Script {
     return sh`${makeMarkerFolder}
@@ -82,14 +89,14 @@ export function parsePending({ stdout }: Reply): readonly string[] {
 }
 
 /** Different names always give different file names. Otherwise one handler would remove the marker of another. */
-function fileName(name: string): string {
+export function fileName(name: string): string {
   const hex = (char: string) =>
     [...Buffer.from(char)].map((byte) => `%${byte.toString(16).padStart(2, '0')}`).join('');
   return name.replaceAll(/[^A-Za-z0-9._-]/gu, hex);
 }
 
 /** The reverse of {@link fileName}. */
-function decodedName(file: string): string {
+export function decodedName(file: string): string {
   return file.replaceAll(/(?:%[0-9a-f]{2})+/g, (hex) =>
     Buffer.from(hex.replaceAll('%', ''), 'hex').toString(),
   );

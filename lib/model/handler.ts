@@ -3,6 +3,7 @@ import { type Script, sh } from '../util/sh.ts';
 import { identifyChange } from './change-identity.ts';
 import { type Marker, Markers, readMarkers } from './handler-marker.ts';
 import { mergeOrders } from './handler-order.ts';
+import { type Turn, turnLine } from './handler-turns.ts';
 import { withClaims } from './resources/claims.ts';
 import type { Handler, Task } from './task.ts';
 
@@ -12,6 +13,10 @@ export interface HandlerTask extends Task {
   mark(notifier: Task, step: string): Script;
   /** The script that takes back the last mark of a running step. */
   unmark(step: string): Script;
+  /** Its turn on a host, if it has `oneAtATime`. */
+  turnOn(host: string): Turn | undefined;
+  /** The script that records in its markers a turn that has not succeeded yet. */
+  markTurn(turn: Turn): Script;
   /** Whether a marker with its name is for it: it has the same script, or a corrected one that the same task notifies. */
   owns(marker: Marker): boolean;
   /** The beginning of the file names of its markers. */
@@ -122,6 +127,8 @@ export function handlerTask(
     markerPrefix: `${markers.prefix}${script}.`,
     mark: (notifier, step) => markers.write({ script, step }, identify(notifier)),
     unmark: (step) => markers.withdraw({ script, step }),
+    turnOn: (host) => (oneAtATime === undefined ? undefined : { lock: oneAtATime, host, role, title: name }),
+    markTurn: (turn) => markers.append(turnLine(turn)),
     assess({ stdout }) {
       const paths = readMarkers(stdout)
         .filter(owns)

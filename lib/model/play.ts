@@ -92,6 +92,8 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
    * doesn't end the run. Set `maxFailed: 0` if the run needs all hosts.
    */
   readonly anyErrorsFatal?: boolean;
+  /** `['failed-play']` declares that later plays do not depend on this one, so they start even if all its hosts fail. */
+  readonly allow?: readonly 'failed-play'[] | undefined;
   /** Also run on hosts that failed in an earlier play, because this play doesn't depend on earlier ones. */
   readonly always?: boolean;
   /** Become root (`true`) or another user, with sudo by default. `ansible_become*` in the inventory override it. */

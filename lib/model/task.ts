@@ -370,8 +370,8 @@ export interface Task {
   readonly options: TaskOptions;
   /** @internal Set for a task that reads files on the controller. */
   readonly sources?: TaskSources | undefined;
-  /** @internal With sources or a continuation: how many tasks with `once` precede the task, if another host runs them. */
-  readonly onceTasksBefore?: number;
+  /** @internal For a task with `once`: the code that has created it, which identifies it on all hosts. */
+  readonly callSite?: string | undefined;
   /** Warnings about unknown keys. */
   readonly warnings?: readonly string[];
   /** @internal The arguments and the default title, to search them for unset variables. */
@@ -493,7 +493,7 @@ export interface Handler {
   readonly timeLimit?: number;
   /**
    * Handlers with the same key run on one host at a time. If one fails, the others fail in this run without being started, and
-   * stay pending. So a bad restart takes down only one host.
+   * stay pending. In later runs, they wait until it has succeeded on that host. So a bad restart takes down only one host.
    */
   readonly oneAtATime?: string;
 }

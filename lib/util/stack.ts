@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
-import { dirname, extname, join, relative } from 'node:path';
+import { basename, dirname, extname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { createJiti as CreateJiti } from 'jiti';
 import { currentStack } from './caller.ts';
 import { keepingErrorFields } from './error-fields.ts';
 import { recordCaller } from './files/build-folders.ts';
+import { groupAdjacent } from './group-adjacent.ts';
 import { packageRoot } from './package.ts';
 
 /** A line of an error's stack that names a file. Lines and columns count from 1. */
@@ -16,6 +17,9 @@ interface Frame {
 }
 
 const ENGINE = [join(packageRoot, 'dist', '/'), join(packageRoot, 'lib', '/')];
+const LIBRARY = ['lib', 'dist/lib', 'dist/roles', 'dist/bundle'].map((folder) =>
+  join(packageRoot, folder, '/'),
+);
 /** By file: many hosts may fail at one place. */
 const maps = new Map<string, SourceMap | undefined>();
 /** What the loader writes before the first line of a module. */
@@ -50,11 +54,24 @@ export function ownLine(error: Pick<Error, 'stack'>): Pick<Frame, 'file' | 'line
 
 /** The file of the code that has called the library, also in a package; undefined if ts-play's own code has. */
 export function callerFile(error: Pick<Error, 'stack'>): string | undefined {
-  const ours = ['lib', 'dist/lib', 'dist/roles', 'dist/bundle'].map((folder) =>
-    join(packageRoot, folder, '/'),
+  return synchronousFrames(error).find((frame) => !isLibrary(frame))?.file;
+}
+
+/** Identifies the code that is calling the library, with the helper functions in between. It is the same in every checkout. */
+export function callSite(): string {
+  const frames = synchronousFrames(currentStack());
+  const callers = groupAdjacent(frames, (frame) => String(isLibrary(frame))).find(
+    ([first]) => !isLibrary(first),
   );
-  const stack = stackLines(error).replace(/^\s+at async [\s\S]*/m, '');
-  return framesOf({ stack }).find(({ file }) => !ours.some((folder) => file.startsWith(folder)))?.file;
+  return (callers ?? []).map(({ file, line, column }) => `${basename(file)}:${line}:${column}`).join();
+}
+
+function synchronousFrames(error: Pick<Error, 'stack'>): readonly Frame[] {
+  return framesOf({ stack: stackLines(error).replace(/^\s+at async [\s\S]*/m, '') });
+}
+
+function isLibrary({ file }: Frame): boolean {
+  return LIBRARY.some((folder) => file.startsWith(folder));
 }
 
 /** The place in the user's files that has called a function, directly or through packages. Node.js's own calls, such as loading a package, have none. */

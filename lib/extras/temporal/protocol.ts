@@ -4,6 +4,7 @@ import type { Play } from '../../model/play.ts';
 import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { EventError, RunError, RunEvent } from '../../model/results/events.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
+import type { Strictness } from '../../model/results/warning-codes.ts';
 import type { Ranges } from './ranges.ts';
 
 /** The version of these formats. */
@@ -171,7 +172,7 @@ export interface OnceStep {
 /** A play, as far as the workflow must know it. */
 export interface PlayOutline {
   readonly name: string;
-  readonly play: Pick<Play, 'always' | 'anyErrorsFatal' | 'maxFailed'>;
+  readonly play: Pick<Play, 'always' | 'anyErrorsFatal' | 'maxFailed' | 'ignoreUnreachable' | 'allow'>;
   /** The positions of its hosts in {@link Outline.hosts}, each as the difference from the one before. */
   readonly hosts: readonly number[];
   /** The sizes of its batches. */
@@ -208,7 +209,9 @@ export interface Outline {
   readonly plays: readonly PlayOutline[];
   readonly forks: number;
   readonly isCheck: boolean;
-  /** Whether hosts wait for the results of the tasks with `once`. */
+  /** Missing in the outlines of releases without levels. */
+  readonly strict?: Strictness | undefined;
+  /** Whether slices wait for the results of the tasks with `once`. In 0.2.2, they did so only with `strict`. */
   readonly hasOnceBarriers?: boolean;
   /** The upper limit for the default size of a slice. */
   readonly maxSlice?: number;
@@ -242,7 +245,7 @@ export function positionsOf({ hosts }: PlayOutline): readonly number[] {
   });
 }
 
-/** Only with `strict`: by key, whether a task with `once`, or its step, has succeeded. */
+/** By key, whether a task with `once`, or its step, has succeeded. */
 export type OnceResults = Readonly<Record<string, boolean>>;
 
 /** A play on a slice of its hosts. `survey` only looks for tasks that tie hosts together. */

@@ -101,6 +101,7 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
       ],
       undo: ['unknown'],
       anyErrorsFatal: ['boolean'],
+      allow: [{ items: [{ literal: 'failed-play' }] }],
       always: ['boolean'],
       become: ['boolean', 'string'],
       remoteUser: ['string'],

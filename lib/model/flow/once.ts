@@ -1,29 +1,29 @@
+import { createHash } from 'node:crypto';
+import { counted } from '../../util/counted.ts';
 import { sh } from '../../util/sh.ts';
 import type { Task } from '../task.ts';
 
-/** With `strict`, it takes the place of a task with `once` on the other hosts, which wait there for the task's result. */
-interface OnceBarrier extends Task {
-  readonly isOnceBarrier: true;
+/** It replaces a task with `once` on all hosts but the first, which wait there for the task's result. */
+export interface OnceBarrier extends Task {
+  readonly replaces: Task;
 }
 
-/** By a host's list of tasks: the awaited tasks with `once` that were left to the first host, without a barrier. */
-export const omittedOnceTasks = new WeakMap<readonly Task[], readonly Task[]>();
-
-/** Whether the other hosts depend on the task. Cleanup in `rescue` and `always` must never stop them. */
-export function isAwaitedOnce({ options, blocks = [] }: Task): boolean {
-  return options.once === true && !options.ignoreFailure && blocks.every(({ part }) => part === 'tasks');
+/** Whether the other hosts depend on the task's success. Cleanup in `rescue` and `always` must never stop them. */
+export function isRequiredOnce({ options, blocks = [] }: Task): boolean {
+  return !options.ignoreFailure && blocks.every(({ part }) => part === 'tasks');
 }
 
 /** The barrier for a task with `once`. It has the task's title, tags and blocks. */
-export function onceBarrier({ title, options: { tags }, blocks }: Task): OnceBarrier {
+export function onceBarrier(task: Task): OnceBarrier {
+  const { title, options, blocks } = task;
   const nothing = { script: sh`:` };
   return {
-    isOnceBarrier: true,
+    replaces: task,
     type: 'once',
     title,
     always: false,
     say: () => '',
-    options: { ...(tags && { tags }) },
+    options: { ...(options.tags && { tags: options.tags }) },
     ...(blocks && { blocks }),
     claims: {},
     probe: nothing,
@@ -32,6 +32,45 @@ export function onceBarrier({ title, options: { tags }, blocks }: Task): OnceBar
 }
 
 /** Whether the task was made by {@link onceBarrier}. */
-export function isOnceBarrier(task: Task): boolean {
-  return 'isOnceBarrier' in task;
+export function isOnceBarrier(task: Task): task is OnceBarrier {
+  return 'replaces' in task;
+}
+
+/**
+ * Gives a task with `once` and its barriers the same key on every host. A task is identified by the code that has created it, and
+ * by its position if that code has created several. The keys are hashes, because executors store them.
+ */
+export class OnceKeys {
+  readonly #step: string;
+  readonly #counts = new Map<string, number>();
+  readonly #keys = new Map<Task, string[][]>();
+
+  constructor(step: string) {
+    this.#step = step;
+  }
+
+  /** Adds one host's task list, or the follow-up tasks of a `withResult`. */
+  add(tasks: readonly Task[]): void {
+    const all = tasks.filter((task) => task.options.once || isOnceBarrier(task));
+    const sites = all.map((task) => (isOnceBarrier(task) ? task.replaces : task).callSite);
+    for (const [at, task] of all.entries()) {
+      // The positions in two loops of different lengths are not comparable.
+      const site = `${sites[at]}\n${sites.filter((each) => each === sites[at]).length}`;
+      const keys = [site, task.title].map((name) => this.#hash(name));
+      this.#keys.set(task, [...(this.#keys.get(task) ?? []), keys]);
+    }
+  }
+
+  /**
+   * The key for the task's next turn, followed by its key in 0.2.2. That is in stored Temporal histories, and joins the tasks of
+   * playbooks that repeat a task for different hosts. Undefined for a task without `once`.
+   */
+  next(task: Task): readonly string[] | undefined {
+    return this.#keys.get(task)?.shift();
+  }
+
+  #hash(name: string): string {
+    const text = [this.#step, counted(this.#counts, name), name].join();
+    return createHash('sha256').update(text).digest('hex').slice(0, 12);
+  }
 }

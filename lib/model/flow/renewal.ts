@@ -41,9 +41,10 @@ export function renewed<T extends object>(task: T): T {
   if (made === undefined || made.scope === currentScope()) return task;
   if (!renewals().has(task)) {
     revealScripts(made.args);
-    // Only the first warnings and odd texts have the place of the user's call.
+    // Only the first values of these fields have the place of the user's call.
     const replaced = Object.entries(task).filter(
-      ([key, value]) => key === 'warnings' || key === 'odd' || value !== Reflect.get(made.first, key),
+      ([key, value]) =>
+        ['warnings', 'odd', 'callSite'].includes(key) || value !== Reflect.get(made.first, key),
     );
     renewals().set(task, { ...task, ...whole(made.again), ...Object.fromEntries(replaced) });
   }

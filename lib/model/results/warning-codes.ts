@@ -71,8 +71,9 @@ export const WARNING_CODES = {
   },
   'failed-play': {
     level: 2,
-    cause: 'Every host of a play has failed or is unreachable, and more plays follow.',
-    declaration: 'if a later play must run anyway, give it always: true',
+    cause:
+      'Every host of a play, or of a batch without `maxFailed`, has failed or is unreachable, and more plays follow.',
+    declaration: "if later plays do not depend on this play, give it allow: ['failed-play']",
   },
   'failed-fact': {
     level: 2,

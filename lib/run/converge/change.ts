@@ -46,7 +46,7 @@ export async function applyChange(entry: Entry, step: HostStep, finish?: Finish)
       ? step.turns.onDelegate(step.shell(on), run)
       : run();
   }
-  return step.turns.take(entry.task, step.host, () => {
+  return step.turns.take(entry.task, step, () => {
     // While this host waited for its turn, another one may have changed what it reads.
     step.answers.dropAfterChange();
     return change(entry, step, finish);

@@ -10,7 +10,7 @@ import type { PendingChanges } from '../predict/pending-changes.ts';
 import type { HostSources } from '../sources/host-sources.ts';
 import type { AroundStep, Outcome } from './outcome.ts';
 import type { Progress } from './progress.ts';
-import type { Turns } from './turns.ts';
+import type { EarlierTurns, Turns } from './turns.ts';
 
 export interface ConvergeOptions {
   /** The shell of the host itself, or of the host that a task's `on` names. */
@@ -52,10 +52,8 @@ export interface ConvergeOptions {
   readonly records?: (() => Promise<StepRecords>) | undefined;
   readonly around?: AroundStep | undefined;
   /** Coordinates the tasks with `once` between hosts. */
-  readonly once?: {
-    record(task: Task, work: () => Promise<Outcome>): Promise<Outcome>;
-    pass(task: Task): Promise<Outcome | undefined>;
-  };
+  readonly once?: { around(task: Task, work: (outcome?: Outcome) => Promise<Outcome>): Promise<Outcome> };
+  readonly earlierTurns?: EarlierTurns;
   /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
   readonly after?: (task: Task, result: ScriptResult, all: readonly Task[]) => Promise<readonly Task[]>;
   readonly onInsert?: (tasks: readonly Task[]) => void;

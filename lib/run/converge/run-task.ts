@@ -30,9 +30,11 @@ export async function runTask(entry: Entry, step: HostStep): Promise<TaskOutcome
   if (!entry.isSelected)
     return { ...skipped(step.whyOmitted?.(task) ?? 'excluded by --tags or --skip-tags'), durationMs: 0 };
   const started = performance.now();
-  const work = async () => (await step.once?.pass(task)) ?? runWithRetries(entry, step);
-  const run = () => recordingWrites(entry, step, () => step.around?.task(task, work) ?? work());
-  const outcome = await (step.once?.record(task, run) ?? run());
+  const run = (known?: Outcome) => {
+    const work = async () => known ?? runWithRetries(entry, step);
+    return recordingWrites(entry, step, () => step.around?.task(task, work) ?? work());
+  };
+  const outcome = await (step.once?.around(task, run) ?? run());
   const durationMs = Math.round(performance.now() - started);
   endTemporaryState(task, outcome.status);
   if (outcome.status !== 'failed') return { ...outcome, durationMs };

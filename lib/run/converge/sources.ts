@@ -12,13 +12,11 @@ type Work = () => Promise<Outcome>;
 /** Runs a task, and records what it may have written on the controller. */
 export async function recordingWrites({ task }: Entry, step: HostStep, work: Work): Promise<Outcome> {
   if (!step.sources) return work();
-  const { writes, builds, writeOf } = step.sources.context;
+  const { writes, writeOf } = step.sources.context;
   const outcome = await work();
   const write = writeOf(task);
   if (write && (outcome.status !== 'ok' || outcome.reply))
     writes.push(task.sources?.error ? { ...write, lacksSource: true } : write);
-  if (task.options.once)
-    builds.finish(task, outcome.status !== 'failed' || task.options.ignoreFailure === true);
   return outcome;
 }
 
@@ -38,11 +36,11 @@ export function withCurrentSources(entry: Entry, step: HostStep, work: Work): Pr
 
 async function runReader(entry: Entry, step: HostStep, sources: HostSources, work: Work): Promise<Outcome> {
   const { task } = entry;
-  const build = await sources.failedBuild(task);
+  const build = sources.failedBuild(task);
   const isCleanup = task.blocks?.some(({ part }) => part !== 'tasks');
   if (build && !isCleanup)
     throw failed(`its source may be outdated, because "${build.title}" has not succeeded`, {
-      next: `correct the failure on ${sources.context.first}, and run the playbook again`,
+      next: 'correct the failure on the first host, and run the playbook again',
     });
   return sources.context.builds.withAccess('read', async () => {
     refreshFrom(entry, step, sources);

@@ -44,8 +44,10 @@ export class StepMarkers {
     this.#warn = warn;
   }
 
-  /** The task's prelude, and the script that marks its handlers as pending. They must run before the task's change. */
-  before(task: Task): Script | undefined {
+  /** The task's prelude, and the script that marks its handlers as pending, or a handler's turn as begun. They must run before the task's change. */
+  before(task: Task, host = ''): Script | undefined {
+    const turn = isHandlerTask(task) && task.turnOn(host);
+    if (turn) return task.markTurn(turn);
     const marks = this.#forHandlers(task, (handler) => handler.mark(task, this.#id));
     return marks ? lines(task.prelude?.(), marks) : task.prelude?.();
   }

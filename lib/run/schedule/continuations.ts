@@ -45,7 +45,8 @@ export function continuationsOf(
     const call = { stage, layout, first, hosts: [host], tasks: new Map([[host.name, tasks]]) };
     const [slip] = (await taskSlips({ ...call, reading: () => reading }, warn)).values();
     if (slip) throw slip;
-    for (const text of resultWarnings(source, result, reads, tasks)) warn(text, 'task-result');
+    for (const text of resultWarnings(source, result, reads, tasks, stage.planned.hosts.length))
+      warn(text, 'task-result');
     for (const task of tasks) layouts.set(task, layout);
     return tasks;
   };

@@ -17,8 +17,9 @@ import { HostSources } from '../sources/host-sources.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import { writeOf } from '../sources/writes.ts';
 import { continuationsOf, followedTitles } from './continuations.ts';
+import { earlierTurns } from './failed-turns.ts';
 import type { Shells } from './hosts/shells.ts';
-import { OnceTasks } from './once-tasks.ts';
+import { onceTasks } from './once-tasks.ts';
 import { type LaidOutStage, type PlayBatch, placeOf } from './play-batch.ts';
 import { shownTitle, taskEvents } from './task-events.ts';
 import { originOf } from './task-origin.ts';
@@ -42,6 +43,7 @@ export async function runHostStep(
   /** Tasks that follow from a change. They don't recur on a converged host, so they conflict with no other task. */
   const transient = new Set<Task>();
   const select = (more: readonly Task[]) => {
+    once.keys.add(more);
     const added = more.filter(isSelected);
     selected.push(...added);
     const wishing = added.filter((task) => !isRescue(task) && !transient.has(task));
@@ -49,6 +51,7 @@ export async function runHostStep(
       batch.claimsOf(name, stage).add(own);
   };
   const sources = sourcesOf(host, laid, batch, builds);
+  const once = onceTasks(host.name, laid, batch, sources);
   sources.begin(tasks.filter(isSelected));
   select(tasks);
   const isInProcess = isInProcessPlay(play.play) && tasks.every(isInProcessTask);
@@ -82,7 +85,6 @@ export async function runHostStep(
   });
   const branch = [running.branch, ...(stage.use?.branches ?? []).map((part) => part.branch)].join();
   const around = running.around?.({ ...of, branch }, selected);
-  const once = new OnceTasks(host.name, laid, running, builds);
   const ok = await converge(tasks, {
     shell: (on) => shell(on),
     records: () => shells.records(host.name, tasks, () => shell(undefined), selected),
@@ -119,6 +121,7 @@ export async function runHostStep(
     originOf: (task, all) => originOf(task, all, host.name, stage, running),
     around,
     once,
+    earlierTurns: earlierTurns(batch, builds),
     async after(task, result, known) {
       const more = await tasksAfter(task, result, known);
       sources.checkRemaining([...more, ...known.slice(known.indexOf(task) + 1)].filter(isSelected));
@@ -145,24 +148,18 @@ export async function runHostStep(
 
 function sourcesOf(
   host: InventoryHost,
-  laid: LaidOutStage,
+  { first = '' }: LaidOutStage,
   { running }: PlayBatch,
   builds: StepBuilds,
 ): HostSources {
-  const { stage, first = '', whyOmitted } = laid;
   const { inventory, check = false } = running.options;
-  const willRun = (task: Task) => stage.selected(task) && !whyOmitted(first, task) && !isRescue(task);
-  const writeOnFirst = (task: Task) => writeOf(task, inventory.hosts.get(first) ?? host, inventory);
+  const hostOf = ({ options }: Task) => (options.once && inventory.hosts.get(first)) || host;
+  const ownWrite = (task: Task) => writeOf(task, hostOf(task), inventory);
   return new HostSources({
     writes: running.controllerWrites,
     builds,
     check,
-    first,
-    onceTasks: () =>
-      (laid.tasks.get(first) ?? [])
-        .filter((task) => task.options.once)
-        .map((task) => ({ task, write: willRun(task) ? writeOnFirst(task) : undefined })),
-    writeOf: (task) => writeOf(task, host, inventory),
+    writeOf: (task) => ownWrite(isOnceBarrier(task) ? task.replaces : task),
     warn: (text) => running.emit({ type: 'warning', code: 'missing-source', text }),
   });
 }

@@ -18,7 +18,6 @@ import { workOf } from '../prepare/work.ts';
 import { PlayFacts } from './hosts/play-facts.ts';
 import { Shells } from './hosts/shells.ts';
 import { MadeChanges } from './made-changes.ts';
-import { recordOnceTasks } from './omitted-once-tasks.ts';
 import { FORKS, PlayHosts } from './play-hosts.ts';
 import { differingTasks, readFact } from './read-facts.ts';
 import type { Running } from './running.ts';
@@ -49,6 +48,8 @@ interface BatchOptions {
   readonly later?: boolean;
   /** For a slice of a batch: whether it has the first host of a step, which runs the tasks with `once`. */
   readonly hasFirst?: (stage: Stage) => boolean;
+  /** For a slice that is not told how the tasks with `once` have ended in other slices. */
+  readonly lacksOnceResults?: boolean;
   /** How many hosts may fail. If there are more, no further step starts. */
   readonly mayFail?: number | undefined;
   /** Only the steps from the first index to before the second. The earlier ones have run elsewhere. */
@@ -70,6 +71,7 @@ export class PlayBatch {
   readonly ignored: string[] = [];
   /** Whether a role has ended the play, so that no later batch starts. */
   endsPlay = false;
+  markersRead: Promise<unknown> | undefined;
   readonly #claims = new Map<string, ClaimBook>();
   readonly warn: CodedWarn = (text, code) => this.running.emit({ type: 'warning', code, text });
 
@@ -115,7 +117,7 @@ export class PlayBatch {
       await this.hosts.onAll(async (host) => {
         const all = await (mayRead
           ? stage.layOutReading(host, layout, first, reading(host))
-          : this.#settle(stage, () => stage.layOut(host, layout, first)));
+          : this.facts.settle(() => stage.layOut(host, layout, first), warn));
         awaits ||= all === undefined;
         tasks.set(
           host.name,
@@ -141,16 +143,10 @@ export class PlayBatch {
     );
   }
 
-  async #settle<T>(stage: Stage, code: () => T | Promise<T>): Promise<T> {
-    const result = await this.facts.settle(code, strictWarn(this.running, stage.use));
-    if (Array.isArray(result)) recordOnceTasks(stage, result);
-    return result;
-  }
-
   reading({ name }: InventoryHost, shells: Shells, stage: Stage): Reading {
     const { signal } = this.running.options;
     return {
-      settle: (code) => orAborted(this.#settle(stage, code), signal),
+      settle: (code) => orAborted(this.facts.settle(code, strictWarn(this.running, stage.use)), signal),
       // Meanwhile a play in another branch may have set its own facts.
       query: (fact) =>
         readFact(shells, name, fact, this.running, stage.use).finally(() => this.facts.gather([])),

@@ -47,12 +47,12 @@ export class PlayHosts {
     return this.#left.has(name);
   }
 
-  /** Calls `work` for every host that has not failed. If it throws, the host is removed from the play. */
-  async onAll(work: (host: InventoryHost) => Promise<void>): Promise<void> {
+  /** Calls `work` for every host that has not failed, beginning with `leading`. If it throws, the host is removed from the play. */
+  async onAll(work: (host: InventoryHost) => Promise<void>, leading: readonly string[] = []): Promise<void> {
     const { signal } = this.#running.options;
     const phase = ++this.#phase;
     await allEnded(
-      this.left.map((host) =>
+      [...new Set([...leading.flatMap((name) => this.#left.get(name) ?? []), ...this.left])].map((host) =>
         this.inTurn(async () => {
           signal?.throwIfAborted();
           try {

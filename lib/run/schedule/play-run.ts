@@ -11,13 +11,13 @@ import { workOf } from '../prepare/work.ts';
 import { StepBuilds } from '../sources/step-builds.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
 import { doWork } from './do-work.ts';
+import { leadingHosts } from './failed-turns.ts';
 import { runHostStep } from './host-step.ts';
 import { canDefer, logInOrDefer } from './hosts/deferred-login.ts';
 import type { Shells } from './hosts/shells.ts';
 import { type AheadStep, type Ask, lookAhead } from './look-ahead.ts';
-import { warnAboutOmittedOnceTasks } from './omitted-once-tasks.ts';
 import type { LaidOutStage, PlayBatch } from './play-batch.ts';
-import type { BatchResult } from './running.ts';
+import type { BatchResult } from './roll.ts';
 
 /** The time limit of the look-ahead in seconds. It must not delay a run, for example while a service is starting. */
 const AHEAD_SECONDS = 2;
@@ -56,8 +56,6 @@ export async function runSteps(batch: PlayBatch): Promise<void> {
   if (options.later || running.lookedAhead.get(play) !== running.pool.epoch) await readAhead(stages, batch);
   const sections = sectionsOf(stages, ({ use }) => use?.branches, running.options);
   await runSections(sections, shells, batch);
-  // A slice does not know the tasks of the other slices.
-  if (!options.hasFirst && !options.steps) warnAboutOmittedOnceTasks(planned, running);
 }
 
 /** Logs in to all hosts, except to those that are unreachable and begin with a delegated task. */
@@ -167,7 +165,8 @@ async function runTogether(stages: readonly Stage[], shells: Shells, batch: Play
       else if (!(await runHostStep(host, laid, shells, batch, builds))) hosts.leave(host.name);
     }
   };
-  await hosts.onAll((host) => builds.onHost(host.name, () => runOn(host)));
+  const leading = await leadingHosts(laidOut, batch);
+  await hosts.onAll((host) => builds.onHost(host.name, () => runOn(host)), leading);
   if (laidOut.length < stages.length) await runTogether(stages.slice(laidOut.length), shells, batch);
 }
 

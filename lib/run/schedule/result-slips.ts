@@ -26,6 +26,7 @@ export function resultWarnings(
   result: ScriptResult,
   reads: ReadonlySet<string>,
   tasks: readonly Task[],
+  hosts = 1,
 ): readonly string[] {
   const changing = tasks.filter(
     (task) => !task.say && !task.wait && !['requirement', 'flush handlers', 'handler'].includes(task.type),
@@ -48,6 +49,11 @@ export function resultWarnings(
   if (otherHost && on !== undefined && !usesOutput)
     warnings.push(
       `"${otherHost.title}" does not inherit on: '${on}' from "${source.title}", and runs on the play's host: set its on option`,
+    );
+  const skipped = source.options.once && hosts > 1 && changing.find(({ options }) => !options.once);
+  if (skipped)
+    warnings.push(
+      `"${skipped.title}" runs only for the first host, because it follows "${source.title}", which has once: give it once: true too, or read the value for every host with a task that has on instead of once`,
     );
   return warnings;
 }

@@ -53,6 +53,6 @@ export function undoPlay(planned: PlannedPlay, batch: readonly InventoryHost[]):
 /** `undo` always runs completely, even if the run was limited to some roles or tags. */
 export function undoBatch(play: PlannedPlay, batch: readonly InventoryHost[], running: Running): PlayBatch {
   const options = { ...running.options, roles: [], tags: [], skipTags: [] };
-  const complete = { options, tags: new TagBook(), omissions: new Omissions() };
+  const complete = { options, tags: new TagBook(), omissions: new Omissions(), onceResults: new Map() };
   return new PlayBatch(undoPlay(play, batch), batch, { ...running, ...complete });
 }

@@ -1,7 +1,8 @@
-// The rules of batches and failures. This file loads no other, so that an executor can apply them far from the hosts.
+// The rules of batches and failures. This file loads only a table, so that an executor can apply them far from the hosts.
 import type { GateMoment } from '../../model/flow/gate.ts';
 import type { Play } from '../../model/play.ts';
 import type { Listener } from '../../model/results/events.ts';
+import { isFatal, type Strictness, withDeclaration } from '../../model/results/warning-codes.ts';
 
 /** What the rules need of a planned play. */
 export interface Rolled<Host> {
@@ -9,7 +10,18 @@ export interface Rolled<Host> {
   readonly hosts: readonly Host[];
   readonly batches: readonly (readonly Host[])[];
   readonly maxFailed?: number | undefined;
-  readonly play: Pick<Play, 'always' | 'anyErrorsFatal' | 'maxFailed'>;
+  readonly play: Pick<Play, 'always' | 'anyErrorsFatal' | 'maxFailed' | 'ignoreUnreachable' | 'allow'>;
+}
+
+/** How a batch of a play has ended. */
+export interface BatchResult {
+  readonly failed: readonly string[];
+  /** The failed hosts that don't count, because of `ignoreUnreachable`. */
+  readonly ignored?: readonly string[] | undefined;
+  /** The hosts that have not failed, but did not run all steps because too many others failed. */
+  readonly unfinished: readonly string[];
+  /** Whether a role has ended the play, so that no later batch starts. */
+  readonly endsPlay?: boolean;
 }
 
 /** The work on the hosts. */
@@ -20,12 +32,7 @@ export interface RollWork<Host> {
   batch(
     hosts: readonly Host[],
     options: { readonly later: boolean; readonly mayFail: number | undefined },
-  ): Promise<{
-    readonly failed: readonly string[];
-    readonly unfinished: readonly string[];
-    readonly ignored?: readonly string[] | undefined;
-    readonly endsPlay?: boolean;
-  }>;
+  ): Promise<BatchResult>;
   undo(hosts: readonly Host[]): Promise<void>;
   wasReached(host: string): boolean;
 }
@@ -50,6 +57,8 @@ export class Roll<Host extends { readonly name: string }> {
   /** The hosts that this play must not use. */
   readonly #excluded: Set<string>;
   readonly #batches: (readonly Host[])[];
+  /** Whether a host has failed, or a whole batch without `maxFailed`. */
+  #loss: 'host' | 'batch' | undefined;
 
   constructor(planned: Rolled<Host>, work: RollWork<Host>, removed: Set<string>) {
     this.#planned = planned;
@@ -60,7 +69,25 @@ export class Roll<Host extends { readonly name: string }> {
   }
 
   /** @returns false if a gate did not hold or a failure is fatal: no later play may start */
-  async run(): Promise<boolean> {
+  async run(
+    strict: Strictness | undefined,
+    later: () => readonly Pick<Rolled<Host>, 'hosts' | 'play'>[],
+  ): Promise<boolean> {
+    const { name, hosts, play } = this.#planned;
+    if (!(await this.#runBatches())) return false;
+    const hasNoHost = hosts.length > 0 && this.#remaining(hosts).length === 0;
+    const isLost = this.#loss === 'batch' || (hasNoHost && (this.#loss || !play.ignoreUnreachable));
+    if (!isLost || play.allow?.includes('failed-play')) return true;
+    const stops = isFatal('failed-play', strict);
+    const which = this.#batches.length > 1 ? 'in a batch of' : 'of';
+    const rest = stops ? '' : ', but later plays run: set strict: 2 to stop them';
+    const text = `all hosts ${which} play "${name}" have failed or are unreachable${rest}`;
+    if (later().some((next) => !next.play.always && next.hosts.some((host) => !this.#removed.has(host.name))))
+      this.#work.emit({ type: 'warning', code: 'failed-play', text: withDeclaration(text, 'failed-play') });
+    return !stops;
+  }
+
+  async #runBatches(): Promise<boolean> {
     const { name, hosts, play, maxFailed } = this.#planned;
     const batches = this.#batches;
     const { emit, gates, wasReached } = this.#work;
@@ -91,6 +118,7 @@ export class Roll<Host extends { readonly name: string }> {
       }
       if (failed.length > 0) {
         allFailed.push(...failed);
+        this.#loss = maxFailed === undefined && result.failed.length === next.length ? 'batch' : 'host';
         await this.#work.undo(next.filter((host) => !ignored.includes(host.name)));
         // A host that was never reached has not failed.
         hasFailed ||= failed.some(wasReached);

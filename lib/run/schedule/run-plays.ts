@@ -76,9 +76,11 @@ async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Bra
   const foreign = foreignPlayOf(planned.play);
   if (foreign) running.controllerWrites.push({ title: planned.name, isSpeculative: true });
   const inPlay = planned.play.always ? running : { ...running, removed };
+  const roll = () => new Roll(planned, rollWork(planned, inPlay, order.reached), removed);
+  const later = () => (order.isOver ? [] : [...order.waiting]);
   const holds = foreign
     ? await (await import('./foreign/run-foreign-play.ts')).runForeignPlay(foreign, planned, running, removed)
-    : await new Roll(planned, rollWork(planned, inPlay, order.reached), removed).run();
+    : await roll().run(running.options.strict, later);
   running.options.signal?.throwIfAborted();
   if (holds || order.isOver) return;
   order.isOver = true;

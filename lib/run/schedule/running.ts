@@ -15,22 +15,12 @@ import type { Omissions } from '../prepare/steps/omissions.ts';
 import type { TagBook } from '../prepare/steps/tag-book.ts';
 import type { ControllerWrite } from '../sources/writes.ts';
 import type { Pool } from './hosts/pool.ts';
+import type { BatchResult } from './roll.ts';
 
 /** A host, and the `become` of the play that changes it. */
 export interface LoginTarget {
   readonly host: InventoryHost;
   readonly become: boolean | string | undefined;
-}
-
-/** How a batch of a play has ended. */
-export interface BatchResult {
-  readonly failed: readonly string[];
-  /** The failed hosts that don't count, because of `ignoreUnreachable`. */
-  readonly ignored?: readonly string[] | undefined;
-  /** The hosts that have not failed, but did not run all steps because too many others failed. */
-  readonly unfinished: readonly string[];
-  /** Whether a role has ended the play, so that no later batch starts. */
-  readonly endsPlay?: boolean;
 }
 
 /** What an executor does around a batch. A phase is some work on all its hosts, or the time between two of these. */
@@ -72,7 +62,7 @@ export interface Running extends PreparedRun {
   readonly pendingChanges: (host: string) => PendingChanges;
   /** The warnings about steps and gates that the run has shown. Their code may be called many times. */
   readonly shownWarnings: Set<string>;
-  /** With `strict`: whether the tasks with `once` have succeeded. */
+  /** By key: whether the tasks with `once` have succeeded. */
   readonly onceResults: Map<string, boolean>;
   /** The finished tasks, by host. */
   readonly histories: Map<string, TaskHistory>;

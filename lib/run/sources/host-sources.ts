@@ -11,10 +11,6 @@ interface SourceContext {
   readonly writes: ControllerWrite[];
   readonly builds: StepBuilds;
   readonly check: boolean;
-  /** The host that runs the tasks with `once`. */
-  readonly first: string | undefined;
-  /** The tasks with `once` of that host, in order, with what they will write. */
-  onceTasks(): readonly { readonly task: Task; readonly write: ControllerWrite | undefined }[];
   writeOf(task: Task): ControllerWrite | undefined;
   warn(text: string): void;
 }
@@ -22,6 +18,8 @@ interface SourceContext {
 /** Keeps the tasks of one host's step up to date with their sources. Without a write on the controller, nothing is read twice. */
 export class HostSources {
   readonly context: SourceContext;
+  /** The earlier tasks with `once` that another host should have run, and that have not succeeded. */
+  readonly failedTasks: Task[] = [];
   /** How many of the run's writes preceded the last reading of a task's sources. */
   readonly #readAfter = new Map<Task, number>();
 
@@ -31,9 +29,8 @@ export class HostSources {
 
   /** Reads the sources that earlier steps have written. @throws PlayError `failed` for a source that no task can create */
   begin(tasks: readonly Task[]): void {
-    const ready = tasks.filter((task) => task.sources && this.#unfinishedBuilds(task).length === 0);
-    for (const task of ready) this.refresh(task);
-    for (const task of ready) this.#requireSource(task, tasks);
+    for (const task of tasks) this.refresh(task);
+    for (const task of tasks) this.#requireSource(task, tasks);
   }
 
   /**
@@ -42,40 +39,23 @@ export class HostSources {
    */
   checkRemaining(tasks: readonly Task[]): void {
     for (const task of tasks)
-      if (
-        task.sources?.error &&
-        !task.sources.paths.some(existsSync) &&
-        this.#unfinishedBuilds(task).length === 0
-      )
-        this.#requireSource(task, tasks);
+      if (task.sources?.error && !task.sources.paths.some(existsSync)) this.#requireSource(task, tasks);
   }
 
   #requireSource(task: Task, tasks: readonly Task[]): void {
     const { sources } = task;
     if (!sources?.error || hasFailureHandling(task, tasks) || this.predictedWrites(task).length > 0) return;
     const earlier = tasks.slice(0, tasks.indexOf(task));
-    const canCreate = (other: Task) => {
-      const write = this.context.writeOf(other);
-      return write && canAffect(write, sources);
-    };
     // A guard stops the host, and explains why a source is missing.
-    if (earlier.some((other) => other.type === 'fail' || canCreate(other))) return;
+    if (earlier.some((other) => other.type === 'fail' || this.#canBuild(other, task))) return;
     if (!earlier.some((other) => other.continuation))
       throw new PlayError({ ...sources.error.toTrouble(), kind: 'failed' });
     warnOfMissingSource(sources.error, this.context.warn);
   }
 
-  /** Whether the task must not be sent before its turn, because its sources may differ by then. */
-  isOutdated(task: Task): boolean {
-    return this.#unfinishedBuilds(task).length > 0 || this.#isWritten(task);
-  }
-
-  /** Waits for the builds that another host runs. @returns a build that has not succeeded */
-  async failedBuild(task: Task): Promise<Task | undefined> {
-    const { builds, first = '' } = this.context;
-    for (const build of this.#unfinishedBuilds(task))
-      if (!(await builds.hasSucceeded(build, first))) return build;
-    return undefined;
+  /** The task that another host has failed to run, and that may build this task's sources. */
+  failedBuild(task: Task): Task | undefined {
+    return this.failedTasks.find((other) => this.#canBuild(other, task));
   }
 
   /**
@@ -104,6 +84,11 @@ export class HostSources {
     );
   }
 
+  /** Whether the task must not be sent before its turn, because its sources may differ by then. */
+  isOutdated(task: Task): boolean {
+    return this.failedBuild(task) !== undefined || this.#isWritten(task);
+  }
+
   #isWritten(task: Task): boolean {
     const { check, writes } = this.context;
     const { sources } = task;
@@ -111,12 +96,8 @@ export class HostSources {
     return writes.slice(this.#readAfter.get(task)).some((write) => canAffect(write, sources));
   }
 
-  #unfinishedBuilds({ sources, onceTasksBefore }: Task): readonly Task[] {
-    if (!sources || !onceTasksBefore) return [];
-    const { builds, onceTasks } = this.context;
-    return onceTasks()
-      .slice(0, onceTasksBefore)
-      .filter(({ task, write }) => write && canAffect(write, sources) && !builds.results.get(task))
-      .map(({ task }) => task);
+  #canBuild(other: Task, { sources }: Task): boolean {
+    const write = this.context.writeOf(other);
+    return write !== undefined && sources !== undefined && canAffect(write, sources);
   }
 }

@@ -1,5 +1,4 @@
 import { orAborted } from '../../connection/abort.ts';
-import type { Task } from '../../model/task.ts';
 
 type Access = 'read' | 'write';
 
@@ -8,8 +7,9 @@ type Access = 'read' | 'write';
  * another host's task builds it on the controller.
  */
 export class StepBuilds {
-  /** For each finished task with `once`: whether it succeeded. */
-  readonly results = new Map<Task, boolean>();
+  /** The hosts that have come to the end of their tasks. */
+  readonly ended = new Set<string>();
+  readonly #barriers = new Map<string, (host: string) => boolean>();
   readonly #working = new Set<string>();
   readonly #holders = { read: 0, write: 0 };
   readonly #waiting: (() => void)[] = [];
@@ -24,25 +24,22 @@ export class StepBuilds {
     this.#working.add(host);
     try {
       await work();
+      this.ended.add(host);
     } finally {
       this.#working.delete(host);
       this.wake();
     }
   }
 
-  finish(task: Task, isOk: boolean): void {
-    this.results.set(task, isOk);
-    this.wake();
-  }
-
-  /** Waits until the host has run the task, or has stopped. */
-  async hasSucceeded(task: Task, host: string): Promise<boolean> {
-    await this.waitFor(host, () => this.results.has(task));
-    return this.results.get(task) === true;
+  /** Whether `waiter` is waiting for the host, so that the host must not wait for it in turn. */
+  isWaiting(waiter: string, host: string): boolean {
+    return this.#barriers.get(waiter)?.(host) ?? false;
   }
 
   /** Waits until the condition holds, or the host has stopped. Whoever changes the condition calls {@link StepBuilds.wake}. */
-  async waitFor(host: string, isMet: () => boolean): Promise<void> {
+  async waitFor(host: string, isMet: () => boolean, waiter?: string): Promise<void> {
+    if (waiter) this.#barriers.set(waiter, (other) => other === host && !isMet());
+    this.wake();
     while (!isMet() && this.#working.has(host)) await this.#change();
   }
 

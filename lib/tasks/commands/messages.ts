@@ -3,6 +3,7 @@ import { addGuard } from '../../model/flow/guards.ts';
 import type { Task, TaskOptions } from '../../model/task.ts';
 import { isError, PlayError } from '../../util/errors.ts';
 import { sh } from '../../util/sh.ts';
+import { callSite } from '../../util/stack.ts';
 
 /**
  * Fails the host with a message, even in check mode. To fail only if a condition is true, write
@@ -45,6 +46,7 @@ function saying(type: string, written: TaskOptions, given: unknown, say: () => s
     title: options.title ?? type,
     always: false,
     options,
+    ...(options.once && { callSite: callSite() }),
     warnings,
     given: () => [given],
     claims: {},

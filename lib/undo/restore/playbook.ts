@@ -67,5 +67,5 @@ function playOf(
     // The step asks the operator and keeps state, so it must be called only in its turn.
     { allow: ['incomplete-query', 'early-error'] },
   );
-  return { name, ...target, roles: [role] };
+  return { name, ...target, roles: [role], allow: ['failed-play'] };
 }

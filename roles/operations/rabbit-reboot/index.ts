@@ -66,6 +66,7 @@ export function rebootRolling(
     serial: 1,
     roles,
     undo: proxyBack,
+    allow: ['failed-play'],
   };
   return {
     lock,

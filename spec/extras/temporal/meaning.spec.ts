@@ -48,10 +48,7 @@ describe('a run through workers', function () {
       journal: false as const,
     };
     const result = await perform({ ...request, ...given.request }, (event) => events.push(event));
-    // A slice does not know the tasks of the other slices, so it cannot tell that a task with once has run nowhere.
-    const warnings = events.flatMap((event) =>
-      event.type === 'warning' && event.code !== 'failed-once' ? event.text : [],
-    );
+    const warnings = events.flatMap((event) => (event.type === 'warning' ? event.text : []));
     const log = fleet().lines('log');
     const isLinear = (step: string) => given.plays[Number(step[1])]?.['strategy'] === undefined;
     const steps = log
@@ -150,6 +147,27 @@ describe('a run through workers', function () {
       ['p1own h1 migrate'],
     );
     assert.deepEqual(unsliced, []);
+  });
+
+  it('warns about a task with once only if the first host lacks it, whatever its title is', async () => {
+    const { warnings } = await compare(
+      fixed([{ hosts: 'up', steps: [[item('own')]], tasks: [item('own', 'h1')] }]),
+    );
+    assert.equal(warnings.length, 1);
+    assert.match(warnings[0] ?? '', /the first host has not run it/);
+  });
+
+  it('ends at level 2 after a play in which every host has failed, unless the play allows that', async () => {
+    const failing = (host: string) => ({ hosts: host, tasks: [item('fail', host)] });
+    const last = { hosts: 'h3', tasks: [item('log')] };
+    const plays = [
+      { ...failing('h1'), allow: ['failed-play'] },
+      failing('h2'),
+      last,
+      { ...last, always: true },
+    ];
+    const { same } = await compare(fixed(plays, { strict: 2 }));
+    assert.deepEqual(same.log, ['p0own h1 fail', 'p1own h2 fail', 'p3own h3 log']);
   });
 
   it('changes no host if more than maxFailed are unreachable, and starts no slice after too many failures', async () => {

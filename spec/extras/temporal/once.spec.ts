@@ -160,6 +160,13 @@ describe('tasks that run at most once on Temporal', () => {
     assert.deepEqual(await changesOf(dump({ once: true }), '/1'), [true]);
   });
 
+  it('runs an action with once on no second host if its title depends on the host', async () => {
+    const [first = dump(), second = dump()] = ['h', 'back'].map((title) => dump({ once: true, title }));
+    const { run, stepAt, log } = attemptAfter(await leftBy(first, 'changed'));
+    const { changes } = await run(second, 'changed', stepAt({ ...PLACE, host: 'back' }));
+    assert.deepEqual([log, changes], [[], [{ what: 'has run on h' }]]);
+  });
+
   it('runs an action with once in a later play of the same name', async () => {
     const { run, stepAt, log } = attemptAfter(await leftBy(dump({ once: true }), 'changed'));
     await run(dump({ once: true }));

@@ -51,7 +51,7 @@ async function rolled({
       wasReached: (host) => !unreachable.includes(host),
     },
     gone,
-  ).run();
+  ).run(false, () => []);
   return { log: log.join(' '), goesOn, removed: [...gone].sort().join(''), events };
 }
 

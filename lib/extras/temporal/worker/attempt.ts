@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BatchResult } from '../../../run/schedule/running.ts';
+import type { BatchResult } from '../../../run/schedule/roll.ts';
 import { inputError, PlayError } from '../../../util/errors.ts';
 import {
   checkpointLimit,

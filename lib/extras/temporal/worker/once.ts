@@ -52,14 +52,19 @@ export function atMostOnce(
     const receipts = new Map<Task, Receipt>();
     const around: Once['task'] = async (task, work, isFinished) => {
       const count = counted(titles, task.title);
-      const key = () => digest([play, role, step, task.title, count].join('\n')).slice(0, 10);
+      const keyOf = (...name: readonly unknown[]) =>
+        digest([play, role, step, ...name].join('\n')).slice(0, 10);
+      // The title of a task with `once` may differ between hosts, so its call site points to its key.
+      const site = task.callSite && branch === '' && keyOf(task.callSite, counted(titles, task.callSite));
+      const known = site && Object.values(outcomes).find((each) => each[site])?.[site];
+      const key = () => known || keyOf(task.title, count);
       // A task with `once` goes to the first host that has not failed. In an earlier attempt, that may have been another one.
       const isShared = task.options.once && branch === '' && !ahead.get(host)?.has(key());
       const holder = (isShared ? [...ahead].find(([, keys]) => keys.has(key()))?.[0] : undefined) ?? host;
       const own = () => (Object.hasOwn(outcomes, holder) ? outcomes[holder] : undefined);
       let stored = Promise.resolve(true);
       const note = (outcome: string) => {
-        outcomes[holder] = { ...own(), [key()]: outcome };
+        outcomes[holder] = { ...own(), ...(site && { [site]: key() }), [key()]: outcome };
         stored = attempt.save();
         return stored;
       };
@@ -71,7 +76,7 @@ export function atMostOnce(
           void note(earlier);
           break;
         }
-      ahead.get(holder)?.delete(key());
+      for (const name of [key(), site || '']) ahead.get(holder)?.delete(name);
       if (earlier === TAKEN && holder !== host)
         return { status: 'skipped', changes: [], reason: `it has gone to ${holder}` };
       const hasScript = task.always && ['action', 'call'].includes(kindOf(task).name);

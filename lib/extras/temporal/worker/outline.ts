@@ -2,7 +2,6 @@ import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { undoName } from '../../../model/play.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
 import type { PreparedRun } from '../../../run/prepare/prepare.ts';
-import { hasOnceBarriers } from '../../../run/prepare/steps/stage.ts';
 import { rejectUnsupported } from '../../../run/prepare/unsupported.ts';
 import { FORKS } from '../../../run/schedule/play-hosts.ts';
 import {
@@ -74,7 +73,8 @@ export async function outlineOf(
     forks,
     maxSlice: forks * Math.ceil(MAX_SLICE / forks),
     isCheck: options.check ?? false,
-    ...(hasOnceBarriers(options) && { hasOnceBarriers: true }),
+    strict: options.strict,
+    hasOnceBarriers: !options.check,
   };
 }
 
@@ -82,7 +82,7 @@ function playOutline(
   { name, play, hosts, batches, maxFailed, ties }: TiedPlay,
   positions: ReadonlyMap<string, number>,
 ): PlayOutline {
-  const { always = false, anyErrorsFatal = false } = play;
+  const { always = false, anyErrorsFatal = false, ignoreUnreachable = false, allow } = play;
   const all = hosts.map((host) => positions.get(host.name) ?? 0);
   const ranges = (some: readonly InventoryHost[]) =>
     toRanges(some.map((host) => positions.get(host.name) ?? 0));
@@ -96,7 +96,13 @@ function playOutline(
       }));
   return {
     name,
-    play: { always, anyErrorsFatal, ...(play.maxFailed !== undefined && { maxFailed: play.maxFailed }) },
+    play: {
+      always,
+      anyErrorsFatal,
+      ignoreUnreachable,
+      allow,
+      ...(play.maxFailed !== undefined && { maxFailed: play.maxFailed }),
+    },
     hosts: all.map((position, at) => position - (all[at - 1] ?? 0)),
     batches: batches.map((batch) => batch.length),
     maxFailed,

@@ -39,9 +39,14 @@ export async function runSlice(
     });
   const running = { ...shared, around: aroundSlice(planned, work, shared, owner) };
   const undo = undoBatch(planned, hosts, running);
+  const lacksOnceResults = work.once === undefined;
   if (kind === 'undo')
     return runBatch(
-      new PlayBatch(undo.planned, hosts, undo.running, { steps, hasFirst: () => leads.length > 0 }),
+      new PlayBatch(undo.planned, hosts, undo.running, {
+        steps,
+        lacksOnceResults,
+        hasFirst: () => leads.length > 0,
+      }),
     );
   const led = stagesOf(planned, running).filter((_, at) => kind === 'survey' || leads.includes(at));
   const hasFirst = (stage: Stage) =>
@@ -50,7 +55,7 @@ export async function runSlice(
     planned,
     hosts,
     { ...running, removed: new Set(work.removed) },
-    { steps, mayFail, hasFirst },
+    { steps, mayFail, hasFirst, lacksOnceResults },
   );
   if (kind === 'steps') {
     const { onceResults } = running;

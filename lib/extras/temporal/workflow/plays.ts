@@ -40,7 +40,10 @@ export async function runPlays(waves: Waves): Promise<void> {
     if (span !== undefined) isOver = await runSpan(waves, index, span, isOver);
     else if (!isSkipped) {
       const rolled = { ...play, hosts, batches: batchesOf(hosts, play.batches) };
-      if ((await new Roll(rolled, rollWork(waves, index, play), failed).run()) || isOver) continue;
+      const later = () =>
+        outline.plays.slice(next).map((each) => ({ ...each, hosts: hostsOf(each, outline) }));
+      const roll = new Roll(rolled, rollWork(waves, index, play), failed);
+      if ((await roll.run(outline.strict, isOver ? () => [] : later)) || isOver) continue;
       isOver = true;
       warnOfStop(play.name, outline.plays.slice(next), emit);
     }
@@ -89,12 +92,11 @@ async function runSpan(
   if (!isReported) emit({ type: 'warning', code: 'temporal-parallelism', text: unslicedWarning(plays, why) });
   const all = new Set(plays.flatMap((each) => hostsOf(each, outline).map(({ name }) => name)));
   const hosts = [...all];
-  const removed = hosts.filter((host) => failed.has(host));
   const work = {
     kind: 'span',
     play,
     end,
-    removed,
+    removed: [...failed],
     reached: hosts.filter((host) => reached.has(host)),
     isOver,
   } as const;

@@ -87,7 +87,7 @@ function startBatch(entry: Entry, sent: TaskChange, step: HostStep): Batch {
     hasSecretOutput: task.hasSecretOutput,
     as: task.options.as,
     timeLimit: task.options.timeLimit,
-    before: step.markers.before(task),
+    before: step.markers.before(task, step.host),
     receipt: step.around?.receiptOf?.(task),
     atExit: unitReload([entry, ...later.flatMap((each) => (each.sent ? each.entry : []))], step),
     onTransfer: (transfer) => progress.transfer?.(transfer),

@@ -95,6 +95,7 @@ function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: R
       title,
       options,
       odd,
+      callSite: task.callSite,
       ...(blocks && { blocks }),
       ...(task.confirmed && { confirmed: task.confirmed }),
       ...(continuation && { continuation }),

@@ -1,7 +1,7 @@
 import { isPromise } from 'node:util/types';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { withGuards } from '../../../model/flow/guards.ts';
-import { isAwaitedOnce, omittedOnceTasks, onceBarrier } from '../../../model/flow/once.ts';
+import { onceBarrier } from '../../../model/flow/once.ts';
 import { renewed } from '../../../model/flow/renewal.ts';
 import { flatTasks, type HostQuery } from '../../../model/flow/task-list.ts';
 import { continuationTitle, following } from '../../../model/flow/with-result.ts';
@@ -61,8 +61,8 @@ export interface Stage extends StepTraits {
   /** @throws PlayError `failed` if the step returns neither a function nor nothing */
   step(context: StepContext<CheckedVars>): Promise<Layout<CheckedVars>>;
   /**
-   * A host's tasks, followed by the handlers that they notify. Tasks with `once` only if `host` is `first`. Undefined if the
-   * function is async.
+   * A host's tasks, followed by the handlers that they notify. Unless `host` is `first`, barriers replace the tasks with `once`.
+   * Undefined if the function is async.
    */
   layOut(
     host: InventoryHost,
@@ -161,11 +161,6 @@ export function joined(
   return groups;
 }
 
-/** Whether the other hosts wait for the tasks with `once`. Check mode changes nothing that they could depend on. */
-export function hasOnceBarriers({ strict, check }: RunOptions, use?: RoleUse): boolean {
-  return Boolean(strict) && !check && !use?.allow?.includes('failed-once');
-}
-
 interface Source extends Omit<Stage, 'step' | 'layOut' | 'layOutReading'>, Omit<Staging, 'tags'> {
   /** The name for errors. */
   readonly title: string;
@@ -182,24 +177,11 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
         )
       : asTasks(given, title).map(renewed);
     const own: Task[] = [];
-    const omitted: Task[] = [];
-    const onceBefore: number[] = [];
-    let onceCount = 0;
     for (const task of all) {
       if (options.drift && driftSupportOf(task) === 'skipped') {
         const write = writeOf(task, host, options.inventory);
         if (write) omittedWrites().set(write.title, write);
-      } else {
-        const isElsewhere = task.options.once && !isFirst;
-        if (isElsewhere) onceCount += 1;
-        if (isElsewhere && !isAwaitedOnce(task)) continue;
-        if (isElsewhere && !hasOnceBarriers(options, use)) {
-          omitted.push(task);
-          continue;
-        }
-        own.push(isElsewhere ? onceBarrier(task) : task);
-        onceBefore.push(after ? (after.source.onceTasksBefore ?? 0) : onceCount);
-      }
+      } else own.push(task.options.once && !isFirst ? onceBarrier(task) : task);
     }
     const tasks = renderTasks(own, {
       host,
@@ -217,18 +199,12 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
     rejectLinuxTasks(tasks, host, options, rest.selected);
     secretFiles?.add(tasks);
     const env = playEnvironment(planned, host);
-    const inheriting = tasks.map((task, at) =>
-      hostCopy(task, onceBefore[at] ?? 0, (each) =>
-        collectingUnsetReads(() => withInheritedOptions(each, env)),
-      ),
+    const inheriting = tasks.map((task) =>
+      hostCopy(task, (each) => collectingUnsetReads(() => withInheritedOptions(each, env))),
     );
     checkUnsetSecrets(inheriting, rest.selected);
     const list = withHandlers(rest.role, inheriting, use ? undefined : planned.name, after?.tasks);
-    const finished = env
-      ? list.map((task) => (isHandlerTask(task) ? withSecretEnvironment(task, env) : task))
-      : list;
-    if (omitted.length > 0) omittedOnceTasks.set(finished, omitted);
-    return finished;
+    return env ? list.map((task) => (isHandlerTask(task) ? withSecretEnvironment(task, env) : task)) : list;
   };
   /** The tasks, or for an async function the promise of a function that finishes them. */
   const build = (...[host, layout, first, reading]: [...Parameters<Stage['layOut']>, Reading?]) => {

@@ -2,6 +2,7 @@
 import type { Notices } from '../../../host/batches.ts';
 import { isHandlerTask, notifierId } from '../../../model/handler.ts';
 import { type Marker, Markers, namesOf, readMarkers } from '../../../model/handler-marker.ts';
+import type { FailedTurns } from '../../../model/handler-turns.ts';
 import { inMarkerFolders } from '../../../model/host-state.ts';
 import type { Listener } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
@@ -24,14 +25,16 @@ export class OrphanedHandlers {
   readonly #pending = new Map<string, Map<string, Pending>>();
 
   /** Adds the search for markers to the notices of a session, so that it costs no round trip. */
-  withMarkers(host: string, others: Notices): Notices {
+  withMarkers(host: string, turns: FailedTurns, others: Notices): Notices {
     return {
       script: lines(reportMarkers, others.script),
       onNotice: (text) => {
         if (!text.startsWith('marker ')) return others.onNotice(text);
         const known = getOrInsert(this.#pending, host, () => new Map<string, Pending>());
-        for (const marker of readMarkers(text.slice('marker '.length)))
+        for (const marker of readMarkers(text.slice('marker '.length))) {
           getOrInsert(known, marker.path, () => marker);
+          turns.add(host, marker);
+        }
       },
     };
   }

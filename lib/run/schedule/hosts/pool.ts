@@ -9,6 +9,7 @@ import { newShared, type Shared } from '../../../host/changes.ts';
 import type { Author } from '../../../host/lease/apply-record.ts';
 import { HostSession } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { FailedTurns } from '../../../model/handler-turns.ts';
 import type { Listener } from '../../../model/results/events.ts';
 import { pendingTimers } from '../../../undo/confirmed/pending.ts';
 import { customStore } from '../../../undo/store/location.ts';
@@ -53,6 +54,7 @@ export interface PoolOptions {
 export class Pool {
   /** How many hosts are being connected, and how many were connected so far. */
   readonly attempts = { pending: 0, succeeded: 0 };
+  readonly failedTurns = new FailedTurns((host) => this.roundTrips(host) > 0);
   readonly orphans = new OrphanedHandlers();
   /** By host: whether the play can continue without the login, so that the run need not wait for it yet. */
   readonly skipsWait = new Map<string, () => Promise<boolean>>();
@@ -247,6 +249,7 @@ export class Pool {
       patience: run.follow ? 'follow' : (run.wait ?? isLocal(host)) ? 'wait' : 'refuse',
       notices: this.orphans.withMarkers(
         host.name,
+        this.failedTurns,
         pendingTimers(customStore(run.undo), warn('rollback-timer')),
       ),
       onWait: warn('host-lease'),

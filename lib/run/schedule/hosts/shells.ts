@@ -72,7 +72,7 @@ export class Shells {
       throw inputError(`"${task.title}" has the option become, so confirmed can't revert it`, {
         next: 'move it outside confirmed()',
       });
-    return hostCopy(task, task.onceTasksBefore ?? 0, (each) => ({
+    return hostCopy(task, (each) => ({
       ...each,
       options: { ...each.options, as: user },
       probe: { ...each.probe, as: user },

@@ -52,6 +52,7 @@ export default defineParametricPlaybook({
           case 'hosts': return [template({ source: 'hosts.j2', path: home + '-hosts' })];
           case 'tagged': return [action({ title, run: log }, { tags: ['some'] })];
           case 'once': return [action({ title, run: log }, { once: true })];
+          case 'own': return on.includes(host) ? [] : [action({ title: on.length > 0 ? title : host, run: log }, { once: true })];
           case 'migrate': return [failing({ once: true })];
           case 'on': return [action({ title, run: log }, { on: 'h2' })];
           case 'turns': return [action({ title, run: log }, turn)];

@@ -1,0 +1,55 @@
+// A host on which a handler with `oneAtATime` failed in an earlier run may be down. Until the handler succeeds there, it must not
+// start on another host.
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import { isHandlerTask } from '../../model/handler.ts';
+import type { Turn } from '../../model/handler-turns.ts';
+import type { Task } from '../../model/task.ts';
+import { sh } from '../../util/sh.ts';
+import type { EarlierTurns } from '../converge/turns.ts';
+import type { StepBuilds } from '../sources/step-builds.ts';
+import type { LaidOutStage, PlayBatch } from './play-batch.ts';
+
+/** The hosts that must start before the others, because the others may wait for them. */
+export async function leadingHosts(all: readonly LaidOutStage[], batch: PlayBatch): Promise<string[]> {
+  const { pool, options } = batch.running;
+  const takesTurn = (task: Task) => isHandlerTask(task) && task.options.oneAtATime !== undefined;
+  if (!options.check && all.some(({ tasks }) => [...tasks.values()].flat().some(takesTurn)))
+    await readMarkers(batch, true);
+  const failed = pool.failedTurns.open().map(({ host }) => host);
+  const firsts = all.flatMap(({ first = '', tasks }) =>
+    tasks.get(first)?.some((task) => task.options.once || task.continuation) ? first : [],
+  );
+  return failed.length > 0 ? [...firsts, ...failed] : [];
+}
+
+/** The markers arrive with a shell's first answer. A host that fails to answer reports that in its own step. */
+function readMarkers(batch: PlayBatch, isIdle: boolean): Promise<unknown> {
+  const read = async (host: InventoryHost) => {
+    const shell = batch.running.pool.isDeferred(host.name) ? undefined : await batch.shells.session(host);
+    if (!isIdle || shell?.roundTrips === 0) await shell?.ask([{ script: sh`:` }]);
+  };
+  batch.markersRead ??= Promise.allSettled(batch.hosts.left.map(read));
+  return batch.markersRead;
+}
+
+/** What the failures of earlier runs mean for the handlers of a step. */
+export function earlierTurns(batch: PlayBatch, builds: StepBuilds): EarlierTurns {
+  const { hosts, running } = batch;
+  const { pool, removed } = running;
+  const isLost = ({ host }: Turn) => !hosts.has(host) && (hosts.failed.includes(host) || removed?.has(host));
+  return {
+    async wait(own) {
+      await readMarkers(batch, false);
+      const open = () => pool.failedTurns.open(own.lock);
+      const isDue = ({ host, role }: Turn) => role === own.role && hosts.has(host) && !builds.ended.has(host);
+      const isOver = (turn: Turn) => !open().includes(turn) || builds.isWaiting(turn.host, own.host);
+      if (open().some(({ host }) => host === own.host)) return undefined;
+      for (const turn of open().filter(isDue)) await builds.waitFor(turn.host, () => isOver(turn));
+      return open().find((turn) => isLost(turn) || isDue(turn));
+    },
+    repair(turn) {
+      pool.failedTurns.repair(turn);
+      builds.wake();
+    },
+  };
+}

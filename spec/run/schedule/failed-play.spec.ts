@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import type { Play } from '../../../lib/model/play.ts';
+import type { Strictness } from '../../../lib/model/results/warning-codes.ts';
+import { Site } from '../site.ts';
+import { action } from '../things.ts';
+
+/** What h2 has run after a play whose only host has failed, followed by the codes of the warnings. */
+async function after(strict: Strictness, first: Partial<Play> = {}, second: Partial<Play> = {}) {
+  const site = new Site((_, { code }) => (code.includes('do migrate') ? { code: 1 } : undefined));
+  const plays = [
+    { hosts: 'h1', tasks: [action({ name: 'migrate' })], ...first },
+    { hosts: 'h2', tasks: [action({ name: 'deploy' })], ...second },
+  ];
+  assert.equal((await site.run(plays, { strict })).exitCode, 2);
+  return [...site.host('h2').done, ...site.of('warning').map(({ code }) => code)];
+}
+
+describe('a play in which every host has failed', () => {
+  it('ends the run at level 2, also if it tolerates unreachable hosts', async () => {
+    for (const play of [{}, { ignoreUnreachable: true, maxFailed: 1 }])
+      assert.deepEqual(await after(2, play), ['failed-play', 'run-stopped']);
+  });
+
+  it('causes a warning below level 2', async () => {
+    for (const strict of [false, true]) assert.deepEqual(await after(strict), ['deploy', 'failed-play']);
+  });
+
+  it('causes no warning if later plays have no host left', async () => {
+    assert.deepEqual(await after(true, {}, { hosts: 'h1' }), []);
+  });
+
+  it('lets later plays run with allow or always', async () => {
+    assert.deepEqual(await after(2, { allow: ['failed-play'] }), ['deploy']);
+    assert.deepEqual(await after(2, {}, { always: true }), ['deploy']);
+  });
+
+  it('is rejected if it allows another code', async () => {
+    await assert.rejects(after(2, { allow: ['failed-once' as 'failed-play'] }), /allow.*failed-play/s);
+  });
+});
