@@ -79,11 +79,14 @@ export class Roll<Host extends { readonly name: string }> {
     const isLost = this.#loss === 'batch' || (hasNoHost && (this.#loss || !play.ignoreUnreachable));
     if (!isLost || play.allow?.includes('failed-play')) return true;
     const stops = isFatal('failed-play', strict);
+    // The hosts of an Ansible play may be unknown until it starts.
+    const mayRun = (all: readonly Host[]) =>
+      (stops && all.length === 0) || all.some((host) => !this.#removed.has(host.name));
+    if (!later().some((next) => !next.play.always && mayRun(next.hosts))) return true;
     const which = this.#batches.length > 1 ? 'in a batch of' : 'of';
     const rest = stops ? '' : ', but later plays run: set strict: 2 to stop them';
     const text = `all hosts ${which} play "${name}" have failed or are unreachable${rest}`;
-    if (later().some((next) => !next.play.always && next.hosts.some((host) => !this.#removed.has(host.name))))
-      this.#work.emit({ type: 'warning', code: 'failed-play', text: withDeclaration(text, 'failed-play') });
+    this.#work.emit({ type: 'warning', code: 'failed-play', text: withDeclaration(text, 'failed-play') });
     return !stops;
   }
 

@@ -26,7 +26,7 @@ describe('a play in which every host has failed', () => {
   });
 
   it('causes no warning if later plays have no host left', async () => {
-    assert.deepEqual(await after(true, {}, { hosts: 'h1' }), []);
+    assert.deepEqual(await after(2, {}, { hosts: 'h1' }), []);
   });
 
   it('lets later plays run with allow or always', async () => {
