@@ -108,7 +108,7 @@ export async function previewOf(
   const wanted = new Set(stage.isSameForAll ? all.slice(0, 1) : all);
   const first = all.find(stage.includes)?.name;
   for (const batch of stage.hasContext ? (rule.isPerHost ? [planned.hosts] : planned.batches) : [all]) {
-    const own = batch.filter((host) => wanted.has(host));
+    const own = (rule.isPerHost ? all : batch).filter((host) => wanted.has(host));
     const called = own.length > 0 && (await callStep(batch, found, rule, visitor));
     for (let at = 0; called && at < own.length; at += PORTION) {
       if (at > 0) await turn();
