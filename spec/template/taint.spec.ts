@@ -4,7 +4,7 @@ import type { Scope } from '../../lib/template/scope.ts';
 import { evaluateTemplate, renderFile } from '../../lib/template/template.ts';
 import { inNewScope } from '../../lib/util/run-scope.ts';
 import { recordPlainValue } from '../../lib/util/secrets/plain-values.ts';
-import { reveal } from '../../lib/util/secrets/secret.ts';
+import { reveal, secret } from '../../lib/util/secrets/secret.ts';
 import { maskedTexts, maskedVersions } from '../../lib/util/secrets/template-diff.ts';
 
 const FILES: Readonly<Record<string, string>> = {
@@ -24,6 +24,7 @@ function versions(text: string, before = '', hasCodeSecrets = false) {
       pw: decryptedScalar('swordfish', ['pw']),
       code: decryptedScalar(4711, ['code']),
       owners: { k3y: decryptedScalar('ann', ['owners', 'k3y']) },
+      marked: secret('swordfish'),
       zone: 'example.org',
     };
     const scope: Scope = {
@@ -89,6 +90,7 @@ describe('the diff of a template with a secret', () => {
   it('hides the strings that code may have computed from a secret', () => {
     const text = '{{ pw }} {% if computed %}a {{ computed | upper }}{% endif %} {{ workers }}';
     assert.equal(versions(text, '', true).after, '*** a *** 4');
+    assert.equal(versions('{{ marked }} {{ computed }}').after, '*** ***');
   });
 
   for (const [text, old, shown] of [
