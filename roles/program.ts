@@ -114,6 +114,8 @@ export const shipped: Shipped = {
       `The passwords are in ${pathOf('inventory/lab.yml')}.`,
       `  npx ts-play ${pathOf('playbooks/site.ts')} -i ${pathOf('inventory/lab.yml')} -i ${pathOf('inventory/demo.yml')}${extra} --check --diff`,
       `  npx ts-play ${pathOf('playbooks/site.ts')} -i ${pathOf('inventory/lab.yml')} -i ${pathOf('inventory/demo.yml')}${extra} --role haproxy-build`,
+      `  npx ts-play lab forward${name} 192.0.2.200:5673 hadoop001:15672 hadoop001:8100`,
+      '    AMQP: 127.0.0.1:5673   management UI: http://127.0.0.1:15672/   HAProxy: http://127.0.0.1:8100/stats',
       `  npx ts-play lab status${name}`,
       `  npx ts-play lab exec${name} hadoop001 -- rabbitmqctl cluster_status`,
       `  npx ts-play lab kill${name} hadoop001     power it off, and see the virtual IP move`,

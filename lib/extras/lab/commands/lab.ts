@@ -1,5 +1,7 @@
+import { once } from 'node:events';
 import { Command, Option } from 'commander';
 import { print } from '../../../cli/process/terminal.ts';
+import { labEndpoint } from '../../../connection/lab/endpoint.ts';
 import { nameOption, parseHostCount } from '../../../connection/lab/names.ts';
 import { labDown } from '../down.ts';
 import { cutHost, delayLab, healHost, killLabHost, parseDelay, startLabHost } from '../faults.ts';
@@ -7,6 +9,7 @@ import { bare, type Profile, packagesOnly, profileFiles, profileIn, readProfile 
 import { type Release, releases } from '../image/recipe.ts';
 import { enterLab, execInHost } from '../inside.ts';
 import { labUp } from '../lab.ts';
+import { forwardPorts, parseForwarding } from '../network/forward.ts';
 import { formatStatus, labStatus } from '../status.ts';
 
 /** `ts-play lab …`. */
@@ -72,6 +75,16 @@ export function labCommand(): Command {
     .argument('<command...>')
     .action(async (command: string[], { name }: Named) => {
       process.exitCode = await enterLab(name, command);
+    });
+
+  named(lab.command('forward'))
+    .description("relay the lab's ports to 127.0.0.1 until Ctrl-C")
+    .argument('<ports...>', 'each as HOST:PORT or LOCAL_PORT:HOST:PORT')
+    .action(async (ports: string[], { name }: Named) => {
+      const forwardings = ports.map(parseForwarding);
+      const servers = await forwardPorts(labEndpoint(name), forwardings, print);
+      print('Press Ctrl-C to stop.');
+      await Promise.all(servers.map((server) => once(server, 'close')));
     });
 
   onHost(lab, 'cut', 'disconnect a host from the network', async (name, host) => {
