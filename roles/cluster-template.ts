@@ -152,14 +152,14 @@ all:
     # snapshot of its VM, counts as lost, too. standard: the others wait a minute for it.
     rabbit_failover: fast
     # RabbitMQ and Erlang from RabbitMQ's own repositories. Without it: the distribution's, but the Red Hat family has none.
+    # ts-play has been tested up to RabbitMQ 4.3, and never with 4.4.
     ${answers['rabbitmq'] === 'upstream' ? '' : '# '}rabbit_source: { upstream: true, series: '${NEWEST_KNOWN}' }
     # unattended-upgrades and needrestart leave the brokers and proxies alone. status.ts lists their pending updates.
     rabbit_automatic_updates: exclude
     # RabbitMQ's production checklist: metrics on port 15692, all stable feature flags, and a disk reserve of 60 % of the memory.
     rabbit_plugins: [rabbitmq_management, rabbitmq_prometheus]
     rabbit_entities_feature_flags: [all]
-    rabbit_config_settings:
-      disk_free_limit.relative: "0.6"
+    rabbit_config_disk_reserve: 0.6
     # Choose these two before the first run: a data directory on a mounted disk, and node names such as rabbit@mq1.example.com.
     ${data === undefined ? '# ' : ''}rabbit_data_dir: ${data ?? '/srv/rabbitmq'}
     ${names === 'long' ? '' : '# '}rabbit_long_names: true

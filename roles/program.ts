@@ -97,7 +97,7 @@ export const shipped: Shipped = {
           name: 'rabbitmq',
           value: 'distribution|upstream',
           description:
-            "RabbitMQ and Erlang: the distribution's (default), or from RabbitMQ's own repositories, which the Red Hat family needs",
+            "RabbitMQ and Erlang: the distribution's (default), or from RabbitMQ's own repositories, which the Red Hat family needs; upstream selects 4.4, which is untested",
           example: 'upstream',
         },
       ],

@@ -3,6 +3,7 @@ import { rabbitValue } from '../domain/formats.ts';
 import { WRITTEN } from '../domain/rabbitmq/scripts/config-files.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { managementPorts } from '../domain/settings/rabbitmq/listeners.ts';
+import { reserveLine } from './disk-limit.ts';
 import { KEY } from './partition-files.ts';
 import { TLS } from './paths.ts';
 
@@ -26,6 +27,7 @@ export function settings(own: Vars, nodes: readonly string[]): readonly Row[] {
     ...tls(own),
     ...https(own),
     ...discovery(own, nodes),
+    ...Object.entries(reserveLine(own.rabbit_config_disk_reserve, own.rabbit_config_settings)),
   ];
   return [...made, ...given, ...Object.entries(own.rabbit_config_secret_settings)];
 }

@@ -2,11 +2,27 @@ import { defineFact, type Gate, type HostView, sh } from '../../lib/index.ts';
 import { setNode } from '../domain/rabbitmq/scripts/commands.ts';
 import { setFolders } from '../domain/rabbitmq/scripts/data-folder.ts';
 import { BROKER_CONFIG, mayRun } from '../domain/role-parts.ts';
+import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';
 import { CONF } from './paths.ts';
 
 const ABSOLUTE = 'disk_free_limit.absolute';
 const RELATIVE = 'disk_free_limit.relative';
+
+/** The line of rabbitmq.conf for `rabbit_config_disk_reserve`. There is none if the user's own settings have a limit. */
+export function reserveLine(
+  reserve: number | undefined,
+  settings: Readonly<Record<string, string>>,
+): Readonly<Record<string, string>> {
+  if (reserve === undefined || ABSOLUTE in settings || RELATIVE in settings) return {};
+  // RabbitMQ requires a decimal point.
+  return { [RELATIVE]: Number.isInteger(reserve) ? reserve.toFixed(1) : String(reserve) };
+}
+
+function settingsOf({ setting }: HostView): Readonly<Record<string, string>> {
+  const given = setting(configSettings, 'rabbit_config_settings');
+  return { ...given, ...reserveLine(setting(configSettings, 'rabbit_config_disk_reserve'), given) };
+}
 
 /** Sizes are in bytes, or NaN if they are unknown. */
 interface Space {
@@ -38,7 +54,7 @@ export const diskLimitFits: Gate = {
   async check({ next, query }) {
     const reasons = next.map(async (host) => {
       // The absolute limit takes precedence.
-      const key = [ABSOLUTE, RELATIVE].find((each) => lineOf(host, each));
+      const key = [ABSOLUTE, RELATIVE].find((each) => each in settingsOf(host));
       if (key === undefined || !mayRun(host, BROKER_CONFIG)) return [];
       const space = (await query([host], askSpace)).get(host.name);
       return (space && reasonFor(host, key, space)) ?? [];
@@ -48,12 +64,13 @@ export const diskLimitFits: Gate = {
 };
 
 function reasonFor(host: HostView, key: string, { free, memory, lines }: Space): string | undefined {
-  const value = lineOf(host, key)?.value ?? '';
+  const value = settingsOf(host)[key] ?? '';
+  const variable = lineOf(host, key)?.variable ?? 'rabbit_config_disk_reserve';
   const override = lineOf(host, 'total_memory_available_override_value');
   const limit =
     key === ABSOLUTE ? bytesOf(value) : Number(value) * (override ? bytesOf(override.value) : memory);
   return limit >= free && !lines.includes(`${key} = ${value}`)
-    ? `${host.name}: ${key} = ${value} is ${megabytes(limit)}, but only ${megabytes(free)} is free, which would block all publishers: lower the limit in rabbit_config_settings, or free disk space`
+    ? `${host.name}: ${key} = ${value} is ${megabytes(limit)}, but only ${megabytes(free)} is free, which would block all publishers: lower the limit in ${variable}, or free disk space`
     : undefined;
 }
 

@@ -24,6 +24,19 @@ describe('rabbitmq.conf', () => {
       assert.equal(isConfManaged(own(vars)), true);
   });
 
+  it('keeps the disk reserve beside other settings, unless they have a disk limit', () => {
+    const withReserve = (reserve: number, settings = {}) =>
+      rows({ rabbit_config_disk_reserve: reserve, rabbit_config_settings: settings });
+    assert.equal(isConfManaged(own({ rabbit_config_disk_reserve: 0.6 })), true);
+    assert.deepEqual(withReserve(0.6, { heartbeat: '30' }), [
+      'disk_free_limit.relative = 0.6',
+      'heartbeat = 30',
+    ]);
+    assert.deepEqual(withReserve(2), ['disk_free_limit.relative = 2.0']);
+    for (const key of ['disk_free_limit.absolute', 'disk_free_limit.relative'])
+      assert.deepEqual(withReserve(0.6, { [key]: '3' }), [`${key} = 3`]);
+  });
+
   it("gives HTTPS the broker's certificate and the password of its key, and keeps HTTP", () => {
     const secrets = { rabbit_config_secret_settings: { 'ssl_options.password': secret('open') } };
     assert.deepEqual(

@@ -8,11 +8,13 @@ const HOST = `Filesystem 1024-blocks Used Available Capacity Mounted on
 /dev/vda 30000000 20000000 10000000 67% /
 MemTotal:        8000000 kB`;
 
-async function rejection(kind: string, value: string, conf = '', others = {}): Promise<string> {
+function rejection(kind: string, value: string, conf = '', others = {}): Promise<string> {
+  return rejectionOf({ rabbit_config_settings: { ...others, [`disk_free_limit.${kind}`]: value } }, conf);
+}
+
+async function rejectionOf(vars: Record<string, unknown>, conf = ''): Promise<string> {
   const context: Partial<GateContext> = {
-    next: [
-      known('a', '192.0.2.11', { rabbit_config_settings: { ...others, [`disk_free_limit.${kind}`]: value } }),
-    ],
+    next: [known('a', '192.0.2.11', vars)],
     query: async (_, { parse }) =>
       new Map([['a', parse({ code: 0, stdout: `${HOST}\n${conf}`, stderr: '' })]]),
   };
@@ -30,6 +32,14 @@ describe('a disk limit', () => {
       assert.match(await rejection(kind, above), /^a: .* only 10240 MB is free/);
       assert.equal(await rejection(kind, below), '');
     });
+
+  it('is also checked if it comes from the disk reserve', async () => {
+    assert.match(
+      await rejectionOf({ rabbit_config_disk_reserve: 1.5 }),
+      /limit in rabbit_config_disk_reserve/,
+    );
+    assert.equal(await rejectionOf({ rabbit_config_disk_reserve: 1.2 }), '');
+  });
 
   it('is the absolute one if both are set', async () => {
     assert.match(

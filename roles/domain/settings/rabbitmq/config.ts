@@ -104,6 +104,12 @@ export const vars = {
       default: 'proxies',
       description: 'The inventory group of the proxies.',
     },
+    rabbit_config_disk_reserve: {
+      type: 'number',
+      minimum: 0.01,
+      description:
+        'The free disk space below which a broker blocks publishers, as a multiple of its memory. A `disk_free_limit` in `rabbit_config_settings` replaces it.',
+    },
     rabbit_config_settings: {
       type: 'object',
       additionalProperties: { type: 'string', coerce: true },
