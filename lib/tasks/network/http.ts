@@ -22,7 +22,7 @@ import {
  * send such a request several times. Some of these requests can arrive before earlier tasks have run, because ts-play
  * reads the state for many tasks at once. ts-play sends the request for the last time after all notified handlers have
  * run. A request that uses another method or sets `changedWhen` is sent once per run, and never in check mode. If your
- * code needs the response, call `query(hosts, httpFact({ url }))` instead of using this task.
+ * code needs the response, call `query(httpFact({ url }))` in a task list, or `query(hosts, httpFact({ url }))` in a step.
  */
 export interface HttpWant extends HttpRequest {
   /** The accepted status codes. Default: 200 to 299. */
