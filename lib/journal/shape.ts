@@ -40,6 +40,7 @@ function schemas(): Readonly<Record<RunEvent['type'] | 'journal', object>> {
     connecting: event({ host: text }),
     connected: event({ host: text, durationMs: number }),
     unreachable: event({ host: text, error }),
+    'slow-query': event({ ...all(text, 'host fact'), durationMs: number, hasEnded: flag }),
     gate: event({ ...all(text, 'play gate moment'), reasons: list(text), durationMs: number }),
     report: event(all(text, 'play role title text')),
     warning: event({ text }, { host: text, code: text }),
