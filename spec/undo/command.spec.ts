@@ -75,6 +75,13 @@ describe('ts-play undo', () => {
     assert.equal(world().sh(`cat ${trash}/files$PWD/f`), 'new');
   });
 
+  it('passes --serial on, and shows only the result of the rollback', async () => {
+    await write('new');
+    assert.match(command('--serial', '0'), /^1 serial of undo must be/);
+    assert.match(command('--serial', '1', '--yes'), /^0 here \| changed: undo file/);
+    await assert.rejects(undoRun(1, { journal: journal() }, { serial: 0 }), /serial of undo must be/);
+  });
+
   it('counts a remaining change once', async () => {
     await write('new');
     world().sh('echo edited >f');

@@ -34,7 +34,10 @@ describe('undo of a run with and without become', () => {
   }
 
   /** The user changes the service's file, root runs its tasks, and the run is rolled back. */
-  async function undoAfter(asRoot: readonly Task[], { isRootFirst = false, answers = [true, true] } = {}) {
+  async function undoAfter(
+    asRoot: readonly Task[],
+    { isRootFirst = false, answers = [true, true], more = {} } = {},
+  ) {
     world().sh('mkdir app; echo old | tee app/conf ../app.loaded; chown -R 65534:65534 ..');
     const plays = [
       {
@@ -63,7 +66,7 @@ describe('undo of a run with and without become', () => {
     const { exitCode } = await undoRun(
       undefined,
       { journal },
-      { ...context, approve: () => answers.shift() === true },
+      { ...context, ...more, approve: () => answers.shift() === true },
     );
     return { state: [exitCode, world().sh('cat app/conf ../app.loaded')], said: saidIn(events) };
   }
@@ -77,6 +80,14 @@ describe('undo of a run with and without become', () => {
       assert.equal(state[0], 2);
       assert.match(said, /has no verified result/);
     });
+
+  it('does not continue with the next user after a failed batch', async () => {
+    const notify = { name: 'test', script: sh`[ -e ${world().at('other')} ]` };
+    const task = file({ path: world().at('other'), content: '' }, { notify });
+    const { state, said } = await undoAfter([task], { more: { serial: 1 } });
+    assert.deepEqual(state, [2, 'new\nold']);
+    assert.match(said, /plays not started: prepare undo 2, undo 2/);
+  });
 
   it('fails and names a restart that it has not repeated', async () => {
     const { state, said } = await undoAfter([restart()]);

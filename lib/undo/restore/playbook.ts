@@ -32,36 +32,39 @@ export function undoPlays(
       next: 'give the number of hosts to roll back at a time, as in --serial 1',
     });
   const rollback = perRun(() => new Rollback(options, attempts));
-  const surveys = targets.map((target, i) =>
-    playOf(`read records ${i + 1}`, target, async (context) => void (await rollback().load(i, context))),
-  );
-  const steps = targets.flatMap((target, i) => {
-    const name = i === 0 ? 'undo' : `undo ${i + 1}`;
-    const prepare = async (context: Context) => void (await rollback().prepare(i, context));
-    const restore = (context: Context) => rollback().tasks(i, context);
-    // The choice of the run and the approval concern all hosts, so they come before the first batch.
-    return serial === undefined
-      ? playOf(name, target, (context) => prepare(context).then(() => restore(context)))
-      : [playOf(`prepare ${name}`, target, prepare), { ...playOf(name, target, restore), serial }];
+  // A rollback in batches must not begin while one of its hosts is down.
+  const reading = (name: string, target: Target, read: (context: Context) => Promise<unknown>): Play => ({
+    ...playOf(name, 'undo-records', target, (context) => read(context).then(() => new Map())),
+    ...(serial !== undefined && { maxFailed: 0 }),
   });
-  const plays = [...surveys.slice(1), ...steps];
-  return {
-    name: 'undo',
-    plays: serial === undefined ? plays : plays.map((play) => ({ ...play, maxFailed: 0 })),
-  };
+  const surveys = targets.map((target, i) =>
+    reading(`read records ${i + 1}`, target, (context) => rollback().load(i, context)),
+  );
+  const plays = targets.flatMap((target, i) => {
+    const name = i === 0 ? 'undo' : `undo ${i + 1}`;
+    const prepare = (context: Context) => rollback().prepare(i, context);
+    const restore = (context: Context) => rollback().tasks(i, context);
+    if (serial === undefined)
+      return playOf(name, 'undo', target, (context) => prepare(context).then(() => restore(context)));
+    // The choice of the run and the approval concern all hosts, so they come before the first batch.
+    const batches = { ...playOf(name, 'undo', target, restore), serial, anyErrorsFatal: true };
+    return [reading(`prepare ${name}`, target, prepare), batches];
+  });
+  return { name: 'undo', plays: [...surveys.slice(1), ...plays] };
 }
 
 function playOf(
   name: string,
+  roleName: string,
   target: Target,
-  step: (context: Context) => Promise<TasksByHost | undefined>,
+  step: (context: Context) => Promise<TasksByHost>,
 ): Play {
   const role = playSteps(
-    'undo',
+    roleName,
     [
       async (context) => {
         const tasks = await step(context);
-        return (host) => tasks?.get(host.name) ?? [];
+        return (host) => tasks.get(host.name) ?? [];
       },
     ],
     // The step asks the operator and keeps state, so it must be called only in its turn.

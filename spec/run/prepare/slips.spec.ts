@@ -19,7 +19,7 @@ import { Tree } from '../../inventory/tree.ts';
 import { role, Site } from '../site.ts';
 
 const inventory = parseInventory(
-  'web: {hosts: {h1: {port: 80, db: {name: a}, word: undefined}}}',
+  'web: {hosts: {h1: {port: 80, db: {name: a}, word: undefined, none: null}}}',
   'hosts.yml',
 );
 const write = (content: string, more = {}, options = {}) => file({ path: '/a', content, ...more }, options);
@@ -74,7 +74,9 @@ describe('an unknown key', () => {
 });
 
 describe('an unset variable', () => {
-  type Loose = Record<'prot' | 'owner' | 'word', string> & { readonly db: { readonly user: string } };
+  type Loose = Record<'prot' | 'owner' | 'word' | 'none', string> & {
+    readonly db: { readonly user: string };
+  };
   const playOf = (make: (vars: Loose) => Task): Partial<Play> => ({
     tasks: ({ vars }) => [make(vars as Loose)],
   });
@@ -89,6 +91,8 @@ describe('an unset variable', () => {
       ({ prot }) => write('', {}, { notify: { name: 'n', script: sh`rm ${`/${prot}`}` } }),
       /variable prot is/,
     ],
+    ['a text, if it has no value', ({ none }) => write(`${none ?? 1} ${none}`), /variable none has no value/],
+    ['a text, if it is a map', ({ db }) => write(`${db}`), /variable db is a map/],
     ['an argument', ({ prot }) => sysctl({ name: 'vm.x', value: prot }), /value of task sysctl is undefined/],
     ['a script', ({ prot }) => action({ title: 't', run: sh`ls /srv/${prot}` }), /script is undefined/],
     ['a secret', ({ prot }) => file({ path: '/a', content: secret`${prot}` }), /secret is undefined/],

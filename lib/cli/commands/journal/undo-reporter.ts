@@ -12,7 +12,8 @@ export function undoReporter(options: ReporterOptions): Reporter {
   let check = false;
   return {
     onEvent(event) {
-      inner.onEvent(event);
+      // A host whose records were only read so far must not appear as unchanged.
+      if (event.type !== 'role-end' || event.role === 'undo') inner.onEvent(event);
       if (event.type === 'run') check = event.check;
       if (event.type === 'report') results.push(event.data as UndoResult);
       if (event.type !== 'recap') return;

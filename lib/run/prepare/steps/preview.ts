@@ -132,31 +132,20 @@ async function callStep(
   visitor: Visitor,
 ): Promise<Pick<StepCall, 'layout' | 'step'> | undefined> {
   const { stage } = found;
-  const needs = (what: string) => {
-    found.needsRun = true;
-    found.unknown ??= `it needs ${what}`;
-  };
   let stop = () => {};
   const stopped = new Promise<void>((resolve) => {
     stop = resolve;
   });
-  const context = offlineContext(stage, batch, {
-    needs,
-    answer(what, guess) {
-      needs(what);
-      return rule.lists ? guess() : new Promise<never>(() => stop());
-    },
-    warn: (...given) => found.needsRun || visitor.warn?.(...given),
-  });
+  const context = offlineContext(batch, found, rule.lists ? undefined : stop, visitor);
   const step = { context, reads: stage.planned.views.reads };
   const { reads } = factBook();
   const called = factBook().attempt(() => stage.step(context)).value;
   const limit = rule.waits ? stopped.then(() => turn(undefined)) : turn(undefined);
   const [result] = await Promise.allSettled([Promise.race([called, limit])]);
-  if (factBook().reads > reads) needs('facts');
+  if (factBook().reads > reads) needs(found, 'facts');
   if (result.status === 'rejected') return void fail(result.reason, undefined, found, visitor);
   if (result.value) return { step, layout: result.value };
-  needs('to wait');
+  needs(found, 'to wait');
   // A diff must know all files with secrets.
   const layout =
     stage.options.diff && rule.validates && !stage.hasContext && (await called?.catch(() => undefined));
@@ -223,18 +212,23 @@ async function awaitedTasks(
   return result.value;
 }
 
-/** How a step is answered if it asks for something that only a run has. */
-interface Offline {
-  needs(what: string): void;
-  answer<T>(what: string, guess: () => Promise<T>): Promise<T>;
-  readonly warn: CodedWarn;
+function needs(found: Preview, what: string): void {
+  found.needsRun = true;
+  found.unknown ??= `it needs ${what}`;
 }
 
+/** @param stop is called instead of answering a query, which then never ends */
 function offlineContext(
-  stage: Stage,
   batch: readonly InventoryHost[],
-  { needs, answer, warn }: Offline,
+  found: Preview,
+  stop: (() => void) | undefined,
+  { warn }: Visitor,
 ): StepContext<CheckedVars> {
+  const { stage } = found;
+  const answer = <T>(what: string, guess: () => Promise<T>) => {
+    needs(found, what);
+    return stop ? new Promise<never>(() => stop()) : guess();
+  };
   const { allHosts, views } = stage.planned;
   const included = batch.filter(stage.includes);
   // The step of a play's own tasks asks only whether there is a host.
@@ -245,10 +239,10 @@ function offlineContext(
     check: true,
     cacheDir: stage.options.cacheDir ?? '',
     pending: () => {
-      needs(RUN_STATE);
+      needs(found, RUN_STATE);
       return [];
     },
-    group: (name) => views.group(name, warn),
+    group: (name) => views.group(name, found.needsRun ? undefined : warn),
     query: () => answer('facts', async () => new Map()),
     download: () => answer('a download', () => Promise.reject(new Error('downloads need a run'))),
     handOff: () => {},
@@ -261,7 +255,7 @@ function offlineContext(
   };
   return new Proxy(context, {
     get(target, key) {
-      if (['check', 'cacheDir', 'hasChanged', 'differing'].includes(String(key))) needs(RUN_STATE);
+      if (['check', 'cacheDir', 'hasChanged', 'differing'].includes(String(key))) needs(found, RUN_STATE);
       return Reflect.get(target, key);
     },
   });

@@ -1,13 +1,17 @@
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   debug,
   defineRole,
+  file,
   type Play,
   prepare,
   type RunOptions,
   type Step,
+  secret,
   sh,
 } from '../../../../lib/index.ts';
+import { eachWorld } from '../../../undo/world.ts';
 import { inventory, role, Site } from '../../site.ts';
 import { action, thing, thingValue } from '../../things.ts';
 
@@ -70,6 +74,12 @@ describe('the calls of a step with a context', () => {
     }
   });
 
+  it('stop at the first batch that needs a run', async () => {
+    const { log, roles } = logged();
+    await new Site().run([{ serial: 1, roles }], { syntaxCheck: true });
+    assert.deepEqual(log, ['call']);
+  });
+
   it('ignore the word undefined in a script, and leave variables cloneable', async () => {
     const log: unknown[] = [];
     const notify = { name: 'n', script: sh`undefined=${1}` };
@@ -127,5 +137,21 @@ describe('the first task of an unreachable host', () => {
     });
     const tasks = () => (isReady ? [create] : assert.fail('not yet'));
     assert.equal(await delegated([{ hosts: 'h1', roles: [sets()] }, { tasks }]), 3);
+  });
+});
+
+describe('a file to which an asynchronous step of a later play writes a secret', () => {
+  const world = eachWorld();
+
+  it('has masked old lines in an earlier diff', async () => {
+    world().sh('echo former-word >f; echo plain-word >g');
+    const write = (name: string) => file({ path: world().at(name), content: 'new\n', mode: '0644' });
+    const later = () => [file({ path: world().at('f'), content: secret('k7-example') })];
+    const plays = [
+      { name: 'first', hosts: 'all', tasks: [write('f'), write('g')] },
+      { name: 'later', hosts: 'all', roles: [role('r', () => sleep(20, later))()] },
+    ];
+    const { events } = await world().run({ plays }, { diff: true, check: true });
+    assert.deepEqual([...new Set(JSON.stringify(events).match(/\w+-word/g))], ['plain-word']);
   });
 });
