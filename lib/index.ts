@@ -188,6 +188,7 @@ export { type DownloadOptions, downloadTo } from './tasks/support/download.ts';
 export {
   type ErrorCode,
   formatError,
+  type Impact,
   inputError,
   type Kind,
   messageOf,

@@ -503,7 +503,10 @@ export const TIERS = {
   'spec/hosts/lab.spec.ts': 'full',
   'spec/hosts/templates/zones.spec.ts': 'full',
   'spec/hosts/containers.spec.ts': 'full',
-  'spec/hosts/compose/compose.spec.ts': 'full',
+  'spec/hosts/compose/compose.spec.ts': {
+    tier: 'full',
+    ci: ["Debian's Compose and the classic store rolls back a bad release after a mistyped tag"],
+  },
   'spec/hosts/vm/vm.spec.ts': { tier: 'full', isLong: true },
   'spec/hosts/migration/blue-green-large.spec.ts': { tier: 'full', isLong: true },
   'spec/hosts/migration/in-place-large.spec.ts': { tier: 'full', isLong: true },

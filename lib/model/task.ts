@@ -14,7 +14,7 @@ import type { Pending } from './resources/pending.ts';
 import type { Resource, SideEffects } from './resources/resource.ts';
 import type { Undo } from './resources/undo.ts';
 import type { MarkRule } from './results/warning.ts';
-import type { StrictCode } from './results/warning-codes.ts';
+import type { WarningCode } from './results/warning-codes.ts';
 import type { OddTexts } from './slips/odd-texts.ts';
 import type { TaskOrigin } from './task-origin.ts';
 import type { VarsSchema } from './vars/schema.ts';
@@ -250,6 +250,8 @@ export interface Judge {
   readonly failure?: ((reply: Reply) => string | undefined) | undefined;
   /** Whether the script has changed something; `false` for one that never does. Default: it has. */
   readonly hasChanged?: false | ((reply: Reply) => boolean) | undefined;
+  /** @internal For check mode, with `hasChanged`: the changes that are certain, and why there may be more. */
+  known?(changes: readonly Change[]): { readonly changes: readonly Change[]; readonly reason: string };
 }
 
 /** A file of the host that is copied to the controller. */
@@ -367,6 +369,8 @@ export interface Task {
   readonly download?: Download | undefined;
   /** Whether the pending handlers of the earlier tasks of its step run before it. */
   readonly flushesHandlers?: boolean;
+  /** @internal Returns a check that runs directly after this task if handlers are pending, because they may break its result. */
+  afterHandlers?(task: Task): Task;
   readonly options: TaskOptions;
   /** @internal Set for a task that reads files on the controller. */
   readonly sources?: TaskSources | undefined;
@@ -459,8 +463,8 @@ export interface Assessment {
   readonly changes: readonly Change[];
   /** What the user should know although the task succeeds. */
   readonly warnings?: readonly string[] | undefined;
-  /** @internal For each warning that belongs to a rule of strict mode, the rule. */
-  readonly rules?: ReadonlyMap<string, StrictCode> | undefined;
+  /** @internal The codes of the warnings that have a specific code. */
+  readonly rules?: ReadonlyMap<string, WarningCode> | undefined;
   /** @internal The titles of the earlier tasks that make the changes an estimate. */
   readonly dependsOn?: readonly string[] | undefined;
   /** Returns a fact that completes this assessment with what the changes would cause. */

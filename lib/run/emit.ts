@@ -33,6 +33,7 @@ export function eventError(error: PlayError): EventError {
   return {
     kind: error.kind,
     code: error.code ?? error.kind,
+    ...(error.impact && { impact: error.impact }),
     what: error.what,
     ...(where ? { where } : {}),
     ...(source ? { source } : {}),

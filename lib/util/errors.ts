@@ -48,11 +48,15 @@ export type ErrorCode =
   | 'outdated-module'
   | 'no-worker';
 
+/** What a failed `compose` task has done: it has changed no container, or a service may be down. */
+export type Impact = 'none' | 'outage';
+
 /** The parts of a {@link PlayError}, as plain data. */
 export interface Trouble {
   readonly kind: Kind;
   /** Default: the kind. */
   readonly code?: ErrorCode | undefined;
+  readonly impact?: Impact | undefined;
   /** What went wrong: one clause without a full stop. */
   readonly what: string;
   readonly where?: Place | undefined;
@@ -76,6 +80,8 @@ export class PlayError extends Error {
   readonly kind: Kind;
   /** Missing only in an error from a copy of ts-play before 0.2.2. */
   declare readonly code?: ErrorCode | undefined;
+  /** Set if the task knows what its failure has done. */
+  declare readonly impact?: Impact | undefined;
   readonly what: string;
   readonly where: Place;
   readonly why: string | undefined;
@@ -90,6 +96,7 @@ export class PlayError extends Error {
     this.kind = trouble.kind;
     // A subclass may define `code` as a getter.
     if (!Reflect.has(this, 'code')) this.code = trouble.code ?? trouble.kind;
+    if (trouble.impact) this.impact = trouble.impact;
     this.what = trouble.what;
     this.where = trouble.where ?? {};
     this.why = trouble.why;
@@ -110,6 +117,7 @@ export class PlayError extends Error {
       kind: this.kind,
       // The default must follow the kind of the new error.
       ...(this.code !== this.kind && typeof this.code === 'string' && { code: this.code }),
+      ...(this.impact && { impact: this.impact }),
       what: this.what,
       where: this.where,
       why: this.why,

@@ -418,3 +418,8 @@ describe('secretEnv for Docker', () => {
   it('writes no quotes', () => assert.equal(docker("it's $a"), "A=it's $a\n"));
   it('rejects a line break', () => assert.throws(() => docker('a\nb'), /line break/));
 });
+
+describe('secretEnv for Compose', () => {
+  it('escapes what Compose would interpret', () =>
+    assert.equal(secretEnv({ A: secret('$a`"\n\\') }, { format: 'compose' }).reveal(), 'A="$$a`\\"\\n\\\\"\n'));
+});

@@ -65,6 +65,10 @@ export interface Resource<Kind extends string = string> {
   readonly state: PropertiesOf<Kind> | string;
   /** For a file: the task writes a secret to it, so no diff of the run shows its old lines. */
   readonly isSecret?: boolean | undefined;
+  /** @internal For a file in `leaves` without `text`: whether it keeps its content, or else how to read a short new text. */
+  readonly isUnchanged?: boolean;
+  /** @internal */
+  readonly readText?: () => string | undefined;
   /** The whole state in one word. Only with it the resource is among the `claims` of the task, which released programs read. */
   readonly claim?: string | undefined;
   /** Made from a claim: its state only tells whether the thing exists. */

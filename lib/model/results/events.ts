@@ -1,4 +1,4 @@
-import type { ErrorCode, Kind } from '../../util/errors.ts';
+import type { ErrorCode, Impact, Kind } from '../../util/errors.ts';
 import type { GateMoment } from '../flow/gate.ts';
 import type { RecordPlace } from '../resources/undo.ts';
 import type { Change } from '../task.ts';
@@ -8,6 +8,8 @@ export interface EventError {
   readonly kind: Kind;
   /** Missing only in the journals of releases before 0.2.2. */
   readonly code?: ErrorCode | undefined;
+  /** Set if the task knows what its failure has done. */
+  readonly impact?: Impact | undefined;
   readonly what: string;
   readonly where?: string | undefined;
   /** The line of the file at that place, and below it a caret. Values that may be secret are masked. */

@@ -149,6 +149,7 @@ export const WARNING_CODES = {
   'script-quoting': { cause: 'A value in a script may be executed as code or quoted incorrectly.' },
   'secret-as-text': { cause: 'Code converts a secret to a string, which gives `***`.' },
   'source-text': { cause: 'The source of the playbook has a likely mistake in a string.' },
+  'stale-mount': { cause: 'A container of `compose` has an old version of a mounted file.' },
   'stale-types': { cause: 'The generated types of the variables are outdated.' },
   task: { cause: 'A task type reports something about the state of the host.' },
   'task-order': { cause: 'A task reverts or contradicts an earlier task.' },

@@ -1,4 +1,4 @@
-import type { StrictCode, WarningCode } from './warning-codes.ts';
+import type { WarningCode } from './warning-codes.ts';
 
 /** Reports a warning. */
 export type CodedWarn = (text: string, code: WarningCode) => void;
@@ -8,8 +8,8 @@ export function withCode(warn: CodedWarn, code: WarningCode): (text: string) => 
   return (text) => warn(text, code);
 }
 
-/** Returns the warnings of a task unchanged, and records that they belong to a rule of strict mode. */
-export type MarkRule = (code: StrictCode, texts: readonly string[]) => readonly string[];
+/** Returns the warnings of a task unchanged, and records their code, which may be a rule of strict mode. */
+export type MarkRule = (code: WarningCode, texts: readonly string[]) => readonly string[];
 
 /** The default for a caller that needs only the texts. */
 export const unmarked: MarkRule = (_, texts) => texts;
@@ -17,9 +17,9 @@ export const unmarked: MarkRule = (_, texts) => texts;
 /** The warnings of a task, with the rules that `find` has marked. */
 export function withRules(find: (rule: MarkRule) => readonly string[]): {
   readonly warnings: readonly string[];
-  readonly rules?: ReadonlyMap<string, StrictCode>;
+  readonly rules?: ReadonlyMap<string, WarningCode>;
 } {
-  const rules = new Map<string, StrictCode>();
+  const rules = new Map<string, WarningCode>();
   const warnings = find((code, texts) => {
     for (const text of texts) rules.set(text, code);
     return texts;

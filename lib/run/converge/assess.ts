@@ -1,10 +1,12 @@
 import type { Answer } from '../../host/look.ts';
 import type { Fact } from '../../model/fact.ts';
 import { strictFailure } from '../../model/results/strict.ts';
+import { isStrictCode } from '../../model/results/warning-codes.ts';
 import type { Assessment, Predicted } from '../../model/task.ts';
 import { resourcesBeside } from '../predict/claims.ts';
 import { isCondition } from './continuation.ts';
 import { refuseWithoutUser, unanswered } from './failures.ts';
+import { awaitsHandlers } from './pending-handlers.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
 
@@ -12,13 +14,17 @@ import type { Entry } from './task-list.ts';
 export async function assess(entry: Entry, step: HostStep): Promise<Assessment> {
   const assessment = await reassess(entry, step);
   checkRules(assessment, step);
-  for (const text of assessment.warnings ?? []) step.warn(text, assessment.rules?.get(text) ?? 'task');
+  for (const text of assessment.warnings ?? []) {
+    const code = assessment.rules?.get(text) ?? 'task';
+    if (code !== 'stale-mount' || !awaitsHandlers(entry, step)) step.warn(text, code);
+  }
   return assessment;
 }
 
 /** @throws PlayError `failed` if strict mode turns a warning of the task into an error */
 export function checkRules({ rules }: Assessment, step: Pick<HostStep, 'isFatal'>): void {
-  for (const [text, code] of rules ?? []) if (step.isFatal?.(code)) throw strictFailure(text, code);
+  for (const [text, code] of rules ?? [])
+    if (isStrictCode(code) && step.isFatal?.(code)) throw strictFailure(text, code);
 }
 
 /** If this fails, the task is probed once more, alone: the other probes may have used up the time, or the answer may be outdated. */

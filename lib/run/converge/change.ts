@@ -25,10 +25,10 @@ export async function predictChange(entry: Entry, step: HostStep): Promise<Outco
   if (found.changes.length === 0) return prediction.unchanged(task, found);
   await foresee(task, found, prediction.pending(task), step.shell(task.options.on));
   const assessment = await withConsequences(task, found, step.shell(task.options.on), true);
-  const { hasChanged } = task.judge ?? {};
+  const { hasChanged, known } = task.judge ?? {};
   if (hasChanged === false) return skipped('it changes nothing, and check mode does not run it');
-  if (hasChanged)
-    return prediction.unknown(task, 'it would run, and its result says whether that is a change');
+  const reason = 'it would run, and its result says whether that is a change';
+  if (hasChanged) return { ...prediction.unknown(task, reason), ...known?.(assessment.changes) };
   if (prediction.isCovered(task)) return OK;
   return prediction.changed(task, assessment, step.basis?.(assessment, task));
 }

@@ -1,10 +1,11 @@
 import type { Task } from '../../model/task.ts';
 import { Prediction } from '../predict/prediction.ts';
+import { withInheritedOptions } from '../prepare/steps/inherited-options.ts';
 import { Answers } from './answers.ts';
 import { runBlocks } from './blocks.ts';
 import { insertContinuation } from './continuation.ts';
 import type { ConvergeOptions } from './options.ts';
-import { runHandlersBefore, warnOfEarlyCheck } from './pending-handlers.ts';
+import { awaitsHandlers, runHandlersBefore, warnOfEarlyCheck } from './pending-handlers.ts';
 import { report, reportHeld } from './results.ts';
 import { runTask } from './run-task.ts';
 import type { HostStep } from './step.ts';
@@ -46,6 +47,12 @@ async function runEntry(entry: Entry, step: HostStep): Promise<boolean> {
   const outcome = await runTask(entry, step);
   if (!report(entry, outcome, step.list)) return false;
   if (entry.task.type === 'requirement' && outcome.status === 'ok') warnOfEarlyCheck(entry, step);
-  if (outcome.status === 'ok' || outcome.status === 'changed') step.onSuccess?.(entry.task, outcome.changes);
-  return entry.isSelected && entry.task.continuation ? insertContinuation(entry, outcome, step) : true;
+  const hasSucceeded = outcome.status === 'ok' || outcome.status === 'changed';
+  if (hasSucceeded) step.onSuccess?.(entry.task, outcome.changes);
+  if (entry.isSelected && entry.task.continuation && !(await insertContinuation(entry, outcome, step)))
+    return false;
+  const check =
+    hasSucceeded && !step.check && awaitsHandlers(entry, step) && entry.task.afterHandlers?.(entry.task);
+  if (check) step.list.insertAfter(entry, [withInheritedOptions(check, undefined)]);
+  return true;
 }

@@ -40,6 +40,12 @@ export function pendingBefore(entry: Entry, list: TaskList): readonly string[] {
   return handlersBefore(entry, list).flatMap((handler) => (isPending(handler) ? handler.task.title : []));
 }
 
+/** Whether the task's result must be checked again after pending handlers. */
+export function awaitsHandlers(entry: Entry, { list, prediction }: HostStep): boolean {
+  const isDue = (handler: Entry) => isPending(handler) || prediction.wouldNotify.has(handler.task.title);
+  return entry.task.afterHandlers !== undefined && handlersBefore(entry, list).some(isDue);
+}
+
 /** Runs the handlers that must precede a task. @returns false if one of them failed */
 export async function runHandlersBefore(entry: Entry, step: HostStep): Promise<boolean> {
   if (!entry.task.flushesHandlers) return step.check || entry.kind.name !== 'wait' || runDue(entry, step);

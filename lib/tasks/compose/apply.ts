@@ -1,116 +1,169 @@
 import type { Reply } from '../../model/fact.ts';
+import type { Apply, ApplyReport } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { defineCompose, defineContainers, down, makeTemporary } from './docker.ts';
-import { containersToStop, outdatedServices, planOf } from './plan.ts';
-import { recordNewRevisions } from './revision.ts';
-import { defineStart, EXPLAINED, quoteLog } from './start.ts';
+import { appendRecord, defineCompose, defineContainers, defineShow, down, recordHashes } from './docker.ts';
+import { defineHealth, quoteLog } from './health.ts';
+import { fetchImages } from './images.ts';
+import { withDependencies } from './order.ts';
+import { changeOf, containersToStop, isOnlyStarting, planOf } from './plan.ts';
 import type { Project } from './state.ts';
-import { discardRequest } from './undo.ts';
-import { type ComposeWant, DEFAULT_WITHIN, locationOf, mayFetch, type RegistryLogin } from './want.ts';
+import { keepDeployment } from './undo/keep.ts';
+import { defineStore } from './undo/store.ts';
+import { type ComposeWant, DEFAULT_WITHIN, locationOf, mayFetch } from './want.ts';
 
 const UNCHANGED = 'all containers are up to date';
+const [WARNING, NEW_IMAGE] = ['ts-play warning:', 'ts-play has fetched a new image:'];
 
-/** Every image is on the host before the first container is touched. */
-export function apply(want: ComposeWant, project: Project): Script {
-  const { name, services, containers, defined } = project;
-  const prepare = lines(sh`project=${name}`, discardRequest());
-  if (want.state === 'absent') return lines(prepare, down(want.removeVolumes ? ['--volumes'] : []));
-  const names = (some: readonly { readonly name: string }[]) => some.map((each) => each.name);
-  const obsolete = names(containers.filter(({ service }) => !defined.includes(service)));
-  const plan = planOf(project, want);
-  const stuck = names(plan.flatMap((step) => containersToStop(step, project)));
-  const outdated = outdatedServices(project);
+/** The seconds that Compose gets in addition to `within`, and that remain of the task's timeout for quoting a log. */
+const GRACE = 10;
+
+const namesOf = (some: readonly { readonly name: string }[]) => some.map(({ name }) => name);
+
+/** Defines `await` for the services of the project. */
+export function prepareWait(want: ComposeWant, { name, services }: Project): Script {
   return lines(
-    prepare,
-    sh`services=${names(services).join(' ')} jobs=${names(services.filter(({ isJob }) => isJob)).join(' ')}
-hashes=${services.map((each) => `${each.name} ${each.hash}`).join('\n')} within=${want.within ?? DEFAULT_WITHIN}`,
-    defineCompose(locationOf(want), want),
+    sh`project=${name} services=${namesOf(services).join(' ')} within=${want.within ?? DEFAULT_WITHIN}
+jobs=${namesOf(services.filter(({ isJob }) => isJob)).join(' ')}`,
     defineContainers(),
-    defineStart(quoteLog),
+    defineHealth(quoteLog),
+  );
+}
+
+/** @param timeLimit the task's timeout in seconds */
+export function apply(want: ComposeWant, project: Project, timeLimit: number): Apply {
+  const script = lines(
+    sh`end=$(($(date +%s) + ${Math.floor(timeLimit)}))
+warn() { printf '%s %s\n' ${WARNING} "$1"; }`,
+    prepareWait(want, project),
+    defineStore(),
+    sh`forget request`,
+    (mayFetch(want) || !isOnlyStarting(planOf(project, want))) && keepDeployment(project),
+    want.state === 'absent' ? remove(want, project) : deploy(want, project),
+    sh`forget fallback`,
+  );
+  return { script, report: (stdout) => reportOf(stdout, want, project) };
+}
+
+function remove({ removeVolumes }: ComposeWant, { containers, details }: Project): Script {
+  return lines(
+    sh`begin_deployment`,
+    details.hasForeign ? removeContainers(namesOf(containers)) : down(removeVolumes ? ['--volumes'] : []),
+    sh`seal "$deployment"`,
+  );
+}
+
+function removeContainers(names: readonly string[]): Script | false {
+  return names.length > 0 && sh`docker stop ${names} >/dev/null; docker rm ${names} >/dev/null`;
+}
+
+function deploy(want: ComposeWant, project: Project): Script {
+  const { services, containers, defined, details } = project;
+  const plan = planOf(project, want);
+  const obsolete = namesOf(containers.filter(({ service }) => !defined.includes(service)));
+  return lines(
+    defineCompose(locationOf(want), want),
+    defineShow,
     fetchImages(want, project),
     selectServices(want, project),
-    plan.length === 0 && sh`if [ -z "$selected" ]; then echo ${UNCHANGED}; exit; fi`,
-    obsolete.length + stuck.length > 0 && sh`docker stop ${obsolete} ${stuck} >/dev/null`,
-    obsolete.length > 0 && sh`docker rm ${obsolete} >/dev/null`,
-    outdated.length > 0 && recordNewRevisions(outdated),
-    sh`# shellcheck disable=SC2086
-[ -z "$replaced" ] || renew $replaced
-# shellcheck disable=SC2086
-[ -z "$selected" ] || start $selected`,
+    plan.length === 0 && sh`if [ -z "$selected" ]; then forget fallback; echo ${UNCHANGED}; exit; fi`,
+    sh`hashes=${services.map(({ name, hash }) => `${name} ${hash}`).join('\n')} deployment=
+before=$(containers)`,
+    isOnlyStarting(plan) ? sh`[ -z "$replaced" ] || begin_deployment` : sh`begin_deployment`,
+    details.copies.length > 0 && lines(sh`entries=${details.copies.join('\n')}`, appendRecord('copies')),
+    removeContainers([...new Set([...obsolete, ...details.leftovers])]),
+    createContainers(project),
+    startContainers(want),
+  );
+}
+
+/** The plan if these images turn out to be new. */
+function planWith(images: readonly string[], want: ComposeWant, project: Project) {
+  const services = project.services.map((each) =>
+    images.includes(each.image) ? { ...each, imageId: 'new' } : each,
+  );
+  return planOf({ ...project, services }, want).filter(({ service }) => project.defined.includes(service));
+}
+
+/**
+ * Sets `$selected` to the services to start, `$replaced` to the services that get new containers, and `$stopped` to the containers
+ * to restart. Each image that the fetch has changed adds its part of the plan.
+ */
+function selectServices(want: ComposeWant, project: Project): Script {
+  const select = (images: readonly string[]) => {
+    const steps = planWith(images, want, project);
+    const words = (some: typeof steps) => some.map(({ service }) => service).join(' ');
+    const replaced = steps.filter(({ action }) => action.endsWith('created'));
+    const stopped = namesOf(steps.flatMap((step) => containersToStop(step, project))).join(' ');
+    return sh`add_to_plan ${words(steps)} ${words(replaced)} ${stopped}`;
+  };
+  const imageIds = new Map(mayFetch(want) ? project.services.map((each) => [each.image, each.imageId]) : []);
+  return lines(
+    sh`selected= replaced= stopped=
+add_to_plan() { selected=$selected\${1:+ $1} replaced=$replaced\${2:+ $2} stopped=$stopped\${3:+ $3}; }`,
+    select([]),
+    ...[...imageIds].map(
+      ([image, id = '']) =>
+        sh`[ "$(docker image inspect --format '{{.Id}}' ${image})" = ${id} ] || { echo ${NEW_IMAGE} ${image}; ${select([image])}; }`,
+    ),
   );
 }
 
 /**
- * Sets `$selected` to the services of the plan, and `$replaced` to the selected services that get new containers. Both include
- * the services that a fetched image changes.
+ * With `--no-deps`, older versions of Compose omit the skipped dependencies from a container's label, so a later `up` would recreate
+ * the container. These versions therefore create one service at a time with its dependencies, provided that they would keep them.
  */
-function selectServices(want: ComposeWant, project: Project): Script {
-  const select = (services: Project['services']) => {
-    const steps = planOf({ ...project, services }, want).filter(({ service }) =>
-      project.defined.includes(service),
-    );
-    const names = (some: typeof steps) => some.map(({ service }) => service).join(' ');
-    return {
-      selected: names(steps),
-      replaced: names(steps.filter(({ action }) => action.endsWith('created'))),
-    };
-  };
-  const planned = select(project.services);
-  const imageIds = new Map(mayFetch(want) ? project.services.map((each) => [each.image, each.imageId]) : []);
-  return lines(
-    sh`selected=${planned.selected} replaced=${planned.replaced}`,
-    ...[...imageIds].map(([image, id = '']) => {
-      const { selected, replaced } = select(
-        project.services.map((each) => (each.image === image ? { ...each, imageId: 'new' } : each)),
-      );
-      return (
-        replaced !== '' &&
-        sh`[ "$(docker image inspect --format '{{.Id}}' ${image})" = ${id} ] || selected="$selected "${selected} replaced="$replaced "${replaced}`
-      );
-    }),
+function createContainers({ details: { traits } }: Project): Script {
+  const closure = (names: readonly string[]) =>
+    withDependencies(names, (name) => traits[name]?.dependsOn ?? []);
+  const names = Object.keys(traits);
+  const oneByOne = closure(names).map((name) => {
+    const diverged = closure([name]).filter((other) => !traits[other]?.hasFullLabel);
+    return sh`! has "$replaced" ${name} || if are_replaced ${diverged}; then create ${name}; else create --no-deps ${name}; fi`;
+  });
+  const together = sh`create --no-deps $replaced`;
+  return sh`create() {
+  ! show dc up --no-start --no-build --pull never --force-recreate "$@" || return 0
+  seal "$deployment"; impact=outage; [ "$(containers)" != "$before" ] || impact=none
+  give_up "$impact" "Compose cannot create the containers of these services:$replaced"
+}
+are_replaced() { for each; do has "$replaced" "$each" || return; done; }
+# shellcheck disable=SC2086
+[ -z "$stopped" ] || docker stop $stopped >/dev/null
+# shellcheck disable=SC2086
+if [ -z "$replaced" ]; then :; elif are_replaced $services; then ${together}; else
+${names.some((name) => traits[name]?.isHashedWithDependencies) ? lines(...oneByOne) : together}
+fi`;
+}
+
+/**
+ * Compose waits for `depends_on` without a timeout. A plain `up` would also run finished jobs again. If `within` is not set, a long
+ * migration may use all of the task's time.
+ */
+function startContainers({ within }: ComposeWant): Script {
+  return sh`before=$(containers) result=0 began=$(date +%s)
+limit=$((end - began - ${GRACE})); [ "$limit" -gt ${GRACE} ] || limit=${GRACE}
+${within === undefined ? sh`` : sh`[ "$limit" -lt ${within + GRACE} ] || limit=${within + GRACE}`}
+# shellcheck disable=SC2086
+[ -z "$selected" ] || show limited "$limit" up --detach --no-build --pull never --no-deps --no-recreate $selected || result=$?
+${recordHashes()}
+[ -z "$deployment" ] || seal "$deployment"
+if [ "$result" != 0 ]; then
+  deadline=0; examine "$before"
+  [ -z "$waiting" ] || [ $((clock - began)) -lt "$limit" ] || blame " after $limit s"
+  [ "$rank" -le 2 ] || blame ''
+  give_up outage "Compose cannot start these services:$selected"
+fi
+await`;
+}
+
+function reportOf(stdout: string, want: ComposeWant, project: Project): ApplyReport {
+  const after = (prefix: string) =>
+    stdout.split('\n').flatMap((line) => (line.startsWith(prefix) ? line.slice(prefix.length + 1) : []));
+  const planned = planOf(project, want);
+  const added = planWith(after(NEW_IMAGE), want, project).filter(
+    (step) => !planned.some(({ service, action }) => service === step.service && action === step.action),
   );
-}
-
-function fetchImages({ pull, build, logins = [] }: ComposeWant, { services }: Project): Script | false {
-  const built = services.filter(({ isBuilt, imageId }) => isBuilt && (build === 'always' || !imageId));
-  const pulled = services
-    .filter(({ isPulled, imageId }) => isPulled && (pull === 'always' || !imageId))
-    .filter(({ isBuilt }) => !(isBuilt && build === 'always'));
-  const explain = (what: string) =>
-    sh`{ echo ${`${what}, so no container was changed`}; exit ${EXPLAINED}; }`;
-  const pulledImages = [...new Set(pulled.map(({ image }) => image))].join(', ');
-  return (
-    built.length + pulled.length > 0 &&
-    lines(
-      logins.length > 0 && TEMPORARY_CONFIG,
-      ...logins.map((each) => sh`${logIn(each)} || ${explain(`the login to ${each.registry} failed`)}`),
-      pulled.length > 0 &&
-        sh`dc pull ${pulled.map(({ name }) => name)} 2>&1 || ${explain(`the pull of ${pulledImages} failed`)}`,
-      ...built.map(({ name, image }) => {
-        const script = sh`dc build ${name} 2>&1 || ${explain(`the build of service ${name} failed`)}`;
-        return build === 'always' ? script : sh`docker image inspect ${image} >/dev/null 2>&1 || ${script}`;
-      }),
-    )
-  );
-}
-
-/** `docker login` writes to a copy of the user's configuration, which has the same plugins, contexts and other logins. */
-const TEMPORARY_CONFIG = sh`original=\${DOCKER_CONFIG:-\${HOME-}/.docker}
-${makeTemporary()}
-for entry in "$original"/*; do
-  if [ "$entry" = "$original/config.json" ]; then cat "$entry" >"$temporary/config.json"
-  elif [ -e "$entry" ]; then ln -s "$entry" "$temporary/"; fi
-done
-export DOCKER_CONFIG="$temporary"`;
-
-/** The output of a successful login is only a warning about the temporary file. */
-function logIn({ registry, user, password }: RegistryLogin): Script {
-  return sh`said=$(printf %s ${password} | docker login --username ${user} --password-stdin ${registry} 2>&1) || ! printf '%s\n' "$said"`;
-}
-
-export function failure({ code, stdout }: Reply): string | undefined {
-  if (code === 0) return undefined;
-  return code === EXPLAINED ? stdout.split('\n').at(-1) : `docker compose failed with exit code ${code}`;
+  return { changes: added.map(changeOf), warnings: after(WARNING) };
 }
 
 export function hasChanged({ stdout }: Reply): boolean {

@@ -1,17 +1,22 @@
-import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
+import { checkTaskArguments, checkTaskOptions } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
-import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import type { Change, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import { lines, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
-import { apply, failure, hasChanged } from './apply.ts';
-import { diff, warnings } from './plan.ts';
+import { apply, hasChanged, prepareWait } from './apply.ts';
+import { failure } from './failure.ts';
+import { diff } from './plan.ts';
 import { preview } from './preview.ts';
 import { type Project, projectFact } from './state.ts';
-import { undo } from './undo.ts';
-import { type ComposeWant, validate } from './want.ts';
+import { undo } from './undo/undo.ts';
+import { type ComposeWant, mayFetch, validate } from './want.ts';
+import { mountWarnings, warnings } from './warnings.ts';
 
 export type { ComposeWant, RegistryLogin } from './want.ts';
 
-const composeType: TaskType<ComposeWant, Project> = {
+type ComposeType = TaskType<ComposeWant, Project>;
+
+const composeType: Omit<ComposeType, 'apply'> = {
   name: 'compose',
   argumentShape: SHAPES.ComposeWant,
   title: ({ path, state }) => `compose ${path}${state === 'absent' ? ' absent' : ''}`,
@@ -22,22 +27,40 @@ const composeType: TaskType<ComposeWant, Project> = {
   warnings,
   diff,
   judge: () => ({ failure }),
-  apply: (want, _changes, project) => apply(want, project),
 };
 
-const reversible = defineTask<ComposeWant, Project>({ ...composeType, undo });
-const irreversible = defineTask(composeType);
+const NEW_IMAGES: Change = { what: 'images', to: 'updated' };
 
 /** Only a pull or a build tells whether there is a new image. */
-const fetching = defineTask<ComposeWant, Project>({
-  ...composeType,
+const fetching: Pick<ComposeType, 'always' | 'diff' | 'judge'> = {
   always: true,
-  undo,
   diff(project, want) {
     const changes = diff(project, want);
-    return changes.length > 0 ? changes : [{ what: 'images', to: 'updated' }];
+    return changes.length > 0 ? changes : [NEW_IMAGES];
   },
-  judge: () => ({ failure, hasChanged }),
+  judge: () => ({
+    failure,
+    hasChanged,
+    known(all) {
+      const changes = all.filter((each) => each !== NEW_IMAGES);
+      const texts = changes.map(({ what, to }) => `${what} → ${to}; `);
+      return {
+        changes,
+        reason: `${texts.join('')}only a pull or a build shows whether an image has changed`,
+      };
+    },
+  }),
+};
+
+const health = defineTask<ComposeWant, Project>({
+  name: 'compose',
+  title: ({ path }) => `health of ${path} after the handlers`,
+  always: true,
+  fact: projectFact,
+  warnings: mountWarnings,
+  diff: () => [{ what: 'health' }],
+  judge: () => ({ failure, hasChanged: false }),
+  apply: (want, _changes, project) => lines(prepareWait(want, project), sh`await`),
 });
 
 /**
@@ -46,7 +69,25 @@ const fetching = defineTask<ComposeWant, Project>({
  * compose({ path: '/srv/shop', profiles: ['monitoring'] })
  */
 export function compose(want: ComposeWant, options?: WrittenTaskOptions): Task {
-  const { state, pull, build, removeVolumes } = checkTaskArguments(want, composeType).value;
-  if (state === 'absent') return (removeVolumes ? irreversible : reversible)(want, options);
-  return (pull === 'always' || build === 'always' ? fetching : reversible)(want, options);
+  const { timeLimit = 600 } = checkTaskOptions(options ?? {}, 'compose').value;
+  const type: ComposeType = {
+    ...composeType,
+    apply: (own, _changes, project) => apply(own, project, timeLimit),
+  };
+  const checked = checkTaskArguments(want, type).value;
+  if (checked.state === 'absent')
+    return defineTask(checked.removeVolumes ? type : { ...type, undo })(want, options);
+  const task = defineTask({ ...type, undo, ...(mayFetch(checked) && fetching) })(want, options);
+  // Handlers may need the new containers, so they cannot run before the task.
+  const afterHandlers: Task['afterHandlers'] = ({
+    options: { title, notify, once, oneAtATime, ...rest },
+    blocks = [],
+    confirmed,
+  }) => ({
+    ...health({ ...checked, logins: undefined }, rest),
+    ...(confirmed && { confirmed }),
+    blocks,
+    flushesHandlers: true,
+  });
+  return Object.assign(task, { afterHandlers });
 }

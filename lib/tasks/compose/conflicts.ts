@@ -1,6 +1,6 @@
 // Compares the existing networks and volumes with their definitions. Docker cannot modify either.
 import { BlockList, isIP } from 'node:net';
-import { parseConfig, type Rows } from './outdated.ts';
+import { parseConfig, type Rows } from './rows.ts';
 
 /** A network or a volume that differs from its definition. It has no values, because mount options may contain a password. */
 export interface Conflict {

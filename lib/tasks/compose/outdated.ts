@@ -1,11 +1,7 @@
 // Finds the containers that were created from other top-level definitions than the files have now.
 import { posix } from 'node:path';
 import { sha256Of } from '../files/support/checksum.ts';
-
-/** The lines of one kind in the output of the probe. */
-export type Rows = (kind: string) => readonly string[];
-
-type ByName<T> = Readonly<Record<string, T>>;
+import { type ByName, inspectedOf, parseConfig, type Rows, variablesOf } from './rows.ts';
 
 interface Reference {
   readonly source?: string;
@@ -24,7 +20,6 @@ interface Config {
     readonly volumes?: readonly (Reference & { readonly type: string })[];
     readonly configs?: readonly Reference[];
     readonly secrets?: readonly Reference[];
-    readonly environment?: ByName<string | null>;
   }>;
   readonly networks?: ByName<{ readonly name: string }>;
   readonly volumes?: ByName<{ readonly name: string }>;
@@ -32,37 +27,44 @@ interface Config {
   readonly secrets?: ByName<FileSource>;
 }
 
-interface Attachments {
-  readonly name: string;
-  readonly mounts:
-    | readonly { readonly Name?: string; readonly Source: string; readonly Destination: string }[]
-    | null;
-  readonly networks: ByName<unknown> | null;
+/** The configs and secrets of a service, with their paths in its containers. */
+function filesOf(config: Config, service: string) {
+  return (['config', 'secret'] as const).flatMap((kind) =>
+    (config.services?.[service]?.[`${kind}s`] ?? []).map(({ source = '', target = source }) => ({
+      ...config[`${kind}s`]?.[source],
+      title: `${kind} ${source}`,
+      target: target.startsWith('/') ? target : `${kind === 'config' ? '' : '/run/secrets'}/${target}`,
+    })),
+  );
 }
 
-/** `config` prints each `$` twice. */
-export function parseConfig<T>(rows: readonly string[]): T {
-  return JSON.parse(rows.join('\n').replaceAll('$$', () => '$') || '{}');
+/** The configs and secrets of all services. Compose mounts each `file`, and copies the others into the containers. */
+export function providedFiles(configRows: readonly string[]) {
+  const config = parseConfig<Config>(configRows);
+  return Object.keys(config.services ?? {}).flatMap((service) =>
+    filesOf(config, service).map(({ file, target }) => ({ service, file, target })),
+  );
 }
 
 /** Returns a function that names the first changed definition of a container, such as `config nginx`. */
 export function changedDefinitions(rows: Rows): (container: string, service: string) => string | undefined {
   const config = parseConfig<Config>(rows('config'));
-  const variables = parseConfig<Config>(rows('variables')).services?.['x']?.environment ?? {};
-  const all = rows('attachments').map((row): Attachments => JSON.parse(row));
+  const [variables, all] = [variablesOf(rows), inspectedOf(rows)];
   const existing = rows('existing-network').map((row): { Name: string; Id: string } => JSON.parse(row));
   return (container, service) => {
-    const attachments = all.find(({ name }) => name === `/${container}`);
+    const attachments = all.get(container);
     const own = config.services?.[service];
     if (!attachments || !own) return undefined;
     const mountAt = (target: string) =>
-      attachments.mounts?.find(({ Destination }) => Destination === posix.resolve('/', target));
+      attachments.Mounts?.find(({ Destination }) => Destination === posix.resolve('/', target));
 
     const isConnected = (name: string) => {
       // An external network may be named by its ID.
       const { Name = name, Id = name } =
         existing.find((each) => each.Name === name) ?? existing.find(({ Id }) => Id.startsWith(name)) ?? {};
-      return Object.keys(attachments.networks ?? {}).some((each) => each === Name || each === Id);
+      return Object.keys(attachments.NetworkSettings.Networks ?? {}).some(
+        (each) => each === Name || each === Id,
+      );
     };
     const network = Object.keys(own.networks ?? {}).find(
       (key) => !isConnected(config.networks?.[key]?.name ?? key),
@@ -83,13 +85,6 @@ export function changedDefinitions(rows: Rows): (container: string, service: str
       const copy = rows('copy').find((row) => row.slice(0, row.lastIndexOf(' ')) === prefix);
       return copy === undefined ? mount !== undefined : !copy.endsWith(sha256Of(text));
     };
-    for (const [kind, directory] of [
-      ['config', '/'],
-      ['secret', '/run/secrets/'],
-    ] as const)
-      for (const { source = '', target = source } of own[`${kind}s`] ?? [])
-        if (differs(config[`${kind}s`]?.[source] ?? {}, target.startsWith('/') ? target : directory + target))
-          return `${kind} ${source}`;
-    return undefined;
+    return filesOf(config, service).find((each) => differs(each, each.target))?.title;
   };
 }

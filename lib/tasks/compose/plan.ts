@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import type { Change } from '../../model/task.ts';
 import { describeConflict } from './conflicts.ts';
+import { withoutImpact } from './failure.ts';
 import type { Service } from './services.ts';
 import type { Container, Project } from './state.ts';
 import type { ComposeWant } from './want.ts';
@@ -20,7 +21,8 @@ export function planOf(project: Project, want: ComposeWant): readonly Step[] {
   );
   return [
     ...services.flatMap((service) => {
-      const [action, why] = actionOf(service, project) ?? followUpOf(service, project) ?? [];
+      const own = actionOf(service, project);
+      const [action, why] = (own && own[0] !== 'awaited' ? own : (followUpOf(service, project) ?? own)) ?? [];
       return action && why ? { service: service.name, action, reason: why } : [];
     }),
     ...[...obsolete].map((service) => ({ service, action: 'removed', reason }) as const),
@@ -56,6 +58,7 @@ function actionOf(service: Service, project: Project): readonly [Step['action'],
     ];
   if (own.some(({ status, health }) => status === 'running' && (isJob || health === 'starting')))
     return ['awaited', isJob ? 'it has not finished' : 'it is not healthy yet'];
+  if (project.details.crashed.includes(name)) return ['awaited', 'Docker has just restarted it'];
   return undefined;
 }
 
@@ -66,7 +69,14 @@ function followUpOf(service: Service, project: Project): readonly [Step['action'
   const dependent = replaced.find(({ waitsFor }) => waitsFor.includes(service.name));
   if (dependent) return ['started', `${dependent.name} waits for it`];
   const dependency = replaced.find(({ name }) => service.restartsWith.includes(name));
-  return dependency && ['restarted', `it restarts with ${dependency.name}`];
+  if (dependency) return ['restarted', `it restarts with ${dependency.name}`];
+  // A container gets a new network namespace at each start.
+  const owner = project.services.find(
+    ({ name }) => name === project.details.traits[service.name]?.networkOwner,
+  );
+  const isStarted =
+    owner && (actionOf(owner, project) ?? followUpOf(owner, project))?.[0].endsWith('started');
+  return isStarted && !service.isJob ? ['restarted', `it uses the network of ${owner.name}`] : undefined;
 }
 
 function isReplaced(service: Service, project: Project): boolean {
@@ -78,12 +88,24 @@ function previousImage({ name, image, hash }: Service, { containers }: Project):
     ?.image;
 }
 
-/** The services that must be recreated, although `up` would leave one of their containers as it is. */
-export function outdatedServices({ services, containers }: Project): readonly string[] {
-  const isOutdated = ({ name, hash, replicas }: Service) =>
-    replicas > 0 &&
-    containers.some((each) => each.service === name && each.hash === hash && each.changedDefinition);
-  return services.filter(isOutdated).map(({ name }) => name);
+/** Whether the plan neither creates nor removes a container. */
+export function isOnlyStarting(plan: readonly Step[]): boolean {
+  return plan.every(({ action }) => ['started', 'restarted', 'awaited'].includes(action));
+}
+
+/** Whether a container is neither healthy nor finished. */
+export function isFailing({ containers, services, details }: Project): boolean {
+  const isWell = ({ service, status, health, exitCode }: Container) =>
+    status === 'running'
+      ? ['healthy', 'none'].includes(health) && !details.crashed.includes(service)
+      : status === 'exited' &&
+        exitCode === 0 &&
+        services.find(({ name }) => name === service)?.isJob !== false;
+  return !containers.every(isWell);
+}
+
+export function changeOf({ service, action, reason }: Step): Change {
+  return { what: `service ${service}`, to: `${action}: ${reason}` };
 }
 
 /** `up` restarts only stopped containers. The healthy replicas of a service keep running if others are stuck. */
@@ -98,12 +120,9 @@ function needsRestart({ status, health }: Container): boolean {
 }
 
 export function diff(project: Project, want: ComposeWant): readonly Change[] {
-  checkProject(project, want);
+  withoutImpact(() => checkProject(project, want));
   return [
-    ...planOf(project, want).map(({ service, action, reason }) => ({
-      what: `service ${service}`,
-      to: `${action}: ${reason}`,
-    })),
+    ...planOf(project, want).map(changeOf),
     ...project.services.flatMap((service) => {
       const from = previousImage(service, project);
       return from ? { what: `image of ${service.name}`, from, to: service.image } : [];
@@ -112,7 +131,10 @@ export function diff(project: Project, want: ComposeWant): readonly Change[] {
   ];
 }
 
-function checkProject({ name, origin, defined, services, conflicts }: Project, want: ComposeWant): void {
+function checkProject(
+  { name, origin, defined, services, conflicts, details }: Project,
+  want: ComposeWant,
+): void {
   const { path, project, state, jobs = [] } = want;
   const baseName = (directory: string) =>
     posix
@@ -129,34 +151,21 @@ function checkProject({ name, origin, defined, services, conflicts }: Project, w
     throw new Error(
       `${path} has neither containers nor a Compose file, so its volumes are unknown: set project`,
     );
+  if (want.removeVolumes && details.hasForeign)
+    throw new Error(
+      `the project ${name} also has containers from other files, which may use its volumes: omit files or removeVolumes`,
+    );
   const unknown = state === 'absent' ? undefined : jobs.find((job) => !defined.includes(job));
   if (unknown !== undefined)
     throw new Error(`the job ${unknown} is none of the services: ${defined.join(', ')}`);
   const conflict = conflicts.find(({ unmet }) => unmet.length > 0);
   if (conflict) throw new Error(describeConflict(conflict, conflict.unmet, name));
-  const missing = services.find((each) => !each.imageId && !each.isBuilt && each.pullPolicy === 'never');
+  const isBuilt = (image: string) => services.some((each) => each.isBuilt && each.image === image);
+  const missing = services.find(
+    (each) => !each.imageId && !isBuilt(each.image) && each.pullPolicy === 'never',
+  );
   if (missing)
     throw new Error(
       `the host has no image ${missing.image}, and the pull_policy of ${missing.name} is never`,
     );
-}
-
-export function warnings(project: Project, want: ComposeWant): readonly string[] {
-  const conflicts = project.conflicts.filter(({ minor }) => minor.length > 0);
-  return [
-    ...imageWarnings(project, want),
-    ...conflicts.map((each) => describeConflict(each, each.minor, project.name)),
-  ];
-}
-
-/** Asks for a declaration where a service may change in a way that the probe can't see. */
-function imageWarnings({ services }: Project, { pull, build }: ComposeWant): readonly string[] {
-  return services.flatMap(({ name, isPulled, isBuilt, pullPolicy }) => {
-    if (isBuilt && build === undefined)
-      return `service ${name} is built only if its image is missing: set build to 'always' or 'missing'`;
-    const isRefreshed = isPulled && ![undefined, 'missing', 'if_not_present'].includes(pullPolicy);
-    return isRefreshed && pull === undefined
-      ? `the pull_policy of service ${name} has no effect: set pull to 'always' or 'missing'`
-      : [];
-  });
 }

@@ -10,20 +10,22 @@ import { lines, sh } from '../../util/sh.ts';
 import { pathAfter, requireUnchanged } from '../support/path-resource.ts';
 import { removedAt } from '../support/pending.ts';
 import { makeTemporary } from './docker.ts';
-import { type Project, parse, probe, rowsOf, STANDARD_FILES } from './state.ts';
-import { type ComposeWant, locationOf } from './want.ts';
+import { providedFiles } from './outdated.ts';
+import { COPY, probe } from './probe.ts';
+import { rowsOf, variablesOf } from './rows.ts';
+import { type Project, parse } from './state.ts';
+import { type ComposeWant, DEFAULT_FILES, locationOf } from './want.ts';
 
-/** Replaces `$root` in the paths of `env_file`. A path without it was absolute, so Compose has read the original. */
-const COPY = 'copy:';
+/** How many files of a `tree` are copied. Compose's files are usually near the top. */
+const MAX_SOURCES = 100;
 
 /** @throws Error if the new text of a file that Compose reads is not known */
 export function preview(want: ComposeWant, pending: readonly Pending[]): Fact<Project> | undefined {
   const changed = new Set(pendingWishes(pending, 'file').map(({ id }) => id));
   if (want.state === 'absent' || changed.size === 0) return undefined;
   const { path, files, envFiles } = locationOf(want);
-  const standard = [...STANDARD_FILES, ...STANDARD_FILES.map((name) => name.replace('.y', '.override.y'))];
   const inputs = [
-    ...(files.length > 0 ? files : standard.map((name) => posix.join(path, name))),
+    ...(files.length > 0 ? files : DEFAULT_FILES.map((name) => posix.join(path, name))),
     ...(envFiles.length > 0 ? envFiles : [posix.join(path, '.env')]),
   ];
   const texts = new Map<string, string>();
@@ -40,8 +42,22 @@ export function preview(want: ComposeWant, pending: readonly Pending[]): Fact<Pr
     )
       removed.push(id);
   }
-  const requireKnown = (id: string) =>
-    texts.has(id) || removed.includes(id) ? undefined : requireUnchanged(pending, id);
+  const last = new Map(
+    pending.flatMap(({ resources = [] }) => resources.map((each) => [each.id, each] as const)),
+  );
+  const depth = (id: string) => (inputs.includes(id) ? 0 : id.split('/').length);
+  const sources = [...last.values()].filter(
+    ({ id, readText }) => readText && (id.startsWith(`${path}/`) || inputs.includes(id)),
+  );
+  for (const { id, readText } of sources.sort((a, b) => depth(a.id) - depth(b.id)).slice(0, MAX_SOURCES)) {
+    const text = removed.includes(id) ? undefined : readText?.();
+    if (text !== undefined) texts.set(id, text);
+  }
+  const isKnown = (id: string) => texts.has(id) || removed.includes(id) || last.get(id)?.isUnchanged;
+  const requireKnown = (id: string) => (isKnown(id) ? undefined : requireUnchanged(pending, id));
+  const isRewritten = (id: string) =>
+    !isKnown(id) &&
+    pendingWishes(pending, 'file', id).some(({ state }) => state.type === 'file' && state.content);
   inputs.forEach(requireKnown);
   const directories = [...new Set([path, ...[path, ...texts.keys(), ...removed].flatMap(parentsOf)])];
   return defineFact({
@@ -56,16 +72,18 @@ for directory in ${directories}; do mkdir -p "$root$directory" || exit; done`,
       sh`for directory in '' ${directories}; do ln -s "$directory"/* "$directory"/.[!.]* "$root$directory/" 2>/dev/null; done`,
       ...removed.map((id) => sh`rm -f "$root"${id}`),
       probe(want),
-      // Interpolation would replace `env_file` with its variables.
-      sh`tagged raw "$(dc config --no-interpolate --format json 2>/dev/null | sed "s|$root|${COPY}|g")"
-)`,
+      sh`)`,
     ),
     parse(reply) {
-      for (const file of envFilesOf(rowsOf(reply, 'raw').join('\n')))
+      const rows = rowsOf(reply);
+      // Interpolation replaces `env_file` with its variables.
+      for (const file of envFilesOf(rows('raw').join('\n')))
         if (file.startsWith(COPY)) requireKnown(file.slice(COPY.length));
         else if (file.startsWith('/')) requireUnchanged(pending, file);
-      rowsOf(reply, 'source').forEach(requireKnown);
-      return parse(reply, want);
+      for (const { file } of providedFiles(rows('config'))) if (file) requireKnown(file);
+      for (const file of variablesOf(rows)['COMPOSE_FILE']?.split(':') ?? [])
+        requireKnown(posix.resolve(path, file));
+      return parse(reply, want, isRewritten);
     },
   });
 }

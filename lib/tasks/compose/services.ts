@@ -1,4 +1,7 @@
 // Takes what the task needs from the output of `docker compose config --format json`.
+import { type Hashed, hashOf, labelsOf, withContainerIds } from './hashes.ts';
+import { type ByName, type Inspected, labelOf, parseConfig, type Rows } from './rows.ts';
+import { originalId } from './undo/blueprint.ts';
 
 export interface Service {
   readonly name: string;
@@ -26,27 +29,67 @@ interface Dependency {
   readonly restart?: boolean;
 }
 
-interface Definition {
+interface Definition extends Hashed {
   readonly image?: string;
   readonly build?: object;
   readonly pull_policy?: string;
   readonly scale?: number;
-  readonly deploy?: { readonly replicas?: number };
   readonly depends_on?: Readonly<Record<string, Dependency>>;
-  readonly network_mode?: string;
-  readonly ipc?: string;
-  readonly pid?: string;
-  readonly volumes_from?: readonly string[];
 }
 
-/** @param hashes by service @param imageIds by the name of the image */
-export function parseServices(
-  config: string,
-  hashes: ReadonlyMap<string, string>,
-  imageIds: ReadonlyMap<string, string>,
-  jobs: readonly string[],
-): readonly Service[] {
-  const project = JSON.parse(config) as { name: string; services?: Record<string, Definition> };
+interface Config {
+  readonly name: string;
+  readonly services?: ByName<Definition>;
+}
+
+/** What follows from comparing a service with its containers and its image. */
+export interface Traits {
+  /** The enabled services that it depends on. */
+  readonly dependsOn: readonly string[];
+  /** The service whose network namespace it uses. */
+  readonly networkOwner: string | undefined;
+  /** The labels that a current container may have. */
+  readonly labels: readonly string[];
+  /** Whether the host's Compose includes its `depends_on` in the label, and whether its containers have such a label. */
+  readonly isHashedWithDependencies: boolean;
+  readonly hasFullLabel: boolean;
+  readonly buildHash: string;
+  readonly isBuildOutdated: boolean;
+}
+
+export function traitsOf(
+  rows: Rows,
+  services: readonly Service[],
+  containers: readonly Inspected[],
+): ByName<Traits> {
+  const { services: definitions = {} } = parseConfig<Config>(rows('config'));
+  const of = (name: string) =>
+    containers.filter((each) => labelOf(each, 'service') === name).sort((a, b) => (a.Name < b.Name ? -1 : 1));
+  const entries = services.map(({ name, hash, imageId }): [string, Traits] => {
+    const own = definitions[name] ?? {};
+    const labels = [({ Id }: Inspected) => Id, originalId].flatMap((idOf) =>
+      labelsOf(withContainerIds(own, (other) => of(other).map(idOf)[0] ?? '')),
+    );
+    const buildHash = hashOf(own.build ?? null);
+    const built = rows('built').findLast((row) => row.startsWith(`${name} ${imageId} `));
+    const traits = {
+      dependsOn: Object.keys(own.depends_on ?? {}).filter((other) => other in definitions),
+      networkOwner: /^service:(.+)/.exec(own.network_mode ?? '')?.[1],
+      labels,
+      isHashedWithDependencies: own.depends_on !== undefined && hash === labelsOf(own)[0],
+      hasFullLabel: of(name).every((each) => labelOf(each, 'config-hash') === labels[0]),
+      buildHash,
+      isBuildOutdated: own.build !== undefined && built?.endsWith(buildHash) === false,
+    };
+    return [name, traits];
+  });
+  return Object.fromEntries(entries);
+}
+
+export function parseServices(rows: Rows, jobs: readonly string[]): readonly Service[] {
+  const project = parseConfig<Config>(rows('config'));
+  const pairs = (kind: string) => new Map(rows(kind).map((row) => row.split(' ') as [string, string]));
+  const [hashes, imageIds] = [pairs('hash'), pairs('image')];
   const all = Object.entries(project.services ?? {});
   const dependencies = ({ depends_on: all = {} }: Definition, test: (each: Dependency) => unknown) =>
     Object.entries(all).flatMap(([name, each]) => (test(each) ? name : []));
@@ -55,10 +98,12 @@ export function parseServices(
   const isAwaited = (name: string) => all.some(([, each]) => jobsOf(each).includes(name));
   return all.map(([name, each]) => {
     const { image = `${project.name}-${name}`, pull_policy: pullPolicy, volumes_from: volumes = [] } = each;
-    const isBuiltByOther = !each.build && all.some(([, other]) => other.build && other.image === image);
+    const isBuiltByOther =
+      !each.build &&
+      all.some(([key, other]) => other.build && (other.image ?? `${project.name}-${key}`) === image);
     return {
       name,
-      hash: hashes.get(name) ?? '',
+      hash: hashes.get(name) ?? labelsOf(each)[2],
       image,
       imageId: imageIds.get(image) || undefined,
       isBuilt: each.build !== undefined,

@@ -1,14 +1,16 @@
-// Reads a project's configuration and containers, and changes neither.
-import { posix } from 'node:path';
+// Turns the output of the probe into the state of a project.
 import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
-import { lines, type Script, sh } from '../../util/sh.ts';
-import { abort, printedLines } from '../support/programs.ts';
 import { type Conflict, conflictsOf } from './conflicts.ts';
-import { defineCompose, defineContainers, printHashes } from './docker.ts';
-import { inspectDefinitions } from './inspect.ts';
-import { changedDefinitions } from './outdated.ts';
-import { parseServices, type Service } from './services.ts';
-import { type ComposeWant, type Location, locationOf } from './want.ts';
+import { withoutImpact } from './failure.ts';
+import { foreignContainers, isIgnoringOrphans } from './foreign.ts';
+import { UPTIME } from './health.ts';
+import { changedDefinitions, providedFiles } from './outdated.ts';
+import { probe } from './probe.ts';
+import { type ByName, type Inspected, inspectedOf, labelOf, type Rows, rowsOf, variablesOf } from './rows.ts';
+import { parseServices, type Service, type Traits, traitsOf } from './services.ts';
+import { type Blueprint, blueprintsOf } from './undo/blueprint.ts';
+import { unsetVariables } from './variables.ts';
+import type { ComposeWant, Location } from './want.ts';
 
 export interface Container {
   readonly name: string;
@@ -39,80 +41,131 @@ export interface Project {
   readonly origin: Location | undefined;
   /** Only with `removeVolumes`. */
   readonly volumes: readonly string[];
+  /** The plans of 0.2.2 have a hash of the other fields. */
+  readonly details: Details;
 }
 
-export const STANDARD_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
-
-function requireCompose(): Script {
-  const advice =
-    'add packages({ names }) with Docker and its Compose plugin (on Debian 13: docker.io, docker-cli, docker-compose) before it';
-  return sh`command -v docker >/dev/null || ${abort(`the host has no docker command: ${advice}`)}
-if ! docker compose version >/dev/null 2>&1; then
-  command -v docker-compose >/dev/null || ${abort(`the host has no "docker compose" command: ${advice}`)}
-  ${abort(`the host has no "docker compose" command, and the standalone docker-compose, such as Compose v1, is not supported: ${advice}`)}
-fi`;
+interface Details {
+  readonly traits: ByName<Traits>;
+  /** Whether the project also has containers from other files. `containers` omits them. */
+  readonly hasForeign: boolean;
+  /** The containers that an interrupted recreation or rollback has left beside their predecessors. */
+  readonly leftovers: readonly string[];
+  /** The services that have not stayed up long enough since Docker restarted them. */
+  readonly crashed: readonly string[];
+  readonly staleMounts: readonly { readonly service: string; readonly source: string }[];
+  /** `SERVICE PATH` for the configs and secrets that Compose copies into containers. */
+  readonly copies: readonly string[];
+  readonly blueprints: readonly Blueprint[];
+  /** Warnings. */
+  readonly remarks: readonly string[];
+  readonly unsetVariables: readonly string[];
 }
 
-/** Prints lines that begin with a word for their kind. Compose would search the parent directories for a missing file. */
-export function probe(want: ComposeWant): Script {
-  const location = locationOf(want);
-  const { path, files } = location;
-  const expected =
-    files.length > 0 ? files.slice(0, 1) : STANDARD_FILES.map((name) => posix.join(path, name));
-  const load = sh`config=$(dc config --format json) || exit
-[ -z "\${root-}" ] || config=$(printf '%s\n' "$config" | sed "s|$root||g")
-project=$(printf '%s\n' "$config" | sed -n 's/^  "name": "\(.*\)",*$/\1/p')`;
-  return lines(
-    requireCompose(),
-    defineCompose(location, want),
-    defineContainers(),
-    sh`tagged() { [ -z "$2" ] || printf '%s\n' "$2" | sed "s/^/$1 /"; }
-has_files() { for file in ${expected}; do [ ! -f "\${root-}$file" ] || return 0; done; return 1; }`,
-    want.state === 'absent'
-      ? sh`project=${want.project ?? ''}
-[ -n "$project" ] || project=$(docker ps --all --filter ${`label=com.docker.compose.project.working_dir=${path}`} --format '{{.Label "com.docker.compose.project"}}' | sort -u)
-if [ -z "$project" ] && has_files; then ${load}; fi`
-      : sh`has_files || ${abort(`the host has no ${expected[0]}: add a task that writes it before it`)}
-${load}
-hashes=$(${printHashes}) && defined=$(dc --profile '*' config --services) && images=$(dc config --images) || exit
-tagged config "$config"; tagged hash "$hashes"; tagged defined "$defined"
-for image in $images; do tagged "image" "$image $(docker image inspect --format '{{.Id}}' "$image" 2>/dev/null)"; done`,
-    sh`rows=$(containers) || exit
-tagged project "$project"; tagged container "$rows"`,
-    want.state !== 'absent' && inspectDefinitions(),
-    want.removeVolumes &&
-      sh`volumes=$(docker volume ls --quiet --filter "label=com.docker.compose.project=$project") && tagged volume "$volumes"`,
-  );
-}
-
-/** The lines of one kind, without their first word. */
-export function rowsOf(reply: Reply, kind: string): readonly string[] {
-  return printedLines(reply).flatMap((row) => (row.startsWith(`${kind} `) ? row.slice(kind.length + 1) : []));
-}
-
-export function parse(reply: Reply, want: ComposeWant): Project {
-  const [name = '', ...others] = rowsOf(reply, 'project');
+/** @param isRewritten for check mode: whether an earlier task would replace this file, although the probe has seen the old file */
+export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: string) => false): Project {
+  const rows = rowsOf(reply);
+  const [name = '', ...others] = rows('project');
   if (others.length > 0)
     throw new Error(
       `${want.path} has the projects ${[name, ...others].join(', ')}: set project to one of them`,
     );
-  const pairs = (kind: string) =>
-    new Map(rowsOf(reply, kind).map((row) => row.split(' ') as [string, string]));
-  const rows = rowsOf(reply, 'container');
-  const config = rowsOf(reply, 'config').join('\n');
-  const changedIn = changedDefinitions((kind) => rowsOf(reply, kind));
+  const [inspected, variables, defined] = [inspectedOf(rows), variablesOf(rows), rows('defined').toSorted()];
+  const services = parseServices(rows, want.jobs ?? []);
+  const traits = traitsOf(rows, services, [...inspected.values()]);
+  const all = rows('container')
+    .toSorted()
+    .map((row) => ({ ...parseContainer(row), origin: parseOrigin(row) }));
+  const foreign = foreignContainers(all, defined, want, variables);
+  const leftovers = all.filter((each) => isLeftover(each, inspected));
+  const running = all
+    .filter(({ service, status }) => status === 'running' && service in traits)
+    .flatMap((each) => inspected.get(each.name) ?? []);
+  const staleMounts = running.flatMap((each) => staleMountsOf(each, rows, isRewritten));
+  const changedIn = changedDefinitions(rows);
+  const compared = ({ origin: _, ...each }: (typeof all)[number]): Container => {
+    const isCurrent = traits[each.service]?.labels.includes(labelOf(inspected.get(each.name), 'config-hash'));
+    const stale =
+      want.staleMounts === 'recreate'
+        ? staleMounts.find(({ service }) => service === each.service)
+        : undefined;
+    return {
+      ...each,
+      hash: services.find((service) => isCurrent && service.name === each.service)?.hash ?? each.hash,
+      changedDefinition: changedIn(each.name, each.service) ?? (stale && `mounted file ${stale.source}`),
+    };
+  };
+  const remarks = [
+    ...(isIgnoringOrphans(variables) ? [] : foreign).map(
+      ({ service, origin }) =>
+        `service ${service} stays, because it was created from other files (${origin.files.join(', ')}): remove its container, or set COMPOSE_IGNORE_ORPHANS=true in .env`,
+    ),
+    ...restartedServices(running, rows, 3, 600).map(
+      (service) =>
+        `Docker has restarted service ${service} several times, and within the last 10 minutes: see its log`,
+    ),
+  ];
+  const jobs = services.flatMap((each) => (each.isJob ? each.name : []));
   return {
     name,
-    services: config ? parseServices(config, pairs('hash'), pairs('image'), want.jobs ?? []) : [],
-    defined: rowsOf(reply, 'defined').toSorted(),
-    containers: rows
-      .toSorted()
-      .map(parseContainer)
-      .map((each) => ({ ...each, changedDefinition: changedIn(each.name, each.service) })),
-    conflicts: conflictsOf((kind) => rowsOf(reply, kind)),
-    origin: rows[0] === undefined ? undefined : parseOrigin(rows[0]),
-    volumes: rowsOf(reply, 'volume').toSorted(),
+    services,
+    defined,
+    containers: all.filter((each) => !foreign.includes(each)).map(compared),
+    conflicts: conflictsOf(rows),
+    origin: rows('container').map(parseOrigin)[0],
+    volumes: rows('volume').toSorted(),
+    details: {
+      traits,
+      hasForeign: foreign.length > 0,
+      leftovers: leftovers.map((each) => each.name),
+      crashed: restartedServices(running, rows, 1, UPTIME.restarted),
+      staleMounts,
+      copies: providedFiles([...rows('config'), ...rows('last-config')]).flatMap(
+        ({ service, file, target }) => (file ? [] : `${service} ${target}`),
+      ),
+      blueprints: blueprintsOf(
+        all.filter((each) => !leftovers.includes(each)),
+        inspected,
+        jobs,
+      ),
+      remarks: [...new Set(remarks)],
+      unsetVariables:
+        want.state === 'absent' ? [] : unsetVariables(reply.stderr, rows('raw').join('\n'), want.path),
+    },
   };
+}
+
+/** Compose prefixes the name of a new container with its predecessor's ID until it has removed the predecessor. */
+function isLeftover({ name, status }: Container, all: ReadonlyMap<string, Inspected>): boolean {
+  const isSuccessor = ([other, { Id }]: readonly [string, Inspected]) =>
+    name.startsWith(`${Id.slice(0, 12)}_`) || name === `ts-play-undo-${other}`;
+  return status !== 'running' && [...all].some(isSuccessor);
+}
+
+/** The services that Docker has restarted at least so many times, and within so many seconds. */
+function restartedServices(
+  all: readonly Inspected[],
+  rows: Rows,
+  times: number,
+  seconds: number,
+): readonly string[] {
+  const uptime = ({ State }: Inspected) =>
+    Number(rows('clock')[0]) - Math.floor(Date.parse(State?.StartedAt ?? '') / 1000);
+  return all.flatMap((each) =>
+    (each.RestartCount ?? 0) >= times && uptime(each) < seconds ? labelOf(each, 'service') : [],
+  );
+}
+
+function staleMountsOf(
+  container: Inspected,
+  rows: Rows,
+  isRewritten: (path: string) => boolean,
+): Details['staleMounts'] {
+  const isReplaced = (target: string) => rows('replaced').includes(`${container.Name.slice(1)} ${target}`);
+  return (container.Mounts ?? [])
+    .flatMap(({ Source, Destination }) => (isReplaced(Destination) || isRewritten(Source) ? Source : []))
+    .sort()
+    .map((source) => ({ service: labelOf(container, 'service'), source }));
 }
 
 function parseContainer(row: string): Container {
@@ -133,6 +186,6 @@ export function projectFact(want: ComposeWant): Fact<Project> {
     name: `Compose project in ${want.path}`,
     isPrivate: true,
     script: probe(want),
-    parse: (reply) => parse(reply, want),
+    parse: (reply) => withoutImpact(() => parse(reply, want)),
   });
 }

@@ -38,13 +38,18 @@ export interface ComposeWant {
   readonly build?: 'missing' | 'always' | undefined;
   /** Registry credentials, as in `[{ registry: 'ghcr.io', user, password }]`. They are deleted from the host after the change. */
   readonly logins?: readonly RegistryLogin[] | undefined;
-  /** How many seconds the services may take to become healthy after they have started. Default 120. */
+  /** What to do if a container has an old version of a file that it mounts with `volumes`. Default `'warn'`. */
+  readonly staleMounts?: 'warn' | 'recreate' | undefined;
+  /** How many seconds the services may take to become healthy after they have started. If set, it also limits the wait for `depends_on`. Default 120. */
   readonly within?: PositiveInteger | undefined;
   /** With `state: 'absent'`: also delete the project's volumes. `undo` cannot roll this back. */
   readonly removeVolumes?: boolean | undefined;
 }
 
 export const DEFAULT_WITHIN = 120;
+
+export const STANDARD_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
+export const DEFAULT_FILES = STANDARD_FILES.flatMap((name) => [name, name.replace('.y', '.override.y')]);
 
 export function validate(want: ComposeWant): void {
   const { path, project, state, files, removeVolumes, logins = [] } = want;

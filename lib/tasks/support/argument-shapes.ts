@@ -153,6 +153,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
           ],
         },
       ],
+      staleMounts: [{ literal: 'warn' }, { literal: 'recreate' }],
       within: ['PositiveInteger'],
       removeVolumes: ['boolean'],
     },

@@ -36,14 +36,16 @@ const YAML_CONTROLS = /[\u007f-\u009f\u2028\u2029\ufffe\uffff]/g;
 
 /**
  * Formats variables as `NAME=value` lines, quoted for a shell and for systemd's `EnvironmentFile`. Undefined values are
- * left out. The format `'docker'` writes no quotes, as `docker run --env-file` requires.
+ * left out. The format `'docker'` writes no quotes, as `docker run --env-file` requires. The format `'compose'` is
+ * for the `.env` and `env_file` of Docker Compose.
  */
 export function secretEnv(
   variables: Readonly<Record<string, string | number | boolean | Secret | undefined>>,
-  options: { readonly format?: 'shell' | 'docker' } = {},
+  options: { readonly format?: 'shell' | 'docker' | 'compose' } = {},
 ): Secret {
   // `list.map(secretEnv)` passes an index.
-  if (typeof options !== 'number') checkKinds(options, 'secretEnv', { format: oneOf(['shell', 'docker']) });
+  if (typeof options !== 'number')
+    checkKinds(options, 'secretEnv', { format: oneOf(['shell', 'docker', 'compose']) });
   if (kindOf(variables) !== 'Object' || variables instanceof Secret)
     throw new Error('secretEnv takes an object: write secretEnv({ NAME: value })');
   const lines = Object.entries(variables).flatMap(([name, value]) => {
@@ -53,15 +55,15 @@ export function secretEnv(
       );
     if (value === undefined) return [];
     const text = scalar(value, `${name} in secretEnv`);
-    return new ComposedSecret(
-      [text],
-      () => `${name}=${envWord(reveal(text), name, options.format === 'docker')}\n`,
-    );
+    return new ComposedSecret([text], () => `${name}=${envWord(reveal(text), name, options.format)}\n`);
   });
   return secretJoin(lines);
 }
 
-function envWord(text: string, name: string, isDocker: boolean): string {
+const COMPOSE_ESCAPES: Readonly<Record<string, string>> = { $: '$$', '\n': '\\n', '\r': '\\r' };
+
+function envWord(text: string, name: string, format: string | undefined): string {
+  const isDocker = format === 'docker';
   if (isDocker && /[\r\n]/.test(text))
     throw new Error(
       `${name} in secretEnv contains a line break, which Docker can't read: encode it, as with base64`,
@@ -69,6 +71,8 @@ function envWord(text: string, name: string, isDocker: boolean): string {
   if (text.includes('\0'))
     throw new Error(`${name} in secretEnv contains a NUL character: encode it, as with base64`);
   if (isDocker || /^[\w@%+=:,./-]*$/.test(text)) return text;
+  if (format === 'compose')
+    return `"${text.replaceAll(/["$\\\n\r]/g, (char) => COMPOSE_ESCAPES[char] ?? `\\${char}`)}"`;
   return text.includes("'") ? `"${text.replaceAll(/["$\\`]/g, '\\$&')}"` : `'${text}'`;
 }
 

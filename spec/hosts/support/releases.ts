@@ -37,7 +37,7 @@ for name in erl erl_call epmd escript; do ln -s ${ERLANG}/lib/erlang/bin/$name /
   );
 }
 
-async function fetchPackage(prefix: string, ...args: readonly string[]): Promise<void> {
+export async function fetchPackage(prefix: string, ...args: readonly string[]): Promise<void> {
   await succeed('micromamba', 'create', '-q', '-y', '-c', 'conda-forge', '-p', prefix, ...args);
 }
 

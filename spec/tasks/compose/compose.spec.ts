@@ -80,11 +80,8 @@ describe('compose', () => {
       'service migrate started: web waits for it',
       'service cache restarted: it restarts with web',
     ]);
-    assert.match(
-      scriptAfter({ hash: 'old' }),
-      /^selected='web migrate cache' replaced=web\ndocker stop +shop-cache-1 .*start \$selected/ms,
-    );
-    assert.match(scriptAfter({ state: 'exited none 137' }), /^selected=web replaced=''$/m);
+    assert.match(scriptAfter({ hash: 'old' }), /^add_to_plan 'web migrate cache' web shop-cache-1$/m);
+    assert.match(scriptAfter({ state: 'exited none 137' }), /^add_to_plan web '' ''$/m);
   });
 
   it('removes services that are not defined, but not those of other profiles', () => {
@@ -93,6 +90,40 @@ describe('compose', () => {
     const script = String(assess({}, rows).apply().script);
     assert.match(script, /docker rm shop-old-1 /);
     assert.doesNotMatch(script, /shop-debug-1/);
+  });
+
+  it('removes only the containers of its own files, also in the directory of the previous release', () => {
+    const [want, from] = [{ project: 'shop' }, '/srv/previous'];
+    assert.deepEqual(changes({}, [row('db')], { files: ['app.yml'] }), []);
+    assert.match(String(assess({}, [row('db')], { files: ['app.yml'] }).warnings), /service db stays/);
+    assert.deepEqual(changes({ web: {} }, [row('web'), row('db', { from })], want), []);
+    assert.equal(changes({ web: {} }, [row('web', { from }), row('db', { from })], want).length, 1);
+    const ignoring = 'variables {"services":{"x":{"environment":{"COMPOSE_IGNORE_ORPHANS":"true"}}}}';
+    assert.deepEqual(changes({}, [row('db'), ignoring]), []);
+  });
+
+  it('watches a service that has just crashed, and warns about repeated crashes', () => {
+    const Config = { Labels: { 'com.docker.compose.service': 'web' } };
+    const web = {
+      Id: 'c1',
+      Name: '/shop-web-1',
+      Config,
+      RestartCount: 3,
+      State: { StartedAt: new Date(0) },
+      NetworkSettings: {},
+    };
+    const counts = [29, 30, 600]
+      .map((clock) => assess({ web: {} }, [row('web'), `inspected ${JSON.stringify(web)}`, `clock ${clock}`]))
+      .map((each) => `${each.changes.length} ${each.warnings?.length}`);
+    assert.deepEqual(counts, ['1 1', '0 1', '0 0']);
+  });
+
+  it('restarts a service with the stopped service whose network it uses', () => {
+    const rows = [row('vpn', { state: 'exited none 1' }), row('web')];
+    assert.equal(
+      changes({ vpn: {}, web: { network_mode: 'service:vpn' } }, rows)[1],
+      'service web restarted: it uses the network of vpn',
+    );
   });
 
   it('recreates a service with the service whose network it uses', () => {

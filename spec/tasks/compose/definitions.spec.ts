@@ -44,7 +44,7 @@ function assess(definitions: object, rows: readonly string[] = [], token = 'tok-
     `config ${JSON.stringify({ name: 'shop', services: { web }, ...current, ...definitions })}`,
     'hash web h\ndefined web\nimage app:1 i\nproject shop',
     'container web-1 web h i app:1 running none 0 time ["/srv/shop",null,null]',
-    `attachments ${JSON.stringify({ name: '/web-1', mounts: MOUNTS, networks: { shop_default: {} } })}`,
+    `inspected ${JSON.stringify({ Id: 'c1', Name: '/web-1', Config: { Env: ['A=tok-5'] }, Mounts: MOUNTS, NetworkSettings: { Networks: { shop_default: {} } } })}`,
     `existing-network ${JSON.stringify(NETWORK)}`,
     `existing-volume ${JSON.stringify({ Name: 'shop_data', Driver: 'local', Options: { o: 'password=tok-1' } })}`,
     `variables ${JSON.stringify({ services: { x: { environment: { TOKEN: token } } } })}`,

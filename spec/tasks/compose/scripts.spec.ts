@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { type ComposeWant, command, compose, file, secret, sh } from '../../../lib/index.ts';
+import { type ComposeWant, command, compose, file, secret, sh, tree } from '../../../lib/index.ts';
 import { eachWorld, rewriting } from '../../undo/world.ts';
 
 const PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
@@ -14,24 +14,32 @@ for last; do :; done
 case "$*" in
   'compose version') ;;
   *'--hash'*) sed -n 's/.*"image": "\\(.*\\)".*/web hash-\\1/p' ;;
-  *'--format json'*) printf '{\\n  "name": "shop",\\n  "services": { "web": { "image": "%s" } }\\n}' "$image" ;;
+  *--no-interpolate*) echo '{ "x-text": "$NAME" }' ;;
+  *'--format json'*) cat "$top/warnings" >&2 2>/dev/null; printf '{\\n  "name": "shop",\\n  "services": { "web": { "image": "%s" } }\\n}' "$image" ;;
   *--services) echo web ;;
   *--images) echo "$image" ;;
   *' pull web') [ "$image" != 404 ] && echo "$image" >>"$top/images" ;;
-  *' up '*) echo "$image" >"$top/container" ;;
+  *' up '*) cat "$top/warnings" >&2 2>/dev/null; echo "$image" >"$top/container" ;;
   *' down '*) rm "$top/container" ;;
   login*) cat >"$DOCKER_CONFIG/config.json"; echo "$DOCKER_CONFIG" >"$top/login" ;;
   logs*) echo 'the last words' ;;
+  *RepoDigests* | *'{{range .Mounts}}'*) ;;
   'image inspect'*) grep -qx "\${last#id-}" "$top/images" && echo "id-\${last#id-}" ;;
   ps*) [ ! -e "$top/container" ] || echo 1 ;;
-  'container inspect'*.Mounts*) ;;
+  'system dial-stdio') sed -n '/^release /{s///p;q;}' >"$top/draft"; echo 'HTTP/1.0 201 Created' ;;
+  rename*) mv "$top/draft" "$top/container" ;;
+  'container inspect'*' ts-play-undo-'*) [ -e "$top/draft" ] && echo "c-$(cat "$top/draft")" ;;
+  'container inspect c-'*) [ "$last" = "c-$(cat "$top/container")" ] ;;
+  'container inspect'*'{{.Id}}'*) echo "c-$(cat "$top/container")" ;;
+  'container inspect'*.HostConfig*) echo "release $(cat "$top/container")"; echo end ;;
+  'container inspect'*'{{json .}}'*) printf '{"Id":"c-%s","Name":"/shop-web-1","NetworkSettings":{}}' "$(cat "$top/container")" ;;
   'container inspect'*.Name*)
     read -r image <"$top/container"; health=healthy; [ "$image" != bad ] || health=unhealthy
-    echo "/shop-web-1 web hash-$image id-$image $image running $health 0 $image [\\"$top/root\\",null,null]" ;;
+    echo "/shop-web-1 web hash-$image id-$image $image running $health 0 2020-01-01T00:00:00Z 0 - [\\"$top/root\\",null,null]" ;;
 esac`;
 
 describe('the scripts of compose', function () {
-  this.timeout('1m');
+  this.timeout('3m');
   const world = eachWorld();
   const read = (name: string) => readFileSync(`${world().top}/${name}`, 'utf8').trim();
   const install = (name: string, code: string) =>
@@ -40,6 +48,7 @@ describe('the scripts of compose', function () {
     rewriting(world(), [
       [PATH, `PATH=${world().top}/bin:/usr/bin:/bin`],
       ['/var/lib/ts-play/compose.1', `${world().top}/compose.1`],
+      ['/var/lib/ts-play/deployments.1', `${world().top}/deployments.1`],
       ['    sleep 1\n', ''],
     ]);
   const deploy = (image: string, want: Partial<ComposeWant> = {}, check = false) =>
@@ -91,15 +100,51 @@ describe('the scripts of compose', function () {
     assert.equal(read('container'), '1');
   });
 
-  it('say why undo leaves the containers alone if no file is restored', async () => {
+  it('let undo start the previous container even if no file is restored', async () => {
     await deploy('1');
     world().sh('printf 2 >compose.yaml');
     const { id } = await deploy('2');
+    const { exitCode, said } = await world().undo({ id }, { connect });
+    assert.deepEqual([exitCode, read('container')], [0, '1'], said);
+  });
+
+  it('let undo return to the last healthy release after a bad release and a failed pull', async () => {
+    for (const image of ['1', 'bad', '404']) await deploy(image);
+    const { exitCode, said } = await world().undo({}, { connect });
+    assert.deepEqual([exitCode, read('container')], [0, '1'], said);
+  });
+
+  it('preview a Compose file that tree would change', async () => {
+    await deploy('1');
+    const source = `${world().top}/source`;
+    mkdirSync(source);
+    writeFileSync(`${source}/compose.yaml`, '2');
+    const tasks = [tree({ source, path: world().root }), compose({ path: world().root, pull: 'always' })];
+    const { events } = await world().play(tasks, { connect, check: true });
     assert.match(
-      (await world().undo({ id }, { connect })).said,
-      /the files do not give the previous configuration of web/,
+      String(events.findLast((event) => event.type === 'task')?.reason),
+      /^service web → recreated: it has a new image/,
     );
-    assert.equal(read('container'), '2');
+  });
+
+  it('wait for health again after the handlers', async () => {
+    const notify = { name: 'break web', script: sh`sed -i s/1/bad/ ${world().top}/container` };
+    const tasks = [
+      file({ path: world().at('compose.yaml'), content: '1' }, { notify }),
+      compose({ path: world().root }),
+    ];
+    assert.match((await world().play(tasks, { connect })).said, /^service web is unhealthy/);
+  });
+
+  it('name only the unset variables of the Compose file, and stop at strict level 2', async () => {
+    const warnings = ['NAME', 'Tr0ub4dor'].map((name) => `The "${name}" variable is not set.\n`);
+    writeFileSync(`${world().top}/warnings`, warnings.join(''));
+    const tasks = [file({ path: world().at('compose.yaml'), content: '1' }), compose({ path: world().root })];
+    assert.equal((await world().play(tasks, { connect, strict: 2 })).exitCode, 2);
+    assert.doesNotMatch(read('calls'), / up /);
+    const { exitCode, said, events } = await world().play(tasks, { connect, strict: true });
+    assert.match(said, /the variable NAME /);
+    assert.deepEqual([exitCode, JSON.stringify(events).includes('Tr0ub4dor')], [0, false]);
   });
 
   it('pass a password through stdin, delete it, and start nothing after a failed pull', async () => {

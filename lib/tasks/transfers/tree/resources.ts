@@ -1,3 +1,5 @@
+import { isUtf8 } from 'node:buffer';
+import { readFileSync } from 'node:fs';
 import { pendingWishes } from '../../../model/resources/predicted.ts';
 import type { Resource } from '../../../model/resources/resource.ts';
 import type { Pending } from '../../../model/task.ts';
@@ -45,13 +47,21 @@ export function treeLeaves(
       .filter(({ type }) => type === 'file')
       .map((file) => {
         const now = state.found.get(file.name)?.entry ?? newEntry('file', 0o644);
-        return pathResource(
+        const left = pathResource(
           pathOf(want, file.name),
           { sha256: file.content },
           wantedAttributes(want, file, now),
         );
+        if (state.found.get(file.name)?.content === file.content) return { ...left, isUnchanged: true };
+        return { ...left, readText: () => shortText(want, file) };
       }),
   ];
+}
+
+function shortText({ source }: TreeWant, { name, size, decrypted }: SourceEntry): string | undefined {
+  if (size > 65_536) return undefined;
+  const bytes = decrypted?.bytes ?? readFileSync(`${source}/${name}`);
+  return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : undefined;
 }
 
 /** Only the entries that a change touches: the others need no record. */

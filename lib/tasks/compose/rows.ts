@@ -1,0 +1,68 @@
+// The output of the probe. Each line begins with a word for its kind.
+import type { Reply } from '../../model/fact.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { printedLines } from '../support/programs.ts';
+import { withoutSecretParts } from './variables.ts';
+
+/** Returns the lines of one kind, without their first word. */
+export type Rows = (kind: string) => readonly string[];
+
+export type ByName<T> = Readonly<Record<string, T>>;
+
+/** @throws Error if the probe has failed */
+export function rowsOf(reply: Reply): Rows {
+  const all = printedLines({ ...reply, stderr: withoutSecretParts(reply.stderr) });
+  const kinds = groupBy(all, (row) => row.slice(0, row.indexOf(' ')));
+  return (kind) => (kinds.get(kind) ?? []).map((row) => row.slice(kind.length + 1));
+}
+
+/** `config` prints each `$` twice. */
+export function parseConfig<T>(rows: readonly string[]): T {
+  return JSON.parse(rows.join('\n').replaceAll('$$', () => '$') || '{}');
+}
+
+/** The project's variables that the probe has resolved. */
+export function variablesOf(rows: Rows): ByName<string | null> {
+  type Config = { readonly services?: ByName<{ readonly environment?: ByName<string | null> }> };
+  return parseConfig<Config>(rows('variables')).services?.['x']?.environment ?? {};
+}
+
+/** A container as `docker inspect` prints it. */
+export interface Inspected {
+  readonly Id: string;
+  readonly Name: string;
+  readonly RestartCount?: number;
+  readonly State?: { readonly StartedAt: string };
+  readonly Config?: { readonly Hostname?: string; readonly Labels?: ByName<string> };
+  readonly HostConfig?: {
+    readonly NetworkMode?: string;
+    readonly IpcMode?: string;
+    readonly PidMode?: string;
+    readonly UTSMode?: string;
+    readonly ReadonlyRootfs?: boolean;
+    readonly VolumesFrom?: readonly string[] | null;
+    readonly Binds?: readonly string[] | null;
+    readonly Mounts?: readonly { readonly Source?: string; readonly Target: string }[] | null;
+  };
+  readonly Mounts:
+    | readonly {
+        readonly Name?: string;
+        readonly Source: string;
+        readonly Destination: string;
+        readonly RW?: boolean;
+      }[]
+    | null;
+  readonly NetworkSettings: {
+    readonly Networks: ByName<ByName<unknown> & { readonly MacAddress?: string }> | null;
+  };
+}
+
+/** The containers by name. */
+export function inspectedOf(rows: Rows): ReadonlyMap<string, Inspected> {
+  const all = rows('inspected').map((row): Inspected => JSON.parse(row));
+  return new Map(all.map((each) => [each.Name.slice(1), each]));
+}
+
+export function labelOf(container: Inspected | undefined, name: string): string {
+  return container?.Config?.Labels?.[`com.docker.compose.${name}`] ?? '';
+}

@@ -1,0 +1,48 @@
+import { type MarkRule, unmarked } from '../../model/results/warning.ts';
+import { describeConflict } from './conflicts.ts';
+import { planOf } from './plan.ts';
+import type { Project } from './state.ts';
+import type { ComposeWant } from './want.ts';
+
+export function warnings(project: Project, want: ComposeWant, rule: MarkRule = unmarked): readonly string[] {
+  const conflicts = project.conflicts.filter(({ minor }) => minor.length > 0);
+  return [
+    ...imageWarnings(project, want),
+    ...conflicts.map((each) => describeConflict(each, each.minor, project.name)),
+    ...project.details.remarks,
+    ...mountWarnings(project, want, rule),
+    ...rule('unset-compose-variable', project.details.unsetVariables),
+  ];
+}
+
+/** A container that starts again mounts the current file. */
+export function mountWarnings(
+  project: Project,
+  want: ComposeWant,
+  rule: MarkRule = unmarked,
+): readonly string[] {
+  const renewed = planOf(project, want).filter(({ action }) =>
+    ['recreated', 'restarted', 'removed'].includes(action),
+  );
+  const texts = project.details.staleMounts
+    .filter(({ service }) => !renewed.some((step) => step.service === service))
+    .map(
+      ({ service, source }) =>
+        `service ${service} keeps an old version of the mounted file ${source}: set staleMounts: 'recreate', or restart the service`,
+    );
+  return rule('stale-mount', [...new Set(texts)]);
+}
+
+/** Asks for a declaration where a service may change in a way that the probe can't see. */
+function imageWarnings({ services, details }: Project, { pull, build }: ComposeWant): readonly string[] {
+  return services.flatMap(({ name, isPulled, isBuilt, pullPolicy }) => {
+    if (details.traits[name]?.isBuildOutdated && build !== 'always')
+      return `the image of service ${name} was built with other build settings than the files have now: set build to 'always'`;
+    if (isBuilt && build === undefined)
+      return `service ${name} is built only if its image is missing: set build to 'always' or 'missing'`;
+    const isRefreshed = isPulled && ![undefined, 'missing', 'if_not_present'].includes(pullPolicy);
+    return isRefreshed && pull === undefined
+      ? `the pull_policy of service ${name} has no effect: set pull to 'always' or 'missing'`
+      : [];
+  });
+}
