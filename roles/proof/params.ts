@@ -5,7 +5,7 @@ import { replacing } from '../domain/formerly.ts';
 export const proofParams = {
   type: 'object',
   additionalProperties: false,
-  properties: replacing(['rabbit_prove_', 'prove_'], {
+  properties: { ...replacing(['rabbit_prove_', 'prove_'], {
     seconds: {
       type: 'integer',
       minimum: 5,
@@ -72,6 +72,13 @@ export const proofParams = {
       description: 'A host of the group `spares` that the scenario `scale` adds and removes.',
     },
   }),
+    max_delay: {
+      type: 'integer',
+      minimum: 1,
+      description:
+        'The most seconds by which a message may be late, in any scenario. Default: 5 in a reload, rolling restart or scaling, 20 in a partition with `rabbit_failover: fast`, and otherwise no limit.',
+    },
+  },
 } as const satisfies VarsSchema;
 
 const ledger = {

@@ -17,6 +17,8 @@ export function queuesFor(of: {
     ...(of.mirrors
       ? [{ ...replicated, kind: 'mirrored', name: 'ts-play.prove.mirrored', type: 'classic' } as const]
       : []),
+    { ...replicated, kind: 'retry', name: 'ts-play.prove.retry', type: 'quorum', pattern: 'retry' },
+    { ...replicated, kind: 'fanout', name: 'ts-play.prove.fanout', type: 'quorum', pattern: 'fanout' },
     ...(of.control
       ? [
           // Unavailable while its host is down.

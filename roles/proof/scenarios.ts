@@ -10,11 +10,16 @@ export interface Scenario {
   readonly title: string;
   /** Lasts `partition_seconds`, because brokers need about a minute to detect a partition. */
   readonly partition?: true;
+  /** The most seconds by which a message may be late. For a partition, the limit applies only with `rabbit_failover: fast`. */
+  readonly maxDelay?: number;
   /** Chooses the hosts by the state of the cluster. */
   faults?(state: ClusterState, params: RunParams): readonly Fault[];
   /** Playbooks with their arguments. They are run one after the other. */
   playbooks?(params: RunParams): readonly (readonly string[])[];
 }
+
+const PLANNED = { maxDelay: 5 };
+const PARTITION = { partition: true, maxDelay: 20 } as const;
 
 const BROKER = 'rabbitmq-server';
 const beam = (signal: string): Script => sh`pkill -${signal} -u rabbitmq -x beam.smp`;
@@ -109,6 +114,7 @@ systemctl start --no-block haproxy`,
   {
     name: 'reload-haproxy',
     title: 'HAProxy is reloaded five times on every proxy',
+    ...PLANNED,
     faults: ({ proxies }) =>
       proxies.map(({ name }) => ({
         on: name,
@@ -123,6 +129,7 @@ done`,
   {
     name: 'rolling-restart',
     title: 'restart-rolling.ts under load',
+    ...PLANNED,
     playbooks: () => [['restart-rolling.ts']],
   },
   {
@@ -133,6 +140,7 @@ done`,
   {
     name: 'scale',
     title: 'scale-out.ts, then scale-in.ts under load',
+    ...PLANNED,
     playbooks: ({ spare }) => {
       return ['scale-out.ts', 'scale-in.ts'].map((name) => [name, '-e', `node=${spare}`]);
     },
@@ -141,7 +149,7 @@ done`,
   {
     name: 'minority-partition',
     title: 'one broker is cut off from all others',
-    partition: true,
+    ...PARTITION,
     faults: (state, params) => {
       const on = awayFromHolder(state, params);
       const others = state.brokers.filter(({ name }) => name !== on);
@@ -155,9 +163,17 @@ done`,
     },
   },
   {
+    name: 'broker-partition',
+    title: 'one broker loses its links to the other brokers, but the proxies still reach it',
+    ...PARTITION,
+    faults: (state, params) => [
+      { on: leaderHost(state, params), what: 'its links to the other brokers are cut', start: linksCut, undo: linksRestored },
+    ],
+  },
+  {
     name: 'asymmetric-partition',
     title: "two brokers can't reach each other, but both can reach the third",
-    partition: true,
+    ...PARTITION,
     faults: (state, params) => {
       const on = awayFromHolder(state, params);
       const [other] = state.brokers.filter(({ name }) => name !== on);
@@ -225,6 +241,23 @@ function cutOff(on: string, addresses: readonly string[], what: string): Fault {
     start: sh`for a in ${addresses}; do ip route add blackhole "$a"; done`,
     undo: sh`for a in ${addresses}; do ip route del blackhole "$a" || :; done`,
   };
+}
+
+/** Drops the packets of Erlang's distribution port, whose number epmd knows. The host's own tools still reach the broker. */
+const linksCut = sh`bash -c ${String.raw`exec 3<>/dev/tcp/127.0.0.1/4369; printf '\0\1n' >&3; tail -c +5 <&3`} |
+  sed -n '/^name rabbitmqcli/d; s/^name .* at port //p' >ports
+[ -s ports ] || rm began
+${portRules('add', sh`rm -f began`)}`;
+const linksRestored = portRules('del', sh`:`);
+
+/** Without the file `began`, the verdict reports that no fault was injected. */
+function portRules(verb: 'add' | 'del', onFailure: Script): Script {
+  return sh`for port in $(cat ports); do
+  for side in sport dport; do
+    ip rule ${verb} ipproto 6 "$side" "$port" blackhole || ${onFailure}
+    ip -6 rule ${verb} ipproto 6 "$side" "$port" blackhole || :
+  done
+done`;
 }
 
 function linkDown(address: string): Script {

@@ -13,7 +13,7 @@ export const proofVerdict = defineOperation({
   name: 'rabbit-prove-verdict',
   ...CLUSTER_ROLE,
   description:
-    'Writes the results of the fault-injection test as a report, as JSON and as a web page. Fails when a message was lost.',
+    'Writes the results of the fault-injection test as a report, as JSON and as a web page. Fails when a message was lost or too late.',
   params: verdictParams,
   validate(_params, _hosts, { designOnly }) {
     if (designOnly || process.platform === 'linux') return;
@@ -51,7 +51,7 @@ export const proofVerdict = defineOperation({
         file({ path: join(folder, 'ledger.json'), content: `${JSON.stringify(ledger, null, 1)}\n` }),
         file({ path: page, content: renderPage(ledger) }),
         check({
-          that: 'no confirmed message was lost, and the control failed as expected',
+          that: 'no confirmed message was lost or too late, and the control failed as expected',
           probe: sh`:`,
           holds: () => (ledger.against.length === 0 ? true : ledger.against.join('\n')),
           next: `see ${page}`,

@@ -1,10 +1,10 @@
 import { type ChannelModel, type ConfirmChannel, connect } from 'amqplib';
-import type { ClientSpec, QueueSpec } from './spec.ts';
+import type { ClientSpec } from './spec.ts';
 
 /** Timeout for each answer of a broker, in milliseconds. */
 export const TIMEOUT = 5000;
 
-/** An open connection with one channel, on which the queue was declared. */
+/** An open connection with one channel. */
 export interface Opened {
   readonly channel: ConfirmChannel;
   /** Resolves with the reason when either side has closed the connection. */
@@ -13,8 +13,8 @@ export interface Opened {
   end(): void;
 }
 
-/** Opens a connection through the virtual address. @throws Error when a step takes longer than {@link TIMEOUT} */
-export async function open(spec: ClientSpec, queue: QueueSpec): Promise<Opened> {
+/** Opens a connection with the broker's default heartbeat. @throws Error when a step takes longer than {@link TIMEOUT} */
+export async function open(spec: ClientSpec, vhost: string): Promise<Opened> {
   const { hostname, port, username, password } = spec;
   const model = await connect(
     {
@@ -23,12 +23,12 @@ export async function open(spec: ClientSpec, queue: QueueSpec): Promise<Opened> 
       port,
       username,
       password,
-      vhost: encodeURIComponent(queue.vhost),
-      heartbeat: 2,
+      vhost: encodeURIComponent(vhost),
     },
     { timeout: TIMEOUT, noDelay: true },
   );
-  const end = () => socketOf(model)?.destroy();
+  // Without an error, amqplib would not notice the end before its heartbeat timeout.
+  const end = () => socketOf(model)?.destroy(new Error('closed by the client'));
   const closed = new Promise<string>((resolve) => {
     model.on('error', (error: Error) => resolve(error.message));
     model.on('close', (error?: Error) => resolve(error?.message ?? 'closed'));
@@ -36,17 +36,11 @@ export async function open(spec: ClientSpec, queue: QueueSpec): Promise<Opened> 
   try {
     const channel = await within(model.createConfirmChannel());
     channel.on('error', () => end());
-    await declare(channel, queue);
     return { channel, closed, end };
   } catch (error) {
     end();
     throw error;
   }
-}
-
-/** Declares a queue. It may exist already. */
-export async function declare(channel: ConfirmChannel, { name, type }: QueueSpec): Promise<void> {
-  await within(channel.assertQueue(name, { durable: true, arguments: { 'x-queue-type': type } }));
 }
 
 /** @throws Error after a timeout */
@@ -63,7 +57,7 @@ export async function within<T>(work: PromiseLike<T>, ms = TIMEOUT): Promise<T> 
 }
 
 /** amqplib has no other way to drop a connection whose other side doesn't answer. */
-function socketOf(model: ChannelModel): { destroy(): void } | undefined {
-  const { connection } = model as unknown as { connection: { stream?: { destroy(): void } } };
+function socketOf(model: ChannelModel): { destroy(error: Error): void } | undefined {
+  const { connection } = model as unknown as { connection: { stream?: { destroy(error: Error): void } } };
   return connection.stream;
 }

@@ -1,51 +1,68 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Channel, ConsumeMessage } from 'amqplib';
 import { open, within } from './connection.ts';
 import type { ClientEvent, ClientSpec, QueueSpec } from './spec.ts';
+import { declare, subscribe } from './topology.ts';
 
-/** Consumes a queue until `stop`. It acknowledges each message after it has recorded it. */
+const PREFETCH = 20;
+
+/**
+ * Consumes until `stop`. A worker competes with others for the queue, and acknowledges each message after it has recorded
+ * it. A subscriber records nothing, because its exclusive queue and the messages in it end with its connection.
+ */
 export class Consumer {
   readonly #spec: ClientSpec;
   readonly #queue: QueueSpec;
+  readonly #role: 'worker' | 'subscriber';
   readonly #record: (event: ClientEvent) => void;
-  readonly #stop = new AbortController();
+  #isStopped = false;
+  #endSession: (() => void) | undefined;
 
-  constructor(spec: ClientSpec, queue: QueueSpec, record: (event: ClientEvent) => void) {
+  constructor(spec: ClientSpec, queue: QueueSpec, role: 'worker' | 'subscriber', record: (event: ClientEvent) => void) {
     this.#spec = spec;
     this.#queue = queue;
+    this.#role = role;
     this.#record = record;
   }
 
   stop(): void {
-    this.#stop.abort();
+    this.#isStopped = true;
+    this.#endSession?.();
   }
 
   async run(): Promise<void> {
-    while (!this.#stop.signal.aborted) {
-      await this.#session().catch(() => {});
-      if (!this.#stop.signal.aborted) await sleep(200);
+    while (!this.#isStopped) {
+      const reason = await this.#session().catch(String);
+      if (this.#isStopped) return;
+      this.#record(['close', Date.now(), `${this.#queue.kind}/${this.#role}`, reason]);
+      await sleep(200);
     }
   }
 
-  async #session(): Promise<void> {
-    const { channel, closed, end } = await open(this.#spec, this.#queue);
-    const stopped = new Promise<void>((resolve) => {
-      this.#stop.signal.addEventListener('abort', () => resolve(), { once: true });
+  /** @returns why the session has ended */
+  async #session(): Promise<string> {
+    const { channel, closed, end } = await open(this.#spec, this.#queue.vhost);
+    const cancelled = new Promise<string>((resolve) => {
+      this.#endSession = () => resolve('cancelled');
     });
     try {
-      await within(channel.prefetch(100));
-      const cancelled = new Promise<void>((resolve, reject) => {
-        const onMessage = (message: { content: Buffer } | null) => {
-          if (message === null) return resolve();
-          this.#record(['deliver', Date.now(), this.#queue.kind, message.content.toString()]);
-          channel.ack(message as Parameters<typeof channel.ack>[0]);
-        };
-        within(channel.consume(this.#queue.name, onMessage)).catch(reject);
-      });
-      await Promise.race([closed, stopped, cancelled]);
-      // A clean close delivers the acknowledgements that are still in transit.
-      if (this.#stop.signal.aborted) await within(channel.close()).catch(() => {});
+      await within(declare(channel, this.#queue));
+      const name = this.#role === 'worker' ? this.#queue.name : await within(subscribe(channel, this.#queue));
+      await within(channel.prefetch(PREFETCH));
+      await within(channel.consume(name, (message) => (message ? this.#handle(channel, message) : this.#endSession?.())));
+      return this.#isStopped ? 'stopped' : await Promise.race([closed, cancelled]);
     } finally {
       end();
     }
+  }
+
+  #handle(channel: Channel, message: ConsumeMessage): void {
+    const { kind, pattern } = this.#queue;
+    if (pattern === 'retry' && message.properties.headers?.['x-death'] === undefined) {
+      channel.reject(message, false);
+      return;
+    }
+    if (this.#role === 'worker') this.#record(['deliver', Date.now(), kind, message.content.toString()]);
+    channel.ack(message);
   }
 }

@@ -1,4 +1,4 @@
-import { type ClientEvent, type ClientSpec, publisherName, type QueueSpec } from './spec.ts';
+import { type ClientEvent, type ClientSpec, messageText, publisherName, type QueueSpec, RETRY_AFTER } from './spec.ts';
 
 /** Width of a bar in the timeline, in milliseconds. */
 export const BIN = 500;
@@ -28,6 +28,11 @@ export interface QueueFigures {
   readonly reconnects: number;
   /** Each publisher's longest time without a confirm. */
   readonly outages: readonly Period[];
+  /**
+   * The most milliseconds from the first attempt to send a message to its first delivery, without the wait of a retry.
+   * Records from before 0.2.3 lack it.
+   */
+  readonly delay?: number;
   /** The number of confirms in each {@link BIN}, from the beginning. */
   readonly bins: readonly number[];
   /** Some of the lost messages, to search for them. */
@@ -71,10 +76,14 @@ function queueFigures(
   const confirmed = new Set<string>();
   const sent = new Map<string, number>();
   const deliveries = new Map<string, number>();
+  const sentAt = new Map<string, number>();
+  const intended = queue.pattern === 'retry' ? RETRY_AFTER : 0;
+  let delay = 0;
   let returned = 0;
   let reconnects = 0;
   for (const [what, at, who, which] of events) {
     if (what === 'deliver' && who === queue.kind) {
+      if (!deliveries.has(which)) delay = Math.max(delay, at - (sentAt.get(which) ?? at) - intended);
       deliveries.set(which, (deliveries.get(which) ?? 0) + 1);
       continue;
     }
@@ -82,8 +91,10 @@ function queueFigures(
     if (what === 'confirm') {
       confirmed.add(`${run} ${who} ${which}`);
       confirms.get(who)?.push(at);
-    } else if (what === 'sent') sent.set(who, which);
-    else if (what === 'returned') returned += 1;
+    } else if (what === 'sent') {
+ sent.set(who, which);
+ sentAt.set(messageText(run, who, which), at);
+ } else if (what === 'returned') returned += 1;
     else if (what === 'close') reconnects += 1;
   }
   const isSent = (text: string) => {
@@ -107,6 +118,7 @@ function queueFigures(
     returned,
     reconnects,
     outages: names.map((name) => longestGap(confirms.get(name) ?? [], { from, to })),
+    delay,
     bins,
     lostExamples: lost.slice(0, 20),
   };

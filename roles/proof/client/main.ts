@@ -5,10 +5,10 @@ import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runClients } from './run.ts';
-import type { ClientSpec } from './spec.ts';
+import { type ClientSpec, LOST_AFTER } from './spec.ts';
 
 /** Seconds that the clients have to consume the remaining messages and to write their figures. */
-const STOP_SECONDS = 100;
+const STOP_SECONDS = LOST_AFTER + 90;
 
 const [, program = '', verb, folder, ...wrapper] = process.argv;
 if (folder === undefined) {

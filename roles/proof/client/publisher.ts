@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Opened, open, TIMEOUT } from './connection.ts';
+import { type Opened, open, TIMEOUT, within } from './connection.ts';
 import { type ClientEvent, type ClientSpec, messageText, type QueueSpec } from './spec.ts';
+import { declare } from './topology.ts';
 
 /** Maximum number of unconfirmed messages. */
 const WINDOW = 50;
@@ -32,7 +33,7 @@ export class Publisher {
   async run(): Promise<void> {
     while (!this.#stopped) {
       try {
-        await this.#session(await open(this.#spec, this.#queue));
+        await this.#session(await open(this.#spec, this.#queue.vhost));
       } catch (error) {
         this.#record(['close', Date.now(), this.#name, (error as Error).message]);
       }
@@ -50,6 +51,7 @@ export class Publisher {
     });
     this.#record(['open', Date.now(), this.#name, '']);
     try {
+      await within(declare(channel, this.#queue));
       for (const number of [...this.#unconfirmed.keys()]) this.#send(channel, number);
       while (!this.#stopped && why === undefined) {
         if (this.#unconfirmed.size < WINDOW) {
@@ -74,7 +76,8 @@ export class Publisher {
     this.#unconfirmed.set(number, Date.now());
     const text = messageText(this.#spec.run, this.#name, number);
     const options = { persistent: this.#queue.persistent, mandatory: true, messageId: String(number) };
-    channel.sendToQueue(this.#queue.name, Buffer.from(text), options, (error: unknown) => {
+    const { name, pattern } = this.#queue;
+    channel.publish(pattern === 'fanout' ? name : '', name, Buffer.from(text), options, (error: unknown) => {
       // The broker refused the message, or the connection is lost. The message is sent again.
       if (error) return;
       if (this.#returned.delete(number)) {

@@ -7,7 +7,7 @@ export interface ClientSpec {
   /** Part of every message, so that messages of other runs are detected. */
   readonly run: string;
   readonly queues: readonly QueueSpec[];
-  /** Publishers per queue. With enough of them, each broker has some. */
+  /** Publishers per queue, and also consumers. With enough of them, each broker has some. */
   readonly publishers: number;
   /** Messages per second and publisher. */
   readonly rate: number;
@@ -28,6 +28,11 @@ export interface QueueSpec {
   readonly control: boolean;
   /** Consumed during the whole run, not only at its end. */
   readonly consumed: boolean;
+  /**
+   * `retry`: consumers reject each message once, and it returns through a queue in which it expires. `fanout`: messages
+   * arrive through an exchange, to which subscribers also bind exclusive queues.
+   */
+  readonly pattern?: 'retry' | 'fanout';
 }
 
 /**
@@ -41,6 +46,15 @@ export type ClientEvent =
   | readonly ['returned', number, string, number]
   | readonly ['open' | 'close', number, string, string]
   | readonly ['front', number, boolean];
+
+/**
+ * The seconds after which a missing message is lost. RabbitMQ needs up to three minutes to drop a silent connection, and
+ * up to twice as long to resend a dead letter.
+ */
+export const LOST_AFTER = 380;
+
+/** The milliseconds for which a rejected message waits before it returns. */
+export const RETRY_AFTER = 1000;
 
 /** The name of a queue's publisher: `quorum/1`. */
 export function publisherName({ kind }: QueueSpec, index: number): string {

@@ -1,8 +1,12 @@
-import { length, type RunRecord, runName } from './record.ts';
+import type { QueueFigures } from '../client/figures.ts';
+import { length, type RunRecord, runName, seconds } from './record.ts';
 import { doubles, doubleWithin } from './vip.ts';
 
 /** A control counts as failed when a publisher got no confirm for this fraction of the fault. */
 const UNAVAILABLE_FRACTION = 0.6;
+
+/** The milliseconds for which a failed broker's exclusive queues may block their exchange, beyond the limit for delays. */
+const FANOUT_ALLOWANCE = 60_000;
 
 /** The figures of a scenario over all its runs. Times are in milliseconds. */
 export interface LedgerRow {
@@ -14,8 +18,14 @@ export interface LedgerRow {
   readonly lost: number;
   readonly duplicated: number;
   readonly unexpected: number;
-  /** Each publisher's longest time without a confirm: median and maximum. */
+  /** Each publisher's longest time without a confirm: median and maximum. It excludes the fanout exchange. */
   readonly outage: { readonly p50: number; readonly max: number };
+  /** The longest time from sending a message to its delivery. It excludes the retry loop and the fanout exchange. */
+  readonly delay?: number;
+  /** The longest delay in the retry loop. */
+  readonly retryDelay?: number;
+  /** The longest wait for a confirm or a delivery through the fanout exchange. */
+  readonly fanoutDelay?: number;
   /** The longest time in which no host's kernel had the virtual address. */
   readonly vipGap: number;
   /** The longest time in which nothing answered at the virtual address. */
@@ -84,7 +94,8 @@ function rowOf(runs: readonly RunRecord[]): LedgerRow {
   const queues = runs.flatMap(({ figures }) => figures.queues.filter(({ control }) => !control));
   const sum = (of: (queue: (typeof queues)[number]) => number) =>
     queues.reduce((total, queue) => total + of(queue), 0);
-  const outages = queues.flatMap((queue) => queue.outages.map(length)).sort((a, b) => a - b);
+  const longest = (...kinds: readonly string[]) => Math.max(0, ...queues.filter(({ kind }) => kinds.includes(kind)).map(delayOf));
+  const outages = queues.filter(({ kind }) => kind !== 'fanout').flatMap((queue) => queue.outages.map(length)).sort((a, b) => a - b);
   const settledAfter = runs.map(afterFault);
   return {
     scenario: first.scenario,
@@ -95,6 +106,9 @@ function rowOf(runs: readonly RunRecord[]): LedgerRow {
     duplicated: sum(({ duplicated }) => duplicated),
     unexpected: sum(({ unexpected }) => unexpected),
     outage: { p50: median(outages), max: outages.at(-1) ?? 0 },
+    delay: longest('quorum', 'mirrored'),
+    retryDelay: longest('retry'),
+    fanoutDelay: longest('fanout'),
     vipGap: Math.max(...runs.map(({ vip }) => length(vip.gap))),
     frontGap: Math.max(...runs.map(({ figures }) => length(figures.frontGap))),
     holders: {
@@ -140,6 +154,7 @@ function againstRun(record: RunRecord): readonly string[] {
         : []),
       ...(unexpected > 0 ? [`${name}: ${unexpected} messages from the ${kind} queue were never sent`] : []),
     ]),
+    ...replicated.flatMap((queue) => lateness(record, queue)),
     ...(faults.length === 0 ? [`${name}: no host recorded a fault`] : []),
     ...failures.map((failure) => `${name}: ${failure}`),
     ...(settled.at === null ? [`${name}: did not settle: ${settled.reasons.join('; ')}`] : []),
@@ -148,6 +163,18 @@ function againstRun(record: RunRecord): readonly string[] {
       ? [`${name}: two hosts had the virtual IP for ${double} ms after the cluster had settled`]
       : []),
   ];
+}
+
+/** A rejected message still reaches the live queues of an exchange, so the wait for its confirm is a delay too. */
+function delayOf({ kind, delay = 0, outages }: QueueFigures): number {
+  return Math.max(delay, ...(kind === 'fanout' ? outages.map(length) : []));
+}
+
+function lateness(record: RunRecord, queue: QueueFigures): readonly string[] {
+  const limit = (record.maxDelay ?? Infinity) + (queue.kind === 'fanout' ? FANOUT_ALLOWANCE : 0);
+  if (delayOf(queue) <= limit) return [];
+  const late = `a message of the ${queue.kind} queue was ${seconds(delayOf(queue))} late`;
+  return [`${runName(record)}: ${late}, and the limit is ${seconds(limit)} (see --max-delay)`];
 }
 
 /** How long two hosts had the virtual address after the cluster had settled, in milliseconds. */

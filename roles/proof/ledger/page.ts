@@ -1,10 +1,10 @@
 import { BIN } from '../client/figures.ts';
 import type { Ledger } from './ledger.ts';
-import { length, type RunRecord, runName } from './record.ts';
-import { COLUMNS, rowsOf, seconds } from './render.ts';
+import { length, type RunRecord, runName, seconds } from './record.ts';
+import { COLUMNS, rowsOf } from './render.ts';
 
 const STYLE = `
-body { font: 15px/1.45 system-ui, sans-serif; margin: 2rem auto; max-width: 62rem; padding: 0 1rem; color: #1d2530; background: #fff }
+body { font: 15px/1.45 system-ui, sans-serif; margin: 2rem auto; max-width: 72rem; padding: 0 1rem; color: #1d2530; background: #fff }
 h1 { font-size: 1.5rem } h2 { font-size: 1.05rem; margin: 2rem 0 .3rem }
 table { border-collapse: collapse; font-variant-numeric: tabular-nums; font-size: .9rem; width: 100% }
 th, td { padding: .3rem .5rem; text-align: right; border-bottom: 1px solid #e3e7ec; white-space: nowrap }

@@ -27,6 +27,8 @@ export interface RunRecord {
   readonly faults: readonly FaultRecord[];
   readonly settled: Settled;
   readonly figures: Figures;
+  /** The most milliseconds by which a message may be late, if there is a limit. */
+  readonly maxDelay?: number;
   readonly vip: VipFigures;
   /** Playbooks of the scenario that failed, with the paths of their logs. */
   readonly failures: readonly string[];
@@ -40,4 +42,9 @@ export function runName({ scenario, run }: { readonly scenario: string; readonly
 /** The length in milliseconds. */
 export function length({ from, to }: Period): number {
   return to - from;
+}
+
+/** `1.2 s` */
+export function seconds(ms: number): string {
+  return `${(ms / 1000).toFixed(1)} s`;
 }

@@ -1,4 +1,5 @@
 import type { Ledger } from './ledger.ts';
+import { seconds } from './record.ts';
 
 const HEADS = [
   'scenario',
@@ -9,6 +10,9 @@ const HEADS = [
   'unexp',
   'outage p50',
   'max',
+  'delay',
+  'retry',
+  'fanout',
   'VIP gap',
   'holders',
   'settled after',
@@ -51,6 +55,7 @@ export function rowsOf({ rows }: Pick<Ledger, 'rows'>): readonly (readonly strin
     String(row.unexpected),
     seconds(row.outage.p50),
     seconds(row.outage.max),
+    ...[row.delay, row.retryDelay, row.fanoutDelay].map((ms = 0) => seconds(ms)),
     seconds(row.vipGap),
     holders(row.holders),
     row.settledAfter === null ? 'never' : seconds(row.settledAfter),
@@ -62,9 +67,4 @@ export const COLUMNS: readonly string[] = HEADS;
 
 function holders({ most, doubleOnceSettled }: Ledger['rows'][number]['holders']): string {
   return doubleOnceSettled > 0 ? `${most} (${seconds(doubleOnceSettled)} settled)` : String(most);
-}
-
-/** `1.2 s` */
-export function seconds(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
 }

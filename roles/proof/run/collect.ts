@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { action, file, PlayError, sh } from '../../../lib/index.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
+import { hasFastFailover } from '../../domain/settings/failover.ts';
 import type { Figures } from '../client/figures.ts';
 import { askClock } from '../cluster-state.ts';
 import { askNotes, undoFaults } from '../fault.ts';
@@ -47,6 +48,8 @@ export const collect: RunStep = async (run, context) => {
     ]),
   );
   const state = await run.state();
+  const isSlow = scenario.partition && !brokers.every(hasFastFailover);
+  const maxDelay = own.max_delay ?? (isSlow ? undefined : scenario.maxDelay);
   const record: RunRecord = {
     scenario: scenario.name,
     title: scenario.title,
@@ -68,6 +71,7 @@ export const collect: RunStep = async (run, context) => {
     ],
     settled,
     figures,
+    ...(maxDelay !== undefined && { maxDelay: maxDelay * 1000 }),
     vip: vipFigures(ticks, figures),
     failures: playbooks
       .filter(([, , , , code]) => code !== '0')

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { action, file, sh, type Task } from '../../../lib/index.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
+import { LOST_AFTER } from '../client/spec.ts';
 import { type ClusterState, staleHosts, stuckLeaders } from '../cluster-state.ts';
 import type { Settled } from '../ledger/record.ts';
 import { CLIENT } from '../site.ts';
@@ -91,6 +92,6 @@ export const stop: RunStep = ({ work }) => [
       title: 'consume the remaining messages and stop the clients',
       run: sh`${process.execPath} ${CLIENT} stop ${work}`,
     },
-    { timeLimit: 150 },
+    { timeLimit: LOST_AFTER + 150 },
   ),
 ];
