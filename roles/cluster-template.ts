@@ -151,6 +151,9 @@ all:
     # fast: clients work again seconds after a host goes silent. But a broker that only stalls for ${FAST.tickTime} s, as in a
     # snapshot of its VM, counts as lost, too. standard: the others wait a minute for it.
     rabbit_failover: fast
+    # Clients are disconnected from a broker or proxy that can no longer serve them, so that they reconnect to another one.
+    # The brokers also drop the connections of a host that does not answer for 10 s.
+    rabbit_client_failover: true
     # RabbitMQ and Erlang from RabbitMQ's own repositories. Without it: the distribution's, but the Red Hat family has none.
     # ts-play has been tested up to RabbitMQ 4.3, and never with 4.4.
     ${answers['rabbitmq'] === 'upstream' ? '' : '# '}rabbit_source: { upstream: true, series: '${NEWEST_KNOWN}' }

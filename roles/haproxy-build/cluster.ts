@@ -15,11 +15,12 @@ export function frontLines(vars: HaproxyVars, protocol: Front['protocol'] = 'amq
     bracketed(haproxyWord(address, 'haproxy_front_bind')),
   );
   const ssl = ` ssl crt ${PEM} ssl-min-ver ${vars.haproxy_tls_min_version}`;
+  const transparent = vars.haproxy_front_transparent ? ' transparent' : '';
   const idle = vars.haproxy_keepalive_idle;
   return [
     ...frontsIn(vars)
       .filter((front) => front.protocol === protocol)
-      .flatMap(({ port, tls }) => addresses.map((address) => `bind ${address}:${port}${tls ? ssl : ''}`)),
+      .flatMap(({ port, tls }) => addresses.map((address) => `bind ${address}:${port}${tls ? ssl : ''}${transparent}`)),
     `maxconn ${vars.haproxy_maxconn}`,
     `balance ${vars.haproxy_balance}`,
     // The kernel's default is two hours of idle time before the first probe.

@@ -1,6 +1,7 @@
 import { type Secret, secret } from '../../lib/index.ts';
 import { keepalivedWord } from '../domain/formats.ts';
 import { CHECK } from '../domain/keepalived/check-script.ts';
+import { socketFilter } from '../domain/keepalived/connections.ts';
 import type { Instance } from '../domain/keepalived/instances.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { AUTH } from './paths.ts';
@@ -81,8 +82,13 @@ ${vars.keepalived_preempt ? '        brokers\n' : ''}    }
     virtual_ipaddress {
 ${instance.vips.map((vip) => `        ${keepalivedWord(vip, 'keepalived_vips')} dev ${device}`).join('\n')}
     }
-}
+${vars.keepalived_reset_connections ? resetLines(instance) : ''}}
 `;
+}
+
+function resetLines({ vips }: Instance): string {
+  const command = `/bin/sh -c 'exec ss -Kt ${socketFilter(vips).join(' ')}'`;
+  return ['backup', 'fault', 'stop'].map((state) => `    notify_${state} "${command}" root\n`).join('');
 }
 
 function unicastLines({ unicast }: Site): string {

@@ -13,6 +13,7 @@ import { askDeployedKeepalived } from '../domain/keepalived/deployed.ts';
 import { keepalivedFaults } from '../domain/keepalived/standby.ts';
 import { addressFact } from '../domain/keepalived/vip.ts';
 import { drainStates } from '../domain/markers/drained.ts';
+import { endingConnections } from '../domain/rolling/release.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 
@@ -90,5 +91,5 @@ async function stopTasks({ query, warn }: Context, former: readonly HostView[]):
   const names = recordOf(former).toSorted((one, other) => held(one).length - held(other).length);
   for (const name of names.filter((each) => held(each).length > 0))
     warn(`${name} is no longer a proxy and releases ${held(name).join(', ')}, so its clients must reconnect`);
-  return names.map((host) => proxyStopped({ host }, { ...ALWAYS, on: host }));
+  return names.map((host) => endingConnections(held(host), proxyStopped({ host }, { ...ALWAYS, on: host })));
 }

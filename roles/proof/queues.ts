@@ -17,8 +17,6 @@ export function queuesFor(of: {
     ...(of.mirrors
       ? [{ ...replicated, kind: 'mirrored', name: 'ts-play.prove.mirrored', type: 'classic' } as const]
       : []),
-    { ...replicated, kind: 'retry', name: 'ts-play.prove.retry', type: 'quorum', pattern: 'retry' },
-    { ...replicated, kind: 'fanout', name: 'ts-play.prove.fanout', type: 'quorum', pattern: 'fanout' },
     ...(of.control
       ? [
           // Unavailable while its host is down.
@@ -38,6 +36,8 @@ export function queuesFor(of: {
             consumed: false,
           },
         ]
-      : []),
+      : ([    { ...replicated, kind: 'retry', name: 'ts-play.prove.retry', type: 'quorum', pattern: 'retry' },
+    { ...replicated, kind: 'fanout', name: 'ts-play.prove.fanout', type: 'quorum', pattern: 'fanout' },
+] as const)),
   ];
 }

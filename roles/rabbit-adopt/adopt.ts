@@ -5,7 +5,7 @@ import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { type Cluster, clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { isTooSmall } from '../domain/rabbitmq/rules/queue-members.ts';
-import { FAILOVER_FILE } from '../domain/settings/failover.ts';
+import { CLIENT_WATCHDOG, FAILOVER_FILE } from '../domain/settings/failover.ts';
 import { chooseAdministrator } from './administrator.ts';
 import { expressEntities } from './entities/express.ts';
 import { connectionOf, hostVars } from './hosts.ts';
@@ -139,10 +139,13 @@ function clusterVars(live: Live, source: string): readonly Line[] {
   ];
 }
 
-/** Without this line, `site.ts` would return to the standard timing. */
+/** Without these lines, `site.ts` would return to the standard failover. */
 function failoverOf({ installations }: Seen, host: string): readonly Line[] {
   const from = installations.get(host)?.read.find((path) => path.endsWith(`/${FAILOVER_FILE}`));
-  return from === undefined ? [] : [{ name: 'rabbit_failover', value: 'fast', from }];
+  return [
+    ...(from === undefined ? [] : [{ name: 'rabbit_failover', value: 'fast', from }]),
+    ...(installations.get(host)?.hasClientWatchdog ? [{ name: 'rabbit_client_failover', value: true, from: CLIENT_WATCHDOG }] : []),
+  ];
 }
 
 /** Without this line, `site.ts` would empty the files that it wrote for another inventory. */

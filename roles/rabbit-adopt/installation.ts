@@ -3,6 +3,7 @@ import { fieldsOf } from '../domain/fields.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import { printWritten, setConfigFiles, writtenIn } from '../domain/rabbitmq/scripts/config-files.ts';
 import { cookieFile } from '../domain/rabbitmq/scripts/process.ts';
+import { CLIENT_WATCHDOG } from '../domain/settings/failover.ts';
 
 /** How a host's software is installed and configured. No values of settings: some are passwords. */
 export interface Installation {
@@ -22,6 +23,7 @@ export interface Installation {
   readonly read: readonly string[];
   /** The files that ts-play wrote from the variables of another inventory. */
   readonly written?: readonly string[];
+  readonly hasClientWatchdog?: true;
 }
 
 export const askInstallation = defineFact<Installation>({
@@ -30,6 +32,7 @@ export const askInstallation = defineFact<Installation>({
 echo "login=\${SUDO_USER:-$(id -un)}"
 echo "enabled=$(systemctl is-enabled ${BROKER_SERVICE} 2>/dev/null)"
 echo "addresses=$(ip -o -4 addr show scope global 2>/dev/null | sed 's/.* inet \([0-9.]*\).*/\1/' | tr '\n' ' ')"
+if [ -f ${CLIENT_WATCHDOG} ]; then echo watchdog=yes; fi
 ${setConfigFiles}
 echo "cookie=$(stat -c '%a %U %G' ${cookieFile} 2>/dev/null)"
 e=$broker_prefix/etc/rabbitmq
@@ -75,5 +78,6 @@ function parse({ stdout }: Reply): Installation {
     terms,
     read,
     ...(written.length > 0 && { written }),
+    ...(fields.has('watchdog') && { hasClientWatchdog: true }),
   };
 }

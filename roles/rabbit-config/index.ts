@@ -18,6 +18,7 @@ import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
 import { diskLimitFits } from './disk-limit.ts';
 import { emptiedFiles, isConfWritten } from './emptied.ts';
+import { clientWatchdogAdvice, clientWatchdogTasks } from './failover/client-watchdog.ts';
 import { detectorTasks } from './failover/detector.ts';
 import { oneTickTime } from './failover/gate.ts';
 import { rejoinTasks } from './failover/rejoin.ts';
@@ -122,6 +123,7 @@ export const rabbitConfig = defineRole({
       const names = namesOf(nodes);
       const partitions = decide(context, nodes, files);
       const failover = failoverTasks(context, nodes, files);
+      for (const text of hosts.flatMap((host) => clientWatchdogAdvice(host, files.get(host.name)) ?? [])) context.warn(text);
       // Virtual hosts belong to the whole cluster, so one running member is enough.
       const actor = (await clusterOf(context, hosts))?.host.name;
       return (host) => {
@@ -130,7 +132,7 @@ export const rabbitConfig = defineRole({
         const advanced = advancedTasks(own, emptiedFiles(own, present).includes(ADVANCED));
         const first = startFiles(host, present).length > 0 ? [configFolder(host), ...advanced] : [];
         const plan = partitions.get(name) ?? {};
-        const rest = [...rejoinTasks(host, files.get(name), plan.pauses), ...(failover.get(name) ?? [])];
+        const rest = [...rejoinTasks(host, files.get(name), plan.pauses), ...clientWatchdogTasks(host, present), ...(failover.get(name) ?? [])];
         const type = name === actor ? newQueueType(own, present) : undefined;
         const before = { hasInterNode: tls.get(name) ?? false, hasSecrets: secrecy.get(name) ?? false };
         const tasks = isConfWritten(own, present)

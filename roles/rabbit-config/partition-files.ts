@@ -1,5 +1,6 @@
 import { defineFact, type Reply, type Script, sh } from '../../lib/index.ts';
 import { printWritten, setConfigFiles, writtenIn } from '../domain/rabbitmq/scripts/config-files.ts';
+import { CLIENT_WATCHDOG } from '../domain/settings/failover.ts';
 import { ADVANCED, CONF, DROP_INS, ENV, FOLDER, PARTITIONS, REJOIN } from './paths.ts';
 
 /** The key in rabbitmq.conf for what a broker does in a network partition. */
@@ -31,6 +32,7 @@ export interface PartitionFiles {
   readonly env?: string;
   /** The script of the rejoin loop exists. */
   readonly hasRejoin?: true;
+  readonly hasClientWatchdog?: true;
   /** Where the broker reads drop-in files, if not from our folder. */
   readonly elsewhere: string | undefined;
   /** The main file that the broker reads, if not our rabbitmq.conf. */
@@ -61,6 +63,7 @@ look() {
 e=$broker_prefix${ENV} e=\${RABBITMQ_CONF_ENV_FILE:-$e}
 case $e in ${ENV}) ;; *) echo "env=$e" ;; esac
 if [ -f ${REJOIN} ]; then echo rejoin=yes; fi
+if [ -f ${CLIENT_WATCHDOG} ]; then echo client-watchdog; fi
 ${printWritten(sh`"$c" "$a"`)}
 if grep -qs '^default_queue_type' "$c"; then echo queue-type; fi
 if [ -f "$a" ]; then
@@ -99,6 +102,7 @@ function parse({ stdout }: Reply): PartitionFiles {
     ...(tickTimes.length === 0 ? {} : { tickTimes }),
     ...(detector === undefined ? {} : { detector }),
     ...(lines.includes('rejoin=yes') ? { hasRejoin: true as const } : {}),
+    ...(lines.includes('client-watchdog') ? { hasClientWatchdog: true } : {}),
     ...(env === undefined ? {} : { env }),
     ...(written.length === 0 ? {} : { written }),
     ...(lines.includes('queue-type') ? { hasQueueType: true } : {}),

@@ -2,6 +2,7 @@ import type { HostView } from '../../../lib/index.ts';
 import { frontsOf } from '../haproxy/fronts.ts';
 import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
 import { askBroker, knownMembers, type Snapshot } from '../rabbitmq/facts/snapshot.ts';
+import { hasClientFailover } from '../settings/failover.ts';
 import { haproxySettings } from '../settings/haproxy.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 import {
@@ -61,6 +62,8 @@ export const brokerNeeds: NeedsOf = async (host, { playHosts, group, query }) =>
           othersOf(host, checking),
         ),
       ].map((each) => ({ ...each, neededBy: 'the proxies' })),
+      // The client watchdog tests whether other brokers accept clients.
+      ...(hasClientFailover(host) ? [{ port: backend, senders: peers }] : []),
       ...forClients(host, others(clients), peers),
       ...forAdmins(host, others(admins)),
       ...served.openings,

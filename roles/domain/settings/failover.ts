@@ -24,6 +24,19 @@ export function hasFastFailover({ setting }: Pick<HostView, 'setting'>): boolean
   return setting(joinSettings, 'rabbit_failover') === 'fast';
 }
 
+/** What `rabbit_client_failover` sets on the proxies. */
+export const CLIENT_FAILOVER = {
+  haproxy: { haproxy_front_transparent: true },
+  keepalived: { keepalived_reset_connections: true },
+} as const;
+
+/** The script that brokers run for `rabbit_client_failover`. */
+export const CLIENT_WATCHDOG = '/etc/rabbitmq/ts-play-clients.erl';
+
+export function hasClientFailover({ setting }: Pick<HostView, 'setting'>): boolean {
+  return setting(joinSettings, 'rabbit_client_failover') === true;
+}
+
 /** @throws PlayError `input` if only some of these hosts have fast failover */
 export function refuseMixedFailover(hosts: readonly HostView[]): void {
   const fast = hosts.find(hasFastFailover);

@@ -1,5 +1,5 @@
 import type { HostView, RoleSettings, StepContext, VarsOf, VarsSchema } from '../../../lib/index.ts';
-import { FAST, hasFastFailover } from './failover.ts';
+import { CLIENT_FAILOVER, FAST, hasClientFailover, hasFastFailover } from './failover.ts';
 import { backendVars } from './haproxy/backend.ts';
 import { frontVars } from './haproxy/front.ts';
 import { installVars } from './haproxy/install.ts';
@@ -21,7 +21,7 @@ export const haproxySettings = {
   name: 'haproxy-build',
   prefix: 'haproxy_',
   vars: haproxyVars,
-  defaults: (host: HostView) => (hasFastFailover(host) ? FAST.haproxy : {}),
+  defaults: (host: HostView) => ({ ...(hasFastFailover(host) && FAST.haproxy), ...(hasClientFailover(host) && CLIENT_FAILOVER.haproxy) }),
 } as const satisfies RoleSettings<typeof haproxyVars>;
 
 /** Whether ts-play installs and configures HAProxy on a host. Otherwise it belongs to others. */

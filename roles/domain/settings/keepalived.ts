@@ -1,5 +1,5 @@
 import type { HostView, RoleSettings, VarsOf, VarsSchema } from '../../../lib/index.ts';
-import { FAST, hasFastFailover } from './failover.ts';
+import { CLIENT_FAILOVER, FAST, hasClientFailover, hasFastFailover } from './failover.ts';
 
 /** The variables of keepalived-build. */
 export const keepalivedVars = {
@@ -167,6 +167,11 @@ export const keepalivedVars = {
       default: 2,
       description: 'Successful checks after which the host can take the virtual IPs again',
     },
+    keepalived_reset_connections: {
+      type: 'boolean',
+      description:
+        'Reset the TCP connections to a virtual IP when the host releases it. Default: `rabbit_client_failover`',
+    },
     keepalived_script_user: {
       type: 'string',
       default: 'keepalived_script',
@@ -193,7 +198,7 @@ export const keepalivedSettings = {
   name: 'keepalived-build',
   prefix: 'keepalived_',
   vars: keepalivedVars,
-  defaults: (host: HostView) => (hasFastFailover(host) ? FAST.keepalived : {}),
+  defaults: (host: HostView) => ({ ...(hasFastFailover(host) && FAST.keepalived), ...(hasClientFailover(host) && CLIENT_FAILOVER.keepalived) }),
 } as const satisfies RoleSettings<typeof keepalivedVars>;
 
 /** Whether ts-play installs and configures Keepalived on a host. Otherwise it belongs to others. */

@@ -4,17 +4,18 @@ import {
   type Gate,
   type GateContext,
   type HostView,
-  type Layout,
   type NoVars,
   type StepContext,
   service,
   sh,
   step,
+  type Task,
 } from '../../../lib/index.ts';
 import { answersFact } from '../../domain/haproxy/facts/answers.ts';
 import { hasWorkingServer } from '../../domain/haproxy/facts/servers.ts';
 import { virtualAddresses } from '../../domain/keepalived/instances.ts';
 import { awaitVips } from '../../domain/keepalived/vip.ts';
+import { endingConnections } from '../../domain/rolling/release.ts';
 import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/settings/haproxy.ts';
 import { forgetDrain } from '../support/drain-forgotten.ts';
@@ -32,12 +33,14 @@ export const proxyLeave = defineOperation({
   steps: ({ host }) => [
     step('move the virtual addresses away', async (context) => {
       warnWithoutStandby(context, host);
-      return stopped('keepalived', host, await isReachable(context, host));
+      const tasks = stopped('keepalived', host, await isReachable(context, host));
+      return () => tasks.map((task) => endingConnections(virtualAddresses(context.hosts), task));
     }),
     step('stop HAProxy', async (context) => {
       // HAProxy may only stop once new clients use the other proxies.
       if (!context.check) await awaitVips(context, virtualAddresses(context.hosts));
-      return stopped('haproxy', host, await isReachable(context, host));
+      const tasks = stopped('haproxy', host, await isReachable(context, host));
+      return () => tasks;
     }),
     forgetDrain(host, 'proxy'),
   ],
@@ -54,8 +57,8 @@ function warnWithoutStandby(
 }
 
 /** Stops and disables a service. An unreachable host needs no task. */
-function stopped(name: string, on: string, reachable: boolean): Layout<NoVars> {
-  return () => (reachable ? [service({ name, state: 'stopped', enabled: false }, { on, once: true })] : []);
+function stopped(name: string, on: string, reachable: boolean): readonly Task[] {
+  return (reachable ? [service({ name, state: 'stopped', enabled: false }, { on, once: true })] : []);
 }
 
 /** A gate that checks that another proxy can take over the virtual IPs. */

@@ -48,10 +48,10 @@ export type ClientEvent =
   | readonly ['front', number, boolean];
 
 /**
- * The seconds after which a missing message is lost. RabbitMQ needs up to three minutes to drop a silent connection, and
- * up to twice as long to resend a dead letter.
+ * The seconds after which a missing message is lost. RabbitMQ needs three minutes to drop a silent connection, or to
+ * resend a dead letter.
  */
-export const LOST_AFTER = 380;
+export const LOST_AFTER = 200;
 
 /** The milliseconds for which a rejected message waits before it returns. */
 export const RETRY_AFTER = 1000;

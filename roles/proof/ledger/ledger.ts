@@ -8,6 +8,8 @@ const UNAVAILABLE_FRACTION = 0.6;
 /** The milliseconds for which a failed broker's exclusive queues may block their exchange, beyond the limit for delays. */
 const FANOUT_ALLOWANCE = 60_000;
 
+const RETRY_ADVICE = ': dead letters are safe only with ha_policy_dead_letter_strategy: at-least-once';
+
 /** The figures of a scenario over all its runs. Times are in milliseconds. */
 export interface LedgerRow {
   readonly scenario: string;
@@ -150,7 +152,7 @@ function againstRun(record: RunRecord): readonly string[] {
     ...replicated.flatMap(({ kind, confirmed, lost, unexpected }) => [
       ...(confirmed === 0 ? [`${name}: no message was confirmed on the ${kind} queue`] : []),
       ...(lost > 0
-        ? [`${name}: ${lost} of ${confirmed} confirmed messages of the ${kind} queue were lost`]
+        ? [`${name}: ${lost} of ${confirmed} confirmed messages of the ${kind} queue were lost${kind === 'retry' ? RETRY_ADVICE : ''}`]
         : []),
       ...(unexpected > 0 ? [`${name}: ${unexpected} messages from the ${kind} queue were never sent`] : []),
     ]),

@@ -21,14 +21,19 @@ export interface Proxies {
  * The group `proxies`: all hosts with HAProxy or Keepalived. What others built is kept. Its variables say how it is configured,
  * for the day on which ts-play manages it.
  * @param login the variables for the connection to a host that is in no other group
- * @param failover the line `rabbit_failover: fast`, if the brokers have it
+ * @param failover the brokers' lines for `rabbit_failover` and `rabbit_client_failover`
  */
 export function proxiesOf(
   seen: Seen,
   login: (host: string) => readonly Line[],
   failover: readonly Line[],
 ): Proxies {
-  const defaults = failover.length > 0 ? { ...FAST.haproxy, ...FAST.keepalived } : {};
+  const has = (variable: string) => failover.some(({ name }) => name === variable);
+  const defaults = {
+    ...(has('rabbit_failover') && { ...FAST.haproxy, ...FAST.keepalived }),
+    haproxy_front_transparent: has('rabbit_client_failover'),
+    keepalived_reset_connections: has('rabbit_client_failover'),
+  };
   const found = [...seen.fronts].filter(([, fronts]) => isProxy(fronts));
   const rest = new Map<string, readonly string[]>();
   const note = (host: string, config: string, lines: readonly string[]) => {

@@ -52,10 +52,10 @@ export function haproxyLines(
   config: string,
   path: string,
   statsUser?: string,
-  defaults?: Readonly<Record<string, unknown>>,
+  defaults: Readonly<Record<string, unknown>> = { haproxy_front_transparent: false },
 ): readonly Line[] {
   const [main = '', extra] = config.split('\n# From haproxy_extra_config.\n');
-  const textOf = (title: string) => sectionLines(main, title).join('\n');
+  const textOf = (title: string) => sectionLines(main, title).join('\n').replaceAll(/ transparent$/gm, '');
   const listen = textOf(LISTEN);
   const lines = sectionLines(main, LISTEN);
   const addresses = [...new Set(bindsIn(lines).map(({ address }) => address))];
@@ -67,6 +67,7 @@ export function haproxyLines(
     ...(addresses.length === 1
       ? { haproxy_front_bind: addresses[0] }
       : { haproxy_front_addresses: addresses }),
+    haproxy_front_transparent: lines.some((line) => line.endsWith(' transparent')),
     haproxy_tls_only: hasTls && !/^bind \S+$/m.test(listen),
     haproxy_proxy_protocol: / send-proxy-v2/.test(listen),
     haproxy_service_maxconn: new RegExp(`^listen ${BACKEND}-[^]*?maxconn (\\d+)`, 'm').exec(main)?.[1],

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { defineTask, file, line, type RoleHost, type Task, type TaskType } from '../../../lib/index.ts';
+import { defineTask, file, type RoleHost, type Task, type TaskType } from '../../../lib/index.ts';
 import { callOf, definitionsOf } from '../../domain/rabbitmq/erlang/program.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/writer.ts';
 import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
@@ -8,7 +8,8 @@ import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';
 import { FAST, hasFastFailover } from '../../domain/settings/failover.ts';
 import type { Vars } from '../../domain/settings/rabbitmq/config.ts';
 import type { PartitionFiles } from '../partition-files.ts';
-import { ENV, REJOIN } from '../paths.ts';
+import { REJOIN } from '../paths.ts';
+import { bootLineRemoved, runAtBoot } from './boot-script.ts';
 import { foundInDropIn } from './wanted.ts';
 
 /** Tells a running loop from that of another release. */
@@ -42,8 +43,6 @@ export const rejoinLoopType: TaskType<{ readonly runs: boolean }, Snapshot> = {
 
 const rejoinLoop = defineTask(rejoinLoopType);
 
-const NAME = 'SERVER_ADDITIONAL_ERL_ARGS';
-
 /**
  * The script, the line that adds our options to those that an operator has set, and the running loop. The broker also starts
  * without the script. It is removed last, so that the next run finishes an interrupted removal. A broker that does not read
@@ -60,22 +59,18 @@ export function rejoinTasks(
   const exists = files?.hasRejoin === true;
   if (pauses === undefined && (isFast ? wasFast && exists : !wasFast)) return [];
   if (!isFast && !wasFast && files?.env !== undefined) return [rejoinLoop({ runs: pauses === true })];
-  const ours = { path: ENV, match: `^RABBITMQ_${NAME}=.*${REJOIN}` };
   if (!isFast && pauses !== true)
     return exists || wasFast
       ? [
-          line({ ...ours, state: 'absent' }),
+          bootLineRemoved(REJOIN),
           rejoinLoop({ runs: false }),
           file({ path: REJOIN, state: 'absent' }),
         ]
       : [];
-  const options = `${isFast ? `-kernel net_setuptime ${FAST.setupTime} ` : ''}-run file eval ${REJOIN}`;
   return [
     // Fast failover has made the folder for its other files.
     ...(isFast ? [] : [configFolder(host)]),
-    // A constant with Erlang's atom `undefined`: the engine would call the step many times to look for an unset variable.
-    { ...file({ path: REJOIN, content: REJOIN_SCRIPT, mode: '0644' }), given: () => [] },
-    line({ ...ours, line: `RABBITMQ_${NAME}="\${RABBITMQ_${NAME}:-$${NAME}} ${options}"`, create: true }),
+    ...runAtBoot(REJOIN, REJOIN_SCRIPT, isFast ? [`-kernel net_setuptime ${FAST.setupTime}`] : []),
     rejoinLoop({ runs: true }),
   ];
 }

@@ -7,7 +7,7 @@ import { SPARE } from '../support/cluster-project.ts';
 import { api, QUORUM } from '../support/dead-letters.ts';
 import { itRepairsDriftByRole } from '../support/drift.ts';
 import { on } from '../support/lab.ts';
-import { underLoad } from '../support/load/load.ts';
+import { underApplication } from '../support/load/load.ts';
 import { assertUnchanged, endedWith, succeeded } from '../support/outcomes.ts';
 import { describeControls } from './controls.ts';
 import { describeMaintenance } from './maintenance.ts';
@@ -52,7 +52,7 @@ describe('a cluster from the inventory of ts-play init', function () {
 
   it('fails over when Keepalived stops, and status.ts reports the problem until site.ts has repaired it', async () => {
     const holder = await vipHolder();
-    await underLoad(() => on(holder, 'systemctl stop keepalived'));
+    await underApplication(() => on(holder, 'systemctl stop keepalived'));
     assert.notEqual(await vipHolder(), holder);
     assert.match(endedWith(2, await project.play('status.ts')).stdout, new RegExp(`Keepalived of ${holder}`));
     await succeeds('site.ts');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { BROKERS, fingerprint, PROXIES, VIP, vipHolder } from '../support/cluster.ts';
 import { api } from '../support/dead-letters.ts';
 import { on } from '../support/lab.ts';
-import { underLoad } from '../support/load/load.ts';
+import { underApplication, underLoad } from '../support/load/load.ts';
 import { assertUnchanged } from '../support/outcomes.ts';
 import { erlang } from '../support/sabotages.ts';
 import { assertBecomes, clusterConfiguration, settledConfiguration } from '../support/walk/configuration.ts';
@@ -56,10 +56,10 @@ export function describeControls(): void {
     it('a long wait for a confirm', async () => {
       const stall = async () => {
         await blockPublishers();
-        await on(FIRST, 'sleep 7');
+        await on(FIRST, 'sleep 9');
         await unblockPublishers();
       };
-      await assert.rejects(underLoad(stall, { parked: [], maxWait: 5 }), /waited .* more than 5 s/);
+      await assert.rejects(underApplication(stall, { parked: [], maxWait: 5 }), /waited .* more than 5 s\n.* delivered a message .* late/);
     });
 
     it('a virtual IP on both proxies, and on neither', async () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { BROKERS, mainPids, untilBackendsUp, vipHolder } from '../support/cluster.ts';
 import { assertDrained, DRAINED } from '../support/drain.ts';
 import { on } from '../support/lab.ts';
-import { underLoad } from '../support/load/load.ts';
+import { underApplication } from '../support/load/load.ts';
 import { assertAsPredicted, assertUnchanged } from '../support/outcomes.ts';
 import { assertAllInService } from '../support/rolling.ts';
 import { assertMembers, succeeds } from './project.ts';
@@ -13,7 +13,7 @@ const onBrokers = (script: string) => Promise.all(BROKERS.map((host) => on(host,
 export function describeMaintenance(): void {
   describe('loses no message in maintenance:', () => {
     it('drain.ts and undrain.ts', async () => {
-      await underLoad(async (confirms) => {
+      await underApplication(async (confirms) => {
         await succeeds('drain.ts', '--node', DRAINED);
         await assertDrained();
         await confirms();
@@ -25,7 +25,7 @@ export function describeMaintenance(): void {
 
     it('restart-rolling.ts', async () => {
       const before = await mainPids('rabbitmq-server', BROKERS);
-      await underLoad(() => succeeds('restart-rolling.ts'));
+      await underApplication(() => succeeds('restart-rolling.ts'));
       const after = await mainPids('rabbitmq-server', BROKERS);
       for (const [index, host] of BROKERS.entries()) assert.notEqual(after[index], before[index], host);
       await assertAllInService();
@@ -34,7 +34,7 @@ export function describeMaintenance(): void {
     it('reboot-rolling.ts for the host with the virtual IP', async () => {
       const boots = () => onBrokers('cat /proc/sys/kernel/random/boot_id');
       const [holder, before] = [await vipHolder(), await boots()];
-      await underLoad(() => succeeds('reboot-rolling.ts', '--always', '--limit', holder));
+      await underApplication(() => succeeds('reboot-rolling.ts', '--always', '--limit', holder));
       const after = await boots();
       assert.deepEqual(
         BROKERS.filter((_, index) => after[index] !== before[index]),
@@ -54,7 +54,7 @@ export function describeMaintenance(): void {
         await succeeds('start-cluster.ts');
       };
       // Clients wait for as long as the cluster is stopped.
-      await underLoad(stopAndStart, { maxWait: 300 });
+      await underApplication(stopAndStart, { maxWait: 300 });
       await assertMembers(BROKERS);
       await untilBackendsUp();
       assertUnchanged(await succeeds('start-cluster.ts'));

@@ -76,7 +76,7 @@ export function describeProof(...scenarios: readonly string[]): void {
         const replicated = figures.queues.filter(({ control }) => !control);
         assert.deepEqual(
           replicated.map(({ kind }) => kind),
-          ['quorum', 'mirrored'],
+          ['quorum', 'mirrored', ...(scenario === 'control' ? [] : ['retry', 'fanout'])],
         );
         for (const { confirmed } of replicated) assert.ok(confirmed > 300, `${scenario}: ${confirmed}`);
         const [fault] = faults;

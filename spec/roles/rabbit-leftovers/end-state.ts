@@ -10,6 +10,7 @@ const ACTIONS = ['rabbitmq first start', 'default queue type of virtual hosts wi
 /** What a broker runs with if no task has said anything. */
 const DEFAULTS = [
   'rabbitmq rejoin loop: false',
+  'rabbitmq client watchdog: false',
   'rabbitmq partition handling: ignore',
   'rabbitmq tick time: 60',
 ];

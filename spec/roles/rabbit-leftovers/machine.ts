@@ -5,6 +5,7 @@ import { type Firewall, firewallsFact } from '../../../lib/tasks/system/firewall
 import { askMade, HOST_RECORD } from '../../../roles/domain/ownership/on-host.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { WRITTEN } from '../../../roles/domain/rabbitmq/scripts/config-files.ts';
+import { CLIENT_WATCHDOG } from '../../../roles/domain/settings/failover.ts';
 import { DETECTOR_HEADER } from '../../../roles/rabbit-config/partition-files.ts';
 import { ADVANCED, CONF, ENV, INTER_NODE, PARTITIONS, REJOIN } from '../../../roles/rabbit-config/paths.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';
@@ -83,6 +84,7 @@ export class Machine {
         path === ADVANCED && `detector=${firstLine(path) === DETECTOR_HEADER ? 'ours' : 'unset'}`,
         path === CONF && /^default_queue_type/m.test(text) && 'queue-type',
         path === REJOIN && 'rejoin=yes',
+        path === CLIENT_WATCHDOG && 'client-watchdog',
       ];
     });
     return said(rows.filter(Boolean).join('\n'));

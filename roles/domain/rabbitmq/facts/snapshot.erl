@@ -28,10 +28,8 @@ live() ->
           Seconds when is_integer(Seconds) -> Seconds;
           _ -> null
       end,
-      rejoinLoop => try
-          {dictionary, Loop} = process_info(whereis(ts_play_rejoin), dictionary),
-          proplists:get_value(version, Loop, <<"first">>)
-      catch _:_ -> null end,
+      rejoinLoop => version_of(ts_play_rejoin),
+      clientWatchdog => version_of(ts_play_clients),
       vhosts => try true = IsUp, rabbit_vhost:list_names() catch _:_ -> null end,
       users => try true = IsUp, cluster:users() catch _:_ -> null end,
       guestConnections => try
@@ -62,3 +60,9 @@ live() ->
       %% Active plugins are among them. A query for plugins opens every archive, which takes 100 ms.
       applications => try true = IsUp, [App || {App, _, _} <- rabbit_misc:which_applications()]
       catch _:_ -> [] end}.
+
+version_of(Watchdog) ->
+    try
+        {dictionary, Entries} = process_info(whereis(Watchdog), dictionary),
+        proplists:get_value(version, Entries, <<"first">>)
+    catch _:_ -> null end.

@@ -31,6 +31,8 @@ export interface Live {
   readonly tickTime?: number | null;
   /** The version of the rejoin loop that runs in it; null without one. */
   readonly rejoinLoop?: string | null;
+  /** The version of its client watchdog; null without one. */
+  readonly clientWatchdog?: string | null;
   readonly vhosts: readonly string[] | null;
   readonly users: readonly BrokerUser[] | null;
   /** The names of the connections of the user guest, on all nodes. */

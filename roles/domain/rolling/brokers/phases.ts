@@ -12,6 +12,7 @@ import { BROKER_SERVICE } from '../../rabbitmq/scripts/commands.ts';
 import { namesOn, needsBothSides, type Tried } from '../../routes/links.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';
 import { verdict } from '../../verdict.ts';
+import { endingConnections } from '../release.ts';
 import type { Phases } from '../sequence.ts';
 import {
   keepalived,
@@ -143,11 +144,12 @@ function vipsHandedOver(
   stopped: Component | undefined,
 ): readonly Task[] {
   if (stopped === undefined) return [];
-  if (context.check) return [takeOut(stopped)];
+  const stop = endingConnections(virtualAddresses([host]), takeOut(stopped));
+  if (context.check) return [stop];
   const inUse = virtualAddresses([host]).filter((vip) =>
     [...proxies.values()].some(({ addresses }) => addresses.includes(vip)),
   );
-  return withResult(takeOut(stopped), async ({ changed }) => {
+  return withResult(stop, async ({ changed }) => {
     if (changed) await awaitVips({ ...context, playHosts: context.group(proxyGroup) }, inUse);
     return [];
   });

@@ -15,6 +15,11 @@ export const frontVars = {
     description:
       'Listen only on these addresses, such as the virtual IP. The role sets `ip_nonlocal_bind`, so that a standby proxy can bind them too',
   },
+  haproxy_front_transparent: {
+    type: 'boolean',
+    description:
+      "Bind the clients' ports with `transparent`, so that a reset still reaches clients after the host has released the virtual IP. Default: `rabbit_client_failover`",
+  },
   haproxy_front_port: {
     type: 'integer',
     minimum: 1,

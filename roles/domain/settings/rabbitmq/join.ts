@@ -109,6 +109,11 @@ export const vars = {
       description:
         '`fast`: brokers, HAProxy and Keepalived treat an unresponsive host as failed after seconds instead of a minute, even if it has only stalled. Set it in the group `all`.',
     },
+    rabbit_client_failover: {
+      type: 'boolean',
+      description:
+        'Ends the client connections of a broker that is cut off from other brokers, of a proxy that has lost the virtual IP, and of a host that is silent for 10 s. Off by default. Set it in the group `all`.',
+    },
     rabbit_admin_user: {
       type: 'string',
       minLength: 1,

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { FRONT_PORT, VIP } from '../cluster.ts';
 import { IN_LAB } from '../project.ts';
-import type { Answer, ClientSettings, QueueReport, Request } from './model.ts';
+import type { Answer, ClientSettings, QueueReport, Request, Results } from './model.ts';
 
 const DEFAULTS: ClientSettings = {
   urls: [`amqp://admin@${VIP}:${FRONT_PORT}`],
@@ -44,12 +44,15 @@ export async function underLoad(
   }
 }
 
+/** Like {@link underLoad}, with the application of prove.ts as well. */
+export const underApplication: typeof underLoad = (work, options) => underLoad(work, { hasApplication: true, ...options });
+
 /** Requires that a new client can publish and consume through the virtual IP. */
 export async function assertServesClient(options: Partial<ClientSettings> = {}): Promise<void> {
   await underLoad(async () => {}, { parked: [], startWithin: 2, ...options });
 }
 
-function judge(reports: readonly QueueReport[], maxWait: number): QueueReport {
+function judge({ reports, application }: Results, maxWait: number): QueueReport {
   const problems: string[] = [];
   for (const { queue, confirmed, lost, reconnects, longestWait } of reports) {
     const wait = `${longestWait.toFixed(1)} s`;
@@ -59,6 +62,12 @@ function judge(reports: readonly QueueReport[], maxWait: number): QueueReport {
         `${queue} lost ${lost.length} of ${confirmed} messages, from ${lost[0]} to ${lost.at(-1)}`,
       );
     if (longestWait > maxWait) problems.push(`${queue} waited ${wait} for a confirm, more than ${maxWait} s`);
+  }
+  for (const { kind, confirmed, lost, delay = 0 } of application) {
+    const late = `${(delay / 1000).toFixed(1)} s`;
+    console.log(`      application, ${kind}: ${confirmed} confirmed, longest delay ${late}`);
+    if (lost > 0) problems.push(`the application's ${kind} queue lost ${lost} of ${confirmed} messages`);
+    if (delay > maxWait * 1000) problems.push(`the application's ${kind} queue delivered a message ${late} late`);
   }
   assert.ok(problems.length === 0, problems.join('\n'));
   return reports[0] ?? assert.fail('no client has run');
@@ -74,10 +83,10 @@ function startClients() {
   const ended = once(child, 'exit').then(([code, signal]) => [
     { error: `the clients ended with ${code ?? signal}` },
   ]);
-  async function ask(request: Request): Promise<readonly QueueReport[]> {
+  async function ask(request: Request): Promise<Results> {
     if (child.connected) child.send(request);
     const answer: Answer = (await Promise.race([once(child, 'message'), ended]))[0];
-    return 'error' in answer ? assert.fail(answer.error) : answer.reports;
+    return 'error' in answer ? assert.fail(answer.error) : answer;
   }
   return { ask, end: () => void child.kill() };
 }

@@ -1,4 +1,7 @@
 // The process of the AMQP clients, in the lab's network. It answers each request of load.ts, and ends with its parent.
+import type { Figures } from '../../../../roles/proof/client/figures.ts';
+import type { Load } from '../../../../roles/proof/client/load.ts';
+import { startApplication } from './application.ts';
 import type { Answer, ClientSettings, QueueType, Request } from './model.ts';
 import { QueueClient } from './queue-client.ts';
 
@@ -6,16 +9,24 @@ import { QueueClient } from './queue-client.ts';
 const PARKED = { messages: 20, pause: 500 };
 
 const clients: QueueClient[] = [];
+let application: Load | undefined;
 const onAll = (action: (client: QueueClient) => Promise<void>) => Promise.all(clients.map(action));
 const send = (answer: Answer) => process.send?.(answer);
 
 process.on('disconnect', () => process.exit());
 process.on('message', (request: Request) => {
-  perform(request).then(
-    () => send({ reports: clients.map((client) => client.report()) }),
+  Promise.all([performInApplication(request), perform(request)]).then(
+    ([figures]) => send({ reports: clients.map((client) => client.report()), application: figures?.queues ?? [] }),
     (error: unknown) => send({ error: String(error) }),
   );
 });
+
+async function performInApplication(request: Request): Promise<Figures | undefined> {
+  if (request === 'finish') return application?.finish();
+  if (request === 'abort') return application?.finish(0);
+  if (request !== 'confirms' && request.start.hasApplication) application = await startApplication(request.start);
+  return undefined;
+}
 
 async function perform(request: Request): Promise<void> {
   if (typeof request === 'object') await start(request.start);

@@ -1,4 +1,5 @@
 // What the specs and the process of their AMQP clients send each other.
+import type { QueueFigures } from '../../../../roles/proof/client/figures.ts';
 
 /** A `classic` queue is replicated only before RabbitMQ 4, by the policy of site.ts. */
 export type QueueType = 'classic' | 'quorum' | 'stream';
@@ -17,6 +18,8 @@ export interface ClientSettings {
   readonly startWithin: number;
   /** The most seconds that any queue may go without a confirm. */
   readonly maxWait: number;
+  /** Also runs the application of prove.ts, whose messages may be `maxWait` late. It needs the settings that `init` writes. */
+  readonly hasApplication?: boolean;
 }
 
 export interface QueueReport {
@@ -31,5 +34,10 @@ export interface QueueReport {
 
 export type Request = { readonly start: ClientSettings } | 'confirms' | 'finish' | 'abort';
 
-/** The first report is about the queue that has a consumer. */
-export type Answer = { readonly reports: readonly QueueReport[] } | { readonly error: string };
+export interface Results {
+  /** The first report is about the queue that has a consumer. */
+  readonly reports: readonly QueueReport[];
+  readonly application: readonly QueueFigures[];
+}
+
+export type Answer = Results | { readonly error: string };
