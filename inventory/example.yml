@@ -7,6 +7,7 @@ all:
     # ansible_ssh_common_args: -J bastion.example.com
     # Failover in seconds instead of a minute. docs/rabbitmq/failover.md has the trade-offs.
     # rabbit_failover: fast
+    # rabbit_client_failover: true
     # Passwords from the environment. docs/guide/secrets.md has other ways, such as a vault.
     rabbit_admin_password: !secret-env RABBIT_ADMIN_PASSWORD
     haproxy_stats_password: !secret-env HAPROXY_STATS_PASSWORD

@@ -63,6 +63,7 @@ export const TIERS = {
   'spec/roles/operations/rabbit-migrate/replace.spec.ts': 'ci',
   'spec/roles/rabbit-clients/own-ports.spec.ts': 'ci',
   'spec/roles/rabbit-clients/plain-ports.spec.ts': 'ci',
+  'spec/roles/rabbit-config/client-watchdog.spec.ts': 'ci',
   'spec/roles/rabbit-config/rejoin.spec.ts': 'ci',
   'spec/roles/rabbit-leftovers/role.spec.ts': 'ci',
   'spec/roles/rabbit-leftovers/variables.spec.ts': {

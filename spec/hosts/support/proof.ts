@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import type { Ledger } from '../../../roles/proof/ledger/ledger.ts';
 import { BROKERS, PROXIES, rabbit, vipHolder } from './cluster.ts';
-import { INVENTORY, LAB, lab, on, type Played, play, troubles } from './lab.ts';
+import { INVENTORY, LAB, lab, on, type Played, play, SITE, troubles } from './lab.ts';
+import { succeeded } from './outcomes.ts';
 import { clusterLab } from './snapshot.ts';
 
 const PROVE = join(packageRoot, 'playbooks', 'prove.ts');
@@ -22,6 +23,8 @@ export function describeProof(...scenarios: readonly string[]): void {
     before(async () => {
       folder = await mkdtemp(join(tmpdir(), 'ts-play-proof-'));
       await clusterLab();
+      const settings = { rabbit_client_failover: true, ha_policy_dead_letter_strategy: 'at-least-once' };
+      succeeded(await play(SITE, ['-e', JSON.stringify(settings)]));
     });
     after(async () => {
       await rm(folder, { recursive: true, force: true });
@@ -52,7 +55,7 @@ export function describeProof(...scenarios: readonly string[]): void {
     });
 
     it('reports no lost message, and a control that fails', async () => {
-      const args = [`scenarios=${scenarios.join()}`, 'repeats=1', 'seconds=10', `ledger=${folder}/proof`];
+      const args = [`scenarios=${scenarios.join()}`, 'repeats=1', 'seconds=10', 'max_delay=60', `ledger=${folder}/proof`];
       proof = await play(
         PROVE,
         args.flatMap((arg) => ['-e', arg]),

@@ -43,6 +43,19 @@ function quorum(events: readonly ClientEvent[], to = 10_000) {
 }
 
 describe("the clients' figures", () => {
+  it('measure the delay from sending to the first delivery, without the wait of a retry', () => {
+    const events = [
+      sent(100, 'quorum/1', 1),
+      sent(200, 'quorum/1', 2),
+      deliver(4100, 'quorum', 'quorum/1', 1),
+      deliver(4150, 'quorum', 'quorum/1', 2),
+      deliver(9000, 'quorum', 'quorum/1', 1),
+    ];
+    assert.equal(quorum(events).delay, 4000);
+    const queues = spec.queues.map((queue) => ({ ...queue, pattern: 'retry' as const }));
+    assert.equal(figuresOf({ ...spec, queues }, events, 10_000).queues[0]?.delay, 3000);
+  });
+
   it('count a message as lost when it was confirmed but never delivered', () => {
     const found = quorum([
       sent(1, 'quorum/1', 1),

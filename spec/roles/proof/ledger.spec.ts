@@ -36,6 +36,24 @@ describe('the ledger', () => {
     assert.match(renderPage(ledgerOf(names, [control, lossy])), /Not proven/);
   });
 
+  it('is no proof when a message was later than the limit of its scenario', () => {
+    const late = { figures: figures(queue({ delay: 5000 }), queue({ kind: 'retry', delay: 5100 })) };
+    assert.deepEqual(against(control, record(late)), []);
+    assert.deepEqual(against(control, record({ ...late, maxDelay: 5000 })), [
+      'kill-leader-1: a message of the retry queue was 5.1 s late, and the limit is 5.0 s (see --max-delay)',
+    ]);
+    const [, row] = ledgerOf(names, [control, record(late)]).rows;
+    assert.deepEqual([row?.delay, row?.retryDelay], [5000, 5100]);
+  });
+
+  it('reports a blocked fanout exchange separately, and allows it one more minute', () => {
+    const blocked = (to: number) =>
+      record({ maxDelay: 20_000, figures: figures(queue(), queue({ kind: 'fanout', outages: [{ from: 0, to }] })) });
+    const ledger = ledgerOf(names, [control, blocked(80_000)]);
+    assert.deepEqual([ledger.against, ledger.rows[1]?.outage.max, ledger.rows[1]?.fanoutDelay], [[], 1000, 80_000]);
+    assert.match(against(control, blocked(81_000)).join(), /fanout queue was 81.0 s late/);
+  });
+
   it('is no proof when the control did not fail', () => {
     const holds = record({
       scenario: 'control',
