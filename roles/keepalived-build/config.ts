@@ -86,8 +86,9 @@ ${vars.keepalived_reset_connections ? resetLines(instance) : ''}}
 `;
 }
 
+/** Keepalived searches PATH for `ss`, whose directory depends on the distribution. */
 function resetLines({ vips }: Instance): string {
-  const command = `/bin/sh -c 'exec ss -Kt ${socketFilter(vips).join(' ')}'`;
+  const command = `ss -Kt ${socketFilter(vips).join(' ')}`;
   return ['backup', 'fault', 'stop'].map((state) => `    notify_${state} "${command}" root\n`).join('');
 }
 

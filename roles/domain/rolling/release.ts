@@ -1,24 +1,11 @@
-import { lines, sh, type Task } from '../../../lib/index.ts';
+import { type Script, sh, type Task } from '../../../lib/index.ts';
 import { askFunction } from '../haproxy/socket.ts';
+import { runningBackends } from '../haproxy/tasks/held.ts';
 import { socketFilter } from '../keepalived/connections.ts';
 
-/**
- * Makes a task that stops Keepalived also end the connections to these virtual IPs: first while the host can still tell the
- * clients, and then again for clients that have reconnected in between.
- */
+/** Makes a task that stops Keepalived also end the connections to these virtual IPs. */
 export function endingConnections(vips: readonly string[], task: Task): Task {
   if (vips.length === 0) return task;
-  const filter = socketFilter(vips);
-  // `ss -K` also reaches the workers from before a reload, but some kernels lack it. HAProxy lists sessions by their source.
-  const define = sh`${askFunction}
-end_connections() {
-  ss -Kt ${filter} >/dev/null 2>&1 || :
-  clients=$(ss -Htn state established ${filter} | sed -E 's/.* ([^ ]+) *$/ src=\1 /; s/[][]//g')
-  [ -n "$clients" ] || return 0
-  for session in $(ask show sess | grep -F "$clients" | sed 's/:.*//'); do
-    ask shutdown session "$session" >/dev/null || :
-  done
-}`;
   return {
     ...task,
     assess(...args) {
@@ -27,9 +14,37 @@ end_connections() {
         ...assessment,
         apply() {
           const change = assessment.apply();
-          return { ...change, script: lines(define, sh`end_connections`, change.script, sh`end_connections`) };
+          return { ...change, script: around(change.script, socketFilter(vips)) };
         },
       };
     },
   };
+}
+
+/**
+ * A reset reaches a client only while the host has the address, so HAProxy refuses reconnects until the address is gone.
+ * The second reset is for an unmanaged HAProxy. `ss -K` also covers workers from before a reload, but some kernels lack it.
+ */
+function around(stop: Script, filter: readonly string[]): Script {
+  return sh`${askFunction}
+clients() { ss -Htn state established ${filter} | sed -E 's/.* ([^ ]+) *$/ src=\1 /; s/[][]//g'; }
+end_connections() {
+  ss -Kt ${filter} >/dev/null 2>&1 || :
+  remaining=$(clients)
+  [ -n "$remaining" ] || return 0
+  for session in $(ask show sess | grep -F "$remaining" | sed 's/:.*//'); do
+    ask shutdown session "$session" >/dev/null || :
+  done
+}
+resume() { for each in $paused; do tell enable frontend "$each" || systemctl reload haproxy; done; }
+(
+paused=
+[ -z "$(clients)" ] || paused=$( ${runningBackends} )
+trap resume EXIT
+trap 'exit 1' HUP INT TERM
+for each in $paused; do ask disable frontend "$each" >/dev/null; done
+end_connections
+${stop}
+end_connections
+)`;
 }

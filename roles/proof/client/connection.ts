@@ -13,9 +13,9 @@ export interface Opened {
   end(): void;
 }
 
-/** Opens a connection with the broker's default heartbeat. @throws Error when a step takes longer than {@link TIMEOUT} */
+/** Opens a connection through the virtual IP. @throws Error when a step takes longer than {@link TIMEOUT} */
 export async function open(spec: ClientSpec, vhost: string): Promise<Opened> {
-  const { hostname, port, username, password } = spec;
+  const { hostname, port, username, password, heartbeat } = spec;
   const model = await connect(
     {
       protocol: 'amqp',
@@ -24,6 +24,7 @@ export async function open(spec: ClientSpec, vhost: string): Promise<Opened> {
       username,
       password,
       vhost: encodeURIComponent(vhost),
+      ...(heartbeat !== undefined && { heartbeat }),
     },
     { timeout: TIMEOUT, noDelay: true },
   );

@@ -52,11 +52,14 @@ export class Consumer {
       await within(channel.consume(name, (message) => (message ? this.#handle(channel, message) : this.#endSession?.())));
       return this.#isStopped ? 'stopped' : await Promise.race([closed, cancelled]);
     } finally {
+      // A clean close delivers the acknowledgements that are still in transit.
+      if (this.#isStopped) await within(channel.close()).catch(() => {});
       end();
     }
   }
 
   #handle(channel: Channel, message: ConsumeMessage): void {
+    if (this.#isStopped) return;
     const { kind, pattern } = this.#queue;
     if (pattern === 'retry' && message.properties.headers?.['x-death'] === undefined) {
       channel.reject(message, false);

@@ -49,9 +49,9 @@ export class Publisher {
     channel.on('return', ({ properties }: { properties: { messageId?: string } }) => {
       this.#returned.add(Number(properties.messageId));
     });
-    this.#record(['open', Date.now(), this.#name, '']);
     try {
       await within(declare(channel, this.#queue));
+      this.#record(['open', Date.now(), this.#name, '']);
       for (const number of [...this.#unconfirmed.keys()]) this.#send(channel, number);
       while (!this.#stopped && why === undefined) {
         if (this.#unconfirmed.size < WINDOW) {

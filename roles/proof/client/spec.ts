@@ -4,6 +4,8 @@ export interface ClientSpec {
   readonly port: number;
   readonly username: string;
   readonly password: string;
+  /** In seconds. Default: the broker's proposal. */
+  readonly heartbeat?: number;
   /** Part of every message, so that messages of other runs are detected. */
   readonly run: string;
   readonly queues: readonly QueueSpec[];

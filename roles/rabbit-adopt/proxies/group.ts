@@ -67,7 +67,7 @@ export function proxiesOf(
     if (keepalived === undefined) return [absent('keepalived')];
     const { config, isOwn, program } = keepalived;
     const { vars, rest: lines } = expressKeepalived(host, addresses);
-    const found = linesOf(vars, keepalivedVars, config, defaults);
+    const found = linesOf({ keepalived_reset_connections: false, ...vars }, keepalivedVars, config, defaults);
     if (isOwn) return [...installedAs('keepalived', program), ...found, PASSWORD];
     note(host, config, lines);
     return [kept('keepalived', keepalived), ...found];

@@ -44,7 +44,7 @@ export function expressKeepalived(host: string, all: ReadonlyMap<string, string>
       keepalived_check_fall: check?.fall,
       keepalived_check_rise: check?.rise,
       keepalived_script_user: global('script_user'),
-      keepalived_reset_connections: /^ *notify_stop .*exec ss -Kt /m.test(text),
+      ...(/^ *notify_stop "ss -Kt /m.test(text) && { keepalived_reset_connections: true }),
       ...addressVars(host, instances),
       keepalived_extra_config: extra?.trimEnd(),
     },

@@ -21,6 +21,7 @@ describe('the variables of a HAProxy that ts-play built', () => {
     {},
     {
       haproxy_front_port: 5680,
+      haproxy_front_transparent: true,
       haproxy_front_bind: '192.0.2.11',
       haproxy_maxconn: 100,
       haproxy_balance: 'first',
@@ -129,6 +130,7 @@ name hadoop002
     {
       keepalived_preempt: true,
       keepalived_unicast: true,
+      keepalived_reset_connections: true,
       keepalived_virtual_router_id: 7,
       keepalived_advert_int: 2,
       keepalived_check_interval: 3,

@@ -36,8 +36,8 @@ function start(vhost: string, book: Book) {
     control: false,
     consumed: true,
   } as const;
-  const own = { ...spec, run: 'run', queues: [queue], publishers: 1, rate: 20, atMost: AT_MOST };
-  const clients = [new Publisher(own, queue, 'proof', record), new Consumer(own, queue, record)];
+  const own = { ...spec, run: 'run', queues: [queue], publishers: 1, rate: 20, heartbeat: 2, atMost: AT_MOST };
+  const clients = [new Publisher(own, queue, 'proof', record), new Consumer(own, queue, 'worker', record)];
   const pika = spawn('/usr/bin/python3', [spec.pika], { stdio: ['pipe', 'pipe', 'inherit'] });
   pika.stdin.write(`${JSON.stringify({ ...spec, vhost })}\n`);
   createInterface(pika.stdout).on('line', (line) => {
