@@ -20,7 +20,9 @@ export function frontLines(vars: HaproxyVars, protocol: Front['protocol'] = 'amq
   return [
     ...frontsIn(vars)
       .filter((front) => front.protocol === protocol)
-      .flatMap(({ port, tls }) => addresses.map((address) => `bind ${address}:${port}${tls ? ssl : ''}${transparent}`)),
+      .flatMap(({ port, tls }) =>
+        addresses.map((address) => `bind ${address}:${port}${tls ? ssl : ''}${transparent}`),
+      ),
     `maxconn ${vars.haproxy_maxconn}`,
     `balance ${vars.haproxy_balance}`,
     // The kernel's default is two hours of idle time before the first probe.

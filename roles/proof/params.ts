@@ -5,73 +5,74 @@ import { replacing } from '../domain/formerly.ts';
 export const proofParams = {
   type: 'object',
   additionalProperties: false,
-  properties: { ...replacing(['rabbit_prove_', 'prove_'], {
-    seconds: {
-      type: 'integer',
-      minimum: 5,
-      maximum: 3600,
-      default: 20,
-      description:
-        'Duration of a fault in seconds. If the measured outage lasts as long as the fault, the cluster may not have failed over.',
-    },
-    partition_seconds: {
-      type: 'integer',
-      minimum: 5,
-      default: 90,
-      description:
-        'Duration of a partition in seconds. By default, brokers detect a partition after about 60 seconds.',
-    },
-    settle_seconds: {
-      type: 'integer',
-      minimum: 10,
-      default: 150,
-      description:
-        'Seconds to wait for the cluster to recover after a fault. If the test has to repair the cluster, it waits this long again after each repair.',
-    },
-    brokers: { type: 'string', default: 'brokers', description: 'The group of the brokers.' },
-    proxies: { type: 'string', default: 'proxies', description: 'The group of the proxies.' },
-    vip: {
-      type: 'string',
-      description: "The address that clients connect to. Default: the proxies' first virtual IP.",
-    },
-    port: {
-      type: 'integer',
-      minimum: 1,
-      maximum: 65535,
-      description: "The port that clients connect to. Default: the proxies' `haproxy_front_port`.",
-    },
-    vhost: {
-      type: 'string',
-      default: '/',
-      description: 'The virtual host for the replicated queues.',
-    },
-    user: {
-      type: 'string',
-      description: "The clients' user. Default: the brokers' `rabbit_admin_user`.",
-    },
-    password: {
-      type: 'string',
-      format: 'secret',
-      description: "The clients' password. Default: the brokers' `rabbit_admin_password`.",
-    },
-    publishers: {
-      type: 'integer',
-      minimum: 1,
-      default: 3,
-      description: 'Publishers per queue, each with its own connection.',
-    },
-    rate: {
-      type: 'integer',
-      minimum: 1,
-      maximum: 1000,
-      default: 20,
-      description: 'Messages per second from each publisher.',
-    },
-    spare: {
-      type: 'string',
-      description: 'A host of the group `spares` that the scenario `scale` adds and removes.',
-    },
-  }),
+  properties: {
+    ...replacing(['rabbit_prove_', 'prove_'], {
+      seconds: {
+        type: 'integer',
+        minimum: 5,
+        maximum: 3600,
+        default: 20,
+        description:
+          'Duration of a fault in seconds. If the measured outage lasts as long as the fault, the cluster may not have failed over.',
+      },
+      partition_seconds: {
+        type: 'integer',
+        minimum: 5,
+        default: 90,
+        description:
+          'Duration of a partition in seconds. By default, brokers detect a partition after about 60 seconds.',
+      },
+      settle_seconds: {
+        type: 'integer',
+        minimum: 10,
+        default: 150,
+        description:
+          'Seconds to wait for the cluster to recover after a fault. If the test has to repair the cluster, it waits this long again after each repair.',
+      },
+      brokers: { type: 'string', default: 'brokers', description: 'The group of the brokers.' },
+      proxies: { type: 'string', default: 'proxies', description: 'The group of the proxies.' },
+      vip: {
+        type: 'string',
+        description: "The address that clients connect to. Default: the proxies' first virtual IP.",
+      },
+      port: {
+        type: 'integer',
+        minimum: 1,
+        maximum: 65535,
+        description: "The port that clients connect to. Default: the proxies' `haproxy_front_port`.",
+      },
+      vhost: {
+        type: 'string',
+        default: '/',
+        description: 'The virtual host for the replicated queues.',
+      },
+      user: {
+        type: 'string',
+        description: "The clients' user. Default: the brokers' `rabbit_admin_user`.",
+      },
+      password: {
+        type: 'string',
+        format: 'secret',
+        description: "The clients' password. Default: the brokers' `rabbit_admin_password`.",
+      },
+      publishers: {
+        type: 'integer',
+        minimum: 1,
+        default: 3,
+        description: 'Publishers per queue, each with its own connection.',
+      },
+      rate: {
+        type: 'integer',
+        minimum: 1,
+        maximum: 1000,
+        default: 20,
+        description: 'Messages per second from each publisher.',
+      },
+      spare: {
+        type: 'string',
+        description: 'A host of the group `spares` that the scenario `scale` adds and removes.',
+      },
+    }),
     max_delay: {
       type: 'integer',
       minimum: 1,

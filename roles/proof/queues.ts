@@ -36,8 +36,9 @@ export function queuesFor(of: {
             consumed: false,
           },
         ]
-      : ([    { ...replicated, kind: 'retry', name: 'ts-play.prove.retry', type: 'quorum', pattern: 'retry' },
-    { ...replicated, kind: 'fanout', name: 'ts-play.prove.fanout', type: 'quorum', pattern: 'fanout' },
-] as const)),
+      : ([
+          { ...replicated, kind: 'retry', name: 'ts-play.prove.retry', type: 'quorum', pattern: 'retry' },
+          { ...replicated, kind: 'fanout', name: 'ts-play.prove.fanout', type: 'quorum', pattern: 'fanout' },
+        ] as const)),
   ];
 }

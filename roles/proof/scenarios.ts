@@ -167,7 +167,12 @@ done`,
     title: 'one broker loses its links to the other brokers, but the proxies still reach it',
     ...PARTITION,
     faults: (state, params) => [
-      { on: leaderHost(state, params), what: 'its links to the other brokers are cut', start: linksCut, undo: linksRestored },
+      {
+        on: leaderHost(state, params),
+        what: 'its links to the other brokers are cut',
+        start: linksCut,
+        undo: linksRestored,
+      },
     ],
   },
   {

@@ -144,7 +144,9 @@ function failoverOf({ installations }: Seen, host: string): readonly Line[] {
   const from = installations.get(host)?.read.find((path) => path.endsWith(`/${FAILOVER_FILE}`));
   return [
     ...(from === undefined ? [] : [{ name: 'rabbit_failover', value: 'fast', from }]),
-    ...(installations.get(host)?.hasClientWatchdog ? [{ name: 'rabbit_client_failover', value: true, from: CLIENT_WATCHDOG }] : []),
+    ...(installations.get(host)?.hasClientWatchdog
+      ? [{ name: 'rabbit_client_failover', value: true, from: CLIENT_WATCHDOG }]
+      : []),
   ];
 }
 

@@ -123,7 +123,8 @@ export const rabbitConfig = defineRole({
       const names = namesOf(nodes);
       const partitions = decide(context, nodes, files);
       const failover = failoverTasks(context, nodes, files);
-      for (const text of hosts.flatMap((host) => clientWatchdogAdvice(host, files.get(host.name)) ?? [])) context.warn(text);
+      for (const text of hosts.flatMap((host) => clientWatchdogAdvice(host, files.get(host.name)) ?? []))
+        context.warn(text);
       // Virtual hosts belong to the whole cluster, so one running member is enough.
       const actor = (await clusterOf(context, hosts))?.host.name;
       return (host) => {
@@ -132,7 +133,11 @@ export const rabbitConfig = defineRole({
         const advanced = advancedTasks(own, emptiedFiles(own, present).includes(ADVANCED));
         const first = startFiles(host, present).length > 0 ? [configFolder(host), ...advanced] : [];
         const plan = partitions.get(name) ?? {};
-        const rest = [...rejoinTasks(host, files.get(name), plan.pauses), ...clientWatchdogTasks(host, present), ...(failover.get(name) ?? [])];
+        const rest = [
+          ...rejoinTasks(host, files.get(name), plan.pauses),
+          ...clientWatchdogTasks(host, present),
+          ...(failover.get(name) ?? []),
+        ];
         const type = name === actor ? newQueueType(own, present) : undefined;
         const before = { hasInterNode: tls.get(name) ?? false, hasSecrets: secrecy.get(name) ?? false };
         const tasks = isConfWritten(own, present)

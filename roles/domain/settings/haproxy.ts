@@ -21,7 +21,10 @@ export const haproxySettings = {
   name: 'haproxy-build',
   prefix: 'haproxy_',
   vars: haproxyVars,
-  defaults: (host: HostView) => ({ ...(hasFastFailover(host) && FAST.haproxy), ...(hasClientFailover(host) && CLIENT_FAILOVER.haproxy) }),
+  defaults: (host: HostView) => ({
+    ...(hasFastFailover(host) && FAST.haproxy),
+    ...(hasClientFailover(host) && CLIENT_FAILOVER.haproxy),
+  }),
 } as const satisfies RoleSettings<typeof haproxyVars>;
 
 /** Whether ts-play installs and configures HAProxy on a host. Otherwise it belongs to others. */

@@ -198,7 +198,10 @@ export const keepalivedSettings = {
   name: 'keepalived-build',
   prefix: 'keepalived_',
   vars: keepalivedVars,
-  defaults: (host: HostView) => ({ ...(hasFastFailover(host) && FAST.keepalived), ...(hasClientFailover(host) && CLIENT_FAILOVER.keepalived) }),
+  defaults: (host: HostView) => ({
+    ...(hasFastFailover(host) && FAST.keepalived),
+    ...(hasClientFailover(host) && CLIENT_FAILOVER.keepalived),
+  }),
 } as const satisfies RoleSettings<typeof keepalivedVars>;
 
 /** Whether ts-play installs and configures Keepalived on a host. Otherwise it belongs to others. */

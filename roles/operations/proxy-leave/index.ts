@@ -58,7 +58,7 @@ function warnWithoutStandby(
 
 /** Stops and disables a service. An unreachable host needs no task. */
 function stopped(name: string, on: string, reachable: boolean): readonly Task[] {
-  return (reachable ? [service({ name, state: 'stopped', enabled: false }, { on, once: true })] : []);
+  return reachable ? [service({ name, state: 'stopped', enabled: false }, { on, once: true })] : [];
 }
 
 /** A gate that checks that another proxy can take over the virtual IPs. */

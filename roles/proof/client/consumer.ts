@@ -18,7 +18,12 @@ export class Consumer {
   #isStopped = false;
   #endSession: (() => void) | undefined;
 
-  constructor(spec: ClientSpec, queue: QueueSpec, role: 'worker' | 'subscriber', record: (event: ClientEvent) => void) {
+  constructor(
+    spec: ClientSpec,
+    queue: QueueSpec,
+    role: 'worker' | 'subscriber',
+    record: (event: ClientEvent) => void,
+  ) {
     this.#spec = spec;
     this.#queue = queue;
     this.#role = role;
@@ -49,7 +54,9 @@ export class Consumer {
       await within(declare(channel, this.#queue));
       const name = this.#role === 'worker' ? this.#queue.name : await within(subscribe(channel, this.#queue));
       await within(channel.prefetch(PREFETCH));
-      await within(channel.consume(name, (message) => (message ? this.#handle(channel, message) : this.#endSession?.())));
+      await within(
+        channel.consume(name, (message) => (message ? this.#handle(channel, message) : this.#endSession?.())),
+      );
       return this.#isStopped ? 'stopped' : await Promise.race([closed, cancelled]);
     } finally {
       // A clean close delivers the acknowledgements that are still in transit.

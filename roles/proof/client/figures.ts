@@ -1,4 +1,11 @@
-import { type ClientEvent, type ClientSpec, messageText, publisherName, type QueueSpec, RETRY_AFTER } from './spec.ts';
+import {
+  type ClientEvent,
+  type ClientSpec,
+  messageText,
+  publisherName,
+  type QueueSpec,
+  RETRY_AFTER,
+} from './spec.ts';
 
 /** Width of a bar in the timeline, in milliseconds. */
 export const BIN = 500;
@@ -92,9 +99,9 @@ function queueFigures(
       confirmed.add(`${run} ${who} ${which}`);
       confirms.get(who)?.push(at);
     } else if (what === 'sent') {
- sent.set(who, which);
- sentAt.set(messageText(run, who, which), at);
- } else if (what === 'returned') returned += 1;
+      sent.set(who, which);
+      sentAt.set(messageText(run, who, which), at);
+    } else if (what === 'returned') returned += 1;
     else if (what === 'close') reconnects += 1;
   }
   const isSent = (text: string) => {

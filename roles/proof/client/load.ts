@@ -3,7 +3,14 @@ import { Consumer } from './consumer.ts';
 import { type Figures, figuresOf } from './figures.ts';
 import { watchFront } from './front.ts';
 import { Publisher } from './publisher.ts';
-import { type ClientEvent, type ClientSpec, LOST_AFTER, messageText, publisherName, type QueueSpec } from './spec.ts';
+import {
+  type ClientEvent,
+  type ClientSpec,
+  LOST_AFTER,
+  messageText,
+  publisherName,
+  type QueueSpec,
+} from './spec.ts';
 import { declare, forAllQueues, remove } from './topology.ts';
 
 /** The control is expected to lose messages, so its queues are read only until they are silent for these seconds. */
@@ -47,7 +54,9 @@ export async function startLoad(spec: ClientSpec, onEvent?: (event: ClientEvent)
     hasConfirms: (count) =>
       spec.queues
         .flatMap((queue) => publishersOf(spec, queue))
-        .every((name) => events.filter(([what, , who]) => what === 'confirm' && who === name).length >= count),
+        .every(
+          (name) => events.filter(([what, , who]) => what === 'confirm' && who === name).length >= count,
+        ),
     async finish(seconds = LOST_AFTER) {
       const to = Date.now();
       stopWatching();
@@ -68,7 +77,11 @@ function publishersOf({ publishers }: ClientSpec, queue: QueueSpec): readonly st
 }
 
 /** Waits until all confirmed messages of the replicated queues have been delivered, and no more messages arrive. */
-async function awaitDeliveries(spec: ClientSpec, events: readonly ClientEvent[], seconds: number): Promise<void> {
+async function awaitDeliveries(
+  spec: ClientSpec,
+  events: readonly ClientEvent[],
+  seconds: number,
+): Promise<void> {
   const end = Date.now() + seconds * 1000;
   const controls = spec.queues.flatMap((queue) => (queue.control ? publishersOf(spec, queue) : []));
   // Messages that were sent twice may still be delivered twice.

@@ -17,7 +17,10 @@ export async function runClients(folder: string, spec: ClientSpec): Promise<void
   });
   await writeFile(join(folder, 'pid'), String(process.pid));
 
-  const load = await startLoad(spec, (event) => journal.writable && journal.write(`${JSON.stringify(event)}\n`));
+  const load = await startLoad(
+    spec,
+    (event) => journal.writable && journal.write(`${JSON.stringify(event)}\n`),
+  );
   while (Date.now() < end && !load.hasConfirms(READY_CONFIRMS)) await sleep(200);
   if (Date.now() < end) await writeFile(join(folder, 'ready'), '');
   while (Date.now() < end) await sleep(200);

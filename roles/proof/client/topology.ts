@@ -13,7 +13,11 @@ const deadLettersTo = (name: string) => ({ deadLetterExchange: '', deadLetterRou
 export async function declare(channel: Channel, { name, type, pattern }: QueueSpec): Promise<void> {
   const options = { durable: true, arguments: { 'x-queue-type': type } };
   if (pattern === 'retry') {
-    await channel.assertQueue(waitQueueOf(name), { ...options, ...deadLettersTo(name), messageTtl: RETRY_AFTER });
+    await channel.assertQueue(waitQueueOf(name), {
+      ...options,
+      ...deadLettersTo(name),
+      messageTtl: RETRY_AFTER,
+    });
     await channel.assertQueue(name, { ...options, ...deadLettersTo(waitQueueOf(name)) });
     return;
   }
@@ -42,7 +46,8 @@ export async function forAllQueues(spec: ClientSpec, change: typeof declare, att
     for (const vhost of new Set(spec.queues.map((queue) => queue.vhost))) {
       const { channel, end } = await open(spec, vhost);
       try {
-        for (const queue of spec.queues) if (queue.vhost === vhost) await within(change(channel, queue), TIMEOUT);
+        for (const queue of spec.queues)
+          if (queue.vhost === vhost) await within(change(channel, queue), TIMEOUT);
       } finally {
         end();
       }

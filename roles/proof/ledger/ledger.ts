@@ -96,8 +96,12 @@ function rowOf(runs: readonly RunRecord[]): LedgerRow {
   const queues = runs.flatMap(({ figures }) => figures.queues.filter(({ control }) => !control));
   const sum = (of: (queue: (typeof queues)[number]) => number) =>
     queues.reduce((total, queue) => total + of(queue), 0);
-  const longest = (...kinds: readonly string[]) => Math.max(0, ...queues.filter(({ kind }) => kinds.includes(kind)).map(delayOf));
-  const outages = queues.filter(({ kind }) => kind !== 'fanout').flatMap((queue) => queue.outages.map(length)).sort((a, b) => a - b);
+  const longest = (...kinds: readonly string[]) =>
+    Math.max(0, ...queues.filter(({ kind }) => kinds.includes(kind)).map(delayOf));
+  const outages = queues
+    .filter(({ kind }) => kind !== 'fanout')
+    .flatMap((queue) => queue.outages.map(length))
+    .sort((a, b) => a - b);
   const settledAfter = runs.map(afterFault);
   return {
     scenario: first.scenario,
@@ -152,7 +156,9 @@ function againstRun(record: RunRecord): readonly string[] {
     ...replicated.flatMap(({ kind, confirmed, lost, unexpected }) => [
       ...(confirmed === 0 ? [`${name}: no message was confirmed on the ${kind} queue`] : []),
       ...(lost > 0
-        ? [`${name}: ${lost} of ${confirmed} confirmed messages of the ${kind} queue were lost${kind === 'retry' ? RETRY_ADVICE : ''}`]
+        ? [
+            `${name}: ${lost} of ${confirmed} confirmed messages of the ${kind} queue were lost${kind === 'retry' ? RETRY_ADVICE : ''}`,
+          ]
         : []),
       ...(unexpected > 0 ? [`${name}: ${unexpected} messages from the ${kind} queue were never sent`] : []),
     ]),

@@ -55,7 +55,10 @@ export function haproxyLines(
   defaults: Readonly<Record<string, unknown>> = { haproxy_front_transparent: false },
 ): readonly Line[] {
   const [main = '', extra] = config.split('\n# From haproxy_extra_config.\n');
-  const textOf = (title: string) => sectionLines(main, title).join('\n').replaceAll(/ transparent$/gm, '');
+  const textOf = (title: string) =>
+    sectionLines(main, title)
+      .join('\n')
+      .replaceAll(/ transparent$/gm, '');
   const listen = textOf(LISTEN);
   const lines = sectionLines(main, LISTEN);
   const addresses = [...new Set(bindsIn(lines).map(({ address }) => address))];

@@ -11,7 +11,11 @@ export function runAtBoot(path: string, content: string, options: readonly strin
   return [
     // A constant with Erlang's atom `undefined`: the engine would call the step many times to look for an unset variable.
     { ...file({ path, content, mode: '0644' }), given: () => [] },
-    line({ ...lineOf(path), line: `RABBITMQ_${NAME}="\${RABBITMQ_${NAME}:-$${NAME}} ${added}"`, create: true }),
+    line({
+      ...lineOf(path),
+      line: `RABBITMQ_${NAME}="\${RABBITMQ_${NAME}:-$${NAME}} ${added}"`,
+      create: true,
+    }),
   ];
 }
 

@@ -16,7 +16,10 @@ const stop = brokerWriter<[]>('client_watchdog:stop');
 
 /** Distinguishes a running watchdog from the watchdog of another release. */
 function version(): string {
-  return createHash('sha256').update(definitionsOf([START])).digest('hex').slice(0, 12);
+  return createHash('sha256')
+    .update(definitionsOf([START]))
+    .digest('hex')
+    .slice(0, 12);
 }
 
 /** The watchdog in a running broker. A stopped broker starts it from its files. */
@@ -42,7 +45,11 @@ export function clientWatchdogTasks(
 ): readonly Task[] {
   if (!hasClientFailover(host))
     return files?.hasClientWatchdog
-      ? [bootLineRemoved(CLIENT_WATCHDOG), clientWatchdog({ runs: false }), file({ path: CLIENT_WATCHDOG, state: 'absent' })]
+      ? [
+          bootLineRemoved(CLIENT_WATCHDOG),
+          clientWatchdog({ runs: false }),
+          file({ path: CLIENT_WATCHDOG, state: 'absent' }),
+        ]
       : [];
   const content = `%% Managed by ts-play for rabbit_client_failover. rabbitmq-env.conf makes the broker run this after its boot.
 ${callOf(START, `<<"${version()}">>`)}
@@ -56,7 +63,10 @@ ${callOf(START, `<<"${version()}">>`)}
 }
 
 /** A warning if the broker would not start the watchdog; otherwise undefined. */
-export function clientWatchdogAdvice(host: RoleHost<Vars>, files: PartitionFiles | undefined): string | undefined {
+export function clientWatchdogAdvice(
+  host: RoleHost<Vars>,
+  files: PartitionFiles | undefined,
+): string | undefined {
   if (!hasClientFailover(host) || files?.env === undefined) return undefined;
   return `${host.name} reads ${files.env}, which ts-play does not edit: its client watchdog ends with each restart, so run this again after a restart`;
 }

@@ -61,11 +61,7 @@ export function rejoinTasks(
   if (!isFast && !wasFast && files?.env !== undefined) return [rejoinLoop({ runs: pauses === true })];
   if (!isFast && pauses !== true)
     return exists || wasFast
-      ? [
-          bootLineRemoved(REJOIN),
-          rejoinLoop({ runs: false }),
-          file({ path: REJOIN, state: 'absent' }),
-        ]
+      ? [bootLineRemoved(REJOIN), rejoinLoop({ runs: false }), file({ path: REJOIN, state: 'absent' })]
       : [];
   return [
     // Fast failover has made the folder for its other files.

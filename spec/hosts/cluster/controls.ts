@@ -59,7 +59,10 @@ export function describeControls(): void {
         await on(FIRST, 'sleep 9');
         await unblockPublishers();
       };
-      await assert.rejects(underApplication(stall, { parked: [], maxWait: 5 }), /waited .* more than 5 s\n.* delivered a message .* late/);
+      await assert.rejects(
+        underApplication(stall, { parked: [], maxWait: 5 }),
+        /waited .* more than 5 s\n.* delivered a message .* late/,
+      );
     });
 
     it('a virtual IP on both proxies, and on neither', async () => {

@@ -8,7 +8,8 @@ import { healthyCluster } from './cluster.mjs';
 const ALARMS = {
   'nodes that a broker gave up':
     "grep -ahE 'node .* down: |inconsistent_database' /var/log/rabbitmq/rabbit@*.log",
-  'brokers that closed their ports': "grep -ah 'ts-play: this broker has lost' /var/log/rabbitmq/rabbit@*.log",
+  'brokers that closed their ports':
+    "grep -ah 'ts-play: this broker has lost' /var/log/rabbitmq/rabbit@*.log",
   'brokers that HAProxy gave up': "journalctl -q -u haproxy | grep 'Server .* is DOWN'",
   'changes of the state of Keepalived': "journalctl -q -u keepalived | grep 'Entering .* STATE'",
 };

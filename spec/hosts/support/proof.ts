@@ -55,7 +55,13 @@ export function describeProof(...scenarios: readonly string[]): void {
     });
 
     it('reports no lost message, and a control that fails', async () => {
-      const args = [`scenarios=${scenarios.join()}`, 'repeats=1', 'seconds=10', 'max_delay=60', `ledger=${folder}/proof`];
+      const args = [
+        `scenarios=${scenarios.join()}`,
+        'repeats=1',
+        'seconds=10',
+        'max_delay=60',
+        `ledger=${folder}/proof`,
+      ];
       proof = await play(
         PROVE,
         args.flatMap((arg) => ['-e', arg]),

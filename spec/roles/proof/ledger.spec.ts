@@ -48,9 +48,15 @@ describe('the ledger', () => {
 
   it('reports a blocked fanout exchange separately, and allows it one more minute', () => {
     const blocked = (to: number) =>
-      record({ maxDelay: 20_000, figures: figures(queue(), queue({ kind: 'fanout', outages: [{ from: 0, to }] })) });
+      record({
+        maxDelay: 20_000,
+        figures: figures(queue(), queue({ kind: 'fanout', outages: [{ from: 0, to }] })),
+      });
     const ledger = ledgerOf(names, [control, blocked(80_000)]);
-    assert.deepEqual([ledger.against, ledger.rows[1]?.outage.max, ledger.rows[1]?.fanoutDelay], [[], 1000, 80_000]);
+    assert.deepEqual(
+      [ledger.against, ledger.rows[1]?.outage.max, ledger.rows[1]?.fanoutDelay],
+      [[], 1000, 80_000],
+    );
     assert.match(against(control, blocked(81_000)).join(), /fanout queue was 81.0 s late/);
   });
 

@@ -6,11 +6,17 @@ import { down, running } from '../domain/rabbitmq/nodes.ts';
 
 /** Evaluates Erlang in which `F` is the given function. */
 function evaluate(id: string, expression: string): string {
-  return erl('-eval', `${definitionsOf([id])}F = ${variableOf(id)}, io:format("~w", [begin ${expression} end]), halt().`);
+  return erl(
+    '-eval',
+    `${definitionsOf([id])}F = ${variableOf(id)}, io:format("~w", [begin ${expression} end]), halt().`,
+  );
 }
 
 function assertResults(id: string, cases: Readonly<Record<string, string>>): void {
-  assert.equal(evaluate(id, `[${Object.keys(cases).map((args) => `F(${args})`)}]`), `[${Object.values(cases)}]`);
+  assert.equal(
+    evaluate(id, `[${Object.keys(cases).map((args) => `F(${args})`)}]`),
+    `[${Object.values(cases)}]`,
+  );
 }
 
 const LISTEN = '{ok, L} = gen_tcp:listen(0, [{ip, loopback}, {active, false}]), {ok, Number} = inet:port(L)';

@@ -36,7 +36,15 @@ function start(vhost: string, book: Book) {
     control: false,
     consumed: true,
   } as const;
-  const own = { ...spec, run: 'run', queues: [queue], publishers: 1, rate: 20, heartbeat: 2, atMost: AT_MOST };
+  const own = {
+    ...spec,
+    run: 'run',
+    queues: [queue],
+    publishers: 1,
+    rate: 20,
+    heartbeat: 2,
+    atMost: AT_MOST,
+  };
   const clients = [new Publisher(own, queue, 'proof', record), new Consumer(own, queue, 'worker', record)];
   const pika = spawn('/usr/bin/python3', [spec.pika], { stdio: ['pipe', 'pipe', 'inherit'] });
   pika.stdin.write(`${JSON.stringify({ ...spec, vhost })}\n`);

@@ -4,7 +4,11 @@ import { until } from '../../../support/polling.ts';
 import type { ClientSettings } from './model.ts';
 
 /** Starts the clients of prove.ts at a low rate, and waits for their first confirms. */
-export async function startApplication({ urls: [url = ''], password, startWithin }: ClientSettings): Promise<Load> {
+export async function startApplication({
+  urls: [url = ''],
+  password,
+  startWithin,
+}: ClientSettings): Promise<Load> {
   const { hostname, port, username } = new URL(url);
   const load = await startLoad({
     hostname,
@@ -18,6 +22,11 @@ export async function startApplication({ urls: [url = ''], password, startWithin
     rate: 1,
     atMost: 3600,
   });
-  await until(() => load.hasConfirms(1), Boolean, startWithin, () => 'the application gets no first confirms');
+  await until(
+    () => load.hasConfirms(1),
+    Boolean,
+    startWithin,
+    () => 'the application gets no first confirms',
+  );
   return load;
 }

@@ -45,7 +45,8 @@ export async function underLoad(
 }
 
 /** Like {@link underLoad}, with the application of prove.ts as well. */
-export const underApplication: typeof underLoad = (work, options) => underLoad(work, { hasApplication: true, ...options });
+export const underApplication: typeof underLoad = (work, options) =>
+  underLoad(work, { hasApplication: true, ...options });
 
 /** Requires that a new client can publish and consume through the virtual IP. */
 export async function assertServesClient(options: Partial<ClientSettings> = {}): Promise<void> {
@@ -67,7 +68,8 @@ function judge({ reports, application }: Results, maxWait: number): QueueReport 
     const late = `${(delay / 1000).toFixed(1)} s`;
     console.log(`      application, ${kind}: ${confirmed} confirmed, longest delay ${late}`);
     if (lost > 0) problems.push(`the application's ${kind} queue lost ${lost} of ${confirmed} messages`);
-    if (delay > maxWait * 1000) problems.push(`the application's ${kind} queue delivered a message ${late} late`);
+    if (delay > maxWait * 1000)
+      problems.push(`the application's ${kind} queue delivered a message ${late} late`);
   }
   assert.ok(problems.length === 0, problems.join('\n'));
   return reports[0] ?? assert.fail('no client has run');

@@ -16,7 +16,8 @@ const send = (answer: Answer) => process.send?.(answer);
 process.on('disconnect', () => process.exit());
 process.on('message', (request: Request) => {
   Promise.all([performInApplication(request), perform(request)]).then(
-    ([figures]) => send({ reports: clients.map((client) => client.report()), application: figures?.queues ?? [] }),
+    ([figures]) =>
+      send({ reports: clients.map((client) => client.report()), application: figures?.queues ?? [] }),
     (error: unknown) => send({ error: String(error) }),
   );
 });
@@ -24,7 +25,8 @@ process.on('message', (request: Request) => {
 async function performInApplication(request: Request): Promise<Figures | undefined> {
   if (request === 'finish') return application?.finish();
   if (request === 'abort') return application?.finish(0);
-  if (request !== 'confirms' && request.start.hasApplication) application = await startApplication(request.start);
+  if (request !== 'confirms' && request.start.hasApplication)
+    application = await startApplication(request.start);
   return undefined;
 }
 

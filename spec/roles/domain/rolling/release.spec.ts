@@ -13,7 +13,10 @@ inEveryShell('a planned release of virtual IPs', (box) => {
     const { script } = task.assess({ code: 0, stdout: '', stderr: '' }, []).apply();
     const { code, stderr } = await box().run(script, { setE: true });
     assert.equal(code, 0, stderr);
-    return box().calls().map((call) => call.join(' ')).filter((call) => !/^(ss -H|socat)/.test(call));
+    return box()
+      .calls()
+      .map((call) => call.join(' '))
+      .filter((call) => !/^(ss -H|socat)/.test(call));
   }
 
   it('resets their connections before and after Keepalived stops', async () => {
@@ -31,12 +34,25 @@ inEveryShell('a planned release of virtual IPs', (box) => {
     box().rebase('/run/haproxy/');
     box().standIn('ss', 'echo "0 0  192.0.2.200:5673  192.0.2.1:4000 "');
     box().standIn('haproxy');
-    const sessions = 'echo "0xa: proto=tcpv4 src=192.0.2.1:4000 fe=x"; echo "0xb: proto=tcpv4 src=192.0.2.1:40001 fe=x"';
-    box().standIn('socat', `read -r words; haproxy "$words"; case $words in *sess) ${sessions} ;; *stat*) echo rabbitmq_cluster,FRONTEND, ;; esac`);
+    const sessions =
+      'echo "0xa: proto=tcpv4 src=192.0.2.1:4000 fe=x"; echo "0xb: proto=tcpv4 src=192.0.2.1:40001 fe=x"';
+    box().standIn(
+      'socat',
+      `read -r words; haproxy "$words"; case $words in *sess) ${sessions} ;; *stat*) echo rabbitmq_cluster,FRONTEND, ;; esac`,
+    );
     mkdirSync(box().path('run/haproxy'), { recursive: true });
     const socket = createServer().listen(box().path('run/haproxy/admin.sock'));
     await once(socket, 'listening');
     const calls = await release(['192.0.2.200']).finally(() => socket.close());
-    assert.deepEqual(calls.filter((call) => !/^(ss|haproxy show) /.test(call)), ['haproxy disable frontend rabbitmq_cluster', 'haproxy shutdown session 0xa', 'systemctl stop keepalived', 'haproxy shutdown session 0xa', 'haproxy enable frontend rabbitmq_cluster']);
+    assert.deepEqual(
+      calls.filter((call) => !/^(ss|haproxy show) /.test(call)),
+      [
+        'haproxy disable frontend rabbitmq_cluster',
+        'haproxy shutdown session 0xa',
+        'systemctl stop keepalived',
+        'haproxy shutdown session 0xa',
+        'haproxy enable frontend rabbitmq_cluster',
+      ],
+    );
   });
 });
