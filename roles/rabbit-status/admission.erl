@@ -1,6 +1,6 @@
 %% Why a running broker would refuse a client or a message: `Admission` of admission.ts.
 -module(admission).
--export([read/0, is_full/3]).
+-export([read/0]).
 
 read() ->
     #{suspended => ask(fun() ->

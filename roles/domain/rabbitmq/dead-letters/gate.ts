@@ -3,7 +3,7 @@ import { few } from '../../few.ts';
 import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { askHealth, type QueueHealth, queueTitle } from '../facts/health.ts';
-import { AT_LEAST_ONCE, lostDeadLetters, PROTECT } from './losses.ts';
+import { AT_LEAST_ONCE, lostDeadLetters } from './losses.ts';
 import { askDeadLetters, askFilledSources } from './topology.ts';
 
 const ALLOW = 'rabbit_allow_lost_dead_letters';
@@ -56,7 +56,7 @@ export const keepsDeadLetters: Gate = {
  * a property of the message, so every source with messages is at risk.
  */
 export const keepsRetries: Gate = {
-  name: 'retry queues are protected or empty',
+  name: 'protection of retry queues',
   allow: PARTIAL_CLUSTER,
   at: ['before'],
   async check({ query, next, raise }) {
@@ -64,7 +64,7 @@ export const keepsRetries: Gate = {
     const filled = [...(await query(asked, askFilledSources)).values()].flatMap((queues) => queues ?? []);
     if (filled.length > 0)
       raise?.(
-        `messages that expire while the cluster stops or starts can be lost from ${few(filled.map(queueTitle).sort())}. To protect them, ${PROTECT}`,
+        `messages that expire while the cluster stops or starts can be lost from ${few(filled.map(queueTitle).sort())} (${AT_LEAST_ONCE} protects quorum queues in the virtual hosts of the inventory)`,
         'unprotected-retry-queue',
       );
     return [];

@@ -7,7 +7,7 @@ import type { DeadLetters, Source } from './topology.ts';
 export const AT_LEAST_ONCE = 'ha_policy_dead_letter_strategy: at-least-once';
 
 /** How to protect the dead letters of a queue. */
-export const PROTECT = `use quorum queues in a virtual host of the inventory, set ${AT_LEAST_ONCE} and run site.ts. A policy that has a length limit or is not in the variables needs the keys dead-letter-strategy: at-least-once and overflow: reject-publish`;
+const PROTECT = `use quorum queues in a virtual host of the inventory, set ${AT_LEAST_ONCE} and run site.ts. A policy that has a length limit or is not in the variables needs the keys dead-letter-strategy: at-least-once and overflow: reject-publish`;
 
 /**
  * The dead letters that a restart of one of these nodes would drop, one sentence for each queue that would miss them. Queues with

@@ -161,7 +161,7 @@ describe('the refusal to lose dead letters', () => {
       });
       return said.join();
     };
-    assert.match(await raised('ac'), /^unprotected-retry-queue: .* from wait-a, wait-c\. .*at-least-once/);
+    assert.match(await raised('ac'), /^unprotected-retry-queue: .* from wait-a, wait-c .*at-least-once/);
     assert.equal(await raised(''), '');
     assert.equal(await raised('ac', { rabbit_allow_lost_dead_letters: true }), '');
   });
