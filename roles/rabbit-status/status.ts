@@ -18,7 +18,7 @@ import { alarmsOf } from './alarms.ts';
 import { disconnected, divergent, memberProblems, stateProblem, unknownMembers } from './brokers.ts';
 import { type Cause, causesOf, type Problem } from './causes.ts';
 import { clientFindings } from './clients.ts';
-import { expiryNotes, waitingNotes } from './details.ts';
+import { expiryNotes, failoverNotes, waitingNotes } from './details.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
 import { fullFrontends } from './limits.ts';
 import { type Loss, lossesOf, lossProblems } from './losses.ts';
@@ -179,6 +179,7 @@ export function statusOf(seen: Seen): Status {
       ...overlaps(seen.policies, queues, view?.version ?? NEWEST_KNOWN),
       ...(disabledFlags.length > 0 ? [`feature flags not enabled: ${few(disabledFlags)}`] : []),
       ...partitionRisks(seen, queues),
+      ...failoverNotes(seen.details, nodeCount),
       ...waitingNotes(seen.details),
       ...deadLetterNotes(seen.deadLetters),
       ...checklistNotes(seen.checklists, nodeCount),

@@ -4,7 +4,8 @@
 
 read() ->
     case cluster:state() of
-        running -> #{drained => drained(), expiring => expiring(), stranded => stranded(), waiting => waiting()};
+        running -> #{drained => drained(), expiring => expiring(), stranded => stranded(), waiting => waiting(),
+                     hasWatchdog => is_pid(whereis(ts_play_clients))};
         _ -> null
     end.
 

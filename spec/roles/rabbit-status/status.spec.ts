@@ -607,6 +607,14 @@ describe('the status of three brokers', () => {
     assert.match(durable, /of rabbit@c: audit; start that broker.*rabbit_binding:remove/);
   });
 
+  it('notes a missing client watchdog, and dead letters that accumulate', () => {
+    const notes = (more: object) =>
+      statusOf(seen({ details: { drained: [], expiring: [], ...more } })).remarks.join();
+    assert.match(notes({ hasWatchdog: false }), /set rabbit_client_failover: true/);
+    assert.match(notes({ waiting: [subscriber] }), /^dead letters are accumulating in sub:/);
+    assert.equal(notes({ hasWatchdog: true, waiting: [] }), '');
+  });
+
   it('notes expiring quorum queues that have no consumer', () => {
     const expiring = [0, 1, null].map((consumers) => ({ vhost: '/', name: `with-${consumers}`, consumers }));
     const status = three(() => ({}), { details: { drained: [], expiring } });
