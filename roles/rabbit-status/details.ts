@@ -51,8 +51,8 @@ export function waitingNotes(details: Details | undefined): readonly string[] {
 }
 
 /** What a cluster without `rabbit_client_failover` risks. */
-export function failoverNotes(details: Details | undefined, nodes: number): readonly string[] {
-  if (details?.hasWatchdog !== false || nodes < 2) return [];
+export function failoverNotes(details: Details | undefined): readonly string[] {
+  if (details?.hasWatchdog !== false) return [];
   return [
     "a dead proxy's connections can hold messages for minutes; with Khepri, a broker that is cut off also keeps its clients, and a dead broker's exclusive queues can block publishers: set rabbit_client_failover: true and run site.ts, which restarts no broker",
   ];

@@ -22,6 +22,7 @@ import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { chooseFounder, founderView, ordered } from '../domain/rabbitmq/rules/founding-node.ts';
 import { peersOf } from '../domain/rabbitmq/rules/peers.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
+import { hasFastFailover } from '../domain/settings/failover.ts';
 import { verdict } from '../domain/verdict.ts';
 import { askAdmission } from './admission.ts';
 import { askUnready } from './boot.ts';
@@ -157,6 +158,7 @@ export const rabbitStatus = defineRole({
         paths,
         clients: logins,
         migration,
+        isFast: playHosts.some(hasFastFailover),
         accepted: own?.rabbit_status_accept ?? [],
         wantsLimits: own?.rabbit_status_queue_limits ?? false,
       };

@@ -68,6 +68,8 @@ export interface Seen {
   readonly clients?: Clients;
   readonly deadLetters?: DeadLetters | undefined;
   readonly details?: Details | undefined;
+  /** Whether the inventory has `rabbit_failover: fast`. */
+  readonly isFast?: boolean;
   readonly migration?: Underway;
   /** Risks that are no problem. */
   readonly accepted: readonly Risk[];

@@ -179,7 +179,7 @@ export function statusOf(seen: Seen): Status {
       ...overlaps(seen.policies, queues, view?.version ?? NEWEST_KNOWN),
       ...(disabledFlags.length > 0 ? [`feature flags not enabled: ${few(disabledFlags)}`] : []),
       ...partitionRisks(seen, queues),
-      ...failoverNotes(seen.details, nodeCount),
+      ...(nodeCount > 1 && (seen.isFast || view?.store === 'khepri') ? failoverNotes(seen.details) : []),
       ...waitingNotes(seen.details),
       ...deadLetterNotes(seen.deadLetters),
       ...checklistNotes(seen.checklists, nodeCount),

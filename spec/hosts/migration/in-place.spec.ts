@@ -82,7 +82,8 @@ describe('migrate-queues.ts on real brokers', function () {
         FIRST,
         `rabbitmqctl set_policy -p '${vhost}' --priority 9 jobs '^jobs$' '${JSON.stringify(CONFIRMED)}'`,
       );
-    const workload = { ...WORKLOAD, vhosts, withoutTtl: true };
+    // RabbitMQ resends a dead letter within six minutes if its target had no leader.
+    const workload = { ...WORKLOAD, vhosts, withoutTtl: true, maxDelay: 360_000 };
     const ledger = await underWorkload(workload, async () => void (await succeeds('upgrade-rolling')));
     console.log(`      ${summary(ledger)}`);
     assertNothingLost(ledger, workload);

@@ -608,9 +608,10 @@ describe('the status of three brokers', () => {
   });
 
   it('notes a missing client watchdog, and dead letters that accumulate', () => {
-    const notes = (more: object) =>
-      statusOf(seen({ details: { drained: [], expiring: [], ...more } })).remarks.join();
+    const notes = (more: object, isFast = true) =>
+      statusOf(seen({ isFast, details: { drained: [], expiring: [], ...more } })).remarks.join();
     assert.match(notes({ hasWatchdog: false }), /set rabbit_client_failover: true/);
+    assert.equal(notes({ hasWatchdog: false }, false), '');
     assert.match(notes({ waiting: [subscriber] }), /^dead letters are accumulating in sub:/);
     assert.equal(notes({ hasWatchdog: true, waiting: [] }), '');
   });

@@ -108,7 +108,7 @@ export function drain(spec: WorkloadSpec, vhost: string, book: Book): Promise<vo
     const isComplete = async () =>
       [...book.confirmed].every((text) => book.deliveries.has(text)) && (await areEmpty(channel, queues));
     // A move restarts the TTLs.
-    while (Date.now() - last < DOOMED * TTL_STEP + 10_000 && !(await isComplete()))
+    while (Date.now() - last < DOOMED * TTL_STEP + (spec.maxDelay ?? 10_000) && !(await isComplete()))
       await new Promise((resolve) => setTimeout(resolve, 500));
   });
 }

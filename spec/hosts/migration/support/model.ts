@@ -8,6 +8,8 @@ export interface Scale {
   readonly backlog: number;
   /** No messages expire: a broker that dies can lose dead letters. */
   readonly withoutTtl?: boolean;
+  /** How many milliseconds a missing message may be late. Default: 10 seconds. */
+  readonly maxDelay?: number;
 }
 
 export const SMALL: Scale = { vhosts: ['/', 'bücher & co'], queues: 6, backlog: 1200 };
