@@ -75,7 +75,8 @@ describe('a task that has to guess', () => {
   it('deletes the files of an archive without series only below level 2, and names them', async () => {
     await world().change(release(1, 'a b old'));
     const next = release(2, 'a b');
-    assert.match(JSON.stringify((await world().change(next, { check: true })).events), /among a, b, old/);
+    const { events } = await world().change(next, { check: true });
+    assert.match(JSON.stringify(events), /"only if obsolete:","from":"old"/);
     for (const options of [{}, { undo: false }])
       assert.match(
         (await world().play(next, { ...options, strict: 2 })).said,

@@ -86,8 +86,9 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   for (const text of report?.warnings ?? []) step.warn(text, report?.rules?.get(text) ?? 'task');
   await finish?.(entry, step);
   checkUntil(task, reply);
+  const made = changes.filter((each) => !report || each.what !== report.replaces);
   if (hasChanged !== false && hasChanged(reply))
-    return { status: 'changed', changes: [...changes, ...(report?.changes ?? [])] };
+    return { status: 'changed', changes: [...made, ...(report?.changes ?? [])] };
   const script = step.markers.withdraw(task);
   if (script)
     await step.answers.send(entry, { title: task.title, apply: { script }, onLine() {} }, entry.index + 1);

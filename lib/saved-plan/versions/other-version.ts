@@ -207,8 +207,6 @@ function asNamedToday(was: Change, is: Change | undefined): Change {
     was.from === undefined ||
     // Before 0.2.2, a merging archive did not name its previous version.
     (was.what === 'archive' && was.from === 'absent') ||
-    // In 0.2.2, it did not name the members of that version.
-    was.what === 'previous archive' ||
     /^(?:present|number \d+)$/.test(was.from) ||
     isMaskOf(was.from, is?.from ?? '') ||
     isMaskOf(is?.from ?? '', was.from);

@@ -23,6 +23,7 @@ import { isParent } from '../support/pending.ts';
 import { lineageOf } from './archive/lineage.ts';
 import { managedIn, recordMembers, unintended } from './archive/members.ts';
 import { mergeArchive } from './archive/merge.ts';
+import { CANDIDATE } from './archive/obsolete.ts';
 import { type ArchiveState, archiveFact } from './archive/state.ts';
 import { type ArchiveWant, isMerged, stampOf } from './archive/want.ts';
 import { archivePrograms } from './archive-programs.ts';
@@ -174,19 +175,15 @@ function mergeChanges(
   { lineage, previousMembers, needsSeries }: ArchiveState,
 ): readonly Change[] {
   const previous = lineage?.predecessors.find(({ overlap }) => overlap === 'none' || overlap === 'one');
-  const guess = needsSeries
-    ? 'if there are any, the task fails and asks for series'
-    : 'if the new archive is its next release';
-  const condition = previous?.overlap === 'none' ? '' : ` (${guess})`;
-  const names = previousMembers?.length ? ` among ${someOf(previousMembers, MOST_NAMED)}` : '';
+  const condition = previous?.overlap === 'none' ? '' : ' (if the new archive is its next release)';
   const obsolete = {
     what: 'previous archive',
-    from: `unmodified obsolete members${names}${condition}`,
+    from: `unmodified obsolete members${needsSeries ? ' (an error without series)' : condition}`,
     to: 'removed',
   };
   return [
     { what: 'archive', from: previous?.stamp.slice(0, 12) ?? 'absent', to: wanted.slice(0, 12) },
-    ...(previousMembers ? [obsolete] : []),
+    ...(previousMembers ? [obsolete, ...losses(CANDIDATE, previousMembers)] : []),
   ];
 }
 

@@ -102,6 +102,7 @@ describe('the members of an archive', () => {
     assert.doesNotMatch(said, /keeps files/);
     const { events } = await world().change([pack('v3', 'app-v3/run', { series: 'app' })]);
     assert.match(JSON.stringify(events), /"what":"obsolete member","from":"app-v1","to":"removed"/);
+    assert.doesNotMatch(JSON.stringify(events.filter(({ type }) => type === 'task')), /only if obsolete/);
     assert.equal(tree(), 'app-v3 app-v3/run bin other other/run');
   });
 

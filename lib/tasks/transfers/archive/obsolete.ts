@@ -11,6 +11,9 @@ import { STAMP } from '../replace-tree.ts';
 import type { Predecessor } from './lineage.ts';
 import { type ArchiveWant, SHARED_DIRECTORY } from './want.ts';
 
+/** Names the predicted change for each member of the previous archive. Only the extraction tells which members are obsolete. */
+export const CANDIDATE = 'only if obsolete:';
+
 /** Directories, and files that unrelated archives have in common. */
 export const COMMON_NAMES = '/((readme|licen[cs]e|copying|notice|change(log|s)|authors)[^/]*)?$';
 
@@ -168,6 +171,7 @@ export function reportObsolete(stdout: string, { to, series }: ArchiveWant): App
     'guessed-series',
   );
   return {
+    replaces: CANDIDATE,
     changes: losses('obsolete member', rows('removed '), total('removed')),
     ...withRules((rule) => [
       ...(total('left') > 0 ? [warning] : []),
