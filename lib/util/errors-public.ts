@@ -6,13 +6,17 @@ interface ExtensibleError extends OwnError {
   readonly code?: any;
 }
 
-type Constructor = new (trouble: Trouble) => ExtensibleError;
+interface Constructor extends Omit<typeof OwnError, 'prototype'> {
+  new (trouble: Trouble): ExtensibleError;
+  /** `instanceof` keeps the type of `code`. Only a subclass has a typed `prototype`. */
+  [Symbol.hasInstance]<T>(this: { prototype: T }, value: unknown): value is unknown extends T ? OwnError : T;
+}
 
 /**
  * The library's error class, with the fields `what`, `where`, `why` and `next`. An error of another copy of the library
  * is an instance, too.
  */
-export const PlayError: Pick<typeof OwnError, keyof typeof OwnError> & Constructor = OwnError;
+export const PlayError: Constructor = OwnError as Constructor;
 
 /** An error of the library. */
 export type PlayError = OwnError;
