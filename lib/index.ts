@@ -195,7 +195,7 @@ export {
   type Place,
   type Trouble,
 } from './util/errors.ts';
-export { PlayError } from './util/errors-public.ts';
+export { type ExtensibleError, PlayError } from './util/errors-public.ts';
 export { validateAll } from './util/mistakes.ts';
 export { DeferredSecret, type SecretSource } from './util/secrets/deferred-secret.ts';
 export { secretEnv, secretJoin, secretJson, secretYaml } from './util/secrets/formats.ts';

@@ -1,7 +1,8 @@
 // The exported form of the error class. A subclass from before 0.2.2 may have a `code` of any type.
 import { PlayError as OwnError, type Trouble } from './errors.ts';
 
-interface ExtensibleError extends OwnError {
+/** The type of `new PlayError()`. It is exported so that the declaration files of a package can name it. */
+export interface ExtensibleError extends OwnError {
   // biome-ignore lint/suspicious/noExplicitAny: no other type can be both overridden freely and read as an ErrorCode
   readonly code?: any;
 }

@@ -75,7 +75,7 @@ describe('a vault with words and credentials', () => {
   });
 
   it('has maps whose missing keys are reported to code, but not to a template with a default', async () => {
-    write('group_vars/staging.yml', await encryptVault('db: { password: k7-example }', vault));
+    write('group_vars/staging.yml', await encryptVault('db: { password: k7-example, key: x }', vault));
     write('defaults.yml', 'db: { password: none, tls: true }');
     const common = { name: 'r', defaults: world().at('defaults.yml') };
     const reading = defineRole({ ...common, tasks: ({ vars }) => (Object(vars).db.tls ? render('') : []) });
@@ -87,6 +87,14 @@ describe('a vault with words and credentials', () => {
       await deploy({ roles: [role()] }, { strict: 2 });
       assert.equal(world().sh('cat f; rm f'), '5');
     }
+  });
+
+  it('is not written by a later edit of a group at strict level 2', async () => {
+    world().sh('echo old >f; chmod 644 f');
+    const edit = (text: string) => line({ path: path(), line: text });
+    const play: Partial<Play> = { tasks: ({ vars }) => [edit('a'), edit(`p=${vars['db_password']}`)] };
+    assert.match((await deploy(play, { strict: 2 })).said, /guessed-mode is an error/);
+    assert.doesNotMatch(world().sh('cat f'), /p=/);
   });
 
   const restricted = (to: string, name: string) =>
@@ -421,5 +429,8 @@ describe('secretEnv for Docker', () => {
 
 describe('secretEnv for Compose', () => {
   it('escapes what Compose would interpret', () =>
-    assert.equal(secretEnv({ A: secret('$a`"\n\\') }, { format: 'compose' }).reveal(), 'A="$$a`\\"\\n\\\\"\n'));
+    assert.equal(
+      secretEnv({ A: secret('$a`"\n\\') }, { format: 'compose' }).reveal(),
+      'A="$$a`\\"\\n\\\\"\n',
+    ));
 });
