@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { encryptVault } from '../../../lib/index.ts';
@@ -138,16 +138,19 @@ describe('Docker Compose on a new host', function () {
 ! command -v docker || docker compose -p shop down
 mkdir -p /etc/docker /root/.docker/cli-plugins; rm -f /root/.docker/cli-plugins/*
 echo ${quote(settings)} >/etc/docker/daemon.json
-if command -v docker; then systemctl restart docker; fi
-DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends docker.io docker-cli docker-compose`,
+! command -v docker || systemctl stop docker containerd
+# The host's root is an overlay, on which containerd cannot mount another overlay.
+mountpoint -q /var/lib/containerd || mount --mkdir -t tmpfs tmpfs /var/lib/containerd
+DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends docker.io docker-cli docker-compose
+systemctl start containerd docker`,
     );
     if (!isNewest) return;
     const prefix = join(cwd, `newest-${isContainerd}`);
     await fetchPackage(prefix, '--no-deps', 'docker-compose');
-    const [ssh, program] = [
-      `/var/lib/ts-play/labs/${LAB}/ssh_config`,
-      realpathSync(`${prefix}/bin/docker-compose`),
-    ];
+    // This Compose rejects Debian's buildx, and uses the classic builder without it.
+    await on(HOST, 'dpkg --remove docker-buildx');
+    const program = `${prefix}/bin/docker-compose`;
+    const ssh = `/var/lib/ts-play/labs/${LAB}/ssh_config`;
     await lab('enter', '--', 'scp', '-q', '-F', ssh, program, `${HOST}:/root/.docker/cli-plugins/`);
   }
 

@@ -13,7 +13,7 @@ interface Shape {
 
 const SHAPES: Readonly<Record<string, Shape>> = {
   'a build with an image name': {
-    app: { image: 'localhost:5000/own', build: { dockerfile_inline: `FROM ${image}\nENV A=1` } },
+    app: { image: 'localhost:5000/own', build: '.' },
   },
   'settings that Compose cannot read from its own output': {
     app: {
@@ -57,6 +57,7 @@ export function shapeTests(): void {
       const tasks = (color: string) => [
         directory({ path }),
         put('.env', name === 'compose.yaml' ? '' : `COMPOSE_FILE=${name}`),
+        put('Dockerfile', `FROM ${image}\nENV A=1`),
         put('app.env', `COLOR=${color}`),
         put(name, { services: { app: { image, env_file: 'app.env', ...app }, ...others }, ...top }),
         compose({ path, logins, build: 'missing' }),
