@@ -2,17 +2,17 @@ import type { Reply } from '../../model/fact.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import { sh } from '../../util/sh.ts';
 
-/** The exit code of a script whose last line on stdout is `IMPACT ERROR`. */
+/** The exit code of a script whose last line on stdout is the error, followed by its impact. */
 export const EXPLAINED = 70;
 
 /** Defines `give_up IMPACT ERROR`. */
-export const defineGiveUp = sh`give_up() { printf '%s: %s\n' "impact $1" "$2"; exit ${EXPLAINED}; }`;
+export const defineGiveUp = sh`give_up() { printf '%s (impact: %s)\n' "$2" "$1"; exit ${EXPLAINED}; }`;
 
 /** @throws PlayError `failed` if the script has explained its failure */
 export function failure({ code, stdout, stderr }: Reply): string | undefined {
   if (code === 0) return undefined;
   const printed = stdout.split('\n');
-  const [, impact, what] = /^impact (\w+): (.*)/.exec(printed.pop() ?? '') ?? [];
+  const [, what, impact] = /^(.*) \(impact: (\w+)\)$/.exec(printed.pop() ?? '') ?? [];
   if (code !== EXPLAINED || what === undefined) return `docker compose failed with exit code ${code}`;
   const why = (stderr.trim() ? stderr.trim().split('\n') : printed).slice(-15).join('\n');
   throw new PlayError({ kind: 'failed', what, why, impact: impact === 'none' ? impact : 'outage' });

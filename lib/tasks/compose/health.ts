@@ -30,7 +30,7 @@ examine() {
   waiting= young= rank=0 clock=$(date +%s)
   now=$(containers)
   while ${readRow}; do
-    has "$services" "$service" || continue
+    [ -n "$name" ] && has "$services" "$service" || continue
     case "$status $1" in exited*" exited $health $code $started "*) continue ;; esac
     kind=service; ! has "$jobs" "$service" || kind=job
     case "$kind $status $health $code" in

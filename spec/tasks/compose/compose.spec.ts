@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { type ComposeWant, compose, git, type Pending } from '../../../lib/index.ts';
 
 const path = '/srv/shop';
@@ -100,6 +101,22 @@ describe('compose', () => {
     assert.equal(changes({ web: {} }, [row('web', { from }), row('db', { from })], want).length, 1);
     const ignoring = 'variables {"services":{"x":{"environment":{"COMPOSE_IGNORE_ORPHANS":"true"}}}}';
     assert.deepEqual(changes({}, [row('db'), ignoring]), []);
+  });
+
+  it('accepts the label that up gives to a service in the network of another service', () => {
+    const json = String.raw`{"image":"app:1","user":"\u0026$","network_mode":"container:vpn-id"}`;
+    const inspected = (service: string) => {
+      const Labels = {
+        'com.docker.compose.service': service,
+        'com.docker.compose.config-hash': createHash('sha256').update(json).digest('hex'),
+      };
+      const names = { Id: `${service}-id`, Name: `/shop-${service}-1` };
+      return `inspected ${JSON.stringify({ ...names, Config: { Labels }, NetworkSettings: {} })}`;
+    };
+    const rows = [row('vpn'), row('web', { hash: 'label' }), inspected('vpn'), inspected('web')];
+    const count = (user: string) =>
+      changes({ vpn: {}, web: { user, network_mode: 'service:vpn' } }, rows).length;
+    assert.deepEqual([count('&$$'), count('other')], [0, 1]);
   });
 
   it('watches a service that has just crashed, and warns about repeated crashes', () => {

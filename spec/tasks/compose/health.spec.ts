@@ -23,7 +23,7 @@ describe('the wait for Compose services', () => {
     assert.deepEqual(wait('exited none 0 0 0', 'app'), [0, 'ok after 0 s']);
     assert.deepEqual(wait('exited none 3 0 0', 'app'), [
       EXPLAINED,
-      'impact outage: service app has exited with code 3',
+      'service app has exited with code 3 (impact: outage)',
     ]);
   });
 
@@ -36,7 +36,7 @@ describe('the wait for Compose services', () => {
   it('fails for a crash loop that is running at every probe', () => {
     assert.deepEqual(wait('running none 0 $((time / 12 * 12)) 2'), [
       EXPLAINED,
-      'impact outage: service app keeps restarting after 20 s',
+      'service app keeps restarting after 20 s (impact: outage)',
     ]);
   });
 });

@@ -114,6 +114,13 @@ describe('the scripts of compose', function () {
     assert.deepEqual([exitCode, read('container')], [0, '1'], said);
   });
 
+  it('let undo remove a first deployment that has failed', async () => {
+    const { events } = await deploy('bad', { within: 1 });
+    assert.equal(events.findLast((event) => event.type === 'task')?.error?.impact, 'outage');
+    const { exitCode, said } = await world().undo({}, { connect });
+    assert.deepEqual([exitCode, existsSync(`${world().top}/container`)], [0, false], said);
+  });
+
   it('preview a Compose file that tree would change', async () => {
     await deploy('1');
     const source = `${world().top}/source`;

@@ -92,7 +92,8 @@ export function restoreDeployment(
 ): Script {
   return lines(
     defineHealth(sh`echo "service $service $1: see docker logs $name"`),
-    sh`jobs= services=${all.join(' ')} within=${within}
+    sh`give_up() { exit 1; }
+jobs= services=${all.join(' ')} within=${within}
 if [ -f "$home/request" ]; then read -r previous within <"$home/request"; restored=$previous; else
   previous=$(last_healthy) restored=$(current_deployment)
   [ -s "$home/$previous/containers" ] || { services=${running.join(' ')}; await; exit; }

@@ -21,7 +21,7 @@ export function undo(want: ComposeWant, project: Project): Undo {
 read -r previous
 [ -f "$home/$previous/containers" ] || ${abort(`the previous containers of ${name} were not saved, or have expired`)}
 if [ -s "$home/$previous/containers" ]; then note request "$previous "${within}
-else ${down()}; seal "$previous"; forget request; fi`,
+else ${down()}; seal "$previous"; forget request; forget fallback; fi`,
   };
   const all = services.flatMap((each) => (each.isJob ? [] : each.name));
   const running = all.filter((each) =>
