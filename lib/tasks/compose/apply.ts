@@ -120,7 +120,8 @@ function createContainers({ details: { traits } }: Project): Script {
     const diverged = closure([name]).filter((other) => !traits[other]?.hasFullLabel);
     return sh`! has "$replaced" ${name} || if are_replaced ${diverged}; then create ${name}; else create --no-deps ${name}; fi`;
   });
-  const together = sh`create --no-deps $replaced`;
+  const together = sh`# shellcheck disable=SC2086
+create --no-deps $replaced`;
   return sh`create() {
   ! show dc up --no-start --no-build --pull never --force-recreate "$@" || return 0
   seal "$deployment"; impact=outage; [ "$(containers)" != "$before" ] || impact=none
@@ -130,7 +131,9 @@ are_replaced() { for each; do has "$replaced" "$each" || return; done; }
 # shellcheck disable=SC2086
 [ -z "$stopped" ] || docker stop $stopped >/dev/null
 # shellcheck disable=SC2086
-if [ -z "$replaced" ]; then :; elif are_replaced $services; then ${together}; else
+if [ -z "$replaced" ]; then :; elif are_replaced $services; then
+${together}
+else
 ${names.some((name) => traits[name]?.isHashedWithDependencies) ? lines(...oneByOne) : together}
 fi`;
 }
