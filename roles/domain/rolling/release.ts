@@ -1,9 +1,9 @@
-import { type Script, sh, type Task } from '../../../lib/index.ts';
+import { lines, type Script, sh, type Task } from '../../../lib/index.ts';
 import { askFunction } from '../haproxy/socket.ts';
 import { runningBackends } from '../haproxy/tasks/held.ts';
 import { socketFilter } from '../keepalived/connections.ts';
 
-/** Makes a task that stops Keepalived also end the connections to these virtual IPs. */
+/** Makes a task that stops and disables Keepalived begin with {@link releaseVips}. */
 export function endingConnections(vips: readonly string[], task: Task): Task {
   if (vips.length === 0) return task;
   return {
@@ -14,7 +14,7 @@ export function endingConnections(vips: readonly string[], task: Task): Task {
         ...assessment,
         apply() {
           const change = assessment.apply();
-          return { ...change, script: around(change.script, socketFilter(vips)) };
+          return { ...change, script: lines(releaseVips(vips), change.script) };
         },
       };
     },
@@ -22,10 +22,14 @@ export function endingConnections(vips: readonly string[], task: Task): Task {
 }
 
 /**
+ * Stops Keepalived and ends the connections to these virtual IPs.
  * A reset reaches a client only while the host has the address, so HAProxy refuses reconnects until the address is gone.
  * The second reset is for an unmanaged HAProxy. `ss -K` also covers workers from before a reload, but some kernels lack it.
  */
-function around(stop: Script, filter: readonly string[]): Script {
+export function releaseVips(vips: readonly string[]): Script {
+  const stop = sh`systemctl stop keepalived`;
+  if (vips.length === 0) return stop;
+  const filter = socketFilter(vips);
   return sh`${askFunction}
 clients() { ss -Htn state established ${filter} | sed -E 's/.* ([^ ]+) *$/ src=\1 /; s/[][]//g'; }
 end_connections() {

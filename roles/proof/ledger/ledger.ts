@@ -22,11 +22,11 @@ export interface LedgerRow {
   readonly unexpected: number;
   /** Each publisher's longest time without a confirm: median and maximum. It excludes the fanout exchange. */
   readonly outage: { readonly p50: number; readonly max: number };
-  /** The longest time from sending a message to its delivery. It excludes the retry loop and the fanout exchange. */
+  /** The longest wait for a confirm or a delivery. It excludes the retry loop and the fanout exchange. */
   readonly delay?: number;
   /** The longest delay in the retry loop. */
   readonly retryDelay?: number;
-  /** The longest wait for a confirm or a delivery through the fanout exchange. */
+  /** The longest delay through the fanout exchange. */
   readonly fanoutDelay?: number;
   /** The longest time in which no host's kernel had the virtual address. */
   readonly vipGap: number;
@@ -173,9 +173,9 @@ function againstRun(record: RunRecord): readonly string[] {
   ];
 }
 
-/** A rejected message still reaches the live queues of an exchange, so the wait for its confirm is a delay too. */
-function delayOf({ kind, delay = 0, outages }: QueueFigures): number {
-  return Math.max(delay, ...(kind === 'fanout' ? outages.map(length) : []));
+/** A publisher sends nothing while it is disconnected or blocked, so its wait for a confirm is a delay too. */
+function delayOf({ delay = 0, outages }: QueueFigures): number {
+  return Math.max(delay, ...outages.map(length));
 }
 
 function lateness(record: RunRecord, queue: QueueFigures): readonly string[] {

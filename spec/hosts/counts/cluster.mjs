@@ -6,19 +6,22 @@ import { interrupt } from '../../bench/execute.mjs';
 import { Lab, tsPlay } from '../../bench/lab.mjs';
 
 /**
- * Reads `--name LAB` and the count's own option, and checks that the cluster is healthy.
+ * Reads `--name LAB`, `--inventory FILE` and the count's own option, and checks that the cluster is healthy.
  * @param {string} option takes a number
  * @param {number} byDefault
  */
 export async function healthyCluster(option, byDefault) {
-  const { values } = parseArgs({ options: { name: { type: 'string' }, [option]: { type: 'string' } } });
+  const { values } = parseArgs({
+    options: { name: { type: 'string' }, inventory: { type: 'string' }, [option]: { type: 'string' } },
+  });
   const count = Number(values[option] ?? byDefault);
   if (!Number.isInteger(count) || count < 1) throw new Error(`--${option} takes a positive whole number`);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
     process.on(signal, () => interrupt(new Error('interrupted')));
   const lab = new Lab(values.name ?? 'lab', tmpdir());
+  const inventory = values.inventory ?? 'inventory/lab.yml';
   const status = () =>
-    tsPlay(['playbooks/status.ts', '-i', 'inventory/lab.yml', '-e', `lab_name=${lab.name}`], {
+    tsPlay(['playbooks/status.ts', '-i', inventory, '-e', `lab_name=${lab.name}`], {
       codes: [0, 1, 2, 3, 4],
     });
   const { code, stdout, stderr } = await status();

@@ -1,6 +1,6 @@
 // @ts-check
 // Runs one busy loop for each core on every host of a cluster, and counts the false alarms in the hosts' logs.
-// `node spec/hosts/counts/cpu-load.mjs [--name LAB] [--seconds 600]`
+// `node spec/hosts/counts/cpu-load.mjs [--name LAB] [--inventory FILE] [--seconds 600]`
 import { names } from '../../bench/lab.mjs';
 import { healthyCluster } from './cluster.mjs';
 

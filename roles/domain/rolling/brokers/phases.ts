@@ -12,7 +12,7 @@ import { BROKER_SERVICE } from '../../rabbitmq/scripts/commands.ts';
 import { namesOn, needsBothSides, type Tried } from '../../routes/links.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';
 import { verdict } from '../../verdict.ts';
-import { endingConnections } from '../release.ts';
+import { releaseVips } from '../release.ts';
 import type { Phases } from '../sequence.ts';
 import {
   keepalived,
@@ -144,7 +144,7 @@ function vipsHandedOver(
   stopped: Component | undefined,
 ): readonly Task[] {
   if (stopped === undefined) return [];
-  const stop = endingConnections(virtualAddresses([host]), takeOut(stopped));
+  const stop = takeOut({ ...stopped, remove: releaseVips(virtualAddresses([host])) });
   if (context.check) return [stop];
   const inUse = virtualAddresses([host]).filter((vip) =>
     [...proxies.values()].some(({ addresses }) => addresses.includes(vip)),

@@ -6,10 +6,12 @@ import { action, sh } from '../../../../lib/index.ts';
 import { endingConnections } from '../../../../roles/domain/rolling/release.ts';
 import { inEveryShell } from '../../../support/sandbox.ts';
 
+const DISABLE = 'systemctl disable keepalived';
+
 inEveryShell('a planned release of virtual IPs', (box) => {
   async function release(vips: readonly string[]) {
     box().standIn('systemctl');
-    const task = endingConnections(vips, action({ title: 'stop', run: sh`systemctl stop keepalived` }));
+    const task = endingConnections(vips, action({ title: 'stop', run: sh`systemctl disable keepalived` }));
     const { script } = task.assess({ code: 0, stdout: '', stderr: '' }, []).apply();
     const { code, stderr } = await box().run(script, { setE: true });
     assert.equal(code, 0, stderr);
@@ -22,12 +24,12 @@ inEveryShell('a planned release of virtual IPs', (box) => {
   it('resets their connections before and after Keepalived stops', async () => {
     box().standIn('ss');
     const reset = 'ss -Kt src 192.0.2.200';
-    assert.deepEqual(await release(['192.0.2.200']), [reset, 'systemctl stop keepalived', reset]);
+    assert.deepEqual(await release(['192.0.2.200']), [reset, 'systemctl stop keepalived', reset, DISABLE]);
   });
 
   it('resets nothing on a host without virtual IPs', async () => {
     box().standIn('ss');
-    assert.deepEqual(await release([]), ['systemctl stop keepalived']);
+    assert.deepEqual(await release([]), [DISABLE]);
   });
 
   it('pauses HAProxy meanwhile, and asks it to end the connections that the kernel has kept', async () => {
@@ -52,6 +54,7 @@ inEveryShell('a planned release of virtual IPs', (box) => {
         'systemctl stop keepalived',
         'haproxy shutdown session 0xa',
         'haproxy enable frontend rabbitmq_cluster',
+        DISABLE,
       ],
     );
   });
