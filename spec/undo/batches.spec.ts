@@ -6,7 +6,7 @@ import { eachWorld, rewriting } from './world.ts';
 describe('undo with serial', () => {
   const world = eachWorld();
   const inventory = parseInventory(
-    'all: { vars: { ansible_connection: local }, hosts: { a: , b: , c: } }',
+    'all: { vars: { ansible_connection: local }, hosts: { b: , a: , c: } }',
     'hosts.yml',
   );
   const store = () => `${world().top}/HOST`;
@@ -43,7 +43,13 @@ describe('undo with serial', () => {
   it('asks once, and finishes each batch before the next', async () => {
     await deploy();
     const asked: string[] = [];
-    const approve: UndoOptions['approve'] = (all) => asked.push(all.map(({ host }) => host).join()) > 0;
+    const approve: UndoOptions['approve'] = (all) =>
+      asked.push(
+        all
+          .map(({ host }) => host)
+          .sort()
+          .join(),
+      ) > 0;
     const { exitCode, said } = await undo({ serial: 1, approve });
     assert.deepEqual([exitCode, said, asked], [0, '', ['a,b,c']]);
     assert.equal(world().sh('cat log'), 'a 011\nb 001\nc 000');

@@ -47,7 +47,12 @@ export function undoPlays(
     if (serial === undefined)
       return playOf(name, 'undo', target, (context) => prepare(context).then(() => restore(context)));
     // The choice of the run and the approval concern all hosts, so they come before the first batch.
-    const batches = { ...playOf(name, 'undo', target, restore), serial, anyErrorsFatal: true };
+    const batches: Play = {
+      ...playOf(name, 'undo', target, restore),
+      serial,
+      order: 'sorted',
+      anyErrorsFatal: true,
+    };
     return [reading(`prepare ${name}`, target, prepare), batches];
   });
   return { name: 'undo', plays: [...surveys.slice(1), ...plays] };
