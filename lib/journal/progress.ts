@@ -13,8 +13,8 @@ export class Progress {
   readonly #ended = new Set<string>();
   readonly #stopped = new Set<string>();
   readonly #failed = new Set<string>();
-  /** By play, the hosts that had failed before it began. What such a play does is a clean-up, and must run again. */
-  readonly #failedBefore = new Map<string, ReadonlySet<string>>();
+  /** By play, the hosts on which it has cleaned up after a failure. It must run there again after the failed work is repeated. */
+  readonly #cleanupHosts = new Map<string, ReadonlySet<string>>();
   /** Hosts that were stopped or reverted because others failed. */
   readonly #incomplete = new Set<string>();
 
@@ -24,7 +24,10 @@ export class Progress {
         this.#plays = event.plays;
         break;
       case 'play':
-        this.#failedBefore.set(event.play, new Set(this.#failed));
+        this.#cleanupHosts.set(
+          event.play,
+          new Set(event.always && this.#hasFailure ? event.hosts : this.#failed),
+        );
         this.#forget(event.play, event.hosts);
         break;
       case 'role-end': {
@@ -32,7 +35,7 @@ export class Progress {
         const key = keyOf(play, host, role);
         if (event.made) this.#made.set(key, new Set([...(this.#made.get(key) ?? []), ...event.made]));
         if (!ok) this.#failed.add(host);
-        else if (!this.#failedBefore.get(play)?.has(host))
+        else if (!this.#cleanupHosts.get(play)?.has(host))
           this.#finished.set(key, (this.#finished.get(key) ?? 0) + 1);
         this.#begun.set(play, (this.#begun.get(play) ?? new Set()).add(host));
         break;
@@ -72,6 +75,10 @@ export class Progress {
       return isOver ? hosts.filter(isOpen) : hosts;
     });
     return [...new Set(open)];
+  }
+
+  get #hasFailure(): boolean {
+    return this.#failed.size > 0 || this.#stopped.size > 0;
   }
 
   /** The tasks of `undo` have reverted the roles of these hosts. */

@@ -117,7 +117,13 @@ export type RunEvent =
       readonly check: boolean;
       readonly plays: readonly { readonly play: string; readonly hosts: readonly string[] }[];
     }
-  | { readonly type: 'play'; readonly play: string; readonly hosts: readonly string[] }
+  | {
+      readonly type: 'play';
+      readonly play: string;
+      readonly hosts: readonly string[];
+      /** The play has the option `always`. */
+      readonly always?: boolean;
+    }
   | { readonly type: 'connecting'; readonly host: string }
   | { readonly type: 'connected'; readonly host: string; readonly durationMs: number }
   | { readonly type: 'unreachable'; readonly host: string; readonly error: EventError }

@@ -96,7 +96,8 @@ export class Roll<Host extends { readonly name: string }> {
     const { emit, gates, wasReached } = this.#work;
     let hasFailed = false;
     const allFailed: string[] = [];
-    emit({ type: 'play', play: name, hosts: this.#remaining(hosts).map((host) => host.name) });
+    const started = this.#remaining(hosts).map((host) => host.name);
+    emit({ type: 'play', play: name, hosts: started, ...(this.#planned.play.always && { always: true }) });
     let moment: GateMoment = 'before';
     for (const [turn, batch] of batches.entries()) {
       const next = this.#remaining(batch);

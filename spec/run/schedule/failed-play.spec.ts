@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
+import { Progress } from '../../../lib/journal/progress.ts';
 import type { Play } from '../../../lib/model/play.ts';
 import type { Strictness } from '../../../lib/model/results/warning-codes.ts';
 import { Site } from '../site.ts';
 import { action } from '../things.ts';
 
 /** What h2 has run after a play whose only host has failed, followed by the codes of the warnings. */
-async function after(strict: Strictness, first: Partial<Play> = {}, second: Partial<Play> = {}) {
+async function outcome(strict: Strictness, first: Partial<Play> = {}, second: Partial<Play> = {}) {
   const site = new Site((_, { code }) => (code.includes('do migrate') ? { code: 1 } : undefined));
   const plays = [
     { hosts: 'h1', tasks: [action({ name: 'migrate' })], ...first },
@@ -18,23 +19,40 @@ async function after(strict: Strictness, first: Partial<Play> = {}, second: Part
 describe('a play in which every host has failed', () => {
   it('ends the run at level 2, also if it tolerates unreachable hosts', async () => {
     for (const play of [{}, { ignoreUnreachable: true, maxFailed: 1 }])
-      assert.deepEqual(await after(2, play), ['failed-play', 'run-stopped']);
+      assert.deepEqual(await outcome(2, play), ['failed-play', 'run-stopped']);
   });
 
   it('causes a warning below level 2', async () => {
-    for (const strict of [false, true]) assert.deepEqual(await after(strict), ['deploy', 'failed-play']);
+    for (const strict of [false, true]) assert.deepEqual(await outcome(strict), ['deploy', 'failed-play']);
   });
 
   it('causes no warning if later plays have no host left', async () => {
-    assert.deepEqual(await after(2, {}, { hosts: 'h1' }), []);
+    assert.deepEqual(await outcome(2, {}, { hosts: 'h1' }), []);
   });
 
   it('lets later plays run with allow or always', async () => {
-    assert.deepEqual(await after(2, { allow: ['failed-play'] }), ['deploy']);
-    assert.deepEqual(await after(2, {}, { always: true }), ['deploy']);
+    assert.deepEqual(await outcome(2, { allow: ['failed-play'] }), ['deploy']);
+    assert.deepEqual(await outcome(2, {}, { always: true }), ['deploy']);
+  });
+
+  it('is followed by its cleanup again when the run is resumed', async () => {
+    const plays = [
+      { name: 'first', hosts: 'h2', always: true, tasks: [action({ name: 'announce' })] },
+      { name: 'database', hosts: 'h1', tasks: [action({ name: 'migrate' })] },
+      { name: 'other', hosts: 'h2', tasks: [action({ name: 'deploy' })] },
+      { name: 'cleanup', hosts: 'h2', always: true, tasks: [action({ name: 'reopen' })] },
+    ];
+    const failing = new Site((_, { code }) => (code.includes('do migrate') ? { code: 1 } : undefined));
+    await failing.run(plays);
+    assert.deepEqual([...failing.host('h2').done], ['announce', 'deploy', 'reopen']);
+    const progress = new Progress();
+    for (const event of failing.events) progress.take(event);
+    const repaired = new Site();
+    await repaired.run(plays, { finished: (...role) => progress.finished(...role) });
+    assert.deepEqual([...repaired.host('h2').done], ['reopen']);
   });
 
   it('is rejected if it allows another code', async () => {
-    await assert.rejects(after(2, { allow: ['failed-once' as 'failed-play'] }), /allow.*failed-play/s);
+    await assert.rejects(outcome(2, { allow: ['failed-once' as 'failed-play'] }), /allow.*failed-play/s);
   });
 });
