@@ -7,6 +7,7 @@ import {
   line,
   replace,
   secret,
+  sh,
   type Task,
 } from '../../lib/index.ts';
 import { eachWorld } from '../undo/world.ts';
@@ -37,6 +38,17 @@ describe('a task that has to guess', () => {
       assert.match(await warnings(tasks, 1), /^task: .*set mode/);
       assert.match(world().sh('cat conf'), /Zx81/);
     });
+
+  it('writes no edit of a validated group if level 2 stops one of them', async () => {
+    world().sh('echo old >conf; chmod 644 conf');
+    const validate = () => sh`true`;
+    const tasks = ['first', password, 'last'].map((text) =>
+      line({ path: world().at('conf'), line: text, secret: true, validate }),
+    );
+    const { exitCode, said } = await world().play(tasks, { strict: 2 });
+    assert.deepEqual([exitCode, world().sh('cat conf')], [2, 'old']);
+    assert.match(said, /set mode/);
+  });
 
   it('chooses the mode if its role allows that', async () => {
     world().sh('echo old >conf; chmod 644 conf');

@@ -6,8 +6,9 @@ import { exportsOf } from '../../../model/environment.ts';
 import { handlersOf, notifies } from '../../../model/handler.ts';
 import type { Apply, Predicted } from '../../../model/task.ts';
 import type { TaskChange } from '../../../undo/engine.ts';
+import { asPlayError } from '../../../util/errors.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
-import { lines } from '../../../util/sh.ts';
+import { lines, sh } from '../../../util/sh.ts';
 import { someOf } from '../../../util/text/some-of.ts';
 import { checkRules } from '../assess.ts';
 import type { HostStep } from '../step.ts';
@@ -17,6 +18,8 @@ import { canShareBatch } from './members.ts';
 
 interface Edit extends Pick<TaskChange, 'assessment'> {
   readonly entry: Entry;
+  /** Why strict mode stops this edit, and with it the whole validated group. */
+  readonly refusal?: string | undefined;
 }
 
 /**
@@ -27,6 +30,12 @@ interface Edit extends Pick<TaskChange, 'assessment'> {
 export function sendEdits(first: Edit, step: HostStep): Promise<Applied['reply']> | undefined {
   if (first.entry.failedWrite) return Promise.resolve(first.entry.failedWrite);
   const edits = planEdits(first, step);
+  const refusal = edits.find((edit) => edit.refusal)?.refusal;
+  if (refusal) {
+    // The group fails like a rejected write, because the journal already refers to its record on the host.
+    const script = sh`printf '%s\n' ${refusal} >&2; exit 1`;
+    return writeEdits(edits, { first, last: first, apply: { script } }, step);
+  }
   const last = edits.findLast(({ assessment }) => assessment.changes.length > 0);
   const apply = last && last !== first ? applyOf(last) : undefined;
   return last && apply ? writeEdits(edits, { first, last, apply }, step) : undefined;
@@ -83,19 +92,31 @@ function planEdits(first: Edit, step: HostStep): readonly Edit[] {
       const { task } = entry;
       if (!isDeepStrictEqual(keyOf(entry), key)) break;
       const assessment = left ? task.assess(reply, [], left) : first.assessment;
-      checkRules(assessment, step);
+      const refusal = refusalOf({ entry, assessment }, step);
       if (assessment.changes.length > 0) {
         left = assessment.deferred?.();
         if (!left || !step.isConfirmed(task, assessment.changes)) break;
         // The file never has this text, so no probe can verify the edit.
         if (task.assess(reply, [], left).changes.length > 0) break;
       }
-      edits.push(entry === first.entry ? first : { entry, assessment });
+      edits.push(entry === first.entry ? first : { entry, assessment, refusal });
     }
   } catch {
     // The task reports the error in its turn.
   }
   return edits;
+}
+
+/** @throws PlayError `failed` if strict mode stops an edit without `validate`, on which the earlier edits do not depend */
+function refusalOf({ entry: { task }, assessment }: Edit, step: HostStep): string | undefined {
+  try {
+    checkRules(assessment, step);
+    return undefined;
+  } catch (thrown) {
+    if (!Reflect.get(Object([task.given?.()].flat()[0]), 'validate')) throw thrown;
+    const { what, why, next } = asPlayError(thrown, 'failed');
+    return [what, why, next].filter(Boolean).join('; ');
+  }
 }
 
 /** Equal for the tasks that can share a write. */
