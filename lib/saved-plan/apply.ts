@@ -9,6 +9,7 @@ import { inputError, PlayError } from '../util/errors.ts';
 import { differenceOf, goalOf, isBeyondPlan, type Predicted, predictedBy, unplanned } from './compare.ts';
 import { withComparableSecrets } from './secrets.ts';
 import { OtherVersion } from './versions/other-version.ts';
+import { basisOfUnknown } from './versions/want.ts';
 
 const NEXT = 'make a new plan';
 
@@ -34,7 +35,7 @@ export function runOfPlan(
       execute(playbook, {
         ...options,
         ...check,
-        basisOf: withGoal(other?.basisOf()),
+        basisOf: withGoal(other?.basisOf(), options.hashKey?.()),
         onEvent: (event) => events.push(event),
       });
     const checked = await predict(now);
@@ -74,12 +75,13 @@ export function runOfPlan(
   };
 }
 
-/** Adds the goal to the basis of each change, unless the task itself says that it depends on earlier tasks. */
-function withGoal(basisOf: RunOptions['basisOf']): RunOptions['basisOf'] {
-  return (change) => ({
-    ...(basisOf?.(change) ?? change.basis),
-    goal: change.assessment.dependsOn?.length ? undefined : goalOf(change.task),
-  });
+/** Adds the goal to the basis of each change, unless the task is unknown or says that it depends on earlier tasks. */
+function withGoal(basisOf: RunOptions['basisOf'], key: string | undefined): RunOptions['basisOf'] {
+  return (change) =>
+    basisOfUnknown(change, key) ?? {
+      ...(basisOf?.(change) ?? change.basis),
+      goal: change.assessment.dependsOn?.length ? undefined : goalOf(change.task),
+    };
 }
 
 /** A plan can't store goals, so its uncertain changes are replaced with today's, which have been compared with them. */

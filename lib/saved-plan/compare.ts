@@ -86,6 +86,8 @@ function changeOf(planned: TaskEvent | undefined, now: TaskEvent): string {
   const after = resultOf(now);
   if (before !== after) return `"${now.task}": planned: ${before}; now: ${after}`;
   const other = otherPart(planned?.basis, now.basis);
+  if (now.status === 'unknown' && other === 'secrets')
+    return `"${now.task}": the task's arguments or content have changed`;
   return `"${now.task}": ${other === undefined ? 'the diff' : PARTS[other]} is not the same`;
 }
 

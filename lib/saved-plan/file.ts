@@ -13,7 +13,7 @@ import { inputError } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
 import { absolutePath } from '../util/working-directory.ts';
 import { buildHash, variablesHash } from './versions/origin.ts';
-import { wantOf } from './versions/want.ts';
+import { basisOfUnknown, wantOf } from './versions/want.ts';
 
 /**
  * Increases when a release hashes predicted changes differently. `versions/` compares plans with a lower one.
@@ -34,6 +34,8 @@ export function planAt(
       variables = variablesHash(options);
       const key = options.hashKey?.();
       const basisOf: RunOptions['basisOf'] = (change) => {
+        const unknown = basisOfUnknown(change, key);
+        if (unknown) return unknown;
         const { hash, rendered } = wantOf(change, key);
         return { ...change.basis, want: hash, rendered };
       };

@@ -2,7 +2,7 @@ import type { TaskEvent } from '../report/state.ts';
 import { isSameTask, type Predicted } from './compare.ts';
 
 const OTHER_KEY =
-  'the plan was made with another key, so secrets and the strings that contain them are not compared: give plan and apply the same TS_PLAY_HASH_KEY';
+  'the plan was made with another key, so secrets, the strings that contain them and unknown tasks are not compared: give plan and apply the same TS_PLAY_HASH_KEY';
 
 /**
  * Today's prediction, with the plan's hashes of secrets wherever they can't be compared: if the plan has another key, or if each
@@ -33,7 +33,10 @@ export async function withComparableSecrets(
     again ??= predictAgain();
     const next = secretsIn(await again, task);
     if (next === undefined || next.script === is.script) return task;
-    warnings.add(`"${task.task}" has a new secret in each run, so its content is not compared with the plan`);
+    const what = task.status === 'unknown' ? 'value' : 'secret';
+    warnings.add(
+      `"${task.task}" has a new ${what} in each run, so its content is not compared with the plan`,
+    );
     return { ...task, basis: { ...basis, goal: undefined, secrets: { ...is, script: was.script } } };
   };
   const predicted = new Map<string, readonly TaskEvent[]>();

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { Workplace } from './command.ts';
 
 describe('tasks after a command with unpredicted effects', () => {
@@ -98,4 +98,69 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: [
       assert.deepEqual([code, read('conf'), read('shells')], [0, 'ours', 'sh\nzsh\nown\n'], stdout);
       assert.match(stdout, /made 1 change that the plan could not predict/);
     });
+});
+
+describe('a plan with files in a directory that a command creates', () => {
+  const place = new Workplace({ typeCheck: false, inProcess: true });
+  const read = (name: string) => readFileSync(place.path(`etc/${name}`), 'utf8');
+  const hosts = 'one ansible_connection=local port=80 key=k7-example word=first\n';
+  const planned = { 'hosts.ini': hosts, 'conf.j2': 'port {{ port }}', source: 'ours' };
+  before(async () => {
+    place.write({
+      ...planned,
+      'site.mjs': `import { action, command, definePlaybook, file, secret, sh, template, withResult } from 'ts-play';
+import { existsSync } from 'node:fs';
+const etc = '${place.path('etc')}';
+export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }) => [
+  command({ run: sh\`mkdir \${etc} && cd \${etc} && mkdir a b c\`, creates: etc }),
+  template({ path: etc + '/conf', source: 'conf.j2' }, { title: 'conf' }),
+  file({ path: etc + '/a/copy', source: 'source' }, { title: 'copy' }),
+  file({ path: etc + '/b/key', content: secret(vars.key) }, { title: 'key' }),
+  withResult(action({ title: 'say', run: sh\`printf %s \${vars.word}\`, changedWhen: () => true }),
+    ({ stdout }) => [file({ path: etc + '/result', content: stdout })]),
+] }, { name: 'later', hosts: 'all', tasks: () => [file({ path: etc + '/c/late', content: String(existsSync(etc)) })] }] });`,
+    });
+    const { stdout, stderr } = await place.run('plan', 'site.mjs', '-i', 'hosts.ini', '-o', 'plan.json');
+    assert.match(stdout, /6 unknown/, stdout + stderr);
+  });
+  beforeEach(() => {
+    rmSync(place.path('etc'), { recursive: true, force: true });
+    place.write(planned);
+  });
+  after(() => place.dispose());
+
+  for (const [title, files] of Object.entries<Record<string, string>>({
+    conf: { 'hosts.ini': hosts.replace('80', '666') },
+    copy: { source: 'other' },
+    key: { 'hosts.ini': hosts.replace('k7', 'k8') },
+    say: { 'hosts.ini': hosts.replace('first', 'second') },
+  }))
+    it(`is refused before the first change if the unknown task "${title}" has changed`, async () => {
+      place.write(files);
+      const { code, stdout } = await place.run('apply', 'plan.json');
+      assert.deepEqual([code, existsSync(place.path('etc'))], [2, false]);
+      assert.match(stdout, new RegExp(`"${title}": the task's arguments or content`));
+    });
+
+  it('is applied, including values that depend on earlier tasks', async () => {
+    assert.equal((await place.run('apply', 'plan.json')).code, 0);
+    assert.deepEqual(['conf', 'b/key', 'result', 'c/late'].map(read), [
+      'port 80',
+      'k7-example',
+      'first',
+      'true',
+    ]);
+  });
+
+  it('is applied if an earlier release stored no hashes for these tasks', async () => {
+    const text = readFileSync(place.path('plan.json'), 'utf8');
+    const earlier: unknown = JSON.parse(text, (key, value) => {
+      if (key === 'build') return 'earlier';
+      return value?.status === 'unknown' ? { ...value, basis: undefined } : value;
+    });
+    place.write({ 'earlier.json': JSON.stringify(earlier) });
+    const { code, stdout, stderr } = await place.run('apply', 'earlier.json');
+    assert.equal(code, 0, stdout + stderr);
+    assert.equal(read('conf'), 'port 80');
+  });
 });

@@ -215,7 +215,7 @@ export type RunEvent =
       readonly unplanned?: boolean | undefined;
       /** The task only prepares or ends another task's change. Text output lists it only with `-v`. */
       readonly auxiliary?: boolean | undefined;
-      /** With the option `basis`, for `would change`. */
+      /** With the option `basis`, for `would change` and `unknown`. */
       readonly basis?: Basis | undefined;
       /** The exit code of the task's script, or of an ad hoc command. Missing if none ran, or if it did not end. */
       readonly code?: number | undefined;

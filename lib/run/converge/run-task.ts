@@ -1,6 +1,7 @@
 import type { Kind } from '../../model/kinds/kind.ts';
 import { attempts } from '../../util/attempts.ts';
 import { asPlayError } from '../../util/errors.ts';
+import { UNASSESSED } from '../predict/basis.ts';
 import { failInBlock } from './blocks.ts';
 import { withPending } from './failures.ts';
 import { action } from './kinds/action.ts';
@@ -49,6 +50,8 @@ async function runWithRetries(entry: Entry, step: HostStep): Promise<Outcome> {
   const { title, options } = entry.task;
   const { attempts: limit = 1, delay = 0 } = options.retry ?? {};
   let outcome = await runOnce(entry, step);
+  if (outcome.status === 'unknown' && step.basis && !step.isSelfContained && hasKnownWant(entry))
+    outcome = { ...outcome, basis: step.basis(UNASSESSED, entry.task) };
   if (outcome.status === 'failed' && !step.check)
     for await (const attempt of attempts({ pause: delay, signals: [step.signal] })) {
       if (attempt > 1) {
@@ -64,6 +67,11 @@ async function runWithRetries(entry: Entry, step: HostStep): Promise<Outcome> {
       );
     }
   return entry.reply ? { ...outcome, reply: entry.reply } : outcome;
+}
+
+/** Whether the task changes its host, and already has all of its input. */
+function hasKnownWant({ task, kind }: Entry): boolean {
+  return ['state', 'action', 'call'].includes(kind.name) && !task.sources?.error;
 }
 
 async function runOnce(entry: Entry, step: HostStep): Promise<Outcome> {

@@ -5,6 +5,7 @@ import { identifyChange, needsKey } from '../../model/change-identity.ts';
 import type { Basis } from '../../model/results/events.ts';
 import type { Apply, Assessment, Task } from '../../model/task.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
+import { sh } from '../../util/sh.ts';
 
 /** Hashes what a predicted change rests on. */
 export type BasisOf = (assessment: Assessment, task: Task) => Basis;
@@ -53,6 +54,13 @@ export function basisOfChange(
     },
   };
 }
+
+/** Stands for the assessment of an `unknown` task. Only its script could tell which arguments are secret, so all count as secret. */
+export const UNASSESSED: Assessment = {
+  state: undefined,
+  changes: [],
+  apply: () => ({ script: sh`:`, hasPlainSecrets: true }),
+};
 
 /** Unlike JSON, it also has the items of maps and sets. */
 const COMPLETE = {

@@ -88,7 +88,9 @@ export class OtherVersion {
 
   /** The option `basisOf` for one run in check mode. */
   basisOf(): (change: PredictedChange) => Basis {
-    const take = taker(this.#planned.filter((event) => event.type === 'task' && event.basis));
+    const take = taker(
+      this.#planned.filter((event) => event.type === 'task' && event.status !== 'unknown' && event.basis),
+    );
     return (change) => {
       const { play, role, host, task, basis } = change;
       const named = { play, role, host: host.name, task: shownTitle(task) };

@@ -1,8 +1,10 @@
 import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
+import type { Basis } from '../../model/results/events.ts';
 import { isPlainObject } from '../../model/slips/unknown-keys.ts';
 import { localSources } from '../../model/validate-task.ts';
-import { applyOf, hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
+import { applyOf, hashOf, keyedHash, type PredictedChange, UNASSESSED } from '../../run/predict/basis.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { isUntypedValue } from '../../util/secrets/plain-values.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
@@ -22,6 +24,15 @@ export interface Want {
   readonly isComplete: boolean;
 }
 
+/** The basis of an `unknown` task, in which what it wants replaces its script. Undefined for other tasks. */
+export function basisOfUnknown(change: PredictedChange, key: string | undefined): Basis | undefined {
+  const { assessment, basis } = change;
+  if (assessment !== UNASSESSED) return undefined;
+  // An unreadable secret or source fails the task in its turn.
+  const script = orUndefined(() => wantOf(change, key).hash);
+  return script === undefined ? basis : { ...basis, secrets: { ...basis.secrets, script } };
+}
+
 /**
  * Hashes the arguments of a change, its user, the files that it sends, and all code in its script that is not ts-play's.
  * @param asSecrets hash the untyped strings of encrypted files as the `Secret`s that they were before 0.2.0
@@ -33,6 +44,8 @@ export function wantOf(
 ): Want {
   const apply = applyOf(assessment);
   const secrets = apply?.script.secrets ?? [];
+  const isUnknown = assessment === UNASSESSED;
+  const revealsSecrets = isUnknown || secrets.length > 0;
   const files = new Set(apply?.uploads?.map(({ sha256 }) => sha256));
   const seen = new Map<object, unknown>();
   let isComplete = true;
@@ -42,7 +55,7 @@ export function wantOf(
     if (typeof value === 'string') return localSources().has(value) ? sourceOf(value) : value;
     if (typeof value === 'function') isComplete = false;
     if (typeof value !== 'object' || value === null) return typeof value === 'function' ? null : value;
-    if (value instanceof Secret) return { secret: secrets.length > 0 && value.reveal() };
+    if (value instanceof Secret) return { secret: revealsSecrets && value.reveal() };
     if (!seen.has(value)) seen.set(value, 'circular').set(value, partsOf(value));
     return seen.get(value);
   }
@@ -64,7 +77,7 @@ export function wantOf(
 
   function asWritten(script: Script): unknown {
     const { source } = script;
-    if (source === undefined) return secrets.length > 0 ? script.reveal() : String(script);
+    if (source === undefined) return revealsSecrets ? script.reveal() : String(script);
     return [source.literals, source.values.map(plain)];
   }
 
@@ -75,7 +88,7 @@ export function wantOf(
     return basename(path);
   }
 
-  const args = plain(assessment.want);
+  const args = plain(isUnknown ? [[task.given?.()].flat()[0], task.options.env] : assessment.want);
   const theirs = apply ? authorsOf(apply.script).theirs : [];
   const code = [...new Set(theirs.map((script) => hashOf(asWritten(script))))].sort();
   // A handler has only its script.
