@@ -174,10 +174,17 @@ describe('a map that lacks a key of its default', () => {
     it(`warns at level 1 and stops at level 2 if code reads ${path}`, async () => {
       assert.deepEqual(await byLevel(play, { inventory }), ['0 vfalse missing-key', '1 unchanged']);
       assert.match(
-        (await outcome(play, { inventory })).said,
+        (await outcome(play, { inventory, strict: 1 })).said,
         new RegExp(`${path} is read, but not set.*hosts.yml:1`),
       );
     });
+
+  it('stays a plain object without strict, and causes a warning', async () => {
+    const play = reading(({ db }) => Object.getPrototypeOf(db) === Object.prototype);
+    const { summary, said } = await outcome(play, { inventory });
+    assert.match(summary, /^0 vtrue missing-key/);
+    assert.match(said, /db lacks tls: .*hosts.yml:1/);
+  });
 
   for (const [how, play] of Object.entries({
     'code tests for the key': reading(({ db }) => !('tls' in db)),

@@ -12,6 +12,11 @@ export function watchReads(strict: Strictness = false): void {
   reads().strict = strict;
 }
 
+/** Whether the current run has any level of `strict`. */
+export function isStrictRun(): boolean {
+  return Boolean(reads().strict);
+}
+
 /** Returns a function that raises the rule in the current run. It throws PlayError `input` from the rule's level. */
 export function ruleOnRead(code: StrictCode & LateCode): (text: string, place: () => Place) => void {
   const run = reads();

@@ -91,6 +91,7 @@ export function restoreDeployment(
   within: number,
 ): Script {
   return lines(
+    // The log is not quoted, because undo does not know the secrets that it would have to mask.
     defineHealth(sh`echo "service $service $1: see docker logs $name"`),
     sh`give_up() { exit 1; }
 jobs= services=${all.join(' ')} within=${within}
