@@ -67,6 +67,7 @@ const haproxy = (files: string): Topics => ({
     MANAGEMENT_CHECK,
     { ...MANAGEMENT_CHECK, haproxy_check_uri: '/api/health/checks/virtual-hosts' },
   ],
+  'transparent ports': each('haproxy_front_transparent', true),
   'addresses of HAProxy': [{ haproxy_front_addresses: [VIP] }, { haproxy_front_bind: '0.0.0.0' }],
   'port for clients': each('haproxy_front_port', 5683),
   'TLS of proxies': [
@@ -104,6 +105,7 @@ const haproxy = (files: string): Topics => ({
 
 const KEEPALIVED: Topics = {
   unicast: each('keepalived_unicast', true),
+  'connection resets': each('keepalived_reset_connections', true),
   'VRRP group': [
     { keepalived_virtual_router_id: 77 },
     { keepalived_auth_pass: 'walking' },
