@@ -373,6 +373,8 @@ export interface Task {
   readonly flushesHandlers?: boolean;
   /** @internal Returns a check that runs directly after this task if handlers are pending, because they may break its result. */
   afterHandlers?(task: Task): Task;
+  /** @internal Returns a check that undo runs after the handlers that it repeats. `$undo_began` is the Unix time of its start. */
+  checkAfterUndo?(): Pick<Handler, 'name' | 'script' | 'timeLimit'>;
   readonly options: TaskOptions;
   /** @internal Set for a task that reads files on the controller. */
   readonly sources?: TaskSources | undefined;

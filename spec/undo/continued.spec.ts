@@ -40,6 +40,13 @@ describe('a reload command that first runs after a failed run', () => {
     assert.deepEqual(await undo(), [0, 'old\nold']);
   });
 
+  it('loads a manual repair again, if the failed run was rolled back before that repair', async () => {
+    await undoRun(undefined, settings(), { inventory });
+    world().sh('echo hotfix | tee conf loaded');
+    await start();
+    assert.deepEqual(await undo(), [0, 'hotfix\nhotfix']);
+  });
+
   it('is repeated by undo after a retry', async () => {
     await start();
     assert.deepEqual(await undo(), [0, 'old\nold']);

@@ -37,6 +37,8 @@ export function notifyHandlers(task: Task, list: TaskList): void {
 /** The pending handlers that a failed task may have needed, as far as known without another round trip. */
 export function pendingBefore(entry: Entry, list: TaskList): readonly string[] {
   if (entry.kind.name === 'handler' || entry.kind.name === 'wait') return [];
+  // The handlers of such a task need its result, so it would be wrong to advise running them first.
+  if (entry.task.afterHandlers) return [];
   return handlersBefore(entry, list).flatMap((handler) => (isPending(handler) ? handler.task.title : []));
 }
 

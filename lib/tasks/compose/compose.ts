@@ -8,6 +8,7 @@ import { failure } from './failure.ts';
 import { diff } from './plan.ts';
 import { preview } from './preview.ts';
 import { type Project, projectFact } from './state.ts';
+import { awaitRestoredProject } from './undo/check.ts';
 import { undo } from './undo/undo.ts';
 import { type ComposeWant, mayFetch, validate } from './want.ts';
 import { mountWarnings, warnings } from './warnings.ts';
@@ -89,5 +90,10 @@ export function compose(want: ComposeWant, options?: WrittenTaskOptions): Task {
     blocks,
     flushesHandlers: true,
   });
-  return Object.assign(task, { afterHandlers });
+  const checkAfterUndo = () => ({
+    name: `health of ${checked.path} after the handlers`,
+    script: awaitRestoredProject(checked),
+    timeLimit,
+  });
+  return Object.assign(task, { afterHandlers, checkAfterUndo });
 }

@@ -16,8 +16,9 @@ docker container inspect --format '{{with index .State "Health"}}{{range .Log}}{
  * `examine ROWS` fails for a container that will not recover, unless it has not run since these rows. For the other containers, it
  * sets `$waiting` to the likeliest cause of a delay, and `$young` if a container only has to stay up.
  * @param explain prints more about the failed container `$name`
+ * @param onUnhealthy the command that gets the message for an unhealthy service
  */
-export function defineHealth(explain: Script): Script {
+export function defineHealth(explain: Script, onUnhealthy = sh`fail`): Script {
   return sh`${defineGiveUp}
 has() { case " $1 " in *" $2 "*) ;; *) return 1 ;; esac; }
 fail() {
@@ -44,7 +45,7 @@ examine() {
         elif [ "$restarts" != 0 ]; then suspect 4 'keeps restarting'; fi ;;
       'service exited '*' 0') fail 'has exited with code 0: if its work is done, list it in jobs' ;;
       *' exited '* | *' dead '*) fail "has exited with code $code" ;;
-      'service running unhealthy '*) fail 'is unhealthy' ;;
+      'service running unhealthy '*) ${onUnhealthy} 'is unhealthy' ;;
       *' created '*' 0') suspect 1 'has not started' ;;
       *' created '*) suspect 5 'cannot be started' ;;
       *) if [ "$status" = restarting ] || [ "$restarts" != 0 ]; then suspect 4 'keeps restarting'

@@ -23,6 +23,7 @@ export interface Entry {
   readonly unmanaged: Script | undefined;
   readonly handlers: readonly EntryHandler[];
   readonly repeats: readonly EntryHandler[];
+  readonly checks: readonly EntryHandler[];
 }
 
 /** Whether `ts-play undo` makes these changes. */
@@ -51,7 +52,16 @@ export function entryOf(tasks: readonly RecordedTask[], step: readonly Task[], p
     repeats: tasks.flatMap(({ repeat, task: { options } }) =>
       repeat ? { ...repeat, timeLimit: options.timeLimit, oneAtATime: options.oneAtATime } : [],
     ),
+    checks: checksAfter(tasks, step),
   };
+}
+
+function checksAfter(tasks: readonly RecordedTask[], step: readonly Task[]): readonly EntryHandler[] {
+  const restarting = tasks.find(({ task, repeat }) => repeat || notified(task).length > 0);
+  if (!restarting) return [];
+  return step
+    .filter(({ options }) => options.on === restarting.task.options.on && options.as === undefined)
+    .flatMap((task) => task.checkAfterUndo?.() ?? []);
 }
 
 function notifiedHandlers(tasks: readonly Task[], step: readonly Task[]): readonly EntryHandler[] {

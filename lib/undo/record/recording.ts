@@ -69,7 +69,7 @@ function runOf(step: RecordedStep): StoredRun {
 }
 
 function aboutOf(entry: Entry, host: string): About {
-  const { tasks, values, handlers, repeats, phase } = entry;
+  const { tasks, values, handlers, repeats, checks, phase } = entry;
   const isCommand = tasks.some(({ task }) => isUnreported(task)) || undefined;
   const masked = secretsOf(entry);
   const incomplete = tasks.filter(({ isComplete }) => !isComplete);
@@ -92,6 +92,7 @@ function aboutOf(entry: Entry, host: string): About {
     })),
     handlers: handlers.map(stored),
     repeats: repeats.map((each) => stored({ ...each, isCommand })),
+    ...(checks.length > 0 && { checks: checks.map(stored) }),
     phase,
     isConfirmed: tasks.some(({ task }) => task.confirmed),
     lost: incomplete.filter((each) => !isFileTask(each)).map(describe),
@@ -105,8 +106,8 @@ function stored(handler: EntryHandler): StoredHandler {
   return { ...handler, script: handler.script.reveal() };
 }
 
-function secretsOf({ paths, values, handlers, repeats }: Entry): readonly string[] {
-  const scripts = [...handlers, ...repeats].map(({ script }) => script);
+function secretsOf({ paths, values, handlers, repeats, checks }: Entry): readonly string[] {
+  const scripts = [...handlers, ...repeats, ...checks].map(({ script }) => script);
   scripts.push(...values.flatMap(({ read, restore }) => [read, restore]));
   const found = new Set(scripts.flatMap(({ secrets }) => secrets.map((each) => each.reveal())));
   const names = [...values, ...handlers, ...repeats].map(({ name }) => name);

@@ -2,7 +2,7 @@
 import { parentsOf } from '../../model/resources/resource.ts';
 import { groupBy } from '../../util/group-by.ts';
 import type { StoredHandler, StoredValue } from '../store/format.ts';
-import { inRunOrder } from '../store/handler-order.ts';
+import { handlerId, inRunOrder } from '../store/handler-order.ts';
 import { hasSameAttributes, hasSameContent, type Node, typeOf } from '../store/parse-snapshot.ts';
 import type { RecordedEntry, Records } from './read.ts';
 
@@ -64,8 +64,9 @@ export interface History {
   /** The name of the newest records. */
   readonly id: string;
   readonly entries: readonly RecordedEntry[];
-  /** With the repeated tasks, in the order in which they run. */
+  /** With the repeated tasks and the checks, in the order in which they run. */
   readonly handlers: readonly StoredHandler[];
+  readonly checks: readonly StoredHandler[];
   readonly paths: readonly PathHistory[];
   /** By key, oldest first. Also has the tasks that left their value unchanged. */
   readonly values: ReadonlyMap<string, readonly ValueEdit[]>;
@@ -85,11 +86,14 @@ export function historyOf(store: string, attempts: readonly Records[]): History 
     entries.flatMap((entry, at) => pathEdits(entry, tasks[at] ?? [])),
     ({ path }) => path,
   );
+  const allChecks = entries.flatMap(({ about }) => about.checks ?? []);
+  const checks = [...new Map(allChecks.map((each) => [handlerId(each), each])).values()];
   return {
     store,
     id: attempts.at(-1)?.run.id ?? '',
     entries,
-    handlers: inRunOrder(entries.map(({ about }) => about)),
+    handlers: [...inRunOrder(entries.map(({ about }) => about)), ...checks],
+    checks,
     paths: [...edits.values()].flatMap((some) => pathHistory(some, files) ?? []),
     values: groupBy(
       tasks.flat().flatMap((task) => valueEdits(task, files)),

@@ -4,6 +4,7 @@ import { PlayError } from '../../util/errors.ts';
 import type { StoredRun } from '../store/format.ts';
 import { type Attempt, idsOf, RETRY_MS } from './attempts.ts';
 import { type History, hasChanges, historyOf } from './history.ts';
+import { isRestoredWithout } from './milestones.ts';
 import { type Records, recordsFact, type Store, storeFact } from './read.ts';
 
 export type Context = Pick<StepContext<unknown>, 'query' | 'warn' | 'report' | 'check' | 'group'> & {
@@ -98,6 +99,14 @@ export function runsToUndo(
   const runs: StoredRun[] = [];
   for (const { places, relation } of attempts) {
     if (relation === 'previous' && accounts.some((account) => hasChanges(historyIn(account, runs)))) break;
+    const own = accounts.flatMap(({ records }) => idsOf(places).flatMap((each) => records.get(each) ?? []));
+    const changed = own.filter((each) => hasChanges(historyOf('', [each])));
+    if (
+      relation === 'retried' &&
+      changed.length > 0 &&
+      changed.every((each) => isRestoredWithout(each, runs))
+    )
+      break;
     // Each client that attaches to a run on Temporal writes its own journal.
     const recorded = idsOf(places).flatMap((each) => loaded.get(each) ?? []);
     runs.push(...recorded.filter((run) => !runs.includes(run)));

@@ -15,6 +15,7 @@ import { archiveTimeCalls } from './archive-times.ts';
 import { commandScript } from './commands.ts';
 import { type Current, currentFact, progressFile } from './current.ts';
 import type { History } from './history.ts';
+import { noteRestored, noteStart, readStart } from './milestones.ts';
 import type { Plan } from './plan.ts';
 import { footprintOfAction } from './protection.ts';
 import { defineRestore, handlerScript, reloadUnits } from './scripts.ts';
@@ -34,7 +35,7 @@ const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => undefi
 const NO_CHANGE = { name: 'undo', fact: () => nothing, diff: () => [], apply: () => sh`:` };
 
 export function tasksOf(
-  { history }: Plan,
+  { history, kept }: Plan,
   actions: readonly Action[],
   execution: Execution,
 ): readonly Task[] {
@@ -48,6 +49,8 @@ export function tasksOf(
     {},
     notifying(history),
   );
+  // A timer may still revert the rollback after its last action.
+  const final = kept.size === 0 && !confirmation ? actions.at(-1) : undefined;
   const tasks = actions.map((action) =>
     defineTask({
       ...NO_CHANGE,
@@ -55,7 +58,7 @@ export function tasksOf(
       title: () => action.title,
       diff: () => changesOf(action),
       undo: () => footprintOfAction(action),
-      apply: () => actionScript(action, history, trash),
+      apply: () => lines(actionScript(action, history, trash), action === final && noteRestored(history)),
     })({}, notifying(action)),
   );
   if (check) return [first, ...tasks];
@@ -68,9 +71,12 @@ export function tasksOf(
 function handlerOf(stored: StoredHandler, history: History, isRolling: boolean): Handler | undefined {
   const { name, script, timeLimit, oneAtATime = isRolling ? name : undefined } = stored;
   if (script === undefined) return undefined;
+  const run = history.checks.includes(stored)
+    ? lines(readStart(history), sh`eval ${script}`)
+    : sh`eval ${script}`;
   return {
     name,
-    script: stored.isCommand ? commandScript(stored, history) : handlerScript(sh`eval ${script}`, stored),
+    script: stored.isCommand ? commandScript(stored, history) : handlerScript(run, stored),
     ...(timeLimit !== undefined && { timeLimit }),
     ...(oneAtATime !== undefined && { oneAtATime }),
   };
@@ -80,6 +86,7 @@ function actionScript({ paths, values }: Action, history: History, trash: string
   return lines(
     sh`store=${history.store} trash=${trash}/files progress=${progressFile(history)}`,
     defineRestore(history.id),
+    noteStart(history),
     // The list settings must not reach the scripts of values.
     sh`(`,
     LISTS,

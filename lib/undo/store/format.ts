@@ -7,6 +7,8 @@
 //   RUN/ENTRY.old/PATH    the old files, and ENTRY.KEY the old values
 //   RUN/ENTRY.acls        the old ACLs of directories, or without getfacl only their paths
 //   RUN/failed-KEY        marks a command that failed when undo repeated it
+//   RUN/undo-began        its time is the start of the first rollback; only for a run with checks
+//   RUN/undone-ID         marks a run whose paths and values the rollback of the run ID has restored
 //   confirm-ID/           the entries and the timer of a pending `confirmed`
 //   trash-ID/NAME/PATH    the files that a rollback removed or overwrote, and NAME.KEY the values
 
@@ -79,6 +81,8 @@ export interface About {
   readonly handlers: readonly StoredHandler[];
   /** Restarts and reloads by tasks. They may have loaded any earlier change. */
   readonly repeats: readonly StoredHandler[];
+  /** They run after all handlers and repeated tasks. Missing up to 0.2.2. */
+  readonly checks?: readonly StoredHandler[];
   /** Equal for the entries of a step between which no handler ran. */
   readonly phase: string;
   /** Whether the tasks were inside `confirmed`. */

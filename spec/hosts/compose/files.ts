@@ -14,6 +14,7 @@ import {
   put,
   rollBack,
   serve,
+  undo,
 } from './host.ts';
 
 const CHARACTERS = [...'\'"\\\\$$`{}#= \t\n\r:-anr01é€'];
@@ -52,6 +53,39 @@ export function fileTests(): void {
       (await play(tasks('echo oops; exit 1', {}, { notify }))).said,
       /app has exited with code 1.*oops/s,
     );
+  });
+
+  it('waits for health after the handlers that undo repeats', async () => {
+    const job = { image, command: ['sh', '-c', ':'] };
+    const app = {
+      image,
+      volumes: ['./start:/start', './flags:/flags'],
+      depends_on: { job: { condition: 'service_completed_successfully' } },
+      healthcheck: { test: 'test ! -e /flags/down && wget -qO- 127.0.0.1', interval: '1s', retries: 5 },
+    };
+    const notify = { name: 'restart all', script: sh`docker restart myapp-job-1 myapp-app-1` };
+    const tasks = (content: string, environment = {}) =>
+      project({ app: { ...app, environment }, job }, { within: 10 }).toSpliced(
+        1,
+        0,
+        file({ path: `${path}/start`, content }, { notify }),
+      );
+    const health = () => inProject("docker inspect --format '{{.State.Health.Status}}' myapp-app-1");
+    await changesOf(tasks(`sleep 2; ${serve('a')}`));
+    const bad = await play(tasks('exit 1'));
+    assert.deepEqual([bad.exitCode, bad.changes], [2, []]);
+    await inProject('touch flags/down');
+    const { exitCode, said } = await undo();
+    assert.equal(exitCode, 2, said);
+    assert.match(said, /service app is (unhealthy|not healthy)/);
+    await inProject('rm flags/down');
+    await rollBack();
+    assert.equal(await health(), 'healthy');
+    const replaced = await play(tasks('exit 1', { RELEASE: '2' }));
+    assert.match(replaced.said, /app has exited with code 1/);
+    assert.doesNotMatch(JSON.stringify(replaced.events), /flushHandlers/);
+    await rollBack();
+    assert.equal(await health(), 'healthy');
   });
 
   it('keeps the containers of other files', async () => {

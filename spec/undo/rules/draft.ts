@@ -69,7 +69,15 @@ export function excludedBy(
     removedElsewhere,
     restored: new Map(pathsIn(candidates).map((each) => [each.path, each])),
     current: current as Current,
-    history: { store: '/store', entries: [], paths, isComplete: true, unrecorded: [], ...history } as History,
+    history: {
+      store: '/store',
+      entries: [],
+      checks: [],
+      paths,
+      isComplete: true,
+      unrecorded: [],
+      ...history,
+    } as History,
   });
   return candidates.filter(check).map(({ name }) => name);
 }

@@ -22,7 +22,9 @@ export function repeatsAfter({ kind, tasks }: Difference, { entries }: History):
 
 /** Everything that must run after a difference is restored. */
 export function handlersAfter(difference: Difference, history: History): readonly StoredHandler[] {
-  return [...notifiedBy(difference), ...repeatsAfter(difference, history)];
+  const due = [...notifiedBy(difference), ...repeatsAfter(difference, history)];
+  // A task that completes its values checks its own result.
+  return due.every((each) => each.completesValues) ? due : [...due, ...history.checks];
 }
 
 /** Maps each key to the name of the first kept difference that has it. */
