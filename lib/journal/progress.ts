@@ -1,5 +1,5 @@
 import { undoName } from '../model/play.ts';
-import type { RunEvent } from '../model/results/events.ts';
+import { FINISHED_ONCE, ONCE_HOST, type RunEvent, type TaskRef } from '../model/results/events.ts';
 
 /** What a run has finished, from its events. */
 export class Progress {
@@ -17,6 +17,10 @@ export class Progress {
   readonly #cleanupHosts = new Map<string, ReadonlySet<string>>();
   /** Hosts that were stopped or reverted because others failed. */
   readonly #incomplete = new Set<string>();
+  /** The roles that have not ended on a host which has run their tasks with `once`. */
+  readonly #withOnce = new Set<string>();
+  /** By play, the host that has finished tasks with `once`. */
+  readonly #onceHosts = new Map<string, string>();
 
   take(event: RunEvent): void {
     switch (event.type) {
@@ -30,16 +34,13 @@ export class Progress {
         );
         this.#forget(event.play, event.hosts);
         break;
-      case 'role-end': {
-        const { play, host, role, ok } = event;
-        const key = keyOf(play, host, role);
-        if (event.made) this.#made.set(key, new Set([...(this.#made.get(key) ?? []), ...event.made]));
-        if (!ok) this.#failed.add(host);
-        else if (!this.#cleanupHosts.get(play)?.has(host))
-          this.#finished.set(key, (this.#finished.get(key) ?? 0) + 1);
-        this.#begun.set(play, (this.#begun.get(play) ?? new Set()).add(host));
+      case 'task':
+        if (event.once) this.#withOnce.add(keyOf(event.play, event.host, event.role));
+        if (event.reason === FINISHED_ONCE) this.#finishOnce(event);
         break;
-      }
+      case 'role-end':
+        this.#endRole(event);
+        break;
       case 'unreachable':
       case 'host-failed':
         this.#failed.add(event.host);
@@ -77,6 +78,25 @@ export class Progress {
     return [...new Set(open)];
   }
 
+  #endRole(event: Extract<RunEvent, { type: 'role-end' }>): void {
+    const { play, host, role, ok } = event;
+    const key = keyOf(play, host, role);
+    const hasOnce = this.#withOnce.delete(key);
+    if (event.made) this.#made.set(key, new Set([...(this.#made.get(key) ?? []), ...event.made]));
+    this.#begun.set(play, (this.#begun.get(play) ?? new Set()).add(host));
+    if (!ok) this.#failed.add(host);
+    else if (!this.#cleanupHosts.get(play)?.has(host)) {
+      if (hasOnce) this.#finishOnce(event);
+      this.#finished.set(key, this.finished(play, host, role) + 1);
+    }
+  }
+
+  /** Records the tasks with `once` of the host's current use of a role. A resumed run may have another first host. */
+  #finishOnce({ play, host, role }: Pick<TaskRef, 'play' | 'host' | 'role'>): void {
+    this.#finished.set(keyOf(play, ONCE_HOST, role), this.finished(play, host, role) + 1);
+    this.#onceHosts.set(play, host);
+  }
+
   get #hasFailure(): boolean {
     return this.#failed.size > 0 || this.#stopped.size > 0;
   }
@@ -86,8 +106,11 @@ export class Progress {
     const undone = this.#plays.find(({ play }) => undoName(play) === name);
     if (undone === undefined) return;
     for (const host of hosts) this.#incomplete.add(host);
+    const reverted = hosts.flatMap((host) =>
+      host === this.#onceHosts.get(undone.play) ? [host, ONCE_HOST] : host,
+    );
     for (const key of this.#finished.keys())
-      if (hosts.some((host) => key.startsWith(keyOf(undone.play, host, '')))) this.#finished.delete(key);
+      if (reverted.some((host) => key.startsWith(keyOf(undone.play, host, '')))) this.#finished.delete(key);
   }
 }
 

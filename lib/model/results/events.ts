@@ -35,6 +35,12 @@ export type Status =
 /** The reason of a task that is skipped because of a failure. */
 export const AFTER_FAILURE = 'an earlier task failed';
 
+/** The reason of a task with `once` that a resumed run skips. */
+export const FINISHED_ONCE = 'an earlier run finished it on another host';
+
+/** In the progress of a run, this name stands for the host that has run a role's tasks with `once`. */
+export const ONCE_HOST = '';
+
 /** Begins the reason of a task that `drift` skips, although the host may differ. */
 export const NOT_CHECKED = 'not checked: ';
 
@@ -215,6 +221,8 @@ export type RunEvent =
       readonly unplanned?: boolean | undefined;
       /** The task only prepares or ends another task's change. Text output lists it only with `-v`. */
       readonly auxiliary?: boolean | undefined;
+      /** The task has the option `once`. */
+      readonly once?: boolean | undefined;
       /** With the option `basis`, for `would change` and `unknown`. */
       readonly basis?: Basis | undefined;
       /** The exit code of the task's script, or of an ad hoc command. Missing if none ran, or if it did not end. */

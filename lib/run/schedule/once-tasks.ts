@@ -1,6 +1,7 @@
 import { isOnceBarrier, isRequiredOnce, type OnceBarrier, OnceKeys } from '../../model/flow/once.ts';
 import { continuationTitle } from '../../model/flow/with-result.ts';
 import { isHandlerTask } from '../../model/handler.ts';
+import { FINISHED_ONCE } from '../../model/results/events.ts';
 import { strictFailure } from '../../model/results/strict.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
@@ -41,7 +42,9 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
   function end(isOk: boolean): void {
     if (host !== first) return;
     // After a resume, an earlier run may have finished the tasks that have no result.
-    const isResumed = tasks.get(first)?.some((task) => whyOmitted(first, task) === FINISHED);
+    const isResumed = tasks
+      .get(first)
+      ?.some((task) => [FINISHED, FINISHED_ONCE].includes(whyOmitted(first, task) ?? ''));
     if (isOk && !isResumed) settle([`${step} complete`], true);
     for (const keys of [...open.keys(), [step]]) settle(keys, isOk);
   }

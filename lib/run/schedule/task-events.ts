@@ -49,6 +49,7 @@ export function taskEvents(
         type: 'task',
         ...ref(),
         ...result,
+        ...(task.options.once && { once: true }),
         ...(task.isAuxiliary && !error && { auxiliary: true }),
       });
       if (isHandlerTask(task)) current = undefined;

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { basename, extname } from 'node:path';
 import { limitParts } from '../../../inventory/patterns/patterns.ts';
 import type { ParametricPlaybook, Playbook } from '../../../model/play.ts';
+import { ONCE_HOST } from '../../../model/results/events.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import type { RunOptions } from '../../../run/options.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
@@ -136,7 +137,7 @@ function finishedIn(plays: readonly PlannedPlay[], finished: NonNullable<RunOpti
       const key = `${play}\n${role}`;
       const known = all.get(key)?.[2] ?? [];
       const seen = new Set(known);
-      const names = hosts.flatMap(({ name }) =>
+      const names = [...hosts, { name: ONCE_HOST }].flatMap(({ name }) =>
         seen.has(name) ? [] : Array(finished(play, name, role)).fill(name),
       );
       all.set(key, [play, role, [...known, ...names]]);

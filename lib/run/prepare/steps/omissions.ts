@@ -1,7 +1,7 @@
 import { nameTest } from '../../../inventory/patterns/names.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
 import { driftSupportOf } from '../../../model/kinds/support.ts';
-import { NOT_CHECKED } from '../../../model/results/events.ts';
+import { FINISHED_ONCE, NOT_CHECKED, ONCE_HOST } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import type { OmitOptions, RunOptions } from '../../options.ts';
@@ -51,13 +51,18 @@ export class Omissions {
         hasBegun ||= first >= 0;
         early.set(host, new Set(first < 0 ? own : own.slice(0, first)));
       }
-      const done = new Set([...tasks.keys()].filter((host) => this.#isFinished(play.name, host, stage)));
+      const done = new Set(
+        [ONCE_HOST, ...tasks.keys()].filter((host) => this.#isFinished(play.name, host, stage)),
+      );
       return (host, task) => {
         if (isHandlerTask(task)) return undefined;
         if (early.get(host)?.has(task)) return 'before --start-at-task';
         if (this.#options.drift && driftSupportOf(task) === 'counted' && stage.selected(task))
           return `${NOT_CHECKED}${task.continuation ? 'other tasks depend on its result' : 'it sets a state'}, but drift runs no actions`;
-        return done.has(host) ? FINISHED : this.#options[OMIT]?.(stage.role, task);
+        if (done.has(host)) return FINISHED;
+        return task.options.once && done.has(ONCE_HOST)
+          ? FINISHED_ONCE
+          : this.#options[OMIT]?.(stage.role, task);
       };
     };
   }
