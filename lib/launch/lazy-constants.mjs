@@ -5,7 +5,8 @@ import { parseSync, visitorKeys } from 'oxc-parser';
 
 /**
  * @typedef {import('oxc-parser').Node} Node
- * @typedef {{ node: Node, path: string, statements: Node[] }} Module `node` is its call of esbuild's wrapper `__esm`
+ * @typedef {{ node: Node, path: string, statements: Node[], previous: Node | undefined }} Module `node` is its call of
+ *   esbuild's wrapper `__esm`, and `previous` is the preceding variable of the same declaration
  * @typedef {{ start: number, end: number, text: () => string }} Edit
  * @typedef {{ start: number, end: number, isShorthand: boolean, isWrite: boolean }} Reference
  */
@@ -82,6 +83,8 @@ function wrapperEdits(modules, references, print) {
   return [...modules].map(([name, module]) => {
     const isCalled =
       !hasOnlyImports(module) || references.get(name)?.some(({ start }) => !rewritten.has(start));
+    if (!isCalled && module.previous)
+      return { start: module.previous.end, end: module.node.end, text: () => '' };
     const text = () => (isCalled ? `__esm({"${module.path}"(){${bodyOf(module).join(';')}}})` : '0');
     return { start: module.node.start, end: module.node.end, text };
   });
@@ -95,8 +98,12 @@ function importedName(node) {
 
 /** @param {import('oxc-parser').Program} program @returns {[string, Module][]} by the name of their wrapper */
 function modulesIn({ body }) {
-  const declarations = body.flatMap((node) => (node.type === 'VariableDeclaration' ? node.declarations : []));
-  return declarations.flatMap(({ id, init }) => {
+  const declarations = body.flatMap((node) =>
+    node.type === 'VariableDeclaration'
+      ? node.declarations.map((each, index) => ({ ...each, previous: node.declarations[index - 1] }))
+      : [],
+  );
+  return declarations.flatMap(({ id, init, previous }) => {
     if (id.type !== 'Identifier' || !id.name.startsWith('init_') || init?.type !== 'CallExpression')
       return [];
     const [method] = init.arguments[0]?.type === 'ObjectExpression' ? init.arguments[0].properties : [];
@@ -107,7 +114,7 @@ function modulesIn({ body }) {
     )
       throw new Error(`esbuild's wrapper ${id.name} has an unknown form`);
     const statements = method.value.body?.body.flatMap(splitStatement) ?? [];
-    return [[id.name, { node: init, path: String(method.key.value), statements }]];
+    return [[id.name, { node: init, path: String(method.key.value), statements, previous }]];
   });
 }
 

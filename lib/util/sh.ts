@@ -199,6 +199,7 @@ function holesOf(literals: readonly string[]): Holes {
 
 /** Whether a value puts a secret into the words around it. An inserted script has its own commands, unless it is quoted. */
 function hasSecret(value: Interpolated | undefined): boolean {
+  if (typeof value !== 'object') return false;
   if (value instanceof Script) return value.source?.literals.length === 0 && value.secrets.length > 0;
   return Array.isArray(value) ? value.some(hasSecret) : value instanceof Secret;
 }

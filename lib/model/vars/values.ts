@@ -152,6 +152,7 @@ function shownValue(value: unknown, schema: Schema): string {
 function plain(value: unknown, schema: Schema | undefined, name: string): unknown {
   if (schema === undefined) return mapParts(value, (part) => plain(part, undefined, name));
   if (schema.type === 'string' && schema.coerce && isCoercible(value)) return String(value);
+  if (typeof value !== 'object') return value;
   const members = membersFor(schema, value);
   if (!(value instanceof Secret))
     return mapParts(value, (part, key) =>

@@ -127,11 +127,14 @@ export function reveal(value: string | Secret): string {
 
 /** A variable for a setting of the engine: a secret in plain text, and any other value unchanged. */
 export function revealValue<T>(value: T): Exclude<T, Secret> | string {
-  return value instanceof Secret ? value.reveal() : (value as Exclude<T, Secret>);
+  // `instanceof Secret` is slow for a string.
+  return typeof value === 'object' && value instanceof Secret
+    ? value.reveal()
+    : (value as Exclude<T, Secret>);
 }
 
 /** The secrets in a value, at any depth. */
 export function secretsIn(value: unknown): readonly Secret[] {
-  if (value instanceof Secret) return [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(secretsIn) : [];
+  if (typeof value !== 'object' || value === null) return [];
+  return value instanceof Secret ? [value] : Object.values(value).flatMap(secretsIn);
 }

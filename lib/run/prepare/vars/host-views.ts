@@ -9,7 +9,7 @@ import { maskedHost, valueForCode, varsForCode } from '../../../model/vars/decry
 import type { SettingOf, VarsSchema } from '../../../model/vars/schema.ts';
 import type { Place } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
-import { Secret } from '../../../util/secrets/secret.ts';
+import { revealValue } from '../../../util/secrets/secret.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { RunSelection } from '../selection.ts';
 import { playFiles } from './play-files.ts';
@@ -70,7 +70,7 @@ export class HostViews {
       // A getter, so that an address with a template is an error only if it is used.
       get address() {
         const { ansible_host: given } = host.vars;
-        const address = given instanceof Secret ? given.reveal() : given;
+        const address = revealValue(given);
         return typeof address === 'string' && address !== '' ? address : host.name;
       },
       groups: host.groups,
