@@ -13,6 +13,7 @@ const NOT_FOR_STREAMS =
 
 const without = (table: Table, drops: (key: string) => boolean): Table =>
   Object.fromEntries(Object.entries(table).filter(([key]) => !drops(key)));
+const classicName = ({ name }: Policy): string => `${name}-classic`;
 const isEmpty = (table: Table) => Object.keys(table).length === 0;
 
 /** Whether a policy can apply to queues of a type. The broker ignores all of it if the type lacks one of its keys. */
@@ -30,6 +31,7 @@ export function canApply({ applyTo, definition }: Policy, type: string, version:
 export function rewritePolicies(survey: Survey, target: Target, kind: 'policy' | 'operator'): Rewritten {
   const given = kind === 'policy' ? survey.policies : survey.operatorPolicies;
   const owned = kind === 'policy' ? (target.policies ?? []) : [];
+  const leftForClassic = owned.map((policy) => ({ ...policy, name: classicName(policy) }));
   const parts = given.map((policy): Rewritten => {
     if (!(target.vhosts?.includes(policy.vhost) ?? true)) return { twins: [], final: [policy] };
     const { classic, quorum } = definitionsOf(policy, target.version, kind);
@@ -37,8 +39,11 @@ export function rewritePolicies(survey: Survey, target: Target, kind: 'policy' |
     if (hasNamesake(owned, policy)) {
       // The inventory's policy is for quorum queues. The queues that stay classic keep the old one.
       const isNeeded = canApply(policy, 'classic', survey.version);
-      return { twins: [], final: isNeeded ? [{ ...forClassic, name: `${policy.name}-classic` }] : [] };
+      return { twins: [], final: isNeeded ? [{ ...forClassic, name: classicName(policy) }] : [] };
     }
+    // An earlier run has created this policy. A twin would compete with the inventory's policy.
+    if (policy.applyTo === 'classic_queues' && hasNamesake(leftForClassic, policy))
+      return { twins: [], final: [forClassic] };
     if (!canApply(policy, 'classic', survey.version)) {
       const definition = without(policy.definition, (key) => isGone(key, target.version));
       return { twins: [], final: [{ ...policy, definition }] };

@@ -215,6 +215,14 @@ describe('policies for quorum queues', () => {
     assert.deepEqual(judged({ version: '3.13.7', policies: [own] }, { policies: [own] }).policies.final, []);
   });
 
+  it("add no rival to the inventory's policy in a further run", () => {
+    const own = policy('p', limits, { applyTo: 'quorum_queues' });
+    const left = policy('p-classic', limits, { applyTo: 'classic_queues' });
+    const given = { version: '3.13.7', policies: [own, left] };
+    const { policies } = judged(given, { way: 'in-place', version: '3.13.7', policies: [own] });
+    assert.deepEqual(policies, { twins: [], final: [left] });
+  });
+
   it('get no second twin in a further run', () => {
     const twin = policy('p-quorum', limits, { applyTo: 'quorum_queues' });
     const given = { version: '3.13.7', policies: [policy('p', definition, { applyTo: 'all' }), twin] };
