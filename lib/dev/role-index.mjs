@@ -10,6 +10,18 @@ const GUIDES = {
   'rabbit-blue-green': 'migration',
   'rabbit-migrate': 'migration',
   'rabbit-forget': 'troubleshooting',
+  'rabbit-clients': 'site',
+  'proxy-leave': 'proxies',
+  'rabbit-backup': 'backups',
+  'rabbit-restore': 'backups',
+  'rabbit-drain': 'maintenance',
+  'rabbit-reboot': 'maintenance',
+  'rabbit-grow': 'scaling',
+  'rabbit-leave': 'scaling',
+  'rabbit-restart': 'restarts',
+  'rabbit-start': 'restarts',
+  'rabbit-stop': 'restarts',
+  'rabbit-upgrade': 'upgrades',
   proof: 'failover',
 };
 
