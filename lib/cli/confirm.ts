@@ -1,4 +1,4 @@
-import { describeChanges } from '../report/text/describe.ts';
+import { describeUnmasked } from '../report/text/changes.ts';
 import { oneLine } from '../report/text/text.ts';
 import type { Proposal } from '../run/options.ts';
 import { inputError } from '../util/errors.ts';
@@ -21,7 +21,8 @@ export function confirmer(check = false): (proposal: Proposal) => Promise<boolea
   async function decide({ play, role, host, task, changes }: Proposal): Promise<boolean> {
     const key = `${play}\n${role}\n${task}`;
     if (isOver || confirmed.has(key)) return true;
-    const what = oneLine(withoutSecrets(`${host} | ${role} | ${task} — ${describeChanges(changes)}`));
+    const end = describeUnmasked(changes, task);
+    const what = oneLine(withoutSecrets(`${host} | ${role} | ${task}${end && ` — ${end}`}`));
     const answer = (await ask(`${what}\n${CHOICES}`)).trim().toLowerCase();
     if (answer === 'a') confirmed.add(key);
     if (answer === 'c') isOver = true;

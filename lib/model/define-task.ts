@@ -68,6 +68,7 @@ export function defineTask<Want, State>(
       type: type.name,
       title: options.title ?? type.title(want),
       always: type.always ?? false,
+      ...type.logStyle,
       wait: type.wait?.(want),
       judge: type.judge?.(want),
       ...(type.hasSecretOutput?.(want) && { hasSecretOutput: true }),

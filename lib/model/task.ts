@@ -150,6 +150,8 @@ export interface TaskType<Want, State> {
   download?(want: Want): Download;
   /** The default title of a task, as in `file /etc/motd`. */
   title(want: Want): string;
+  /** @internal How text output lists the task. */
+  readonly logStyle?: Pick<Task, 'isAuxiliary' | 'isSelfExplanatory'>;
   /** The older form of `resources`, into which it is translated. */
   claims?(want: Want): Claims;
   /** What the task manages, by property. Two tasks of a play that want different values of one property are refused. */
@@ -397,8 +399,10 @@ export interface Task {
    * A run that stops in between shows the warning.
    */
   readonly temporary?: { readonly id: string; readonly warning?: string };
-  /** @internal The task only prepares or ends another task's change, so text output lists it only with `-v`. */
+  /** @internal The task only prepares, records or ends another task's change, so text output lists it only with `-v`. */
   readonly isAuxiliary?: boolean;
+  /** @internal The title states the whole change, so text output does not describe the change again. */
+  readonly isSelfExplanatory?: boolean;
   /** @internal From `withResult`: returns the tasks that run next. */
   continuation?(result: ScriptResult): unknown;
   /** @internal For a task that a continuation has returned: the titles of the continuations, outermost first. */

@@ -5,7 +5,7 @@ import { type TaskEvent, taskError } from './state.ts';
 import { LineQueue } from './stream/line-queue.ts';
 import { WaitingLine } from './stream/waiting-line.ts';
 import { AlikeErrors } from './text/alike.ts';
-import { describeChanges, describeError, describeScript } from './text/describe.ts';
+import { describeError, describeOwnChanges, describeScript } from './text/describe.ts';
 import { ShownDiffs } from './text/diff.ts';
 import { columnsOf, fold } from './text/fold.ts';
 import { type Paint, painter, type Style } from './text/paint.ts';
@@ -124,9 +124,14 @@ class AdHocView {
     // A host without any change has one line at its end.
     if (!this.#results || status === 'ok') return [];
     this.#changed.add(host);
-    const changes = [describeChanges(event.changes), event.reason].filter(Boolean).join(', ');
+    const changes = [describeOwnChanges(event, this.#options.verbosity), event.reason]
+      .filter(Boolean)
+      .join(', ');
     const shown = this.#options.diff && diff ? [this.#diffs.show(host, diff, this.#paint)] : [];
-    return [this.#line(host, `${status}: ${oneLine(event.task)} (${changes})`, 'yellow'), ...shown];
+    return [
+      this.#line(host, `${status}: ${oneLine(event.task)}${changes && ` (${changes})`}`, 'yellow'),
+      ...shown,
+    ];
   }
 
   #error(host: string, word: string, error: EventError): readonly string[] {

@@ -5,7 +5,7 @@ import { countTroubled, countUnknown, type RecapEvent, type TaskEvent, taskError
 import { Sink } from './stream/sink.ts';
 import { WaitingLine } from './stream/waiting-line.ts';
 import { AlikeErrors } from './text/alike.ts';
-import { describeChanges, describeError } from './text/describe.ts';
+import { describeError, describeOwnChanges } from './text/describe.ts';
 import { ShownDiffs } from './text/diff.ts';
 import { columnsOf } from './text/fold.ts';
 import { FEW_HOSTS, hostList } from './text/host-list.ts';
@@ -113,7 +113,7 @@ function taskLines(event: TaskEvent, { diff, verbosity }: ReporterOptions, paint
     case 'failed':
       return errorLines(title, taskError(event), paint);
     case 'would change': {
-      const changes = `  ${paint('yellow', title)}: ${describeChanges(event.changes)}`;
+      const changes = `  ${paint('yellow', title)}: ${describeOwnChanges(event, verbosity) || 'differs'}`;
       return diff && event.diff ? [changes, { diff: event.diff }] : [changes];
     }
     case 'unknown':

@@ -21,6 +21,16 @@ export function predictionNotes(tasks: readonly TaskEvent[]): readonly string[] 
   );
 }
 
+/** Explains why the recap counts more changes than the log lists. */
+export function unlistedNote(tasks: readonly TaskEvent[]): readonly string[] {
+  let count = 0;
+  for (const { auxiliary, status } of tasks)
+    if (auxiliary && (status === 'changed' || status === 'would change')) count++;
+  return count === 0
+    ? []
+    : [`note: -v lists ${plural(count, 'more change')} (ts-play's records and intermediate steps)`];
+}
+
 function noteFor(tasks: readonly TaskEvent[]): string {
   const causes = tasks.flatMap(({ dependsOn = [] }) => dependsOn);
   return causes.length > 0

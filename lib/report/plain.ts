@@ -7,10 +7,10 @@ import { Sink } from './stream/sink.ts';
 import { AlikeErrors } from './text/alike.ts';
 import {
   describeCounts,
-  describeEnd,
   describeError,
   describeRef,
   describeScript,
+  describeTask,
   STATUS_STYLE,
   statusWord,
 } from './text/describe.ts';
@@ -138,13 +138,16 @@ class PlainLines {
         const { gate, moment, reasons } = event;
         if (reasons.length === 0)
           return verbosity < 1 ? [] : [`${paint('green', 'holds:')} ${oneLine(gate)} (${moment})`];
-        return [`${paint('red', 'stop:')} ${oneLine(gate)}`, ...reasons.flatMap((why) => this.#reason(why))];
+        return [
+          `${paint('red', 'stop:')} gate "${oneLine(gate)}" does not hold`,
+          ...reasons.flatMap((why) => this.#reason(why)),
+        ];
       }
       case 'report':
         return ['', paint('bold', oneLine(event.title)), clean(event.text)];
       case 'recap':
         return [
-          ...this.#tracker.notes,
+          ...this.#tracker.notes(verbosity),
           '',
           paint('bold', 'RECAP'),
           recapText(event, { ...this.#context(), paint }),
@@ -193,11 +196,10 @@ class PlainLines {
     if (isQuiet(event) && verbosity < 1) return [];
     const paint = this.#paint;
     const word = paint(STATUS_STYLE[status], `${statusWord(status, this.#tracker.check)}:`);
-    const end = describeEnd(event);
     const time = status === 'changed' && durationMs >= 1000 ? ` (${duration(durationMs)})` : '';
     return [
       ...this.#stepHeading(event),
-      `${word} ${this.#playOf(event)}${describeRef(event)}${end && ` — ${end}`}${time}`,
+      `${word} ${this.#playOf(event)}${event.host} | ${event.role} | ${describeTask(event, verbosity)}${time}`,
       ...(error ? this.#details(event.host, error) : []),
       ...(showsDiff && diff ? [this.#diffs.show(event.host, diff, paint)] : []),
     ];

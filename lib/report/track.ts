@@ -1,6 +1,6 @@
 import type { GateMoment } from '../model/flow/gate.ts';
 import type { EventError, RunEvent, TaskRef } from '../model/results/events.ts';
-import { predictionNotes } from './notes.ts';
+import { predictionNotes, unlistedNote } from './notes.ts';
 import {
   type FirstError,
   type HostState,
@@ -72,7 +72,7 @@ export class Tracker {
         if (event.reasons.length === 0) return;
         this.stops.push(event);
         this.reports.push({
-          title: `${stoppedAt(event.moment, event.play)}: ${event.gate}`,
+          title: `${stoppedAt(event.moment, event.play)}: gate "${event.gate}" does not hold`,
           text: event.reasons.join('\n'),
         });
         return;
@@ -120,9 +120,10 @@ export class Tracker {
     }
   }
 
-  /** See {@link predictionNotes}. */
-  get notes(): readonly string[] {
-    return predictionNotes(this.plays.flatMap(({ hosts }) => [...hosts.values()].flatMap(hostTasks)));
+  /** The notes above the recap. */
+  notes(verbosity: number): readonly string[] {
+    const tasks = this.plays.flatMap(({ hosts }) => [...hosts.values()].flatMap(hostTasks));
+    return [...predictionNotes(tasks), ...(verbosity > 0 ? [] : unlistedNote(tasks))];
   }
 
   /** Whether a report states the result of the whole run, so that failed tasks and a recap would only repeat it. */

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Basis, RunEvent, TaskRef } from '../model/results/events.ts';
 import type { Change } from '../model/task.ts';
 import type { TaskEvent } from '../report/state.ts';
-import { describeChanges } from '../report/text/describe.ts';
+import { describeChanges, describeUnmasked } from '../report/text/changes.ts';
 import type { Proposal } from '../run/options.ts';
 import { hashOf } from '../run/predict/basis.ts';
 import { groupBy } from '../util/group-by.ts';
@@ -61,7 +61,7 @@ export function unplanned(planned: readonly TaskEvent[], proposal: Proposal): st
   if (same.some(isUncertain))
     return "the task's arguments or content have changed since the plan was checked";
   const [task] = same;
-  return `planned: ${task ? resultOf(task) : 'no change'}; needed: ${describeChanges(proposal.changes)}`;
+  return `planned: ${task ? resultOf(task) : 'no change'}; needed: ${describeUnmasked(proposal.changes)}`;
 }
 
 /** Identifies the state that a task wants, within this process. */

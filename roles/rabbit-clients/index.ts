@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { action, defineRole, file, inputError, sh, step, type Task } from '../../lib/index.ts';
+import { bookkeeping } from '../domain/markers/out-of-service.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { clientsSettings } from '../domain/settings/clients.ts';
@@ -47,7 +48,7 @@ export const rabbitClients = defineRole({
 
 function record(hadFailed: boolean, hasFailed: boolean): readonly Task[] {
   if (hadFailed === hasFailed) return [];
-  if (hadFailed) return [file({ path: FAILED, state: 'absent' }, ALWAYS)];
+  if (hadFailed) return [bookkeeping(file({ path: FAILED, state: 'absent' }, ALWAYS))];
   const run = sh`umask 077; mkdir -p ${dirname(FAILED)}; : >${FAILED}`;
-  return [action({ title: 'note that clients fail', run }, ALWAYS)];
+  return [bookkeeping(action({ title: 'note that clients fail', run }, ALWAYS))];
 }

@@ -23,6 +23,7 @@ function hasRecord(node: Snapshot, name: string): boolean {
 const passwordRecorded = defineTask<RecordWant, Snapshot>({
   name: 'rabbit-password-record',
   title: ({ name }) => `record of the password of ${name}`,
+  logStyle: { isAuxiliary: true, isSelfExplanatory: true },
   fact: () => askBroker,
   diff: (node, { name, isComing }) =>
     !isComing && hasRecord(node, name) ? [] : [{ what: 'record', to: 'stored' }],

@@ -32,7 +32,7 @@ console.log(`After a failure, ${cwd} and the lab stay. To end it: ts-play lab do
 cli(root, `lab up --name ${lab} --profile`, join(root, 'inventory/lab.profile.yml'));
 cli(release, '-i lab.yml', join(release, 'playbooks/site.ts'));
 if (commit !== '4ea9c33') applyPlans();
-const site = () => cli(root, '-i lab.yml', join(root, 'playbooks/site.ts'));
+const site = () => cli(root, '-v -i lab.yml', join(root, 'playbooks/site.ts'));
 site();
 assert.doesNotMatch(site(), /^changed:/m);
 assert.equal(members(), 3);
@@ -63,7 +63,7 @@ function applyPlans() {
 function runPlaybooks() {
   const play = (/** @type {string} */ line) => cli(root, `4ea9c33/playbooks/${line} -i lab.yml`);
   const pid = () => on('hadoop003', 'systemctl show -P MainPID rabbitmq-server');
-  assert.doesNotMatch(play('site.ts'), /^changed:/m);
+  assert.doesNotMatch(play('site.ts -v'), /^changed:/m);
   assert.match(play('status.ts -e status_proxies=proxies'), /hadoop003/);
 
   play('stop-cluster.ts -e stop_record=/opt/order.json');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { runsTable } from '../../lib/cli/runs/table.ts';
 import type { HostRecap, RunEvent } from '../../lib/model/results/events.ts';
 import type { TaskEvent } from '../../lib/report/state.ts';
-import { describeChanges } from '../../lib/report/text/describe.ts';
+import { describeChanges } from '../../lib/report/text/changes.ts';
 import { fold, widthOf } from '../../lib/report/text/fold.ts';
 import { hostList } from '../../lib/report/text/host-list.ts';
 import { painter } from '../../lib/report/text/paint.ts';

@@ -34,6 +34,25 @@ describe('plain', () => {
     assert.deepEqual([await count(0), (await count(1)) > 0], [0, true]);
   });
 
+  it('counts the changes that only -v lists', async () => {
+    const events = checkRun.map((event) => (event.type === 'task' ? { ...event, auxiliary: true } : event));
+    const note = "note: -v lists 2 more changes (ts-play's records and intermediate steps)";
+    has(await drawLines(events), note);
+    assert(!(await drawLines(events, { verbosity: 1 })).includes(note));
+    assert(!(await drawLines(checkRun)).some((line) => line.startsWith('note: -v')));
+  });
+
+  it('says that a gate does not hold, because its name states the opposite', async () => {
+    const gate = {
+      type: 'gate',
+      play: 'p',
+      gate: 'nothing is lost',
+      moment: 'before',
+      durationMs: 1,
+    } as const;
+    has(await drawLines([{ ...gate, reasons: ['a'] }]), 'stop: gate "nothing is lost" does not hold');
+  });
+
   it('explains an error of many hosts only for the first ones', async () => {
     const hosts = Array.from({ length: 20 }, (_, index) => `h${index}`);
     const lines = await drawLines([

@@ -219,8 +219,10 @@ export type RunEvent =
       readonly dependsOn?: readonly string[] | undefined;
       /** When a plan is applied: the plan could not predict this change. */
       readonly unplanned?: boolean | undefined;
-      /** The task only prepares or ends another task's change. Text output lists it only with `-v`. */
+      /** The task only prepares, records or ends another task's change. Text output lists it only with `-v`. */
       readonly auxiliary?: boolean | undefined;
+      /** The title states the whole change. Text output omits `changes`. */
+      readonly selfExplanatory?: boolean | undefined;
       /** The task has the option `once`. */
       readonly once?: boolean | undefined;
       /** With the option `basis`, for `would change` and `unknown`. */

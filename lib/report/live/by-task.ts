@@ -2,7 +2,7 @@ import { counted } from '../../util/counted.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { type TaskEvent, taskError } from '../state.ts';
 import { causesOf, commonText, withoutHost } from '../text/alike.ts';
-import { describeEnd, describeError, STATUS_STYLE, statusWord } from '../text/describe.ts';
+import { describeError, describeTask, STATUS_STYLE, statusWord } from '../text/describe.ts';
 import { showDiff } from '../text/diff.ts';
 import { hostList } from '../text/host-list.ts';
 import { oneLine } from '../text/text.ts';
@@ -24,9 +24,9 @@ export function linesByTask(
   { tracker, paint }: DrawContext,
   diff: boolean,
 ): string[] {
-  const head = ({ status, role, task }: TaskEvent) =>
-    `${paint(STATUS_STYLE[status], `${statusWord(status, tracker.check)}:`)} ${role} | ${oneLine(task)}`;
-  const line = (task: TaskEvent) => [head(task), describeEnd(task)].filter(Boolean).join(' — ');
+  const head = ({ status, role }: TaskEvent) =>
+    `${paint(STATUS_STYLE[status], `${statusWord(status, tracker.check)}:`)} ${role} | `;
+  const line = (task: TaskEvent) => head(task) + describeTask(task);
   const named = (all: readonly string[]) => {
     const hosts = [...new Set(all)];
     return hosts.length === total ? `all ${total} hosts` : hostList(hosts, MAX_NAMES);
@@ -51,7 +51,7 @@ export function linesByTask(
     changeLines.push(paint('dim', `… and ${changes.size - kept.length} more (-v lists all)`));
   const failures = tasks
     .filter(hasError)
-    .map((task) => ({ host: task.host, place: head(task), error: taskError(task) }));
+    .map((task) => ({ host: task.host, place: head(task) + oneLine(task.task), error: taskError(task) }));
   const errorLines = causesOf(failures).flatMap(({ hosts, place, error }) => [
     `${place} — ${oneLine(error.what)}`,
     `  on ${named(hosts)}`,

@@ -13,7 +13,7 @@ import {
   type TaskEvent,
 } from '../state.ts';
 import { AlikeErrors, MAX_EXPLAINED } from '../text/alike.ts';
-import { describeCounts, describeEnd, describeError, STATUS_STYLE, statusWord } from '../text/describe.ts';
+import { describeCounts, describeError, describeTask, STATUS_STYLE, statusWord } from '../text/describe.ts';
 import { ShownDiffs } from '../text/diff.ts';
 import { FEW_HOSTS, hostList } from '../text/host-list.ts';
 import { clean, duration, indent, oneLine, plural } from '../text/text.ts';
@@ -57,7 +57,7 @@ export function summary(context: DrawContext, options: Options): string {
     ...plays,
     ...reports,
     warnings.join('\n'),
-    tracker.notes.join('\n'),
+    tracker.notes(options.verbosity).join('\n'),
     recap && recapText(recap, { ...options, check, firstErrors, stops, paint }),
   ];
   return parts.filter(Boolean).join('\n\n');
@@ -156,11 +156,14 @@ function roleSummary(role: RoleState, context: DrawContext, options: Shown): str
   return [roleLine(role, context), ...lines.map((line) => indent(line, 2))];
 }
 
-function taskLines(task: TaskEvent, { tracker, paint }: DrawContext, { diff, diffs }: Shown): string[] {
+function taskLines(
+  task: TaskEvent,
+  { tracker, paint }: DrawContext,
+  { diff, diffs, verbosity }: Shown,
+): string[] {
   const word = paint(STATUS_STYLE[task.status], `${statusWord(task.status, tracker.check)}:`);
-  const end = describeEnd(task);
   return [
-    `${word} ${oneLine(task.task)}${end && ` — ${end}`}`,
+    `${word} ${describeTask(task, verbosity)}`,
     ...(task.error ? describeError(task.error, paint) : []),
     ...(diff && task.diff ? [diffs.show(task.host, task.diff, paint)] : []),
   ];

@@ -1,6 +1,6 @@
 import type { EventError, RunEvent, TaskRef } from '../../model/results/events.ts';
 import { LIMITS } from '../../util/limits.ts';
-import { describeChanges } from '../text/describe.ts';
+import { describeChanges } from '../text/changes.ts';
 import { clean, oneLine, outputLine } from '../text/text.ts';
 import type { Detail, PageData, PageError, PageStatus, ResultRow, Section } from './page-data.ts';
 import { Table } from './table.ts';
@@ -37,7 +37,9 @@ export class Results {
         const { status, changes, reason, error, diff, durationMs } = event;
         this.#running.delete(event.id);
         return this.#add(event, status, now, durationMs, {
-          ...(changes.length === 0 ? {} : { changes: changes.map((change) => describeChanges([change])) }),
+          ...(changes.length === 0 || event.selfExplanatory
+            ? {}
+            : { changes: changes.map((change) => describeChanges([change])) }),
           ...(reason === undefined ? {} : { reason: clean(reason) }),
           ...(error === undefined ? {} : { error: cleanError(error) }),
           ...(diff === undefined ? {} : { diff: clean(diff.replaceAll('\r', '␍')) }),

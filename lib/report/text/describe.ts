@@ -1,16 +1,14 @@
 import type { EventError, RunEvent, Status, TaskRef } from '../../model/results/events.ts';
-import type { Change } from '../../model/task.ts';
 import { type Counts, type TaskEvent, taskError } from '../state.ts';
+import { describeChanges } from './changes.ts';
 import type { Paint, Style } from './paint.ts';
-import { clean, oneLine, shorten, withoutBulk } from './text.ts';
+import { clean, oneLine, withoutBulk } from './text.ts';
 
 type ScriptEvent = Extract<RunEvent, { type: 'script' }>;
 
-/** Longer values are cut in a one-line description; the diff shows them in full. */
-const MAX_VALUE = 60;
-/** A task with more changes shows only some examples. */
-const MAX_CHANGES = 30;
-const EXAMPLES = 3;
+/** The first and the last words of a title, if at least 30 more characters are between them. */
+const LONG_TITLE = /^(.{1,60} ).{30,}?( .{1,60})$/;
+const MAX_TITLE = 120;
 
 export const STATUS_STYLE: Readonly<Record<Status, Style>> = {
   ok: 'green',
@@ -28,50 +26,42 @@ export function statusWord(status: Status, check: boolean): string {
   return check && status === 'changed' ? 'would change' : status;
 }
 
-/** `mode 0644 → 0600, content`. */
-export function describeChanges(changes: readonly Change[]): string {
-  if (changes.length <= MAX_CHANGES) return changes.map(describeChange).join(', ');
-  if (changes.every(({ what }) => what.startsWith('package '))) {
-    const names = changes.map(
-      ({ what, to }) => oneLine(what).replace('package ', '') + (to === 'absent' ? ' (removed)' : ''),
-    );
-    return `${changes.length} packages: ${names.join(', ')}`;
-  }
-  const first = changes.slice(0, EXAMPLES).map(describeChange).join(', ');
-  return `${first} and ${changes.length - EXAMPLES} more changes (--output json has all)`;
-}
-
-function describeChange({ what, from, to }: Change): string {
-  const guard = from === 'not done' ? openGuard(what, oneLine(to ?? '')) : undefined;
-  if (guard !== undefined) return `run: ${guard}`;
-  const name = oneLine(what);
-  if (from === undefined) return to === undefined ? name : `${name} → ${value(to)}`;
-  // A rewritten text block names only the line that it loses.
-  const missing = name === 'block' ? 'new content' : 'none';
-  return `${name} ${value(from)} → ${to === undefined ? missing : value(to)}`;
-}
-
-/** Why a guard lets a command run. The change itself keeps its words, because plans store them. */
-function openGuard(guard: string, goal: string): string | undefined {
-  if (guard === 'creates') return goal.replace(/ exists$/, ' is missing');
-  if (guard === 'removes') return goal.replace(/ does not exist$/, ' exists');
-  return guard === 'unless' ? 'its "unless" does not hold' : undefined;
-}
-
-function value(text: string): string {
-  return shorten(oneLine(text), MAX_VALUE) || '(empty)';
-}
-
 /** `hadoop001 | role | task`. */
 export function describeRef({ host, role, task }: TaskRef): string {
   return [host, role, oneLine(task)].join(' | ');
 }
 
-/** The text after a finished task's name: its changes, its error in one line, or the reason. */
-export function describeEnd(event: TaskEvent): string {
-  const { status, changes, error, reason } = event;
+/** A finished task's title, and then its changes, its error in one line, or the reason. */
+export function describeTask(event: TaskEvent, verbosity = 0): string {
+  let title = oneLine(event.task);
+  if (verbosity === 0 && event.status === 'changed' && title.length > MAX_TITLE)
+    title = title.replace(LONG_TITLE, '$1…$2');
+  // Such a title may already end with the host that the task is delegated to.
+  if (event.selfExplanatory) title = title.replace(/( \S+) \(on\1\)$/, '$1');
+  const end = describeEnd(event, verbosity);
+  return end ? `${title} — ${end}` : title;
+}
+
+/** The text after a finished task's title. It is empty if the title says everything. */
+function describeEnd(event: TaskEvent, verbosity: number): string {
+  const { status, error, reason } = event;
   if (error !== undefined || status === 'failed') return oneLine(taskError(event).what);
-  return status === 'changed' || status === 'would change' ? describeChanges(changes) : oneLine(reason ?? '');
+  return status === 'changed' || status === 'would change'
+    ? describeOwnChanges(event, verbosity)
+    : oneLine(reason ?? '');
+}
+
+/** The part of a task's changes that its title does not state. */
+export function describeOwnChanges(
+  { task, status, changes, selfExplanatory }: TaskEvent,
+  verbosity: number,
+): string {
+  if (selfExplanatory) return '';
+  return describeChanges(changes, {
+    title: oneLine(task),
+    isDone: status === 'changed',
+    isVerbose: verbosity > 0,
+  });
 }
 
 /** `5 ok, 1 changed`; zero counts are left out. */

@@ -51,6 +51,7 @@ export function taskEvents(
         ...result,
         ...(task.options.once && { once: true }),
         ...(task.isAuxiliary && !error && { auxiliary: true }),
+        ...(task.isSelfExplanatory && { selfExplanatory: true }),
       });
       if (isHandlerTask(task)) current = undefined;
     },

@@ -23,6 +23,7 @@ export interface BuildWant {
 export const buildType: TaskType<BuildWant, string | undefined> = {
   name: 'build',
   title: ({ recipe, how }) => `${how === 'pack' ? 'pack' : 'build'} ${recipe.name} ${recipe.version}`,
+  logStyle: { isSelfExplanatory: true },
   resources: ({ print }) => [written('file', artifactPath(print), 'build')],
   fact: ({ print }) => artifactFact(print),
   diff: (sha256, { print }) => (sha256 === undefined ? [{ what: 'build', from: 'absent', to: print }] : []),

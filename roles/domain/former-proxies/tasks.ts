@@ -23,6 +23,7 @@ export const proxyStopped = defineTask<{ readonly host: string }, ProxyServices>
 export const proxiesRecorded = defineTask<{ readonly names: readonly string[] }, ProxyServices>({
   name: 'proxies-recorded',
   title: () => 'record of the proxies',
+  logStyle: { isAuxiliary: true },
   fact: () => askProxyServices,
   diff({ recorded }, { names }) {
     const [from, to] = [recorded.join(', ') || 'none', names.join(', ')];

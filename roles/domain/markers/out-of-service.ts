@@ -8,6 +8,7 @@ import {
   type Pending,
   type Script,
   sh,
+  type Task,
   type TaskType,
 } from '../../../lib/index.ts';
 
@@ -74,6 +75,7 @@ function lastLine(text: string): string {
 export const takenOutType: TaskType<Component, ServiceState> = {
   name: 'taken-out',
   title: ({ title }) => `take out ${title}`,
+  logStyle: { isSelfExplanatory: true },
   // The key is not shared with the task that puts it back later, so that the two don't conflict.
   claims: (component) => ({ ...component.claims, [claimOf(component)]: 'yes' }),
   validate({ id }) {
@@ -104,6 +106,7 @@ export function isTakenOutBy(pending: readonly Pending[], component: Component):
 export const putBackType: TaskType<Component, ServiceState> = {
   name: 'put-back',
   title: ({ title }) => `put back ${title}`,
+  logStyle: { isSelfExplanatory: true },
   fact: serviceState,
   diff({ marked }, component, pending: readonly Pending[]): readonly Change[] {
     return marked || isTakenOutBy(pending, component)
@@ -118,3 +121,8 @@ export const takeOut = defineTask(takenOutType);
 
 /** Puts a component back into service if a run of ts-play took it out. */
 export const putBack = defineTask(putBackType);
+
+/** Marks a task that only writes or removes a record of ts-play. Text output lists it only with `-v`. */
+export function bookkeeping(task: Task): Task {
+  return { ...task, isAuxiliary: true };
+}

@@ -70,6 +70,7 @@ export const forgottenInCluster = defineTask<
 >({
   name: 'made-in-cluster',
   title: () => 'record of what ts-play made in the cluster',
+  logStyle: { isAuxiliary: true },
   fact: () => askBroker,
   diff({ live }, { entries, owner }) {
     const recorded = new Set(entriesIn(live, owner));

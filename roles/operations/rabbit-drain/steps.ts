@@ -16,7 +16,7 @@ import { virtualAddresses } from '../../domain/keepalived/instances.ts';
 import { keepalivedFaults } from '../../domain/keepalived/standby.ts';
 import { awaitVips, failoverSeconds } from '../../domain/keepalived/vip.ts';
 import { drainStates, lasting } from '../../domain/markers/drained.ts';
-import { putBack, takeOut } from '../../domain/markers/out-of-service.ts';
+import { bookkeeping, putBack, takeOut } from '../../domain/markers/out-of-service.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { askBroker, hasLostMembership } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
@@ -92,8 +92,8 @@ function phasesOf(host: HostView, survey: Survey): Phases {
     keepalived: hasKeepalived(host, survey) ? drainedKeepalived : undefined,
     maintenance: drainedBroker,
     server: (proxy: string) => lasting(serverOn(brokerOf(host), proxy)),
-    record: takeOut(drainRecord, { title: 'record that the host is drained' }),
-    removeRecord: putBack(drainRecord, { title: 'remove the record of the drain' }),
+    record: bookkeeping(takeOut(drainRecord, { title: 'record that the host is drained' })),
+    removeRecord: bookkeeping(putBack(drainRecord, { title: 'remove the record of the drain' })),
   };
   if (!isOnlyProxy(host, survey.proxyGroup)) return brokerPhases(host, survey, { components });
   const { drain = [], resume = [] } = proxyPhases(host, survey, components.keepalived);

@@ -8,7 +8,7 @@ import {
   packageLists,
   type Task,
 } from '../../../lib/index.ts';
-import { putBack } from '../../domain/markers/out-of-service.ts';
+import { bookkeeping, putBack } from '../../domain/markers/out-of-service.ts';
 import { keepalived } from '../../domain/rolling/brokers/components.ts';
 import { rollOver } from '../../domain/rolling/brokers/operation-plays.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
@@ -76,7 +76,11 @@ export function rebootRolling(
       ...(given.upgrade ? [{ name: 'package lists', ...all, tasks: [packageLists({ maxAge: 0 })] }] : []),
       ...plays.slice(1),
       ...(proxies.some((name) => !groups.get('brokers')?.includes(name)) ? [onlyProxies] : []),
-      { name: 'records', ...all, tasks: [putBack(turnRecord(), { title: 'remove the record of the turn' })] },
+      {
+        name: 'records',
+        ...all,
+        tasks: [bookkeeping(putBack(turnRecord(), { title: 'remove the record of the turn' }))],
+      },
     ],
   };
 }

@@ -12,7 +12,7 @@ import {
   type Task,
   type VarsOf,
 } from '../../../lib/index.ts';
-import { putBack, takeOut } from '../../domain/markers/out-of-service.ts';
+import { bookkeeping, putBack, takeOut } from '../../domain/markers/out-of-service.ts';
 import { layoutByHost } from '../../domain/per-host.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { keepalived } from '../../domain/rolling/brokers/components.ts';
@@ -127,9 +127,11 @@ async function rebootOf(context: Context, host: HostView, turn: Turn, job: Job):
 
 async function rebootTasks(context: Context, host: HostView, turn: Turn, job: Job): Promise<readonly Task[]> {
   const task = await rebootOf(context, host, turn, job);
-  const record = takeOut(turnRecord(wordFor(job, host), task !== undefined), {
-    title: 'record the turn of the host',
-  });
+  const record = bookkeeping(
+    takeOut(turnRecord(wordFor(job, host), task !== undefined), {
+      title: 'record the turn of the host',
+    }),
+  );
   if (task === undefined) {
     const isOpen = context.check && turn.hasUpdates && job.reboot !== false;
     const unknown = action({ title: 'reboot if the updates need it', run: sh`:`, changedWhen: () => true });
@@ -141,7 +143,9 @@ async function rebootTasks(context: Context, host: HostView, turn: Turn, job: Jo
   return [
     record,
     ...(isOnlyProxy(host, job.proxy_group) ? [] : [takeOut(broker, { timeLimit: 1800 })]),
-    ...(isProxy ? [takeOut(keepalived), takeOut(haproxy, { title: 'record that HAProxy runs' })] : []),
+    ...(isProxy
+      ? [takeOut(keepalived), bookkeeping(takeOut(haproxy, { title: 'record that HAProxy runs' }))]
+      : []),
     task,
   ];
 }

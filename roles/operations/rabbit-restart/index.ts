@@ -1,5 +1,5 @@
 import { defineOperation, step } from '../../../lib/index.ts';
-import { putBack, takeOut } from '../../domain/markers/out-of-service.ts';
+import { bookkeeping, putBack, takeOut } from '../../domain/markers/out-of-service.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { whileDown } from '../../domain/rolling/brokers/components.ts';
 import { rollingStep } from '../../domain/rolling/brokers/operation-step.ts';
@@ -60,7 +60,7 @@ export const rabbitRolled = defineOperation({
       const over = check || playHosts.every(({ name }) => done.has(name));
       return () =>
         over || anew
-          ? [{ ...putBack(rolled, { title: 'remove the record of the rolling restart' }), isAuxiliary: true }]
+          ? [bookkeeping(putBack(rolled, { title: 'remove the record of the rolling restart' }))]
           : [];
     }),
   ],

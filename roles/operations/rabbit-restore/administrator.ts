@@ -1,4 +1,5 @@
 import { action, type HostView, type StepContext, type Task } from '../../../lib/index.ts';
+import { bookkeeping } from '../../domain/markers/out-of-service.ts';
 import { claimOf } from '../../domain/rabbitmq/entities/claim.ts';
 import type { Entity } from '../../domain/rabbitmq/entities/entity.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
@@ -26,6 +27,6 @@ export function recordAdministrator(
     `the administrator ${name} gets the password from the restored file. If rabbit_admin_password has changed since then, run ts-play site.ts to set the current password again`,
   );
   return members.map((on) =>
-    action({ title: `record the password of ${name}`, run: recordPassword(name) }, { on }),
+    bookkeeping(action({ title: `record the password of ${name}`, run: recordPassword(name) }, { on })),
   );
 }

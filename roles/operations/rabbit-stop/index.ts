@@ -8,6 +8,7 @@ import {
   type StepContext,
   step,
 } from '../../../lib/index.ts';
+import { bookkeeping } from '../../domain/markers/out-of-service.ts';
 import { keepsRetries } from '../../domain/rabbitmq/dead-letters/gate.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
@@ -33,8 +34,8 @@ export const rabbitStop = defineOperation({
       if (order === undefined) return;
       const content = `${JSON.stringify({ order: order.map(({ node }) => node) }, null, 2)}\n`;
       return () => [
-        directory({ path: dirname(record), mode: '0755' }),
-        file({ path: record, content, mode: '0644' }),
+        bookkeeping(directory({ path: dirname(record), mode: '0755' })),
+        bookkeeping(file({ path: record, content, mode: '0644' })),
       ];
     }),
     step('stop the brokers', async (context) => {

@@ -26,6 +26,7 @@ function version(): string {
 export const clientWatchdogType: TaskType<{ readonly runs: boolean }, Snapshot> = {
   name: 'rabbit-client-watchdog',
   title: ({ runs }) => `broker runs ${runs ? 'with' : 'without'} the client watchdog`,
+  logStyle: { isSelfExplanatory: true },
   claims: ({ runs }) => ({ 'rabbitmq client watchdog': String(runs) }),
   fact: () => askBroker,
   diff({ live }, { runs }, pending) {

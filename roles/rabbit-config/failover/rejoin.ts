@@ -30,6 +30,7 @@ const stopLoop = brokerWriter<[]>('rejoin_loop:stop');
 export const rejoinLoopType: TaskType<{ readonly runs: boolean }, Snapshot> = {
   name: 'rabbit-rejoin-loop',
   title: ({ runs }) => `broker runs ${runs ? 'with' : 'without'} the rejoin loop`,
+  logStyle: { isSelfExplanatory: true },
   claims: ({ runs }) => ({ 'rabbitmq rejoin loop': String(runs) }),
   fact: () => askBroker,
   diff({ live }, { runs }, pending) {

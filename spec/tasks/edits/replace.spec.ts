@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { replace } from '../../../lib/index.ts';
-import { describeChanges } from '../../../lib/report/text/describe.ts';
+import { describeChanges } from '../../../lib/report/text/changes.ts';
 import { emptyFolder, meetContract, runHere, textCases } from '../../support/local-contract.ts';
 
 describe('replace', () => {
@@ -46,9 +46,9 @@ describe('replace', () => {
 describe('the report of replace', () => {
   const root = emptyFolder();
   for (const [name, text, match, mode, report] of [
-    ['new lines', 'a nullok\nb nullok\n', ' nullok', 0o644, 'content a nullok → a, line b nullok → b'],
+    ['new lines', 'a nullok\nb nullok\n', ' nullok', 0o644, 'content: a nullok → a, line: b nullok → b'],
     ['deleted lines', 'a\nb\nc\n', '[ab]\n', 0o644, 'content a → none, line b → removed'],
-    ['no value of a private file', 'a x nullok\n', ' nullok', 0o600, 'content a … → rewritten'],
+    ['no value of a private file', 'a x nullok\n', ' nullok', 0o600, 'content: a … → rewritten'],
     ['no password', 'password=old-4711\n', 'password=', 0o644, 'content password=*** → rewritten'],
   ] as const)
     it(`names ${name}`, async () => {

@@ -85,6 +85,7 @@ const textOf = (progress: Progress | undefined) =>
 export const progressType: TaskType<{ readonly progress: Progress | undefined }, string> = {
   name: 'rabbit-migration-progress',
   title: ({ progress }) => `progress: ${progress?.phase ?? 'finished'}`,
+  logStyle: { isAuxiliary: true },
   fact: () => defineFact({ name: 'the stored progress', script: stored, parse: ({ stdout }) => stdout }),
   diff: (text, { progress }) =>
     text === textOf(progress) ? [] : [{ what: 'progress', to: progress?.phase ?? 'finished' }],

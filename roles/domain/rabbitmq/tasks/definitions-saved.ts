@@ -30,6 +30,7 @@ export interface SavedWant {
 const definitionsSaved = defineTask<SavedWant, boolean>({
   name: 'rabbit-definitions-saved',
   title: () => 'definitions saved',
+  logStyle: { isSelfExplanatory: true },
   fact: ({ name }) =>
     defineFact({
       name: 'saved definitions',

@@ -9,7 +9,14 @@ import {
   type TaskType,
 } from '../../../../lib/index.ts';
 import type { Broker } from '../../haproxy/facts/servers.ts';
-import { type Component, OUT_FOLDER, putBack, recordOf, takeOut } from '../../markers/out-of-service.ts';
+import {
+  bookkeeping,
+  type Component,
+  OUT_FOLDER,
+  putBack,
+  recordOf,
+  takeOut,
+} from '../../markers/out-of-service.ts';
 import { isRunning, parseSnapshot, type Snapshot, snapshotScript } from '../../rabbitmq/facts/snapshot.ts';
 import { forgetOutdated } from '../../rabbitmq/rollback/previous-settings.ts';
 import { restartUnit, startUnit, stopUnit } from '../../rabbitmq/scripts/boot.ts';
@@ -52,13 +59,16 @@ export const restarting = recordOf('restarting', 'record of the restart', forget
 export function restartRecorded(host: string): Task {
   const warning = `${host} is left out of service: its broker may be drained or stopped, and any Keepalived on it stopped. Run the same command again, or: ts-play undrain.ts --node ${host}`;
   return {
-    ...takeOut(restarting, { title: 'record that the broker restarts' }),
+    ...bookkeeping(takeOut(restarting, { title: 'record that the broker restarts' })),
     temporary: { id: host, warning },
   };
 }
 
 export function recordRemoved(host: string): Task {
-  return { ...putBack(restarting, { title: 'remove the record of the restart' }), temporary: { id: host } };
+  return {
+    ...bookkeeping(putBack(restarting, { title: 'remove the record of the restart' })),
+    temporary: { id: host },
+  };
 }
 
 /** Maintenance mode: the broker has no clients and leads no quorum queue. Not every version supports it. */

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { command, lines, newPath, type Script, sh, type Task } from '../../../../lib/index.ts';
 import { DRAINED, lasting } from '../../markers/drained.ts';
-import { type Component, markOf, recordOf } from '../../markers/out-of-service.ts';
+import { bookkeeping, type Component, markOf, recordOf } from '../../markers/out-of-service.ts';
 import { startUnit } from '../../rabbitmq/scripts/boot.ts';
 import { BROKER_SERVICE, findBroker } from '../../rabbitmq/scripts/process.ts';
 import { writer } from '../../rabbitmq/writer/writer.ts';
@@ -53,5 +53,7 @@ export const drainedBroker: Component = lasting({
 export function drainForgotten(on: string): Task {
   const marks = [drainedKeepalived, drainedBroker, drainRecord].map(markOf);
   const run = lines(removeDropIn('keepalived'), removeDropIn(BROKER_SERVICE), sh`rm -f ${marks}`);
-  return command({ run, removes: markOf(drainRecord) }, { title: 'remove the record of the drain', on });
+  return bookkeeping(
+    command({ run, removes: markOf(drainRecord) }, { title: 'remove the record of the drain', on }),
+  );
 }
