@@ -12,13 +12,15 @@ export interface Scenario {
   readonly partition?: true;
   /** The most seconds by which a message may be late. For a partition, the limit applies only with `rabbit_failover: fast`. */
   readonly maxDelay?: number;
+  /** No broker is lost to the majority, so the fanout exchange has the same limit as the queues. */
+  readonly keepsBrokers?: true;
   /** Chooses the hosts by the state of the cluster. */
   faults?(state: ClusterState, params: RunParams): readonly Fault[];
   /** Playbooks with their arguments. They are run one after the other. */
   playbooks?(params: RunParams): readonly (readonly string[])[];
 }
 
-const PLANNED = { maxDelay: 5 };
+const PLANNED = { maxDelay: 5, keepsBrokers: true } as const;
 const PARTITION = { partition: true, maxDelay: 20 } as const;
 
 const BROKER = 'rabbitmq-server';
@@ -179,6 +181,7 @@ done`,
     name: 'asymmetric-partition',
     title: "two brokers can't reach each other, but both can reach the third",
     ...PARTITION,
+    keepsBrokers: true,
     faults: (state, params) => {
       const on = awayFromHolder(state, params);
       const [other] = state.brokers.filter(({ name }) => name !== on);

@@ -35,13 +35,18 @@ export function lossesOf(seen: Seen): readonly Loss[] {
     const isStandalone = hasCluster && view?.members.length === 1;
     const broker = view?.running
       ? [
-          ...(isStandalone ? [] : clusterCost(view, handling === 'pause_minority')),
+          ...(isStandalone || isCutOff(view, seen) ? [] : clusterCost(view, handling === 'pause_minority')),
           ...queueCost(view),
           ...coordinatorCost(view),
         ]
       : [];
     return { host, costs: [...broker, ...addressCost(host, seen)] };
   });
+}
+
+/** Whether a larger part of the cluster already continues without this broker. */
+function isCutOff({ node, up }: Health, { health }: Seen): boolean {
+  return [...health.values()].some((other) => other.up.length > up.length && !other.up.includes(node));
 }
 
 function clusterCost(

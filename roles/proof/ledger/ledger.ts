@@ -1,4 +1,5 @@
 import type { QueueFigures } from '../client/figures.ts';
+import { SCENARIOS } from '../scenarios.ts';
 import { length, type RunRecord, runName, seconds } from './record.ts';
 import { doubles, doubleWithin } from './vip.ts';
 
@@ -179,7 +180,9 @@ function delayOf({ delay = 0, outages }: QueueFigures): number {
 }
 
 function lateness(record: RunRecord, queue: QueueFigures): readonly string[] {
-  const limit = (record.maxDelay ?? Infinity) + (queue.kind === 'fanout' ? FANOUT_ALLOWANCE : 0);
+  const keepsBrokers = SCENARIOS.find(({ name }) => name === record.scenario)?.keepsBrokers;
+  const limit =
+    (record.maxDelay ?? Infinity) + (queue.kind === 'fanout' && !keepsBrokers ? FANOUT_ALLOWANCE : 0);
   if (delayOf(queue) <= limit) return [];
   const late = `a message of the ${queue.kind} queue was ${seconds(delayOf(queue))} late`;
   return [`${runName(record)}: ${late}, and the limit is ${seconds(limit)} (see --max-delay)`];

@@ -55,7 +55,8 @@ close(Substitutes) ->
         logger:warning("ts-play: this broker has lost links to other brokers, and leaves its clients to ~p", [Substitutes]),
         clients:close(),
         catch [exit(Client, kill) || Client <- rabbit_networking:local_non_amqp_connections()]
-    end.
+    end,
+    catch [stranded:delete_through(Peer) || Peer <- Substitutes, lists:member(Peer, nodes())].
 
 %% A drained broker stays closed.
 reopen() ->

@@ -2,7 +2,7 @@
 %% This loop deletes them, as RabbitMQ does with Mnesia. An exclusive queue ends with its connection, and that connection
 %% is closed at the latest when its node returns. All other queues stay, because their messages survive a partition.
 -module(stranded).
--export([watch/0, step/1]).
+-export([watch/0, step/1, delete_through/1]).
 
 watch() -> loop({#{}, []}).
 
@@ -38,3 +38,10 @@ delete_on(Node) ->
      end
      || Queue <- rabbit_amqqueue:list(), Owner <- [amqqueue:get_exclusive_owner(Queue)], is_pid(Owner),
         node(Owner) =:= Node, Name <- [amqqueue:get_name(Queue)], rabbit_amqqueue:lookup(Name) =:= {ok, Queue}].
+
+%% A node that cannot reach Khepri's leader cannot delete the exclusive queues of its closed connections, so a peer does it.
+delete_through(Peer) ->
+    [rpc:call(Peer, rabbit_amqqueue, internal_delete, [Queue, prelude:actor()], 1000)
+     || Queue <- rabbit_amqqueue:list(), Owner <- [amqqueue:get_exclusive_owner(Queue)], is_pid(Owner),
+        node(Owner) =:= node(), not is_process_alive(Owner),
+        rpc:call(Peer, rabbit_amqqueue, lookup, [amqqueue:get_name(Queue)], 1000) =:= {ok, Queue}].

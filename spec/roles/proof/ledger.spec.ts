@@ -58,6 +58,11 @@ describe('the ledger', () => {
       [[], 1000, 80_000],
     );
     assert.match(against(control, blocked(81_000)).join(), /fanout queue was 81.0 s late/);
+    const asymmetric = { ...blocked(21_000), scenario: 'asymmetric-partition' };
+    assert.match(
+      ledgerOf(['asymmetric-partition-1'], [asymmetric]).against.join(),
+      /fanout queue was 21.0 s late/,
+    );
   });
 
   it('is no proof when the control did not fail', () => {

@@ -280,6 +280,17 @@ no problems found`,
     ]);
   });
 
+  it('does not call an isolated broker the last one that accepts clients', () => {
+    const members = [a, b, 'rabbit@c'];
+    const isolated = ['b', health('b', { members, up: [b], queues: [] })] as const;
+    const costs = (up: string[]) => {
+      const views = new Map([['a', health('a', { members, up })], isolated]);
+      return lossesOf(seen({ health: views, brokers: ['b'], proxies: [] }))[0]?.costs.map(({ what }) => what);
+    };
+    assert.deepEqual(costs([a, 'rabbit@c']), []);
+    assert.deepEqual(costs([a]), ['the last broker that accepts clients']);
+  });
+
   it('lists members that another one does not see, and members with different metadata', () => {
     const views = new Map([
       ['a', health('a')],

@@ -1,7 +1,7 @@
 %% The one place that reads a cluster's members, users and policies. Works from RabbitMQ 3.8 on.
 -module(cluster).
 -export([members/0, up/0, ram/0, state/0, users/0, permissions/0, policies/0, operator_policies/0,
-         queues/1, partition_handling/0, connections/0]).
+         queues/1, partition_handling/0, connections/0, is_drained/1]).
 -import(prelude, [field/2]).
 
 members() ->
@@ -21,6 +21,13 @@ state() ->
         {true, _} -> booting;
         {_, true} -> running;
         _ -> idle
+    end.
+
+%% With Khepri, a consistent read waits for a minute on a node that cannot reach the leader.
+is_drained(Node) ->
+    case rpc:call(node(), rabbit_maintenance, is_being_drained_consistent_read, [Node], 2000) of
+        {badrpc, _} -> rabbit_maintenance:is_being_drained_local_read(Node);
+        IsDrained -> IsDrained
     end.
 
 partition_handling() ->

@@ -57,7 +57,7 @@ partitions(Store) ->
 
 %% Early releases of 3.8 have no maintenance mode.
 draining(Up) ->
-    try [Node || Node <- Up, rabbit_maintenance:is_being_drained_consistent_read(Node)]
+    try [Node || Node <- Up, cluster:is_drained(Node)]
     catch error:undef -> true = lists:prefix("3.8.", rabbit_misc:version()), []
     end.
 

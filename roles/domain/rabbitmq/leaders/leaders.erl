@@ -9,7 +9,7 @@ read() ->
             CutOff = try rabbit_node_monitor:partitions() catch _:_ -> [] end,
             #{members => cluster:members(),
               serving => [Node || Node <- Up -- CutOff,
-                                  (catch rabbit_maintenance:is_being_drained_consistent_read(Node)) =/= true],
+                                  (catch cluster:is_drained(Node)) =/= true],
               deadLetters => dead_letter_routes:read(),
               queues => [#{vhost => Vhost, name => Name, type => Type, leader => replicas:leader(Queue),
                            candidates => Candidates}

@@ -5,7 +5,7 @@
 %% `none` for versions without maintenance mode, or in which it is broken.
 maintenance() ->
     case rabbit_misc:version() =/= "3.11.17" andalso code:ensure_loaded(rabbit_maintenance) of
-        {module, _} -> rabbit_maintenance:is_being_drained_consistent_read(node());
+        {module, _} -> cluster:is_drained(node());
         _ -> none
     end.
 

@@ -35,3 +35,25 @@ describe('the exclusive queues of a lost node', () => {
       '[]',
     ));
 });
+
+describe("a broker that cannot reach Khepri's leader", () => {
+  it('has a peer delete the exclusive queues of its closed connections, unless they were declared again', () => {
+    const stubs = `({rabbit_amqqueue, list}, _) -> [closed, open, redeclared, shared];
+({amqqueue, get_exclusive_owner}, [Queue]) -> maps:get(Queue, #{open => self(), shared => none}, get(ended));
+({amqqueue, get_name}, [Queue]) -> Queue;
+({rpc, call}, [b, _, lookup, [Name], _]) -> {ok, if Name =:= redeclared -> other; true -> Name end};
+({rpc, call}, [b, _, internal_delete, [Queue, _], _]) -> Queue`;
+    const body =
+      'put(ended, spawn(timer, sleep, [infinity])), exit(get(ended), kill), Stranded@delete_through(b)';
+    assert.equal(withStubs(['stranded:delete_through'], stubs, body), '[closed]');
+  });
+
+  it('reads the maintenance mode from its own copy', () => {
+    const stubs = `({rpc, call}, [_, _, _, [Node], _]) -> maps:get(Node, #{reached => false}, {badrpc, timeout});
+({rabbit_maintenance, is_being_drained_local_read}, _) -> true`;
+    assert.equal(
+      withStubs(['cluster:is_drained'], stubs, 'lists:map(Cluster@is_drained, [reached, cut])'),
+      '[false,true]',
+    );
+  });
+});
