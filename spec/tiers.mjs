@@ -42,6 +42,7 @@ export const TIERS = {
   'spec/inventory/properties.spec.ts': 'full',
   'spec/journal/': 'quick',
   'spec/lint/': 'quick',
+  'spec/manual/environments.spec.ts': { tier: 'ci', full: ['reject a secret'] },
   'spec/model/': 'quick',
   'spec/model/arguments/all-types.spec.ts': 'ci',
   'spec/over-ssh.spec.ts': 'quick',

@@ -1,5 +1,5 @@
 // Generated from the folders in roles: the index of the shipped modules, their READMEs, and the reference of their variables.
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
@@ -77,10 +77,21 @@ async function definitions(root, { name, path }) {
 /** The roles whose README is written by hand. */
 export const MAIN_ROLES = ['erlang-cookie', 'rabbit-join', 'ha-policy', 'haproxy-build', 'keepalived-build'];
 
-/** The README of a role or operation: its purpose, its import, and links to the manual. */
+/** The file names of the shipped playbooks. */
+function playbookFiles(root) {
+  return readdirSync(join(root, 'playbooks'))
+    .filter((name) => name.endsWith('.ts'))
+    .sort();
+}
+
+/** The README of a role or operation: its purpose, its import, and links to the manual and to its callers. */
 export async function roleReadme(root, folder) {
   const [{ description, exported, params }] = await definitions(root, folder);
   const docs = relative(folder.path, 'docs');
+  const callers = playbookFiles(root)
+    .filter((file) => readFileSync(join(root, 'playbooks', file), 'utf8').includes(`'${moduleOf(folder)}'`))
+    .map((file) => `[${file}](${relative(folder.path, 'playbooks')}/${file})`);
+  const usage = callers.length === 0 ? '' : `\nFor a complete call, see ${callers.join(', ')}.\n`;
   return `# ${folder.name}
 
 ${description} See the [reference](${docs}/reference/variables.md#${folder.name}) and the [guide](${docs}/rabbitmq/${GUIDES[folder.name] ?? (params ? 'runbook' : 'configuration')}.md).
@@ -88,7 +99,7 @@ ${description} See the [reference](${docs}/reference/variables.md#${folder.name}
 \`\`\`ts
 import { ${exported} } from '${moduleOf(folder)}';
 \`\`\`
-`;
+${usage}`;
 }
 
 /** The variables of all roles and the parameters of all operations. A shared variable is listed under the first role. */
@@ -114,7 +125,27 @@ export async function allVariables(root) {
       parts.push(varsTable(users[0].params, `parameter of ${names}`));
     }
   }
-  return parts.join('\n\n');
+  return [
+    ...parts,
+    '## Further options of playbooks',
+    ...(await playbookOptions(root, varsTable, parts)),
+  ].join('\n\n');
+}
+
+/** A table for each shipped playbook with parameters that the `listed` tables of the operations lack. */
+async function playbookOptions(root, varsTable, listed) {
+  const rows = new Set(listed.flatMap((table) => table.split('\n')));
+  const tables = [];
+  for (const file of playbookFiles(root)) {
+    const compiled = pathToFileURL(join(root, 'dist/playbooks', file.replace(/ts$/, 'js')));
+    const { params = { properties: {} } } = (await import(compiled.href)).default;
+    const [heading, rule, ...all] = varsTable(params, `option of \`${file}\``).split('\n');
+    const own = all
+      .filter((row) => !rows.has(row))
+      .map((row) => row.replace(/\w+/, (name) => `--${name.replaceAll('_', '-')}`));
+    if (own.length > 0) tables.push([heading, rule, ...own].join('\n'));
+  }
+  return tables;
 }
 
 /** Converts the kebab-case name of a folder or file to camelCase. */

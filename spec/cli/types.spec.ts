@@ -15,7 +15,7 @@ describe('ts-play types, with the role of the manual', function () {
   this.timeout('5m');
   const place = new Workplace({ inProcess: true });
   after(() => place.dispose());
-  const text = manual('guide/ansible.md');
+  const text = manual('guide/porting.md');
   const inventory = (vars: string) =>
     place.write({ 'hosts.yml': `all: { hosts: { h: { ansible_connection: local, ${vars} } } }` });
   const check = () => place.run('site.ts', '-i', 'hosts.yml', '--syntax-check');

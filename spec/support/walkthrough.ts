@@ -13,12 +13,8 @@ type Shell = (line: string) => Promise<{ readonly code: number | null; readonly 
  */
 export async function follow(page: string, directory: string, shell: Shell): Promise<(number | null)[]> {
   const codes: (number | null)[] = [];
-  for (const [, language, text = ''] of page.matchAll(/^```(\w*)\n(.*?)^```/gms)) {
-    const [, path] = /^(?:#|\/\/) (\S+)\n/.exec(text) ?? [];
-    if (path !== undefined) {
-      mkdirSync(dirname(join(directory, path)), { recursive: true });
-      writeFileSync(join(directory, path), text);
-    }
+  for (const [block, language, text = ''] of page.matchAll(/^```(\w*)\n(.*?)^```/gms)) {
+    writeFiles(block, directory);
     if (language !== 'console') continue;
     for (const entry of text.split(/^\$ /m).slice(1)) {
       const [line = '', ...shown] = entry.split('\n');
@@ -28,6 +24,16 @@ export async function follow(page: string, directory: string, shell: Shell): Pro
     }
   }
   return codes;
+}
+
+/** Writes each code block that begins with a path in a comment to that path. */
+export function writeFiles(page: string, directory: string): void {
+  for (const [, text = ''] of page.matchAll(/^```\w*\n(.*?)^```/gms)) {
+    const [, path] = /^(?:#|\/\/) (\S+)\n/.exec(text) ?? [];
+    if (path === undefined) continue;
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), text);
+  }
 }
 
 /** Durations and the widths of columns differ between runs. Only a slow task shows its duration. */

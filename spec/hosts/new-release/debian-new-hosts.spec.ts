@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { commandsOf } from '../../manual/to-rabbitmq-4.ts';
 import { SMALL } from '../migration/support/model.ts';
 import { assertNothingLost, createVhosts, summary, underWorkload } from '../migration/support/workload.ts';
 import { brokerVersions, FRONT_PORT, VIP } from '../support/cluster.ts';
@@ -32,6 +33,11 @@ describe('from Debian 12 to 13 on new hosts', function () {
     assertRejected(rejected);
   }
 
+  async function followManual(heading: string): Promise<void> {
+    for (const [playbook, ...args] of commandsOf(heading))
+      await succeeds(playbook, ...args.map((arg) => arg.replace('mq1', OLD)));
+  }
+
   it('does not join a broker of Debian 13 to the old cluster', async () => {
     setGroups({ brokers: [OLD], proxies: [OLD], spares: [NEW] });
     await assertIncompatible('scale-out', '--node', NEW);
@@ -46,10 +52,9 @@ describe('from Debian 12 to 13 on new hosts', function () {
   it('moves the broker and the proxy while clients work, and loses no message', async () => {
     const ledger = await underWorkload({ ...SMALL, hostname: VIP, port: FRONT_PORT }, async () => {
       setGroups({ brokers: [OLD], proxies: [OLD], green: [NEW] });
-      await succeeds('blue-green');
+      await followManual('Move the clients and messages');
       setGroups({ brokers: [NEW], proxies: [OLD, NEW], blue: [OLD], spares: [] });
-      await succeeds('site');
-      await succeeds('scale-in', '--node', OLD);
+      await followManual('Retire the old hosts');
       await lab('kill', OLD);
     });
     console.log(`      ${summary(ledger)}`);
