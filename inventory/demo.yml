@@ -1,4 +1,4 @@
-# What `ts-play demo` adds to lab.yml: the settings of RabbitMQ's production checklist, for three brokers on one machine.
+# Deprecated: lab.yml has these settings now. The file remains for commands with `-i lab.yml -i demo.yml`.
 all:
   vars:
     rabbit_automatic_updates: exclude

@@ -1,10 +1,17 @@
-# The built-in lab: `ts-play lab up --profile inventory/lab.profile.yml` boots these hosts on this machine.
+# The cluster of `ts-play demo`. `ts-play lab up --profile inventory/lab.profile.yml` boots these hosts on this machine.
 # docs/reference/variables.md explains the variables of the roles. Use these passwords only in the lab.
 all:
   vars:
     ansible_connection: lab
     lab_name: lab
     ansible_user: root
+    # RabbitMQ's production checklist, for three brokers on one machine.
+    rabbit_automatic_updates: exclude
+    rabbit_plugins: [rabbitmq_management, rabbitmq_prometheus]
+    rabbit_entities_feature_flags: [all]
+    rabbit_config_settings:
+      vm_memory_high_watermark.absolute: 1GB
+      disk_free_limit.absolute: 2GB
   children:
     brokers:
       vars:
@@ -25,6 +32,19 @@ all:
         haproxy_version: 2.6.12
         haproxy_source: /var/cache/ts-play/sources/haproxy-2.6.12.tar.gz
         haproxy_sha256: 58f9edb26bf3288f4b502658399281cc5d6478468bd178eafe579c8f41895854
+        # These flags save minutes of compiling: no optimization, warnings or threads. Do not copy them to real servers.
+        haproxy_flags:
+          - TARGET=linux-glibc
+          - USE_OPENSSL=1
+          - USE_PCRE2=1
+          - USE_ZLIB=1
+          - USE_SYSTEMD=1
+          - USE_PROMEX=1
+          - USE_THREAD=
+          - CPU_CFLAGS=-O0 -w -pipe -ftrack-macro-expansion=0
+          - WARN_CFLAGS=
+          - DEBUG=
+        keepalived_configure_flags: [CFLAGS=-O0 -g0 -pipe -ftrack-macro-expansion=0, --disable-hardening]
         haproxy_stats_user: admin
         haproxy_stats_password: lab-stats-password
         keepalived_version: 2.2.7

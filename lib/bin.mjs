@@ -20,9 +20,15 @@ if (args.length === 1 && (args[0] === '--version' || args[0] === '-V')) {
 }
 
 async function launch() {
-  if (args[0] === 'demo') (await import('./launch/demo-check.mjs')).checkDemo(args.slice(1));
+  const isDemo = args[0] === 'demo' && (await import('./launch/demo-check.mjs')).checkDemo(args.slice(1));
   const { prepareClone } = await import('./launch/setup.mjs');
-  await prepareClone();
+  let awaitImage = async () => {};
+  await prepareClone({
+    async beforeBuild() {
+      if (isDemo) awaitImage = (await import('./launch/demo-image.mjs')).startImage();
+    },
+  });
+  await awaitImage();
   const { start } = await import('./launch/start.mjs');
   // A timer or a server that a playbook left open must not keep the process alive.
   process.exit(await start(args));

@@ -24,7 +24,7 @@ describe('the shipped playbooks that build a cluster', () => {
   /** The plays of a playbook with the lab's inventory, as far as they are known without contacting a host. */
   async function planned(name: string, given: readonly string[], lines: readonly string[]) {
     const path = join(folder, 'inventory.yml');
-    const text = readFileSync(join(packageRoot, 'inventory/lab.yml'), 'utf8');
+    const text = readFileSync(join(packageRoot, 'spec/hosts/support/inventory.yml'), 'utf8');
     const vars = lines.map((line) => `    ${line}\n`).join('');
     writeFileSync(path, text.replace('    lab_name: lab\n', `    lab_name: lab\n${vars}`));
     const { playbook } = await loadPlaybook(join(packageRoot, 'playbooks', name), defaultCacheDir(), shipped);

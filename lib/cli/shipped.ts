@@ -1,5 +1,7 @@
+import type { Inventory } from '../inventory/inventory.ts';
 import type { ShippedModules } from '../load/loader.ts';
 import type { Finding } from '../model/results/finding.ts';
+import type { Script } from '../util/sh.ts';
 
 /** A linter for configuration files: a repeatable option of `ts-play lint` that takes a file. */
 export interface FileLinter {
@@ -11,15 +13,31 @@ export interface FileLinter {
   lint(files: readonly string[]): Promise<readonly Finding[]>;
 }
 
+/** The running lab of a demo. */
+export interface DemoLab {
+  readonly name: string;
+  readonly inventory: Inventory;
+  /** A directory on this machine that is removed with the lab. */
+  readonly directory: string;
+  readonly signal: AbortSignal;
+  /** Runs a script without secrets on a host as root. @returns its stdout */
+  exec(host: string, script: Script): Promise<string>;
+  say(text: string): void;
+}
+
 /** What `ts-play demo` runs on a lab. Paths are relative to the folder of the package. */
 export interface Demo {
   /** The command's line in `ts-play --help`. */
   readonly description: string;
   /** What is installed on the lab's hosts. */
   readonly profile: string;
-  readonly inventories: readonly string[];
+  /** Services that the playbook configures and enables. They do not start with a new host, which saves their restart. */
+  readonly disabled: readonly string[];
+  readonly inventory: string;
   /** Runs twice: the second run must not change anything. */
   readonly playbook: string;
+  /** Injects a fault, prints its effect, and repairs it, also after an error or an abort. @throws PlayError */
+  failover(lab: DemoLab): Promise<void>;
   /** Runs at the end and reports the state of the hosts. */
   readonly report: string;
   /**

@@ -5,10 +5,15 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { whyNoLab } from './lab-probe.mjs';
 
-/** Exits with an explanation if no lab can run. @param {string[]} args the arguments after `demo` */
+/**
+ * Exits with an explanation if no lab can run.
+ * @param {string[]} args the arguments after `demo`
+ * @returns whether the demo is going to start a lab
+ */
 export function checkDemo(args) {
-  const reason = isRun(args) ? whyNoLab() : undefined;
-  if (reason === undefined) return;
+  if (!isRun(args)) return false;
+  const reason = whyNoLab();
+  if (reason === undefined) return true;
   const root = relative('.', fileURLToPath(new URL('../..', import.meta.url))) || '.';
   process.stderr.write(`the demo cannot start its containers on this machine
   why: ${reason}

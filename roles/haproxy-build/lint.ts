@@ -1,10 +1,11 @@
-import type { Finding, LintContext, LintUse, RoleHost } from '../../lib/index.ts';
+import type { Finding, LintContext, LintUse, RoleHost, Spot } from '../../lib/index.ts';
 import { endOfLife } from '../domain/end-of-life.ts';
 import { isGuessable } from '../domain/passwords.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';
+import { compareVersions, plainVersion, seriesOf } from '../domain/versions.ts';
 import { lintClients } from './lint-clients.ts';
-import { LIFETIMES } from './upstream.ts';
+import { HAPROXY, LIFETIMES, NEWEST_PATCHES } from './upstream.ts';
 
 type Use = LintUse<HaproxyVars>;
 type Host = RoleHost<HaproxyVars>;
@@ -22,7 +23,7 @@ export function lintHaproxy(uses: readonly Use[], context: LintContext): readonl
       ...timeouts(use, host, context),
       ...statsPage(use, host),
       ...openPorts(use, host),
-      ...endedSeries(use, host),
+      ...oldVersion(use, host),
     ]),
   );
   return [...oneProxy(uses), ...each, ...lintClients(uses, context)];
@@ -46,11 +47,33 @@ function oneProxy(uses: readonly Use[]): readonly Finding[] {
 }
 
 /** A package gets its fixes from the distribution. */
-function endedSeries(use: Use, { name, vars }: Host): readonly Finding[] {
+function oldVersion(use: Use, { name, vars }: Host): readonly Finding[] {
   if (vars.haproxy_install !== 'source') return [];
   const { haproxy_use_installed: installed, haproxy_version: version } = vars;
   const variable = installed === undefined ? 'haproxy_version' : 'haproxy_use_installed';
-  return endOfLife(LIFETIMES, installed ?? version, use.at(name, variable));
+  // Hosts with the same version share one finding, also if that version is the default.
+  const first = use.hosts.find((host) => host.vars[variable] === vars[variable])?.name ?? name;
+  const spot = { ...use.at(first, variable), hosts: [name] };
+  return [...endOfLife(LIFETIMES, installed ?? version, spot), ...oldPatch(installed ?? version, spot)];
+}
+
+function oldPatch(version: string, spot: Spot): readonly Finding[] {
+  const newest = NEWEST_PATCHES.find((each) => seriesOf(each) === seriesOf(version));
+  if (newest === undefined || compareVersions(version, newest) >= 0) return [];
+  const builtIn = NEWEST_PATCHES.filter((each) => each in HAPROXY.sums);
+  const sum = builtIn.includes(newest)
+    ? ''
+    : ` with its haproxy_sha256, or ${builtIn.join(' or ')}, whose sums are built in`;
+  return [
+    {
+      ...spot,
+      severity: 'hint',
+      rule: 'patch-release-old',
+      what: `HAProxy ${plainVersion(version)} is older than the patch release ${newest}`,
+      why: 'a build from source gets bug fixes and security fixes only when you change its version',
+      next: `build haproxy_version: ${newest}${sum}`,
+    },
+  ];
 }
 
 function timeouts(use: Use, { name, vars }: Host, context: LintContext): readonly Finding[] {

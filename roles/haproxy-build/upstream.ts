@@ -31,6 +31,9 @@ export const LIFETIMES: Lifetimes = {
   next: `build a long-term series, as with haproxy_version: ${CURRENT.haproxy}, or use the distribution's package: haproxy_install: package`,
 };
 
+/** The newest known release of each maintained series, from Debian's source indexes and Docker's official image. */
+export const NEWEST_PATCHES = ['2.6.31', '2.8.26', '3.0.25', '3.2.26', '3.3.12', '3.4.7'];
+
 function url(version: string): string {
   const branch = version.split(/[.-]/, 2).join('.');
   const folder = version.includes('-dev') ? 'src/devel' : 'src';

@@ -3,12 +3,18 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { BROKERS, type ClusterStatus, rabbit, vipHolder } from './support/cluster.ts';
+import { BROKERS, type ClusterStatus, PROXIES, rabbit, vipHolder } from './support/cluster.ts';
 import { command, LAB, lab, on, play, SITE, site, troubles, tsPlay } from './support/lab.ts';
 import { assertUnchanged, succeeded } from './support/outcomes.ts';
 import { saveCluster } from './support/snapshot.ts';
 
-// Later specs start from a copy of this cluster, so these tests must leave it as the lab's inventory describes it.
+async function assertHealthy(): Promise<void> {
+  for (const proxy of PROXIES) await on(proxy, 'systemctl is-active keepalived');
+  await vipHolder();
+  assert.deepEqual(await rabbit('hadoop003', 'list_queues'), []);
+}
+
+// Later specs start from a copy of this cluster, so these tests must leave it as the specs' inventory describes it.
 describe('npm run demo', function () {
   this.timeout('20m');
   this.bail(true);
@@ -26,7 +32,13 @@ describe('npm run demo', function () {
     const { code, stdout, stderr } = await command(['npm', 'run', 'demo', '--', '--name', LAB]);
     assert.equal(code, 0, stdout + stderr);
     assert.equal((await rabbit<ClusterStatus>('hadoop003', 'cluster_status')).running_nodes.length, 3);
-    await vipHolder();
+    await assertHealthy();
+    const [, stopped = ''] = /Stopping Keepalived on (\w+)/.exec(stdout) ?? [];
+    assert.match(await on(stopped, 'journalctl -u keepalived'), /MASTER STATE.*Stopped/s);
+    assert.notEqual(await vipHolder(), stopped);
+    assert.match(stdout, /^Longest pause: [\d.]+ s\. Lost messages: 0 of [1-9]\d+ confirmed\.$/m);
+    const lines = stdout.split('\n').filter((line) => !/^(still running|waiting for|$)/.test(line));
+    assert.ok(lines.length < 100, stdout);
     // Only the notes about the machine may remain.
     const notes = stdout.match(/^note .*/gm) ?? [];
     assert.deepEqual(
@@ -35,7 +47,21 @@ describe('npm run demo', function () {
     );
   });
 
-  it("returns to the lab's inventory", async () => {
+  it('leaves nothing to change, with one inventory or two', async () => {
+    for (const more of [[], ['-i', 'inventory/demo.yml']])
+      assertUnchanged(succeeded(await play(SITE, more, { inventory: 'inventory/lab.yml' })));
+  });
+
+  it('repairs the cluster when it runs again, and after Ctrl-C in the failover', async () => {
+    await on(await vipHolder(), 'systemctl stop keepalived');
+    const { code, stdout, stderr } = await tsPlay(['demo', '--name', LAB], {
+      onLine: (line, kill) => void (line.includes('has taken over') && kill('SIGINT')),
+    });
+    assert.equal(code, 130, stdout + stderr);
+    await assertHealthy();
+  });
+
+  it("returns to the specs' inventory", async () => {
     // site.ts would empty the file and restart the brokers, which saveCluster stops anyway.
     await Promise.all(BROKERS.map((host) => on(host, 'rm /etc/rabbitmq/rabbitmq.conf')));
     const exclusions = 'ls /etc/needrestart/conf.d | wc -l';

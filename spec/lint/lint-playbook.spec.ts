@@ -119,7 +119,7 @@ describe('the linter', () => {
     assert.deepEqual(await lintPlays(plays, INVENTORY), []);
   });
 
-  it("finds only the ram node, mirrors and open ports in the lab's inventory", async () => {
+  it("finds only the ram node, mirrors, an old HAProxy and open ports in the lab's inventory", async () => {
     const file = join(packageRoot, 'playbooks/site.ts');
     const { playbook } = await loadPlaybook(file, defaultCacheDir(), shipped);
     const inventory = await loadInventory(join(packageRoot, 'inventory/lab.yml'));
@@ -132,7 +132,7 @@ describe('the linter', () => {
         .map(({ rule }) => rule)
         .filter((rule) => rule !== 'end-of-life')
         .sort(),
-      ['mirrored-queues', ...Array(3).fill('port-open')],
+      ['mirrored-queues', 'patch-release-old', ...Array(3).fill('port-open')],
     );
     assert.deepEqual(findings[0]?.hosts, ['hadoop002']);
   });

@@ -9,7 +9,7 @@ interface Options {
   readonly extra?: readonly string[];
   /** Keeps the hints `port-open` and `mirrored-queues`, which every default has. */
   readonly ports?: boolean;
-  /** Keeps the hint `end-of-life`, which may depend on today's date. */
+  /** Keeps the hints `end-of-life` and `patch-release-old`, which the default versions get as they age. */
   readonly dated?: boolean;
 }
 
@@ -28,7 +28,7 @@ export async function lintPlays(
       ...(limit === undefined ? {} : { limit }),
     },
   );
-  const hidden = [...(ports ? [] : ['port-open', 'mirrored-queues']), ...(dated ? [] : ['end-of-life'])];
+  const hidden = [...(ports ? [] : ['port-open', 'mirrored-queues']), ...(dated ? [] : ['end-of-life', 'patch-release-old'])];
   return findings.filter(({ rule }) => !hidden.includes(rule));
 }
 

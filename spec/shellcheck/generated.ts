@@ -68,7 +68,7 @@ export class Generated {
 
   /** Each shipped role with the lab's variables, as far as its steps get with guessed replies. */
   async addRoles(): Promise<void> {
-    const text = readFileSync(join(packageRoot, 'inventory/lab.yml'), 'utf8');
+    const text = readFileSync(join(packageRoot, 'spec/hosts/support/inventory.yml'), 'utf8');
     const inventory = parseInventory(text.replace(/^ *\w+_source: .*\n/gm, ''), 'lab.yml');
     for (const role of Object.values(shippedModules).flatMap(Object.values)) {
       const use: RoleUse | undefined = role?.definition?.vars && attempt(role);

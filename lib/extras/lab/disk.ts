@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { hostsFile } from '../../connection/lab/names.ts';
 import type { LabPaths } from '../../connection/lab/paths.ts';
 import { knownHostsLine, newKey } from './keys.ts';
+import { command } from './machine/command.ts';
 
 /** One file of a host that differs from the image. */
 interface Laid {
@@ -20,6 +21,7 @@ export async function ensureDisk(
   image: string,
   hosts: number,
   loginKey: string,
+  disabled: readonly string[] = [],
 ): Promise<void> {
   const paths = lab.host(host);
   if (existsSync(paths.hostKey)) return;
@@ -36,6 +38,8 @@ export async function ensureDisk(
     files.push({ path: `${home}/.ssh/authorized_keys`, content: `${loginKey}\n`, mode: 0o600 });
   }
   for (const file of files) await lay(image, paths.upper, file);
+  for (const service of disabled)
+    await hide(image, paths.upper, `etc/systemd/system/multi-user.target.wants/${service}.service`);
   // Written last, so that an incomplete disk is created again.
   await writeFile(paths.hostKey, `${key.public}\n`);
 }
@@ -55,6 +59,12 @@ async function lay(image: string, upper: string, file: Laid): Promise<void> {
   await writeFile(path, file.content);
   await chmod(path, file.mode ?? 0o644);
   await chown(path, owner.uid, owner.gid);
+}
+
+/** Hides a file of the image. An overlay treats the character device 0:0 as a deleted file. */
+async function hide(image: string, upper: string, path: string): Promise<void> {
+  await layFolder(image, upper, dirname(path));
+  if (!existsSync(join(upper, path))) await command(['mknod', join(upper, path), 'c', '0', '0']);
 }
 
 async function layFolder(

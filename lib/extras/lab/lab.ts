@@ -11,7 +11,7 @@ import { ensureDisk, writeKnownHosts } from './disk.ts';
 import { bootHost, isOn, nameNewHosts } from './host.ts';
 import { ensureImage } from './image/image.ts';
 import { bare, type Profile } from './image/profile.ts';
-import type { Release } from './image/recipe.ts';
+import { DEFAULT_RELEASE, type Release } from './image/recipe.ts';
 import { ensureSources } from './image/sources.ts';
 import { ensureLoginKey } from './keys.ts';
 import { startDetached } from './machine/command.ts';
@@ -33,6 +33,8 @@ export interface UpOptions {
   readonly profile?: Profile | undefined;
   /** The profile of a new lab when none is given. Default: only what the lab itself needs. */
   readonly newProfile?: Profile | undefined;
+  /** Services of the image that new hosts do not start when they boot. */
+  readonly disabled?: readonly string[];
   readonly say: Say;
 }
 
@@ -48,7 +50,7 @@ export async function labUp(options: UpOptions): Promise<void> {
     async () => {
       const before = await readDescription(lab);
       if (before !== undefined) checkSameLab(lab, before, options);
-      const release = before?.release ?? options.release ?? 'bookworm';
+      const release = before?.release ?? options.release ?? DEFAULT_RELEASE;
       const profile = before === undefined ? (options.profile ?? options.newProfile ?? bare) : before.profile;
       const [image] = await Promise.all([
         before?.image ?? ensureImage(release, profile ?? bare, options.say),
@@ -68,7 +70,7 @@ export async function labUp(options: UpOptions): Promise<void> {
         ...(profile === undefined ? {} : { profile }),
         ...(Object.keys(others).length === 0 ? {} : { others }),
       };
-      await raise(lab, description, options.say);
+      await raise(lab, description, options);
     },
     options.say,
   );
@@ -96,7 +98,7 @@ function checkSameLab(lab: LabPaths, before: Description, { release, profile, ho
     throw inputError(`the image of lab ${lab.name} does not exist any more`, { next });
 }
 
-async function raise(lab: LabPaths, description: Description, say: Say): Promise<void> {
+async function raise(lab: LabPaths, description: Description, { say, disabled }: UpOptions): Promise<void> {
   await mkdir(lab.hostsFolder, { recursive: true, mode: 0o700 });
   await mkdir(lab.run, { recursive: true, mode: 0o700 });
   const loginKey = await ensureLoginKey(lab);
@@ -107,7 +109,7 @@ async function raise(lab: LabPaths, description: Description, say: Say): Promise
   await Promise.all(
     names.map(async (host) => {
       const { image } = systemOf(description, host);
-      await ensureDisk(lab, host, image, description.hosts, loginKey);
+      await ensureDisk(lab, host, image, description.hosts, loginKey, disabled);
       const cut = lab.host(host).cut;
       const on = await isOn(lab, host);
       if (existsSync(cut)) {

@@ -1,5 +1,5 @@
 // @ts-check
-// The running lab of a count, on which site.ts has built the cluster of inventory/lab.yml.
+// The running lab of a count, on which site.ts has built the cluster of spec/hosts/support/inventory.yml.
 import { tmpdir } from 'node:os';
 import { parseArgs } from 'node:util';
 import { interrupt } from '../../bench/execute.mjs';
@@ -19,7 +19,7 @@ export async function healthyCluster(option, byDefault) {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
     process.on(signal, () => interrupt(new Error('interrupted')));
   const lab = new Lab(values.name ?? 'lab', tmpdir());
-  const inventory = values.inventory ?? 'inventory/lab.yml';
+  const inventory = values.inventory ?? 'spec/hosts/support/inventory.yml';
   const status = () =>
     tsPlay(['playbooks/status.ts', '-i', inventory, '-e', `lab_name=${lab.name}`], {
       codes: [0, 1, 2, 3, 4],

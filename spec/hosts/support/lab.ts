@@ -16,7 +16,7 @@ export const SITE = join(packageRoot, 'playbooks', 'site.ts');
 export const PROFILE = join(packageRoot, 'inventory', 'lab.profile.yml');
 /** The packages of the bare hosts in specs. One list, so that only one image is built. */
 export const CONTAINER_PACKAGES = 'systemd-container,dbus,podman,runc';
-export const INVENTORY = join(packageRoot, 'inventory', 'lab.yml');
+export const INVENTORY = join(packageRoot, 'spec/hosts/support/inventory.yml');
 /** A separate cache for the tests, so that earlier builds on this machine don't affect them. A run of several specs shares one. */
 export const CACHE = process.env.TS_PLAY_TEST_CACHE ?? ownCache();
 export const IS_CACHE_SHARED = CACHE === process.env.TS_PLAY_TEST_CACHE;

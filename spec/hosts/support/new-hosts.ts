@@ -18,7 +18,7 @@ import {
 
 const [FIRST, , LAST] = BROKERS;
 const SPARE = 'hadoop004';
-/** What the brokers of these tests have in addition to inventory/lab.yml. */
+/** What the brokers of these tests have in addition to spec/hosts/support/inventory.yml. */
 export const MORE = {
   rabbit_entities_plugins: ['rabbitmq_shovel'],
   rabbit_config_settings: { heartbeat: '30' },

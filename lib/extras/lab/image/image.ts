@@ -56,6 +56,8 @@ async function build(recipe: Recipe, folder: string): Promise<void> {
       `--include=${recipe.packages.join(',')}`,
       // The lists of the host's own repository stay, so that it can install without asking first.
       '--skip=cleanup/apt/lists',
+      // Otherwise dpkg waits for the disk after each file. One sync at the end is enough.
+      '--dpkgopt=force-unsafe-io',
       ...aptOptions.map((option) => `--aptopt=${option}`),
       `--customize-hook=chroot "$1" sh -eu < ${quote(script)}`,
       recipe.release,
@@ -65,6 +67,7 @@ async function build(recipe: Recipe, folder: string): Promise<void> {
     { failing: `could not build the ${recipe.release} image` },
   );
   await rm(script);
+  await command(['sync', '--file-system', partial]);
   await rename(partial, folder);
 }
 

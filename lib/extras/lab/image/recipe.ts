@@ -7,6 +7,9 @@ export const releases = ['bullseye', 'bookworm', 'trixie', TESTING] as const;
 /** A Debian release that hosts can run. */
 export type Release = (typeof releases)[number];
 
+/** The release of a new lab. */
+export const DEFAULT_RELEASE: Release = 'bookworm';
+
 /** The packages that the lab itself needs on a host. */
 const needed = [
   'systemd',

@@ -1,6 +1,6 @@
 import { VIP } from '../cluster.ts';
 
-/** Variables in addition to those of inventory/lab.yml. */
+/** Variables in addition to those of spec/hosts/support/inventory.yml. */
 export type Variables = Readonly<Record<string, unknown>>;
 
 /** Variables that belong together, and their choices. Each choice fits all choices of the other topics. */
