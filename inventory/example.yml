@@ -36,10 +36,10 @@ proxies:
     # No other VRRP group in that network may have this number.
     keepalived_virtual_router_id: 51
     # A proxy downloads these versions from upstream and compiles them. Most others need haproxy_sha256 or keepalived_sha256.
-    haproxy_version: 3.0.11
+    haproxy_version: 3.2.26
     keepalived_version: 2.3.4
     # Without access to upstream, name a mirror or a file on the controller:
-    # haproxy_source: sources/haproxy-3.0.11.tar.gz
+    # haproxy_source: sources/haproxy-3.2.26.tar.gz
     # Or take the distribution's packages:
     # haproxy_install: package
     # keepalived_install: package

@@ -33,7 +33,7 @@ export async function initCluster(
   for (const program of reused) await project.reuseBuilds(program);
   await project.handOver({
     'group_vars/all/mirror.yml': `haproxy_source: ${mirror}/haproxy-2.6.12.tar.gz\nkeepalived_source: ${mirror}/keepalived-2.2.7.tar.gz\n`,
-    // The lab has these sources; the spec `proxy-sources` builds the versions that init writes.
+    // The lab has these sources; the spec `proxy-sources` builds newer versions.
     'group_vars/proxies.yml': 'haproxy_version: 2.6.12\nkeepalived_version: 2.2.7\n',
     ...files,
   });
