@@ -21,11 +21,8 @@ const MAIN_ROWS = new Map([
   ['`webapp` template: rerun without changes', 'Rerun the `webapp` template, without changes'],
   ['Converged Ansible playbook through `ts-play site.yml`, 0 ms latency', 'Rerun an Ansible playbook'],
 ]);
-/** These rows time a job of the first table again, so the manual shows only their ratio for that job. */
-const REPEATED = {
-  measured: /^Converged rerun against the floor, 0 ms/,
-  against: /^First run with cached builds$|floor, 0 ms|rerun with 2,000 queues$|through Temporal and two/,
-};
+/** A time, a size or a count, at the start of a cell or after the name of a comparison. */
+const QUANTITY = /(?:^|: )(\d+(?:\.\d+)?)(?: (ms|s|MB)\b|$)/;
 
 /**
  * Both sides of a row are from the same rounds.
@@ -40,7 +37,7 @@ function readResults() {
   return parts;
 }
 
-/** @returns {Part[]} the stored results, with each job's time once, and without the figures of a `--baseline` version */
+/** @returns {Part[]} the stored results, without the figures of a `--baseline` version */
 export function publishedResults() {
   return Object.entries(readResults()).map(([name, part]) => {
     /** @type {Row[]} */
@@ -53,10 +50,6 @@ export function publishedResults() {
         last.figure += `<br>${row.figure}`;
       } else rows.push(row);
     }
-    for (const row of rows) {
-      if (REPEATED.measured.test(row.what)) row.measured = '';
-      if (REPEATED.against.test(row.what)) row.against = row.against.replace(/: \d.*/, '');
-    }
     return { ...part, name, rows };
   });
 }
@@ -67,22 +60,59 @@ export function saveResult(name, part) {
   writeFileSync(FILE, `${JSON.stringify({ format: FORMAT, parts }, null, 2)}\n`);
 }
 
-/** The main rows, the other rows, and the machines that they were measured on. @param {Part[]} parts */
+/** The main rows, the other comparisons, the remaining rows, and their versions and machines. @param {Part[]} parts */
 export function benchmarkTable(parts) {
-  const machines = [...new Set(parts.flatMap(({ machine, rows }) => (rows.length > 0 ? machine : [])))];
-  const lines = parts.flatMap(({ name, version, machine, rows }) =>
-    rows.map(({ what, measured, against, figure, rounds }) => {
-      const method = `\`${name}\`, ${rounds}×, machine ${machines.indexOf(machine) + 1}`;
-      return { what, cells: [measured, against, figure && `**${figure}**`, version, method] };
+  const lines = parts.flatMap(({ name, rows }) =>
+    rows.map(({ what, measured, against, rounds }) => {
+      const method = `\`${name}\`, ${rounds} ${rounds === 1 ? 'round' : 'rounds'}`;
+      const comparison = against ? [against, `**${ratios(measured, against)}**`] : [];
+      return { what, against, cells: [measured, ...comparison, method] };
     }),
   );
+  const compared = lines.filter(({ against }) => against);
   const main = [...MAIN_ROWS].flatMap(([key, title]) =>
-    lines.filter(({ what }) => what === key).map(({ cells }) => [title, ...cells.map(withoutDetails)]),
+    compared.filter(({ what }) => what === key).map(({ cells }) => [title, ...cells.map(withoutDetails)]),
   );
-  const others = lines.filter(({ what }) => !MAIN_ROWS.has(what)).map(({ what, cells }) => [what, ...cells]);
-  const titles = ['job', 'ts-play', 'compared with', 'result', 'version', 'benchmark'];
-  const legend = machines.map((machine, index) => `- Machine ${index + 1}: ${machine}`).join('\n');
-  return [table(titles, main), '### Other benchmarks', table(titles, others), legend].join('\n\n');
+  const [others = [], single = []] = [
+    compared.filter(({ what }) => !MAIN_ROWS.has(what)),
+    lines.filter(({ against }) => !against),
+  ].map((some) => some.map(({ what, cells }) => [what, ...cells]));
+  const titles = ['job', 'ts-play', 'compared with', 'ratio', 'benchmark'];
+  return [
+    "Each ratio is ts-play's figure divided by the compared figure, so lower is better: 0.10 means a tenth of the time.",
+    table(titles, main),
+    '### Other comparisons',
+    table(titles, others),
+    '### Figures without a comparison',
+    table(['job', 'ts-play', 'benchmark'], single),
+    '### Versions and machines',
+    versionTable(parts),
+  ].join('\n\n');
+}
+
+/** The ratio for each comparison of a row. It is computed from the cells, so that all have one direction. @param {string} measured @param {string} against */
+function ratios(measured, against) {
+  const all = against.split('<br>').map((other) => quantityOf(measured) / quantityOf(other));
+  return all.map((ratio) => (ratio < 0.1 ? ratio.toPrecision(2) : ratio.toFixed(2))).join('<br>');
+}
+
+/** @param {string} cell */
+function quantityOf(cell) {
+  const [, number, unit] = QUANTITY.exec(cell) ?? [];
+  if (number === undefined) throw new Error(`the benchmark result "${cell}" has no time, size or count`);
+  return Number(number) * (unit === 's' ? 1000 : 1);
+}
+
+/** @param {Part[]} parts */
+function versionTable(parts) {
+  /** @type {Map<string, string[]>} */
+  const names = new Map();
+  for (const { name, version, machine } of parts) {
+    const key = `${version}\n${machine}`;
+    names.set(key, [...(names.get(key) ?? []), `\`${name}\``]);
+  }
+  const rows = [...names].map(([key, some]) => [some.join(', '), ...key.split('\n')]);
+  return table(['benchmarks', 'version', 'machine'], rows);
 }
 
 /** The README's sentence about speed. @param {Part[]} parts */

@@ -5,6 +5,7 @@ import { tsPlayCluster } from '../clusters.mjs';
 import { names } from '../lab.mjs';
 import { alternate, ratio } from '../measure.mjs';
 import { play } from '../site.mjs';
+import { assertComplete } from '../standing.mjs';
 import { row, times } from '../table.mjs';
 
 /** Compares restart-rolling.ts with restarts of the units alone. @param {import('../clusters.mjs').Bench} bench */
@@ -12,8 +13,12 @@ export async function rollingRestart(bench) {
   const { lab, temp, rounds } = bench;
   const what = 'Rolling restart of three brokers';
   await tsPlayCluster(bench);
+  const run = (/** @type {string[]} */ ...args) =>
+    play(lab, cacheOr(join(temp, 'cache')), 'playbooks/restart-rolling.ts', args);
   const playbook = async () => {
-    const { ms, events } = await play(lab, cacheOr(join(temp, 'cache')), 'playbooks/restart-rolling.ts');
+    // Fills the caches of the type check and the compiled code.
+    await run('--check');
+    const { ms, events } = await run();
     const restarts = events.filter(
       ({ task, status }) => task === 'restart the broker' && status === 'changed',
     );
@@ -22,9 +27,11 @@ export async function rollingRestart(bench) {
     return ms;
   };
   const units = async () => {
-    const started = performance.now();
-    for (const host of names) await lab.exec(host, 'systemctl restart rabbitmq-server');
-    return performance.now() - started;
+    const each = names.map((host) => `ssh -F ${lab.sshConfig} ${host} systemctl restart rabbitmq-server`);
+    const { ms } = await lab.enter(['sh', '-c', each.join(' && ')], { seconds: 900 });
+    // This also gives the proxies time to see the last broker again, which the next playbook would otherwise wait for.
+    await assertComplete(lab);
+    return ms;
   };
   const { own, floor } = await alternate(
     { own: paired(what, playbook, { needsWarmUp: false }), floor: units },
