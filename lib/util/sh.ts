@@ -232,7 +232,8 @@ export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): S
   };
   unescaped.set(literals, known);
   // The scripts of task types also have paths and keywords as values, which must stay strings.
-  const hasSecrets = hasPlainValues() && values.some(isUntypedValue) && !isBundled && isCalledByUser(sh);
+  const hasSecrets =
+    values.length > 0 && hasPlainValues() && values.some(isUntypedValue) && !isBundled && isCalledByUser(sh);
   const source = {
     literals: known.code,
     values: hasSecrets ? values.map(restoredSecret) : values,

@@ -1,8 +1,9 @@
-import { type Document, isCollection, isScalar, LineCounter, parseDocument, visit } from 'yaml';
+import { type Document, isCollection, isScalar, LineCounter, type Node, parseDocument, visit } from 'yaml';
 import { inputError, type Place } from '../../util/errors.ts';
 import { checkYamlLimits } from '../../util/yaml-limits.ts';
 import { combineMistakes } from '../mistakes.ts';
 import { noBreakSpace, refuseCarriageReturns, refuseFence } from '../sources/pasted-text.ts';
+import { jsonTree } from './json-tree.ts';
 import { YAML_OPTIONS, yamlSlips } from './yaml-slips.ts';
 
 /** A text with its syntax tree. */
@@ -20,28 +21,44 @@ const TOKENS = /(?<!\w)(?:"(?:[^"\\]|\\[\s\S])*"|'(?:[^']|'')*')|\s#.*|[[\]{}]/g
 const NO_BREAK = /^[ -]*\u00a0|^ *[\w.-]+(?:\u00a0(?=:)|:\u00a0)/gm;
 
 /** Parses YAML as leniently as Ansible. @throws PlayError `input` with the cause of a syntax error */
-export function parseYaml(text: string, file: string): Parsed {
-  const first = parse(text, file);
+export function parseYaml(text: string, file: string): Pick<Parsed, 'at'> & { readonly root: Node | null } {
+  checkYamlLimits(text, file);
+  const root = jsonTree(text);
+  if (root) {
+    const lines = new LineCounter();
+    lines.addNewLine(0);
+    for (const { index } of text.matchAll(/\n/g)) lines.addNewLine(index + 1);
+    return { root, at: placesIn(lines, file) };
+  }
+  const first = parseChecked(text, file);
   const parsed = withIndentedValues(first, file);
   const isValid = parsed.doc.errors.length === 0;
   if (!isValid || !text.trimEnd().includes('\n')) refuseCarriageReturns(text, file);
   if (!isValid) refuseFence(text, file);
   if (text.includes('\u00a0')) refuseNoBreakSpace(parsed, file);
-  if (isValid) return parsed;
+  if (isValid) return { root: parsed.doc.contents, at: parsed.at };
   refuseJsonComment(first);
   throw combineMistakes(yamlSlips(parsed.text, file));
 }
 
 function parse(text: string, file: string): Parsed {
   checkYamlLimits(text, file);
+  return parseChecked(text, file);
+}
+
+function parseChecked(text: string, file: string): Parsed {
   const lineCounter = new LineCounter();
   return {
     text,
     doc: parseDocument(text, { ...YAML_OPTIONS, lineCounter }),
-    at(offset) {
-      const { line, col } = lineCounter.linePos(offset);
-      return { file, line: Math.max(line, 1), column: Math.max(col, 1) };
-    },
+    at: placesIn(lineCounter, file),
+  };
+}
+
+function placesIn(lines: LineCounter, file: string): Parsed['at'] {
+  return (offset) => {
+    const { line, col } = lines.linePos(offset);
+    return { file, line: Math.max(line, 1), column: Math.max(col, 1) };
   };
 }
 

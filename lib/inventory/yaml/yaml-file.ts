@@ -24,11 +24,11 @@ export interface YamlFile {
  */
 export function readYaml(text: string, file: string): YamlFile {
   try {
-    const { doc, at } = parseYaml(text, file);
-    const values = new YamlValues(doc.contents, at, wasEncrypted(text));
+    const { root, at } = parseYaml(text, file);
+    const values = new YamlValues(root, at, wasEncrypted(text));
     return {
-      data: doc.contents === null ? undefined : values.read(doc.contents),
-      place: at(doc.contents?.range[0] ?? 0),
+      data: root === null ? undefined : values.read(root),
+      place: at(root?.range?.[0] ?? 0),
       mistakes: values.mistakes,
       entries: (map) => (map !== null && typeof map === 'object' ? (values.entries.get(map) ?? []) : []),
     };

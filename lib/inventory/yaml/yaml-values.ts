@@ -29,14 +29,26 @@ import { duplicateKeys } from './duplicate-keys.ts';
 import { booleanWord, isMergeKey, keyText } from './scalars.ts';
 import { nameIn, publicValue, secretValue, variableKeys } from './secret-values.ts';
 
+/** An alias refers to the last anchor of its name before it. */
+function aliasesIn(root: Node | null) {
+  const anchors = new Map<string, Node>();
+  const targets = new Map<Alias, Node | undefined>();
+  visit(root, {
+    Node(_, node) {
+      if (isAlias(node)) targets.set(node, anchors.get(node.source));
+      else if (node.anchor !== undefined) anchors.set(node.anchor, node);
+    },
+  });
+  return { anchors, targets };
+}
+
 /** Converts YAML nodes to plain values; collects mistakes instead of stopping at the first. */
 export class YamlValues {
   readonly mistakes: PlayError[] = [];
   /** The keys of each map that was created, in the order of the file; merged keys (`<<`) last. */
   readonly entries = new WeakMap<object, readonly Entry[]>();
   readonly #at: (offset: number) => Place;
-  readonly #targets: ReadonlyMap<Alias, Node>;
-  readonly #anchors: ReadonlySet<string>;
+  #aliases: ReturnType<typeof aliasesIn> | undefined;
   readonly #open = new Set<Node>();
   /** The keys of the maps around the value that is being read. */
   readonly #keys: string[] = [];
@@ -56,19 +68,6 @@ export class YamlValues {
     this.#at = at;
     this.#root = root;
     this.#isSecret = isSecret;
-    const anchors = new Map<string, Node>();
-    const targets = new Map<Alias, Node>();
-    // An alias refers to the last anchor of its name before it.
-    visit(root, {
-      Node(_, node) {
-        if (isAlias(node)) {
-          const target = anchors.get(node.source);
-          if (target !== undefined) targets.set(node, target);
-        } else if (node.anchor !== undefined) anchors.set(node.anchor, node);
-      },
-    });
-    this.#targets = targets;
-    this.#anchors = new Set(anchors.keys());
   }
 
   /** The value of a node; null where a mistake was found. */
@@ -145,11 +144,18 @@ export class YamlValues {
     return { value, template, words };
   }
 
+  #targetOf(alias: Alias): Node | undefined {
+    this.#aliases ??= aliasesIn(this.#root);
+    return this.#aliases.targets.get(alias);
+  }
+
   #alias(alias: Alias): Value {
-    const target = this.#targets.get(alias);
+    const target = this.#targetOf(alias);
     if (target !== undefined) return this.read(target);
     return this.#mistake(alias, `no anchor &${alias.source} before the alias *${alias.source}`, {
-      next: didYouMean(alias.source, this.#anchors) ?? 'write a value that begins with * in quotes',
+      next:
+        didYouMean(alias.source, this.#aliases?.anchors.keys() ?? []) ??
+        'write a value that begins with * in quotes',
     });
   }
 
@@ -205,10 +211,14 @@ export class YamlValues {
       }
       const named = keyText(key);
       this.#keys.push(named.key);
+      const read = this.#readWithTemplate(value);
+      // Spreading these objects would take longer than parsing them.
       const entry = {
-        ...named,
-        ...this.#readWithTemplate(value),
-        ...(this.#isSecret ? nameIn(key, value) : {}),
+        key: named.key,
+        isString: named.isString,
+        value: (this.#isSecret ? nameIn(key, value).value : undefined) ?? read.value,
+        template: read.template,
+        words: read.words,
         place: this.#place(pair.key as Node | null),
       };
       this.#keys.pop();
@@ -217,8 +227,8 @@ export class YamlValues {
       else this.#duplicate(entry, first);
     }
     for (const source of merged) this.#merge(source, entries);
-    const map = mapFrom([...entries.values()].map((entry) => [typedKey(entry), entry.value]));
     const all = [...entries.values()];
+    const map = mapFrom(all.map((entry) => [typedKey(entry), entry.value]));
     this.entries.set(map, all);
     placedParts.set(map, all);
     this.#words.set(map, wordsOf(all));
@@ -260,7 +270,7 @@ export class YamlValues {
   }
 
   #resolve(node: Node | null): Node | null {
-    return isAlias(node) ? (this.#targets.get(node) ?? node) : node;
+    return isAlias(node) ? (this.#targetOf(node) ?? node) : node;
   }
 
   #place(node: Node | null | undefined): Place {

@@ -8,12 +8,17 @@ export type Claims = Readonly<Record<string, string>>;
 export function withClaims(resources: readonly Resource[], claims: Claims): readonly Resource[] {
   const own = resources.filter(({ isVague }) => !isVague);
   const names = new Set(own.map(nameOf));
-  const others = Object.entries(claims).flatMap(([name, word]) => (names.has(name) ? [] : vague(name, word)));
-  return [...own, ...others].map((each) => ({
-    ...each,
-    claim: claims[nameOf(each)],
-    ...(`secret ${nameOf(each)}` in claims && { isSecret: true }),
-  }));
+  for (const name of Object.keys(claims)) if (!names.has(name)) own.push(vague(name, claims[name] ?? ''));
+  return own.map((each) => {
+    const name = nameOf(each);
+    // Node.js 20 is slow to add properties to a spread object, and a task can have thousands of claims.
+    return Object.assign(
+      {},
+      each,
+      { claim: claims[name] },
+      `secret ${name}` in claims ? { isSecret: true } : {},
+    );
+  });
 }
 
 function vague(name: string, word: string): Resource {

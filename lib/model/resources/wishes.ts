@@ -9,13 +9,18 @@ export interface Wish extends Omit<Resource, 'state'> {
   readonly state: Properties;
 }
 
+/** By the claims of a task. Validation, the run and the history of a host each need its wishes. */
+const cache = new WeakMap<object, { readonly resources: unknown; readonly wishes: readonly Wish[] }>();
+
 /** What a task wants. A program may have written it by hand, or have replaced its claims. */
 export function wishesOf({ claims, resources = [] }: Pick<Pending, 'claims' | 'resources'>): readonly Wish[] {
-  return withClaims(resources, claims).map((each) => ({
-    ...each,
-    name: nameOf(each),
-    state: propertiesOf(each.state),
-  }));
+  const known = cache.get(claims);
+  if (known?.resources === resources) return known.wishes;
+  const wishes = withClaims(resources, claims).map((each) =>
+    Object.assign(each, { name: nameOf(each), state: propertiesOf(each.state) }),
+  );
+  cache.set(claims, { resources, wishes });
+  return wishes;
 }
 
 function propertiesOf(state: Resource['state']): Properties {

@@ -9,9 +9,9 @@ export function nestedValues(root: unknown): readonly unknown[] {
   for (const value of all) {
     if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || seen.has(value)) continue;
     seen.add(value);
-    if (value instanceof Script) all.push(value.source?.values ?? value.secrets);
+    if (Array.isArray(value)) for (const item of value) all.push(item);
+    else if (value instanceof Script) all.push(value.source?.values ?? value.secrets);
     else if (value instanceof Secret) all.push(ComposedSecret.partsOf(value));
-    else if (Array.isArray(value)) for (const item of value) all.push(item);
     else
       for (const key of Object.keys(value)) all.push(key, Object.getOwnPropertyDescriptor(value, key)?.value);
   }
@@ -22,8 +22,14 @@ export function nestedValues(root: unknown): readonly unknown[] {
 export function nestedStrings(root: unknown, pattern: RegExp): readonly string[] {
   const found: string[] = [];
   for (const value of nestedValues(root))
-    if (typeof value === 'string' && pattern.test(value)) found.push(value);
-    else if (value instanceof Secret && !ComposedSecret.partsOf(value) && value.matches(pattern, false))
+    if (typeof value === 'string') {
+      if (pattern.test(value)) found.push(value);
+    } else if (
+      typeof value === 'object' &&
+      value instanceof Secret &&
+      !ComposedSecret.partsOf(value) &&
+      value.matches(pattern, false)
+    )
       found.push(value.reveal());
   return found;
 }

@@ -25,7 +25,8 @@ export function oddTexts(given: readonly unknown[]): OddTexts | undefined {
     } else if (typeof value !== 'object' || value === null) continue;
     else if (Array.isArray(value) || hasPlainPrototype(value))
       // Getters of variables would evaluate their templates.
-      for (const each of Object.values(Object.getOwnPropertyDescriptors(value))) values.add(each.value);
+      for (const key of Object.getOwnPropertyNames(value))
+        values.add(Object.getOwnPropertyDescriptor(value, key)?.value);
     else if (value instanceof Script) {
       // Its own code means what it says, but for Jinja.
       const code = value.toString();

@@ -6,7 +6,7 @@ import { ownPlace } from '../../util/stack.ts';
 import { isPlainObject } from '../slips/unknown-keys.ts';
 import { isStrictRun, ruleOnRead } from './read-rules.ts';
 import type { Schema } from './schema.ts';
-import { partOf } from './schema-parts.ts';
+import { partOf, partsOf } from './schema-parts.ts';
 
 /** A variable, or a part of it. */
 interface Part {
@@ -14,6 +14,12 @@ interface Part {
   readonly schema: Schema | undefined;
   /** A key is expected if all of these defaults have it. */
   readonly defaults: readonly unknown[];
+}
+
+/** Whether a schema has a default with keys or items, at any depth. */
+function hasDefaultParts(schema: Schema): boolean {
+  const hasOwn = typeof schema.default === 'object' && Object.keys(schema.default ?? {}).length > 0;
+  return hasOwn || partsOf(schema).some(hasDefaultParts);
 }
 
 /**
@@ -35,6 +41,7 @@ export function watchMissingKeys(value: unknown, { path, schema, defaults }: Par
     // If the schema says which keys an item needs, the items of the default are only examples.
     const items =
       'required' in Object(schema && partOf(schema, '0')) ? [] : samples.filter(Array.isArray).flat();
+    if (items.length === 0 && !(schema && partsOf(schema).some(hasDefaultParts))) return;
     for (const [index, item] of value.entries()) descend(String(index), item, items);
   }
   if (!isPlainObject(value)) return;

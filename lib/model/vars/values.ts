@@ -44,7 +44,7 @@ const ajv = quickAjv({ useDefaults: true, strict: false, validateFormats: false,
 /** By their schema as JSON, because compiling takes time. */
 const validators = new Map<string, ValidateFunction>();
 /** From this length on, a list that several hosts or roles share is validated only once. */
-const LONG_LIST = 100;
+export const LONG_LIST = 100;
 /** The results for long lists, which must not be modified while this cache is in use. */
 export type ValidLists = WeakMap<object, { readonly property: Property; readonly checked: unknown }>;
 
@@ -187,7 +187,7 @@ function withNamedSecrets(value: unknown, schema: Schema, name: string): unknown
 
 /** A copy in which every secret of the schema is wrapped, at any depth, even if the value is not a string. */
 export function withSecrets(value: unknown, schema: Schema | VarsSchema): unknown {
-  if (value instanceof Secret) return value;
+  if (typeof value === 'object' && value instanceof Secret) return value;
   if (schema.type === 'string')
     return schema.format === 'secret' && value !== undefined ? secret(String(value)) : value;
   if (typeof schema.type !== 'string') {

@@ -24,7 +24,7 @@ export class ClaimBook {
   add(tasks: readonly Task[]): void {
     const cleanups = tasks.filter(({ blocks }) => blocks?.some(({ part }) => part === 'always'));
     const all = tasks.flatMap((task) =>
-      lastingWishes(task, cleanups).map((wish) => ({ ...wish, task: task.title })),
+      lastingWishes(task, cleanups).map((wish) => Object.assign({}, wish, { task: task.title })),
     );
     try {
       for (const [at, wish] of all.entries()) {
@@ -75,6 +75,7 @@ export class ClaimBook {
 
 /** Omits temporary states, such as a maintenance flag that the `always` tasks of the same block remove. */
 function lastingWishes(task: Task, cleanups: readonly Task[]): readonly Wish[] {
+  if (cleanups.length === 0) return wishesOf(task);
   const enclosing = task.blocks?.filter(({ part }) => part === 'tasks').map(({ block }) => block);
   const restored = cleanups
     .filter(({ blocks }) =>

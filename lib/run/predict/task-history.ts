@@ -39,7 +39,7 @@ export class TaskHistory {
         [],
     );
     const own = { title: task.title, play, index: this.#count, line: requiredLine(task) };
-    for (const wish of wishes) getOrInsert(this.#earlier, wish.name, () => []).push({ ...own, wish });
+    for (const wish of wishes) getOrInsert(this.#earlier, wish.name, () => []).push({ wish, ...own });
     return problem && `"${task.title}" ${problem}`;
   }
 

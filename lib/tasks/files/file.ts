@@ -88,11 +88,10 @@ export const fileType: TaskType<FileWant, FileState> = {
   argumentShape: SHAPES.FileWant,
   title: ({ path, state }) => `file ${path}${state === 'absent' ? ' absent' : ''}`,
   resources: (want) => [
-    {
-      ...fileResource(want.path, want, fingerprint(contentOf(want)?.sha256)),
+    Object.assign(fileResource(want.path, want, fingerprint(contentOf(want)?.sha256)), {
       isSecret: contentOf(want)?.secret ?? want.secret,
       claim: claim(want),
-    },
+    }),
   ],
   leaves({ entry }, want) {
     const { sha256, inline } = contentOf(want) ?? {};

@@ -2,6 +2,8 @@ import { posix } from 'node:path';
 
 /** Normalises a path on a host: no doubled or trailing slashes. Throws if it is not absolute. */
 export function hostPath(path: string): string {
+  // Most paths are already normalized, and each task asks several times.
+  if (/^(?:\/[^/.\0][^/\0]*)+$/.test(path)) return path;
   if (!path.startsWith('/')) throw new Error(`'${path}' is not an absolute path`);
   if (path.includes('\0')) throw new Error(`'${path}' contains a NUL character`);
   // Removing '..' from the text of a path would be wrong after a symbolic link, so it is refused.

@@ -37,6 +37,8 @@ const ORDINARY: Partial<Record<Opened['kind'], RegExp>> = {
   'double quotes': /[^"\\$`\0]+/y,
   'a comment': /[^\n\0]+/y,
 };
+/** Code that leaves nothing open: ordinary characters, `$name`, and complete quotes without other expansions. */
+const BALANCED = /(?:(?!case|esac)[^<#()'"\\$`]|\$\w|'[^']*'|"(?:[^"\\$`]|\$\w)*")+/y;
 const START = /\$\(\(?|\$\{|`/y;
 const STARTS = new Map<string, Opened['kind']>([
   ['$((', 'arithmetic'],
@@ -52,7 +54,7 @@ let last = { code: '', opened: [] as readonly Opened[] };
 export function openedAt(code: string): readonly Opened[] {
   if (code === last.code) return last.opened;
   const reader = new Reader(code);
-  for (let at = 0; at < code.length; ) at = reader.read(at);
+  reader.readAll();
   last = { code, opened: reader.stack.slice(1) };
   return last.opened;
 }
@@ -99,6 +101,15 @@ class Reader {
     this.#code = code;
   }
 
+  /** Reads to the end. It skips balanced code, unless a line break in it would begin a here-document. */
+  readAll(): void {
+    for (let at = 0; at < this.#code.length; ) {
+      BALANCED.lastIndex = at;
+      const canSkip = this.stack.at(-1)?.kind === 'code' && this.#announced.length === 0;
+      at = canSkip && BALANCED.test(this.#code) ? BALANCED.lastIndex : this.read(at);
+    }
+  }
+
   /** Reads what begins at this index, and returns the index behind it. */
   read(at: number): number {
     const top = this.stack.at(-1) ?? { kind: 'code', from: 0 };
@@ -143,7 +154,7 @@ class Reader {
     const code = this.#code;
     if (code[at] === '\n') return this.#nextDocument(at + 1);
     if (code.startsWith('<<<', at)) return at + 3;
-    const [announcement, word] = this.#match(HERE, at) ?? [];
+    const [announcement, word] = (code[at] === '<' && this.#match(HERE, at)) || [];
     if (announcement !== undefined && word !== undefined) {
       const delimiter = word.replace(/['"\\]/g, '');
       const [isLiteral, stripsTabs] = [delimiter !== word, announcement.startsWith('<<-')];

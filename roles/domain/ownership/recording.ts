@@ -7,6 +7,9 @@ export const FORMAT = 1;
 
 /** A thing as an entry of a record. Equal things have equal entries. */
 export function entryOf(thing: object): string {
+  // Most things have only strings, and a list of keys is much faster than a replacer function.
+  if (Object.values(thing).every((value) => typeof value !== 'object'))
+    return JSON.stringify(thing, Object.keys(thing).sort());
   return JSON.stringify(thing, (_, value: unknown) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
       ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))

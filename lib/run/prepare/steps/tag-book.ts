@@ -36,12 +36,14 @@ export class TagBook {
   /** Returns a function that is false for tasks that the tags exclude. `inherited` has the tags of their role and play. */
   selectedBy(inherited: readonly string[]): (task: Task) => boolean {
     this.add(inherited);
+    const isUntaggedSelected = areTagsSelected(inherited, this.#only, this.#skip);
     return (task) => {
       this.hasSeenTasks = true;
-      this.add(task.options.tags ?? []);
+      const { tags } = task.options;
+      if (tags) this.add(tags);
       // Tags don't apply to handlers: a pending handler must always run.
       if (task.type === 'handler') return true;
-      return areTagsSelected([...inherited, ...(task.options.tags ?? [])], this.#only, this.#skip);
+      return tags ? areTagsSelected([...inherited, ...tags], this.#only, this.#skip) : isUntaggedSelected;
     };
   }
 

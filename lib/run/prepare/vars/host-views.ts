@@ -16,6 +16,12 @@ import { playFiles } from './play-files.ts';
 import { RoleScope } from './role-scope.ts';
 import { roleVar } from './vars.ts';
 
+/** A host's roles that have one schema, and the values that were read so far. */
+interface Settings {
+  readonly uses: readonly RoleUse[];
+  readonly values: Map<string, unknown>;
+}
+
 /** The hosts of an inventory as roles see them, with the variables that the playbook gives to their roles. */
 export class HostViews {
   readonly selection: RunSelection;
@@ -29,8 +35,8 @@ export class HostViews {
   readonly #counted = new Map<InventoryHost, HostView>();
   /** Increases when code accesses the variables of a host that it has from a step's context. */
   reads = 0;
-  /** By schema, then by variable and host. Roles read the same settings of all hosts in many steps. */
-  readonly #settings = new Map<VarsSchema, Map<string, unknown>>();
+  /** By schema, then by host. Roles read the same settings of all hosts in many steps. */
+  readonly #settings = new Map<VarsSchema, Map<string, Settings>>();
 
   constructor(inventory: Inventory, extra: ExtraVars, selection = new RunSelection({})) {
     this.selection = selection;
@@ -139,16 +145,21 @@ export class HostViews {
   }
 
   #setting(host: InventoryHost, of: RoleSettings<VarsSchema>, name: string): unknown {
-    const known = getOrInsert(this.#settings, of.vars, () => new Map());
-    const key = `${name} ${host.name}`;
-    if (!known.has(key)) known.set(key, valueForCode(this.#read(host, of, name)));
-    return known.get(key);
+    const known = this.#settings.get(of.vars)?.get(host.name) ?? this.#addSettings(host, of.vars);
+    if (!known.values.has(name)) known.values.set(name, valueForCode(this.#read(host, of, name, known.uses)));
+    return known.values.get(name);
   }
 
-  #read(host: InventoryHost, of: RoleSettings<VarsSchema>, name: string): unknown {
+  #addSettings({ name }: InventoryHost, schema: VarsSchema): Settings {
+    const uses = (this.#uses.get(name) ?? []).filter((use) => use.schema === schema);
+    const settings = { uses, values: new Map() };
+    getOrInsert(this.#settings, schema, () => new Map()).set(name, settings);
+    return settings;
+  }
+
+  #read(host: InventoryHost, of: RoleSettings<VarsSchema>, name: string, own: readonly RoleUse[]): unknown {
     if (host.vaultError) throw host.vaultError;
     const uses = this.#uses.get(host.name) ?? [];
-    const own = uses.filter(({ schema }) => schema === of.vars);
     const use = own.findLast(({ given }) => given[name] !== undefined);
     const role = use ?? {
       ...of,

@@ -65,6 +65,7 @@ export class RoleScope {
 
   /** Whether the value that counts comes from the play's `varsFiles`. */
   isFromPlayFiles(name: string): boolean {
+    if (this.#around.playFiles === undefined) return false;
     return allFiles(this.#around.playFiles).some(
       (file) => file.entries.has(name) && file.entries.get(name)?.place === this.entryOf(name)?.place,
     );

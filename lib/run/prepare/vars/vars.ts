@@ -43,14 +43,15 @@ export function roleVars(reading: Reading, defaults: CheckedVars = {}): CheckedV
   const given: Record<string, unknown> = {};
   const late: PropertyDescriptorMap = {};
   const unset: string[] = [];
+  const facts = factBook();
   for (const [name, schema] of Object.entries(role.schema.properties)) {
-    const read = () => factBook().attempt(() => givenValue(name, schema, reading));
+    const read = (book = factBook()) => book.attempt(() => givenValue(name, schema, reading));
     const get = () => {
       const { missing } = read();
       return missing ? factBook().miss(missing, name).fail() : roleVar(reading, name, defaults);
     };
     mistakes.attempt(() => {
-      const { value, missing } = read();
+      const { value, missing } = read(facts);
       if (missing) late[name] = { get, enumerable: true, configurable: true };
       else given[name] = value === undefined ? defaults[name] : value;
       if (!missing && value === undefined) unset.push(name);
@@ -63,7 +64,8 @@ export function roleVars(reading: Reading, defaults: CheckedVars = {}): CheckedV
   for (const problem of problems) if (!isUnread(problem.name)) mistakes.add(variableError(reading, problem));
   mistakes.refuse();
   for (const name of unset)
-    if (name in values) Object.assign(values, { [name]: withUnsetSecrets(values[name], name, role) });
+    if (typeof values[name] === 'object')
+      Object.assign(values, { [name]: withUnsetSecrets(values[name], name, role) });
   const watch = (name: string, value: unknown) => {
     if (role.allow?.includes('missing-key') || typeof value !== 'object') return;
     const inFiles = roleFiles(role.source).defaults.flatMap(({ candidates }) => candidates);

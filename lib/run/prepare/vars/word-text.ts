@@ -5,7 +5,12 @@ import { overridden } from '../../../inventory/vars/merge.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
 import type { Schema } from '../../../model/vars/schema.ts';
 import { partOf } from '../../../model/vars/schema-parts.ts';
+import { LONG_LIST } from '../../../model/vars/values.ts';
+import { isInRun, perRun } from '../../../util/run-scope.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
+
+/** The long lists that have no boolean where this schema wants a string. */
+const wordless = perRun(() => new WeakMap<object, Schema>());
 
 /** The variables of a host and of `-e`, with unquoted `yes`, `no`, `on` and `off` as text, also through templates. */
 export function varsWithWords(host: InventoryHost | undefined, extra: ExtraVars): Vars {
@@ -28,12 +33,20 @@ export function withWordText(
   }
   if (schema === undefined || typeof value !== 'object' || value === null || value instanceof Secret)
     return value;
+  // Each role and host reads the same long lists.
+  const isLong = Array.isArray(value) && value.length >= LONG_LIST && isInRun();
+  if (isLong && wordless().get(value) === schema) return value;
+  let hasWords = false;
   const changed = new Map<string, Value | undefined>();
   for (const [key, item] of Object.entries<Value>(value)) {
     if (typeof item !== 'boolean' && typeof item !== 'object') continue;
-    const part = withWordText(item, partOf(schema, key), () => Reflect.get(Object(words()), key));
+    const part = withWordText(item, partOf(schema, key), () => {
+      hasWords = true;
+      return Reflect.get(Object(words()), key);
+    });
     if (part !== item) changed.set(key, part);
   }
+  if (isLong && !hasWords) wordless().set(value, schema);
   // An unchanged list keeps its identity, so that it is validated only once.
   if (changed.size === 0) return value;
   if (Array.isArray(value)) return value.map((item, index) => changed.get(String(index)) ?? item);

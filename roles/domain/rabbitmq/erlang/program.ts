@@ -45,17 +45,17 @@ export function callOf(id: ErlangFunction, args = ''): string {
 /** Arguments as an Erlang list, and the secrets in them. They are encoded, so that none can be read as code. */
 export function argumentsOf(args: readonly unknown[]): { list: string; secrets: readonly Secret[] } {
   const secrets: Secret[] = [];
-  const revealed = (value: unknown) => {
-    if (!(value instanceof Secret)) return value;
-    secrets.push(value);
-    return value.reveal();
-  };
-  // A secret is replaced in its container, because JSON.stringify would call its toJSON before the replacer.
-  const json = JSON.stringify(args, (_, value: unknown) => {
-    if (Array.isArray(value)) return value.map(revealed);
+  const revealed = (value: unknown): unknown => {
     if (typeof value !== 'object' || value === null) return value;
+    if (Array.isArray(value)) return value.map(revealed);
+    if (value instanceof Secret) {
+      secrets.push(value);
+      return value.reveal();
+    }
+    if (Object.values(value).every((each) => typeof each !== 'object')) return value;
     return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, revealed(each)]));
-  });
+  };
+  const json = JSON.stringify(revealed(args));
   const encoded = Buffer.from(withExactIntegers(json)).toString('base64');
   // An error may quote only this text, in which the search for the secrets themselves may not find them.
   if (secrets.length > 0) secrets.push(new Secret(encoded));

@@ -55,18 +55,22 @@ exchange(#{<<"vhost">> := Vhost, <<"name">> := Name}) ->
         #{arguments := Arguments} = Info <- [maps:from_list(Pairs)]].
 
 %% There can be thousands, so each column is computed by compiled functions instead of the interpreter.
+%% Encoding JSON is slow too, so properties that queues share are sent once: `QueueColumns` of entities.ts.
+queues([]) -> [];
 queues(Wanted) ->
     Names = [{resource, Vhost, queue, Name} || #{<<"vhost">> := Vhost, <<"name">> := Name} <- Wanted],
     Queues = try proplists:get_all_values(ok, lists:map(fun rabbit_amqqueue:lookup/1, Names)) catch _:_ -> [] end,
     Each = fun(Value) -> lists:duplicate(length(Queues), Value) end,
-    Lookup = fun(Keys, Pairs) -> lists:zipwith(fun maps:get/2, Keys, Each(maps:from_list(Pairs))) end,
-    Arguments = lists:map(fun amqqueue:get_arguments/1, Queues),
-    lists:foldl(fun({Key, Column}, Rows) -> lists:zipwith3(fun maps:put/3, Each(Key), Column, Rows) end,
-                Lookup(lists:map(fun amqqueue:get_name/1, Queues), lists:zip(Names, Wanted)),
-                [{type, lists:map(fun amqqueue:get_type/1, Queues)},
-                 {durable, lists:map(fun amqqueue:is_durable/1, Queues)},
-                 {auto_delete, lists:map(fun amqqueue:is_auto_delete/1, Queues)},
-                 {arguments, Lookup(Arguments, [{Table, table(Table)} || Table <- lists:usort(Arguments)])}]).
+    Column = fun(Get) -> lists:map(Get, Queues) end,
+    Kinds = lists:zip(lists:zip3(Column(fun amqqueue:get_type/1), Column(fun amqqueue:is_durable/1),
+                                 Column(fun amqqueue:is_auto_delete/1)), Column(fun amqqueue:get_arguments/1)),
+    Distinct = lists:usort(Kinds),
+    Indexes = maps:from_list(lists:zip(Distinct, lists:seq(0, length(Distinct) - 1))),
+    #{kinds => [#{type => Type, durable => Durable, auto_delete => AutoDelete, arguments => table(Table),
+                  <<"name">> => null, <<"vhost">> => null} || {{Type, Durable, AutoDelete}, Table} <- Distinct],
+      indexes => lists:zipwith(fun maps:get/2, Kinds, Each(Indexes)),
+      vhosts => Column(fun amqqueue:get_vhost/1),
+      names => lists:zipwith(fun erlang:element/2, Each(4), Column(fun amqqueue:get_name/1))}.
 
 bindings(#{<<"vhost">> := Vhost, <<"source">> := Source, <<"destination">> := Name,
            <<"destination_type">> := Kind}) ->

@@ -147,8 +147,26 @@ export const readEntities = brokerReader<[EntityQuery], Entities>(
   {
     name: 'entities of the cluster',
   },
-  parseExact,
+  parseEntities,
 );
+
+/** The queues as a broker sends them. Each has an index into `kinds`, whose keys have the order that stored plans have hashed. */
+interface QueueColumns {
+  readonly kinds: readonly object[];
+  readonly indexes: readonly number[];
+  readonly vhosts: readonly string[];
+  readonly names: readonly string[];
+}
+
+function parseEntities(json: string): unknown {
+  const state = parseExact(json) as { readonly queues?: QueueColumns | readonly [] } | null;
+  if (!state?.queues || !('kinds' in state.queues)) return state;
+  const { kinds, indexes, vhosts, names } = state.queues;
+  return {
+    ...state,
+    queues: indexes.map((kind, at) => ({ ...kinds[kind], name: names[at], vhost: vhosts[at] })),
+  };
+}
 
 /** The claim of a task that sets the default queue type of a virtual host. Two roles have such a task. */
 export function defaultTypeClaim(vhost: string, type: string): Claims {

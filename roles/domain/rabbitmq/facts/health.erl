@@ -16,7 +16,11 @@ all() ->
 
 %% Without classic queues and those that are down, which saves time if there are thousands.
 replicated() ->
-    with_queues(fun() -> [Q || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) =/= rabbit_classic_queue] end).
+    with_queues(fun() ->
+        All = rabbit_amqqueue:list(),
+        ByType = lists:zip(lists:map(fun amqqueue:get_type/1, All), All),
+        [Queue || {_, Queue} <- proplists:delete(rabbit_classic_queue, ByType)]
+    end).
 
 with_queues(List) ->
     State = cluster:state(),

@@ -14,9 +14,17 @@ type Kinds = Readonly<Record<string, ReadonlyMap<string, unknown> | null>>;
  */
 export function divergence(views: readonly Live[]): ReadonlyMap<string, string> {
   const reported = views.map((view) => ({ node: view.node, kinds: kindsOf(view) }));
-  const agreeing = (kinds: Kinds) =>
-    reported.filter((other) => differing(kinds, other.kinds).length === 0).length;
-  const [right] = [...reported].sort((a, b) => agreeing(b.kinds) - agreeing(a.kinds));
+  if (
+    reported.every(
+      ({ kinds }) =>
+        differing(kinds, reported[0]?.kinds ?? kinds).length === 0 && !Object.values(kinds).includes(null),
+    )
+  )
+    return new Map();
+  const agreeing = reported.map(
+    ({ kinds }) => reported.filter((other) => differing(kinds, other.kinds).length === 0).length,
+  );
+  const right = reported[agreeing.indexOf(Math.max(...agreeing))];
   if (right === undefined) return new Map();
   return new Map(
     reported.flatMap(({ node, kinds }) => {
@@ -64,7 +72,7 @@ function named<T>(
 function differing(ones: Kinds, others: Kinds): readonly string[] {
   return Object.entries(ones).flatMap(([kind, one]) => {
     const other = others[kind];
-    if (!one || !other) return [];
+    if (!one || !other || one === other) return [];
     return [...new Set([...one.keys(), ...other.keys()])]
       .filter(
         (name) => !one.has(name) || !other.has(name) || !isDeepStrictEqual(one.get(name), other.get(name)),

@@ -1,4 +1,4 @@
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { createHash, hash as hashOnce, timingSafeEqual } from 'node:crypto';
 import type { Secret } from '../../../../lib/index.ts';
 import type { BrokerUser, Snapshot } from '../facts/snapshot.ts';
 
@@ -20,9 +20,7 @@ export function hasPassword({ hash, algorithm }: BrokerUser, password: Secret | 
   if (digest === undefined) return false;
   const stored = Buffer.from(hash, 'base64');
   const salt = stored.subarray(0, 4);
-  const computed = createHash(digest)
-    .update(salt)
-    .update(typeof password === 'string' ? password : password.reveal())
-    .digest();
+  const text = typeof password === 'string' ? password : password.reveal();
+  const computed = hashOnce(digest, Buffer.concat([salt, Buffer.from(text)]), 'buffer');
   return stored.length === computed.length + 4 && timingSafeEqual(stored.subarray(4), computed);
 }
