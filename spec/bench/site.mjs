@@ -1,5 +1,9 @@
 // The main job with ts-play: playbooks/site.ts, run from the command line.
+import { fileURLToPath } from 'node:url';
 import { tsPlay } from './lab.mjs';
+
+/** An absolute path, so that a baseline gets the same inventory. */
+export const INVENTORY = fileURLToPath(new URL('../hosts/support/inventory.yml', import.meta.url));
 
 /** Runs a playbook in a lab. @returns wall-clock milliseconds of the whole process, its recap, and all its events */
 export async function play(
@@ -9,7 +13,7 @@ export async function play(
   more = /** @type {string[]} */ ([]),
   options = {},
 ) {
-  const args = [playbook, '-i', 'inventory/lab.yml', '-e', `lab_name=${lab.name}`, '--output', 'json'];
+  const args = [playbook, '-i', INVENTORY, '-e', `lab_name=${lab.name}`, '--output', 'json'];
   const { ms, stdout, stderr } = await tsPlay([...args, ...more], {
     ...options,
     env: { TS_PLAY_CACHE: cache },

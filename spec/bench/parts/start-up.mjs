@@ -4,6 +4,7 @@ import { cacheOr, paired } from '../baseline.mjs';
 import { execute } from '../execute.mjs';
 import { tsPlay } from '../lab.mjs';
 import { alternate, median, ratio } from '../measure.mjs';
+import { INVENTORY } from '../site.mjs';
 import { row, times } from '../table.mjs';
 
 const version = async () => (await tsPlay(['--version'])).ms;
@@ -37,7 +38,7 @@ const COLD = 'Loading `playbooks/site.ts` for the first time, with the type chec
 export async function loading({ temp, rounds: count }) {
   const list = async (cache) =>
     (
-      await tsPlay(['playbooks/site.ts', '-i', 'inventory/lab.yml', '--list-hosts'], {
+      await tsPlay(['playbooks/site.ts', '-i', INVENTORY, '--list-hosts'], {
         env: { TS_PLAY_CACHE: cache },
       })
     ).ms;
