@@ -5,7 +5,7 @@ import { isIP } from 'node:net';
 import { stringify } from 'yaml';
 import type { Answers, TemplateContent, TemplateMaker } from '../lib/cli/shipped.ts';
 import { CURRENT } from './domain/build/current.ts';
-import { isVip } from './domain/keepalived/addresses.ts';
+import { isVip, subnetOf } from './domain/keepalived/addresses.ts';
 import { NEWEST_KNOWN } from './domain/rabbitmq/capabilities.ts';
 import { FAST } from './domain/settings/failover.ts';
 import { joinSettings } from './domain/settings/rabbitmq/join.ts';
@@ -126,11 +126,16 @@ function inventoryOf(answers: Answers): string {
       address === undefined ? [] : [`\n    ${scalar(name)}: { ansible_host: ${scalar(address)} }`],
     ),
   );
+  // A virtual IP with the prefix 32 has no subnet.
+  const network = vip === '' || vip.endsWith('/32') ? undefined : subnetOf(vip);
+  const ifNetwork = network === undefined ? '# ' : '';
   const proxies = `# HAProxy and Keepalived.
 proxies:
   vars:
     # Clients connect to this address, on port 5673. One proxy has it at a time.
     keepalived_vips: [${vip}]
+    # The proxies send VRRP directly to each other, because many networks drop multicast.
+    ${ifNetwork}keepalived_unicast: true
     # source: download from upstream and compile. package: take the distribution's.
     haproxy_install: ${install}
     keepalived_install: ${install}
@@ -148,6 +153,10 @@ all:
   vars:
     # The SSH login: root, or a user with sudo.
     ${user === undefined ? '# ansible_user: ops' : `ansible_user: ${scalar(user)}`}
+    # The hosts reach each other in this subnet instead of at their SSH addresses. rabbit_cluster_address overrides it for a host.
+    ${ifNetwork}rabbit_cluster_network: ${network ?? '10.0.0.0/24'}
+    # The brokers get each other's addresses in /etc/hosts. Without this, their names must resolve to those addresses.
+    ${ifNetwork}rabbit_hosts_entries: true
     # fast: clients work again seconds after a host goes silent. But a broker that only stalls for ${FAST.tickTime} s, as in a
     # snapshot of its VM, counts as lost, too. standard: the others wait a minute for it.
     rabbit_failover: fast
@@ -178,7 +187,7 @@ all:
     # The brokers' administrator. The password is in group_vars/all/vault.yml.
     rabbit_admin_user: admin${addresses.size === 0 ? '' : `\n  hosts:${[...addresses].join('')}`}
 
-# The nodes of the RabbitMQ cluster. They must resolve each other's host names.
+# The nodes of the RabbitMQ cluster.
 # For maintenance of a broker or proxy: \`ts-play drain.ts --node HOST\`, then \`ts-play undrain.ts --node HOST\`.
 brokers:
   hosts:${members('brokers')}

@@ -478,6 +478,7 @@ export const TIERS = {
   'spec/hosts/apply.spec.ts': 'full',
   'spec/hosts/bad-input.spec.ts': 'full',
   'spec/hosts/readme.spec.ts': 'full',
+  'spec/hosts/two-networks.spec.ts': 'full',
   'spec/hosts/migration/applications.spec.ts': 'full',
   'spec/hosts/power-failure.spec.ts': { tier: 'full', playbooks: ['start-cluster.ts'] },
   'spec/hosts/migration/estate.spec.ts': { tier: 'full', playbooks: ['backup.ts', 'restore.ts'] },

@@ -51,6 +51,7 @@ const DOMAIN_ORDER = [
   // Products.
   'rabbitmq haproxy keepalived',
   // What spans the cluster.
+  'cluster-address',
   'ownership routes migration',
   'firewall',
   'shared-settings',

@@ -26,6 +26,11 @@ export function isInRun(): boolean {
   return currentScope() !== outside;
 }
 
+/** Whether this process is the command line, and not a program that uses the library. */
+export function isCommandLine(): boolean {
+  return scopes.ofProcess !== undefined;
+}
+
 /** Returns a function that calls `make` once in each run: for caches of what may change between runs, such as files. */
 export function perRun<T>(make: () => T): () => T {
   const get = (): T => {

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
+import { isCommandLine } from '../util/run-scope.ts';
 import { decrypt, encrypt, prepare } from './cipher.ts';
 import { type Envelope, formatEnvelope, parseEnvelope } from './envelope.ts';
 
@@ -84,13 +85,18 @@ export class Vault {
       {
         where,
         why: tried === '' ? undefined : `it was encrypted${named || ' without a vault id'}; tried: ${tried}`,
-        next:
-          id === undefined
-            ? 'add --ask-vault-pass, or --vault-password-file FILE'
-            : `add --vault-id ${id}@prompt, or --vault-id ${id}@FILE`,
+        next: howToUnlock(id),
       },
     );
   }
+}
+
+function howToUnlock(id: string | undefined): string {
+  if (!isCommandLine())
+    return `pass the password file to run() as vaultId: '${id === undefined ? '' : `${id}@`}FILE', or to loadInventory() as vault: { passwordFiles: ['FILE'] }; only runRequest() reads ts-play.config.ts`;
+  return id === undefined
+    ? 'add --ask-vault-pass, or --vault-password-file FILE'
+    : `add --vault-id ${id}@prompt, or --vault-id ${id}@FILE`;
 }
 
 /** Encrypts with the password of an identity. @returns a text that `ansible-vault` can read */

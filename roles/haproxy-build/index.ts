@@ -1,5 +1,7 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { packagesAvailable } from '../domain/build/available.ts';
+import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
+import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { openFirewalls } from '../domain/firewall/gate.ts';
 import { haproxyNeeds } from '../domain/firewall/proxies.ts';
 import { switchedTo } from '../domain/haproxy/tasks/held.ts';
@@ -40,6 +42,7 @@ export const haproxyBuild = defineRole({
     available,
     ownFiles,
     ownConfig,
+    ownClusterAddress,
     keepsBrokers,
     passableCheck,
     freeAmqpPort,
@@ -96,8 +99,9 @@ export const haproxySwitch = defineRole({
       const group = await context.received(switchedTo, () => undefined);
       if (group === undefined) return;
       const versioned = await versionedVars(context);
+      const backends = await withClusterAddresses(context, context.group(group));
       return ({ name, vars }) => [
-        configTask(versioned.get(name) ?? vars, context.group(group), positionOf(name, context.playHosts)),
+        configTask(versioned.get(name) ?? vars, backends, positionOf(name, context.playHosts)),
       ];
     }),
   ],

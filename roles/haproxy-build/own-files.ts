@@ -1,4 +1,5 @@
 import { onlyOwnConfig } from '../domain/build/other-config.ts';
+import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { ADMIN_UNIT, CONFIG, PID_FILE, program, UNIT, USERS } from '../domain/haproxy/paths.ts';
 import { onlyOwnFiles } from '../domain/own-files.ts';
 import { type HaproxyVars, haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
@@ -17,10 +18,14 @@ export const ownFiles = onlyOwnFiles({
     path === CONFIG
       ? 'to keep its frontends, backends and listeners, copy them to haproxy_extra_config'
       : undefined,
-  content(path, host, { group }) {
+  async content(path, host, context) {
     const vars = varsOf<HaproxyVars>(host, haproxySettings);
     // All hosts of the group: which of them are members of the cluster does not matter for this decision.
-    if (path === CONFIG) return haproxyConfig(vars, group(vars.haproxy_backend_group));
+    if (path === CONFIG)
+      return haproxyConfig(
+        vars,
+        await withClusterAddresses(context, context.group(vars.haproxy_backend_group), 'ssh'),
+      );
     return path === UNIT || path === ADMIN_UNIT ? haproxyUnit(program(vars)) : undefined;
   },
 });

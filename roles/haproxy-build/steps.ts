@@ -1,5 +1,6 @@
 import type { Step, StepContext } from '../../lib/index.ts';
 import { provide } from '../domain/build/provide.ts';
+import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { haproxyNeeds } from '../domain/firewall/proxies.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
 import { answersFact } from '../domain/haproxy/facts/answers.ts';
@@ -29,7 +30,9 @@ const install = build.withUnit(UNIT, unitTasks, (vars) => handlers(vars).reload)
 
 /** The environment variables, the load balancing and the service. */
 const configureAndStart: Step<HaproxyVars> = async (context) => {
-  const [backends, versioned] = await Promise.all([
+  const brokers = context.hosts.flatMap(({ vars }) => context.group(vars.haproxy_backend_group));
+  const [addressed, backends, versioned] = await Promise.all([
+    clusterAddresses(context, brokers),
     backendsOf(context),
     versionedVars(context),
     rememberInterruptions(context),
@@ -37,7 +40,10 @@ const configureAndStart: Step<HaproxyVars> = async (context) => {
   return (host) => {
     const { name, vars } = host;
     const position = positionOf(name, context.playHosts);
-    return createdOnHost(host, serviceTasks(versioned.get(name) ?? vars, backends(vars), position));
+    return createdOnHost(
+      host,
+      serviceTasks(versioned.get(name) ?? vars, backends(vars).map(addressed), position),
+    );
   };
 };
 

@@ -1,5 +1,6 @@
 import { inputError, PlayError, type RoleHost, type ValidateContext, validateAll } from '../../lib/index.ts';
 import { validateSource } from '../domain/build/source.ts';
+import { givenAddress } from '../domain/cluster-address/choose.ts';
 import { clientAddress } from '../domain/haproxy/client-address.ts';
 import { serverName } from '../domain/haproxy/names.ts';
 import { refuseOld } from '../domain/haproxy/versions.ts';
@@ -74,8 +75,11 @@ function validateBackends({ vars }: RoleHost<HaproxyVars>, context: Context): vo
   const addresses = backends.map(clientAddress);
   const shared = addresses.find((address, index) => addresses.indexOf(address) !== index);
   if (shared !== undefined) {
+    const variable = backends.map(givenAddress).includes(shared)
+      ? 'rabbit_cluster_address'
+      : 'haproxy_backend_address';
     throw inputError(
-      `two hosts of the group "${group}" have the address ${shared}: set haproxy_backend_address for each broker, not for the group`,
+      `two hosts of the group "${group}" have the address ${shared}: set ${variable} for each broker, not for the group`,
     );
   }
 }

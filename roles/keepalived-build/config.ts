@@ -94,9 +94,11 @@ function resetLines({ vips }: Instance): string {
 
 function unicastLines({ unicast }: Site): string {
   if (unicast === undefined) return '';
+  // Without a peer, Keepalived falls back to multicast, and that switch releases the virtual IPs.
+  const peers = unicast.peers.length > 0 ? unicast.peers : ['127.0.0.1'];
   return `    unicast_src_ip ${keepalivedWord(unicast.own, "the host's address")}
     unicast_peer {
-${unicast.peers.map((peer) => `        ${keepalivedWord(peer, 'the address of a peer')}`).join('\n')}
+${peers.map((peer) => `        ${keepalivedWord(peer, 'the address of a peer')}`).join('\n')}
     }
 `;
 }

@@ -1,13 +1,16 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { packagesAvailable } from '../domain/build/available.ts';
+import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
 import { openFirewalls } from '../domain/firewall/gate.ts';
 import { keepalivedNeeds } from '../domain/firewall/proxies.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
+import { together } from '../domain/together.ts';
 import { formerProxiesCanStop, stopFormerProxies } from './former-proxies.ts';
 import { freeAddresses } from './free-addresses.ts';
 import { lintKeepalived } from './lint.ts';
+import { warnOfOtherNetwork } from './other-network.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
 import { keepalivedOrigin } from './recipe.ts';
 import { build, checkAddresses, repairAddresses, rolling } from './steps.ts';
@@ -25,6 +28,7 @@ export const keepalivedBuild = defineRole({
     packagesAvailable(keepalivedSettings, keepalivedOrigin, managesKeepalived),
     ownFiles,
     ownConfig,
+    ownClusterAddress,
     freeAddresses,
     formerProxiesCanStop,
     openFirewalls('VRRP', keepalivedNeeds, managesKeepalived),
@@ -32,7 +36,7 @@ export const keepalivedBuild = defineRole({
   ],
   steps: [
     step('download and compile', build.make),
-    step('stop former proxies', stopFormerProxies('before')),
+    step('stop former proxies', together(warnOfOtherNetwork, stopFormerProxies('before'))),
     step('install, configure and start', rolling.changeStandby),
     step('change the active proxies', rolling.changeActive),
     step('return the standby proxies to service', rolling.resume),

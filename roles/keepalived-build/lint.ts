@@ -1,5 +1,6 @@
 import { isIPv4 } from 'node:net';
 import type { Finding, LintUse, RoleHost } from '../../lib/index.ts';
+import { givenAddress, networkOf } from '../domain/cluster-address/choose.ts';
 import { sharesNetwork } from '../domain/keepalived/addresses.ts';
 import { checkPort } from '../domain/keepalived/check-script.ts';
 import { instancesOf, instancesOn, MAIN } from '../domain/keepalived/instances.ts';
@@ -120,17 +121,22 @@ function wrongCheckPort(use: Use, host: RoleHost<KeepalivedVars>): readonly Find
 }
 
 /** A host can announce an address outside its networks, but no packets would arrive. */
-function vipOutsideSubnet(use: Use, { name, address, vars }: RoleHost<KeepalivedVars>): readonly Finding[] {
+function vipOutsideSubnet(use: Use, host: RoleHost<KeepalivedVars>): readonly Finding[] {
+  const { name, vars } = host;
+  const network = networkOf(host);
+  const address = network ?? givenAddress(host) ?? host.address;
   const own = vars.keepalived_interface;
   return instancesOf(vars).flatMap(({ name: instance, vips }) => {
-    const stray = vips.find((vip) => vip.includes('/') && !sharesNetwork(vip, address));
-    if (stray === undefined || !isIPv4(address) || stray.endsWith('/32')) return [];
+    const stray = vips.find(
+      (vip) => vip.includes('/') && !sharesNetwork(vip, address) && !(network && sharesNetwork(network, vip)),
+    );
+    if (stray === undefined || !(network || isIPv4(address)) || stray.endsWith('/32')) return [];
     return {
       ...use.at(name, instance === MAIN ? 'keepalived_vips' : 'keepalived_instances'),
       severity: own === undefined ? 'warning' : 'hint',
       rule: 'vip-outside-subnet',
       what: `the virtual IP ${stray} is in no network of the proxies`,
-      why: `${name} has the address ${address}: other machines and the router look for ${stray.replace(/\/.*/, '')} in another network${own === undefined ? '' : `, unless ${own} has an address in it`}`,
+      why: `${name} has the ${network ? 'cluster network' : 'address'} ${address}: other machines and the router look for ${stray.replace(/\/.*/, '')} in another network${own === undefined ? '' : `, unless ${own} has an address in it`}`,
       next: 'use an address in the network of the proxies, or set keepalived_interface to an interface in that network',
     };
   });

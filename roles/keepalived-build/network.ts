@@ -45,10 +45,11 @@ export function parseNetwork(stdout: string): Network {
 
 /**
  * The interface with the host's address, otherwise the interface of its default route.
+ * @param source the address from which it sends unicast advertisements
  * @throws PlayError `failed` when both are missing
  */
-export function interfaceOf({ name, address }: HostView, network: Network): string {
-  const own = resolved(address, network);
+export function interfaceOf({ name, address }: HostView, network: Network, source?: string): string {
+  const own = [...resolved(address, network), source];
   const carrier = network.addresses.find((each) => own.includes(each.address))?.interface;
   const found = carrier === undefined || carrier === 'lo' ? network.defaultRoute : carrier;
   if (found !== undefined) return found;
@@ -62,16 +63,16 @@ export function interfaceOf({ name, address }: HostView, network: Network): stri
 
 /**
  * The IPv4 address at which other hosts reach this host.
- * @throws PlayError `failed` when its name does not resolve
+ * @throws PlayError `failed` when its name does not resolve, and there is no fallback
  */
-export function addressOf({ name, address }: HostView, network: Network): string {
-  const [first] = resolved(address, network);
+export function addressOf({ name, address }: HostView, network: Network, fallback?: string): string {
+  const [first = fallback] = resolved(address, network);
   if (first !== undefined) return first;
   throw new PlayError({
     kind: 'failed',
     what: `no IPv4 address is known for ${name}`,
     why: `${address} does not resolve`,
-    next: 'set ansible_host to its IPv4 address',
+    next: 'set ansible_host to its IPv4 address, or set rabbit_cluster_network',
   });
 }
 

@@ -1,14 +1,12 @@
 import { onlyOwnConfig } from '../domain/build/other-config.ts';
 import { CHECK } from '../domain/keepalived/check-script.ts';
-import { priorities } from '../domain/keepalived/priority.ts';
 import { onlyOwnFiles } from '../domain/own-files.ts';
 import { withoutPasswords } from '../domain/passwords.ts';
 import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { keepalivedAuth, keepalivedConfig } from './config.ts';
-import { networkFact } from './network.ts';
 import { ADMIN_UNIT, AUTH, CONFIG, PID_FILE, program, UNIT } from './paths.ts';
-import { siteOf } from './site.ts';
+import { askSites } from './site.ts';
 import { keepalivedUnit } from './unit.ts';
 
 /** auth.conf has no comment, and the first release kept no record of it. */
@@ -29,16 +27,14 @@ export const ownFiles = onlyOwnFiles({
     path === CONFIG ? 'to keep its virtual IPs, copy their sections to keepalived_extra_config' : undefined,
   // Also in the content of ts-play: that of auth.conf has the password.
   hidden: (_, text) => withoutPasswords(text),
-  async content(path, host, { query, playHosts }) {
+  async content(path, host, context) {
     const vars = varsOf<KeepalivedVars>(host, keepalivedSettings);
     if (path === UNIT || path === ADMIN_UNIT) return keepalivedUnit(program(vars));
     if (path === AUTH) return keepalivedAuth(vars.keepalived_auth_pass).reveal();
     if (path !== CONFIG) return undefined;
-    const network = await query([host], networkFact(playHosts.map(({ address }) => address)));
-    const found = network.get(host.name);
-    return (
-      found && keepalivedConfig(vars, siteOf({ ...host, vars }, found, playHosts, priorities(playHosts)))
-    );
+    const proxy = { ...host, vars };
+    const siteOf = await askSites({ ...context, hosts: [proxy] });
+    return keepalivedConfig(vars, siteOf(proxy));
   },
 });
 

@@ -1,4 +1,6 @@
 import type { HostView, RoleHost, StepContext } from '../../lib/index.ts';
+import { candidatesIn, hasClusterAddress } from '../domain/cluster-address/choose.ts';
+import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { withPrefix } from '../domain/keepalived/addresses.ts';
 import { instancesOn } from '../domain/keepalived/instances.ts';
 import { priorities, rankOf } from '../domain/keepalived/priority.ts';
@@ -8,16 +10,32 @@ import { addressOf, interfaceOf, type Network, networkFact } from './network.ts'
 
 /** Reads the network facts of the hosts. Returns a function that gives the site of each host. */
 export async function askSites(
-  context: StepContext<KeepalivedVars>,
+  context: Pick<StepContext<KeepalivedVars>, 'query' | 'group' | 'hosts' | 'playHosts'>,
 ): Promise<(host: RoleHost<KeepalivedVars>) => Site> {
-  const names = context.playHosts.map(({ address }) => address);
-  const networks = await context.query(context.hosts, networkFact(names));
+  const names = context.playHosts.flatMap((host) => (hasClusterAddress(host) ? [] : host.address));
+  const [networks, addressed] = await Promise.all([
+    context.query(context.hosts, networkFact(names)),
+    clusterAddresses(context, context.playHosts),
+  ]);
   const order = priorities(context.playHosts);
   return (host) => {
     const network = networks.get(host.name);
     if (network === undefined) throw new RangeError(`no network facts of ${host.name}`);
-    return siteOf(host, network, context.playHosts, order);
+    return siteOf(addressed(host), network, context.playHosts.map(addressed), order);
   };
+}
+
+function unicastOf(
+  host: RoleHost<KeepalivedVars>,
+  network: Network,
+  proxies: readonly HostView[],
+): Site['unicast'] {
+  const peers = proxies.filter(({ name }) => name !== host.name).map((peer) => addressOf(peer, network));
+  // If the host's own name resolves only to 127.0.1.1, its peers know it by its address in their subnet.
+  const [near] = [...peers, ...host.vars.keepalived_vips].flatMap((other) =>
+    candidatesIn(other, host, network.addresses),
+  );
+  return { own: addressOf(host, network, near), peers };
 }
 
 /** The site of one host, from its variables and network facts. */
@@ -28,7 +46,8 @@ export function siteOf(
   order: ReadonlyMap<string, number>,
 ): Site {
   const { vars } = host;
-  const device = vars.keepalived_interface ?? interfaceOf(host, network);
+  const unicast = vars.keepalived_unicast ? unicastOf(host, network, playHosts) : undefined;
+  const device = vars.keepalived_interface ?? interfaceOf(host, network, unicast?.own);
   const assigned = network.addresses.filter((each) => each.interface === device);
   // A virtual address that the host already has must not supply its own prefix.
   const complete = (vip: string) =>
@@ -43,12 +62,7 @@ export function siteOf(
       ...instance,
       vips: instance.vips.map(complete),
     })),
-    unicast: vars.keepalived_unicast
-      ? {
-          own: addressOf(host, network),
-          peers: playHosts.filter(({ name }) => name !== host.name).map((peer) => addressOf(peer, network)),
-        }
-      : undefined,
+    unicast,
     rank: rankOf(host.name, order),
   };
 }

@@ -1,4 +1,5 @@
 import type { Gate } from '../../lib/index.ts';
+import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { askPeers } from '../domain/rabbitmq/facts/peers.ts';
@@ -37,7 +38,7 @@ export const canConnect: Gate = {
     if (kinds.length > 0) return kinds;
     // The role opens these ports before a node joins.
     const opened = next.filter(managesFirewall).map(({ name }) => name);
-    const peers = peersOf(brokers, planned, true).map((peer) =>
+    const peers = peersOf(await withClusterAddresses(context, brokers, 'ssh'), planned, true).map((peer) =>
       opened.includes(peer.host) ? { ...peer, ports: [] } : peer,
     );
     return peerFaults(

@@ -1,4 +1,5 @@
 import { defineRole, step } from '../../lib/index.ts';
+import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import { openFirewalls } from '../domain/firewall/gate.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
@@ -13,6 +14,7 @@ import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
+import { recordAddresses } from './addresses.ts';
 import { sameAdministrator } from './administrator.ts';
 import { canConnect } from './connected.ts';
 import { limitFile } from './limit.ts';
@@ -40,6 +42,7 @@ export const rabbitJoin = defineRole({
     compatibleVersions,
     ownUnit,
     ...oneCluster,
+    ownClusterAddress,
     canConnect,
     sameAdministrator,
     openFirewalls('the brokers', brokerNeeds),
@@ -48,7 +51,7 @@ export const rabbitJoin = defineRole({
   steps: [
     step(
       'install and start RabbitMQ',
-      together(openPorts, install, excludeFromUpdates('rabbitmq'), resolveHostNames, start),
+      together(openPorts, install, excludeFromUpdates('rabbitmq'), recordAddresses, resolveHostNames, start),
     ),
     // When all brokers run: one that starts with the new limit of open files needs no restart.
     ...restartSteps(limitFile),

@@ -1,4 +1,6 @@
 import { check, line, type Step, sh, type Task } from '../../lib/index.ts';
+import { hasClusterAddress } from '../domain/cluster-address/choose.ts';
+import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { madeOnHost } from '../domain/ownership/on-host.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
@@ -9,20 +11,26 @@ import { askHostsFile, cloudInitWarnings } from './hosts-file.ts';
 /** Each broker must find the others by the host names in their node names. */
 export const resolveHostNames: Step<Vars> = async (context) => {
   const writing = context.hosts.filter(({ vars }) => vars.rabbit_hosts_entries);
-  const [current, files] = await Promise.all([brokersOf(context), context.query(writing, askHostsFile)]);
+  const [current, files, brokers] = await Promise.all([
+    brokersOf(context),
+    context.query(writing, askHostsFile),
+    writing.length > 0 ? withClusterAddresses(context, context.playHosts) : context.playHosts,
+  ]);
   const nodes = await withPlannedNames(context, context.hosts, current);
-  const entries = context.playHosts.flatMap(({ name, address }) => {
-    const node = nodes.get(name)?.node;
-    return node === undefined ? [] : { address, hostname: hostOfNode(node) };
+  const entries = brokers.flatMap((broker) => {
+    const node = nodes.get(broker.name)?.node;
+    return node === undefined
+      ? []
+      : { name: broker.name, address: broker.address, hostname: hostOfNode(node) };
   });
   for (const text of cloudInitWarnings(files, entries)) context.warn(text);
   return (host) =>
-    context.playHosts.flatMap(({ name, address }) => {
-      const node = nodes.get(name)?.node;
-      if (node === undefined) return [];
-      const hostname = hostOfNode(node);
+    entries.flatMap(({ name, address, hostname }) => {
       if (!host.vars.rabbit_hosts_entries) return [resolves(hostname)];
       const rows = files.get(host.name)?.rows ?? [];
+      const [first, ...names] = rows.find((row) => row.includes(hostname, 1)) ?? [];
+      if (name === host.name && names.length > 1 && !names.includes('localhost') && hasClusterAddress(host))
+        return first === address ? [] : [ownEntry(names, address)];
       const isNew = !rows.some((row) => row.length === 2 && row[1] === hostname);
       const made = () => isNew && ({ what: 'hosts entry', name: hostname } as const);
       return [
@@ -36,6 +44,17 @@ export const resolveHostNames: Step<Vars> = async (context) => {
 function isAlias(rows: readonly (readonly string[])[], hostname: string, address: string): boolean {
   const first = rows.find((row) => row.includes(hostname, 1));
   return first?.[0] === address && first.length > 2;
+}
+
+/** Repeats all names of the host's first line, such as the line with 127.0.1.1, so that `hostname -f` stays the same. */
+function ownEntry(names: readonly string[], address: string): Task {
+  const mark = '# cluster address, written by ts-play';
+  return line({
+    path: '/etc/hosts',
+    line: `${address} ${names.join(' ')} ${mark}`,
+    match: `${mark}$`,
+    insertBefore: 'top',
+  });
 }
 
 /** A line for the host in /etc/hosts, at the top, where it has priority. Lines with several names are not changed. */

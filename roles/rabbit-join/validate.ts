@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { type HostView, type RoleHost, validateAll } from '../../lib/index.ts';
+import { hasClusterAddress } from '../domain/cluster-address/choose.ts';
 import { validateInstallation } from '../domain/rabbitmq/install/tasks.ts';
 import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 
@@ -44,10 +45,10 @@ function validatePassword(hosts: Hosts): void {
 
 function validateAddresses(hosts: Hosts, playHosts: readonly HostView[]): void {
   if (!hosts.some((host) => host.vars.rabbit_hosts_entries)) return;
-  const withoutIp = playHosts.find(({ address }) => isIP(address) === 0);
+  const withoutIp = playHosts.find((host) => !hasClusterAddress(host) && isIP(host.address) === 0);
   if (withoutIp) {
     throw new Error(
-      `rabbit_hosts_entries needs the IP address of every node, but ${withoutIp.name} has ${withoutIp.address}: set its ansible_host to an IP address`,
+      `rabbit_hosts_entries needs the IP address of every node, but ${withoutIp.name} has ${withoutIp.address}: set its ansible_host to an IP address, or set rabbit_cluster_network`,
     );
   }
 }

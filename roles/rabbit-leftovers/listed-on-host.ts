@@ -1,4 +1,5 @@
 import type { HostView } from '../../lib/index.ts';
+import { addressedContext } from '../domain/cluster-address/resolve.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import type { NeedsOf } from '../domain/firewall/needs.ts';
 import { haproxyNeeds, keepalivedNeeds } from '../domain/firewall/proxies.ts';
@@ -101,7 +102,9 @@ async function wantedRules(host: HostView, context: Context): Promise<ReadonlySe
   const wants = await Promise.all(
     roles
       .filter(([, { playHosts }]) => isIn(playHosts, host))
-      .map(async ([needsOf, play]) => firewallWants(host, (await needsOf(host, play)).openings, play)),
+      .map(async ([needsOf, play]) =>
+        firewallWants(host, (await needsOf(host, await addressedContext(play))).openings, play),
+      ),
   );
   if (wants.length === 0 || wants.includes(undefined)) return undefined;
   return new Set(wants.flatMap((each) => each?.flatMap(rulesOf) ?? []).map(entryOf));

@@ -1,5 +1,6 @@
 import { defineRole, type HostView, step, type Task } from '../../lib/index.ts';
 import { connectionInfo } from '../domain/client-test/connection-info.ts';
+import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { askStatsPages, statsPageUrl } from '../domain/haproxy/facts/stats.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { underwayOn } from '../domain/migration/progress/unfinished.ts';
@@ -57,14 +58,15 @@ export const rabbitStatus = defineRole({
         own?.rabbit_status_clients === undefined
           ? [...playHosts, ...proxies]
           : context.group(own.rabbit_status_clients);
-      const [unready, updates, outOfService] = await Promise.all([
+      const [unready, updates, outOfService, addressed] = await Promise.all([
         query(playHosts, askUnready),
         query([...playHosts, ...proxies], askUpdates),
         query([...playHosts, ...proxies], askOutOfService),
+        withClusterAddresses(context, proxies, 'ssh'),
       ]);
       const isInService = ({ name }: HostView) => !drainedHosts(outOfService).includes(name);
       const ready = playHosts.filter(({ name }) => !unready.get(name));
-      const greetings = pathsOf(context, proxies.filter(isInService), clients);
+      const greetings = pathsOf(context, addressed.filter(isInService), clients);
       const [health, answers, disks, fronts, checklists, admissions, paths, migration, logins] =
         await Promise.all([
           healthOf({ query, playHosts: ready }),

@@ -1,28 +1,17 @@
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { labPaths } from '../../lib/connection/lab/paths.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { manual } from '../support/manual.ts';
 import { follow } from '../support/walkthrough.ts';
 import { freshLab, PROXIES } from './support/cluster.ts';
 import { copyPackages, offerPackages } from './support/debian-packages.ts';
-import { command, LAB, lab, on } from './support/lab.ts';
+import { command, lab, on } from './support/lab.ts';
 import { underLoad } from './support/load/load.ts';
 import { IN_LAB, NPM } from './support/project.ts';
-
-const README = readFileSync(join(packageRoot, 'README.md'), 'utf8');
-
-/** The first block of code in this language below a heading of the README. */
-function codeBlock(heading: string, language: string): string {
-  const [, code] =
-    new RegExp(`^## ${heading}\\n.*?^\`\`\`${language}\\n(.*?)^\`\`\``, 'ms').exec(README) ?? [];
-  return code ?? assert.fail(`the README has no ${language} block below "${heading}"`);
-}
-
-const commandsBelow = (heading: string) => codeBlock(heading, 'sh').replaceAll('\\\n', '').trim().split('\n');
+import { codeBlock, commandsBelow, copyLabKeys } from './support/readme.ts';
 
 // scale.spec.ts creates its project from a package, and runs it without root.
 describe("the README's commands, with a local git URL", function () {
@@ -54,9 +43,7 @@ describe("the README's commands, with a local git URL", function () {
     await copyPackages(PROXIES, ['haproxy', 'keepalived', 'nginx']);
     const offer = `cd /tmp/debs; for f in *%*; do mv "$f" "$(echo "$f" | tr % .)"; done\n${offerPackages('readme')}`;
     await Promise.all(PROXIES.map((host) => on(host, `${offer}\napt-get -q update`)));
-    mkdirSync(join(home, '.ssh'));
-    cpSync(labPaths(LAB).privateKey, join(home, '.ssh/id_ed25519'));
-    cpSync(labPaths(LAB).knownHosts, join(home, '.ssh/known_hosts'));
+    copyLabKeys(home);
   }
 
   /** Commits the working tree, and runs the commands that need the registry. */

@@ -72,7 +72,7 @@ describe('Vault', () => {
     assert.equal(wrong.what, 'no vault password decrypts the value');
     assert.deepEqual(wrong.where, where);
     assert.match(wrong.why ?? '', /vault id "prod"; tried: dev \(a spec\)/);
-    assert.match(wrong.next ?? '', /--vault-id prod@prompt/);
+    assert.match(wrong.next ?? '', /vaultId: 'prod@FILE'/);
     const none = refusal(() => new Vault([]).open(text, 'the file', where));
     assert.match(none.what, /^the file is encrypted with Ansible Vault, but there is no vault password$/);
   });

@@ -1,4 +1,5 @@
 import type { HostView, StepContext } from '../../../lib/index.ts';
+import { withClusterAddresses } from '../cluster-address/resolve.ts';
 import { few } from '../few.ts';
 import { askGreetings, endpointTitle } from '../haproxy/facts/greeting.ts';
 import { drainStates } from '../markers/drained.ts';
@@ -39,10 +40,13 @@ const OBSTACLES = {
 
 /** Goes through each virtual address and each port as a client does. The brokers behind a proxy are its clients. */
 export async function tryClients(context: Context, scope: Scope): Promise<Clients> {
-  const { view, omissions } = await asDeployed(context, scope);
+  const [{ view, omissions }, proxies] = await Promise.all([
+    asDeployed(context, scope),
+    withClusterAddresses(context, scope.proxies, 'ssh'),
+  ]);
   const found = await visitPorts(
     { query: context.query, group: (name) => context.group(name).map(view) },
-    { ...scope, brokers: scope.brokers.map(view), proxies: scope.proxies.map(view) },
+    { ...scope, brokers: scope.brokers.map(view), proxies: proxies.map(view) },
   );
   return { ...found, omissions: [...omissions, ...found.omissions] };
 }

@@ -1,4 +1,5 @@
 import { closedPorts, type Gate, type HostView } from '../../../lib/index.ts';
+import { addressedContext } from '../cluster-address/resolve.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { askOwnAddresses, askProtection, askResolved } from './facts.ts';
 import type { Context, NeedsOf, Opening, Sender } from './needs.ts';
@@ -20,7 +21,7 @@ export function openFirewalls(
       const reasons = hosts
         .filter(({ name }) => found.get(name)?.hasFirewall)
         .map(async (host) => {
-          const { openings } = await needsOf(host, context);
+          const { openings } = await needsOf(host, await addressedContext(context, 'ssh'));
           return Promise.all(
             openings.filter(({ neededBy }) => neededBy).map((each) => reasonsOf(host, each, context)),
           );

@@ -6,6 +6,7 @@ import {
   type StepContext,
   type Task,
 } from '../../../lib/index.ts';
+import { addressedContext } from '../cluster-address/resolve.ts';
 import { layoutByHost } from '../per-host.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { askProtection, askResolved } from './facts.ts';
@@ -33,7 +34,7 @@ export async function protectionTasks<V>(
     const opens = hasFirewall && managesFirewall(host);
     const labels = isEnforcing && host.setting(joinSettings, 'rabbit_selinux') === 'manage';
     if (!opens && !labels) return [];
-    const needs = await needsOf(host, context);
+    const needs = await needsOf(host, opens ? await addressedContext(context) : context);
     const wants = opens ? await firewallWants(host, needs.openings, context) : undefined;
     return [
       ...(wants ?? []).map((want) => recordedFirewall(host, want)),
@@ -61,7 +62,7 @@ export async function firewallWants(
         kind: 'failed',
         what: `the firewall of ${host.name} can't be opened to ${sender.host}`,
         why: `${sender.names[0]} resolves to no address of another machine there`,
-        next: `set ansible_host of ${sender.host} to its IP address`,
+        next: `set ansible_host or rabbit_cluster_address of ${sender.host} to its IP address`,
       });
     });
     const from = addresses && [...new Set([...addresses, ...networks])].sort();

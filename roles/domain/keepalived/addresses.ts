@@ -49,6 +49,14 @@ export function sharesNetwork(a: string, b: string): boolean {
   return isIPv4(one) && isIPv4(other) && network4(one, prefix) === network4(other, prefix);
 }
 
+/** The subnet of an address with a prefix, such as `192.0.2.0/24`. An address without a prefix is returned unchanged. */
+export function subnetOf(vip: string): string {
+  const [address = '', prefix] = vip.split('/');
+  if (prefix === undefined) return vip;
+  const first = network4(address, Number(prefix)) * 2 ** (32 - Number(prefix));
+  return `${[24, 16, 8, 0].map((shift) => (first >>> shift) & 255).join('.')}/${Number(prefix)}`;
+}
+
 function network4(address: string, prefix: number): number {
   const bits = address.split('.').reduce((all, octet) => all * 256 + Number(octet), 0);
   return Math.floor(bits / 2 ** (32 - prefix));

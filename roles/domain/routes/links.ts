@@ -1,4 +1,5 @@
 import { defineFact, type HostView, type StepContext, sh } from '../../../lib/index.ts';
+import { clusterAddresses } from '../cluster-address/resolve.ts';
 import { clientAddress } from '../haproxy/client-address.ts';
 import { askReach, type Link, linkTitle } from '../haproxy/facts/reach.ts';
 import { BACKEND, serverName } from '../haproxy/names.ts';
@@ -65,11 +66,16 @@ export function proxiesBefore(context: Context, proxyGroup: string, broker: stri
 
 /** The routes of these proxies. A configuration from before ts-play may have other names for the servers. */
 export async function routesOf(context: Context, proxies: readonly HostView[]): Promise<readonly Route[]> {
-  const answers = await context.query(proxies.filter(managesHaproxy), askLinks);
+  const managed = proxies.filter(managesHaproxy);
+  const brokers = managed.flatMap((proxy) => backendsOf(proxy, context));
+  const [answers, addressed] = await Promise.all([
+    context.query(managed, askLinks),
+    clusterAddresses(context, brokers, 'ssh'),
+  ]);
   return proxies.flatMap((proxy) => {
     const { links = [], out = [] } = answers.get(proxy.name) ?? {};
     return backendsOf(proxy, context).flatMap((broker) => {
-      const [wanted, own] = [wantedLink(proxy, broker), serverName(broker.name)];
+      const [wanted, own] = [wantedLink(proxy, addressed(broker)), serverName(broker.name)];
       const [server, link] =
         [...links].find(([name]) => name === own) ??
         [...links].find(([, { address }]) => address === wanted.address) ??

@@ -79,7 +79,7 @@ export const keepalivedVars = {
       type: 'string',
       pattern: '^[A-Za-z0-9._@-]{1,15}$',
       description:
-        "The network interface. Default: the one with the host's address, or else the interface of the default route",
+        "The network interface. Default: the one with the host's cluster address, or else the interface of the default route",
     },
     keepalived_priority: {
       type: 'integer',

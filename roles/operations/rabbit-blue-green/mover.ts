@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { type HostView, PlayError, type Secret, secret, type Task } from '../../../lib/index.ts';
+import { withClusterAddresses } from '../../domain/cluster-address/resolve.ts';
 import { clientAddress } from '../../domain/haproxy/client-address.ts';
 import { bracketed } from '../../domain/haproxy/names.ts';
 import { brokerJob, type Job } from '../../domain/migration/move/job.ts';
@@ -42,7 +43,7 @@ interface Destination {
 
 export async function destinationOf(context: Context, hosts: readonly HostView[]): Promise<Destination> {
   const [ports, login] = await Promise.all([context.query(hosts, askPorts()), passwordOf(context)]);
-  const bases = hosts.flatMap((host) => {
+  const bases = (await withClusterAddresses(context, hosts)).flatMap((host) => {
     const [port] = ports.get(host.name) ?? [];
     return port === undefined
       ? []

@@ -1,4 +1,5 @@
 import { action, defineFact, type HostView, lines, PlayError, sh, type Task } from '../../../lib/index.ts';
+import { withClusterAddresses } from '../../domain/cluster-address/resolve.ts';
 import { clientAddress } from '../../domain/haproxy/client-address.ts';
 import { askGreetings, type Endpoint, missingGreeting } from '../../domain/haproxy/facts/greeting.ts';
 import { frontsOf, servicesOf } from '../../domain/haproxy/fronts.ts';
@@ -49,10 +50,11 @@ export function holdClients(brokers: readonly HostView[]): readonly Task[] {
 
 /** @throws PlayError unless each proxy gets an AMQP greeting from each new broker */
 export async function refuseUnreachable({ query, group }: Reading): Promise<void> {
+  const brokers = await withClusterAddresses({ query, group }, group(NEW));
   const found = await Promise.all(
     group(PROXIES).map(async (proxy) => {
       const port = proxy.setting(haproxySettings, 'haproxy_backend_port');
-      const endpoints = group(NEW).flatMap((broker): readonly Endpoint[] => {
+      const endpoints = brokers.flatMap((broker): readonly Endpoint[] => {
         const address = clientAddress(broker);
         const links = servicesOf(frontsOf(proxy)).flatMap((service) => serviceLink(service, broker) ?? []);
         return [

@@ -13,6 +13,7 @@ import { noDrainedHosts } from '../../domain/rabbitmq/gates/drained.ts';
 import { askInstalled } from '../../domain/rabbitmq/install/installed.ts';
 import { wantedBroker } from '../../domain/rabbitmq/install/source.ts';
 import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
+import { OLDEST_MOVABLE } from '../../domain/rabbitmq/rules/upgrade-path.ts';
 import { PARTIAL_CLUSTER, selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/settings/haproxy.ts';
 import { configSettings } from '../../domain/settings/rabbitmq/config.ts';
@@ -24,7 +25,7 @@ import type { Params } from './params.ts';
 import { sidesOf } from './proxies.ts';
 import { actorOf, type Context, namesOf, type Reading, stageOf, stepBefore } from './stage.ts';
 
-const OLDEST = { from: '3.10', to: '4.0' };
+const OLDEST = { from: OLDEST_MOVABLE, to: '4.0' };
 /** The default of RabbitMQ 4, in bytes. */
 const MAX_MESSAGE_SIZE = 16 * 1024 * 1024;
 const PACKAGE = 'rabbitmq-server';

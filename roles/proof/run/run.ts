@@ -7,6 +7,7 @@ import {
   sh,
   type Task,
 } from '../../../lib/index.ts';
+import { clusterAddresses } from '../../domain/cluster-address/resolve.ts';
 import type { QueueSpec } from '../client/spec.ts';
 import { askClusterState, type ClusterState } from '../cluster-state.ts';
 import { runName } from '../ledger/record.ts';
@@ -58,7 +59,10 @@ export function runOf(context: Context, own: RunParams): Run {
     hosts: [...new Map([...brokers, ...proxies].map((host) => [host.name, host])).values()],
     front,
     seconds: scenario.partition ? own.partition_seconds : own.seconds,
-    state: () => askClusterState(context, brokers, proxies, front.vip),
+    async state() {
+      const addressed = await clusterAddresses(context, [...brokers, ...proxies], 'ssh');
+      return askClusterState(context, brokers.map(addressed), proxies.map(addressed), front.vip);
+    },
     queues(state) {
       const [view] = [...state.health.values()];
       return queuesFor({

@@ -26,11 +26,26 @@ export function backendAddresses(seen: Seen): (host: string) => readonly Line[] 
       if (!written.has(host)) written.set(host, address);
   return (host) => {
     const value = written.get(host);
-    const known = seen.hosts.find(({ name }) => name === host)?.inventoryVars['ansible_host'] ?? host;
+    const keepalived = seen.fronts.get(host)?.keepalived;
+    const [own] = keepalived?.isOwn ? clusterAddress(host, keepalived, seen) : [];
+    const known = own?.value ?? sshAddress(host, seen);
     return value === undefined || value === known
       ? []
       : [{ name: 'haproxy_backend_address', value, from: 'haproxy.cfg of the proxies' }];
   };
+}
+
+/** The address from which a proxy sends unicast VRRP, if it is not the address in the inventory. */
+export function clusterAddress(host: string, { text, config }: Front, seen: Seen): readonly Line[] {
+  const [, value] =
+    /^ *unicast_src_ip (\S+)/m.exec(text.split('\n# From keepalived_extra_config.')[0] ?? '') ?? [];
+  return value === undefined || value === sshAddress(host, seen)
+    ? []
+    : [{ name: 'rabbit_cluster_address', value, from: config }];
+}
+
+function sshAddress(host: string, { hosts }: Seen): unknown {
+  return hosts.find(({ name }) => name === host)?.inventoryVars['ansible_host'] ?? host;
 }
 
 /** The addresses of the brokers in a proxy's configuration, by host. */

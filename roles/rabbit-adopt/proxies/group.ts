@@ -3,7 +3,7 @@ import { haproxyVars } from '../../domain/settings/haproxy.ts';
 import { keepalivedVars } from '../../domain/settings/keepalived.ts';
 import { type Group, groupOf, type Line } from '../render.ts';
 import type { Seen } from '../seen.ts';
-import { brokerAt } from './addresses.ts';
+import { brokerAt, clusterAddress } from './addresses.ts';
 import { type Front, isProxy } from './facts.ts';
 import { expressHaproxy } from './foreign-haproxy.ts';
 import { haproxyLines } from './haproxy.ts';
@@ -68,7 +68,13 @@ export function proxiesOf(
     const { config, isOwn, program } = keepalived;
     const { vars, rest: lines } = expressKeepalived(host, addresses);
     const found = linesOf({ keepalived_reset_connections: false, ...vars }, keepalivedVars, config, defaults);
-    if (isOwn) return [...installedAs('keepalived', program), ...found, PASSWORD];
+    if (isOwn)
+      return [
+        ...installedAs('keepalived', program),
+        ...found,
+        ...clusterAddress(host, keepalived, seen),
+        PASSWORD,
+      ];
     note(host, config, lines);
     return [kept('keepalived', keepalived), ...found];
   };

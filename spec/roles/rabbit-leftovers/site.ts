@@ -46,6 +46,7 @@ const OF_ONE_HOST = [
   'haproxy_backend_address',
   'keepalived_priority',
   'keepalived_state',
+  'rabbit_cluster_address',
   'rabbit_node_type',
 ];
 
@@ -218,6 +219,7 @@ export class Site {
         fact.parse(
           said(`${machine.files.get('/etc/hosts')}\n== dns\n${Object.values(ADDRESSES).join('\n')}`),
         ),
+      'IPv4 addresses': () => fact.parse(said(`2: eth0 inet ${ADDRESSES[host]}/24 scope global eth0`)),
       network: () => fact.parse(said(`2: eth0 inet ${ADDRESSES[host]}/24 scope global eth0\nroute`)),
     };
     const platform = fact.name.startsWith('installed builds') ? 'platform|debian|12|x86_64|glibc 2.36' : '';

@@ -10,6 +10,7 @@ import {
 } from '../../../../lib/index.ts';
 import { layoutByHost } from '../../per-host.ts';
 import { unknownSeriesWarnings } from '../capabilities.ts';
+import { deadEndWarnings } from '../rules/upgrade-path.ts';
 import { orProblem } from './erlang.ts';
 import { askInstalled, brokerMissing, ERLANG, type Installed } from './installed.ts';
 import { CURRENT, versionFolder } from './paths.ts';
@@ -45,9 +46,10 @@ export function installation<V>(
       installs(host) ? query([host], brokerMissing) : undefined,
     ]);
     const now = answers?.get(host.name);
-    if (missing?.get(host.name) && now?.broker === undefined)
-      for (const text of unknownSeriesWarnings(await plannedVersions({ query }, host, name, wanted)))
-        warn(text);
+    if (missing?.get(host.name) && now?.broker === undefined) {
+      const versions = await plannedVersions({ query }, host, name, wanted);
+      for (const text of [...unknownSeriesWarnings(versions), ...deadEndWarnings(versions)]) warn(text);
+    }
     return wanted && now ? installTasks(wanted, names, now) : [packages({ names })];
   });
 }

@@ -25,7 +25,7 @@ export const backendVars = {
     type: 'string',
     pattern: '^[0-9A-Za-z.:_-]+$',
     description:
-      "The address at which the proxies reach a broker. Set it as a host variable of that broker. Default: the broker's ansible_host",
+      "The address at which the proxies reach a broker. Set it as a host variable of that broker. Default: the broker's cluster address",
   },
   haproxy_balance: {
     type: 'string',

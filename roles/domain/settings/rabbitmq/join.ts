@@ -2,6 +2,9 @@ import type { RoleSettings, VarsOf, VarsSchema } from '../../../../lib/index.ts'
 import { protectionVars } from '../firewall.ts';
 import { installVars } from './install.ts';
 
+const OCTET = '(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])';
+const IPV4 = `(${OCTET}[.]){3}${OCTET}`;
+
 export const vars = {
   type: 'object',
   additionalProperties: false,
@@ -27,6 +30,20 @@ export const vars = {
         '`started`: the broker runs as a service that starts at boot. `keep`: a manually started broker is left as it is.',
     },
     ...protectionVars,
+    rabbit_cluster_network: {
+      type: 'string',
+      pattern: `^${IPV4}(/([1-9]|[12][0-9]|3[01]))?$`,
+      examples: ['192.0.2.0/24', '192.0.2.200'],
+      description:
+        "The IPv4 subnet in which brokers and proxies reach each other. Each host's address in it is its cluster address. An address without a prefix stands for the host's subnet that contains it.",
+    },
+    rabbit_cluster_address: {
+      type: 'string',
+      pattern: `^${IPV4}$`,
+      examples: ['192.0.2.11'],
+      description:
+        "A host's IPv4 address for hosts entries, HAProxy's backends, VRRP and firewall rules. Default: its address in `rabbit_cluster_network`, or its SSH address if that variable is not set.",
+    },
     rabbit_hosts_entries: {
       type: 'boolean',
       default: false,

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import type { HostView } from '../../../../lib/index.ts';
+import { clusterAddresses } from '../../cluster-address/resolve.ts';
 import { managesFirewall } from '../../firewall/step.ts';
 import { serverName } from '../../haproxy/names.ts';
 import { askMade, ownThings } from '../../ownership/on-host.ts';
@@ -35,8 +36,9 @@ export const openBrokerPorts: Side<OpenPorts> = {
     const rules = broker.name === proxy.name ? [] : await recordedRules(broker, context);
     if (rules.length === 0) return NOTHING;
     const inUse = (await deployedHaproxy(proxy, context))?.destinations ?? [];
+    const { address } = (await clusterAddresses(context, [proxy], 'ssh'))(proxy);
     // A rule for a network, or a proxy with a host name, is assumed to match.
-    const mayMatch = (from = '') => !isIP(from) || !isIP(proxy.address) || from === proxy.address;
+    const mayMatch = (from = '') => !isIP(from) || !isIP(address) || from === address;
     return openedBy(JOIN, [
       ...inUse.filter(({ server }) => server === serverName(broker.name)),
       ...rules.filter(({ from }) => mayMatch(from)),

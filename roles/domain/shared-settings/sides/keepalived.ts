@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import type { HostView } from '../../../../lib/index.ts';
+import { clusterAddresses } from '../../cluster-address/resolve.ts';
 import { askDeployedKeepalived, type DeployedKeepalived, withoutPrefix } from '../../keepalived/deployed.ts';
 import { virtualAddresses } from '../../keepalived/instances.ts';
 import { KEEPALIVED } from '../../role-parts.ts';
@@ -71,13 +72,21 @@ export const unicastPeers = side<readonly string[] | 'all'>(
   ({ setting }) => (setting(keepalivedSettings, 'keepalived_unicast') ? 'all' : undefined),
 );
 
-export const unicastSource = side(
+const sourceByAddress = side(
   ({ unicast }) => unicast?.source,
   ({ setting, address }, found) => {
     if (!setting(keepalivedSettings, 'keepalived_unicast')) return undefined;
     return isIP(address) ? address : (found?.unicast?.source ?? address);
   },
 );
+
+export const unicastSource: Side<string> = {
+  ...sourceByAddress,
+  async read(host, context, peer) {
+    const addressed = await clusterAddresses(context, [host], 'ssh');
+    return sourceByAddress.read(addressed(host), context, peer);
+  },
+};
 
 export const virtualIps = side(
   ({ vips }) => vips,

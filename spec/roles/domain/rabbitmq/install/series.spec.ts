@@ -56,7 +56,7 @@ describe('the release series of RabbitMQ', () => {
     assert.match(String(pathProblem('4.2.5', '4.4.1')), /upgrade to 4\.3 first/);
   });
 
-  it('causes a warning before the installation if it is unknown', async () => {
+  it('causes a warning before the installation if it is unknown or has no upgrade path', async () => {
     const warned = async (vars: Vars, offered: string) => {
       const query = answering((fact) => (fact.startsWith('installation of') ? planOf(offered) : 'missing'));
       const { context: run, warnings } = context([hostWith(vars)], {}, { query, check: true });
@@ -69,6 +69,8 @@ describe('the release series of RabbitMQ', () => {
     };
     assert.match(await warned({}, '9.1.0-1'), /RabbitMQ 9\.1 is newer than/);
     assert.match(await warned({ rabbit_version: '9.2.0' }, '4.4.1-1'), /RabbitMQ 9\.2 is newer than/);
-    assert.equal(await warned({}, '4.4.1-1'), '');
+    assert.match(await warned({}, '3.9.27-0ubuntu0.2'), /RabbitMQ 3\.9\.27 .* no upgrade path/);
+    for (const version of ['3.10.0-1', '3.12.1-1ubuntu1', '4.4.1-1'])
+      assert.equal(await warned({}, version), '');
   });
 });

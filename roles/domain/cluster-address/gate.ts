@@ -1,0 +1,42 @@
+import type { Gate, HostView } from '../../../lib/index.ts';
+import type { Address } from '../keepalived/addresses.ts';
+import { virtualAddresses } from '../keepalived/instances.ts';
+import { addressFact } from '../keepalived/vip.ts';
+import { candidatesIn, givenAddress, hasClusterAddress, networkOf } from './choose.ts';
+import { findAddresses } from './resolve.ts';
+
+/** Each host of the run has the cluster address that its variables describe. */
+export const ownClusterAddress: Gate = {
+  name: 'each host has its cluster address',
+  at: ['preflight'],
+  async check(context) {
+    const hosts = context.next.filter(hasClusterAddress);
+    // A task of the user may still set up the network.
+    if (hosts.length === 0 || context.followsOwnTasks?.()) return [];
+    const [seen, found] = await Promise.all([
+      context.query(hosts, addressFact),
+      findAddresses(context, hosts),
+    ]);
+    return hosts.flatMap((host) => {
+      const all = seen.get(host.name)?.filter((each) => each.interface !== 'lo');
+      return (all && problemOf(host, givenAddress(host) ?? found.get(host.name), all)) ?? [];
+    });
+  },
+};
+
+function problemOf(host: HostView, chosen: string | undefined, all: readonly Address[]): string | undefined {
+  const vips = virtualAddresses([host]);
+  if (all.some(({ address }) => address === chosen && !vips.includes(address))) return undefined;
+  const actual = all
+    .map(
+      (each) =>
+        `${vips.includes(each.address) ? 'the virtual IP ' : ''}${each.address}/${each.prefix} on ${each.interface}`,
+    )
+    .join(', ');
+  const network = networkOf(host);
+  if (network === undefined)
+    return `${host.name} has ${actual}, so its rabbit_cluster_address cannot be ${chosen}: set it to a permanent address of this host`;
+  return candidatesIn(network, host, all).length > 1
+    ? `${host.name} has several addresses in the cluster network ${network} (it has ${actual}): choose one with rabbit_cluster_address for this host`
+    : `${host.name} has no address in the cluster network ${network} (it has ${actual}): connect it to that network, correct rabbit_cluster_network, or set rabbit_cluster_address for this host`;
+}

@@ -1,0 +1,172 @@
+import assert from 'node:assert/strict';
+import { parseInventory } from '../../../lib/inventory/load.ts';
+import { clusterTemplate } from '../../../roles/cluster-template.ts';
+import { ownClusterAddress } from '../../../roles/domain/cluster-address/gate.ts';
+import { withClusterAddresses } from '../../../roles/domain/cluster-address/resolve.ts';
+import { keepalivedNeeds } from '../../../roles/domain/firewall/proxies.ts';
+import { protectionTasks } from '../../../roles/domain/firewall/step.ts';
+import { routesOf } from '../../../roles/domain/routes/links.ts';
+import { warnOfOtherNetwork } from '../../../roles/keepalived-build/other-network.ts';
+import { askSites } from '../../../roles/keepalived-build/site.ts';
+import { recordAddresses } from '../../../roles/rabbit-join/addresses.ts';
+import { keepalivedHosts } from '../proxy-scene.ts';
+import { assertMatches, type Facts, first, reply, scene, titlesOf, UNREACHABLE } from '../scene.ts';
+
+const NETWORK = { rabbit_cluster_network: '10.0.0.0/24' };
+const RECORD = 'recorded cluster addresses';
+const recorded = (address: string, network = '10.0.0.0/24') => ({
+  [RECORD]: `10.0.0.1 ${network} a\n${address} ${network} b`,
+});
+
+/**
+ * The hosts a and b, with SSH and the default route on eth0. Host a has 10.0.0.1 on eth1.
+ * @param ofB the further addresses of b, as in `eth1 10.0.0.2/24`; null if b is unreachable
+ */
+function cluster(
+  vars: object,
+  ofB: readonly string[] | null = ['eth1 10.0.0.2/24'],
+  facts: Facts = {},
+  varsOfB = {},
+) {
+  const shared = { keepalived_vips: ['10.0.0.200/24'], keepalived_unicast: true, ...vars };
+  const output = (host: string) =>
+    (host === 'a' ? ['eth0 192.0.2.11/24', 'eth1 10.0.0.1/24'] : ['eth0 192.0.2.12/24', ...(ofB ?? [])])
+      .map((each) => `2: ${each.replace(' ', ' inet ')} scope global\n`)
+      .join('');
+  return scene(keepalivedHosts(shared, { ...shared, ...varsOfB }), {
+    'IPv4 addresses': (host) => (host === 'b' && ofB === null ? UNREACHABLE : output(host)),
+    network: (host) =>
+      `${output(host)}route\ndefault via 192.0.2.1 dev eth0\nname a\n127.0.1.1 STREAM a\nname b\n10.0.0.2 STREAM b`,
+    ...facts,
+  });
+}
+
+type Cluster = ReturnType<typeof cluster>;
+
+const addressOfB = async ({ context }: Cluster) =>
+  (await withClusterAddresses(context, context.hosts))[1]?.address;
+
+/** The same hosts without `ansible_host`. */
+function byName({ context }: Cluster): Cluster['context'] {
+  const hosts = context.hosts.map((host) => ({ ...host, address: host.name }));
+  return { ...context, hosts, playHosts: hosts, group: () => hosts };
+}
+
+describe('the cluster address of a host', () => {
+  const TWO = ['eth1 10.0.0.3/24', 'eth2 10.0.0.2/24'];
+
+  for (const [when, ...given] of [
+    ['it holds the virtual IP', NETWORK, ['eth1 10.0.0.200/24', 'eth1 10.0.0.2/24']],
+    ['it has a secondary address', NETWORK, ['eth1 10.0.0.2/24', 'eth1 10.0.0.9/24', 'lo 10.0.0.8/32']],
+    ['its own prefix is 32', NETWORK, ['eth1 10.0.0.2/32']],
+    ['the network has no prefix', { rabbit_cluster_network: '10.0.0.200' }, ['eth1 10.0.0.2/16']],
+    ['it has gained a second interface', NETWORK, TWO, recorded('10.0.0.2')],
+    ['the record is outdated', NETWORK, undefined, recorded('10.0.0.7')],
+    ['it is unreachable', NETWORK, null, recorded('10.0.0.2')],
+    ['its variable chooses', NETWORK, TWO, {}, { rabbit_cluster_address: '10.0.0.2' }],
+  ] as [string, ...Parameters<typeof cluster>][])
+    it(`is found if ${when}`, async () => {
+      assert.equal(await addressOfB(cluster(...given)), '10.0.0.2');
+      assert.deepEqual(await ownClusterAddress.check(cluster(...given).gate), []);
+    });
+
+  it('is its SSH address without the variables, or if that is one of several in the network', async () => {
+    assert.equal(await addressOfB(cluster({})), '192.0.2.12');
+    assert.equal(
+      await addressOfB(cluster({ rabbit_cluster_network: '192.0.2.0/24' }, ['eth1 192.0.2.7/24'])),
+      '192.0.2.12',
+    );
+  });
+
+  it('is never guessed', async () => {
+    const disputed = { [RECORD]: (host: string) => `10.0.0.${host === 'a' ? 2 : 3} 10.0.0.0/24 b` };
+    for (const unknown of [
+      cluster(NETWORK, null),
+      cluster(NETWORK, null, recorded('10.9.0.2', '10.9.0.0/24')),
+      cluster(NETWORK, TWO, recorded('10.0.0.7')),
+      cluster(NETWORK, [], disputed),
+    ])
+      await assert.rejects(addressOfB(unknown), /the cluster address of b is unknown/);
+  });
+
+  it('stays for the other hosts if it has lost its network, and the run is rejected', async () => {
+    const lost = cluster(NETWORK, [], recorded('10.0.0.2'));
+    assert.equal(await addressOfB(lost), '10.0.0.2');
+    assertMatches(await ownClusterAddress.check(lost.gate), /^b has no address in .* 192.0.2.12\/24 on eth0/);
+  });
+
+  it('is rejected if it is ambiguous, foreign or the virtual IP', async () => {
+    assertMatches(await ownClusterAddress.check(cluster(NETWORK, TWO).gate), /^b has several addresses/);
+    for (const rabbit_cluster_address of ['10.0.0.1', '10.0.0.200']) {
+      const { gate } = cluster({}, ['eth1 10.0.0.200/24'], {}, { rabbit_cluster_address });
+      assertMatches(await ownClusterAddress.check(gate), /^b has .* rabbit_cluster_address cannot be/);
+    }
+  });
+
+  it('is used for VRRP, the interface, the backends and the firewall while the host is down', async () => {
+    const { context } = cluster({ ...NETWORK, rabbit_firewall: 'manage' }, null, {
+      ...recorded('10.0.0.2'),
+      'whether a firewall or SELinux is on': 'firewall',
+      'how HAProxy connects to the brokers': '    server b 192.0.2.12:5672',
+    });
+    const a = first(context.hosts);
+    const site = (await askSites(context))(a);
+    assert.deepEqual([site.interface, site.unicast], ['eth1', { own: '10.0.0.1', peers: ['10.0.0.2'] }]);
+    assert.equal(first(await routesOf(context, [a])).wanted.address, '10.0.0.2');
+    assertMatches(titlesOf((await protectionTasks(context, keepalivedNeeds))(a)), /vrrp open to 10.0.0.2$/);
+  });
+
+  it('is recorded beside the addresses of other hosts, and a change is shown', async () => {
+    const task = first(await cluster(NETWORK).tasksOf(recordAddresses as never));
+    const { changes, apply } = task.assess(
+      reply(`${recorded('10.0.0.7')[RECORD]}\n10.0.0.3 10.0.0.0/24 c`),
+      [],
+    );
+    assert.deepEqual(changes, [{ what: 'b', from: '10.0.0.7', to: '10.0.0.2' }]);
+    assert.deepEqual(
+      apply()
+        .script.reveal()
+        .match(/10\.0\.0\.[1-9]/g),
+      ['10.0.0.3', '10.0.0.1', '10.0.0.2'],
+    );
+    assert.deepEqual(await cluster({}).tasksOf(recordAddresses as never), []);
+  });
+
+  for (const [vip, network] of [
+    ['172.16.200.9/20', '172.16.192.0/20'],
+    ['10.0.0.200', '10.0.0.200'],
+    ['10.0.0.200/32', undefined],
+    [undefined, undefined],
+  ])
+    it(`is in the network ${network} after init with the virtual IP ${vip}`, () => {
+      const { inventory } = clusterTemplate.contentOf({ brokers: 'a', ...(vip && { proxies: 'a', vip }) });
+      const vars = parseInventory(inventory, 'inventory.yml').hosts.get('a')?.vars;
+      assert.deepEqual(
+        ['rabbit_cluster_network', 'rabbit_hosts_entries', 'keepalived_unicast'].map((name) => vars?.[name]),
+        [network, network && true, network && true],
+      );
+    });
+});
+
+describe('an inventory without cluster addresses', () => {
+  it('gets a warning for each host with another address in the subnet of the virtual IP', async () => {
+    const warned = async ({ context, warnings }: Cluster, used = context) => {
+      await warnOfOtherNetwork(used);
+      return warnings;
+    };
+    assertMatches(
+      await warned(cluster({}, ['eth0 10.0.0.200/24'])),
+      /\(a has 10.0.0.1 besides 192.0.2.11\).*network: 10.0.0.0\/24/,
+    );
+    const named = cluster({}, undefined, { 'addresses of the other hosts': 'a 10.0.0.1\nb 192.0.2.12' });
+    assertMatches(await warned(named, byName(named)), /\(b has 10.0.0.2 besides 192.0.2.12\)/);
+    for (const vars of [NETWORK, { keepalived_vips: ['192.0.2.200/24'] }])
+      assertMatches(await warned(cluster(vars)));
+  });
+
+  it('can use unicast on a host that resolves its own name to 127.0.1.1', async () => {
+    const context = byName(cluster({}));
+    const site = (await askSites(context))(first(context.hosts));
+    assert.deepEqual([site.interface, site.unicast], ['eth1', { own: '10.0.0.1', peers: ['10.0.0.2'] }]);
+  });
+});
