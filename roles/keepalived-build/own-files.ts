@@ -6,7 +6,7 @@ import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../d
 import { varsOf } from '../domain/vars-of.ts';
 import { keepalivedAuth, keepalivedConfig } from './config.ts';
 import { ADMIN_UNIT, AUTH, CONFIG, PID_FILE, program, UNIT } from './paths.ts';
-import { askSites } from './site.ts';
+import { askKnownSites } from './site.ts';
 import { keepalivedUnit } from './unit.ts';
 
 /** auth.conf has no comment, and the first release kept no record of it. */
@@ -33,8 +33,8 @@ export const ownFiles = onlyOwnFiles({
     if (path === AUTH) return keepalivedAuth(vars.keepalived_auth_pass).reveal();
     if (path !== CONFIG) return undefined;
     const proxy = { ...host, vars };
-    const siteOf = await askSites({ ...context, hosts: [proxy] });
-    return keepalivedConfig(vars, siteOf(proxy));
+    const site = (await askKnownSites({ ...context, hosts: [proxy] }))(proxy);
+    return site && keepalivedConfig(vars, site);
   },
 });
 

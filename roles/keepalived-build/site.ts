@@ -8,10 +8,22 @@ import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import type { Site } from './config.ts';
 import { addressOf, interfaceOf, type Network, networkFact } from './network.ts';
 
+type Context = Pick<StepContext<KeepalivedVars>, 'query' | 'group' | 'hosts' | 'playHosts'>;
+
 /** Reads the network facts of the hosts. Returns a function that gives the site of each host. */
-export async function askSites(
-  context: Pick<StepContext<KeepalivedVars>, 'query' | 'group' | 'hosts' | 'playHosts'>,
-): Promise<(host: RoleHost<KeepalivedVars>) => Site> {
+export async function askSites(context: Context): Promise<(host: RoleHost<KeepalivedVars>) => Site> {
+  const known = await askKnownSites(context);
+  return (host) => {
+    const site = known(host);
+    if (site === undefined) throw new RangeError(`no network facts of ${host.name}`);
+    return site;
+  };
+}
+
+/** Like {@link askSites}, but a host that does not answer has no site. */
+export async function askKnownSites(
+  context: Context,
+): Promise<(host: RoleHost<KeepalivedVars>) => Site | undefined> {
   const names = context.playHosts.flatMap((host) => (hasClusterAddress(host) ? [] : host.address));
   const [networks, addressed] = await Promise.all([
     context.query(context.hosts, networkFact(names)),
@@ -20,8 +32,7 @@ export async function askSites(
   const order = priorities(context.playHosts);
   return (host) => {
     const network = networks.get(host.name);
-    if (network === undefined) throw new RangeError(`no network facts of ${host.name}`);
-    return siteOf(addressed(host), network, context.playHosts.map(addressed), order);
+    return network && siteOf(addressed(host), network, context.playHosts.map(addressed), order);
   };
 }
 

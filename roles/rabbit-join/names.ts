@@ -33,9 +33,11 @@ export const resolveHostNames: Step<Vars> = async (context) => {
         return first === address ? [] : [ownEntry(names, address)];
       const isNew = !rows.some((row) => row.length === 2 && row[1] === hostname);
       const made = () => isNew && ({ what: 'hosts entry', name: hostname } as const);
+      // Check mode cannot test an entry that it has not written.
+      const isPending = context.check && first !== address && hasClusterAddress(host);
       return [
         ...(isAlias(rows, hostname, address) ? [] : [madeOnHost(host, hostsEntry(hostname, address), made)]),
-        ...(name === host.name ? [] : [resolves(hostname, address)]),
+        ...(name === host.name || isPending ? [] : [resolves(hostname, address)]),
       ];
     });
 };

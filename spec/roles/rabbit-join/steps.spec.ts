@@ -136,6 +136,20 @@ describe('the entries of the brokers in /etc/hosts', () => {
     assertMatches(titlesOf(await entries('127.0.1.1 a.example a\n192.0.2.11 a.example a')), / a$/, / b$/);
   });
 
+  it('have the cluster addresses, and keep the full name of the host itself', async () => {
+    const vars = { rabbit_hosts_entries: true, rabbit_cluster_network: '10.0.0.0/24' };
+    const facts = {
+      'entries of /etc/hosts': '127.0.1.1 a.example a\n192.0.2.12 b',
+      'IPv4 addresses': (host: string) => `2: eth1 inet 10.0.0.${host === 'a' ? 1 : 2}/24 scope global`,
+    };
+    const { context } = brokers(vars, { c: UNREACHABLE }, facts);
+    const titles = async (check: boolean) =>
+      titlesOf((await resolveHostNames({ ...context, check }))(context.hosts[0] ?? assert.fail()));
+    const lines = [/10.0.0.1 a.example a #/, /10.0.0.2 b$/];
+    assertMatches(await titles(false), ...lines, /b resolves/);
+    assertMatches(await titles(true), ...lines);
+  });
+
   it('are recorded only if the name had no line of its own', async () => {
     const text = '10.0.0.1  a\n10.0.0.2 b web\n';
     assertMatches(
