@@ -113,7 +113,7 @@ export const shipped: Shipped = {
     failover: async (lab) => (await import('./demo-failover.ts')).showFailover(lab),
     report: 'playbooks/status.ts',
     next: (name, extra, pathOf) => [
-      `Open the cluster. The user is admin, and the passwords are in ${pathOf('inventory/lab.yml')}.`,
+      `The lab's network is isolated. Forward its ports, and log in as admin with the passwords in ${pathOf('inventory/lab.yml')}.`,
       `  npx ts-play lab forward${name} 192.0.2.200:5673 hadoop001:15672 hadoop001:8100`,
       '  AMQP: 127.0.0.1:5673   management UI: http://127.0.0.1:15672/   HAProxy: http://127.0.0.1:8100/stats',
       'Stop a service, and let the playbook repair it.',

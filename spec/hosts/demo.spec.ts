@@ -68,6 +68,9 @@ describe('npm run demo', function () {
     assert.equal(await on('hadoop001', exclusions), '3');
     succeeded(await site());
     assert.equal(await on('hadoop001', exclusions), '0');
+    // The demo's builds have other flags, and later specs expect one build of each program.
+    const removeUnused = 'for each in /usr/app/*/2.*; do [ $each -ef $each/../current ] || rm -r $each; done';
+    await Promise.all(PROXIES.map((host) => on(host, removeUnused)));
     isBuilt = true;
   });
 

@@ -41,7 +41,7 @@ async function runDemo(lab: string, demo: Demo, shipped: Shipped): Promise<numbe
   await labUp({ name: lab, profile, disabled: demo.disabled, say: print });
 
   heading(`2. ts-play ${demo.playbook} -i ${demo.inventory}`);
-  const first = await runOnLab(demo.playbook, withoutChangeLines);
+  const first = await runOnLab(demo.playbook, briefly);
   if (first.journal) print(`To list each change: npx ts-play show ${first.journal.file}`);
   if (first.exitCode !== 0) return first.exitCode;
 
@@ -88,10 +88,11 @@ async function runDemo(lab: string, demo: Demo, shipped: Shipped): Promise<numbe
 /** Returns the events to show. The journal has all events. */
 type Filter = (event: RunEvent) => readonly RunEvent[];
 
-/** Reporters count an auxiliary change, but do not list it. */
-const withoutChangeLines: Filter = (event) => [
-  event.type === 'task' && event.status === 'changed' ? { ...event, auxiliary: true } : event,
-];
+/** Reporters count an auxiliary change, but do not list it. The demo ends with its own report. */
+function briefly(event: RunEvent): readonly RunEvent[] {
+  if (event.type === 'report' && !event.isOutcome) return [];
+  return [event.type === 'task' && event.status === 'changed' ? { ...event, auxiliary: true } : event];
+}
 
 /** Shows a run at its end, and only if it has failed or changed something. */
 function onlyIfSurprising(): Filter {
