@@ -41,7 +41,11 @@ export async function showFailover(lab: DemoLab): Promise<void> {
 }
 
 /** @throws PlayError `failed` if a message was lost */
-export function verdictOf({ outages, lost, confirmed }: Pick<QueueFigures, 'outages' | 'lost' | 'confirmed'>): string {
+export function verdictOf({
+  outages,
+  lost,
+  confirmed,
+}: Pick<QueueFigures, 'outages' | 'lost' | 'confirmed'>): string {
   const pause = seconds(Math.max(...outages.map(length)));
   const text = `Longest pause: ${pause}. Lost messages: ${lost} of ${confirmed} confirmed.`;
   if (lost > 0) throw new PlayError({ kind: 'failed', what: 'the failover lost messages', why: text });

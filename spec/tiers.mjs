@@ -435,7 +435,10 @@ export const TIERS = {
     ],
     playbooks: ['blue-green.ts'],
   },
-  'spec/hosts/demo.spec.ts': { tier: 'full', ci: ['boots a lab and builds the cluster', 'leaves nothing to change'] },
+  'spec/hosts/demo.spec.ts': {
+    tier: 'full',
+    ci: ['boots a lab and builds the cluster', 'leaves nothing to change'],
+  },
   'spec/hosts/tasks/task-types.spec.ts': {
     tier: 'full',
     ci: [

@@ -39,7 +39,14 @@ async function firstRun(cache) {
   const profile = ['--profile', 'inventory/lab.profile.yml'];
   await lab('up', '--hosts', values.hosts, '--image', values.image, ...profile);
   const roles = values.role.flatMap((role) => ['--role', role]);
-  const site = ['playbooks/site.ts', '-i', 'spec/hosts/support/inventory.yml', '-e', `lab_name=${values.name}`, ...roles];
+  const site = [
+    'playbooks/site.ts',
+    '-i',
+    'spec/hosts/support/inventory.yml',
+    '-e',
+    `lab_name=${values.name}`,
+    ...roles,
+  ];
   const { code, stdout, stderr } = await tsPlay(site, {
     env: { TS_PLAY_CACHE: cache },
     codes: [0, 1, 2, 3, 4],

@@ -31,7 +31,15 @@ const LIMIT_MS = 1_200_000;
 async function site(settings, killAfter) {
   const vars = { lab_name: values.name, ...settings };
   const extra = Object.entries(vars).flatMap(([name, value]) => ['-e', `${name}=${value}`]);
-  const args = ['playbooks/site.ts', '-i', 'spec/hosts/support/inventory.yml', '--wait', '--output', 'plain', ...extra];
+  const args = [
+    'playbooks/site.ts',
+    '-i',
+    'spec/hosts/support/inventory.yml',
+    '--wait',
+    '--output',
+    'plain',
+    ...extra,
+  ];
   const child = spawn(process.execPath, [join(root, 'lib/bin.mjs'), ...args], { cwd: root });
   let output = '';
   for (const stream of [child.stdout, child.stderr])

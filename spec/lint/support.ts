@@ -28,7 +28,10 @@ export async function lintPlays(
       ...(limit === undefined ? {} : { limit }),
     },
   );
-  const hidden = [...(ports ? [] : ['port-open', 'mirrored-queues']), ...(dated ? [] : ['end-of-life', 'patch-release-old'])];
+  const hidden = [
+    ...(ports ? [] : ['port-open', 'mirrored-queues']),
+    ...(dated ? [] : ['end-of-life', 'patch-release-old']),
+  ];
   return findings.filter(({ rule }) => !hidden.includes(rule));
 }
 
