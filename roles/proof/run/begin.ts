@@ -1,3 +1,4 @@
+import { auxiliary } from './auxiliary.ts';
 import { join } from 'node:path';
 import { action, directory, secret, sh, until } from '../../../lib/index.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
@@ -27,7 +28,7 @@ export const cleanUp: RunStep = ({ work, hosts }) => [
   ...hosts.map(({ name }) =>
     action({ title: 'end the faults of an earlier run', run: undoFaults }, { on: name }),
   ),
-];
+].map(auxiliary);
 
 /** Waits for a healthy cluster, then starts the clients and the recording of the virtual address. */
 export const begin: RunStep = async (run, context) => {
@@ -51,7 +52,7 @@ export const begin: RunStep = async (run, context) => {
   const input = secret(JSON.stringify(spec));
   const lab = labOf(run.hosts);
   return [
-    directory({ path: work }),
+    auxiliary(directory({ path: work })),
     ...(scenario.name === 'control' && first !== undefined
       ? [
           action(
@@ -61,7 +62,7 @@ export const begin: RunStep = async (run, context) => {
         ]
       : []),
     ...proxies.map(({ name }) =>
-      action({ title: `record the holder of ${front.vip}`, run: watch(front.vip, atMost) }, { on: name }),
+      auxiliary(action({ title: `record the holder of ${front.vip}`, run: watch(front.vip, atMost) }, { on: name })),
     ),
     action({
       title: 'start the clients',

@@ -1,3 +1,4 @@
+import { auxiliary } from './auxiliary.ts';
 import { join } from 'node:path';
 import { action, file, PlayError, sh } from '../../../lib/index.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
@@ -79,10 +80,10 @@ export const collect: RunStep = async (run, context) => {
   };
   const first = runningBroker(state, brokers);
   return [
-    file({ path: `${work}.json`, content: `${JSON.stringify(record)}\n` }),
+    auxiliary(file({ path: `${work}.json`, content: `${JSON.stringify(record)}\n` })),
     ...hosts
       .filter(({ name }) => notes.has(name))
-      .map(({ name }) => action({ title: 'clean up', run: undoFaults }, { on: name })),
+      .map(({ name }) => auxiliary(action({ title: 'clean up', run: undoFaults }, { on: name }))),
     ...(scenario.name === 'control' && first !== undefined
       ? [
           action(

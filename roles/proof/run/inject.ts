@@ -1,3 +1,4 @@
+import { auxiliary } from './auxiliary.ts';
 import { join } from 'node:path';
 import { action, file, sh } from '../../../lib/index.ts';
 import { inject } from '../fault.ts';
@@ -10,10 +11,10 @@ export const injectFaults: RunStep = async (run) => {
   const playbooks = scenario.playbooks?.(own) ?? [];
   const faults = scenario.faults?.(await run.state(), own) ?? [];
   return [
-    file({
+    auxiliary(file({
       path: join(work, 'faults.json'),
       content: JSON.stringify(faults.map(({ on, what }) => ({ on, what }))),
-    }),
+    })),
     ...faults.map((fault) =>
       action({ title: `${scenario.name}: ${fault.what}`, run: inject(fault, seconds) }, { on: fault.on }),
     ),

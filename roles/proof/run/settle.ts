@@ -1,3 +1,4 @@
+import { auxiliary } from './auxiliary.ts';
 import { join } from 'node:path';
 import { action, file, sh, type Task } from '../../../lib/index.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
@@ -59,14 +60,14 @@ export const settle = [0, ...REPAIRS.map((_, turn) => turn + 1)].map(
         const settled: Settled = { at, reasons, helped: notes.helped };
         if (at === null) context.warn(`${run.name} did not settle: ${reasons.join('; ')}`);
         return [
-          file({ path: join(work, SETTLED), content: JSON.stringify(settled) }),
+          auxiliary(file({ path: join(work, SETTLED), content: JSON.stringify(settled) })),
           action({ title: `continue for ${STEADY_SECONDS} s`, run: sh`sleep ${STEADY_SECONDS}` }),
         ];
       }
       const helped = `${reasons.join('; ')}: ${repair.done}`;
       context.warn(`${run.name}: the cluster did not recover by itself: ${helped}`);
       const note = { path: join(work, helpedFile(turn)), content: JSON.stringify(helped) };
-      return [file(note), ...repair.tasks];
+      return [auxiliary(file(note)), ...repair.tasks];
     },
 );
 
