@@ -15,6 +15,7 @@ start(Version) ->
         dead_letter_log:quiet(),
         spawn_link(fun() -> silent_peers:watch() end),
         spawn_link(fun() -> stranded:watch() end),
+        spawn_link(fun() -> paused:watch() end),
         spawn_link(fun() -> keep_dead_letter_supervisor() end),
         Caller ! {self(), started},
         isolation:watch(0)
