@@ -28,7 +28,7 @@ export function unlistedNote(tasks: readonly TaskEvent[]): readonly string[] {
     if (auxiliary && (status === 'changed' || status === 'would change')) count++;
   return count === 0
     ? []
-    : [`note: -v lists ${plural(count, 'more change')} (ts-play's records and intermediate steps)`];
+    : [`note: the recap includes ${plural(count, 'change')} that only a verbose log (-v) lists`];
 }
 
 function noteFor(tasks: readonly TaskEvent[]): string {

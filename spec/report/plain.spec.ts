@@ -36,10 +36,10 @@ describe('plain', () => {
 
   it('counts the changes that only -v lists', async () => {
     const events = checkRun.map((event) => (event.type === 'task' ? { ...event, auxiliary: true } : event));
-    const note = "note: -v lists 2 more changes (ts-play's records and intermediate steps)";
+    const note = 'note: the recap includes 2 changes that only a verbose log (-v) lists';
     has(await drawLines(events), note);
     assert(!(await drawLines(events, { verbosity: 1 })).includes(note));
-    assert(!(await drawLines(checkRun)).some((line) => line.startsWith('note: -v')));
+    assert(!(await drawLines(checkRun)).some((line) => line.startsWith('note: the recap')));
   });
 
   it('says that a gate does not hold, because its name states the opposite', async () => {

@@ -72,6 +72,11 @@ describe('the line of a changed task', () => {
     assert.equal(describeTask(event, 1), `options — ${from} → ${to}`);
   });
 
+  it('shows the end of a long line that has grown, although the title has the new line', () => {
+    const event = eventOf(`line in /x: ${WORDS} twelve`, `line|${WORDS}|${WORDS} twelve`);
+    assert.equal(describeTask(event), `${event.task} — … ten eleven twelve → … ten eleven twelve twelve`);
+  });
+
   it('shows the keys of long JSON objects that differ, in whatever order they are', () => {
     const [from, to] = [`{"a":1,"same":"${WORDS}","b":2}`, `{"same":"${WORDS}","c":"x","a":3}`];
     const event = eventOf('t', `v|${from}|${to}`);
