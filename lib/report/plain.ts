@@ -59,7 +59,7 @@ class PlainLines {
   #heading = '';
   readonly #diffs = new ShownDiffs();
   readonly #alike = new AlikeErrors();
-  /** The errors of unreachable hosts that were printed. */
+  /** The warnings and the errors of unreachable hosts that were printed. */
   readonly #printed = new Set<string>();
 
   constructor(options: ReporterOptions, paint: Paint) {
@@ -132,6 +132,9 @@ class PlainLines {
         ];
       case 'warning': {
         const host = event.host === undefined ? '' : `${event.host} | `;
+        // Several steps of a dry run can lack the same information.
+        if (this.#tracker.check && this.#printed.has(host + event.text)) return [];
+        this.#printed.add(host + event.text);
         return [`${paint('yellow', 'warning:')} ${host}${oneLine(event.text)}`];
       }
       case 'gate': {

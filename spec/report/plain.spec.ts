@@ -42,6 +42,12 @@ describe('plain', () => {
     assert(!(await drawLines(checkRun)).some((line) => line.startsWith('note: the recap')));
   });
 
+  it('prints a repeated warning of a dry run once', async () => {
+    const warning = { type: 'warning', text: 'a' } as const;
+    const lines = await drawLines([...checkRun, warning, warning, { ...warning, host: 'h' }]);
+    assert.deepEqual(lines.slice(lines.indexOf('warning: a')), ['warning: a', 'warning: h | a', '']);
+  });
+
   it('says that a gate does not hold, because its name states the opposite', async () => {
     const gate = {
       type: 'gate',

@@ -6,9 +6,9 @@ import { clean, oneLine, withoutBulk } from './text.ts';
 
 type ScriptEvent = Extract<RunEvent, { type: 'script' }>;
 
-/** The first and the last words of a title, if at least 30 more characters are between them. */
-const LONG_TITLE = /^(.{1,60} ).{30,}?( .{1,60})$/;
-const MAX_TITLE = 120;
+/** The start and the last words of a title. */
+const TITLE_ENDS = /^(.{80}).+?( .{1,49})$/u;
+const MAX_TITLE = 150;
 
 export const STATUS_STYLE: Readonly<Record<Status, Style>> = {
   ok: 'green',
@@ -34,8 +34,8 @@ export function describeRef({ host, role, task }: TaskRef): string {
 /** A finished task's title, and then its changes, its error in one line, or the reason. */
 export function describeTask(event: TaskEvent, verbosity = 0): string {
   let title = oneLine(event.task);
-  if (verbosity === 0 && event.status === 'changed' && title.length > MAX_TITLE)
-    title = title.replace(LONG_TITLE, '$1…$2');
+  const isChange = event.status === 'changed' || event.status === 'would change';
+  if (verbosity === 0 && isChange && title.length > MAX_TITLE) title = title.replace(TITLE_ENDS, '$1…$2');
   // Such a title may already end with the host that the task is delegated to.
   if (event.selfExplanatory) title = title.replace(/( \S+) \(on\1\)$/, '$1');
   const end = describeEnd(event, verbosity);

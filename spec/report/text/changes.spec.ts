@@ -84,11 +84,13 @@ describe('the line of a changed task', () => {
     assert.equal(describeTask(event, 1), `t — v: ${from} → ${to}`);
   });
 
-  it('omits the middle of a long title, except with -v and in a prediction', () => {
-    const event = eventOf(`line in /x: ${'a'.repeat(120)} -run /y`);
-    assert.equal(describeTask(event), 'line in /x: … -run /y');
+  it('omits the middle of a long title, except with -v and in a failure', () => {
+    const event = eventOf(`line in /x: ${'a'.repeat(140)} -run /y`);
+    const short = `line in /x: ${'a'.repeat(68)}… -run /y`;
+    assert.equal(describeTask(event), short);
     assert.equal(describeTask(event, 1), event.task);
-    assert.equal(describeTask({ ...event, status: 'would change' }), event.task);
+    assert.equal(describeTask({ ...event, status: 'would change' }), short);
+    assert.equal(describeTask({ ...event, status: 'failed' }), `${event.task} — failed`);
   });
 
   it('shows no part of a long secret in a change that is not yet masked', () => {
