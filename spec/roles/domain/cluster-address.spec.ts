@@ -6,6 +6,7 @@ import { withClusterAddresses } from '../../../roles/domain/cluster-address/reso
 import { keepalivedNeeds } from '../../../roles/domain/firewall/proxies.ts';
 import { protectionTasks } from '../../../roles/domain/firewall/step.ts';
 import { routesOf } from '../../../roles/domain/routes/links.ts';
+import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
 import { warnOfOtherNetwork } from '../../../roles/keepalived-build/other-network.ts';
 import { askSites } from '../../../roles/keepalived-build/site.ts';
 import { recordAddresses } from '../../../roles/rabbit-join/addresses.ts';
@@ -162,6 +163,13 @@ describe('an inventory without cluster addresses', () => {
     assertMatches(await warned(named, byName(named)), /\(b has 10.0.0.2 besides 192.0.2.12\)/);
     for (const vars of [NETWORK, { keepalived_vips: ['192.0.2.200/24'] }])
       assertMatches(await warned(cluster(vars)));
+  });
+
+  it('gives a single proxy a unicast peer, without which Keepalived rejects the file', async () => {
+    const { context } = cluster({});
+    const a = first(context.hosts);
+    const site = (await askSites({ ...context, playHosts: [a] }))(a);
+    assert.match(keepalivedConfig(a.vars, site), /unicast_peer \{\s+127\.0\.0\.1\s+\}/);
   });
 
   it('can use unicast on a host that resolves its own name to 127.0.1.1', async () => {
