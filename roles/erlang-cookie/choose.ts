@@ -82,7 +82,16 @@ function differentCookies(rivals: readonly Cluster[]): PlayError {
   });
 }
 
+const generated = new WeakSet<Secret>();
+
+/** Whether the cookie comes from {@link newCookie}, so that another run would have a different one. */
+export function isGenerated(cookie: Secret): boolean {
+  return generated.has(cookie);
+}
+
 /** A random cookie with 256 bits. */
 export function newCookie(): Secret {
-  return new Secret(randomBytes(32).toString('hex').toUpperCase());
+  const cookie = new Secret(randomBytes(32).toString('hex').toUpperCase());
+  generated.add(cookie);
+  return cookie;
 }

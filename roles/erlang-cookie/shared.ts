@@ -4,7 +4,7 @@ import { clustersOf } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { WEAK_COOKIE, WEAK_COOKIE_NOTE } from '../domain/rabbitmq/rules/weak-cookie.ts';
 import type { Vars } from '../domain/settings/rabbitmq/cookie.ts';
-import { newCookie } from './choose.ts';
+import { isGenerated, newCookie } from './choose.ts';
 import { chosenCookie } from './live-change.ts';
 
 /** The cookie for all hosts: the configured one, that of the cluster, or a new one instead of a weak one. */
@@ -15,7 +15,7 @@ export async function sharedCookie(
   const given = hosts.find(({ vars }) => vars.erlang_cookie)?.vars.erlang_cookie;
   const { erlang_cookie_seed: seed, erlang_cookie_weak: weak } = hosts[0]?.vars ?? {};
   const cookie = given ?? (await chosenCookie(context, seed));
-  if (weak === 'keep' || !WEAK_COOKIE.test(cookie.reveal())) return { cookie, isNew: false };
+  if (weak === 'keep' || !WEAK_COOKIE.test(cookie.reveal())) return { cookie, isNew: isGenerated(cookie) };
   // Each batch or limited run would make another cookie.
   const isFree = given === undefined && context.hosts.length === playHosts.length;
   if (isFree && (weak === 'replace' || (seed === undefined && (await areEmpty(context)))))

@@ -90,6 +90,12 @@ describe('a generated Erlang cookie', () => {
     }
   });
 
+  it('is new if no host has a cookie', async () => {
+    const isNew = async (value: string) =>
+      (await sharedCookie(brokers({}, { [VALUE]: value }).context)).isNew;
+    assert.deepEqual([await isNew(''), await isNew(STRONG)], [true, false]);
+  });
+
   it('shows no hash, so that a plan equals its apply', () => {
     const want = { cookie: secret(STRONG), isNew: true };
     for (const task of [cookie(want), earlyCookie(want)])
