@@ -5,7 +5,7 @@ import { isIP } from 'node:net';
 import { stringify } from 'yaml';
 import type { Answers, TemplateContent, TemplateMaker } from '../lib/cli/shipped.ts';
 import { CURRENT } from './domain/build/current.ts';
-import { isVip, subnetOf } from './domain/keepalived/addresses.ts';
+import { isReserved, isVip, subnetOf } from './domain/keepalived/addresses.ts';
 import { NEWEST_KNOWN } from './domain/rabbitmq/capabilities.ts';
 import { FAST } from './domain/settings/failover.ts';
 import { joinSettings } from './domain/settings/rabbitmq/join.ts';
@@ -64,6 +64,7 @@ function mistakeIn(option: string, answers: Answers): string | undefined {
       : `${JSON.stringify(text)} is not an absolute path of letters, digits, dots, hyphens and underscores`;
   if (option === 'vip') {
     if (!isVip(text)) return `${JSON.stringify(text)} is not an IPv4 address with an optional prefix`;
+    if (isReserved(text)) return `${text} is the network or broadcast address of its subnet`;
     return ownedVip(allHosts(answers), text);
   }
   const hosts = hostsIn(text);

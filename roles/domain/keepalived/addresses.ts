@@ -57,6 +57,13 @@ export function subnetOf(vip: string): string {
   return `${[24, 16, 8, 0].map((shift) => (first >>> shift) & 255).join('.')}/${Number(prefix)}`;
 }
 
+/** Whether an address with a prefix is the network or broadcast address of its subnet. */
+export function isReserved(vip: string): boolean {
+  const [address = '', prefix = 32] = vip.split('/');
+  const size = 2 ** (32 - Number(prefix));
+  return size > 2 && [0, size - 1].includes(network4(address, 32) % size);
+}
+
 function network4(address: string, prefix: number): number {
   const bits = address.split('.').reduce((all, octet) => all * 256 + Number(octet), 0);
   return Math.floor(bits / 2 ** (32 - prefix));

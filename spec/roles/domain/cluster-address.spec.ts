@@ -5,6 +5,8 @@ import { ownClusterAddress } from '../../../roles/domain/cluster-address/gate.ts
 import { withClusterAddresses } from '../../../roles/domain/cluster-address/resolve.ts';
 import { keepalivedNeeds } from '../../../roles/domain/firewall/proxies.ts';
 import { protectionTasks } from '../../../roles/domain/firewall/step.ts';
+import { askPeers } from '../../../roles/domain/rabbitmq/facts/peers.ts';
+import { peerFaults } from '../../../roles/domain/rabbitmq/rules/peers.ts';
 import { routesOf } from '../../../roles/domain/routes/links.ts';
 import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
 import { warnOfOtherNetwork } from '../../../roles/keepalived-build/other-network.ts';
@@ -131,6 +133,18 @@ describe('the cluster address of a host', () => {
       ['10.0.0.3', '10.0.0.1', '10.0.0.2'],
     );
     assert.deepEqual(await cluster({}).tasksOf(recordAddresses as never), []);
+  });
+
+  it('is named if a broker cannot connect to it', () => {
+    const peer = { host: 'b', hostname: '10.0.0.2', ports: [4369] };
+    const view = askPeers([peer]).parse(reply('name 10.0.0.2 10.0.0.2\nclosed 10.0.0.2 4369 no answer'));
+    assertMatches(peerFaults(new Map([['a', view]]), [peer]), /10.0.0.2 is its cluster address/);
+  });
+
+  it('needs a virtual IP other than the network or broadcast address in init', () => {
+    const vips = ['10.0.0.0/24', '10.0.0.255/24', '10.0.0.255/23', '10.0.0.255/31', '10.0.0.255'];
+    const rejected = vips.filter((vip) => clusterTemplate.mistakeIn('vip', { vip }));
+    assert.deepEqual(rejected, vips.slice(0, 2));
   });
 
   for (const [vip, network] of [

@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import type { HostView } from '../../../../lib/index.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { hostOfNode } from '../facts/node-names.ts';
@@ -95,7 +96,8 @@ function portFault({ host, hostname }: Peer, { closed }: PeerView): string | und
   const [first] = ports;
   if (first === undefined) return undefined;
   const numbers = ports.map(({ port }) => port).sort((one, other) => one - other);
-  return `can't connect to port${numbers.length > 1 ? 's' : ''} ${numbers.join(' and ')} of ${host} (${first.why}): open the ports of the brokers between their hosts, also in firewalls`;
+  const check = isIP(hostname) ? `check that ${hostname} is its cluster address, and ` : '';
+  return `can't connect to port${numbers.length > 1 ? 's' : ''} ${numbers.join(' and ')} of ${host} (${first.why}): ${check}open the ports of the brokers between their hosts, also in firewalls`;
 }
 
 function isLoopback(address: string): boolean {
