@@ -52,6 +52,11 @@ describe('npm run demo', function () {
       assertUnchanged(succeeded(await play(SITE, more, { inventory: 'inventory/lab.yml' })));
   });
 
+  it('forwards no port of a host that the lab lacks', async () => {
+    const args = ['lab', 'forward', '--name', LAB, '192.0.2.200:5673', 'hadoop009:8100'];
+    assert.match((await tsPlay(args, { limit: 60_000 })).stderr, /has no host hadoop009/);
+  });
+
   it('repairs the cluster when it runs again, and after Ctrl-C in the failover', async () => {
     await on(await vipHolder(), 'systemctl stop keepalived');
     const { code, stdout, stderr } = await tsPlay(['demo', '--name', LAB], {

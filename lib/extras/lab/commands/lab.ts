@@ -1,13 +1,15 @@
 import { once } from 'node:events';
+import { isIPv4 } from 'node:net';
 import { Command, Option } from 'commander';
 import { print } from '../../../cli/process/terminal.ts';
 import { labEndpoint } from '../../../connection/lab/endpoint.ts';
 import { nameOption, parseHostCount } from '../../../connection/lab/names.ts';
+import { existingLab } from '../description.ts';
 import { labDown } from '../down.ts';
 import { cutHost, delayLab, healHost, killLabHost, parseDelay, startLabHost } from '../faults.ts';
 import { bare, type Profile, packagesOnly, profileFiles, profileIn, readProfile } from '../image/profile.ts';
 import { type Release, releases } from '../image/recipe.ts';
-import { enterLab, execInHost } from '../inside.ts';
+import { checkHost, enterLab, execInHost } from '../inside.ts';
 import { labUp } from '../lab.ts';
 import { forwardPorts, parseForwarding } from '../network/forward.ts';
 import { formatStatus, labStatus } from '../status.ts';
@@ -82,6 +84,8 @@ export function labCommand(): Command {
     .argument('<ports...>', 'each as HOST:PORT or LOCAL_PORT:HOST:PORT')
     .action(async (ports: string[], { name }: Named) => {
       const forwardings = ports.map(parseForwarding);
+      const running = await existingLab(name);
+      for (const { host } of forwardings) if (!isIPv4(host)) checkHost(running, host);
       const servers = await forwardPorts(labEndpoint(name), forwardings, print);
       print('Press Ctrl-C to stop.');
       await Promise.all(servers.map((server) => once(server, 'close')));
