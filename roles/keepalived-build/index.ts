@@ -10,7 +10,7 @@ import { together } from '../domain/together.ts';
 import { formerProxiesCanStop, stopFormerProxies } from './former-proxies.ts';
 import { freeAddresses } from './free-addresses.ts';
 import { lintKeepalived } from './lint.ts';
-import { warnOfOtherNetwork } from './other-network.ts';
+import { warnOfOtherInterface, warnOfOtherNetwork } from './other-network.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
 import { keepalivedOrigin } from './recipe.ts';
 import { build, checkAddresses, repairAddresses, rolling } from './steps.ts';
@@ -36,7 +36,10 @@ export const keepalivedBuild = defineRole({
   ],
   steps: [
     step('download and compile', build.make),
-    step('stop former proxies', together(warnOfOtherNetwork, stopFormerProxies('before'))),
+    step(
+      'stop former proxies',
+      together(warnOfOtherNetwork, warnOfOtherInterface, stopFormerProxies('before')),
+    ),
     step('install, configure and start', rolling.changeStandby),
     step('change the active proxies', rolling.changeActive),
     step('return the standby proxies to service', rolling.resume),

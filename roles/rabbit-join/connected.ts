@@ -1,17 +1,20 @@
 import type { Gate } from '../../lib/index.ts';
+import { hasClusterAddress } from '../domain/cluster-address/choose.ts';
 import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
+import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
 import { askPeers } from '../domain/rabbitmq/facts/peers.ts';
 import { withPlannedNames } from '../domain/rabbitmq/location/index.ts';
 import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { nameKindFaults, peerFaults, peersOf } from '../domain/rabbitmq/rules/peers.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
+import { askHostsFile } from './hosts-file.ts';
 
 /**
- * A node that joins and the members find each other's host names and reach each other's ports. Costs nothing if no node joins: then
- * the members are connected already.
+ * A node that joins and the members find each other's host names and reach each other's ports. So does a member whose entry in
+ * /etc/hosts would change. Otherwise no port is tested, because the members are connected already.
  */
 export const canConnect: Gate = {
   name: 'the nodes that join and the members can connect to each other',
@@ -19,13 +22,26 @@ export const canConnect: Gate = {
   async check(context) {
     const { playHosts, next, query } = context;
     if (playHosts.some((host) => host.setting(joinSettings, 'rabbit_allow_partial'))) return [];
-    const nodes = await brokersOf(context);
+    const writing = next.filter(
+      (host) => host.setting(joinSettings, 'rabbit_hosts_entries') && hasClusterAddress(host),
+    );
+    const [nodes, files, addressed] = await Promise.all([
+      brokersOf(context),
+      query(writing, askHostsFile),
+      withClusterAddresses(context, playHosts, 'ssh'),
+    ]);
     const founding = foundingOf(playHosts);
     const cluster = foundingCluster(clustersOf(nodes, founding), founding);
     const members: readonly string[] = cluster?.hosts ?? [];
     const joins = (host: string) => !members.includes(host) && next.some(({ name }) => name === host);
-    const brokers = playHosts.filter(({ name }) => nodes.has(name));
-    if (members.length === 0 || !brokers.some(({ name }) => joins(name))) return [];
+    const brokers = addressed.filter(({ name }) => nodes.has(name));
+    const moves = (on: string, peer: string) => {
+      const rows = on === peer || !members.includes(peer) ? undefined : files.get(on)?.rows;
+      const entry = rows?.find((row) => row.includes(hostOfNode(nodes.get(peer)?.node ?? ''), 1));
+      return rows !== undefined && entry?.[0] !== brokers.find(({ name }) => name === peer)?.address;
+    };
+    const isDue = brokers.some(({ name }) => joins(name) || writing.some((on) => moves(on.name, name)));
+    if (members.length === 0 || !isDue) return [];
     const planned = await withPlannedNames(context, next, nodes);
     const joining = brokers.flatMap(({ name }) => {
       const node = planned.get(name)?.node;
@@ -38,13 +54,13 @@ export const canConnect: Gate = {
     if (kinds.length > 0) return kinds;
     // The role opens these ports before a node joins.
     const opened = next.filter(managesFirewall).map(({ name }) => name);
-    const peers = peersOf(await withClusterAddresses(context, brokers, 'ssh'), planned, true).map((peer) =>
+    const peers = peersOf(brokers, planned, true).map((peer) =>
       opened.includes(peer.host) ? { ...peer, ports: [] } : peer,
     );
     return peerFaults(
       await query(brokers, askPeers(peers)),
       peers,
-      (one, other) => joins(one) || joins(other),
+      (one, other) => joins(one) || joins(other) || moves(one, other),
     );
   },
 };

@@ -1,9 +1,15 @@
-import type { Gate, HostView } from '../../../lib/index.ts';
+import { defineFact, type Gate, type HostView, sh } from '../../../lib/index.ts';
 import type { Address } from '../keepalived/addresses.ts';
 import { virtualAddresses } from '../keepalived/instances.ts';
 import { addressFact } from '../keepalived/vip.ts';
 import { candidatesIn, givenAddress, hasClusterAddress, networkOf } from './choose.ts';
 import { findAddresses } from './resolve.ts';
+
+const askDownInterfaces = defineFact<readonly string[]>({
+  name: 'interfaces that are down',
+  script: sh`ip -o link show`,
+  parse: ({ stdout }) => stdout.match(/(?<=^\d+: )[^:@]+(?=.* state \w*DOWN )/gm) ?? [],
+});
 
 /** Each host of the run has the cluster address that its variables describe. */
 export const ownClusterAddress: Gate = {
@@ -13,13 +19,18 @@ export const ownClusterAddress: Gate = {
     const hosts = context.next.filter(hasClusterAddress);
     // A task of the user may still set up the network.
     if (hosts.length === 0 || context.followsOwnTasks?.()) return [];
-    const [seen, found] = await Promise.all([
+    const [seen, down, found] = await Promise.all([
       context.query(hosts, addressFact),
+      context.query(hosts, askDownInterfaces),
       findAddresses(context, hosts),
     ]);
     return hosts.flatMap((host) => {
       const all = seen.get(host.name)?.filter((each) => each.interface !== 'lo');
-      return (all && problemOf(host, givenAddress(host) ?? found.get(host.name), all)) ?? [];
+      const chosen = givenAddress(host) ?? found.get(host.name);
+      const device = all?.find(({ address }) => address === chosen)?.interface;
+      if (device && down.get(host.name)?.includes(device))
+        return `${host.name} has its cluster address ${chosen} on ${device}, which is down: bring the interface up, or exclude the host with --limit`;
+      return (all && problemOf(host, chosen, all)) ?? [];
     });
   },
 };

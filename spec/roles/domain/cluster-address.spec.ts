@@ -9,7 +9,7 @@ import { askPeers } from '../../../roles/domain/rabbitmq/facts/peers.ts';
 import { peerFaults } from '../../../roles/domain/rabbitmq/rules/peers.ts';
 import { routesOf } from '../../../roles/domain/routes/links.ts';
 import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
-import { warnOfOtherNetwork } from '../../../roles/keepalived-build/other-network.ts';
+import { warnOfOtherInterface, warnOfOtherNetwork } from '../../../roles/keepalived-build/other-network.ts';
 import { askSites } from '../../../roles/keepalived-build/site.ts';
 import { recordAddresses } from '../../../roles/rabbit-join/addresses.ts';
 import { keepalivedHosts } from '../proxy-scene.ts';
@@ -133,6 +133,19 @@ describe('the cluster address of a host', () => {
       ['10.0.0.3', '10.0.0.1', '10.0.0.2'],
     );
     assert.deepEqual(await cluster({}).tasksOf(recordAddresses as never), []);
+  });
+
+  it('is rejected if its interface is down', async () => {
+    const links = (host: string) =>
+      `2: ${host === 'a' ? 'eth0' : 'eth1@if6'}: <BROADCAST> state DOWN mode\n3: eth1: <UP> state UP mode`;
+    const { gate } = cluster(NETWORK, undefined, { 'interfaces that are down': links });
+    assertMatches(await ownClusterAddress.check(gate), /^b .* on eth1, which is down/);
+  });
+
+  it('causes a warning if it takes the virtual IP out of its subnet', async () => {
+    const { context, warnings } = cluster(NETWORK, undefined, {}, { rabbit_cluster_address: '192.0.2.12' });
+    await warnOfOtherInterface(context);
+    assertMatches(warnings, /^b puts the virtual IP .* on eth0, .* is on eth1/);
   });
 
   it('is named if a broker cannot connect to it', () => {

@@ -150,6 +150,22 @@ describe('the entries of the brokers in /etc/hosts', () => {
     assertMatches(await titles(true), ...lines);
   });
 
+  it('do not change to an address at which a member is unreachable', async () => {
+    const reasons = (ofB: string) => {
+      const facts = {
+        'entries of /etc/hosts': `10.0.0.1 a\n${ofB} b`,
+        'IPv4 addresses': (host: string) => `2: eth1 inet 10.0.0.${host === 'a' ? 1 : 2}/24 scope global`,
+        'connections to the other nodes': 'name 10.0.0.2 10.0.0.2\nclosed 10.0.0.2 4369 no answer',
+      };
+      const vars = { rabbit_hosts_entries: true, rabbit_cluster_network: '10.0.0.0/24' };
+      const joined = { members: [a, b], up: [a, b] };
+      const nodes = { a: running('a', joined), b: running('b', joined), c: UNREACHABLE };
+      return canConnect.check(brokers(vars, nodes, facts).gate);
+    };
+    assertMatches(await reasons('192.0.2.12'), /^a can't connect to port 4369 of b/);
+    assertMatches(await reasons('10.0.0.2'));
+  });
+
   it('are recorded only if the name had no line of its own', async () => {
     const text = '10.0.0.1  a\n10.0.0.2 b web\n';
     assertMatches(
