@@ -22,6 +22,8 @@ interface Reached {
 export interface Admission {
   /** Ports whose listeners are suspended. */
   readonly suspended: readonly number[] | null;
+  /** The client watchdog has suspended them, because the broker has lost links to other brokers. */
+  readonly isClosedByWatchdog?: boolean;
   /** Virtual hosts that don't run on this node. */
   readonly stopped: readonly string[] | null;
   /** Limits that allow no further connection, channel, queue or exchange. */
@@ -49,7 +51,7 @@ export function refusals(answers: ReadonlyMap<string, Admission | undefined>): r
       suspended?.length &&
         withStep(
           `the broker of ${host} has suspended port ${suspended.join(', ')}`,
-          'rabbitmqctl resume_listeners',
+          answer?.isClosedByWatchdog ? 'restore its links to the other brokers, and the client watchdog reopens the ports' : 'rabbitmqctl resume_listeners',
         ),
       stopped?.length &&
         withStep(

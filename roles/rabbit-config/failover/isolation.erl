@@ -1,7 +1,7 @@
 %% With Khepri, a broker that has lost links to other brokers keeps its ports open, and its clients hang. No health check of
 %% RabbitMQ tells whether another broker would serve them better. This loop closes the ports only while one does.
 -module(isolation).
--export([watch/1, reopen/0, candidates/3, patience/1, accepts/2]).
+-export([watch/1, reopen/0, candidates/3, patience/1, accepts/2, end_elections/1]).
 
 %% Rounds counts the consecutive rounds in which another broker could take the clients.
 watch(Rounds) ->
@@ -56,7 +56,16 @@ close(Substitutes) ->
         clients:close(),
         catch [exit(Client, kill) || Client <- rabbit_networking:local_non_amqp_connections()]
     end,
-    catch [stranded:delete_through(Peer) || Peer <- Substitutes, lists:member(Peer, nodes())].
+    catch begin
+        [Peer | _] = [Node || Node <- Substitutes, lists:member(Node, nodes())],
+        end_elections(Peer),
+        stranded:delete_through(Peer)
+    end.
+
+%% A Raft candidate with an outdated log can never win, but each of its attempts deposes the leader behind the cut link.
+%% The peer reaches both, so it can win.
+end_elections(Peer) ->
+    [rpc:cast(Peer, ra, trigger_election, [{element(1, Row), Peer}]) || Row <- ets:tab2list(ra_state), element(2, Row) =:= candidate].
 
 %% A drained broker stays closed.
 reopen() ->

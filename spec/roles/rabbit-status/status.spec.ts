@@ -580,7 +580,7 @@ describe('the status of three brokers', () => {
       {
         accepted: ['address'],
         connections: ["b can't connect to port 25672 of c"],
-        admissions: new Map([['b', { ...admitting, suspended: [5672] }]]),
+        admissions: new Map([['b', { ...admitting, suspended: [5672], isClosedByWatchdog: true }]]),
         fronts: new Map([['a', { servers: { a: 'UP', b: 'DOWN', c: 'DOWN' }, addresses: ['192.0.2.200'] }]]),
         proxies: ['a'],
         details: { drained: [], expiring: [], stranded: [subscriber] },
@@ -591,6 +591,7 @@ describe('the status of three brokers', () => {
       ['rabbit@b does not see rabbit@c, which runs'],
     );
     assert.match(causes[0]?.next ?? '', /25672 between b and c;/);
+    assert.match(causes[0]?.consequences.join() ?? '', /suspended port 5672: restore its links/);
   });
 
   it('names each reached limit once, and the full queues of all brokers', () => {

@@ -48,6 +48,12 @@ describe("a broker that cannot reach Khepri's leader", () => {
     assert.equal(withStubs(['stranded:delete_through'], stubs, body), '[closed]');
   });
 
+  it('has a peer stand in the elections that it has started itself', () => {
+    const stubs = `({ets, tab2list}, _) -> [{metadata, candidate, voter}, {queue, follower, voter}];
+({rpc, cast}, [b, ra, trigger_election, [Server]]) -> Server`;
+    assert.equal(withStubs(['isolation:end_elections'], stubs, 'Isolation@end_elections(b)'), '[{metadata,b}]');
+  });
+
   it('reads the maintenance mode from its own copy', () => {
     const stubs = `({rpc, call}, [_, _, _, [Node], _]) -> maps:get(Node, #{reached => false}, {badrpc, timeout});
 ({rabbit_maintenance, is_being_drained_local_read}, _) -> true`;
