@@ -51,7 +51,7 @@ describe('the manual', () => {
         cwd: place.folder,
         encoding: 'utf8',
       });
-      const packed: readonly { path: string }[] = JSON.parse(listing)[0].files;
+      const packed = Object.values<{ files: { path: string }[] }>(JSON.parse(listing)).flatMap(({ files }) => files);
       assert.deepEqual(
         links.filter(({ file }) => !packed.some(({ path }) => path === file)),
         [],

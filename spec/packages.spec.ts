@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { cp, mkdir, mkdtemp, readdir, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readdir, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../lib/util/package.ts';
@@ -154,6 +154,19 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [motd(
       assert.equal(code, 0, stdout);
     });
   }
+
+  it('has the declarations that the exports import, and no others', async () => {
+    const installed = join(project, 'node_modules/ts-play');
+    const all = (await readdir(installed, { recursive: true })).filter((path) => /^dist\/.*\.d\.c?ts$/.test(path));
+    const entries = all.filter((path) => /^dist\/(bundle|playbooks)\//.test(path));
+    const tsc = [process.execPath, join(packageRoot, 'node_modules/typescript/bin/tsc'), '--ignoreConfig'];
+    const options = ['--listFilesOnly', '--module', 'nodenext', ...entries];
+    // The clone has all declarations, so the compiler also lists those that the package lacks.
+    const { stdout } = await command([...tsc, ...options], packageRoot);
+    const imported = stdout.split('\n').filter((path) => path.startsWith(join(packageRoot, 'dist/')));
+    assert.ok(entries.length > 0);
+    assert.deepEqual(all.map((path) => join(packageRoot, path)).sort(), imported.sort());
+  });
 
   it('has the descriptions of the shipped roles’ variables in their types', async () => {
     const types = 'node_modules/ts-play/dist/roles/ha-policy/index.d.ts';

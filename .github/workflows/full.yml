@@ -15,6 +15,8 @@ concurrency:
 jobs:
   full:
     # The lab needs root and Debian, and the run may exceed the six hours that hosted runners allow.
+    # Without such a runner, the job would wait for a day and fail. Register one, and set this repository variable.
+    if: github.event_name == 'workflow_dispatch' || vars.HAS_LAB_RUNNER == 'true'
     runs-on: [self-hosted, linux, x64]
     timeout-minutes: 1200
     steps:
@@ -25,14 +27,14 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 20
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: npm test -- full afresh
       - if: ${{ !cancelled() }}
         run: npm run generate
       - if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: last-runs
           include-hidden-files: true

@@ -217,7 +217,7 @@ function exported(root) {
 }
 
 /** The possible values of `*` in a path; for a path without `*`, one unused name. */
-function namesFor(root, path) {
+export function namesFor(root, path) {
   const [before, after] = path.split('*');
   if (after === undefined) return [''];
   return readdirSync(join(root, before), { recursive: true })

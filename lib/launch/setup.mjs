@@ -26,42 +26,52 @@ const PRODUCT = ['lib', 'roles'];
 /**
  * Installs and compiles only what is missing or older than its source. The check takes a few milliseconds.
  * Specs and playbooks are compiled only on request, so a type error in one stops nothing that does not need it.
+ * `beforeBuild` runs after the installation, and only if a build follows.
  */
-export async function prepareClone({ specs = false, playbooks = specs, install = true } = {}) {
+export async function prepareClone({ specs = false, playbooks = specs, tools = specs, install = true, beforeBuild = async () => {} } = {}) {
+  if (!existsSync(join(root, 'tsconfig.json'))) return;
+  if (install) await installPackages(tools);
   const extras = [...(playbooks ? ['playbooks'] : []), ...(specs ? ['spec'] : [])];
-  const hasPackages = () => !install || isInstalled();
   const isBuilt = () =>
     isCompiled(stamp, PRODUCT) && extras.every((name) => isCompiled(`${stamp}-${name}`, [...PRODUCT, name]));
-  if (!existsSync(join(root, 'tsconfig.json')) || (hasPackages() && isBuilt())) return;
-  await withLock(async () => {
-    if (!hasPackages()) {
-      // As a script of npm, this inherits the options of the outer command.
-      const here = [
-        '--global=false',
-        '--location=project',
-        '--include=dev',
-        '--dry-run=false',
-        `--prefix=${root}`,
-      ];
-      step('installing packages', 'npm', ['ci', '--ignore-scripts', '--no-fund', '--no-audit', ...here]);
-    }
-    if (!isBuilt()) await build(extras);
-  });
+  await ensure(isBuilt, async () => {
+ await beforeBuild();
+ await build(extras);
+});
+}
+
+/** @param {boolean} withTools whether to install the contributors' tools too */
+async function installPackages(withTools) {
+  const modules = join(root, 'node_modules');
+  // A symbolic link points to another checkout's packages: `npm ci` would delete them.
+  if (lstatSync(modules, { throwIfNoEntry: false })?.isSymbolicLink()) return;
+  await ensure(
+    () => modified(join(modules, '.package-lock.json')) >= modified(join(root, 'package-lock.json')),
+    () => npmCi('installing packages', root),
+  );
+  if (!withTools) return;
+  const { hasTools, installTools } = await import('./tools.mjs');
+  await ensure(
+    () => hasTools(root),
+    () => {
+      // An earlier build could not check the types, so `npm run build` must compile again.
+      rmSync(`${stamp}-playbooks`, { force: true });
+      installTools(root, (prefix) => npmCi("installing the contributors' tools", prefix));
+    },
+  );
+}
+
+/** @param {string} what @param {string} prefix */
+function npmCi(what, prefix) {
+  // As a script of npm, this inherits the options of the outer command.
+  const here = ['--global=false', '--location=project', '--include=dev', '--dry-run=false', `--prefix=${prefix}`];
+  step(what, 'npm', ['ci', '--ignore-scripts', '--no-fund', '--no-audit', ...here]);
 }
 
 async function build(extras) {
   const isBundled = isCompiled(stamp, PRODUCT);
   removeOutdated();
-  const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-  const project = join(root, 'dist', 'tsconfig.build.json');
-  const include = [...PRODUCT, ...extras].map((name) => `../${name}`);
-  mkdirSync(join(root, 'dist'), { recursive: true });
-  writeFileSync(project, JSON.stringify({ extends: '../tsconfig.json', include }));
-  // npm packs its temporary clone and deletes it, so nobody reads type errors or source maps there.
-  const options = isClonedByNpm
-    ? ['--noCheck', '--sourceMap', 'false', '--inlineSources', 'false']
-    : ['--incremental', '--tsBuildInfoFile', buildInfo];
-  step('compiling', process.execPath, [tsc, '-p', project, ...options]);
+  compile(extras);
   const { describeTypes } = await import('./describe-types.mjs');
   describeTypes(join(root, 'dist', 'roles'));
   if (!isBundled) {
@@ -70,7 +80,26 @@ async function build(extras) {
     await bundle(root, { sourcemap: !isClonedByNpm });
     writeFileSync(stamp, '');
   }
+  if (extras.includes('playbooks')) (await import('./private-types.mjs')).ignorePrivateTypes(root);
   for (const name of extras) writeFileSync(`${stamp}-${name}`, '');
+}
+
+/** @param {readonly string[]} extras */
+function compile(extras) {
+  const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
+  const project = join(root, 'dist', 'tsconfig.build.json');
+  const include = [...PRODUCT, ...extras].map((name) => `../${name}`);
+  // The type check needs the declarations of Mocha and Temporal, which come with the contributors' tools.
+  const canCheck = extras.includes('spec') || existsSync(join(root, 'node_modules/@types/mocha'));
+  const compilerOptions = {
+    ...(canCheck ? { incremental: true, tsBuildInfoFile: buildInfo } : { noCheck: true, types: ['node'] }),
+    // npm packs its temporary clone and deletes it, so nobody reads source maps there.
+    ...(isClonedByNpm && { sourceMap: false, inlineSources: false }),
+  };
+  if (!canCheck) rmSync(buildInfo, { force: true });
+  mkdirSync(join(root, 'dist'), { recursive: true });
+  writeFileSync(project, JSON.stringify({ extends: '../tsconfig.json', include, compilerOptions }));
+  step(canCheck ? 'compiling' : 'compiling without a type check', process.execPath, [tsc, '-p', project]);
 }
 
 /** Removes what was compiled from files that were deleted or renamed. The compiler reuses the rest. */
@@ -84,13 +113,6 @@ function removeOutdated() {
   }
 }
 
-function isInstalled() {
-  const modules = join(root, 'node_modules');
-  // A symbolic link points to another checkout's packages: `npm ci` would delete them.
-  if (lstatSync(modules, { throwIfNoEntry: false })?.isSymbolicLink()) return true;
-  return modified(join(modules, '.package-lock.json')) >= modified(join(root, 'package-lock.json'));
-}
-
 /** Asks `find`, which takes a third of the time that Node.js needs for a thousand files. */
 function isCompiled(marker, folders) {
   const sources = [...folders, 'tsconfig.json', 'package.json', 'package-lock.json'];
@@ -102,8 +124,9 @@ function isCompiled(marker, folders) {
   return existsSync(marker) && stdout.length === 0;
 }
 
-/** Makes several first runs in one clone take turns: they would delete each other's files. */
-async function withLock(work) {
+/** Does the work unless it is done. Several first runs in one clone take turns: they would delete each other's files. */
+async function ensure(isDone, work) {
+  if (isDone()) return;
   const lock = join(root, '.setup-lock');
   const until = Date.now() + 600_000;
   while (!takeLock(lock)) {
@@ -112,7 +135,7 @@ async function withLock(work) {
     await sleep(200);
   }
   try {
-    await work();
+    if (!isDone()) await work();
   } finally {
     rmSync(lock, { force: true });
   }
@@ -165,12 +188,14 @@ function refuseLinkedGitClone() {
 }
 
 // `npm run build`, and the script `prepare` for `npm pack` and for an installation from a git URL.
+// With the argument `tools`, it only installs packages.
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   refuseLinkedGitClone();
+  const isPrepare = process.env.npm_lifecycle_event === 'prepare';
   // A package manager that is at work in this folder must not lose its packages.
-  const isInstalling =
-    process.env.npm_lifecycle_event === 'prepare' && existsSync(join(root, 'node_modules', 'esbuild'));
+  const isInstalling = isPrepare && existsSync(join(root, 'node_modules', 'esbuild'));
   // `npx ts-play` in a clone runs this too, but hides its errors. The command then sets up what it needs.
   const isNpxInClone = process.env.npm_command === 'exec' && !isClonedByNpm;
-  if (!isNpxInClone) await prepareClone({ playbooks: true, install: !isInstalling });
+  if (process.argv[2] === 'tools') await installPackages(true);
+  else if (!isNpxInClone) await prepareClone({ playbooks: true, tools: !isPrepare, install: !isInstalling });
 }

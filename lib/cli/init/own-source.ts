@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process';
-import { existsSync, lstatSync } from 'node:fs';
-import { cp, mkdtemp, readdir, readFile, rm, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { messageOf, PlayError } from '../../util/errors.ts';
+import { type PackedFile, tarball } from './tarball.ts';
 
 /** pnpm refuses to install until somebody has decided about each build script. */
 const FOR_PNPM = {
@@ -30,7 +30,7 @@ export async function ownSource(root: string, version: string): Promise<OwnSourc
   const name = `ts-play-${version}.tgz`;
   const isPnpm = `${root} ${process.env['npm_config_user_agent']}`.includes('pnpm');
   const files = {
-    [`vendor/${name}`]: await packed(root, name),
+    [`vendor/${name}`]: await packed(root),
     ...(isPnpm ? FOR_PNPM : {}),
     ...(source?.startsWith('git') ? { 'vendor/README.md': originOf(name, source) } : {}),
   };
@@ -51,28 +51,10 @@ async function installedFrom(lock: string): Promise<string | undefined> {
   return packages?.['node_modules/ts-play']?.resolved;
 }
 
-async function packed(root: string, name: string): Promise<Buffer> {
-  const run = promisify(execFile);
-  const work = await mkdtemp(join(tmpdir(), 'ts-play-pack-'));
+async function packed(root: string): Promise<Buffer> {
   try {
-    if (existsSync(join(root, 'tsconfig.json'))) {
-      // A clone: npm builds it and selects the files.
-      await run('npm', ['pack', '--ignore-scripts=false', '--loglevel=error', '--pack-destination', work], {
-        cwd: root,
-      });
-    } else {
-      // tar would keep pnpm's hard links, which npm does not unpack. A copy has none, but takes seconds.
-      const all = (await readdir(root, { recursive: true })).map((path) => lstatSync(join(root, path)));
-      if (all.some((each) => each.isFile() && each.nlink > 1))
-        await cp(root, join(work, 'package'), { recursive: true });
-      else await symlink(root, join(work, 'package'));
-      const entries = (await readdir(root)).filter((entry) => entry !== 'node_modules');
-      await run('tar', ['-czf', name, '--exclude=cli.cjs.v*', ...entries.map((each) => `package/${each}`)], {
-        cwd: work,
-        env: { ...process.env, COPYFILE_DISABLE: '1' },
-      });
-    }
-    return await readFile(join(work, name));
+    const paths = existsSync(join(root, 'tsconfig.json')) ? await filesOfClone(root) : installedFiles(root);
+    return tarball(paths.toSorted().map((path) => packedFile(root, path)));
   } catch (thrown) {
     throw new PlayError({
       kind: 'failed',
@@ -80,7 +62,41 @@ async function packed(root: string, name: string): Promise<Buffer> {
       where: { file: root },
       why: messageOf(thrown),
     });
-  } finally {
-    await rm(work, { recursive: true, force: true });
   }
+}
+
+/** npm builds the clone and selects the files. */
+async function filesOfClone(root: string): Promise<readonly string[]> {
+  const { stdout } = await promisify(execFile)(
+    'npm',
+    ['pack', '--dry-run', '--json', '--ignore-scripts=false', '--foreground-scripts=false', '--loglevel=error'],
+    { cwd: root, maxBuffer: 1 << 26 },
+  );
+  // npm 12 prints an object, and earlier versions print an array.
+  const packages = Object.values<{ readonly files: readonly { readonly path: string }[] }>(JSON.parse(stdout));
+  return packages.flatMap(({ files }) => files.map(({ path }) => path));
+}
+
+/** Omits other packages, and the code that V8 has cached for this machine. */
+function installedFiles(root: string, directory = ''): readonly string[] {
+  return readdirSync(join(root, directory), { withFileTypes: true }).flatMap((entry) => {
+    const path = join(directory, entry.name);
+    if (path === 'node_modules' || entry.name.startsWith('cli.cjs.v')) return [];
+    return entry.isDirectory() ? installedFiles(root, path) : [path];
+  });
+}
+
+function packedFile(root: string, path: string): PackedFile {
+  const content = readFileSync(join(root, path));
+  return {
+    path: `package/${path}`,
+    mode: statSync(join(root, path)).mode & 0o100 ? 0o755 : 0o644,
+    content: path === 'package.json' ? withoutScripts(content) : content,
+  };
+}
+
+/** The scripts work only in a clone, and npm would ask the user to approve `prepare`. */
+function withoutScripts(manifest: Buffer): Buffer {
+  const fields: object = JSON.parse(manifest.toString());
+  return Buffer.from(`${JSON.stringify({ ...fields, scripts: undefined }, undefined, 2)}\n`);
 }

@@ -8,8 +8,6 @@ import { alternate, median, ratio } from '../measure.mjs';
 import { row, times } from '../table.mjs';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-const INIT = `ts-play init cluster --template rabbitmq --install package --no-host-keys
-  --brokers mq1,mq2,mq3 --proxies mq1,mq2 --vip 192.0.2.200/24`.split(/\s+/);
 
 /**
  * Measures HEAD, without uncommitted changes. With `commit`, it measures that commit in turn.
@@ -18,8 +16,10 @@ const INIT = `ts-play init cluster --template rabbitmq --install package --no-ho
 export async function install({ temp, rounds, commit, say }) {
   const contestant = async (/** @type {string} */ revision) => {
     const url = await repositoryAt(revision, temp);
+    const args = await readmeArguments(revision, url);
+    say(`${revision}: npx ${args.join(' ')}`);
     return async () => {
-      const [init, packages] = await createProject(url, temp);
+      const [init, packages] = await createProject(args, temp);
       say(`${revision}: npx ${times([init])}, npm install ${times([packages])}`);
       return init + packages;
     };
@@ -52,11 +52,20 @@ async function repositoryAt(revision, temp) {
   return `git+file://${folder}`;
 }
 
-/** @param {string} url @param {string} temp @returns {Promise<[number, number]>} the milliseconds of each command */
-async function createProject(url, temp) {
+/** The arguments of `npx` in the README of the revision. @param {string} revision @param {string} url */
+async function readmeArguments(revision, url) {
+  const readme = (await git('show', `${revision}:README.md`)).replaceAll('\\\n', '');
+  const [, line] = /^npx (.*--package=URL .*)/m.exec(readme) ?? [];
+  if (line === undefined) throw new Error(`the README of ${revision} has no command with --package=URL`);
+  // The example hosts do not exist, so init must not contact them.
+  return ['--yes', ...line.split(/ +/).map((word) => word.replace('URL', url)), '--no-host-keys'];
+}
+
+/** @param {string[]} args @param {string} temp @returns {Promise<[number, number]>} the milliseconds of each command */
+async function createProject(args, temp) {
   const folder = await mkdtemp(join(temp, 'install-'));
   const env = { npm_config_cache: join(folder, 'cache') };
-  const init = await execute('npx', ['--yes', `--package=${url}`, ...INIT], { cwd: folder, env });
+  const init = await execute('npx', args, { cwd: folder, env });
   const packages = await execute('npm', ['install'], { cwd: join(folder, 'cluster'), env });
   await rm(folder, { recursive: true });
   return [init.ms, packages.ms];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, linkSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ownSource } from '../../../lib/cli/init/own-source.ts';
@@ -43,6 +43,20 @@ describe('the dependency of a new project on ts-play', () => {
       assert.ok(existsSync(join(root, 'a.js')));
     });
   }
+
+  it('keeps contents, long paths and executable files, and has no scripts for npm to block', async () => {
+    const other = join(home, 'other');
+    const path = `${'directory/'.repeat(12)}café.sh`;
+    mkdirSync(join(other, path, '..'), { recursive: true });
+    writeFileSync(join(other, path), '#!/bin/sh\necho ran'.padEnd(512), { mode: 0o700 });
+    writeFileSync(join(other, 'package.json'), '{ "name": "ts-play", "scripts": { "prepare": "build" } }');
+    const { files } = await ownSource(other, '1.2.3');
+    execFileSync('tar', ['-xzf', '-'], { cwd: home, input: files['vendor/ts-play-1.2.3.tgz'] });
+    assert.equal(execFileSync(join(home, 'package', path), { encoding: 'utf8' }), 'ran\n');
+    assert.deepEqual(JSON.parse(readFileSync(join(home, 'package/package.json'), 'utf8')), { name: 'ts-play' });
+    writeFileSync(join(other, 'x'.repeat(101)), '');
+    await assert.rejects(ownSource(other, '1.2.3'), { why: /too long for a tar archive: package\/x+$/ });
+  });
 
   for (const [url, shown] of [
     ['git+ssh://git@example.com/ts-play.git#1f', 'git+ssh://git@example.com/ts-play.git#1f'],
