@@ -31,7 +31,8 @@ function exportedTypes(root) {
 
 /** @param {string} directory @param {ReadonlySet<string>} needed */
 function writeIgnoreFiles(directory, needed) {
-  let rules = '';
+  // The bundle has the code. A pattern in package.json would be slow, because npm 12 makes a rule for each match.
+  let rules = '*.js\n*.map\n';
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
     const path = join(directory, entry.name);
     if (needed.has(path)) {

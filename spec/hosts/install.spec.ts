@@ -115,7 +115,7 @@ describe('an installation outside the checkout', function () {
     const url = `git+file://${home}/repo`;
     await mkdir(join(home, 'cloned'));
     await writeFile(join(home, 'cloned/package.json'), '{ "private": true, "type": "module" }');
-    await ok('cloned', 'npm', 'install', '--allow-git=root', url);
+    await ok('cloned', 'npm', 'install', '--allow-git=all', url);
     await runsPlaybook('cloned');
     await ok('', 'cloned/node_modules/.bin/ts-play', 'init', 'next');
     const commit = (await ok('repo', 'git', 'rev-parse', 'HEAD')).trim();
