@@ -51,7 +51,9 @@ describe('the manual', () => {
         cwd: place.folder,
         encoding: 'utf8',
       });
-      const packed = Object.values<{ files: { path: string }[] }>(JSON.parse(listing)).flatMap(({ files }) => files);
+      const packed = Object.values<{ files: { path: string }[] }>(JSON.parse(listing)).flatMap(
+        ({ files }) => files,
+      );
       assert.deepEqual(
         links.filter(({ file }) => !packed.some(({ path }) => path === file)),
         [],

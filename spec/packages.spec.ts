@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { cp, mkdir, mkdtemp, readdir, readdir, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../lib/util/package.ts';
@@ -157,7 +157,9 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [motd(
 
   it('has the declarations that the exports import, and no others', async () => {
     const installed = join(project, 'node_modules/ts-play');
-    const all = (await readdir(installed, { recursive: true })).filter((path) => /^dist\/.*\.d\.c?ts$/.test(path));
+    const all = (await readdir(installed, { recursive: true })).filter((path) =>
+      /^dist\/.*\.d\.c?ts$/.test(path),
+    );
     const entries = all.filter((path) => /^dist\/(bundle|playbooks)\//.test(path));
     const tsc = [process.execPath, join(packageRoot, 'node_modules/typescript/bin/tsc'), '--ignoreConfig'];
     const options = ['--listFilesOnly', '--module', 'nodenext', ...entries];

@@ -28,16 +28,22 @@ const PRODUCT = ['lib', 'roles'];
  * Specs and playbooks are compiled only on request, so a type error in one stops nothing that does not need it.
  * `beforeBuild` runs after the installation, and only if a build follows.
  */
-export async function prepareClone({ specs = false, playbooks = specs, tools = specs, install = true, beforeBuild = async () => {} } = {}) {
+export async function prepareClone({
+  specs = false,
+  playbooks = specs,
+  tools = specs,
+  install = true,
+  beforeBuild = async () => {},
+} = {}) {
   if (!existsSync(join(root, 'tsconfig.json'))) return;
   if (install) await installPackages(tools);
   const extras = [...(playbooks ? ['playbooks'] : []), ...(specs ? ['spec'] : [])];
   const isBuilt = () =>
     isCompiled(stamp, PRODUCT) && extras.every((name) => isCompiled(`${stamp}-${name}`, [...PRODUCT, name]));
   await ensure(isBuilt, async () => {
- await beforeBuild();
- await build(extras);
-});
+    await beforeBuild();
+    await build(extras);
+  });
 }
 
 /** @param {boolean} withTools whether to install the contributors' tools too */
@@ -64,7 +70,13 @@ async function installPackages(withTools) {
 /** @param {string} what @param {string} prefix */
 function npmCi(what, prefix) {
   // As a script of npm, this inherits the options of the outer command.
-  const here = ['--global=false', '--location=project', '--include=dev', '--dry-run=false', `--prefix=${prefix}`];
+  const here = [
+    '--global=false',
+    '--location=project',
+    '--include=dev',
+    '--dry-run=false',
+    `--prefix=${prefix}`,
+  ];
   step(what, 'npm', ['ci', '--ignore-scripts', '--no-fund', '--no-audit', ...here]);
 }
 

@@ -1,7 +1,15 @@
 // @ts-check
 // The contributors' tools have their own manifest, because npm installs all devDependencies to build a git URL.
 // They are installed in node_modules/.tools and linked into node_modules, so that they resolve like other packages.
-import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 
 const MANIFESTS = ['package.json', 'package-lock.json'];

@@ -69,11 +69,20 @@ async function packed(root: string): Promise<Buffer> {
 async function filesOfClone(root: string): Promise<readonly string[]> {
   const { stdout } = await promisify(execFile)(
     'npm',
-    ['pack', '--dry-run', '--json', '--ignore-scripts=false', '--foreground-scripts=false', '--loglevel=error'],
+    [
+      'pack',
+      '--dry-run',
+      '--json',
+      '--ignore-scripts=false',
+      '--foreground-scripts=false',
+      '--loglevel=error',
+    ],
     { cwd: root, maxBuffer: 1 << 26 },
   );
   // npm 12 prints an object, and earlier versions print an array.
-  const packages = Object.values<{ readonly files: readonly { readonly path: string }[] }>(JSON.parse(stdout));
+  const packages = Object.values<{ readonly files: readonly { readonly path: string }[] }>(
+    JSON.parse(stdout),
+  );
   return packages.flatMap(({ files }) => files.map(({ path }) => path));
 }
 

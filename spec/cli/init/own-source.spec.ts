@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ownSource } from '../../../lib/cli/init/own-source.ts';
@@ -53,7 +62,9 @@ describe('the dependency of a new project on ts-play', () => {
     const { files } = await ownSource(other, '1.2.3');
     execFileSync('tar', ['-xzf', '-'], { cwd: home, input: files['vendor/ts-play-1.2.3.tgz'] });
     assert.equal(execFileSync(join(home, 'package', path), { encoding: 'utf8' }), 'ran\n');
-    assert.deepEqual(JSON.parse(readFileSync(join(home, 'package/package.json'), 'utf8')), { name: 'ts-play' });
+    assert.deepEqual(JSON.parse(readFileSync(join(home, 'package/package.json'), 'utf8')), {
+      name: 'ts-play',
+    });
     writeFileSync(join(other, 'x'.repeat(101)), '');
     await assert.rejects(ownSource(other, '1.2.3'), { why: /too long for a tar archive: package\/x+$/ });
   });
