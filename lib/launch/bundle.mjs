@@ -220,7 +220,7 @@ function exported(root) {
 export function namesFor(root, path) {
   const [before, after] = path.split('*');
   if (after === undefined) return [''];
-  return readdirSync(join(root, before), { recursive: true })
+  return readdirSync(join(root, before), { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith(after))
     .map((file) => file.slice(0, -after.length))
     .filter((name) => !name.includes('/'));
