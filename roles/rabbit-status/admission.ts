@@ -51,7 +51,9 @@ export function refusals(answers: ReadonlyMap<string, Admission | undefined>): r
       suspended?.length &&
         withStep(
           `the broker of ${host} has suspended port ${suspended.join(', ')}`,
-          answer?.isClosedByWatchdog ? 'restore its links to the other brokers, and the client watchdog reopens the ports' : 'rabbitmqctl resume_listeners',
+          answer?.isClosedByWatchdog
+            ? 'restore its links to the other brokers, and the client watchdog reopens the ports'
+            : 'rabbitmqctl resume_listeners',
         ),
       stopped?.length &&
         withStep(

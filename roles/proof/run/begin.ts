@@ -1,4 +1,3 @@
-import { auxiliary } from './auxiliary.ts';
 import { join } from 'node:path';
 import { action, directory, secret, sh, until } from '../../../lib/index.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
@@ -7,6 +6,7 @@ import type { ClusterState } from '../cluster-state.ts';
 import { undoFaults, watch } from '../fault.ts';
 import { CONTROL_VHOST } from '../queues.ts';
 import { CLIENT, entering, labOf } from '../site.ts';
+import { auxiliary } from './auxiliary.ts';
 import { waitForRecovery } from './recovery.ts';
 import { type Context, type Run, type RunStep, runningBroker } from './run.ts';
 import { markRun } from './unstarted.ts';
@@ -19,16 +19,17 @@ const STEADY_SECONDS = 3;
 const HEALTHY_SECONDS = 120;
 
 /** Removes what an earlier run left behind. */
-export const cleanUp: RunStep = ({ work, hosts }) => [
-  action({
-    title: 'stop the clients of an earlier run',
-    run: sh`${process.execPath} ${CLIENT} kill ${work}`,
-  }),
-  action({ title: 'remove the files of an earlier run', run: sh`rm -rf ${work} ${`${work}.json`}` }),
-  ...hosts.map(({ name }) =>
-    action({ title: 'end the faults of an earlier run', run: undoFaults }, { on: name }),
-  ),
-].map(auxiliary);
+export const cleanUp: RunStep = ({ work, hosts }) =>
+  [
+    action({
+      title: 'stop the clients of an earlier run',
+      run: sh`${process.execPath} ${CLIENT} kill ${work}`,
+    }),
+    action({ title: 'remove the files of an earlier run', run: sh`rm -rf ${work} ${`${work}.json`}` }),
+    ...hosts.map(({ name }) =>
+      action({ title: 'end the faults of an earlier run', run: undoFaults }, { on: name }),
+    ),
+  ].map(auxiliary);
 
 /** Waits for a healthy cluster, then starts the clients and the recording of the virtual address. */
 export const begin: RunStep = async (run, context) => {
@@ -62,7 +63,9 @@ export const begin: RunStep = async (run, context) => {
         ]
       : []),
     ...proxies.map(({ name }) =>
-      auxiliary(action({ title: `record the holder of ${front.vip}`, run: watch(front.vip, atMost) }, { on: name })),
+      auxiliary(
+        action({ title: `record the holder of ${front.vip}`, run: watch(front.vip, atMost) }, { on: name }),
+      ),
     ),
     action({
       title: 'start the clients',

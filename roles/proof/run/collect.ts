@@ -1,4 +1,3 @@
-import { auxiliary } from './auxiliary.ts';
 import { join } from 'node:path';
 import { action, file, PlayError, sh } from '../../../lib/index.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
@@ -9,6 +8,7 @@ import { askNotes, undoFaults } from '../fault.ts';
 import type { FaultRecord, RunRecord, Settled } from '../ledger/record.ts';
 import { vipFigures } from '../ledger/vip.ts';
 import { CONTROL_VHOST } from '../queues.ts';
+import { auxiliary } from './auxiliary.ts';
 import { type RunStep, runningBroker } from './run.ts';
 
 /** Writes the record of the run from the files of clients and hosts, then cleans up the hosts. */

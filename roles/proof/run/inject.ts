@@ -1,7 +1,7 @@
-import { auxiliary } from './auxiliary.ts';
 import { join } from 'node:path';
 import { action, file, sh } from '../../../lib/index.ts';
 import { inject } from '../fault.ts';
+import { auxiliary } from './auxiliary.ts';
 import { playbook } from './playbook.ts';
 import type { RunStep } from './run.ts';
 
@@ -11,10 +11,12 @@ export const injectFaults: RunStep = async (run) => {
   const playbooks = scenario.playbooks?.(own) ?? [];
   const faults = scenario.faults?.(await run.state(), own) ?? [];
   return [
-    auxiliary(file({
-      path: join(work, 'faults.json'),
-      content: JSON.stringify(faults.map(({ on, what }) => ({ on, what }))),
-    })),
+    auxiliary(
+      file({
+        path: join(work, 'faults.json'),
+        content: JSON.stringify(faults.map(({ on, what }) => ({ on, what }))),
+      }),
+    ),
     ...faults.map((fault) =>
       action({ title: `${scenario.name}: ${fault.what}`, run: inject(fault, seconds) }, { on: fault.on }),
     ),

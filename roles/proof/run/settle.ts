@@ -1,4 +1,3 @@
-import { auxiliary } from './auxiliary.ts';
 import { join } from 'node:path';
 import { action, file, sh, type Task } from '../../../lib/index.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
@@ -6,6 +5,7 @@ import { LOST_AFTER } from '../client/spec.ts';
 import { type ClusterState, staleHosts, stuckLeaders } from '../cluster-state.ts';
 import type { Settled } from '../ledger/record.ts';
 import { CLIENT } from '../site.ts';
+import { auxiliary } from './auxiliary.ts';
 import { playbook } from './playbook.ts';
 import { waitForRecovery } from './recovery.ts';
 import type { Context, Run, RunStep } from './run.ts';

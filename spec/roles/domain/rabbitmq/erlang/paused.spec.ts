@@ -28,11 +28,15 @@ describe('a broker that pause_minority has stopped', () => {
   for (const [reason, cluster] of Object.entries(reasons))
     it(`waits if ${reason}`, () => assert.equal(actions(cluster), '[]'));
 
-  it('finishes its stop first', () => assert.equal(actions({ stack: '[]' }), '[suspend_process,resume_process]'));
+  it('finishes its stop first', () =>
+    assert.equal(actions({ stack: '[]' }), '[suspend_process,resume_process]'));
 
   it('ends a new mirror that blocks its stop, and no other queue', () => {
     const waiting = (caller: string) =>
-      actions({ state: 'stopping', stack: `[{rabbit_vhost_msg_store, vhost_store_pid, 2, []}, {${caller}, 1, []}]` });
+      actions({
+        state: 'stopping',
+        stack: `[{rabbit_vhost_msg_store, vhost_store_pid, 2, []}, {${caller}, 1, []}]`,
+      });
     assert.equal(waiting('rabbit_mirror_queue_slave, handle_go'), '[exit]');
     assert.equal(waiting('rabbit_amqqueue_process, init_it'), '[]');
   });

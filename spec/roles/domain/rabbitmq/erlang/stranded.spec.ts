@@ -51,7 +51,10 @@ describe("a broker that cannot reach Khepri's leader", () => {
   it('has a peer stand in the elections that it has started itself', () => {
     const stubs = `({ets, tab2list}, _) -> [{metadata, candidate, voter}, {queue, follower, voter}];
 ({rpc, cast}, [b, ra, trigger_election, [Server]]) -> Server`;
-    assert.equal(withStubs(['isolation:end_elections'], stubs, 'Isolation@end_elections(b)'), '[{metadata,b}]');
+    assert.equal(
+      withStubs(['isolation:end_elections'], stubs, 'Isolation@end_elections(b)'),
+      '[{metadata,b}]',
+    );
   });
 
   it('reads the maintenance mode from its own copy', () => {
