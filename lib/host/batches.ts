@@ -1,8 +1,8 @@
+import PQueue from 'p-queue';
 import { orAborted } from '../connection/abort.ts';
 import { isLoss } from '../connection/renewable.ts';
 import type { Reply } from '../model/fact.ts';
 import { PlayError } from '../util/errors.ts';
-import { Limiter } from '../util/limiter.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
@@ -73,7 +73,7 @@ export interface BatchOptions {
 /** Sends batches to the open shell of one host, one after the other. */
 export class HostBatches {
   readonly #options: BatchesOptions;
-  readonly #turns = new Limiter(1);
+  readonly #turns = new PQueue({ concurrency: 1 });
   readonly #lease: Lease;
   #count = 0;
   /** The host's boot, known since its first batch. Before that, connecting again does not remove the cause of an error. */
@@ -126,7 +126,9 @@ export class HostBatches {
 
   /** Calls the listener when other work waits for its turn. @returns a function that removes the listener */
   onWaiting(listener: () => void): () => void {
-    return this.#turns.onWaiting(listener);
+    if (this.#turns.size > 0) listener();
+    this.#turns.on('add', listener);
+    return () => this.#turns.off('add', listener);
   }
 
   /** Sends a batch in its turn. */

@@ -1,10 +1,10 @@
+import PQueue from 'p-queue';
 import { makeAuthor } from '../host/lease/apply-record.ts';
 import type { Listener, RunEvent } from '../model/results/events.ts';
 import { orAborted } from '../util/abort.ts';
 import { getOrInsert } from '../util/get-or-insert.ts';
 import { orInterrupted } from '../util/interrupt.ts';
 import { reportLateWarnings } from '../util/late-warnings.ts';
-import { Limiter } from '../util/limiter.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
 import { Turns } from './converge/turns.ts';
@@ -111,7 +111,7 @@ export function openRunning(
     ids: { last: 0 },
     turns: new Turns(),
     controllerWrites: [],
-    forks: new Limiter(options.forks ?? Number.POSITIVE_INFINITY),
+    forks: new PQueue({ concurrency: options.forks ?? Number.POSITIVE_INFINITY }),
     ...hooks,
   };
 }

@@ -1,10 +1,10 @@
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import PQueue from 'p-queue';
 import { currentStack } from '../util/caller.ts';
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
 import { expandHome } from '../util/files/home.ts';
 import { orInterrupted, runSignal } from '../util/interrupt.ts';
-import { Limiter } from '../util/limiter.ts';
 import { isInRun, perRun } from '../util/run-scope.ts';
 import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
 import type { Secret } from '../util/secrets/secret.ts';
@@ -13,7 +13,7 @@ import { type Output, outputNow, outputOf } from './command-output.ts';
 
 /** How many commands run at the same time. */
 const COMMANDS = 8;
-const turns = new Limiter(COMMANDS);
+const turns = new PQueue({ concurrency: COMMANDS });
 /** Secrets of commands, by folder and command: each command runs once in a run. */
 const known = perRun(() => new Map<string, DeferredSecret>());
 

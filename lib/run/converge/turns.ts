@@ -1,9 +1,9 @@
+import PQueue from 'p-queue';
 import type { Shell } from '../../host/session.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import type { Turn } from '../../model/handler-turns.ts';
 import type { Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
-import { Limiter } from '../../util/limiter.ts';
 import { failed } from './failures.ts';
 import { StepOrder } from './step-markers.ts';
 
@@ -22,8 +22,8 @@ export class Turns {
   readonly steps = new StepOrder();
   /** The source of each file that a task saves on the controller. */
   readonly downloads = new Map<string, string>();
-  readonly #queues = new Map<string, Limiter>();
-  readonly #delegates = new WeakMap<Shell, Limiter>();
+  readonly #queues = new Map<string, PQueue>();
+  readonly #delegates = new WeakMap<Shell, PQueue>();
   /** The handler that failed in a turn, by key. */
   readonly #failed = new Map<string, Turn>();
 
@@ -34,7 +34,7 @@ export class Turns {
   async take<T>(task: Task, step: TurnStep, work: () => Promise<T>): Promise<T> {
     const key = task.options.oneAtATime;
     if (key === undefined) return work();
-    const queue = getOrInsert(this.#queues, key, () => new Limiter(1));
+    const queue = getOrInsert(this.#queues, key, () => new PQueue({ concurrency: 1 }));
     const turn = isHandlerTask(task) && task.turnOn(step.host);
     if (!turn) return queue.add(work);
     const earlier = await step.earlierTurns?.wait(turn);
@@ -59,6 +59,6 @@ export class Turns {
 
   /** Queues the delegated tasks of one shell. Otherwise, each change would make all waiting tasks probe the host again. */
   onDelegate<T>(shell: Shell, work: () => Promise<T>): Promise<T> {
-    return getOrInsert(this.#delegates, shell, () => new Limiter(1)).add(work);
+    return getOrInsert(this.#delegates, shell, () => new PQueue({ concurrency: 1 })).add(work);
   }
 }

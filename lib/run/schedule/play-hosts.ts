@@ -1,8 +1,8 @@
 import { setImmediate as turn } from 'node:timers/promises';
+import PQueue from 'p-queue';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { allEnded } from '../../util/all-ended.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
-import { Limiter } from '../../util/limiter.ts';
 import { eventError } from '../emit.ts';
 import { connectingAhead } from './hosts/connect-ahead.ts';
 import type { AroundBatch, Running } from './running.ts';
@@ -21,7 +21,7 @@ export class PlayHosts {
   readonly #play: string;
   readonly #running: Running;
   readonly #left: Map<string, InventoryHost>;
-  readonly #queue: Limiter;
+  readonly #queue: PQueue;
   #phase = 0;
 
   /** @param forks the maximum number of the play's hosts in parallel */
@@ -29,7 +29,7 @@ export class PlayHosts {
     this.#play = play;
     this.#running = running;
     this.#left = new Map(hosts.map((host) => [host.name, host]));
-    this.#queue = new Limiter(forks);
+    this.#queue = new PQueue({ concurrency: forks });
   }
 
   /** The hosts that have not failed, in the play's order. */

@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { availableParallelism } from 'node:os';
+import PQueue from 'p-queue';
 import { filePlace, PlayError } from '../../../util/errors.ts';
 import { endingWithRun, runSignal } from '../../../util/interrupt.ts';
-import { Limiter } from '../../../util/limiter.ts';
 import type { Directive } from './config-file.ts';
 import { type Found, type SshOptions, setOption } from './options.ts';
 
@@ -26,7 +26,7 @@ const DEFAULTS =
 /** The key files that ssh prints if none is set. */
 const USUAL_KEYS = /^identityfile ~\/\.ssh\/id_\w+$/;
 
-const processes = new Limiter(availableParallelism());
+const processes = new PQueue({ concurrency: availableParallelism() });
 
 /**
  * Asks OpenSSH's client for the settings of a host: `ssh -G`. It contacts no host, but runs the commands of `Match exec`.

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import PQueue from 'p-queue';
 import type { Held } from '../../../host/commands.ts';
 import { holderIn, holdScript, RECORD_END } from '../../../host/lease/lock-script.ts';
 import type { HostSession } from '../../../host/session.ts';
@@ -7,7 +8,6 @@ import { isInProcessPlay } from '../../../model/in-process.ts';
 import { allEnded } from '../../../util/all-ended.ts';
 import { attempts } from '../../../util/attempts.ts';
 import { asPlayError, type PlayError } from '../../../util/errors.ts';
-import { Limiter } from '../../../util/limiter.ts';
 import { failed } from '../../converge/failures.ts';
 import { becomeUser } from '../../prepare/become.ts';
 import { taskCache } from '../../prepare/steps/task-cache.ts';
@@ -45,9 +45,9 @@ export async function withLock(run: Running, work: () => Promise<unknown>): Prom
       .flatMap(({ hosts, play }) => hosts.map((host) => ({ host, become: play.become })));
     const otherHosts = new Map(others.map((other) => [other.host.name, other]));
     for (const { name } of locked) otherHosts.delete(name);
-    const queue = new Limiter(forks);
+    const queue = new PQueue({ concurrency: forks });
     // Runs that wait take the hosts one by one, all in the same order. Otherwise each could hold one and wait for the other's.
-    const order = new Limiter(wait || follow ? 1 : forks);
+    const order = new PQueue({ concurrency: wait || follow ? 1 : forks });
     const sorted = locked.toSorted((a, b) => (a.name < b.name ? -1 : 1));
     const locking = Promise.allSettled([
       ...sorted.map((host) => queue.add(() => lockHost(host, order, running))),
@@ -85,7 +85,7 @@ function refuse(refused: readonly unknown[], { lockName: name, emit }: Locking):
 }
 
 /** Takes the lock on one host. @returns a function that releases it; undefined for an unreachable host */
-async function lockHost(host: InventoryHost, order: Limiter, running: Locking): Promise<Release | undefined> {
+async function lockHost(host: InventoryHost, order: PQueue, running: Locking): Promise<Release | undefined> {
   let first: Promise<Held> | undefined;
   const opening = sessionOn({ host, become: true }, running, (session) => {
     if (order.concurrency > 1) first = session.hold(holdScript(running.lockName, host.name, running.author));
