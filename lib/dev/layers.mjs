@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { parseSync } from 'oxc-parser';
 
 /**
- * What each folder of lib/ and lib/extras/ may import, besides `util`. `index` and `internal` are files in lib/.
+ * What each folder of lib/ and lib/extras/ may import, besides `util`. `index` is lib/index.ts.
  * @type {Readonly<Record<string, string>>}
  */
 const ALLOWED = {
@@ -27,7 +27,6 @@ const ALLOWED = {
   adhoc: 'facts inventory model host tasks run undo',
   job: 'vault inventory connection model host report journal run undo',
   index: 'job facts vault inventory connection model deprecated host tasks run lint adhoc',
-  internal: 'index',
   testing: 'job inventory connection model host tasks run index',
   load: 'vault inventory model tasks run ansible index',
   'saved-plan': 'model report journal run load',
@@ -66,8 +65,7 @@ const DOMAIN_ORDER = [
  * @param {string} target
  */
 function domainObjection(file, target) {
-  if (roleOf(target) !== 'domain')
-    return 'roles/domain imports only lib/index.ts, lib/internal.ts and itself';
+  if (roleOf(target) !== 'domain') return 'roles/domain imports only lib/index.ts and itself';
   const [from = '.', to = '.'] = [file, target].map((path) => dirname(path).split('/')[2]);
   const rankOf = (/** @type {string} */ name) =>
     DOMAIN_ORDER.findIndex((entry) => entry.split(' ').includes(name));
@@ -101,12 +99,11 @@ function objection(file, target) {
     return allowed.includes(layerOf(target) ?? target) ? undefined : 'not in the table of lib/dev/layers.mjs';
   }
   const role = roleOf(file);
-  const isIndex = target === 'lib/index.ts' || target === 'lib/internal.ts';
-  if (role === undefined || role === 'deprecated' || isIndex) return undefined;
+  if (role === undefined || role === 'deprecated' || target === 'lib/index.ts') return undefined;
   if (role === 'domain') return domainObjection(file, target);
   return [role, 'domain', 'deprecated', 'operations/support'].includes(roleOf(target) ?? '')
     ? undefined
-    : 'a role imports only lib/index.ts, lib/internal.ts and roles/domain';
+    : 'a role imports only lib/index.ts and roles/domain';
 }
 
 /** @param {string} file @returns {{ eager: string[], all: string[] }} `eager` lacks the targets of `import()` */

@@ -1,4 +1,4 @@
-import { formatSize } from '../../lib/internal.ts';
+import { formatSize } from '../../lib/index.ts';
 import type { Checklist } from '../domain/rabbitmq/facts/checklist.ts';
 import type { Health } from '../domain/rabbitmq/facts/health.ts';
 import { type Problem, withStep } from './causes.ts';

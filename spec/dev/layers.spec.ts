@@ -20,15 +20,10 @@ describe('the check of layers', () => {
     assert.equal(checked({ 'lib/run/a.ts': "import '../host/b.ts';" }), '0 ');
   });
 
-  it('lets a role import the private index', () => {
-    assert.equal(checked({ 'roles/one/a.ts': "import '../../lib/internal.ts';" }), '0 ');
-  });
-
   for (const [file, text] of Object.entries({
     'lib/util/a.ts': "import type { B } from '../testing/b.ts';",
     'lib/unlisted/a.ts': "export { b } from '../model/b.ts';",
     'lib/cli/a.ts': "await import('../../roles/index.ts');",
-    'lib/index.ts': "export * from './internal.ts';",
     'roles/one/a.ts': "import '../two/index.ts';",
     'roles/domain/a.ts': "import '../../lib/util/sh.ts';",
   }))

@@ -1,4 +1,4 @@
-import { formatSize } from '../../../../lib/internal.ts';
+import { formatSize } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
 import { blocker, difference, type Remark, since, type Target } from './model.ts';
 import { settingOf } from './settings.ts';

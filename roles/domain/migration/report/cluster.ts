@@ -1,4 +1,4 @@
-import { formatSize } from '../../../../lib/internal.ts';
+import { formatSize } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
 import { isRejected, rejectionOf, remedyOf } from '../../rabbitmq/rules/rejections.ts';
 import {

@@ -1,4 +1,4 @@
-import { formatSize, type Report, sh } from '../../../../lib/internal.ts';
+import { formatSize, type Report, sh } from '../../../../lib/index.ts';
 import type { Judgement, Pause, Target, Verdict } from './model.ts';
 import type { Survey } from './survey.ts';
 
