@@ -101,6 +101,14 @@ class PlainLines {
     return ['', this.#paint('bold', title), ...lines];
   }
 
+  #stop(gate: string, reasons: readonly string[]): string[] {
+    if (reasons.length === 0) return [];
+    return [
+      `${this.#paint('red', 'stop:')} gate "${oneLine(gate)}" does not hold`,
+      ...reasons.flatMap((why) => this.#reason(why)),
+    ];
+  }
+
   #linesOf(event: RunEvent, now: number): string[] {
     const paint = this.#paint;
     const { verbosity } = this.#options;
@@ -141,10 +149,7 @@ class PlainLines {
         const { gate, moment, reasons } = event;
         if (reasons.length === 0)
           return verbosity < 1 ? [] : [`${paint('green', 'holds:')} ${oneLine(gate)} (${moment})`];
-        return [
-          `${paint('red', 'stop:')} gate "${oneLine(gate)}" does not hold`,
-          ...reasons.flatMap((why) => this.#reason(why)),
-        ];
+        return this.#stop(gate, this.#tracker.newReasons(event));
       }
       case 'report':
         return ['', paint('bold', oneLine(event.title)), clean(event.text)];

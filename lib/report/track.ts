@@ -38,6 +38,14 @@ export class Tracker {
   /** The role whose report states its result. */
   #reportingRole: string | undefined;
 
+  /** Several plays can check the same gate in the preflight. Omits the reasons that another play has already given. */
+  newReasons({ play, gate, moment, reasons }: EventOf<'gate'>): readonly string[] {
+    const known = this.stops.flatMap((stop) =>
+      stop.gate === gate && stop.play !== play ? stop.reasons : [],
+    );
+    return reasons.filter((reason) => moment !== 'preflight' || !known.includes(reason));
+  }
+
   /** Processes an event that happens at `now` (milliseconds). Accepts events in any order. */
   take(event: RunEvent, now: number): void {
     switch (event.type) {
@@ -68,14 +76,16 @@ export class Tracker {
         this.reports.push(event);
         if (event.isOutcome) this.#reportingRole = event.role;
         return;
-      case 'gate':
-        if (event.reasons.length === 0) return;
-        this.stops.push(event);
+      case 'gate': {
+        const reasons = this.newReasons(event);
+        if (reasons.length === 0) return;
+        this.stops.push({ ...event, reasons });
         this.reports.push({
           title: `${stoppedAt(event.moment, event.play)}: gate "${event.gate}" does not hold`,
-          text: event.reasons.join('\n'),
+          text: reasons.join('\n'),
         });
         return;
+      }
       case 'role':
         this.connecting.delete(event.host);
         this.#planTasks(event, now);

@@ -59,11 +59,22 @@ export function causesOf(failures: readonly Failure[]): readonly Cause[] {
     exact.size <= MAX_CAUSES ? exact : grouped((why) => why.replaceAll(/\b[\da-f]*\d[\da-f]*\b|\d+/g, '0'));
   return [...groups.values()].flatMap((group) => {
     const text = (of: (failure: Failure) => string | undefined) => commonText(group, of);
+    // Unreachable hosts are grouped even if their reasons differ, for example in the fingerprint of a key.
+    const detail = (of: (failure: Failure) => string | undefined) => {
+      const [first] = group;
+      const variants = new Set(group.map((each) => withoutHost(of(each) ?? '', each.host)));
+      return first?.error.kind === 'unreachable' &&
+        of(first) &&
+        variants.size > 1 &&
+        group.some((each) => of(each) !== of(first))
+        ? `${of(first)}\n(this is for ${first.host}; other hosts differ)`
+        : text(of);
+    };
     const error = {
       what: text(({ error }) => error.what),
       where: text(({ error }) => error.where),
-      why: text(({ error }) => error.why),
-      next: text(({ error }) => error.next),
+      why: detail(({ error }) => error.why),
+      next: detail(({ error }) => error.next),
     };
     const hosts = [...new Set(group.map(({ host }) => host))];
     return group

@@ -48,6 +48,32 @@ describe('the errors of many hosts', () => {
     }
   });
 
+  it("do not present one host's key as the key of all hosts in the recap", async () => {
+    const recapOf = async (keyOf: (index: number) => string) => {
+      const events = runWith((host, index) => ({
+        type: 'unreachable',
+        host,
+        error: { kind: 'unreachable', what: 'unknown key', why: `10.0.0.${index} presents ${keyOf(index)}` },
+      }));
+      return (await draw('plain', events)).split('RECAP')[1] ?? '';
+    };
+    assert.match(await recapOf((index) => `key${index}`), /why: 10.0.0.0 presents key0\s+\(this is for h0;/);
+    assert.match(await recapOf(() => 'key'), /why: <address> presents key\s*$/);
+  });
+
+  it('are listed once in the log and once in the recap if several plays share a preflight gate', async () => {
+    const events = runWith((play, index) => ({
+      type: 'gate',
+      play,
+      gate: 'addresses',
+      moment: 'preflight',
+      reasons: index < 9 ? ['fault A'] : ['fault A', 'fault B'],
+      durationMs: 1,
+    }));
+    const once = ['does not hold', 'fault A', 'does not hold', 'fault B'];
+    assert.deepEqual((await draw('plain', events)).match(/does not hold|fault ./g), [...once, ...once]);
+  });
+
   it('are explained again if a script fails for another reason', async () => {
     const failed = runWith((host, index) => ({
       type: 'host-failed',
