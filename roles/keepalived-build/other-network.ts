@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import type { Step } from '../../lib/index.ts';
 import { addressesIn, hasClusterAddress } from '../domain/cluster-address/choose.ts';
-import { clusterAddresses, wholeCluster } from '../domain/cluster-address/resolve.ts';
+import { wholeCluster } from '../domain/cluster-address/resolve.ts';
 import { askResolved } from '../domain/firewall/facts.ts';
 import { subnetOf } from '../domain/keepalived/addresses.ts';
 import { addressFact } from '../domain/keepalived/vip.ts';
@@ -39,23 +39,9 @@ export const warnOfOtherNetwork: Step<KeepalivedVars> = async (context) => {
   return () => [];
 };
 
-/** Warns if the virtual IP follows a cluster address away from the interface that has its subnet. */
+/** Warns if the virtual IP follows a cluster address to an interface that lacks its subnet. */
 export const warnOfOtherInterface: Step<KeepalivedVars> = async (context) => {
   const hosts = context.hosts.filter((host) => !host.vars.keepalived_interface && hasClusterAddress(host));
-  if (hosts.length === 0) return () => [];
-  const [seen, addressed] = await Promise.all([
-    context.query(hosts, addressFact),
-    clusterAddresses(context, hosts, 'ssh'),
-  ]);
-  for (const host of hosts.map(addressed)) {
-    const [vip = ''] = host.vars.keepalived_vips;
-    const all = seen.get(host.name) ?? [];
-    const used = all.find(({ address }) => address === host.address)?.interface;
-    const fitting = addressesIn(vip, host, all).map((each) => each.interface);
-    if (used && fitting.length > 0 && !fitting.includes(used))
-      context.warn(
-        `${host.name} puts the virtual IP ${vip} on ${used}, which has its cluster address, but that subnet is on ${fitting[0]}: correct the cluster address, or set keepalived_interface`,
-      );
-  }
+  if (hosts.length > 0) await (await import('./misplaced-vip.ts')).warnOfMisplacedVip(context, hosts);
   return () => [];
 };

@@ -1,53 +1,15 @@
-import { defineFact, type Gate, type HostView, sh } from '../../../lib/index.ts';
-import type { Address } from '../keepalived/addresses.ts';
-import { virtualAddresses } from '../keepalived/instances.ts';
-import { addressFact } from '../keepalived/vip.ts';
-import { candidatesIn, givenAddress, hasClusterAddress, networkOf } from './choose.ts';
-import { findAddresses } from './resolve.ts';
+import type { Gate } from '../../../lib/index.ts';
+import { backendsOf } from '../settings/haproxy.ts';
+import { hasClusterAddress } from './choose.ts';
 
-const askDownInterfaces = defineFact<readonly string[]>({
-  name: 'interfaces that are down',
-  script: sh`ip -o link show`,
-  parse: ({ stdout }) => stdout.match(/(?<=^\d+: )[^:@]+(?=.* state \w*DOWN )/gm) ?? [],
-});
-
-/** Each host of the run has the cluster address that its variables describe. */
+/** Each host of the run has the cluster address that its variables describe, and no two hosts share one. */
 export const ownClusterAddress: Gate = {
   name: 'each host has its cluster address',
   at: ['preflight'],
   async check(context) {
-    const hosts = context.next.filter(hasClusterAddress);
-    // A task of the user may still set up the network.
-    if (hosts.length === 0 || context.followsOwnTasks?.()) return [];
-    const [seen, down, found] = await Promise.all([
-      context.query(hosts, addressFact),
-      context.query(hosts, askDownInterfaces),
-      findAddresses(context, hosts),
-    ]);
-    return hosts.flatMap((host) => {
-      const all = seen.get(host.name)?.filter((each) => each.interface !== 'lo');
-      const chosen = givenAddress(host) ?? found.get(host.name);
-      const device = all?.find(({ address }) => address === chosen)?.interface;
-      if (device && down.get(host.name)?.includes(device))
-        return `${host.name} has its cluster address ${chosen} on ${device}, which is down: bring the interface up, or exclude the host with --limit`;
-      return (all && problemOf(host, chosen, all)) ?? [];
-    });
+    const { next, playHosts, roles } = context;
+    const backends = roles.includes('haproxy-build') ? next.flatMap((host) => backendsOf(host, context)) : [];
+    if (next.length === 0 || ![...new Set([...playHosts, ...backends])].some(hasClusterAddress)) return [];
+    return (await import('./problems.ts')).addressProblems(context);
   },
 };
-
-function problemOf(host: HostView, chosen: string | undefined, all: readonly Address[]): string | undefined {
-  const vips = virtualAddresses([host]);
-  if (all.some(({ address }) => address === chosen && !vips.includes(address))) return undefined;
-  const actual = all
-    .map(
-      (each) =>
-        `${vips.includes(each.address) ? 'the virtual IP ' : ''}${each.address}/${each.prefix} on ${each.interface}`,
-    )
-    .join(', ');
-  const network = networkOf(host);
-  if (network === undefined)
-    return `${host.name} has ${actual}, so its rabbit_cluster_address cannot be ${chosen}: set it to a permanent address of this host`;
-  return candidatesIn(network, host, all).length > 1
-    ? `${host.name} has several addresses in the cluster network ${network} (it has ${actual}): choose one with rabbit_cluster_address for this host`
-    : `${host.name} has no address in the cluster network ${network} (it has ${actual}): connect it to that network, correct rabbit_cluster_network, or set rabbit_cluster_address for this host`;
-}

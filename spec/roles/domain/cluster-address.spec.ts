@@ -148,6 +148,56 @@ describe('the cluster address of a host', () => {
     assertMatches(warnings, /^b puts the virtual IP .* on eth0, .* is on eth1/);
   });
 
+  it('is rejected if another host has it, even if its host is down and outside --limit', async () => {
+    for (const [vars, facts, ofB] of [
+      [NETWORK, {}, { rabbit_cluster_address: '10.0.0.1' }],
+      [NETWORK, recorded('10.0.0.1'), {}],
+      [{}, {}, { rabbit_cluster_address: '192.0.2.11' }],
+    ] as [object, Facts, object][]) {
+      const { gate } = cluster(vars, null, facts, ofB);
+      const next = gate.playHosts.slice(0, 1);
+      for (const run of [
+        {},
+        { next },
+        { next, playHosts: next, roles: ['haproxy-build'] },
+        { followsOwnTasks: () => true },
+      ])
+        assertMatches(
+          await ownClusterAddress.check({ ...gate, ...run }),
+          /^a and b have the same cluster address/,
+        );
+    }
+  });
+
+  it('may be shared by two names of one machine, unless they are in the same play', async () => {
+    const { gate } = cluster(NETWORK, ['eth1 10.0.0.1/24']);
+    const both = gate.playHosts.map((host) => ({ ...host, address: '192.0.2.11' }));
+    const check = (next: typeof both) =>
+      ownClusterAddress.check({ ...gate, next, playHosts: next, group: () => both });
+    assertMatches(await check(both.slice(0, 1)));
+    assertMatches(await check(both), /the same cluster address/);
+  });
+
+  it('causes a warning if the virtual IP is outside its network, unless that is intended', async () => {
+    const warned = async (vip: string, vars = {}) => {
+      const { context, warnings } = cluster({ ...NETWORK, keepalived_vips: [vip], ...vars });
+      await warnOfOtherInterface(context);
+      return warnings;
+    };
+    for (const vip of ['10.9.0.200/24', '10.9.0.200'])
+      assertMatches(await warned(vip), /^a .* outside the cluster network 10.0.0.0\/24/, /^b /);
+    for (const vip of ['10.9.0.200/32', '10.0.0.200/28', '10.0.0.200']) assertMatches(await warned(vip));
+    assertMatches(await warned('10.9.0.200/24', { keepalived_interface: 'eth1' }));
+    // Each side of a blue-green pair may have its own part of the subnet.
+    assertMatches(await warned('10.0.0.200/24', { rabbit_cluster_network: '10.0.0.0/28' }));
+  });
+
+  it('is not called a host name if it belongs to another broker', () => {
+    const peer = { host: 'b', hostname: '10.0.0.1', ports: [] };
+    const view = { ...askPeers([peer]).parse(reply('name 10.0.0.1 10.0.0.1')), addresses: ['10.0.0.1'] };
+    assertMatches(peerFaults(new Map([['a', view]]), [peer]), /belongs to a; correct its cluster address$/);
+  });
+
   it('is named if a broker cannot connect to it', () => {
     const peer = { host: 'b', hostname: '10.0.0.2', ports: [4369] };
     const view = askPeers([peer]).parse(reply('name 10.0.0.2 10.0.0.2\nclosed 10.0.0.2 4369 no answer'));

@@ -88,7 +88,10 @@ function nameFault(
   const owners = addresses.map(owner);
   const [other] = owners;
   if (other === undefined || owners.some((each) => each === undefined || each === host)) return undefined;
-  return `can't find the broker on ${host}: its host name ${hostname} resolves to ${addresses.join(', ')}, which is ${other}; correct /etc/hosts or DNS`;
+  const cause = isIP(hostname)
+    ? `${hostname} belongs to ${other}; correct its cluster address`
+    : `its host name ${hostname} resolves to ${addresses.join(', ')}, which is ${other}; correct /etc/hosts or DNS`;
+  return `can't find the broker on ${host}: ${cause}`;
 }
 
 function portFault({ host, hostname }: Peer, { closed }: PeerView): string | undefined {
