@@ -17,8 +17,8 @@ interface Rule extends Warning {
   readonly reportedAs?: 'task';
 }
 
-/** Programs select warnings by their code, so a released code never changes. */
-export const WARNING_CODES = {
+/** The rules have their own table, because a run does not need the descriptions of the other warnings. */
+const RULES = {
   'incomplete-query': {
     level: 1,
     cause:
@@ -113,6 +113,11 @@ export const WARNING_CODES = {
     declaration:
       'wait until the queues are empty, or accept the loss with -e rabbit_allow_lost_dead_letters=true',
   },
+} satisfies Readonly<Record<string, Rule>>;
+
+/** Programs select warnings by their code, so a released code never changes. */
+export const WARNING_CODES = {
+  ...RULES,
   ansible: { cause: 'Ansible or one of its modules reports a warning.' },
   arguments: { cause: 'A task, role or play has an unknown key or a doubtful argument.' },
   'check-before-handler': { cause: 'A check has passed before a pending handler ran.' },
@@ -180,13 +185,11 @@ export const WARNING_CODES = {
 export type WarningCode = keyof typeof WARNING_CODES;
 
 /** The code of a warning that stops a run from some level of the option `strict`. */
-export type StrictCode = {
-  [Code in WarningCode]: (typeof WARNING_CODES)[Code] extends Rule ? Code : never;
-}[WarningCode];
+export type StrictCode = keyof typeof RULES;
 
 /** Whether a warning with this code stops a run at some level. */
 export function isStrictCode(code: unknown): code is StrictCode {
-  return typeof code === 'string' && 'level' in Object(Reflect.get(WARNING_CODES, code));
+  return typeof code === 'string' && Object.hasOwn(RULES, code);
 }
 
 /** Whether a rule stops a run with this setting. @param owner the role or gate that causes the warning */
@@ -195,16 +198,16 @@ export function isFatal(
   strict: Strictness | undefined,
   owner?: { readonly allow?: readonly StrictCode[] | undefined },
 ): boolean {
-  return Number(strict ?? false) >= WARNING_CODES[code].level && !owner?.allow?.includes(code);
+  return Number(strict ?? false) >= RULES[code].level && !owner?.allow?.includes(code);
 }
 
 /** The code that the event of a rule's warning has. */
 export function reportedCode(code: StrictCode): WarningCode {
-  const rule: Rule = WARNING_CODES[code];
+  const rule: Rule = RULES[code];
   return rule.reportedAs ?? code;
 }
 
 /** The text of a warning, followed by the declaration that removes it. */
 export function withDeclaration(text: string, code: WarningCode): string {
-  return isStrictCode(code) ? `${text}; ${WARNING_CODES[code].declaration}` : text;
+  return isStrictCode(code) ? `${text}; ${RULES[code].declaration}` : text;
 }

@@ -48,597 +48,683 @@ type Name =
   | 'Confirmed';
 
 export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
-  AuthorizedKeyWant: {
-    fields: {
-      user: ['string'],
-      key: ['string', 'Secret', { items: ['string', 'Secret'] }],
-      options: ['string', { literal: false }],
-      comment: ['string', { literal: false }],
-      exclusive: ['boolean'],
-      state: [{ literal: 'present' }, { literal: 'absent' }],
-      path: ['string'],
-    },
-    required: ['user', 'key'],
+  get AuthorizedKeyWant(): ObjectShape {
+    return {
+      fields: {
+        user: ['string'],
+        key: ['string', 'Secret', { items: ['string', 'Secret'] }],
+        options: ['string', { literal: false }],
+        comment: ['string', { literal: false }],
+        exclusive: ['boolean'],
+        state: [{ literal: 'present' }, { literal: 'absent' }],
+        path: ['string'],
+      },
+      required: ['user', 'key'],
+    };
   },
-  GroupWant: {
-    fields: {
-      name: ['string'],
-      gid: ['NonNegativeInteger'],
-      system: ['boolean'],
-      state: [{ literal: 'present' }, { literal: 'absent' }],
-    },
-    required: ['name'],
+  get GroupWant(): ObjectShape {
+    return {
+      fields: {
+        name: ['string'],
+        gid: ['NonNegativeInteger'],
+        system: ['boolean'],
+        state: [{ literal: 'present' }, { literal: 'absent' }],
+      },
+      required: ['name'],
+    };
   },
-  UserWant: {
-    fields: {
-      name: ['string'],
-      uid: ['NonNegativeInteger'],
-      group: ['string'],
-      groups: [{ items: ['string'] }],
-      onlyGroups: ['boolean'],
-      home: ['string'],
-      createHome: ['boolean'],
-      shell: ['string'],
-      comment: ['string'],
-      passwordHash: ['string', 'Secret'],
-      expires: ['string', 'number'],
-      system: ['boolean'],
-      state: [{ literal: 'present' }, { literal: 'absent' }],
-      removeHome: ['boolean'],
-      force: ['boolean'],
-    },
-    required: ['name'],
+  get UserWant(): ObjectShape {
+    return {
+      fields: {
+        name: ['string'],
+        uid: ['NonNegativeInteger'],
+        group: ['string'],
+        groups: [{ items: ['string'] }],
+        onlyGroups: ['boolean'],
+        home: ['string'],
+        createHome: ['boolean'],
+        shell: ['string'],
+        comment: ['string'],
+        passwordHash: ['string', 'Secret'],
+        expires: ['string', 'number'],
+        system: ['boolean'],
+        state: [{ literal: 'present' }, { literal: 'absent' }],
+        removeHome: ['boolean'],
+        force: ['boolean'],
+      },
+      required: ['name'],
+    };
   },
-  ActionWant: {
-    fields: {
-      title: ['string'],
-      run: ['Script'],
-      cwd: ['string'],
-      env: [{ fields: {}, rest: ['string', 'number', 'Secret'] }],
-      stdin: ['string', 'Secret'],
-      changedWhen: ['boolean', 'function'],
-      failedWhen: [{ literal: false }, 'function'],
-      secret: ['boolean'],
-    },
-    required: ['title', 'run'],
+  get ActionWant(): ObjectShape {
+    return {
+      fields: {
+        title: ['string'],
+        run: ['Script'],
+        cwd: ['string'],
+        env: [{ fields: {}, rest: ['string', 'number', 'Secret'] }],
+        stdin: ['string', 'Secret'],
+        changedWhen: ['boolean', 'function'],
+        failedWhen: [{ literal: false }, 'function'],
+        secret: ['boolean'],
+      },
+      required: ['title', 'run'],
+    };
   },
-  CheckWant: {
-    fields: { that: ['string'], probe: ['Script'], holds: ['function'], next: ['string'] },
-    required: ['that', 'probe', 'holds'],
+  get CheckWant(): ObjectShape {
+    return {
+      fields: { that: ['string'], probe: ['Script'], holds: ['function'], next: ['string'] },
+      required: ['that', 'probe', 'holds'],
+    };
   },
-  CommandWant: {
-    fields: {
-      run: ['Script'],
-      cwd: ['string'],
-      env: [{ fields: {}, rest: ['string', 'number', 'Secret'] }],
-      stdin: ['string', 'Secret'],
-      changedWhen: ['boolean', 'function'],
-      failedWhen: [{ literal: false }, 'function'],
-      secret: ['boolean'],
-      unless: ['Script'],
-      creates: ['string'],
-      removes: ['string'],
-    },
-    required: ['run'],
+  get CommandWant(): ObjectShape {
+    return {
+      fields: {
+        run: ['Script'],
+        cwd: ['string'],
+        env: [{ fields: {}, rest: ['string', 'number', 'Secret'] }],
+        stdin: ['string', 'Secret'],
+        changedWhen: ['boolean', 'function'],
+        failedWhen: [{ literal: false }, 'function'],
+        secret: ['boolean'],
+        unless: ['Script'],
+        creates: ['string'],
+        removes: ['string'],
+      },
+      required: ['run'],
+    };
   },
-  UntilWant: {
-    fields: {
-      that: ['string'],
-      probe: ['Script'],
-      holds: ['function'],
-      within: ['PositiveNumber'],
-      every: ['PositiveNumber'],
-      next: ['string'],
-    },
-    required: ['that', 'probe', 'holds', 'within'],
+  get UntilWant(): ObjectShape {
+    return {
+      fields: {
+        that: ['string'],
+        probe: ['Script'],
+        holds: ['function'],
+        within: ['PositiveNumber'],
+        every: ['PositiveNumber'],
+        next: ['string'],
+      },
+      required: ['that', 'probe', 'holds', 'within'],
+    };
   },
-  ComposeWant: {
-    fields: {
-      path: ['string'],
-      state: [{ literal: 'present' }, { literal: 'absent' }],
-      project: ['string'],
-      files: [{ items: ['string'] }],
-      envFiles: [{ items: ['string'] }],
-      profiles: [{ items: ['string'] }],
-      jobs: [{ items: ['string'] }],
-      pull: [{ literal: 'missing' }, { literal: 'always' }],
-      build: [{ literal: 'missing' }, { literal: 'always' }],
-      logins: [
-        {
-          items: [
-            {
-              fields: { registry: ['string'], user: ['string'], password: ['string', 'Secret'] },
-              required: ['registry', 'user', 'password'],
-            },
-          ],
-        },
-      ],
-      staleMounts: [{ literal: 'warn' }, { literal: 'recreate' }],
-      within: ['PositiveInteger'],
-      removeVolumes: ['boolean'],
-    },
-    required: ['path'],
-  },
-  CronWant: {
-    fields: {
-      name: ['string'],
-      user: ['string'],
-      file: ['string'],
-      disabled: ['boolean'],
-      state: [{ literal: 'present' }, { literal: 'absent' }],
-      schedule: ['string'],
-      run: ['string', 'Script', 'Secret'],
-      value: ['string', 'Secret'],
-    },
-    required: ['name'],
-  },
-  IniSettingWant: {
-    fields: {
-      section: ['string'],
-      key: ['string'],
-      value: [
-        'string',
-        'boolean',
-        'number',
-        'Secret',
-        'null',
-        { items: ['string', 'boolean', 'number', 'Secret'] },
-      ],
-      exclusive: ['boolean'],
-      separator: [{ literal: ' = ' }, { literal: '=' }],
-      state: [{ literal: 'present' }, { literal: 'absent' }],
-      create: ['boolean'],
-      path: ['string'],
-      secret: ['boolean'],
-      validate: ['function'],
-      backup: ['boolean'],
-      owner: ['string'],
-      group: ['string'],
-      mode: ['Mode'],
-      backupDirectory: ['string'],
-    },
-    required: ['path'],
-  },
-  LineWant: {
-    fields: {
-      line: ['string', 'Secret'],
-      match: ['string', 'RegExp'],
-      backrefs: ['boolean'],
-      state: [{ literal: 'present' }, { literal: 'absent' }],
-      insertAfter: ['string', 'RegExp'],
-      insertBefore: ['string', 'RegExp'],
-      firstMatch: ['boolean'],
-      create: ['boolean'],
-      path: ['string'],
-      secret: ['boolean'],
-      validate: ['function'],
-      backup: ['boolean'],
-      owner: ['string'],
-      group: ['string'],
-      mode: ['Mode'],
-      backupDirectory: ['string'],
-    },
-    required: ['path'],
-  },
-  ReplaceWant: {
-    fields: {
-      match: ['string', 'RegExp'],
-      with: ['string', 'Secret'],
-      after: ['string', { literal: false }, 'RegExp'],
-      before: ['string', { literal: false }, 'RegExp'],
-      path: ['string'],
-      secret: ['boolean'],
-      validate: ['function'],
-      backup: ['boolean'],
-      owner: ['string'],
-      group: ['string'],
-      mode: ['Mode'],
-      backupDirectory: ['string'],
-    },
-    required: ['match', 'with', 'path'],
-  },
-  TextBlockWant: {
-    fields: {
-      content: ['string', 'Secret'],
-      marker: ['string'],
-      state: [{ literal: 'present' }, { literal: 'absent' }],
-      insertAfter: ['string', 'RegExp'],
-      insertBefore: ['string', 'RegExp'],
-      firstMatch: ['boolean'],
-      create: ['boolean'],
-      path: ['string'],
-      secret: ['boolean'],
-      validate: ['function'],
-      backup: ['boolean'],
-      owner: ['string'],
-      group: ['string'],
-      mode: ['Mode'],
-      backupDirectory: ['string'],
-    },
-    required: ['path'],
-  },
-  DirectoryWant: {
-    fields: {
-      path: ['string'],
-      state: [{ literal: 'present', synonyms: ['directory'] }, { literal: 'absent' }],
-      recurse: ['boolean'],
-      owner: ['string'],
-      group: ['string'],
-      mode: ['Mode'],
-    },
-    required: ['path'],
-  },
-  FileWant: {
-    fields: {
-      path: ['string'],
-      follow: ['boolean'],
-      update: ['boolean'],
-      secret: ['boolean'],
-      shown: ['function'],
-      validate: ['function'],
-      backup: ['boolean', { literal: 'foreign' }],
-      owner: ['string'],
-      group: ['string'],
-      mode: ['Mode'],
-      backupDirectory: ['string'],
-      content: ['string', 'Secret'],
-      state: [{ literal: 'present', synonyms: ['file'] }, { literal: 'absent' }],
-      source: ['string'],
-      decrypt: ['boolean'],
-    },
-    required: ['path'],
-  },
-  LinkWant: { fields: { path: ['string'], to: ['string'], force: ['boolean'] }, required: ['path', 'to'] },
-  PermissionsWant: {
-    fields: { path: ['string'], owner: ['string'], group: ['string'], mode: ['Mode'] },
-    required: ['path'],
-  },
-  TemplateWant: {
-    fields: {
-      source: ['string'],
-      vars: ['object'],
-      state: [{ literal: 'present', synonyms: ['file'] }, { literal: 'absent' }],
-      trimBlocks: ['boolean'],
-      lstripBlocks: ['boolean'],
-      path: ['string'],
-      follow: ['boolean'],
-      update: ['boolean'],
-      secret: ['boolean'],
-      shown: ['function'],
-      validate: ['function'],
-      backup: ['boolean', { literal: 'foreign' }],
-      owner: ['string'],
-      group: ['string'],
-      mode: ['Mode'],
-      backupDirectory: ['string'],
-    },
-    required: ['source', 'path'],
-  },
-  TouchWant: {
-    fields: {
-      path: ['string'],
-      updateTimes: ['boolean'],
-      owner: ['string'],
-      group: ['string'],
-      mode: ['Mode'],
-    },
-    required: ['path'],
-  },
-  GitWant: {
-    fields: {
-      force: ['boolean'],
-      depth: ['PositiveInteger'],
-      submodules: ['boolean'],
-      verify: ['boolean', { items: ['string'] }],
-      repo: ['string'],
-      path: ['string'],
-      ref: ['string'],
-      update: ['boolean'],
-      keyFile: ['string'],
-      acceptHostKey: ['boolean'],
-      user: ['string'],
-      password: ['string', 'Secret'],
-    },
-    required: ['repo', 'path'],
-  },
-  MountWant: {
-    fields: {
-      path: ['string'],
-      source: ['string'],
-      type: ['string'],
-      options: ['string', { items: ['string'] }],
-      dump: ['NonNegativeInteger'],
-      pass: ['NonNegativeInteger'],
-      state: [
-        { literal: 'mounted' },
-        { literal: 'present' },
-        { literal: 'unmounted' },
-        { literal: 'absent' },
-      ],
-      fstab: ['string'],
-    },
-    required: ['path'],
-  },
-  HttpWant: {
-    fields: {
-      status: ['number', { items: ['number'] }],
-      contains: ['string', 'RegExp'],
-      holds: ['function'],
-      within: ['PositiveNumber'],
-      every: ['PositiveNumber'],
-      changedWhen: ['boolean', 'function'],
-      url: ['string', 'Secret'],
-      method: ['string'],
-      headers: [{ fields: {}, rest: ['string', 'boolean', 'Secret'] }],
-      body: ['string', 'Secret'],
-      json: ['unknown'],
-      form: [{ fields: {}, rest: ['string', 'boolean', 'number', 'Secret'] }],
-      user: ['string'],
-      password: ['string', 'Secret'],
-      ca: ['string'],
-      clientCert: ['string'],
-      clientKey: ['string'],
-      insecure: ['boolean'],
-      followRedirects: ['boolean'],
-      decompress: ['boolean'],
-      proxy: ['string', 'Secret', { literal: false }],
-      timeout: ['PositiveNumber'],
-    },
-    required: ['url'],
-  },
-  WaitForPortWant: {
-    fields: {
-      port: ['Port'],
-      host: ['string'],
-      state: [{ literal: 'open' }, { literal: 'closed' }],
-      within: ['PositiveNumber'],
-      every: ['PositiveNumber'],
-      timeout: ['PositiveNumber'],
-    },
-    required: ['port'],
-  },
-  PackageWant: {
-    fields: {
-      names: ['string', { items: ['string'] }],
-      state: [{ literal: 'present', synonyms: ['installed'] }, { literal: 'absent' }, { literal: 'latest' }],
-      version: ['string'],
-      hold: ['boolean'],
-      purge: ['boolean'],
-      targetRelease: ['string'],
-      manager: [{ literal: 'apt' }, { literal: 'dnf' }, { literal: 'yum' }],
-      updateCache: ['boolean'],
-      recommends: ['boolean'],
-      markManual: ['boolean'],
-      enableRepositories: [{ items: ['string'] }],
-      disableRepositories: [{ items: ['string'] }],
-      removeConflicts: ['boolean'],
-      insecure: ['boolean'],
-    },
-    required: ['names'],
-  },
-  PackageAutoremoveWant: { fields: { purge: ['boolean'] } },
-  PackageFilesWant: {
-    fields: {
-      files: [
-        {
-          items: [
-            { fields: { path: ['string'], url: ['string'], sha256: ['string'] }, required: ['sha256'] },
-          ],
-        },
-      ],
-    },
-    required: ['files'],
-  },
-  PackageFileWant: {
-    fields: { path: ['string'], url: ['string'], sha256: ['string'] },
-    required: ['sha256'],
-  },
-  PackageListsWant: { fields: { maxAge: ['number'] } },
-  PackageRepositoryWant: {
-    fields: {
-      name: ['string'],
-      url: ['string'],
-      key: ['string'],
-      keySha256: ['string'],
-      suite: ['string'],
-      components: [{ items: ['string'] }],
-      architectures: [{ items: ['string'] }],
-      packages: [{ items: ['string'] }],
-      series: ['string'],
-      state: [{ literal: 'present' }, { literal: 'absent' }],
-    },
-    required: ['name', 'url', 'key'],
-  },
-  PackageUpgradeWant: { fields: { full: ['boolean'], except: [{ items: ['string'] }] } },
-  PipWant: {
-    fields: {
-      names: [{ items: ['string'] }],
-      requirements: ['string'],
-      state: [{ literal: 'present' }, { literal: 'latest' }, { literal: 'absent' }],
-      virtualenv: ['string'],
-      systemPackages: ['boolean'],
-      creator: [{ literal: 'venv' }, { literal: 'virtualenv' }],
-      python: ['string'],
-      args: [{ items: ['string'] }],
-      umask: ['string'],
-      cwd: ['string'],
-      env: [{ fields: {}, rest: ['string', 'number', 'Secret'] }],
-    },
-  },
-  ServiceWant: {
-    fields: {
-      state: [
-        { literal: 'started' },
-        { literal: 'stopped' },
-        { literal: 'restarted' },
-        { literal: 'reloaded' },
-      ],
-      enabled: ['boolean'],
-      masked: ['boolean'],
-      name: ['string'],
-      scope: [{ literal: 'system' }, { literal: 'user' }],
-      user: ['string'],
-    },
-    required: ['name'],
-  },
-  AlternativeWant: {
-    fields: {
-      name: ['string'],
-      path: ['string'],
-      link: ['string'],
-      priority: ['Integer'],
-      state: [{ literal: 'selected' }, { literal: 'present' }, { literal: 'absent' }],
-    },
-    required: ['name', 'path'],
-  },
-  FirewallWant: {
-    fields: {
-      port: ['number', 'string', { items: ['number', 'string'] }],
-      service: ['string', { items: ['string'] }],
-      protocol: [{ literal: 'tcp' }, { literal: 'udp' }, { literal: 'vrrp' }, { literal: 'all' }],
-      from: ['string', { items: ['string'] }],
-      direction: [{ literal: 'in' }, { literal: 'out' }],
-      to: ['string', { items: ['string'] }],
-      state: [{ literal: 'open' }, { literal: 'closed' }, { literal: 'present' }, { literal: 'absent' }],
-      exclusive: ['boolean'],
-      comment: ['string'],
-      policy: [{ literal: 'open' }, { literal: 'closed' }],
-      enabled: ['boolean'],
-      zone: ['string'],
-      sources: ['string', { items: ['string'] }],
-      richRule: ['string'],
-      backend: [{ literal: 'firewalld' }, { literal: 'ufw' }],
-    },
-  },
-  HostnameWant: { fields: { name: ['string'] }, required: ['name'] },
-  RebootWant: {
-    fields: {
-      when: [{ literal: 'needed' }, { literal: 'always' }],
-      within: ['PositiveNumber'],
-      run: ['Script'],
-    },
-  },
-  SysctlWant: {
-    fields: {
-      name: ['string'],
-      value: ['string', 'number'],
-      persist: ['boolean'],
-      file: ['string'],
-      optional: ['boolean'],
-    },
-    required: ['name', 'value'],
-  },
-  TimezoneWant: { fields: { name: ['string'] }, required: ['name'] },
-  ArchiveWant: {
-    fields: {
-      to: ['string'],
-      merge: ['boolean'],
-      series: ['string', { literal: false }],
-      restore: ['boolean'],
-      owner: ['string'],
-      group: ['string'],
-      mode: ['Mode'],
-      force: ['boolean'],
-      source: [
-        { fields: { path: ['string'] }, required: ['path'] },
-        { fields: { url: ['string'] }, required: ['url'] },
-        { fields: { onHost: ['string'] }, required: ['onHost'] },
-      ],
-      sha256: ['string'],
-      decrypt: ['boolean'],
-      ca: ['string'],
-      insecure: ['boolean'],
-      timeout: ['PositiveInteger'],
-      headers: [{ fields: {}, rest: ['string', 'boolean', 'Secret'] }],
-      user: ['string'],
-      password: ['string', 'Secret'],
-      strip: ['NonNegativeInteger'],
-      exclude: ['string', { items: ['string'] }],
-      args: [{ items: ['string'] }],
-    },
-    required: ['to', 'source'],
-  },
-  DownloadWant: {
-    fields: {
-      to: ['string'],
-      update: ['boolean'],
-      source: [
-        { fields: { path: ['string'] }, required: ['path'] },
-        { fields: { url: ['string'] }, required: ['url'] },
-        { fields: { onHost: ['string'] }, required: ['onHost'] },
-      ],
-      sha256: ['string'],
-      decrypt: ['boolean'],
-      ca: ['string'],
-      insecure: ['boolean'],
-      timeout: ['PositiveInteger'],
-      headers: [{ fields: {}, rest: ['string', 'boolean', 'Secret'] }],
-      user: ['string'],
-      password: ['string', 'Secret'],
-      owner: ['string'],
-      group: ['string'],
-      mode: ['Mode'],
-    },
-    required: ['to', 'source'],
-  },
-  FetchFileWant: {
-    fields: { path: ['string'], to: ['string'], optional: ['boolean'] },
-    required: ['path', 'to'],
-  },
-  TreeWant: {
-    fields: {
-      source: ['string'],
-      decrypt: ['boolean'],
-      path: ['string'],
-      delete: ['boolean'],
-      exclude: ['string', { items: ['string'] }],
-      follow: ['boolean'],
-      owner: ['string'],
-      group: ['string'],
-      mode: ['Mode', { literal: 'preserve' }],
-      directoryMode: ['Mode'],
-      backup: ['boolean'],
-      backupDirectory: ['string'],
-    },
-    required: ['source', 'path'],
-  },
-  HttpRequest: {
-    fields: {
-      url: ['string', 'Secret'],
-      method: ['string'],
-      headers: [{ fields: {}, rest: ['string', 'boolean', 'Secret'] }],
-      body: ['string', 'Secret'],
-      json: ['unknown'],
-      form: [{ fields: {}, rest: ['string', 'boolean', 'number', 'Secret'] }],
-      user: ['string'],
-      password: ['string', 'Secret'],
-      ca: ['string'],
-      clientCert: ['string'],
-      clientKey: ['string'],
-      insecure: ['boolean'],
-      followRedirects: ['boolean'],
-      decompress: ['boolean'],
-      proxy: ['string', 'Secret', { literal: false }],
-      timeout: ['PositiveNumber'],
-    },
-    required: ['url'],
-  },
-  Confirmed: {
-    fields: {
-      tasks: ['unknown'],
-      within: ['number'],
-      login: [
-        {
-          fields: {
-            user: ['string'],
-            address: ['string'],
-            port: ['number'],
-            privateKeyFile: ['string'],
-            password: ['Secret'],
-            becomePassword: ['Secret'],
+  get ComposeWant(): ObjectShape {
+    return {
+      fields: {
+        path: ['string'],
+        state: [{ literal: 'present' }, { literal: 'absent' }],
+        project: ['string'],
+        files: [{ items: ['string'] }],
+        envFiles: [{ items: ['string'] }],
+        profiles: [{ items: ['string'] }],
+        jobs: [{ items: ['string'] }],
+        pull: [{ literal: 'missing' }, { literal: 'always' }],
+        build: [{ literal: 'missing' }, { literal: 'always' }],
+        logins: [
+          {
+            items: [
+              {
+                fields: { registry: ['string'], user: ['string'], password: ['string', 'Secret'] },
+                required: ['registry', 'user', 'password'],
+              },
+            ],
           },
-        },
-      ],
-    },
+        ],
+        staleMounts: [{ literal: 'warn' }, { literal: 'recreate' }],
+        within: ['PositiveInteger'],
+        removeVolumes: ['boolean'],
+      },
+      required: ['path'],
+    };
+  },
+  get CronWant(): ObjectShape {
+    return {
+      fields: {
+        name: ['string'],
+        user: ['string'],
+        file: ['string'],
+        disabled: ['boolean'],
+        state: [{ literal: 'present' }, { literal: 'absent' }],
+        schedule: ['string'],
+        run: ['string', 'Script', 'Secret'],
+        value: ['string', 'Secret'],
+      },
+      required: ['name'],
+    };
+  },
+  get IniSettingWant(): ObjectShape {
+    return {
+      fields: {
+        section: ['string'],
+        key: ['string'],
+        value: [
+          'string',
+          'boolean',
+          'number',
+          'Secret',
+          'null',
+          { items: ['string', 'boolean', 'number', 'Secret'] },
+        ],
+        exclusive: ['boolean'],
+        separator: [{ literal: ' = ' }, { literal: '=' }],
+        state: [{ literal: 'present' }, { literal: 'absent' }],
+        create: ['boolean'],
+        path: ['string'],
+        secret: ['boolean'],
+        validate: ['function'],
+        backup: ['boolean'],
+        owner: ['string'],
+        group: ['string'],
+        mode: ['Mode'],
+        backupDirectory: ['string'],
+      },
+      required: ['path'],
+    };
+  },
+  get LineWant(): ObjectShape {
+    return {
+      fields: {
+        line: ['string', 'Secret'],
+        match: ['string', 'RegExp'],
+        backrefs: ['boolean'],
+        state: [{ literal: 'present' }, { literal: 'absent' }],
+        insertAfter: ['string', 'RegExp'],
+        insertBefore: ['string', 'RegExp'],
+        firstMatch: ['boolean'],
+        create: ['boolean'],
+        path: ['string'],
+        secret: ['boolean'],
+        validate: ['function'],
+        backup: ['boolean'],
+        owner: ['string'],
+        group: ['string'],
+        mode: ['Mode'],
+        backupDirectory: ['string'],
+      },
+      required: ['path'],
+    };
+  },
+  get ReplaceWant(): ObjectShape {
+    return {
+      fields: {
+        match: ['string', 'RegExp'],
+        with: ['string', 'Secret'],
+        after: ['string', { literal: false }, 'RegExp'],
+        before: ['string', { literal: false }, 'RegExp'],
+        path: ['string'],
+        secret: ['boolean'],
+        validate: ['function'],
+        backup: ['boolean'],
+        owner: ['string'],
+        group: ['string'],
+        mode: ['Mode'],
+        backupDirectory: ['string'],
+      },
+      required: ['match', 'with', 'path'],
+    };
+  },
+  get TextBlockWant(): ObjectShape {
+    return {
+      fields: {
+        content: ['string', 'Secret'],
+        marker: ['string'],
+        state: [{ literal: 'present' }, { literal: 'absent' }],
+        insertAfter: ['string', 'RegExp'],
+        insertBefore: ['string', 'RegExp'],
+        firstMatch: ['boolean'],
+        create: ['boolean'],
+        path: ['string'],
+        secret: ['boolean'],
+        validate: ['function'],
+        backup: ['boolean'],
+        owner: ['string'],
+        group: ['string'],
+        mode: ['Mode'],
+        backupDirectory: ['string'],
+      },
+      required: ['path'],
+    };
+  },
+  get DirectoryWant(): ObjectShape {
+    return {
+      fields: {
+        path: ['string'],
+        state: [{ literal: 'present', synonyms: ['directory'] }, { literal: 'absent' }],
+        recurse: ['boolean'],
+        owner: ['string'],
+        group: ['string'],
+        mode: ['Mode'],
+      },
+      required: ['path'],
+    };
+  },
+  get FileWant(): ObjectShape {
+    return {
+      fields: {
+        path: ['string'],
+        follow: ['boolean'],
+        update: ['boolean'],
+        secret: ['boolean'],
+        shown: ['function'],
+        validate: ['function'],
+        backup: ['boolean', { literal: 'foreign' }],
+        owner: ['string'],
+        group: ['string'],
+        mode: ['Mode'],
+        backupDirectory: ['string'],
+        content: ['string', 'Secret'],
+        state: [{ literal: 'present', synonyms: ['file'] }, { literal: 'absent' }],
+        source: ['string'],
+        decrypt: ['boolean'],
+      },
+      required: ['path'],
+    };
+  },
+  get LinkWant(): ObjectShape {
+    return { fields: { path: ['string'], to: ['string'], force: ['boolean'] }, required: ['path', 'to'] };
+  },
+  get PermissionsWant(): ObjectShape {
+    return {
+      fields: { path: ['string'], owner: ['string'], group: ['string'], mode: ['Mode'] },
+      required: ['path'],
+    };
+  },
+  get TemplateWant(): ObjectShape {
+    return {
+      fields: {
+        source: ['string'],
+        vars: ['object'],
+        state: [{ literal: 'present', synonyms: ['file'] }, { literal: 'absent' }],
+        trimBlocks: ['boolean'],
+        lstripBlocks: ['boolean'],
+        path: ['string'],
+        follow: ['boolean'],
+        update: ['boolean'],
+        secret: ['boolean'],
+        shown: ['function'],
+        validate: ['function'],
+        backup: ['boolean', { literal: 'foreign' }],
+        owner: ['string'],
+        group: ['string'],
+        mode: ['Mode'],
+        backupDirectory: ['string'],
+      },
+      required: ['source', 'path'],
+    };
+  },
+  get TouchWant(): ObjectShape {
+    return {
+      fields: {
+        path: ['string'],
+        updateTimes: ['boolean'],
+        owner: ['string'],
+        group: ['string'],
+        mode: ['Mode'],
+      },
+      required: ['path'],
+    };
+  },
+  get GitWant(): ObjectShape {
+    return {
+      fields: {
+        force: ['boolean'],
+        depth: ['PositiveInteger'],
+        submodules: ['boolean'],
+        verify: ['boolean', { items: ['string'] }],
+        repo: ['string'],
+        path: ['string'],
+        ref: ['string'],
+        update: ['boolean'],
+        keyFile: ['string'],
+        acceptHostKey: ['boolean'],
+        user: ['string'],
+        password: ['string', 'Secret'],
+      },
+      required: ['repo', 'path'],
+    };
+  },
+  get MountWant(): ObjectShape {
+    return {
+      fields: {
+        path: ['string'],
+        source: ['string'],
+        type: ['string'],
+        options: ['string', { items: ['string'] }],
+        dump: ['NonNegativeInteger'],
+        pass: ['NonNegativeInteger'],
+        state: [
+          { literal: 'mounted' },
+          { literal: 'present' },
+          { literal: 'unmounted' },
+          { literal: 'absent' },
+        ],
+        fstab: ['string'],
+      },
+      required: ['path'],
+    };
+  },
+  get HttpWant(): ObjectShape {
+    return {
+      fields: {
+        status: ['number', { items: ['number'] }],
+        contains: ['string', 'RegExp'],
+        holds: ['function'],
+        within: ['PositiveNumber'],
+        every: ['PositiveNumber'],
+        changedWhen: ['boolean', 'function'],
+        url: ['string', 'Secret'],
+        method: ['string'],
+        headers: [{ fields: {}, rest: ['string', 'boolean', 'Secret'] }],
+        body: ['string', 'Secret'],
+        json: ['unknown'],
+        form: [{ fields: {}, rest: ['string', 'boolean', 'number', 'Secret'] }],
+        user: ['string'],
+        password: ['string', 'Secret'],
+        ca: ['string'],
+        clientCert: ['string'],
+        clientKey: ['string'],
+        insecure: ['boolean'],
+        followRedirects: ['boolean'],
+        decompress: ['boolean'],
+        proxy: ['string', 'Secret', { literal: false }],
+        timeout: ['PositiveNumber'],
+      },
+      required: ['url'],
+    };
+  },
+  get WaitForPortWant(): ObjectShape {
+    return {
+      fields: {
+        port: ['Port'],
+        host: ['string'],
+        state: [{ literal: 'open' }, { literal: 'closed' }],
+        within: ['PositiveNumber'],
+        every: ['PositiveNumber'],
+        timeout: ['PositiveNumber'],
+      },
+      required: ['port'],
+    };
+  },
+  get PackageWant(): ObjectShape {
+    return {
+      fields: {
+        names: ['string', { items: ['string'] }],
+        state: [
+          { literal: 'present', synonyms: ['installed'] },
+          { literal: 'absent' },
+          { literal: 'latest' },
+        ],
+        version: ['string'],
+        hold: ['boolean'],
+        purge: ['boolean'],
+        targetRelease: ['string'],
+        manager: [{ literal: 'apt' }, { literal: 'dnf' }, { literal: 'yum' }],
+        updateCache: ['boolean'],
+        recommends: ['boolean'],
+        markManual: ['boolean'],
+        enableRepositories: [{ items: ['string'] }],
+        disableRepositories: [{ items: ['string'] }],
+        removeConflicts: ['boolean'],
+        insecure: ['boolean'],
+      },
+      required: ['names'],
+    };
+  },
+  get PackageAutoremoveWant(): ObjectShape {
+    return { fields: { purge: ['boolean'] } };
+  },
+  get PackageFilesWant(): ObjectShape {
+    return {
+      fields: {
+        files: [
+          {
+            items: [
+              { fields: { path: ['string'], url: ['string'], sha256: ['string'] }, required: ['sha256'] },
+            ],
+          },
+        ],
+      },
+      required: ['files'],
+    };
+  },
+  get PackageFileWant(): ObjectShape {
+    return { fields: { path: ['string'], url: ['string'], sha256: ['string'] }, required: ['sha256'] };
+  },
+  get PackageListsWant(): ObjectShape {
+    return { fields: { maxAge: ['number'] } };
+  },
+  get PackageRepositoryWant(): ObjectShape {
+    return {
+      fields: {
+        name: ['string'],
+        url: ['string'],
+        key: ['string'],
+        keySha256: ['string'],
+        suite: ['string'],
+        components: [{ items: ['string'] }],
+        architectures: [{ items: ['string'] }],
+        packages: [{ items: ['string'] }],
+        series: ['string'],
+        state: [{ literal: 'present' }, { literal: 'absent' }],
+      },
+      required: ['name', 'url', 'key'],
+    };
+  },
+  get PackageUpgradeWant(): ObjectShape {
+    return { fields: { full: ['boolean'], except: [{ items: ['string'] }] } };
+  },
+  get PipWant(): ObjectShape {
+    return {
+      fields: {
+        names: [{ items: ['string'] }],
+        requirements: ['string'],
+        state: [{ literal: 'present' }, { literal: 'latest' }, { literal: 'absent' }],
+        virtualenv: ['string'],
+        systemPackages: ['boolean'],
+        creator: [{ literal: 'venv' }, { literal: 'virtualenv' }],
+        python: ['string'],
+        args: [{ items: ['string'] }],
+        umask: ['string'],
+        cwd: ['string'],
+        env: [{ fields: {}, rest: ['string', 'number', 'Secret'] }],
+      },
+    };
+  },
+  get ServiceWant(): ObjectShape {
+    return {
+      fields: {
+        state: [
+          { literal: 'started' },
+          { literal: 'stopped' },
+          { literal: 'restarted' },
+          { literal: 'reloaded' },
+        ],
+        enabled: ['boolean'],
+        masked: ['boolean'],
+        name: ['string'],
+        scope: [{ literal: 'system' }, { literal: 'user' }],
+        user: ['string'],
+      },
+      required: ['name'],
+    };
+  },
+  get AlternativeWant(): ObjectShape {
+    return {
+      fields: {
+        name: ['string'],
+        path: ['string'],
+        link: ['string'],
+        priority: ['Integer'],
+        state: [{ literal: 'selected' }, { literal: 'present' }, { literal: 'absent' }],
+      },
+      required: ['name', 'path'],
+    };
+  },
+  get FirewallWant(): ObjectShape {
+    return {
+      fields: {
+        port: ['number', 'string', { items: ['number', 'string'] }],
+        service: ['string', { items: ['string'] }],
+        protocol: [{ literal: 'tcp' }, { literal: 'udp' }, { literal: 'vrrp' }, { literal: 'all' }],
+        from: ['string', { items: ['string'] }],
+        direction: [{ literal: 'in' }, { literal: 'out' }],
+        to: ['string', { items: ['string'] }],
+        state: [{ literal: 'open' }, { literal: 'closed' }, { literal: 'present' }, { literal: 'absent' }],
+        exclusive: ['boolean'],
+        comment: ['string'],
+        policy: [{ literal: 'open' }, { literal: 'closed' }],
+        enabled: ['boolean'],
+        zone: ['string'],
+        sources: ['string', { items: ['string'] }],
+        richRule: ['string'],
+        backend: [{ literal: 'firewalld' }, { literal: 'ufw' }],
+      },
+    };
+  },
+  get HostnameWant(): ObjectShape {
+    return { fields: { name: ['string'] }, required: ['name'] };
+  },
+  get RebootWant(): ObjectShape {
+    return {
+      fields: {
+        when: [{ literal: 'needed' }, { literal: 'always' }],
+        within: ['PositiveNumber'],
+        run: ['Script'],
+      },
+    };
+  },
+  get SysctlWant(): ObjectShape {
+    return {
+      fields: {
+        name: ['string'],
+        value: ['string', 'number'],
+        persist: ['boolean'],
+        file: ['string'],
+        optional: ['boolean'],
+      },
+      required: ['name', 'value'],
+    };
+  },
+  get TimezoneWant(): ObjectShape {
+    return { fields: { name: ['string'] }, required: ['name'] };
+  },
+  get ArchiveWant(): ObjectShape {
+    return {
+      fields: {
+        to: ['string'],
+        merge: ['boolean'],
+        series: ['string', { literal: false }],
+        restore: ['boolean'],
+        owner: ['string'],
+        group: ['string'],
+        mode: ['Mode'],
+        force: ['boolean'],
+        source: [
+          { fields: { path: ['string'] }, required: ['path'] },
+          { fields: { url: ['string'] }, required: ['url'] },
+          { fields: { onHost: ['string'] }, required: ['onHost'] },
+        ],
+        sha256: ['string'],
+        decrypt: ['boolean'],
+        ca: ['string'],
+        insecure: ['boolean'],
+        timeout: ['PositiveInteger'],
+        headers: [{ fields: {}, rest: ['string', 'boolean', 'Secret'] }],
+        user: ['string'],
+        password: ['string', 'Secret'],
+        strip: ['NonNegativeInteger'],
+        exclude: ['string', { items: ['string'] }],
+        args: [{ items: ['string'] }],
+      },
+      required: ['to', 'source'],
+    };
+  },
+  get DownloadWant(): ObjectShape {
+    return {
+      fields: {
+        to: ['string'],
+        update: ['boolean'],
+        source: [
+          { fields: { path: ['string'] }, required: ['path'] },
+          { fields: { url: ['string'] }, required: ['url'] },
+          { fields: { onHost: ['string'] }, required: ['onHost'] },
+        ],
+        sha256: ['string'],
+        decrypt: ['boolean'],
+        ca: ['string'],
+        insecure: ['boolean'],
+        timeout: ['PositiveInteger'],
+        headers: [{ fields: {}, rest: ['string', 'boolean', 'Secret'] }],
+        user: ['string'],
+        password: ['string', 'Secret'],
+        owner: ['string'],
+        group: ['string'],
+        mode: ['Mode'],
+      },
+      required: ['to', 'source'],
+    };
+  },
+  get FetchFileWant(): ObjectShape {
+    return { fields: { path: ['string'], to: ['string'], optional: ['boolean'] }, required: ['path', 'to'] };
+  },
+  get TreeWant(): ObjectShape {
+    return {
+      fields: {
+        source: ['string'],
+        decrypt: ['boolean'],
+        path: ['string'],
+        delete: ['boolean'],
+        exclude: ['string', { items: ['string'] }],
+        follow: ['boolean'],
+        owner: ['string'],
+        group: ['string'],
+        mode: ['Mode', { literal: 'preserve' }],
+        directoryMode: ['Mode'],
+        backup: ['boolean'],
+        backupDirectory: ['string'],
+      },
+      required: ['source', 'path'],
+    };
+  },
+  get HttpRequest(): ObjectShape {
+    return {
+      fields: {
+        url: ['string', 'Secret'],
+        method: ['string'],
+        headers: [{ fields: {}, rest: ['string', 'boolean', 'Secret'] }],
+        body: ['string', 'Secret'],
+        json: ['unknown'],
+        form: [{ fields: {}, rest: ['string', 'boolean', 'number', 'Secret'] }],
+        user: ['string'],
+        password: ['string', 'Secret'],
+        ca: ['string'],
+        clientCert: ['string'],
+        clientKey: ['string'],
+        insecure: ['boolean'],
+        followRedirects: ['boolean'],
+        decompress: ['boolean'],
+        proxy: ['string', 'Secret', { literal: false }],
+        timeout: ['PositiveNumber'],
+      },
+      required: ['url'],
+    };
+  },
+  get Confirmed(): ObjectShape {
+    return {
+      fields: {
+        tasks: ['unknown'],
+        within: ['number'],
+        login: [
+          {
+            fields: {
+              user: ['string'],
+              address: ['string'],
+              port: ['number'],
+              privateKeyFile: ['string'],
+              password: ['Secret'],
+              becomePassword: ['Secret'],
+            },
+          },
+        ],
+      },
+    };
   },
 };
