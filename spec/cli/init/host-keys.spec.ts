@@ -5,7 +5,6 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { offerHostKeys } from '../../../lib/cli/init/host-keys.ts';
 import { fingerprint } from '../../../lib/connection/ssh/host-keys/known-hosts.ts';
 import { parseInventory } from '../../../lib/inventory/load.ts';
-import { version } from '../../../lib/util/package.ts';
 import { quote } from '../../../lib/util/sh.ts';
 import { newKey } from '../../connection/keys.ts';
 import { type SshServer, startSshServer } from '../../connection/ssh-server.ts';
@@ -27,7 +26,7 @@ describe('the host keys that ts-play init offers', () => {
     mkdirSync(place.path('.ssh'));
     mkdirSync(place.path('bin'));
     // Packing the clone takes seconds.
-    const npm = `#!/bin/sh\nfor last; do :; done\n: >"$last/ts-play-${version()}.tgz"\n`;
+    const npm = `#!/bin/sh\necho '[{ "files": [{ "path": "package.json" }] }]'\n`;
     writeFileSync(place.path('bin/npm'), npm, { mode: 0o755 });
     place.write({
       id: newKey().pem,
