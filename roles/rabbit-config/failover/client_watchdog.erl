@@ -16,7 +16,7 @@ start(Version) ->
         spawn_link(fun() -> silent_peers:watch() end),
         spawn_link(fun() -> stranded:watch() end),
         spawn_link(fun() -> paused:watch() end),
-        spawn_link(fun() -> keep_dead_letter_supervisor() end),
+        spawn_link(fun() -> dead_letter_workers:watch([]) end),
         Caller ! {self(), started},
         isolation:watch(0)
     end),
@@ -39,11 +39,3 @@ stop() ->
 %% In rabbitmq.conf, these keys would stop the boot of versions that don't know them.
 timeouts() ->
     [{consumer_disconnected_timeout, 60000, 3001}, {dead_letter_worker_publisher_confirm_timeout, 180000, 3001}].
-
-%% In RabbitMQ 3.10, the deletion of a queue can end this supervisor for good. Each queue with at-least-once dead-lettering
-%% would then crash when it elects its leader here.
-keep_dead_letter_supervisor() ->
-    timer:sleep(1000),
-    catch whereis(rabbit_fifo_dlx_sup) =:= undefined andalso rabbit:is_running()
-        andalso supervisor:restart_child(rabbit_sup, rabbit_fifo_dlx_sup),
-    keep_dead_letter_supervisor().
