@@ -42,7 +42,8 @@ export async function applyChange(entry: Entry, step: HostStep, finish?: Finish)
   const { on, oneAtATime } = entry.task.options;
   if (oneAtATime === undefined) {
     const run = () => change(entry, step, finish, found);
-    return on !== undefined && needsNewProbe(entry, step)
+    // A current probe also needs the turn, because another host could send the same change before this one does.
+    return on !== undefined && dependsOnProbe(entry, step)
       ? step.turns.onDelegate(step.shell(on), run)
       : run();
   }
@@ -60,15 +61,15 @@ export async function verify(entry: Entry, step: HostStep): Promise<void> {
   if (changes.length > 0) throw failed('the change ran without error, but the host still differs', { why });
 }
 
-function needsNewProbe(entry: Entry, step: HostStep): boolean {
+function dependsOnProbe(entry: Entry, step: HostStep): boolean {
   // A plain script has no state. Where progress is stored before each change, taking turns would cost one write for each host.
   if (step.around && isRepeatable(entry.task)) return false;
-  return step.answers.isStale(entry) && !entry.batch?.hasReached(entry) && !entry.assessments?.length;
+  return !entry.batch?.hasReached(entry) && !entry.assessments?.length;
 }
 
 async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Assessment): Promise<Outcome> {
   const { task } = entry;
-  if (found === undefined || needsNewProbe(entry, step))
+  if (found === undefined || (dependsOnProbe(entry, step) && step.answers.isStale(entry)))
     return change(entry, step, finish, await reassess(entry, step));
   const assessment = await withConsequences(task, found, step.shell(task.options.on), false);
   const { changes } = assessment;

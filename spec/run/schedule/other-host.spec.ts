@@ -4,7 +4,7 @@ import { defineTask } from '../../../lib/model/define-task.ts';
 import type { Pending } from '../../../lib/model/task.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { Site } from '../site.ts';
-import { thing } from '../things.ts';
+import { thing, thingType } from '../things.ts';
 
 describe('a task on localhost', () => {
   it('runs on the controller, which the inventory need not have', async () => {
@@ -17,6 +17,17 @@ describe('a task on localhost', () => {
 });
 
 describe('changes that many hosts delegate to one host', () => {
+  it('are made once if they are equal, even if the task type first asks for their consequences', async () => {
+    const withQuery = defineTask({
+      ...thingType,
+      consequences: () => ({ name: 'consequences', script: sh`get other`, parse: () => [] }),
+    });
+    const inventory = parseInventory('lb\n[web]\nh[1:5]\n', 'hosts.ini');
+    const site = new Site();
+    await site.run([{ tasks: [withQuery({ name: 'x', value: 'new' }, { on: 'lb' })] }], { inventory });
+    assert.deepEqual(site.host('lb').applied, ['put x new']);
+  });
+
   it('take a constant number of round trips for each host', async () => {
     const site = new Site();
     const inventory = parseInventory('lb\n[web]\nh[1:20]\n', 'hosts.ini');
