@@ -1,4 +1,5 @@
 import type { Change } from '../../model/task.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { shorten } from './text.ts';
 
 /** Longer values are shown in full only with `-v`. */
@@ -25,11 +26,9 @@ export function changesByKey(change: Change): readonly Change[] {
 /** The values of a JSON object, as JSON; undefined for any other text. */
 function entriesOf(text: string): ReadonlyMap<string, string> | undefined {
   if (!text.startsWith('{')) return undefined;
-  try {
-    return new Map(Object.entries(JSON.parse(text)).map(([key, value]) => [key, JSON.stringify(value)]));
-  } catch {
-    return undefined;
-  }
+  return orUndefined(
+    () => new Map(Object.entries(JSON.parse(text)).map(([key, value]) => [key, JSON.stringify(value)])),
+  );
 }
 
 /** If either value is long, cuts `text` to the part that differs from `other`, with some context. */
