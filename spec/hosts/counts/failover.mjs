@@ -1,12 +1,14 @@
 // @ts-check
 // Builds a cluster on a new lab from the inventory that `init` writes, and runs prove.ts with the remaining arguments.
-// `node spec/hosts/counts/failover.mjs IMAGE [OPTIONS OF prove.ts]`
+// `node spec/hosts/counts/failover.mjs IMAGE [--standard] [OPTIONS OF prove.ts]`
+// With --standard, the cluster has the roles' default failover mode instead of `fast`.
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { interrupt } from '../../bench/execute.mjs';
 import { Lab, names, root, tsPlay } from '../../bench/lab.mjs';
 
-const [image, ...proveOptions] = process.argv.slice(2);
+const [image, ...proveOptions] = process.argv.slice(2).filter((argument) => argument !== '--standard');
+const mode = process.argv.includes('--standard') ? 'standard' : 'fast';
 if (image === undefined || !/^[a-z]+$/.test(image))
   throw new Error('name an image, such as bookworm or forky');
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
@@ -36,7 +38,7 @@ try {
   await Promise.all([lab.up(), tsPlay(['init', project, '--no-host-keys', ...options])]);
   await writeFile(
     join(project, 'group_vars/all/lab.yml'),
-    `ansible_connection: lab\nlab_name: ${lab.name}\n`,
+    `ansible_connection: lab\nlab_name: ${lab.name}\nrabbit_failover: ${mode}\n`,
   );
   await tsPlay(playbook('site.ts'), { cwd: project });
   console.log(`The cluster is built. prove.ts writes its results to ${join(project, 'proof')}.`);
