@@ -15,6 +15,7 @@ const FORMAT = 2;
 const DIGEST_BYTES = 8;
 /** Playbooks need different parts of the program, so the first run of each adds its code. Each sets one of these bytes. */
 const PLAYBOOK_BYTES = 64;
+const SHORT_RUN_MS = 5000;
 
 /** Runs the program. @returns its exit code */
 export async function start(args) {
@@ -58,7 +59,9 @@ export async function start(args) {
  */
 function tuneForShortRuns() {
   if (!process.versions.v8.startsWith('11.3.')) return;
-  setV8Flag('--interrupt-budget=2000000 --semi-space-growth-factor=16');
+  setV8Flag('--interrupt-budget=2000000 --semi-space-growth-factor=16 --no-incremental-marking');
+  // Incremental marking would start a full collection just before a short run ends. Long runs need its short pauses.
+  setTimeout(() => setV8Flag('--incremental-marking'), SHORT_RUN_MS).unref();
 }
 
 /** @param {string} flag */
