@@ -23,7 +23,7 @@ keep_supervisor() ->
 %% The lost brokers, and the queues whose leader is still recorded there. Only the affected versions have format_status/2.
 lost() ->
     case erlang:function_exported(rabbit_fifo_dlx_worker, format_status, 2)
-        andalso rabbit_mnesia:cluster_nodes(all) -- [node() | nodes()] of
+        andalso cluster:members() -- [node() | nodes()] of
         [_ | _] = Nodes -> lists:sort(Nodes ++ [Name || {Name, Node} <- leaders(), lists:member(Node, Nodes)]);
         _ -> []
     end.
@@ -35,9 +35,10 @@ leaders() ->
 restart_stalled() ->
     Stalled = [Worker || {_, Worker, _, _} <- supervisor:which_children(rabbit_fifo_dlx_sup), is_stalled(Worker)],
     Stalled =/= [] andalso begin
+        Leaders = leaders(),
         logger:warning("ts-play: restarting ~b dead-letter workers after the loss of a broker", [length(Stalled)]),
         [catch supervisor:terminate_child(rabbit_fifo_dlx_sup, Worker) || Worker <- Stalled],
-        [ra:cast_aux_command({Name, node()}, {dlx, setup}) || {Name, _} <- leaders()]
+        [ra:cast_aux_command({Name, node()}, {dlx, setup}) || {Name, _} <- Leaders]
     end.
 
 %% A worker does not answer while it tries to connect to the lost broker.
