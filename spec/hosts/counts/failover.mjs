@@ -8,7 +8,7 @@ import { interrupt } from '../../bench/execute.mjs';
 import { Lab, names, root, tsPlay } from '../../bench/lab.mjs';
 
 const [image, ...proveOptions] = process.argv.slice(2).filter((argument) => argument !== '--standard');
-const mode = process.argv.includes('--standard') ? 'standard' : 'fast';
+const overrides = process.argv.includes('--standard') ? 'rabbit_failover: standard\n' : '';
 if (image === undefined || !/^[a-z]+$/.test(image))
   throw new Error('name an image, such as bookworm or forky');
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
@@ -38,7 +38,7 @@ try {
   await Promise.all([lab.up(), tsPlay(['init', project, '--no-host-keys', ...options])]);
   await writeFile(
     join(project, 'group_vars/all/lab.yml'),
-    `ansible_connection: lab\nlab_name: ${lab.name}\nrabbit_failover: ${mode}\n`,
+    `ansible_connection: lab\nlab_name: ${lab.name}\n${overrides}`,
   );
   await tsPlay(playbook('site.ts'), { cwd: project });
   console.log(`The cluster is built. prove.ts writes its results to ${join(project, 'proof')}.`);

@@ -30,6 +30,7 @@ export async function sendChange(entry: Entry, sent: TaskChange, step: HostStep)
   if (sent.apply.staged && step.recorder) return sendStaged(entry, sent, sent.apply.staged, step);
   if (entry.assessments?.shift()) return { code: 0, stdout: '', stderr: '' };
   const started = entry.batch?.hasReached(entry) ? entry.batch : undefined;
+  // No await may precede the start: another host with the same task on this delegate must find its probe outdated.
   const edited = started ? undefined : sendEdits({ entry, assessment: sent.assessment }, step);
   if (edited) return edited;
   const batch = started ?? startBatch(entry, sent, step);
