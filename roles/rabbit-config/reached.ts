@@ -22,13 +22,14 @@ export const reachedByProxies: Gate = {
       proxiesBefore(context, host.setting(configSettings, 'rabbit_config_proxy_group'), host.name);
     const behind = written.filter((host) => proxiesOf(host).length > 0);
     const proxies = new Map(behind.flatMap(proxiesOf).map((proxy) => [proxy.name, proxy]));
-    const [running, all, inUse] = await Promise.all([
+    const [running, all, inUse, cutOff] = await Promise.all([
       context.query(behind, askListeners),
       routesOf(context, [...proxies.values()]),
       portsInUse(
         context,
         written.filter(({ name }) => proxies.has(name)),
       ),
+      servicesCutOff(context, behind, [...proxies.values()]),
     ]);
     const routes = all.filter(({ broker }) => behind.some(({ name }) => name === broker.name));
     const switching = behind.filter((host) => {
@@ -49,7 +50,7 @@ export const reachedByProxies: Gate = {
         ...inUse,
         ...routes.flatMap((route) => mismatch(route, running.get(route.broker.name)) ?? []),
       ]),
-      ...(await servicesCutOff(context, behind, behind.flatMap(proxiesOf))),
+      ...cutOff,
       ...(others.size > 0 && switching.length > 1 ? [oneByOne([...others], switching)] : []),
     ];
   },
