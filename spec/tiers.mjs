@@ -480,6 +480,7 @@ export const TIERS = {
   'spec/hosts/in-operation.spec.ts': 'full',
   'spec/hosts/lifecycle.spec.ts': 'full',
   'spec/hosts/prove.spec.ts': 'full',
+  'spec/hosts/stopped-leader.spec.ts': 'full',
   'spec/hosts/apply.spec.ts': 'full',
   'spec/hosts/bad-input.spec.ts': 'full',
   'spec/hosts/readme.spec.ts': 'full',

@@ -10,6 +10,7 @@ read() ->
       isClosedByWatchdog => persistent_term:get(ts_play_closed, false),
       stopped => ask(fun() -> [V || V <- rabbit_vhost:list_names(), not rabbit_vhost_sup_sup:is_vhost_alive(V)] end),
       reached => ask(fun() -> named_limits() ++ node_limits() end),
+      stoppedQueues => ask(fun stopped_queues/0),
       rejecting => ask(fun rejecting/0)}.
 
 %% Null if the query fails.
@@ -43,6 +44,14 @@ node_limits() ->
 %% The limits apply to each listener separately.
 connections() ->
     lists:max([0 | [length(ranch:procs(Ref, connections)) || {{acceptor, _, _} = Ref, _} <- ranch_server:get_listener_sups()]]).
+
+%% The classic queues whose leader on this node has ended. The lookup excludes a queue that was just deleted or moved.
+stopped_queues() ->
+    [#{vhost => Vhost, name => Name}
+     || Queue <- rabbit_amqqueue:list(), Leader <- [amqqueue:get_pid(Queue)], is_pid(Leader), node(Leader) =:= node(),
+        not is_process_alive(Leader), replicas:type(Queue) =:= classic, amqqueue:get_exclusive_owner(Queue) =:= none,
+        {resource, Vhost, _, Name} = Id <- [amqqueue:get_name(Queue)],
+        rabbit_vhost_sup_sup:is_vhost_alive(Vhost), rabbit_amqqueue:lookup(Id) =:= {ok, Queue}].
 
 %% The full queues that this node leads and that do not drop their oldest messages.
 rejecting() ->

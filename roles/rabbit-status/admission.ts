@@ -26,6 +26,8 @@ export interface Admission {
   readonly isClosedByWatchdog?: boolean;
   /** Virtual hosts that don't run on this node. */
   readonly stopped: readonly string[] | null;
+  /** Classic queues on this node whose process has ended. */
+  readonly stoppedQueues?: readonly Named[] | null;
   /** Limits that allow no further connection, channel, queue or exchange. */
   readonly reached: readonly Reached[] | null;
   /** Full queues on this node that reject messages. */
@@ -41,9 +43,9 @@ export const askAdmission = brokerReader<[], Admission>('admission:read', {
 /** One problem for each reason. @param answers by host */
 export function refusals(answers: ReadonlyMap<string, Admission | undefined>): readonly Problem[] {
   const problems = [...answers].flatMap(([host, answer]) => {
-    const { suspended = [], stopped = [], reached = [], rejecting = [] } = answer ?? {};
+    const { suspended = [], stopped = [], stoppedQueues = [], reached = [], rejecting = [] } = answer ?? {};
     return [
-      (!suspended || !stopped || !reached || !rejecting) &&
+      (!suspended || !stopped || !stoppedQueues || !reached || !rejecting) &&
         withStep(
           `it is unknown whether the broker of ${host} admits clients, because a query failed`,
           'see its log',
@@ -61,6 +63,10 @@ export function refusals(answers: ReadonlyMap<string, Admission | undefined>): r
           'rabbitmqctl restart_vhost -p NAME',
           '; ',
         ),
+      stoppedQueues?.length && {
+        text: `queues have stopped on ${host}, and accept no messages: ${few(stoppedQueues.map(queueTitle).sort())}`,
+        next: `on ${host}, run: systemctl restart rabbitmq-server; the queues then recover their persistent messages`,
+      },
     ].flatMap((problem): Problem | [] => (problem ? { ...problem, follows: [`link ${host}`] } : []));
   });
   const all = [...answers.values()];

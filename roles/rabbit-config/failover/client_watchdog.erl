@@ -16,6 +16,7 @@ start(Version) ->
         spawn_link(fun() -> silent_peers:watch() end),
         spawn_link(fun() -> stranded:watch() end),
         spawn_link(fun() -> paused:watch() end),
+        spawn_link(fun() -> stopped_leaders:watch() end),
         spawn_link(fun() -> dead_letter_workers:watch([]) end),
         Caller ! {self(), started},
         isolation:watch(0)
