@@ -61,7 +61,8 @@ export function unplanned(planned: readonly TaskEvent[], proposal: Proposal): st
   if (same.some(isUncertain))
     return "the task's arguments or content have changed since the plan was checked";
   const [task] = same;
-  return `planned: ${task ? resultOf(task) : 'no change'}; needed: ${describeUnmasked(proposal.changes)}`;
+  const [before, after] = [task ? resultOf(task) : 'no change', describeUnmasked(proposal.changes)];
+  return `planned: ${before}; needed: ${after}${before === after ? ', but with another diff' : ''}`;
 }
 
 /** Identifies the state that a task wants, within this process. */

@@ -90,6 +90,7 @@ describe('the comparison of a plan with a change that is about to be made', () =
       ['the planned texts', [texts], [one, mode, two], undefined],
       ['no text', [texts], [mode], undefined],
       ['another text', [texts], [one, content('three\n')], /needed: content/],
+      ['only another diff', [texts], [one, content('three\n'), mode], /, but with another diff$/],
       ['another value', [task()], [mode, { ...owner, to: 'c' }], /planned: mode.*needed: .*owner a → c$/],
       ['the changes of another task', [task({ task: 'u' })], [mode], /planned: no change; needed: mode/],
     ];
