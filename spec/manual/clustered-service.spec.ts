@@ -63,9 +63,22 @@ describe("the manual's playbooks for a clustered service", () => {
       assert.equal(await run(0, 'apply', 'plan.json'), `${restart('app2')}resume app2\n`);
     });
 
+  it('tasks.ts restarts a host whose file was restored without a restart', async () => {
+    await run(0, 'tasks.ts', '-e', 'workers=7');
+    for (const host of HOSTS) place.write({ [`${host}/app.conf`]: 'workers = 4\n' });
+    assert.equal(await run(0, 'tasks.ts'), rollout);
+  });
+
   it('cluster-id.ts passes a value between hosts, also with --limit', async () => {
     place.write({ 'inventory.yml': 'db: { hosts: { db1: } }\nweb: { hosts: { web1: } }' });
+    await run(2, 'cluster-id.ts', '--limit', 'web');
     await run(0, 'cluster-id.ts', '--check');
+    for (const limit of ['db', 'all']) {
+      await run(0, 'plan', 'cluster-id.ts', '--limit', limit, '-o', `${limit}.json`);
+      await run(0, 'apply', `${limit}.json`);
+    }
+    assert.equal(read('cluster-id'), read('id'));
+    rmSync(place.path('id'));
     await run(0, 'cluster-id.ts');
     assert.equal(read('cluster-id'), read('id'));
     place.write({ id: 'another\n' });
