@@ -252,6 +252,19 @@ echo 3 >s/x; echo 44 >s/y; tar -cf ../one.tar -C s .; ln -f s/x s/y; echo 555 >s
     assert.equal(world().sh('ls ../owed'), '');
   });
 
+  it('leaves its failed handler, and the later handlers, pending for the playbook', async () => {
+    world().sh('echo old >f');
+    const notify = [{ name: 'drain', script: sh`test ! -e ${world().top}/broken` }, logging()];
+    const configure = (content: string) => [file({ path: world().at('f'), content }, { notify })];
+    await world().change(configure('new\n'));
+    world().sh('touch ../broken');
+    assert.equal((await world().undo()).exitCode, 2);
+    world().sh('rm ../broken');
+    await world().play(configure('old\n'));
+    await world().play(configure('old\n'));
+    assert.equal(world().sh('xargs <../log'), 'new old');
+  });
+
   it('removes the backup file of the run, and no other', async () => {
     world().sh('echo old | tee f f.20200101-000000~');
     await world().change([file({ path: world().at('f'), content: 'new', backup: true })]);

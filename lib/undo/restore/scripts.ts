@@ -1,6 +1,6 @@
 // The shell functions through which every rollback changes a path, for undo and for `confirmed`. They work inside the path's directory,
 // and only if no link leads there: its owner may have swapped it.
-import { inMarkerFolders } from '../../model/host-state.ts';
+import { inMarkerFolders, makeMarkerFolder } from '../../model/host-state.ts';
 import { newPath, withSelinux } from '../../model/new-path.ts';
 import { renameOver } from '../../model/rename.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -114,6 +114,12 @@ restore() {
 
 /** Ends a list of calls of `remove` and `restore`. */
 export const reloadUnits = sh`cd /; [ -z "\${units-}" ] || [ ! -d /run/systemd/system ] || systemctl daemon-reload || :`;
+
+/** Marks a handler as pending for its playbook, which finds the restored files unchanged and would not notify it. */
+export function markPending({ script, marker }: StoredHandler): Script | undefined {
+  if (script === undefined || marker === undefined) return undefined;
+  return lines(sh`(`, makeMarkerFolder, sh`echo undo >"$folder"/${`${marker}undo`} )`);
+}
 
 /** Runs a stored handler. If it failed in the run, it is no longer pending afterwards. */
 export function handlerScript(script: Script, { marker }: Pick<StoredHandler, 'marker'>): Script {

@@ -18,7 +18,7 @@ import type { History } from './history.ts';
 import { noteRestored, noteStart, readStart } from './milestones.ts';
 import type { Plan } from './plan.ts';
 import { footprintOfAction } from './protection.ts';
-import { defineRestore, handlerScript, reloadUnits } from './scripts.ts';
+import { defineRestore, handlerScript, markPending, reloadUnits } from './scripts.ts';
 
 export interface Execution {
   readonly check: boolean;
@@ -82,11 +82,12 @@ function handlerOf(stored: StoredHandler, history: History, isRolling: boolean):
   };
 }
 
-function actionScript({ paths, values }: Action, history: History, trash: string): Script {
+function actionScript({ paths, values, handlers }: Action, history: History, trash: string): Script {
   return lines(
     sh`store=${history.store} trash=${trash}/files progress=${progressFile(history)}`,
     defineRestore(history.id),
     noteStart(history),
+    ...handlers.map(markPending),
     // The list settings must not reach the scripts of values.
     sh`(`,
     LISTS,
