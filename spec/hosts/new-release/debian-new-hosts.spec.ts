@@ -9,6 +9,8 @@ import { assertRejected, assertUnchanged } from '../support/outcomes.ts';
 import { packagedProject } from './project.ts';
 
 const [OLD, NEW] = ['hadoop001', 'hadoop002'];
+/** status.ts would otherwise report that this small cluster has no redundancy. */
+const SINGLE_HOST = ['-e', JSON.stringify({ rabbit_status_accept: ['cluster', 'queues', 'address'] })];
 
 describe('from Debian 12 to 13 on new hosts', function () {
   this.timeout('20m');
@@ -35,7 +37,7 @@ describe('from Debian 12 to 13 on new hosts', function () {
 
   async function followManual(heading: string): Promise<void> {
     for (const [playbook, ...args] of commandsOf(heading))
-      await succeeds(playbook, ...args.map((arg) => arg.replace('mq1', OLD)));
+      await succeeds(playbook, ...args.map((arg) => arg.replace('mq1', OLD)), ...SINGLE_HOST);
   }
 
   it('does not join a broker of Debian 13 to the old cluster', async () => {
