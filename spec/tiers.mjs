@@ -55,6 +55,7 @@ export const TIERS = {
   'spec/roles/domain/rabbitmq/erlang/made.spec.ts': 'ci',
   'spec/roles/domain/rabbitmq/erlang/modules.spec.ts': 'ci',
   'spec/roles/domain/rabbitmq/erlang/paused.spec.ts': 'ci',
+  'spec/roles/domain/rabbitmq/erlang/stopped-leaders.spec.ts': 'ci',
   'spec/roles/domain/rabbitmq/erlang/stranded.spec.ts': 'ci',
   'spec/roles/domain/rabbitmq/install/series-pin.spec.ts': 'ci',
   'spec/roles/domain/rabbitmq/writer/queue-versions.spec.ts': 'ci',
