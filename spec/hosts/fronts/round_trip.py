@@ -28,7 +28,10 @@ else:
 
     client = stomp.Connection([(host, int(port))], vhost="/")
     if ca:
-        client.set_ssl([(host, int(port))], ca_certs=ca[0], ssl_version=ssl.PROTOCOL_TLSv1_2)
+        # stomp.py reads and writes one TLS socket in two threads, which sometimes loses the login with TLS 1.3.
+        # It ignores the argument `ssl_version` of `set_ssl`.
+        stomp.transport.DEFAULT_SSL_VERSION = ssl.PROTOCOL_TLSv1_2
+        client.set_ssl([(host, int(port))], ca_certs=ca[0])
     client.set_listener("", Listener())
     client.connect("admin", password, wait=True)
     client.subscribe("/topic/fronts", id="1")
