@@ -10,7 +10,7 @@ export interface Listener {
 
 const PLUGIN_PORTS = { management: 15672, mqtt: 1883, stomp: 61613, stream: 5552 };
 /** Lines of a vrrp_instance that belong to one host. All other lines must be equal. */
-const PER_HOST = /^\s*(state|priority|interface|unicast_src_ip) .*|^\s*[\d.]+$| dev \S+/gm;
+const PER_HOST = /^\s*(state|priority|interface|unicast_src_ip) .*|^\s*[\d.]+$| dev \S+|^ *notify_\w+ .*\n/gm;
 
 const all = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, first = '']) => first);
