@@ -1,9 +1,13 @@
+import { execFileSync } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { askUnderway, readUnderway } from '../../lib/host/lease/apply-record.ts';
 import { reportLateWarnings } from '../../lib/util/late-warnings.ts';
 import { sharedValue } from '../../lib/util/shared.ts';
 import { defaultVaultOptions, useVaultPasswords } from '../../lib/vault/current.ts';
 
 /** The runner calls this after each spec file, so that the order of the files in a worker does not matter. */
 export async function resetProcess(): Promise<void> {
+  await waitForAbandonedLeases();
   // Warnings about scripts that no run has reported would appear in the next run.
   reportLateWarnings(() => {});
   if (defaultVaultOptions() === undefined) return;
@@ -13,4 +17,14 @@ export async function resetProcess(): Promise<void> {
     throw new Error('lib/vault/current.ts has renamed its shared value: update the name here');
   });
   delete state.ofProcess.vault;
+}
+
+/** The lease of a lost connection ends shortly after its run. The next run would wait for the lease, with a warning. */
+async function waitForAbandonedLeases(): Promise<void> {
+  const deadline = performance.now() + 5000;
+  while (performance.now() < deadline) {
+    const output = execFileSync('/bin/sh', { input: askUnderway().reveal(), encoding: 'utf8', cwd: '/' });
+    if (!readUnderway(output).some(({ isAbandoned }) => isAbandoned)) return;
+    await sleep(100);
+  }
 }
