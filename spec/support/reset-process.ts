@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { askUnderway, readUnderway } from '../../lib/host/lease/apply-record.ts';
+import { attempts } from '../../lib/util/attempts.ts';
 import { reportLateWarnings } from '../../lib/util/late-warnings.ts';
 import { sharedValue } from '../../lib/util/shared.ts';
 import { defaultVaultOptions, useVaultPasswords } from '../../lib/vault/current.ts';
@@ -21,10 +21,8 @@ export async function resetProcess(): Promise<void> {
 
 /** The lease of a lost connection ends shortly after its run. The next run would wait for the lease, with a warning. */
 async function waitForAbandonedLeases(): Promise<void> {
-  const deadline = performance.now() + 5000;
-  while (performance.now() < deadline) {
+  for await (const _ of attempts({ pause: 0.1, within: 5 })) {
     const output = execFileSync('/bin/sh', { input: askUnderway().reveal(), encoding: 'utf8', cwd: '/' });
     if (!readUnderway(output).some(({ isAbandoned }) => isAbandoned)) return;
-    await sleep(100);
   }
 }
