@@ -28,7 +28,7 @@ else:
 
     client = stomp.Connection([(host, int(port))], vhost="/")
     if ca:
-        # stomp.py reads and writes one TLS socket in two threads, which sometimes loses the login with TLS 1.3.
+        # With TLS 1.3, stomp.py sometimes gets no answer to its login.
         # It ignores the argument `ssl_version` of `set_ssl`.
         stomp.transport.DEFAULT_SSL_VERSION = ssl.PROTOCOL_TLSv1_2
         client.set_ssl([(host, int(port))], ca_certs=ca[0])
