@@ -53,13 +53,21 @@ export function rewritePolicies(survey: Survey, target: Target, kind: 'policy' |
     if (fitsBoth && (target.way === 'blue-green' || isDeepStrictEqual(same, policy)))
       return { twins: [], final: [same] };
     const twin = { ...policy, name: `${policy.name}-quorum`, applyTo: 'quorum_queues', definition: quorum };
-    // Of an earlier run, or of the operator.
-    const twins = hasNamesake(given, twin) ? [] : [twin];
+    // An earlier run, the inventory or the operator may already have set a policy for these quorum queues.
+    const hasRival = given.some((other) => competes(other, twin) && !hasNamesake(owned, other));
+    const twins = hasRival || hasNamesake(given, twin) ? [] : [twin];
     return { twins, final: [policy.applyTo === 'all' ? same : forClassic, ...twins] };
   });
   const all = (part: keyof Rewritten) =>
     parts.flatMap((each) => each[part]).filter(({ definition }) => !isEmpty(definition));
   return { twins: all('twins'), final: all('final') };
+}
+
+/** Whether two policies select the same queues with the same priority, so that the broker may apply either. */
+function competes(a: Policy, b: Policy): boolean {
+  return (
+    a.vhost === b.vhost && a.applyTo === b.applyTo && a.pattern === b.pattern && a.priority === b.priority
+  );
 }
 
 function isGone(key: string, version: string): boolean {

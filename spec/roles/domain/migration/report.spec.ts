@@ -223,6 +223,29 @@ describe('policies for quorum queues', () => {
     assert.deepEqual(policies, { twins: [], final: [left] });
   });
 
+  describe('beside a quorum policy that the inventory does not describe', () => {
+    const existing = policy('q', limits, { applyTo: 'quorum_queues' });
+    const classic = policy('p', limits, { applyTo: 'classic_queues' });
+    const twinsBeside = (other: typeof existing, policies: (typeof existing)[] = []) =>
+      judged(
+        { version: '4.1.3', policies: [other, classic] },
+        { way: 'in-place', version: '4.1.3', policies },
+      ).policies.twins.map(({ name }) => name);
+
+    it('get no twin that would have the same pattern and priority', () => {
+      assert.deepEqual(twinsBeside(existing), []);
+    });
+
+    for (const change of [{ vhost: 'shop' }, { pattern: '^x' }, { priority: 7 }, { applyTo: 'streams' }])
+      it(`get a twin if that policy has ${JSON.stringify(change)}`, () => {
+        assert.deepEqual(twinsBeside({ ...existing, ...change }), ['p-quorum']);
+      });
+
+    it('get a twin if the migration replaces that policy', () => {
+      assert.deepEqual(twinsBeside(existing, [{ ...existing, pattern: '^x' }]), ['p-quorum']);
+    });
+  });
+
   it('get no second twin in a further run', () => {
     const twin = policy('p-quorum', limits, { applyTo: 'quorum_queues' });
     const given = { version: '3.13.7', policies: [policy('p', definition, { applyTo: 'all' }), twin] };
