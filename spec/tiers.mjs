@@ -60,6 +60,7 @@ export const TIERS = {
   'spec/roles/domain/rabbitmq/install/series-pin.spec.ts': 'ci',
   'spec/roles/domain/rabbitmq/writer/queue-versions.spec.ts': 'ci',
   'spec/roles/domain/shared-settings/gate.spec.ts': 'ci',
+  'spec/roles/domain/shared-settings/mqtt-majority.spec.ts': 'ci',
   'spec/roles/domain/shared-settings/partial-runs.spec.ts': {
     tier: 'full',
     ci: ['begins with a cluster in which the judge finds no fault', 'for erlang_cookie'],

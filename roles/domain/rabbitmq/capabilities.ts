@@ -6,7 +6,7 @@ interface Span {
   readonly until?: string;
 }
 
-/** The features that the policy depends on. */
+/** The features that depend on the version. */
 const CAPABILITIES = {
   /** Mirrored classic queues. */
   mirrors: { until: '4.0' },
@@ -16,6 +16,8 @@ const CAPABILITIES = {
   defaultQueueType: { since: '3.12' },
   /** A negative `delivery-limit`, which means no limit. */
   noDeliveryLimit: { since: '4.0' },
+  /** The MQTT plugin registers each client ID in a Raft cluster of all brokers. */
+  mqttRaftCluster: { until: '3.12' },
 } as const satisfies Readonly<Record<string, Span>>;
 
 export type Capability = keyof typeof CAPABILITIES;

@@ -67,7 +67,22 @@ export class Comparison {
     const cause = a && b ? causeOf(setting, pair, a, b) : unreachableCause(setting, a ?? b);
     if (cause === undefined || (await setting.between.holds?.(pair, this.#context)) === false)
       return undefined;
+    if (await this.#hasMajority(setting, pair[0], selection)) return undefined;
     return { setting, pair, cause, missing: [a, b].flatMap((end) => (end ? missingOf(end) : [])) };
+  }
+
+  async #hasMajority(setting: SharedSetting, host: HostView, selection: Selection): Promise<boolean> {
+    const { countsForMajority, between, sides } = setting;
+    if (countsForMajority === undefined) return false;
+    const votes = await Promise.all(
+      this.#site.brokers.map(async (broker) => {
+        if ((await between.holds?.([host, broker], this.#context)) === false) return [];
+        const end = await withValues(this.#end(sides[0], broker, host, selection));
+        const value = end && valueAfter(end, end.possible);
+        return [value !== undefined && countsForMajority(value)];
+      }),
+    ).then((all) => all.flat());
+    return votes.filter(Boolean).length > votes.length / 2;
   }
 
   #end(side: Side<unknown>, host: HostView, peer: HostView, selection: Selection): End {

@@ -48,6 +48,8 @@ export interface SharedSetting<A = unknown, B = unknown> {
   readonly between: Relation;
   readonly sides: readonly [Side<A>, Side<B>];
   agree(first: A, second: B, pair: Pair): boolean;
+  /** A disagreement is harmless if this is true for the first side on a majority of the brokers in the relation. */
+  countsForMajority?(value: A): boolean;
   /** The result of a disagreement, as a clause. */
   readonly otherwise: string;
   /** Other checks reject variables that contradict each other, because that depends on unmanaged files. */

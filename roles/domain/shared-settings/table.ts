@@ -30,7 +30,7 @@ import {
   vrrpPassword,
 } from './sides/keepalived.ts';
 import { servedLinks, usedLink } from './sides/links.ts';
-import { pluginPorts } from './sides/plugins.ts';
+import { mqttPlugin, pluginPorts } from './sides/plugins.ts';
 import { accounts, canUseApi } from './sides/users.ts';
 
 /** Checks that the sides of a row fit its comparison. */
@@ -61,6 +61,16 @@ export const SHARED_SETTINGS: readonly SharedSetting[] = [
     sides: [nodeTls, nodeTls],
     agree: (a, b) => acceptsNode(a, b) && acceptsNode(b, a),
     otherwise: PARTITION,
+  }),
+  row({
+    name: 'the MQTT plugin (haproxy_mqtt_port, rabbit_plugins, rabbit_entities_plugins)',
+    between: bothWays(clusterMembers),
+    sides: [mqttPlugin, mqttPlugin],
+    agree: (own, peer) => own !== 'new' || peer !== 'off',
+    countsForMajority: (state) => state !== 'off',
+    otherwise:
+      'MQTT clients could not log in: before RabbitMQ 3.12, a majority of the brokers must run the plugin',
+    isValidatedElsewhere: true,
   }),
 
   row({

@@ -3,7 +3,9 @@ import { SERVICES } from '../../haproxy/names.ts';
 import { type ServiceLink, servicePlugins } from '../../haproxy/services.ts';
 import { askMade, type HostThing, ownThings } from '../../ownership/on-host.ts';
 import { removesLeftovers } from '../../ownership/recording.ts';
+import { can } from '../../rabbitmq/capabilities.ts';
 import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
+import { askBroker } from '../../rabbitmq/facts/snapshot.ts';
 import { BROKER_CONFIG, ENTITIES, JOIN, LEFTOVERS, type Part } from '../../role-parts.ts';
 import { pluginsFor } from '../../routes/wanted-plugins.ts';
 import { entitiesSettings } from '../../settings/rabbitmq/entities.ts';
@@ -16,7 +18,7 @@ import {
   portOf,
 } from '../../settings/rabbitmq/listeners.ts';
 import { lineOf } from '../../settings/rabbitmq/partition-handling.ts';
-import { type Context, factOf, type Side } from '../model.ts';
+import { type Context, factOf, NOTHING, type Side } from '../model.ts';
 import { askManagedSettings, LISTENER_KEYS } from './brokers.ts';
 
 /** A plugin's port without TLS. */
@@ -69,6 +71,29 @@ export const pluginPorts: Side<readonly PluginPort[]> = {
     return {
       deployed: PLUGINS.flatMap(running),
       after: (isSelected) => PLUGINS.flatMap((plugin) => portsAfter(plugin, isSelected)),
+    };
+  },
+};
+
+/** The MQTT plugin of a broker that needs a Raft majority for each login. It is `new` if this run enables it. */
+export const mqttPlugin: Side<'off' | 'new' | 'on'> = {
+  program: 'RabbitMQ',
+  parts: [JOIN, ENTITIES],
+  async read(host, context) {
+    const [listeners, broker] = await Promise.all([
+      factOf(host, context, askListeners),
+      factOf(host, context, askBroker),
+    ]);
+    const version = broker?.live?.version;
+    if (!listeners || !version || !can(version, 'mqttRaftCluster')) return NOTHING;
+    const isRunning = listeners.some(({ protocol }) => protocol === 'mqtt' || protocol === 'mqtt/ssl');
+    const switches = switchesOf(host, [], context).filter(({ names }) => names.includes('rabbitmq_mqtt'));
+    return {
+      deployed: isRunning ? 'on' : 'off',
+      after(isSelected) {
+        if (!(switches.findLast(({ part }) => isSelected(part))?.enables ?? isRunning)) return 'off';
+        return isRunning ? 'on' : 'new';
+      },
     };
   },
 };

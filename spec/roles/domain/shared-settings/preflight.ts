@@ -68,10 +68,11 @@ function cachedAnswer<T>(transition: Transition, host: string, fact: Fact<T>): T
 }
 
 /** Brokers and the network are simulated. The scripts that read files really run. */
-function answer<T>({ before: world, from }: Transition, host: string, fact: Fact<T>): T {
+function answer<T>({ before: world, from, version }: Transition, host: string, fact: Fact<T>): T {
   const simulated: Readonly<Record<string, () => unknown>> = {
     'state of the broker': () =>
       running(host, {
+        version,
         members: BROKERS.map((name) => `rabbit@${name}`),
         users: entriesOf(world, 'cluster user').map(([, user]) => JSON.parse(user)),
         made: JSON.parse(world.get('cluster record') ?? '{}'),

@@ -20,6 +20,8 @@ interface Effect {
 export interface Transition {
   readonly from: Values;
   readonly to: Values;
+  /** The brokers' version of RabbitMQ. */
+  readonly version: string;
   readonly before: World;
   readonly effects: readonly Effect[];
 }
@@ -46,7 +48,7 @@ export async function transitionsOf(
   const world = new Map(site.machines.flatMap((machine) => [...stateOf(machine)]));
   for (const [index, to] of inventories.slice(1).entries()) {
     const effects: Effect[] = [];
-    transitions.push({ from: inventories[index] ?? {}, to, before: new Map(world), effects });
+    transitions.push({ from: inventories[index] ?? {}, to, version, before: new Map(world), effects });
     site.onApplied = (role, { options: { tags = [] } }, machine) => {
       for (const [key, value] of changesOf(world, machine)) {
         effects.push({ role, tags, key, value });

@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { loadSite, type Values } from '../../rabbit-leftovers/site.ts';
+import { BASE } from './inventories.ts';
+import { Preflight } from './preflight.ts';
+import { transitionsOf, worldAfter } from './world.ts';
+
+const ENABLED = { rabbit_entities_plugins: ['rabbitmq_mqtt'] };
+
+/** @param earlier the hosts on which an earlier run has made the change */
+async function rejection(
+  hosts: string[],
+  { from = {} as Values, to = ENABLED as Values, version = '3.10.8', earlier = [] as string[] } = {},
+) {
+  const playbook = await loadSite();
+  const inventories = [from, to].map((values) => ({ ...BASE, ...values }));
+  const [transition = assert.fail()] = await transitionsOf(playbook, inventories, version);
+  const before = worldAfter(transition, { hosts: earlier });
+  return new Preflight(playbook, { ...transition, before }, { hosts }).rejection();
+}
+
+describe('a partial run and the MQTT plugin', () => {
+  for (const to of [ENABLED, { haproxy_mqtt_port: 1884 }])
+    for (const host of ['one', 'three'])
+      it(`is rejected if ${Object.keys(to)} enables it only on the broker ${host}`, async () => {
+        assert.match(
+          await rejection([host], { to }),
+          /about the MQTT plugin .* majority.*: ts-play site\.ts$/s,
+        );
+      });
+
+  it('may enable it on a majority', async () => {
+    assert.equal(await rejection(['one', 'two']), '');
+  });
+
+  it('may complete a majority', async () => {
+    assert.equal(await rejection(['two'], { earlier: ['one'] }), '');
+  });
+
+  it('may enable it on one broker since RabbitMQ 3.12', async () => {
+    assert.equal(await rejection(['three'], { version: '3.12.0' }), '');
+  });
+
+  it('may disable it on one broker after another', async () => {
+    const to = { rabbit_entities_plugins_absent: ['rabbitmq_mqtt'] };
+    assert.equal(await rejection(['two'], { from: ENABLED, to, earlier: ['one'] }), '');
+  });
+
+  it('may enable another plugin on one broker', async () => {
+    assert.equal(await rejection(['three'], { to: { rabbit_entities_plugins: ['rabbitmq_stomp'] } }), '');
+  });
+});
