@@ -19,6 +19,7 @@ describe('the features of each version', () => {
     applyToTypes: '....xxxxx',
     defaultQueueType: '....xxxxx',
     noDeliveryLimit: '......xxx',
+    mqttRaftCluster: 'xxxx.....',
   };
   for (const [capability, marks] of Object.entries(capabilities)) {
     it(capability, () => {
