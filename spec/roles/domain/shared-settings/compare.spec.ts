@@ -76,6 +76,17 @@ describe('the comparison of a shared setting', () => {
     assert.equal(await conflicts({ a: 'selected' }, { agree: () => true }), '');
   });
 
+  it('accepts a disagreement with more than half of the related brokers, if a majority is enough', async () => {
+    const countsForMajority = (port: unknown) => port === 2;
+    assert.equal(await conflicts({ b: 'selected', c: 'selected' }, { countsForMajority }), '');
+    assert.match(await conflicts({ b: 'selected' }, { countsForMajority }), /^partial/);
+    const between: SharedSetting['between'] = {
+      candidates: () => [[a, b]],
+      holds: async ([, peer]) => peer !== c,
+    };
+    assert.equal(await conflicts({ b: 'selected' }, { countsForMajority, between }), '');
+  });
+
   it('accepts a run if the sides disagree already', async () => {
     assert.equal(await conflicts({ a: 'selected' }, { sides: [side(1, 2), side(3, 2)] }), '');
   });

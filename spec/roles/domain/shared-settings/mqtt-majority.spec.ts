@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { mqttPlugin } from '../../../../roles/domain/shared-settings/sides/plugins.ts';
+import { knownHost } from '../../../known-host.ts';
 import { loadSite, type Values } from '../../rabbit-leftovers/site.ts';
+import { running } from '../rabbitmq/nodes.ts';
 import { BASE } from './inventories.ts';
 import { Preflight } from './preflight.ts';
 import { transitionsOf, worldAfter } from './world.ts';
@@ -43,6 +46,17 @@ describe('a partial run and the MQTT plugin', () => {
   it('may disable it on one broker after another', async () => {
     const to = { rabbit_entities_plugins_absent: ['rabbitmq_mqtt'] };
     assert.equal(await rejection(['two'], { from: ENABLED, to, earlier: ['one'] }), '');
+  });
+
+  it('counts a plugin that listens only with TLS as enabled', async () => {
+    const host = knownHost('one');
+    const answers: Record<string, unknown> = {
+      'state of the broker': running('one', { version: '3.10.8' }),
+      'listeners of plugins': [{ protocol: 'mqtt/ssl', port: 8883 }],
+    };
+    const query = async (_: unknown, { name }: { name: string }) =>
+      new Map([['one', (answers[name] ?? []) as never]]);
+    assert.equal((await mqttPlugin.read(host, { group: () => [], query }, host))?.deployed, 'on');
   });
 
   it('may enable another plugin on one broker', async () => {
