@@ -106,6 +106,15 @@ export class BrowserPage {
     await again;
   }
 
+  /** Opens a page, and returns the CPU seconds of its main thread. Other processes do not add to this time. */
+  async cpuTimeToOpen(url: string): Promise<number> {
+    await this.#send('Performance.enable', { timeDomain: 'threadTicks' });
+    await this.open(url);
+    const { metrics } = await this.#send('Performance.getMetrics');
+    const all = metrics as readonly { readonly name: string; readonly value: number }[];
+    return Number(all.find(({ name }) => name === 'ThreadTime')?.value);
+  }
+
   /** The value of a JavaScript expression in the page. */
   async evaluate(expression: string): Promise<unknown> {
     const options = { expression, returnByValue: true, awaitPromise: true };

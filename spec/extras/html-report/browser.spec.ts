@@ -151,8 +151,7 @@ describe(`the page in a browser${reason ? ` (skipped: ${reason})` : ''}`, () => 
   });
 
   it('loads 50,000 results in about a second', async () => {
-    const took = Number(await page.evaluate('performance.getEntriesByType("navigation")[0].duration'));
-    // Generous: the machine may be busy with other tests.
-    assert.ok(took < 5000, `${took} ms`);
+    const seconds = await page.cpuTimeToOpen(large);
+    assert.ok(seconds > 0 && seconds < 3, `${seconds} s of CPU time`);
   });
 });
