@@ -44,8 +44,8 @@ describe('the examples in the documentation', () => {
   }
 
   it('compile', async () => {
-    // The examples of these pages need Ansible's files or Temporal's SDK, and have dedicated specs.
-    const pages = manualPages().filter((page) => !/guide\/(ansible|porting|temporal)/.test(page));
+    // The examples of these pages need generated types or Temporal's SDK, and have dedicated specs.
+    const pages = manualPages().filter((page) => !/guide\/(porting|temporal)\.md/.test(page));
     const files = ['README.md', ...pages, ...MAIN_ROLES.map((name) => `roles/${name}/README.md`)].flatMap(
       written,
     );

@@ -22,7 +22,7 @@ const GUIDES = {
   'rabbit-start': 'restarts',
   'rabbit-stop': 'restarts',
   'rabbit-upgrade': 'upgrades',
-  proof: 'failover',
+  proof: 'fault-injection',
 };
 
 /** Folders with an index, as `{ name, path }`; the path is relative to the root. */
