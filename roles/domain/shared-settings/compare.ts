@@ -72,17 +72,19 @@ export class Comparison {
   }
 
   async #hasMajority(setting: SharedSetting, host: HostView, selection: Selection): Promise<boolean> {
-    const { countsForMajority, between, sides } = setting;
-    if (countsForMajority === undefined) return false;
-    const votes = await Promise.all(
-      this.#site.brokers.map(async (broker) => {
-        if ((await between.holds?.([host, broker], this.#context)) === false) return [];
-        const end = await withValues(this.#end(sides[0], broker, host, selection));
-        const value = end && valueAfter(end, end.possible);
-        return [value !== undefined && countsForMajority(value)];
-      }),
-    ).then((all) => all.flat());
-    return votes.filter(Boolean).length > votes.length / 2;
+    const { majority, between, sides } = setting;
+    if (majority === undefined) return false;
+    const { brokers } = this.#site;
+    const isRelated = await Promise.all(
+      brokers.map((broker) => between.holds?.([host, broker], this.#context)),
+    );
+    const related = brokers.filter((_, index) => isRelated[index] !== false);
+    const ends = await Promise.all(
+      related.map((broker) => withValues(this.#end(sides[0], broker, host, selection))),
+    );
+    const values = ends.map((end) => end && valueAfter(end, end.possible));
+    const votes = values.filter((value) => value !== undefined && majority.counts(value)).length;
+    return votes > (await majority.total(related, this.#context)) / 2;
   }
 
   #end(side: Side<unknown>, host: HostView, peer: HostView, selection: Selection): End {

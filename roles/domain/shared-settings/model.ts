@@ -48,8 +48,13 @@ export interface SharedSetting<A = unknown, B = unknown> {
   readonly between: Relation;
   readonly sides: readonly [Side<A>, Side<B>];
   agree(first: A, second: B, pair: Pair): boolean;
-  /** A disagreement is harmless if this is true for the first side on a majority of the brokers in the relation. */
-  countsForMajority?(value: A): boolean;
+  /** For a setting that only a majority of the brokers in the relation needs. */
+  readonly majority?: {
+    /** Whether a broker with this value on the first side counts for the majority. */
+    counts(value: A): boolean;
+    /** The number of voters, which includes brokers that only these hosts can reach. */
+    total(hosts: readonly HostView[], context: Context): Promise<number>;
+  };
   /** The result of a disagreement, as a clause. */
   readonly otherwise: string;
   /** Other checks reject variables that contradict each other, because that depends on unmanaged files. */

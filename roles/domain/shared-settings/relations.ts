@@ -84,6 +84,12 @@ export const clusterMembers: Relation = {
   },
 };
 
+/** The number of running brokers that these hosts report, including brokers that the controller cannot reach. */
+export async function countRunningBrokers(hosts: readonly HostView[], { query }: Context): Promise<number> {
+  const snapshots = [...(await query(hosts, askBroker)).values()];
+  return new Set(snapshots.flatMap(({ live }) => live?.up ?? [])).size;
+}
+
 /** The same pairs in both orders. */
 export function bothWays(relation: Relation): Relation {
   return {

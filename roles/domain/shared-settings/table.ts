@@ -3,7 +3,14 @@ import { listensOn } from '../haproxy/facts/greeting.ts';
 import { serverName } from '../haproxy/names.ts';
 import { virtualAddresses } from '../keepalived/instances.ts';
 import type { Relation, SharedSetting, Side } from './model.ts';
-import { bothWays, clusterMembers, partnerProxies, proxyAndBroker, sameProxy } from './relations.ts';
+import {
+  bothWays,
+  clusterMembers,
+  countRunningBrokers,
+  partnerProxies,
+  proxyAndBroker,
+  sameProxy,
+} from './relations.ts';
 import { acceptsNode, cookie, nodeTls, tickTime } from './sides/brokers.ts';
 import { allows, openBrokerPorts, openClientPorts } from './sides/firewalls.ts';
 import {
@@ -67,7 +74,7 @@ export const SHARED_SETTINGS: readonly SharedSetting[] = [
     between: bothWays(clusterMembers),
     sides: [mqttPlugin, mqttPlugin],
     agree: (own, peer) => own !== 'new' || peer !== 'off',
-    countsForMajority: (state) => state !== 'off',
+    majority: { counts: (state) => state !== 'off', total: countRunningBrokers },
     otherwise:
       'MQTT clients could not log in: before RabbitMQ 3.12, a majority of the brokers must run the plugin',
     isValidatedElsewhere: true,

@@ -77,14 +77,17 @@ describe('the comparison of a shared setting', () => {
   });
 
   it('accepts a disagreement with more than half of the related brokers, if a majority is enough', async () => {
-    const countsForMajority = (port: unknown) => port === 2;
-    assert.equal(await conflicts({ b: 'selected', c: 'selected' }, { countsForMajority }), '');
-    assert.match(await conflicts({ b: 'selected' }, { countsForMajority }), /^partial/);
+    const majority: SharedSetting['majority'] = {
+      counts: (port) => port === 2,
+      total: async (hosts) => hosts.length,
+    };
+    assert.equal(await conflicts({ b: 'selected', c: 'selected' }, { majority }), '');
+    assert.match(await conflicts({ b: 'selected' }, { majority }), /^partial/);
     const between: SharedSetting['between'] = {
       candidates: () => [[a, b]],
       holds: async ([, peer]) => peer !== c,
     };
-    assert.equal(await conflicts({ b: 'selected' }, { countsForMajority, between }), '');
+    assert.equal(await conflicts({ b: 'selected' }, { majority, between }), '');
   });
 
   it('accepts a run if the sides disagree already', async () => {

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { mqttPlugin } from '../../../../roles/domain/shared-settings/sides/plugins.ts';
 import { knownHost } from '../../../known-host.ts';
 import { loadSite, type Values } from '../../rabbit-leftovers/site.ts';
-import { running } from '../rabbitmq/nodes.ts';
+import { down, running } from '../rabbitmq/nodes.ts';
 import { BASE } from './inventories.ts';
 import { Preflight } from './preflight.ts';
-import { transitionsOf, worldAfter } from './world.ts';
+import { BROKERS, transitionsOf, worldAfter } from './world.ts';
 
 const ENABLED = { rabbit_entities_plugins: ['rabbitmq_mqtt'] };
 
 /** @param earlier the hosts on which an earlier run has made the change */
-async function rejection(
+async function preflightOf(
   hosts: string[],
   { from = {} as Values, to = ENABLED as Values, version = '3.10.8', earlier = [] as string[] } = {},
 ) {
@@ -18,7 +18,25 @@ async function rejection(
   const inventories = [from, to].map((values) => ({ ...BASE, ...values }));
   const [transition = assert.fail()] = await transitionsOf(playbook, inventories, version);
   const before = worldAfter(transition, { hosts: earlier });
-  return new Preflight(playbook, { ...transition, before }, { hosts }).rejection();
+  return new Preflight(playbook, { ...transition, before }, { hosts });
+}
+
+async function rejection(...args: Parameters<typeof preflightOf>) {
+  return (await preflightOf(...args)).rejection();
+}
+
+/** The brokers also know the member `four`, which the controller cannot reach. */
+async function rejectionWithFourMembers(hosts: string[], stopped: string[]) {
+  const preflight = await preflightOf(hosts);
+  const names = [...BROKERS, 'four'];
+  const members = names.map((name) => `rabbit@${name}`);
+  const up = names.filter((name) => !stopped.includes(name)).map((name) => `rabbit@${name}`);
+  for (const name of BROKERS)
+    preflight.brokers.set(
+      name,
+      stopped.includes(name) ? down(name, members) : running(name, { members, up }),
+    );
+  return preflight.rejection();
 }
 
 describe('a partial run and the MQTT plugin', () => {
@@ -33,6 +51,18 @@ describe('a partial run and the MQTT plugin', () => {
 
   it('may enable it on a majority', async () => {
     assert.equal(await rejection(['one', 'two']), '');
+  });
+
+  it('counts a running member that the controller cannot reach', async () => {
+    assert.match(await rejectionWithFourMembers(['one', 'two'], []), /about the MQTT plugin/);
+  });
+
+  it('does not count a dead host', async () => {
+    assert.equal(await rejectionWithFourMembers(['one', 'two'], ['four']), '');
+  });
+
+  it('is rejected if it enables it on one of two running brokers', async () => {
+    assert.match(await rejectionWithFourMembers(['one'], ['three', 'four']), /about the MQTT plugin/);
   });
 
   it('may complete a majority', async () => {

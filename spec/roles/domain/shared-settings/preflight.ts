@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import type { Fact, GateContext, Playbook } from '../../../../lib/index.ts';
 import { RunSelection } from '../../../../lib/run/prepare/selection.ts';
 import { Handoffs, handoffContext } from '../../../../lib/run/prepare/steps/handoffs.ts';
+import { askBroker, type Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { sharedSettings } from '../../../../roles/domain/shared-settings/gate.ts';
 import { said } from '../../rabbit-leftovers/machine.ts';
 import { planOf } from '../../rabbit-leftovers/site.ts';
@@ -17,6 +18,8 @@ export class Preflight {
   /** `HOST: FACT` for each query. */
   readonly queries = new Set<string>();
   readonly unreachable = new Set<string>();
+  /** Replaces the state of these hosts' brokers, which by default are the running members of one cluster. */
+  readonly brokers = new Map<string, Snapshot>();
   readonly context: GateContext;
   readonly #hasGate: boolean;
 
@@ -46,7 +49,14 @@ export class Preflight {
       query: async (hosts, fact) => {
         for (const { name } of hosts) this.queries.add(`${name}: ${fact.name}`);
         const reached = hosts.filter(({ name }) => !this.unreachable.has(name));
-        return new Map(reached.map(({ name }) => [name, cachedAnswer(transition, name, fact)]));
+        const replaced = (name: string) =>
+          fact.name === askBroker.name ? this.brokers.get(name) : undefined;
+        return new Map(
+          reached.map(({ name }) => [
+            name,
+            (replaced(name) as never) ?? cachedAnswer(transition, name, fact),
+          ]),
+        );
       },
     };
   }
