@@ -26,6 +26,13 @@ export interface PluginPort extends ServiceLink {
   readonly plugin: Plugin;
 }
 
+/** The plugins that a part enables or disables. */
+interface PluginSwitch {
+  readonly part: Part;
+  readonly enables: boolean;
+  readonly names: readonly string[];
+}
+
 /** The plugins that a proxy can use or check. */
 const PLUGINS: readonly Plugin[] = [...SERVICES, 'prometheus'];
 /** The broker's names for protocols, where they differ from the plugin's name. */
@@ -59,10 +66,7 @@ export const pluginPorts: Side<readonly PluginPort[]> = {
     const switches = switchesOf(host, ownThings(host, record), context);
     const portsAfter = (plugin: Plugin, isSelected: (part: Part) => boolean) => {
       const isRunning = running(plugin).length > 0;
-      const change = switches.findLast(
-        ({ part, names }) => names.includes(`rabbitmq_${plugin}`) && isSelected(part),
-      );
-      if (!(change?.enables ?? isRunning)) return [];
+      if (!(lastSwitch(switches, plugin, isSelected)?.enables ?? isRunning)) return [];
       const isCurrent = hasCurrentSettings(plugin, host, written);
       return (isCurrent ? isRunning : !isSelected(BROKER_CONFIG))
         ? running(plugin)
@@ -87,11 +91,11 @@ export const mqttPlugin: Side<'off' | 'new' | 'on'> = {
     const version = broker?.live?.version;
     if (!listeners || !version || !can(version, 'mqttRaftCluster')) return NOTHING;
     const isRunning = listeners.some(({ protocol }) => protocol === 'mqtt' || protocol === 'mqtt/ssl');
-    const switches = switchesOf(host, [], context).filter(({ names }) => names.includes('rabbitmq_mqtt'));
+    const switches = switchesOf(host, [], context);
     return {
       deployed: isRunning ? 'on' : 'off',
       after(isSelected) {
-        if (!(switches.findLast(({ part }) => isSelected(part))?.enables ?? isRunning)) return 'off';
+        if (!(lastSwitch(switches, 'mqtt', isSelected)?.enables ?? isRunning)) return 'off';
         return isRunning ? 'on' : 'new';
       },
     };
@@ -99,11 +103,7 @@ export const mqttPlugin: Side<'off' | 'new' | 'on'> = {
 };
 
 /** The parts that enable or disable plugins, in the order of a run. */
-function switchesOf(
-  host: HostView,
-  made: readonly HostThing[],
-  context: Context,
-): readonly { part: Part; enables: boolean; names: readonly string[] }[] {
+function switchesOf(host: HostView, made: readonly HostThing[], context: Context): readonly PluginSwitch[] {
   const wanted = pluginsFor(host, context);
   const recorded = removesLeftovers(host)
     ? made.flatMap((each) => (each.what === 'plugin' ? each.name : []))
@@ -122,6 +122,15 @@ function switchesOf(
     { part: ENTITIES, enables: true, names: host.setting(entitiesSettings, 'rabbit_entities_plugins') },
     { part: LEFTOVERS, enables: false, names: recorded.filter((each) => !wanted.includes(each)) },
   ];
+}
+
+/** The switch that decides the plugin's state after a run of the selected parts. */
+function lastSwitch(
+  switches: readonly PluginSwitch[],
+  plugin: Plugin,
+  isSelected: (part: Part) => boolean,
+): PluginSwitch | undefined {
+  return switches.findLast(({ part, names }) => names.includes(`rabbitmq_${plugin}`) && isSelected(part));
 }
 
 /** Whether rabbitmq.conf already has the plugin's listener settings from the variables. */
