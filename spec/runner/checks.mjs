@@ -27,15 +27,17 @@ const MAX_REASON_LENGTH = 300;
 /**
  * @param {string} name
  * @param {() => readonly string[]} prepare returns the command line
+ * @param {NodeJS.ProcessEnv} [variables] additional environment variables
  * @returns {Check}
  */
-export function check(name, prepare) {
+export function check(name, prepare, variables = {}) {
   const run = async () => {
     console.log(`\n== ${name}`);
     const started = performance.now();
     const [command = '', ...args] = prepare();
     takeCpuSeconds();
-    const child = spawn(command, args, { stdio: ['inherit', 'inherit', 'pipe'] });
+    const env = { ...process.env, ...variables };
+    const child = spawn(command, args, { env, stdio: ['inherit', 'inherit', 'pipe'] });
     let errors = '';
     child.stderr.on('data', (chunk) => {
       process.stderr.write(chunk);
@@ -142,6 +144,8 @@ export const CHECK_NAMES = Object.values(CHECKS).flatMap((checks) => checks.map(
 export function checksOf(parts, tiers) {
   const given = parts.filter((word) => /^\d+$/.test(word));
   const versions = parts.includes('node') && given.length === 0 ? NODE_LINES : given;
+  // A check has no count of skipped tests, so a recorded run installs the programs that CI does, and must skip nothing.
+  const variables = parts.includes('record') ? { CI: 'true' } : {};
   return [
     ...Object.entries(CHECKS).flatMap(([part, checks]) =>
       checks.filter(
@@ -149,7 +153,11 @@ export function checksOf(parts, tiers) {
       ),
     ),
     ...versions.map((version) => ({
-      ...check(`Node.js ${version}`, () => [nodeLine(root, version), 'spec/run.mjs', 'specs', 'sample']),
+      ...check(
+        `Node.js ${version}`,
+        () => [nodeLine(root, version), 'spec/run.mjs', 'specs', 'sample'],
+        variables,
+      ),
       isExclusive: true,
     })),
   ];

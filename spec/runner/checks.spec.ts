@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
+import { SmallClone } from './small-clone.ts';
 
-const { check } = await import(join(packageRoot, 'spec/runner/checks.mjs'));
+const CHECKS = 'spec/runner/checks.mjs';
+const { CHECK_NAMES, check } = await import(join(packageRoot, CHECKS));
 
 describe('a check of the runner', () => {
   for (const [title, argv, expected] of [
@@ -15,4 +18,33 @@ describe('a check of the runner', () => {
       const { passed, failures } = await check('example', () => argv).run();
       assert.deepEqual([passed, failures], expected);
     });
+});
+
+describe('the check of another Node.js version', () => {
+  let clone: SmallClone;
+
+  before(() => {
+    clone = new SmallClone();
+    clone.write(CHECKS, readFileSync(join(packageRoot, CHECKS), 'utf8'));
+    clone.write(
+      'spec/runner/node-line.mjs',
+      'export const NODE_LINES = [], nodeLine = () => process.execPath;',
+    );
+    clone.writeTable(Object.fromEntries(['spec/', ...CHECK_NAMES].map((key) => [key, 'ci'])));
+    clone.writeSpec('local', "it('works', () => {}); it('needs a program', function () { this.skip(); });");
+  });
+  after(() => clone.dispose());
+
+  it('is not recorded as passed if it has skipped a test', () => {
+    const { status, stdout } = clone.run(['record', 'node', '99']);
+    const { passed, failed } = JSON.parse(clone.read('spec/last-runs.json')).runs['Node.js 99'];
+    assert.deepEqual([status, passed, failed], [1, 0, 1]);
+    assert.match(stdout, /^FAILED: .*skipped.*needs a program/m);
+  });
+
+  it('may skip a test if it is not recorded', () => {
+    const { status, stdout } = clone.run(['node', '99']);
+    assert.equal(status, 0);
+    assert.match(stdout, /^1 passed, 0 failed, 1 skipped$/m);
+  });
 });
