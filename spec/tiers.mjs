@@ -140,11 +140,11 @@ export const TIERS = {
   'spec/compat/': 'ci',
   'spec/compat/all-types.spec.ts': {
     tier: 'full',
-    ci: ['has a predicted change', '0a0234e4 with all task types'],
+    ci: ['has a predicted change', '76c2a492 with all task types'],
   },
   'spec/compat/compose.spec.ts': {
     tier: 'full',
-    ci: ['0a0234e4 is updated by its stored plan', '0a0234e4 is rolled back after a failed update'],
+    ci: ['0a0234e4 is rolled back after a failed update', '76c2a492 is rolled back after a failed update'],
   },
   'spec/compat/plan-of-types.spec.ts': {
     tier: 'full',
@@ -167,8 +167,17 @@ export const TIERS = {
     ],
   },
   'spec/compat/strict.spec.ts': {
-    tier: 'ci',
-    full: ['for allowed-query', 'for unset-secret', 'for unused-extra-var', 'for incomplete-query'],
+    tier: 'full',
+    ci: [
+      'for failed-play',
+      'for partial-map',
+      '0a0234e4 gives the same result for failed-fact',
+      '0a0234e4 gives the same result for guessed-mode',
+      '0a0234e4 gives the same result for unknown-group',
+      '76c2a492 gives the same result for own-playbook',
+      '76c2a492 gives the same result for allowed-play',
+      '76c2a492 gives the same result for failed-once',
+    ],
   },
   'spec/compat/undo.spec.ts': {
     tier: 'full',

@@ -1,10 +1,11 @@
 // @ts-check
-// `node spec/compat/record-cluster.mjs COMMIT` builds a cluster with a release, and stores its backup and the files of a drained host.
-// It needs root, Debian and the git history.
+// `node spec/compat/record-cluster.mjs COMMIT` builds a cluster with a release, and stores its backups, its cluster addresses and
+// the files of a drained host. It needs root, Debian and the git history.
 import { execFileSync } from 'node:child_process';
-import { rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { gzipSync } from 'node:zlib';
 import { buildRelease } from './release.mjs';
 
 const LAB = 'record';
@@ -26,11 +27,26 @@ try {
   onHost(TOPOLOGY);
   rmSync(join(fixtures, 'backups'), { recursive: true, force: true });
   play('backup.ts', '--to', join(fixtures, 'backups'));
+  if (existsSync(join(release, 'roles/domain/cluster-address'))) recordLargeCluster();
   play('drain.ts', '--node', 'hadoop002');
   const archive = onHost(`cd /; tar --numeric-owner -cz ${DRAIN_FILES} | base64`);
   writeFileSync(join(fixtures, 'drained.tar.gz'), Buffer.from(archive, 'base64'));
 } finally {
   cli('lab', 'down', '--name', LAB);
+}
+
+/** With these exchanges, the record of created resources needs a second global parameter. */
+function recordLargeCluster() {
+  const exchanges = Array.from({ length: 200 }, (_, index) => ({ name: `${index}`.padStart(250, 'x') }));
+  const vars = { rabbit_cluster_network: '192.0.2.0/24', rabbit_entities_exchanges: exchanges };
+  writeFileSync(join(release, 'inventory/large.yml'), JSON.stringify({ all: { vars } }));
+  play('site.ts', '-i', 'inventory/large.yml');
+  writeFileSync(join(fixtures, 'addresses.1'), onHost('cat /var/lib/ts-play/addresses.1'));
+  const backups = join(release, '.ts-play/large');
+  rmSync(backups, { recursive: true, force: true });
+  play('backup.ts', '--to', backups);
+  const [backup = ''] = readdirSync(backups).filter((name) => name.endsWith('.json'));
+  writeFileSync(join(fixtures, 'large-backup.json.gz'), gzipSync(readFileSync(join(backups, backup))));
 }
 
 /** @type {(...args: string[]) => string} */

@@ -7,6 +7,7 @@ export const RELEASES: readonly string[] = [
   'dc1be971',
   'eb4ee7d7',
   '0a0234e4',
+  '76c2a492',
 ];
 
 /** This release and all later releases. */

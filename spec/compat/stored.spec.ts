@@ -84,6 +84,8 @@ for (const release of releasesSince('53eb2831'))
       it(`a plan is refused after a change of ${what}`, () => {
         // With the hash of the variables, any changed variable would refuse app/text before the task under test.
         site.write({ 'plan.json': site.read('plan.json').replace(/,"variables":{[^}]*}/, '') });
+        // Directly after a release, the current code is still the same build.
+        site.write({ 'plan.json': site.read('plan.json').replace(/"build":"\w+"/, '"build":"other"') });
         site.edit(name, from, to);
         const { code, stdout, stderr } = site.inside('apply plan.json');
         assert.match(stdout + stderr, reason);

@@ -6,11 +6,19 @@ import { join } from 'node:path';
 import type { RunEvent } from '../../lib/index.ts';
 import { FIXTURES, Site } from './site.ts';
 
+// The archives share most files, so the second is clearly the next release of the first.
+const TWO_ARCHIVES = `for VERSION in 1 2; do
+  mkdir $VERSION
+  for name in main.js util.js view.js style.css only-$VERSION.js; do echo $VERSION >$VERSION/$name; done
+  tar -cf app-$VERSION.tar -C $VERSION .
+  play
+done`;
+
 /** The shell code of each case. `play` runs the playbook of that name in fixtures/strict/cases.mjs, and the last run is compared. */
 export const CASES: Readonly<Record<string, string>> = {
   'own-playbook': 'ts_play site.ts -e greeting_path=/srv/out/greeting --output json >events',
 
-  // `strict: true` lets these runs continue.
+  // `strict: true` lets these runs continue, and `strict: 2` stops them.
   'failed-play': 'play',
   'unreachable-play': 'play',
   'failed-fact': 'play',
@@ -21,19 +29,19 @@ echo '{ db_password: Zx81-kq77-Tt0p, snmp_community: monitoring, secrets: { mysq
 (umask 077; echo example-password >password)
 ts_play vault encrypt group_vars/all.yml --vault-password-file password
 play --vault-password-file password`,
-  // The archives share most files, so the second is clearly the next release of the first.
-  'archive-without-series': `for VERSION in 1 2; do
-  mkdir $VERSION
-  for name in main.js util.js view.js style.css only-$VERSION.js; do echo $VERSION >$VERSION/$name; done
-  tar -cf app-$VERSION.tar -C $VERSION .
-  play
-done`,
+  'archive-without-series': TWO_ARCHIVES,
   'edited-download': `{ "$node" ../server.mjs & } | read -r _
 for version in 1 2; do echo version=$version >app-$version.conf; done
 play; echo edited >>../out/conf; VERSION=2; play`,
-  'allowed-query': 'play',
 
-  // `strict: true` stops these runs.
+  // These runs declare what they intend.
+  'allowed-query': 'play',
+  'allowed-play': 'play',
+  'expected-exit-code': 'play',
+  'allowed-key': 'play',
+  'archive-that-keeps-files': TWO_ARCHIVES,
+
+  // Both levels stop these runs.
   'unknown-group': 'play',
   'unset-secret': 'play',
   'unused-extra-var': 'play -e nobody_reads=this',
