@@ -91,8 +91,11 @@ export class Fleet {
     TS_PLAY_APPLY_NAME: basename(this.folder),
   };
   readonly #programs: Program[] = [];
+  readonly #command: readonly string[];
 
-  constructor(temporal: string) {
+  /** @param command the arguments with which Node.js starts ts-play, such as the program of a release */
+  constructor(temporal: string, command: readonly string[] = [BIN]) {
+    this.#command = command;
     this.server = new Server(temporal, join(this.folder, 'temporal.db'));
     for (const folder of [this.project, this.out]) mkdirSync(folder);
   }
@@ -117,7 +120,7 @@ export class Fleet {
   }
 
   start(args: readonly string[], place?: Place): Program {
-    return this.node([BIN, ...args], place);
+    return this.node([...this.#command, ...args], place);
   }
 
   /** Starts Node.js. It ends with the fleet. */
