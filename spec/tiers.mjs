@@ -171,11 +171,9 @@ export const TIERS = {
     ci: [
       'for failed-play',
       'for partial-map',
-      '0a0234e4 gives the same result for failed-fact',
       '0a0234e4 gives the same result for guessed-mode',
       '0a0234e4 gives the same result for unknown-group',
       '76c2a492 gives the same result for own-playbook',
-      '76c2a492 gives the same result for allowed-play',
       '76c2a492 gives the same result for failed-once',
     ],
   },
@@ -187,6 +185,10 @@ export const TIERS = {
       'undo of a run of the release eb4ee7d7',
       '5f4b7636 still reverts',
     ],
+  },
+  'spec/compat/unfinished.spec.ts': {
+    tier: 'full',
+    ci: ['has a journal', 'holds the handler', 'with which settings', 'exclude a run'],
   },
 
   // Commands, extras and other slow specs: `ci` has a real run of each, and the tests of secret masking.
@@ -291,7 +293,10 @@ export const TIERS = {
     ci: ['continues on another worker after one is killed'],
   },
   'spec/extras/temporal/handover.spec.ts': 'full',
-  'spec/extras/temporal/histories.spec.ts': { tier: 'full', ci: ['histories of b3a84e82'] },
+  'spec/extras/temporal/histories.spec.ts': {
+    tier: 'full',
+    ci: ['histories of b3a84e82', 'histories-strict of 76c2a492'],
+  },
   'spec/extras/temporal/meaning.spec.ts': 'full',
   'spec/extras/temporal/restarts.spec.ts': 'full',
   'spec/extras/temporal/takeover-values.spec.ts': 'full',

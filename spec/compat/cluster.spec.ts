@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { askRecorded } from '../../roles/domain/cluster-address/record.ts';
 import { isDrained, lasting } from '../../roles/domain/markers/drained.ts';
 import { markOf } from '../../roles/domain/markers/out-of-service.ts';
 import { serverOn } from '../../roles/domain/rolling/brokers/components.ts';
 import { drainForgotten } from '../../roles/domain/rolling/brokers/drain-components.ts';
 import { readBackup } from '../../roles/operations/rabbit-restore/backup.ts';
 import { readRestorable } from '../../roles/operations/support/backup-reader.ts';
+import { withStubs } from '../roles/domain/rabbitmq/erlang/stubbed.ts';
 import { releasesSince } from './releases.ts';
 import { FIXTURES, Site, succeeded } from './site.ts';
 
@@ -56,3 +59,57 @@ for (const release of releasesSince('dc1be971')) {
     });
   });
 }
+
+interface Parameter {
+  readonly name: string;
+  readonly value: Readonly<Record<string, number | readonly string[]>>;
+}
+
+/** A global parameter as RabbitMQ stores it. */
+function erlangOf({ name, value }: Parameter): string {
+  const binary = (text: string) => `<<${JSON.stringify(text)}>>`;
+  const pairs = Object.entries(value).map(
+    ([key, each]) => `{${binary(key)}, ${typeof each === 'number' ? each : `[${each.map(binary)}]`}}`,
+  );
+  return `put('${name}', [${pairs}])`;
+}
+
+for (const release of releasesSince('76c2a492'))
+  describe(`a large cluster of the release ${release}`, () => {
+    const site = new Site();
+    const backup = gunzipSync(readFileSync(join(FIXTURES, release, 'large-backup.json.gz'))).toString();
+
+    before(() => site.reset());
+    after(() => site.dispose());
+
+    it('has the cluster address of each host', () => {
+      cpSync(join(FIXTURES, release, 'addresses.1'), site.path('var/addresses.1'));
+      const stdout = succeeded(site.shell(`${askRecorded.script}`));
+      assert.deepEqual(
+        askRecorded.parse({ code: 0, stdout, stderr: '' }),
+        [1, 2, 3].map((n) => ({ address: `192.0.2.1${n}`, network: '192.0.2.0/24', host: `hadoop00${n}` })),
+      );
+    });
+
+    it('has all its created resources in a record with several parts', () => {
+      const all: readonly Parameter[] = JSON.parse(backup).global_parameters;
+      const parts = all.filter(({ name }) => name.startsWith('ts-play-made'));
+      assert.deepEqual(parts.map(({ name }) => name).sort(), ['ts-play-made', 'ts-play-made-1']);
+      const count = withStubs(
+        ['made:record'],
+        '({rabbit_runtime_parameters, value_global}, [Name]) -> get(Name)',
+        `${parts.map(erlangOf)}, #{made := #{<<"things">> := Things}} = Made@record(),
+length([Thing || Thing <- Things, binary:match(Thing, <<"xxxx">>) =/= nomatch])`,
+      );
+      assert.equal(count, '200');
+    });
+
+    it('has a backup from which no part of that record is restored', () => {
+      site.write({ 'backup.json': backup });
+      const { entities } = readRestorable(readBackup(site.path('backup.json'), undefined).document);
+      const titles = (start: string) =>
+        entities.map(({ title }) => title).filter((title) => title.startsWith(start));
+      assert.equal(titles('exchange xxxx').length, 200);
+      assert.deepEqual(titles('global parameter'), ['global parameter cluster_name']);
+    });
+  });

@@ -38,6 +38,17 @@ export TS_PLAY_CACHE=/srv/cache TS_PLAY_STATE=/srv/state
 node=$1 program=$2
 ts_play() { "$node" "$program" "$@"; }`;
 
+/** The archives of a host in the fixtures of a release. */
+export type Snapshot =
+  | 'undo'
+  | 'confirmed'
+  | 'compose'
+  | 'compose-failed'
+  | 'compose-retried'
+  | 'built'
+  | 'built-undo-failed'
+  | 'rollout';
+
 /** The output of a command that must have succeeded. */
 export function succeeded({ code, stdout, stderr }: CommandOutput): string {
   assert.equal(code, 0, stdout + stderr);
@@ -84,7 +95,7 @@ export class Site extends Workplace {
   }
 
   /** Restores the host as a run of a release has left it. */
-  restore(release: string, snapshot: 'undo' | 'confirmed' | 'compose' | 'compose-failed'): void {
+  restore(release: string, snapshot: Snapshot): void {
     this.resetSystem();
     rmSync(this.path('host'), { recursive: true });
     const archive = join(FIXTURES, release, `${snapshot}.tar.gz`);

@@ -17,10 +17,17 @@ interface Recorded {
   readonly histories: readonly unknown[];
 }
 
-for (const release of releasesSince('b3a84e82'))
-  describe(`the histories of ${release} on Temporal`, function () {
+const RUNS = [
+  ...releasesSince('b3a84e82').map((release) => [release, 'histories'] as const),
+  ...releasesSince('76c2a492').flatMap((release) =>
+    ['histories-strict', 'histories-resumed'].map((name) => [release, name] as const),
+  ),
+];
+
+for (const [release, file] of RUNS)
+  describe(`the ${file} of ${release} on Temporal`, function () {
     /** From `node spec/compat/record-histories.mjs COMMIT`. */
-    const TEXT = readFileSync(join(packageRoot, 'spec/compat/fixtures', release, 'histories.json'), 'utf8');
+    const TEXT = readFileSync(join(packageRoot, 'spec/compat/fixtures', release, `${file}.json`), 'utf8');
     this.timeout(300_000);
     const key = process.env['TS_PLAY_HASH_KEY'];
     after(() => {
