@@ -77,7 +77,7 @@ export const proofParams = {
       type: 'integer',
       minimum: 1,
       description:
-        'The most seconds by which a message may be late, in any scenario. Default: 5 in a reload, rolling restart or scaling, 20 in a partition with `rabbit_failover: fast`, and otherwise no limit.',
+        'The most seconds by which a message may be late, in any scenario. Default: 5 in a reload, rolling restart or scaling, 20 in a partition with `rabbit_failover: fast`, and otherwise no limit. It also replaces the 5 s that clients may wait after the pause of a host.',
     },
   },
 } as const satisfies VarsSchema;

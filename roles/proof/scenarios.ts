@@ -2,6 +2,7 @@ import { PlayError, type Script, sh } from '../../lib/index.ts';
 import { type ClusterState, holdersOf, leaderOf } from './cluster-state.ts';
 import type { Fault } from './fault.ts';
 import type { RunParams } from './params.ts';
+import { hostPaused } from './pause.ts';
 import { queuesFor } from './queues.ts';
 
 /** One or more faults that the proof injects, or playbooks that it runs under load. */
@@ -12,6 +13,10 @@ export interface Scenario {
   readonly partition?: true;
   /** The most seconds by which a message may be late. For a partition, the limit applies only with `rabbit_failover: fast`. */
   readonly maxDelay?: number;
+  /** The duration of the fault, instead of the parameter `seconds`. */
+  readonly seconds?: number;
+  /** The most seconds that clients may wait once the fault has ended. The limit applies only with `rabbit_failover: fast`. */
+  readonly maxWaitAfter?: number;
   /** No broker is lost to the majority, so the fanout exchange has the same limit as the queues. */
   readonly keepsBrokers?: true;
   /** Chooses the hosts by the state of the cluster. */
@@ -22,6 +27,10 @@ export interface Scenario {
 
 const PLANNED = { maxDelay: 5, keepsBrokers: true } as const;
 const PARTITION = { partition: true, maxDelay: 20 } as const;
+const PAUSE = {
+  maxWaitAfter: 5,
+  faults: (state: ClusterState) => [hostPaused(target(holdersOf(state)[0], 'has the virtual IP'))],
+} as const;
 
 const BROKER = 'rabbitmq-server';
 const beam = (signal: string): Script => sh`pkill -${signal} -u rabbitmq -x beam.smp`;
@@ -113,6 +122,8 @@ systemctl start --no-block haproxy`,
       return [{ on, what: 'its network link goes down', start: linkDown(own), undo: linkUp }];
     },
   },
+  { name: 'pause-host', title: 'the host of the VIP holder is paused', ...PAUSE },
+  { name: 'pause-host-briefly', title: 'the host of the VIP holder is paused for 6 s', seconds: 6, ...PAUSE },
   {
     name: 'reload-haproxy',
     title: 'HAProxy is reloaded five times on every proxy',

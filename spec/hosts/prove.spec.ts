@@ -1,3 +1,3 @@
 import { describeProof } from './support/proof.ts';
 
-describeProof('kill-haproxy');
+describeProof('pause-host', 'kill-haproxy');

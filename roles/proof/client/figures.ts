@@ -10,6 +10,9 @@ import {
 /** Width of a bar in the timeline, in milliseconds. */
 export const BIN = 500;
 
+/** A shorter time between two confirms or deliveries is no wait, in milliseconds. */
+const MIN_WAIT = 1000;
+
 /** A period, in milliseconds since the epoch. */
 export interface Period {
   readonly from: number;
@@ -40,6 +43,11 @@ export interface QueueFigures {
    * Records from before 0.2.3 lack it.
    */
   readonly delay?: number;
+  /**
+   * All periods of more than a second in which a publisher got no confirm, or the consumers got no message. Records from before
+   * 0.3.0 lack them.
+   */
+  readonly waits?: readonly Period[];
   /** The number of confirms in each {@link BIN}, from the beginning. */
   readonly bins: readonly number[];
   /** Some of the lost messages, to search for them. */
@@ -83,6 +91,7 @@ function queueFigures(
   const confirmed = new Set<string>();
   const sent = new Map<string, number>();
   const deliveries = new Map<string, number>();
+  const deliveredAt: number[] = [];
   const sentAt = new Map<string, number>();
   const intended = queue.pattern === 'retry' ? RETRY_AFTER : 0;
   let delay = 0;
@@ -91,6 +100,7 @@ function queueFigures(
   for (const [what, at, who, which] of events) {
     if (what === 'deliver' && who === queue.kind) {
       if (!deliveries.has(which)) delay = Math.max(delay, at - (sentAt.get(which) ?? at) - intended);
+      deliveredAt.push(at);
       deliveries.set(which, (deliveries.get(which) ?? 0) + 1);
       continue;
     }
@@ -126,18 +136,23 @@ function queueFigures(
     reconnects,
     outages: names.map((name) => longestGap(confirms.get(name) ?? [], { from, to })),
     delay,
+    waits: [...confirms.values(), ...(queue.consumed ? [deliveredAt] : [])]
+      .flatMap((times) => gaps(times, { from, to }))
+      .filter((gap) => gap.to - gap.from > MIN_WAIT),
     bins,
     lostExamples: lost.slice(0, 20),
   };
 }
 
-/** The longest period without any of these times, including the periods before the first and after the last one. */
-export function longestGap(times: readonly number[], { from, to }: Period): Period {
-  let longest: Period = { from, to: from };
-  let last = from;
-  for (const at of [...times.filter((time) => time > from && time < to), to]) {
-    if (at - last > longest.to - longest.from) longest = { from: last, to: at };
-    last = at;
-  }
-  return longest;
+/** The periods without any of these times, including the periods before the first and after the last one. */
+function gaps(times: readonly number[], { from, to }: Period): readonly Period[] {
+  const ends = [...times.filter((time) => time > from && time < to), to];
+  return ends.map((end, index) => ({ from: ends[index - 1] ?? from, to: end }));
+}
+
+/** The longest of the {@link gaps}. */
+export function longestGap(times: readonly number[], period: Period): Period {
+  return gaps(times, period).reduce((longest, gap) =>
+    gap.to - gap.from > longest.to - longest.from ? gap : longest,
+  );
 }

@@ -1,13 +1,9 @@
-import type { QueueFigures } from '../client/figures.ts';
-import { SCENARIOS } from '../scenarios.ts';
-import { length, type RunRecord, runName, seconds } from './record.ts';
+import { delayOf, lateness } from './limits.ts';
+import { length, type RunRecord, runName } from './record.ts';
 import { doubles, doubleWithin } from './vip.ts';
 
 /** A control counts as failed when a publisher got no confirm for this fraction of the fault. */
 const UNAVAILABLE_FRACTION = 0.6;
-
-/** The milliseconds for which a failed broker's exclusive queues may block their exchange, beyond the limit for delays. */
-const FANOUT_ALLOWANCE = 60_000;
 
 const RETRY_ADVICE = ': dead letters are safe only with ha_policy_dead_letter_strategy: at-least-once';
 
@@ -172,20 +168,6 @@ function againstRun(record: RunRecord): readonly string[] {
       ? [`${name}: two hosts had the virtual IP for ${double} ms after the cluster had settled`]
       : []),
   ];
-}
-
-/** A publisher sends nothing while it is disconnected or blocked, so its wait for a confirm is a delay too. */
-function delayOf({ delay = 0, outages }: QueueFigures): number {
-  return Math.max(delay, ...outages.map(length));
-}
-
-function lateness(record: RunRecord, queue: QueueFigures): readonly string[] {
-  const keepsBrokers = SCENARIOS.find(({ name }) => name === record.scenario)?.keepsBrokers;
-  const limit =
-    (record.maxDelay ?? Infinity) + (queue.kind === 'fanout' && !keepsBrokers ? FANOUT_ALLOWANCE : 0);
-  if (delayOf(queue) <= limit) return [];
-  const late = `a message of the ${queue.kind} queue was ${seconds(delayOf(queue))} late`;
-  return [`${runName(record)}: ${late}, and the limit is ${seconds(limit)} (see --max-delay)`];
 }
 
 /** How long two hosts had the virtual address after the cluster had settled, in milliseconds. */

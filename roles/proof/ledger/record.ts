@@ -29,6 +29,8 @@ export interface RunRecord {
   readonly figures: Figures;
   /** The most milliseconds by which a message may be late, if there is a limit. */
   readonly maxDelay?: number;
+  /** The most milliseconds that clients may wait once the fault has ended, if there is a limit. */
+  readonly maxWaitAfter?: number;
   readonly vip: VipFigures;
   /** Playbooks of the scenario that failed, with the paths of their logs. */
   readonly failures: readonly string[];

@@ -5,6 +5,7 @@ import { hasFastFailover } from '../../domain/settings/failover.ts';
 import type { Figures } from '../client/figures.ts';
 import { askClock } from '../cluster-state.ts';
 import { askNotes, undoFaults } from '../fault.ts';
+import { limitsOf } from '../ledger/limits.ts';
 import type { FaultRecord, RunRecord, Settled } from '../ledger/record.ts';
 import { vipFigures } from '../ledger/vip.ts';
 import { CONTROL_VHOST } from '../queues.ts';
@@ -49,8 +50,6 @@ export const collect: RunStep = async (run, context) => {
     ]),
   );
   const state = await run.state();
-  const isSlow = scenario.partition && !brokers.every(hasFastFailover);
-  const maxDelay = own.max_delay ?? (isSlow ? undefined : scenario.maxDelay);
   const record: RunRecord = {
     scenario: scenario.name,
     title: scenario.title,
@@ -72,7 +71,7 @@ export const collect: RunStep = async (run, context) => {
     ],
     settled,
     figures,
-    ...(maxDelay !== undefined && { maxDelay: maxDelay * 1000 }),
+    ...limitsOf(scenario, own.max_delay, brokers.every(hasFastFailover)),
     vip: vipFigures(ticks, figures),
     failures: playbooks
       .filter(([, , , , code]) => code !== '0')

@@ -58,7 +58,7 @@ export function runOf(context: Context, own: RunParams): Run {
     proxies,
     hosts: [...new Map([...brokers, ...proxies].map((host) => [host.name, host])).values()],
     front,
-    seconds: scenario.partition ? own.partition_seconds : own.seconds,
+    seconds: scenario.seconds ?? (scenario.partition ? own.partition_seconds : own.seconds),
     async state() {
       const addressed = await clusterAddresses(context, [...brokers, ...proxies], 'ssh');
       return askClusterState(context, brokers.map(addressed), proxies.map(addressed), front.vip);

@@ -59,9 +59,11 @@ export const settle = [0, ...REPAIRS.map((_, turn) => turn + 1)].map(
       if (repair === undefined || repair.tasks.length === 0) {
         const settled: Settled = { at, reasons, helped: notes.helped };
         if (at === null) context.warn(`${run.name} did not settle: ${reasons.join('; ')}`);
+        // The clients must run for longer than they may wait.
+        const steady = STEADY_SECONDS + (run.scenario.maxWaitAfter ?? 0);
         return [
           auxiliary(file({ path: join(work, SETTLED), content: JSON.stringify(settled) })),
-          action({ title: `continue for ${STEADY_SECONDS} s`, run: sh`sleep ${STEADY_SECONDS}` }),
+          action({ title: `continue for ${steady} s`, run: sh`sleep ${steady}` }),
         ];
       }
       const helped = `${reasons.join('; ')}: ${repair.done}`;

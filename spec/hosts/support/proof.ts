@@ -108,6 +108,16 @@ export function describeProof(...scenarios: readonly string[]): void {
       assert.deepEqual([...holders].sort(), [...PROXIES]);
     });
 
+    if (scenarios.includes('pause-host'))
+      it('reaches the virtual IP within 5 s after the pause of its holder', () => {
+        const { vip, faults, figures } =
+          ledger.runs.find(({ scenario }) => scenario === 'pause-host') ?? assert.fail('no such run');
+        const [fault = assert.fail('no fault')] = faults;
+        assert.ok(vip.doubleMs > 3000, JSON.stringify(vip));
+        assert.equal(vip.holdings.at(-1)?.holders.length, 1);
+        assert.ok(figures.frontGap.to < fault.to + 5000, JSON.stringify([figures.frontGap, fault]));
+      });
+
     it('writes a page, and shows no password', async () => {
       const page = await readFile(join(folder, 'proof', 'index.html'), 'utf8');
       assert.match(page, /Proven:/);

@@ -56,6 +56,19 @@ describe("the clients' figures", () => {
     assert.equal(figuresOf({ ...spec, queues }, events, 10_000).queues[0]?.delay, 3000);
   });
 
+  it('list each wait of a publisher or of the consumers that is longer than a second', () => {
+    const events = [
+      ...[0, 1000, 4000].map((at, index) => confirm(at, 'quorum/1', index + 1)),
+      ...[500, 1500, 2500, 3500].map((at, index) => confirm(at, 'quorum/2', index + 1)),
+      ...[100, 2100].map((at, index) => deliver(at, 'quorum', 'quorum/1', index + 1)),
+    ];
+    assert.deepEqual(quorum(events, 4500).waits, [
+      { from: 1000, to: 4000 },
+      { from: 100, to: 2100 },
+      { from: 2100, to: 4500 },
+    ]);
+  });
+
   it('count a message as lost when it was confirmed but never delivered', () => {
     const found = quorum([
       sent(1, 'quorum/1', 1),

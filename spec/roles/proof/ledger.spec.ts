@@ -46,6 +46,23 @@ describe('the ledger', () => {
     assert.deepEqual([row?.delay, row?.retryDelay], [5000, 5100]);
   });
 
+  it('is no proof when clients waited too long after the fault, whenever their wait began', () => {
+    const waited = (from: number, to: number, kind = 'quorum') =>
+      against(
+        control,
+        record({ maxWaitAfter: 5000, figures: figures(queue({ kind, waits: [{ from, to }] })) }),
+      );
+    assert.deepEqual(
+      [waited(20_000, 45_000), waited(50_000, 55_000), waited(0, 105_000, 'fanout')],
+      [[], [], []],
+    );
+    for (const from of [20_000, 40_000])
+      assert.deepEqual(waited(from, 45_100), [
+        'kill-leader-1: clients of the quorum queue waited 5.1 s after the fault had ended, and the limit is 5.0 s (see --max-delay)',
+      ]);
+    assert.match(waited(50_000, 56_000).join(), /waited 6.0 s/);
+  });
+
   it('reports a blocked fanout exchange separately, and allows it one more minute', () => {
     const blocked = (to: number) =>
       record({

@@ -20,7 +20,7 @@ const params: RunParams = {
 const brokers = ['a', 'b', 'c'].map((name) => known(name, '192.0.2.1'));
 
 /** Runs all steps of the recovery. @returns the titles of each step's tasks, and all warnings */
-async function recovery(view: Health, ofFirst: Partial<Health> = {}) {
+async function recovery(view: Health, ofFirst: Partial<Health> = {}, scenario = params.scenario) {
   const notes: string[] = [];
   const titlesByStep: string[][] = [];
   const warned: string[] = [];
@@ -41,7 +41,7 @@ async function recovery(view: Health, ofFirst: Partial<Health> = {}) {
         },
       },
     );
-    const tasks = await step(runOf(own, params), own);
+    const tasks = await step(runOf(own, { ...params, scenario }), own);
     const titles = tasks.map(({ title, options: { on } }) => (on ? `${title} (on ${on})` : title));
     warned.push(...warnings);
     if (titles.some((title) => title.includes('settled.json'))) notes.push('settled');
@@ -53,6 +53,17 @@ async function recovery(view: Health, ofFirst: Partial<Health> = {}) {
 }
 
 const mirrored = queue({ name: 'ts-play.prove.mirrored', type: 'classic', leader: 'rabbit@b' });
+
+describe('the duration of a fault', () => {
+  it('is a parameter, except in the brief pause', () => {
+    const { context: own } = context<NoVars>([controller], {}, { group: () => brokers });
+    const names = ['pause-host', 'pause-host-briefly', 'broker-partition'];
+    assert.deepEqual(
+      names.map((scenario) => runOf(own, { ...params, scenario }).seconds),
+      [20, 6, 90],
+    );
+  });
+});
 
 describe('the recovery after a fault of the proof', () => {
   // Without proxies no host has the virtual address, so the cluster is never healthy here.
@@ -80,6 +91,11 @@ describe('the recovery after a fault of the proof', () => {
     );
     assert.match(warned[0] ?? '', /start-cluster.ts --rejoin a was run$/);
     assert.doesNotMatch(titlesByStep.join(), /restart the broker/);
+  });
+
+  it('keeps the clients running for longer than they may wait after a pause', async () => {
+    const { titlesByStep } = await recovery(health({ queues: [mirrored] }), {}, 'pause-host');
+    assert.ok(titlesByStep.flat().includes('continue for 8 s'));
   });
 
   it('ends after the first repair when no queue hangs', async () => {
