@@ -11,6 +11,7 @@ import {
   sh,
 } from '../../lib/index.ts';
 import { CHECK } from '../domain/keepalived/check-script.ts';
+import { RESET } from '../domain/keepalived/connections.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { keepalivedFaults } from '../domain/keepalived/standby.ts';
 import { awaitVips, electionSeconds, failoverSeconds } from '../domain/keepalived/vip.ts';
@@ -123,7 +124,7 @@ function turnOf({ host, tasks, isDrained }: Before, needsRestart: boolean): Prox
     ALWAYS,
   );
   return {
-    paths: [CONFIG, AUTH, CHECK, UNIT, ADMIN_UNIT, homeFolder(host.vars.keepalived_root)],
+    paths: [CONFIG, AUTH, CHECK, RESET, UNIT, ADMIN_UNIT, homeFolder(host.vars.keepalived_root)],
     change: [...tasks, flushHandlers(ALWAYS), ...(needsRestart ? [restarted] : [])],
     verify: [checkPasses(host.name)],
     resume: isDrained ? [] : [putBack(waiting, ALWAYS)],

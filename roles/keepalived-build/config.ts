@@ -1,7 +1,8 @@
 import { type Secret, secret } from '../../lib/index.ts';
 import { keepalivedWord } from '../domain/formats.ts';
 import { CHECK } from '../domain/keepalived/check-script.ts';
-import { socketFilter } from '../domain/keepalived/connections.ts';
+import { RESET } from '../domain/keepalived/connections.ts';
+import { withoutPrefix } from '../domain/keepalived/deployed.ts';
 import type { Instance } from '../domain/keepalived/instances.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { AUTH } from './paths.ts';
@@ -44,6 +45,8 @@ export function globalDefs(vars: KeepalivedVars, routerId: string): string {
     router_id ${keepalivedWord(routerId, "keepalived_router_id (by default the host's name)")}
     enable_script_security
     script_user ${keepalivedWord(vars.keepalived_script_user, 'keepalived_script_user')}
+    # A second master tells the first that it gives way, so that the first announces the addresses again by ARP.
+    vrrp_higher_prio_send_advert true
 }`;
 }
 
@@ -86,9 +89,8 @@ ${vars.keepalived_reset_connections ? resetLines(instance) : ''}}
 `;
 }
 
-/** Keepalived searches PATH for `ss`, whose directory depends on the distribution. */
 function resetLines({ vips }: Instance): string {
-  const command = `ss -Kt ${socketFilter(vips).join(' ')}`;
+  const command = [RESET, ...vips.map(withoutPrefix)].join(' ');
   return ['backup', 'fault', 'stop'].map((state) => `    notify_${state} "${command}" root\n`).join('');
 }
 

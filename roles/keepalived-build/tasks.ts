@@ -26,6 +26,7 @@ import {
   UNIT,
   UNIT_DIR,
 } from './paths.ts';
+import { resetTasks } from './reset-script.ts';
 import { configTest, keepalivedUnit } from './unit.ts';
 
 /** The handlers of a host. Both do nothing if Keepalived was started after the change. */
@@ -101,6 +102,7 @@ export function serviceTasks(host: RoleHost<KeepalivedVars>, site: Site): readon
   const { reload } = handlers(vars);
   return [
     checkScriptTask(host, site.rank),
+    ...resetTasks(host),
     file(
       {
         path: AUTH,

@@ -21,25 +21,41 @@ export function endingConnections(vips: readonly string[], task: Task): Task {
   };
 }
 
+/** HAProxy takes several commands in one line, which must fit into its buffer of 16 kB. */
+const COMMANDS_PER_LINE = 200;
+
 /**
- * Stops Keepalived and ends the connections to these virtual IPs.
- * A reset reaches a client only while the host has the address, so HAProxy refuses reconnects until the address is gone.
- * The second reset is for an unmanaged HAProxy. `ss -K` also covers workers from before a reload, but some kernels lack it.
+ * Defines `clients` and `end_connections` for the connections that this filter of `ss` selects. `ss -K` also covers workers from
+ * before a reload, but some kernels lack it. HAProxy ends the connections that remain.
  */
-export function releaseVips(vips: readonly string[]): Script {
-  const stop = sh`systemctl stop keepalived`;
-  if (vips.length === 0) return stop;
-  const filter = socketFilter(vips);
+export function connectionFunctions(filter: readonly string[] | Script): Script {
   return sh`${askFunction}
 clients() { ss -Htn state established ${filter} | sed -E 's/.* ([^ ]+) *$/ src=\1 /; s/[][]//g'; }
 end_connections() {
   ss -Kt ${filter} >/dev/null 2>&1 || :
   remaining=$(clients)
   [ -n "$remaining" ] || return 0
-  for session in $(ask show sess | grep -F "$remaining" | sed 's/:.*//'); do
-    ask shutdown session "$session" >/dev/null || :
+  sessions=$(printf '%s\n' "$remaining" | { ask show sess | grep -F -f /dev/fd/3; } 3<&0 | sed 's/:.*//')
+  commands='' count=0
+  for session in $sessions; do
+    commands="\${commands:+$commands;}shutdown session $session" count=$((count + 1))
+    [ $((count % ${COMMANDS_PER_LINE})) = 0 ] || continue
+    ask "$commands" >/dev/null || :
+    commands=''
   done
+  [ -z "$commands" ] || ask "$commands" >/dev/null || :
+}`;
 }
+
+/**
+ * Stops Keepalived and ends the connections to these virtual IPs.
+ * A reset reaches a client only while the host has the address, so HAProxy refuses reconnects until the address is gone.
+ * The second reset is for an unmanaged HAProxy.
+ */
+export function releaseVips(vips: readonly string[]): Script {
+  const stop = sh`systemctl stop keepalived`;
+  if (vips.length === 0) return stop;
+  return sh`${connectionFunctions(socketFilter(vips))}
 resume() { for each in $paused; do tell enable frontend "$each" || systemctl reload haproxy; done; }
 (
 paused=

@@ -1,16 +1,20 @@
 import { isVip } from '../../domain/keepalived/addresses.ts';
+import { RESET } from '../../domain/keepalived/connections.ts';
 import { type Instance, readSite } from '../../domain/keepalived/model.ts';
 import { parseKeepalived, type Statement } from '../../domain/keepalived/parse.ts';
 import type { Expressed } from './foreign-haproxy.ts';
 
 /** The keywords of each block that variables express, or that ts-play writes too. */
 const KNOWN: Readonly<Record<string, readonly string[]>> = {
-  global_defs: ['router_id', 'enable_script_security', 'script_user'],
+  global_defs: ['router_id', 'enable_script_security', 'script_user', 'vrrp_higher_prio_send_advert'],
   vrrp_instance: [
     ...['state', 'interface', 'nopreempt', 'virtual_router_id', 'priority', 'advert_int', 'authentication'],
     ...['unicast_src_ip', 'unicast_peer', 'track_script', 'virtual_ipaddress'],
   ],
 };
+
+/** The commands that reset connections. Releases before 0.3.0 wrote the second. */
+const RESETS = [RESET, 'ss -Kt'];
 
 /** What ts-play writes before the text of keepalived_extra_config. */
 const EXTRA = '\n# From keepalived_extra_config.\n';
@@ -44,7 +48,9 @@ export function expressKeepalived(host: string, all: ReadonlyMap<string, string>
       keepalived_check_fall: check?.fall,
       keepalived_check_rise: check?.rise,
       keepalived_script_user: global('script_user'),
-      ...(/^ *notify_stop "ss -Kt /m.test(text) && { keepalived_reset_connections: true }),
+      ...(RESETS.some((command) => text.includes(` notify_stop "${command} `)) && {
+        keepalived_reset_connections: true,
+      }),
       ...addressVars(host, instances),
       keepalived_extra_config: extra?.trimEnd(),
     },

@@ -32,6 +32,8 @@ global_defs {
     router_id hadoop001
     enable_script_security
     script_user keepalived_script
+    # A second master tells the first that it gives way, so that the first announces the addresses again by ARP.
+    vrrp_higher_prio_send_advert true
 }
 
 # Without a weight, a failed check is a FAULT: the host releases the addresses, and can take them again when HAProxy works.
@@ -73,7 +75,8 @@ describe("Keepalived's configuration", () => {
     assert.deepEqual(
       text.match(/notify.*/g),
       ['backup', 'fault', 'stop'].map(
-        (state) => `notify_${state} "ss -Kt src 192.0.2.200 or src 192.0.2.201" root`,
+        (state) =>
+          `notify_${state} "/usr/libexec/keepalived/ts-play-reset-connections 192.0.2.200 192.0.2.201" root`,
       ),
     );
   });

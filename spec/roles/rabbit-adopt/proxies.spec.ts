@@ -165,4 +165,18 @@ name hadoop002
       });
     });
   }
+
+  it('include the reset of connections that releases before 0.3.0 wrote', () => {
+    const text = 'vrrp_instance proxies {\n    notify_stop "ss -Kt src 192.0.2.200" root\n}';
+    assert.equal(expressKeepalived('a', new Map([['a', text]])).vars['keepalived_reset_connections'], true);
+  });
+
+  it('leave out no global setting', () => {
+    const [host] = proxies;
+    const text = keepalivedConfig(
+      keepalivedWith(),
+      siteOf(holder(host), networkOf(host.address), proxies, order),
+    );
+    assert.doesNotMatch(expressKeepalived('a', new Map([['a', text]])).rest.join(), /global_defs/);
+  });
 });
