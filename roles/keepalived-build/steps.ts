@@ -12,6 +12,7 @@ import { type ProxySteps, proxySteps } from '../domain/rolling/proxies/steps.ts'
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { together } from '../domain/together.ts';
 import { checkClientPath } from './client-path.ts';
+import { keepAddresses } from './networkd.ts';
 import { CONFIG, PID_FILE, UNIT } from './paths.ts';
 import { keepalivedOrigin } from './recipe.ts';
 import { askSites } from './site.ts';
@@ -42,7 +43,14 @@ const configureAndStart: Step<KeepalivedVars> = async (context) => {
 export const rolling: ProxySteps<KeepalivedVars> = proxySteps({
   name: 'keepalived',
   pidFile: PID_FILE,
-  configure: together(openPorts, excludeFromUpdates('keepalived'), addAccount, install, configureAndStart),
+  configure: together(
+    openPorts,
+    excludeFromUpdates('keepalived'),
+    addAccount,
+    install,
+    keepAddresses,
+    configureAndStart,
+  ),
   changeOf: async (context, proxies) => (await import('./change.ts')).keepalivedChange(context, proxies),
 });
 

@@ -14,6 +14,7 @@ import { keepalivedSettings, managesKeepalived } from '../domain/settings/keepal
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { cookieSettings } from '../domain/settings/rabbitmq/cookie.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
+import { isKeepalivedFile, isKeepalivedFileNeeded } from './keepalived-files.ts';
 import { type Context, isIn, narrowed } from './scope.ts';
 
 export const CONF = '/etc/rabbitmq/rabbitmq.conf';
@@ -29,9 +30,15 @@ export async function unlistedOn(
 ): Promise<readonly HostThing[]> {
   const hasRules = things.some(({ what }) => what === 'firewall rule') && managesFirewall(host);
   const rules = hasRules ? await wantedRules(host, context) : undefined;
-  return things.filter((thing) =>
-    thing.what === 'firewall rule' ? rules?.has(entryOf(thing)) === false : !isListed(thing, host, context),
+  const stays = await Promise.all(
+    things.map((thing) => {
+      if (thing.what === 'firewall rule') return rules?.has(entryOf(thing)) !== false;
+      return thing.what === 'file' && isKeepalivedFile(thing.name)
+        ? isKeepalivedFileNeeded(thing.name, host, context)
+        : isListed(thing, host, context);
+    }),
   );
+  return things.filter((_, at) => !stays[at]);
 }
 
 function isListed(thing: HostThing, host: HostView, context: Context): boolean {

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until, waitAtMost } from '../support/polling.ts';
-import { backends, freshLab, PROXIES, vipHolders } from './support/cluster.ts';
+import { backends, freshLab, PROXIES, VIP, vipHolder, vipHolders } from './support/cluster.ts';
 import { INVENTORY, lab, on, play, SITE, troubles } from './support/lab.ts';
 import { assertServesClient } from './support/load/load.ts';
 
@@ -12,6 +12,8 @@ const BROKER = 'hadoop003';
 /** A second address of this broker. */
 const ADDRESS = '192.0.2.113';
 const FAST = ['haproxy_check_inter=1000', 'haproxy_check_timeout=3s', 'haproxy_health_grace=3'];
+const KEEP = { keepalived_networkd_keep_addresses: true, rabbit_client_failover: true };
+const NETWORK = '/etc/systemd/network/eth0.network';
 
 /** Adds or deletes a rule with which a proxy reaches no broker, not even its own. All other traffic continues. */
 const rule = (verb: 'add' | 'del', proxy: string) => on(proxy, `ip rule ${verb} pref 1 dport 5672 prohibit`);
@@ -20,22 +22,24 @@ describe('the health of proxies and their brokers on real hosts', function () {
   this.timeout('10m');
 
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-health-'));
+  const inventory = join(folder, 'lab.yml');
+
+  async function converge(vars: object): Promise<void> {
+    const args = [...FAST, JSON.stringify(vars)].flatMap((text) => ['-e', text]);
+    const played = await play(SITE, args, { inventory });
+    assert.equal(played.code, 0, troubles(played));
+  }
+
   before(async () => {
     await freshLab();
     await on(BROKER, `ip addr add ${ADDRESS}/24 dev eth0`);
     for (const proxy of PROXIES) await on(proxy, 'ip rule add pref 2 lookup local; ip rule del pref 0');
-    const inventory = join(folder, 'lab.yml');
     const hosts = readFileSync(INVENTORY, 'utf8');
     writeFileSync(
       inventory,
       hosts.replace(/( +)ansible_host: 192.0.2.13\n/, `$&$1haproxy_backend_address: ${ADDRESS}\n`),
     );
-    const built = await play(
-      SITE,
-      FAST.flatMap((text) => ['-e', text]),
-      { inventory },
-    );
-    assert.equal(built.code, 0, troubles(built));
+    await converge({});
   });
   after(async () => {
     rmSync(folder, { recursive: true, force: true });
@@ -89,5 +93,47 @@ describe('the health of proxies and their brokers on real hosts', function () {
     await on(PROXY, `timeout 5 bash -c ': </dev/tcp/${ADDRESS}/5672'`);
     await on(BROKER, 'systemctl kill -s CONT rabbitmq-server');
     await becomes('UP');
+  });
+
+  it('keeps the virtual IP when systemd-networkd restarts, but only with the variable', async () => {
+    /** @returns whether the kernel reported the removal of the virtual IP */
+    async function isRemovedByRestart(): Promise<boolean> {
+      const script = 'timeout 4 ip monitor address & sleep 0.5; systemctl restart systemd-networkd; wait';
+      return new RegExp(`^Deleted .* ${VIP}/`, 'm').test(await on(await vipHolder(), script));
+    }
+    for (const proxy of PROXIES)
+      await on(
+        proxy,
+        // systemd-networkd would remove the rule for local addresses, which this spec has replaced.
+        `ip rule add pref 0 lookup local protocol kernel
+own=$(ip -o -4 addr show dev eth0 primary | awk '{ print $4 }')
+printf '[Match]\\nName=eth0\\n[Network]\\nAddress=%s\\n' "$own" >${NETWORK}
+systemctl unmask systemd-networkd; systemctl start systemd-networkd`,
+      );
+    await converge(KEEP);
+    assert.equal(await isRemovedByRestart(), false);
+    await converge({ rabbit_client_failover: true });
+    assert.equal(await isRemovedByRestart(), true);
+  });
+
+  it('resets the connections to a virtual IP that it releases, although `ss -K` fails', async () => {
+    await converge({ rabbit_client_failover: true });
+    const holder = await vipHolder();
+    const clients = () => on(holder, `ss -Htn state established src ${VIP} | wc -l`);
+    await on(
+      holder,
+      `printf '#!/bin/sh\\n[ "$1" != -Kt ] && exec /usr/bin/ss "$@"\\n' >/usr/local/sbin/ss; chmod +x /usr/local/sbin/ss`,
+    );
+    // Without the reset, the broker would end this connection after 10 s, and the client would not notice.
+    const client = on(BROKER, `timeout 9 bash -c 'cat </dev/tcp/${VIP}/5673' >/dev/null 2>&1; echo $?`);
+    await until(clients, (count) => count !== '0', 5);
+    await on(holder, 'systemctl stop keepalived');
+    assert.notEqual(await client, '124');
+    await on(holder, 'rm /usr/local/sbin/ss; systemctl start keepalived');
+  });
+
+  it('removes the reset script with its variable', async () => {
+    await converge({});
+    for (const proxy of PROXIES) assert.equal(await on(proxy, 'ls /usr/libexec/keepalived'), '');
   });
 });

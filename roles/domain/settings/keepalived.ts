@@ -172,6 +172,12 @@ export const keepalivedVars = {
       description:
         'Reset the TCP connections to a virtual IP when the host releases it. Default: `rabbit_client_failover`',
     },
+    keepalived_networkd_keep_addresses: {
+      type: 'boolean',
+      default: false,
+      description:
+        'If systemd-networkd manages the interface, give it `KeepConfiguration=yes`, so that a restart of systemd-networkd does not remove the virtual IPs',
+    },
     keepalived_script_user: {
       type: 'string',
       default: 'keepalived_script',

@@ -19,6 +19,8 @@ import { makePlaybook } from '../../../lib/run/prepare/make.ts';
 import { hostsOf, type PlannedPlay, plan } from '../../../lib/run/prepare/plan.ts';
 import { Handoffs, handoffContext } from '../../../lib/run/prepare/steps/handoffs.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
+import { RESET } from '../../../roles/domain/keepalived/connections.ts';
+import { CONFIG as KEEPALIVED } from '../../../roles/keepalived-build/paths.ts';
 import { shipped } from '../../../roles/program.ts';
 import { madeUpKey } from '../domain/rabbitmq/install/keys.ts';
 import { Machine, said } from './machine.ts';
@@ -219,6 +221,10 @@ export class Site {
         fact.parse(
           said(`${machine.files.get('/etc/hosts')}\n== dns\n${Object.values(ADDRESSES).join('\n')}`),
         ),
+      'interfaces of systemd-networkd': () =>
+        fact.parse(said('link eth0 eth0.network\nlink eth1 eth1.network')),
+      'whether Keepalived runs the reset script': () =>
+        machine.files.get(KEEPALIVED)?.includes(RESET) ?? false,
       'IPv4 addresses': () => fact.parse(said(`2: eth0 inet ${ADDRESSES[host]}/24 scope global eth0`)),
       network: () => fact.parse(said(`2: eth0 inet ${ADDRESSES[host]}/24 scope global eth0\nroute`)),
     };

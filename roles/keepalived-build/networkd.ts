@@ -1,0 +1,26 @@
+import { posix } from 'node:path';
+import { directory, file, type Step } from '../../lib/index.ts';
+import { askLinks } from '../domain/keepalived/networkd.ts';
+import { createdOnHost } from '../domain/ownership/on-host.ts';
+import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
+import { askSites } from './site.ts';
+
+/** `static` would override a setting that keeps a DHCP address, on which a root file system may depend. `yes` includes all others. */
+const CONTENT = `# Written by ts-play (format 1). To remove this file, set keepalived_networkd_keep_addresses: false.
+[Network]
+KeepConfiguration=yes
+`;
+
+/** systemd-networkd reads the drop-in when it starts. It is not reloaded, because that would reconfigure the interface. */
+export const keepAddresses: Step<KeepalivedVars> = async (context) => {
+  const wanting = context.hosts.filter(({ vars }) => vars.keepalived_networkd_keep_addresses);
+  if (wanting.length === 0) return () => [];
+  const [siteOf, links] = await Promise.all([askSites(context), context.query(wanting, askLinks)]);
+  return (host) => {
+    const path = links.get(host.name)?.get(siteOf(host).interface)?.dropIn;
+    if (path === undefined) return [];
+    const options = { tags: ['config'] };
+    const dropIn = file({ path, content: CONTENT, owner: 'root', group: 'root', mode: '0644' }, options);
+    return [directory({ path: posix.dirname(path) }, options), ...createdOnHost(host, [dropIn], /^/)];
+  };
+};

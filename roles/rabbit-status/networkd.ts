@@ -1,0 +1,16 @@
+import type { HostView, StepContext } from '../../lib/index.ts';
+import { keepalivedLinks } from '../domain/keepalived/networkd.ts';
+import { managesKeepalived } from '../domain/settings/keepalived.ts';
+
+/** A note about the proxies that lose their virtual IPs when systemd-networkd restarts. */
+export async function networkdNotes(
+  context: Pick<StepContext<unknown>, 'query'>,
+  proxies: readonly HostView[],
+): Promise<readonly string[]> {
+  const links = await keepalivedLinks(context, proxies.filter(managesKeepalived));
+  const hosts = [...links].flatMap(([host, { keepsAddresses }]) => (keepsAddresses ? [] : host));
+  if (hosts.length === 0) return [];
+  return [
+    `${hosts.join(', ')}: a restart of systemd-networkd, as after an update, can remove the virtual IP and disconnect its clients; set keepalived_networkd_keep_addresses: true and run ts-play site.ts, which closes no connection`,
+  ];
+}
