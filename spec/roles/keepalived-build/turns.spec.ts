@@ -66,6 +66,7 @@ describe('a change of a running Keepalived', () => {
       /put back/,
     );
     assert.match(paths.join(), /keepalived.conf.*auth.conf.*check_haproxy.*current/);
+    assert.ok(paths.includes('/usr/libexec/keepalived/ts-play-reset-connections'));
     assert.equal((await turnFor(SLOWER, { file: 'check_haproxy' })).isSimultaneous, false);
   });
 
