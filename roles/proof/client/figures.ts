@@ -44,8 +44,8 @@ export interface QueueFigures {
    */
   readonly delay?: number;
   /**
-   * All periods of more than a second in which a publisher got no confirm, or the consumers got no message. Records from before
-   * 0.3.0 lack them.
+   * All periods of more than a second in which a publisher got no confirm, or the consumers got no message, without the wait of
+   * a retry. Records from before 0.3.0 lack them.
    */
   readonly waits?: readonly Period[];
   /** The number of confirms in each {@link BIN}, from the beginning. */
@@ -136,9 +136,13 @@ function queueFigures(
     reconnects,
     outages: names.map((name) => longestGap(confirms.get(name) ?? [], { from, to })),
     delay,
-    waits: [...confirms.values(), ...(queue.consumed ? [deliveredAt] : [])]
-      .flatMap((times) => gaps(times, { from, to }))
-      .filter((gap) => gap.to - gap.from > MIN_WAIT),
+    waits: [
+      ...[...confirms.values()].flatMap((times) => gaps(times, { from, to })),
+      ...(queue.consumed ? gaps(deliveredAt, { from, to }) : []).map((gap) => ({
+        ...gap,
+        to: gap.to - intended,
+      })),
+    ].filter((gap) => gap.to - gap.from > MIN_WAIT),
     bins,
     lostExamples: lost.slice(0, 20),
   };

@@ -67,6 +67,11 @@ describe("the clients' figures", () => {
       { from: 100, to: 2100 },
       { from: 2100, to: 4500 },
     ]);
+    const queues = spec.queues.map((queue) => ({ ...queue, pattern: 'retry' as const }));
+    assert.deepEqual(figuresOf({ ...spec, queues }, events, 4500).queues[0]?.waits, [
+      { from: 1000, to: 4000 },
+      { from: 2100, to: 3500 },
+    ]);
   });
 
   it('count a message as lost when it was confirmed but never delivered', () => {
