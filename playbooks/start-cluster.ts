@@ -5,7 +5,7 @@ import { rabbitStart } from 'ts-play/operations/rabbit-start';
 export default defineParametricPlaybook({
   name: 'start-cluster',
   description:
-    'Starts all nodes of a stopped cluster. It starts no node if the nodes would wait for a missing host, unless --without names that host.',
+    'Starts all nodes of a stopped cluster. It starts no node if the nodes would wait for a missing host or have no majority without it, unless --without names that host.',
   examples: ['-i inventory.yml', '-i inventory.yml --without mq3'],
   params: rabbitStart.params,
   make: ({ params }) => ({

@@ -1,9 +1,9 @@
 import { Secret } from '../../lib/index.ts';
 import { rabbitValue } from '../domain/formats.ts';
+import { reserveLine } from '../domain/rabbitmq/facts/disk-space.ts';
 import { WRITTEN } from '../domain/rabbitmq/scripts/config-files.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { managementPorts } from '../domain/settings/rabbitmq/listeners.ts';
-import { reserveLine } from './disk-limit.ts';
 import { KEY } from './partition-files.ts';
 import { TLS } from './paths.ts';
 

@@ -20,7 +20,8 @@ export const application = defineTask<ApplicationWant, Snapshot>({
   fact: () => askBroker,
   diff(state, { predicting }, pending) {
     if (isRunning(state)) return [];
-    if (state.live) return [{ what: 'application', from: 'stopped', to: 'running' }];
+    if (state.live)
+      return [{ what: 'application', from: state.live.pausedWith ? 'paused' : 'stopped', to: 'running' }];
     if (state.foreign) throw new Error(`${state.node} ${silentText(state.foreign)}`);
     const getsCookie = pending.some(({ type }) => type === 'erlang-cookie');
     if (predicting && (state.silent === undefined || getsCookie)) return [];

@@ -22,6 +22,8 @@ import {
 } from '../domain/rabbitmq/rules/founding-node.ts';
 import { hasPassword } from '../domain/rabbitmq/rules/password.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
+import { sentenceOf } from '../domain/rabbitmq/states/explain.ts';
+import { statesOf } from '../domain/rabbitmq/states/state.ts';
 import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
 import { COOKIE, statusOf } from '../domain/role-parts.ts';
@@ -117,6 +119,8 @@ export const join: StepBody<Vars> = async (context) => {
   const { node: founder } = chosen;
   refuseSecondCluster(founder, answers, await preferredHosts(context), warn);
   context.handOff(foundingHost, chosen.host);
+  for (const [host, broker] of statesOf([...answers.keys()], answers))
+    if (broker.state === 'alarmed' || broker.state === 'maintenance') warn(sentenceOf(host, broker));
   if (founder.live?.partitions.length)
     warn(`${founder.node} sees a network partition: ${founder.live.partitions.join(', ')}`);
   return ({ name, vars }) => {

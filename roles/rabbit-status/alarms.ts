@@ -8,7 +8,16 @@ import type { Seen } from './seen.ts';
 export function alarmsOf(view: Health | undefined, { health, checklists }: Seen): readonly Problem[] {
   return (view?.alarms ?? []).map(({ what, node }) => {
     const [host = ''] = [...health].find(([, each]) => each.node === node) ?? [];
-    return alarmProblem(`${node ?? 'the cluster'} has an alarm: ${what}`, what, checklists.get(host));
+    const { text, next } = alarmProblem(
+      `${node ?? 'the cluster'} has an alarm: ${what}`,
+      what,
+      checklists.get(host),
+    );
+    const isAlone = host !== '' && view?.alarms.every((each) => each.node === node) && view.up.length > 2;
+    const drain = isAlone
+      ? `. To unblock the publishers meanwhile, run ts-play drain.ts --node ${host}, which stops that broker`
+      : '';
+    return { text: text + drain, next: next + drain };
   });
 }
 

@@ -8,6 +8,9 @@ import { withStep } from './causes.ts';
 
 const WAIT = `wait for the boot to end; if it takes minutes, see journalctl -u ${BROKER_SERVICE} and the broker's log`;
 
+/** With less, a boot can't write its files. */
+const MIN_FREE_KB = 1024;
+
 /** A broker that must not be asked: a question would wait, or block its boot. */
 export interface Unready {
   readonly state: 'starting' | 'frozen';
@@ -29,7 +32,8 @@ else case $show in
   *ActiveState=activating*) case $show in *NRestarts=[1-9]* | *MainPID=0*)
     ${defineBootChecks}
     find_boot_log
-    if tail -n 100 "$log" 2>/dev/null | grep -q 'BOOT FAILED'; then echo "failure=$log says: $(last_words | head -n 2 | tr '\n' ' ')"; fi ;;
+    if tail -n 100 "$log" 2>/dev/null | grep -q 'BOOT FAILED'; then echo "failure=$log says: $(last_words | head -n 2 | tr '\n' ' ')"; fi
+    echo "free=$(df -kP -- "$d" 2>/dev/null | awk 'NR == 2 { print $4 }')" ;;
   esac ;;
   *) ${brokerWord<[]>('cluster:state')()}
     echo "application=$answer" ;;
@@ -42,6 +46,12 @@ esac fi`,
       return { state: 'starting', text: 'is starting', next: WAIT };
     if (fields.get('ActiveState') !== 'activating') return undefined;
     const failure = fields.get('failure')?.trim();
+    if (failure && Number(fields.get('free') || Number.NaN) < MIN_FREE_KB)
+      return {
+        state: 'starting',
+        text: "can't boot, because its data disk is full",
+        next: 'free disk space there, then run ts-play start-cluster.ts',
+      };
     if (failure)
       return {
         state: 'starting',

@@ -5,12 +5,9 @@ import { metadataRepair } from '../domain/rabbitmq/rules/cluster-faults.ts';
 import { divergence } from '../domain/rabbitmq/rules/divergence.ts';
 import { unknownHealth } from '../domain/rabbitmq/rules/safety.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
+import { START } from '../domain/rabbitmq/states/explain.ts';
 import type { Problem } from './causes.ts';
-import { nodeOn, reachAgain } from './nodes.ts';
-import { drainedHosts } from './out-of-service.ts';
-import type { NodeState, Seen } from './seen.ts';
-
-const START = 'run ts-play start-cluster.ts';
+import type { Seen } from './seen.ts';
 
 /**
  * Members that are down, and health queries that failed.
@@ -97,59 +94,4 @@ export function unknownMembers({ health, brokers }: Seen, [view]: readonly Healt
     text: `${node} runs in the cluster, but is not in the inventory`,
     next: 'add its host to the group of the brokers; ts-play scale-in.ts can then remove it',
   }));
-}
-
-/** A broker that is not in service, unless it is drained. */
-export function stateProblem(host: string, state: NodeState, seen: Seen): Problem | undefined {
-  const problem = describeState(host, state, seen);
-  if (problem === undefined) return undefined;
-  const ofBroker = [`broker ${serverName(host)}`, `node ${nodeOn(host, seen)}`, 'brokers'] as const;
-  const isReached = seen.hosts.has(host);
-  return {
-    follows: [
-      `record ${host}`,
-      `state ${host}`,
-      ...(isReached && state === 'silent' ? (['cookies'] as const) : []),
-    ],
-    ...problem,
-    explains: isReached ? ofBroker : [...ofBroker, `proxy ${host}`],
-  };
-}
-
-function describeState(host: string, state: NodeState, seen: Seen): Problem | undefined {
-  if (state === 'running') return undefined;
-  const text = `the broker of ${host} is ${state}`;
-  if (state === 'in maintenance')
-    return drainedHosts(seen.outOfService).includes(host)
-      ? undefined
-      : { text, next: `on ${host}, run: rabbitmq-upgrade revive` };
-  const error = seen.queryErrors?.get(host);
-  if (error !== undefined)
-    return {
-      text: `the broker of ${host} runs, but a function in an .erl file of the roles has failed: ${error}`,
-      next: `correct that function if you have changed it; otherwise see the broker's log on ${host}`,
-    };
-  if (state === 'silent')
-    return {
-      text: `${host} does not answer`,
-      next: seen.hosts.has(host)
-        ? `look at the load on ${host}; if its broker does not recover, run there: systemctl restart ${BROKER_SERVICE}`
-        : reachAgain(host),
-    };
-  const mount = seen.unmounted?.get(host);
-  if (mount)
-    return {
-      text: `the broker of ${host} does not run, because its data disk is not mounted at ${mount}`,
-      next: `mount ${mount} on ${host}, then run ts-play site.ts`,
-      follows: [`record ${host}`],
-    };
-  if (state === 'forgotten')
-    return {
-      text: `the cluster has forgotten the node of ${host}, which can't start until it joins again`,
-      next: `run ts-play site.ts to join it again, or remove ${host} from the inventory`,
-    };
-  const unready = seen.unready.get(host);
-  return unready
-    ? { text: `the broker of ${host} ${unready.text}`, next: unready.next }
-    : { text, next: START };
 }

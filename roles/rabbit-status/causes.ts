@@ -8,6 +8,8 @@ export type Subject =
   | 'cookies'
   | 'address'
   | 'cluster'
+  | 'majority'
+  | 'policy'
   | 'brokers'
   | 'replicas'
   | 'proxies';

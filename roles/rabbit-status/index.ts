@@ -17,11 +17,11 @@ import {
 } from '../domain/rabbitmq/facts/snapshot.ts';
 import { healthOf } from '../domain/rabbitmq/gates/cluster.ts';
 import { askLocation } from '../domain/rabbitmq/location/fact.ts';
-import { classify } from '../domain/rabbitmq/rules/classify.ts';
 import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
-import { chooseFounder, founderView, ordered } from '../domain/rabbitmq/rules/founding-node.ts';
+import { ordered } from '../domain/rabbitmq/rules/founding-node.ts';
 import { peersOf } from '../domain/rabbitmq/rules/peers.ts';
+import { statesFrom } from '../domain/rabbitmq/states/read.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { hasFastFailover } from '../domain/settings/failover.ts';
 import { verdict } from '../domain/verdict.ts';
@@ -35,9 +35,10 @@ import { pathsOf } from './paths.ts';
 import { askBrokerHost } from './questions.ts';
 import { renderStatus } from './render.ts';
 import type { Seen } from './seen.ts';
+import { withUnready } from './states.ts';
 import { type Status, statusOf } from './status.ts';
 import { wantedPlugins } from './unlike.ts';
-import { unlistedNotes } from './unlisted.ts';
+import { deletedPolicies, unlistedNotes } from './unlisted.ts';
 import { askUpdates } from './updates.ts';
 import { vars } from './vars.ts';
 import { disksIfDown } from './waiting.ts';
@@ -102,7 +103,8 @@ export const rabbitStatus = defineRole({
         .filter(({ name }) => health.get(name)?.running)
         .sort((a, b) => reach(b) - reach(a));
       const stopped = playHosts.filter((host) => hosts.has(host.name) && !running.includes(host));
-      const [[deadLetters], [details], locations, stoppedDisks, retried] = await Promise.all([
+      const [states, [deadLetters], [details], locations, stoppedDisks, retried] = await Promise.all([
+        statesFrom(context, playHosts, withUnready(ordered(playHosts, snapshots), unready, health)),
         query(running.slice(0, 1), askDeadLetters).then((each) => each.values()),
         query(running.slice(0, 1), askDetails).then((each) => each.values()),
         query(stopped, askLocation()),
@@ -122,6 +124,7 @@ export const rabbitStatus = defineRole({
           [...retried].flatMap(([host, answer]) => (answer.state === 'failed' ? [[host, answer.why]] : [])),
         ),
         unlisted: unlistedNotes(playHosts, live[0]),
+        deletedPolicies: deletedPolicies(playHosts, live[0]),
         outOfService: withUnreachable(outOfService, { brokers, health, details }),
         deadLetters,
         details,
@@ -131,7 +134,7 @@ export const rabbitStatus = defineRole({
         hosts,
         took,
         connections: await connectionFaults(context, connections, peers),
-        forgotten: forgottenOf(ordered(context.playHosts, snapshots)),
+        states,
         checklists,
         plugins: wantedPlugins(context),
         fronts,
@@ -186,14 +189,4 @@ function membersOf(nodes: ReadonlyMap<string, Snapshot>): readonly Live[] {
     const node = nodes.get(host);
     return node?.live && isRunning(node) ? [node.live] : [];
   });
-}
-
-/** The hosts whose node considers itself a member, but the running cluster doesn't. */
-function forgottenOf(nodes: ReadonlyMap<string, Snapshot>): readonly string[] {
-  const founder = chooseFounder(nodes);
-  if (founder === undefined) return [];
-  const view = founderView(founder.node);
-  return [...nodes].flatMap(([host, node]) =>
-    classify(node, view, []).standing === 'forgotten' ? [host] : [],
-  );
 }

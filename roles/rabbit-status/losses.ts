@@ -132,7 +132,7 @@ export function lossProblems(losses: readonly Loss[], { accepted, health }: Seen
             ? ['proxies']
             : what.startsWith('the quorum')
               ? ['brokers', 'replicas']
-              : ['brokers'],
+              : ['brokers', ...(risk === 'queues' ? (['policy'] as const) : [])],
         brief: { label: `the loss of ${host} would cost`, item: what },
       })),
   );

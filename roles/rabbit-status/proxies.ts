@@ -1,8 +1,8 @@
 import { BACKEND, serverName } from '../domain/haproxy/names.ts';
 import { SOCKET } from '../domain/haproxy/paths.ts';
+import { reachAgain } from '../domain/rabbitmq/states/explain.ts';
 import type { Problem } from './causes.ts';
 import { isUp } from './losses.ts';
-import { reachAgain } from './nodes.ts';
 import { drainedHosts } from './out-of-service.ts';
 import type { Seen } from './seen.ts';
 
@@ -25,12 +25,15 @@ export function proxyProblems({ proxies, brokers, fronts, outOfService }: Seen):
         next: `on ${host}, run: systemctl restart haproxy; if that fails, run ts-play site.ts --role haproxy-build`,
         ...relations,
       };
+    // Such a proxy answers no client, and gives up the virtual IP.
+    const isEmpty = !Object.values(servers).some(isUp);
     return Object.entries(servers)
       .filter(([server, state]) => !isUp(state) && !drained.includes(server))
       .map(([server, state]) => ({
         text: `${host} has ${server} ${state}`,
         next: serverRepair(host, server, state),
         follows: [`broker ${server}`],
+        explains: isEmpty ? relations.explains : [],
         brief: { label: `${server} is ${state} in the HAProxy of`, item: host },
       }));
   });

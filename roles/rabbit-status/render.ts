@@ -2,16 +2,29 @@ import { connectionLines } from '../domain/client-test/connection-info.ts';
 import { PROTOCOLS } from '../domain/client-test/judge.ts';
 import { few } from '../domain/few.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { BrokerState } from '../domain/rabbitmq/states/state.ts';
 import type { Status } from './status.ts';
+
+/** For the states that the word for the broker's process does not imply. */
+const REMARKS: Readonly<Partial<Record<BrokerState, string>>> = {
+  alarmed: ', alarmed',
+  standalone: ', standalone',
+  minority: ', no majority',
+  disconnected: ', disconnected',
+  stale: ', stale',
+  isolated: ', isolated',
+  offline: ', drained',
+  full: ', disk full',
+};
 
 /** The status as text for one screen. While a host is out of service, it omits what does not help with that. */
 export function renderStatus(status: Status): string {
   const { nodes, queues, proxies, policies, vips, causes = [], remarks } = status;
-  const rows = nodes.map(({ host, node, type, state, rabbitmq, erlang, certificateEnds }) => [
+  const rows = nodes.map(({ host, node, type, state, condition, rabbitmq, erlang, certificateEnds }) => [
     host,
     node ?? '-',
     type ?? '-',
-    state,
+    state + (REMARKS[condition] ?? ''),
     rabbitmq ?? '-',
     erlang === null ? '-' : `OTP ${erlang}`,
     certificateEnds === null ? '' : `certificate until ${certificateEnds}`,

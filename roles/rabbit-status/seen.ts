@@ -4,9 +4,11 @@ import type { ProxyHost } from '../domain/haproxy/facts/stats.ts';
 import type { Underway } from '../domain/migration/progress/unfinished.ts';
 import type { DeadLetters } from '../domain/rabbitmq/dead-letters/topology.ts';
 import type { Checklist } from '../domain/rabbitmq/facts/checklist.ts';
+import type { Named } from '../domain/rabbitmq/facts/entities.ts';
 import type { Evidence } from '../domain/rabbitmq/facts/evidence.ts';
 import type { Health } from '../domain/rabbitmq/facts/health.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Brokers } from '../domain/rabbitmq/states/state.ts';
 import type { Admission } from './admission.ts';
 import type { Unready } from './boot.ts';
 import type { Details } from './details.ts';
@@ -16,10 +18,6 @@ import type { Updates } from './updates.ts';
 
 /** What the loss of a host can cost. */
 export type Risk = 'cluster' | 'queues' | 'address';
-
-/** The state of a broker. `silent`: the broker or its host does not answer. */
-export type NodeState =
-  'running' | 'in maintenance' | 'starting' | 'frozen' | 'stopped' | 'forgotten' | 'silent';
 
 /** By host: whether drain.ts has taken it out of service, or a restart or a change of its proxy is unfinished. */
 export type OutOfService = ReadonlyMap<string, readonly ('drained' | 'restart' | 'proxy')[]>;
@@ -34,8 +32,7 @@ export interface Seen {
   readonly took: number;
   /** Why nodes can't connect to each other, one sentence each. */
   readonly connections: readonly string[];
-  /** Hosts whose stopped node the cluster has forgotten. */
-  readonly forgotten: readonly string[];
+  readonly states: Brokers;
   readonly checklists: ReadonlyMap<string, Checklist | undefined>;
   /** The plugins that the inventory names for each broker. */
   readonly plugins?: ReadonlyMap<string, readonly string[]>;
@@ -65,6 +62,8 @@ export interface Seen {
   readonly disks?: ReadonlyMap<string, Evidence>;
   /** Notes about what the cluster has and the inventory does not list. */
   readonly unlisted?: readonly string[];
+  /** The policies of the inventory that site.ts has created and that are gone. */
+  readonly deletedPolicies?: readonly Named[];
   readonly clients?: Clients;
   readonly deadLetters?: DeadLetters | undefined;
   readonly details?: Details | undefined;

@@ -8,28 +8,30 @@ import { deadLetterNotes } from '../domain/rabbitmq/dead-letters/losses.ts';
 import type { QueueHealth, RaftGroup } from '../domain/rabbitmq/facts/health.ts';
 import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
-import { isActive } from '../domain/rabbitmq/facts/snapshot.ts';
 import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
 import { checklistNotes } from '../domain/rabbitmq/rules/checklist.ts';
 import { isUnreplicated } from '../domain/rabbitmq/rules/safety.ts';
 import { WEAK_COOKIE_NOTE } from '../domain/rabbitmq/rules/weak-cookie.ts';
+import type { BrokerState } from '../domain/rabbitmq/states/state.ts';
 import { refusals } from './admission.ts';
 import { alarmsOf } from './alarms.ts';
-import { disconnected, divergent, memberProblems, stateProblem, unknownMembers } from './brokers.ts';
+import { disconnected, divergent, memberProblems, unknownMembers } from './brokers.ts';
 import { type Cause, causesOf, type Problem } from './causes.ts';
 import { clientFindings } from './clients.ts';
 import { expiryNotes, failoverNotes, waitingNotes } from './details.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
 import { fullFrontends } from './limits.ts';
 import { type Loss, lossesOf, lossProblems } from './losses.ts';
-import { standaloneProblems } from './nodes.ts';
 import { drainedHosts, outOfServiceProblems } from './out-of-service.ts';
+import { outageProblems } from './outage.ts';
 import { partitionOf, partitionProblem, partitionRisks } from './partitions.ts';
 import { pathProblems, proxyProblems, vipProblem } from './proxies.ts';
 import { degradedQueues, firstQueues, groupProblems } from './replicas.ts';
 import type { Seen } from './seen.ts';
+import { type NodeState, nodeStateOf, stateProblems } from './states.ts';
 import { strandedProblems } from './stranded.ts';
 import { unlikeBrokers } from './unlike.ts';
+import { deletedPolicyProblems } from './unlisted.ts';
 import { updateNotes } from './updates.ts';
 import { waitingProblems } from './waiting.ts';
 
@@ -41,7 +43,9 @@ export interface Status {
     readonly host: string;
     readonly node: string | null;
     readonly type: 'disc' | 'ram' | null;
-    readonly state: 'running' | 'in maintenance' | 'starting' | 'frozen' | 'stopped' | 'forgotten' | 'silent';
+    readonly state: NodeState;
+    /** The state from which playbooks decide. */
+    readonly condition: BrokerState;
     readonly rabbitmq: string | null;
     readonly erlang: string | null;
     readonly certificateEnds: string | null;
@@ -105,8 +109,9 @@ export function statusOf(seen: Seen): Status {
     nodes.some((node) => node.host === host && node.state === 'running') ||
     vips.some(({ holders }) => holders.includes(host));
   const clients = clientFindings(seen);
+  const waiting = waitingProblems(seen);
   const problems: readonly Problem[] = [
-    ...waitingProblems(seen),
+    ...(waiting.length > 0 ? waiting : outageProblems(seen)),
     ...outOfServiceProblems(seen, isServing),
     ...(seen.migration ? describeUnderway(seen.migration) : []).map((text) => ({
       text,
@@ -117,8 +122,8 @@ export function statusOf(seen: Seen): Status {
     ...alarmsOf(view, seen),
     ...disconnected(current),
     ...divergent(seen, partition?.stale),
-    ...nodes.flatMap(({ host, state }) => stateProblem(host, state, seen) ?? []),
-    ...standaloneProblems(seen),
+    ...stateProblems(seen),
+    ...deletedPolicyProblems(seen),
     ...seen.connections.map(
       (text): Problem => ({
         text,
@@ -129,7 +134,10 @@ export function statusOf(seen: Seen): Status {
     ...(view?.running && view.queues === null
       ? [{ text: 'the queues could not be listed', next: `see the log of ${view.node}` }]
       : []),
-    ...refusals(seen.admissions),
+    // Maintenance mode closes the ports, and only its end may open them.
+    ...refusals(
+      new Map([...seen.admissions].filter(([host]) => nodeStateOf(host, seen) !== 'in maintenance')),
+    ),
     ...unknownMembers(seen, views),
     ...cookies(seen.hosts),
     ...unlike.problems.map((text) => ({ text, next: 'run ts-play site.ts to enable the plugin' })),
@@ -189,18 +197,15 @@ export function statusOf(seen: Seen): Status {
   };
 }
 
-function nodeOf(host: string, { health, hosts, forgotten, unready }: Seen): Status['nodes'][number] {
-  const own = health.get(host);
-  const hostFacts = hosts.get(host);
-  const draining = [...health.values()].some(({ draining: away }) => own && away.includes(own.node));
-  // The unit of a stopped application is active, too, but its node answers.
-  const quiet = own === undefined && hostFacts && isActive(hostFacts) ? 'silent' : 'stopped';
-  const down = forgotten.includes(host) ? 'forgotten' : (unready.get(host)?.state ?? quiet);
+function nodeOf(host: string, seen: Seen): Status['nodes'][number] {
+  const own = seen.health.get(host);
+  const hostFacts = seen.hosts.get(host);
   return {
     host,
     node: own?.node ?? null,
     type: own ? (own.ram.includes(own.node) ? 'ram' : 'disc') : null,
-    state: own?.running ? (draining ? 'in maintenance' : 'running') : hostFacts ? down : 'silent',
+    state: nodeStateOf(host, seen),
+    condition: seen.states.get(host)?.state ?? 'unreachable',
     rabbitmq: own?.version ?? null,
     erlang: own?.erlang ?? null,
     certificateEnds: hostFacts?.certificateEnds ?? null,

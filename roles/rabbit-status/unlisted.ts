@@ -1,9 +1,13 @@
 import { type HostView, PlayError } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
+import { entriesIn } from '../domain/ownership/in-cluster.ts';
 import { listedBy } from '../domain/ownership/listed.ts';
-import { entryOf } from '../domain/ownership/recording.ts';
+import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
 import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
+import type { Named } from '../domain/rabbitmq/facts/entities.ts';
 import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Problem } from './causes.ts';
+import type { Seen } from './seen.ts';
 
 /** Notes about the administrators, permissions and policies that no broker's variables list. The user guest has its own note. */
 export function unlistedNotes(brokers: readonly HostView[], live: Live | undefined): readonly string[] {
@@ -14,6 +18,36 @@ export function unlistedNotes(brokers: readonly HostView[], live: Live | undefin
     if (!(error instanceof PlayError)) throw error;
     return [`users, permissions and policies were not compared with the inventory: ${error.what}`];
   }
+}
+
+/** The policies that the inventory lists and site.ts has created, but that the cluster lacks. */
+export function deletedPolicies(brokers: readonly HostView[], live: Live | undefined): readonly Named[] {
+  const [host] = brokers;
+  if (host === undefined || !live?.policies) return [];
+  const present = live.policies.map(({ vhost, name }) => entryOf({ what: 'policy', vhost, name }));
+  const gone = (entriesIn(live, ownerOf(host)) ?? []).flatMap((entry) => {
+    const thing: Thing = JSON.parse(entry);
+    return thing.what === 'policy' && !present.includes(entry) ? [thing] : [];
+  });
+  try {
+    return gone.filter((thing) => listedBy(host, live).has(entryOf(thing)));
+  } catch (error) {
+    // unlistedNotes reports it.
+    if (!(error instanceof PlayError)) throw error;
+    return [];
+  }
+}
+
+export function deletedPolicyProblems({ deletedPolicies = [] }: Seen): readonly Problem[] {
+  if (deletedPolicies.length === 0) return [];
+  const names = deletedPolicies.map(({ vhost, name }) => `${name} on ${vhost}`);
+  return [
+    {
+      text: `policies of the inventory have been deleted: ${few(names)}`,
+      next: 'run ts-play site.ts --role ha-policy --role rabbit-entities',
+      explains: ['policy'],
+    },
+  ];
 }
 
 function notesOf(live: Live, listed: ReadonlySet<string>): readonly string[] {

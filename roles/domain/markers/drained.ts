@@ -5,6 +5,9 @@ import { type Component, markOf } from './out-of-service.ts';
 /** The id of the mark on a drained host, and the prefix for the marks of its components. It includes the version of this format. */
 export const DRAINED = 'drained.1';
 
+/** The id of the mark on a host whose broker drain.ts has stopped. */
+export const STOPPED_BY_DRAIN = `${DRAINED}-broker`;
+
 /** True on a host that drain.ts has taken out of service. */
 export const isDrained = sh`[ -e ${markOf({ id: DRAINED })} ]`;
 

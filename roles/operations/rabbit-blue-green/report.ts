@@ -9,10 +9,10 @@ import type { Target } from '../../domain/migration/report/model.ts';
 import { askSurvey, type Survey } from '../../domain/migration/report/survey.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { obstacles } from '../../domain/rabbitmq/gates/cluster.ts';
 import { noDrainedHosts } from '../../domain/rabbitmq/gates/drained.ts';
 import { askInstalled } from '../../domain/rabbitmq/install/installed.ts';
 import { wantedBroker } from '../../domain/rabbitmq/install/source.ts';
-import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
 import { OLDEST_MOVABLE } from '../../domain/rabbitmq/rules/upgrade-path.ts';
 import { PARTIAL_CLUSTER, selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/settings/haproxy.ts';
@@ -103,7 +103,7 @@ const canBegin: Gate = {
       ...namesOf(group(OLD)).flatMap((name) =>
         old.get(name)?.running ? [] : `the broker on ${name} does not run or answer`,
       ),
-      ...(views.length > 0 ? clusterProblems(views) : []),
+      ...(views.length > 0 ? await obstacles({ query, playHosts: group(OLD) }, 'blue-green') : []),
       ...(compareVersions(from, OLDEST.from) < 0
         ? [`the old cluster runs ${from}: upgrade it to ${OLDEST.from} first`]
         : []),

@@ -5,6 +5,8 @@ import { brokerWord } from '../../domain/rabbitmq/erlang/writer.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
 import { risksOfDrain } from '../../domain/rabbitmq/rules/safety.ts';
+import { readStates } from '../../domain/rabbitmq/states/read.ts';
+import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
 import { notTheLastServer } from '../../domain/rolling/brokers/last-server.ts';
 import { isOnlyProxy } from '../../domain/rolling/brokers/proxies.ts';
 import { proxyGates } from '../support/proxy-gates.ts';
@@ -59,8 +61,44 @@ function clusterSurvives(node: string): Gate {
     at: ['before'],
     within: WITHIN,
     async check({ query, group }) {
-      const hosts = group('all').map(({ name }) => name);
-      return risksOfDrain((await query([{ name: node }], askHealth)).get(node), hosts);
+      const members = [...new Set([node, ...group('brokers').map(({ name }) => name)])].map((name) => ({
+        name,
+      }));
+      const brokers = await readStates({ query }, members);
+      const refused = stateRefusals(brokers, (host) => (host === node ? 'drain --node' : 'drain'));
+      if (refused.length > 0) return refused;
+      const own = brokers.get(node);
+      const name = own?.snapshot?.node;
+      if (name === undefined) return ['the broker does not answer'];
+      const remaining = members.filter(
+        (each) => each.name !== node && brokers.get(each.name)?.snapshot?.live?.running,
+      );
+      const [view] = (
+        await query(remaining.length > 0 ? remaining.slice(0, 1) : [{ name: node }], askHealth)
+      ).values();
+      // Its dead letters can't be handed over.
+      if (own?.state === 'silent' && view?.up.includes(name))
+        return [`${name} runs in the cluster, but does not answer on ${node}: run ts-play status.ts`];
+      return risksOfDrain(
+        view,
+        name,
+        group('all').map((host) => host.name),
+      );
+    },
+  };
+}
+
+/** undrain.ts starts the broker. */
+export function mayReturn(node: string): Gate {
+  return {
+    name: `the broker of ${node} may start`,
+    at: ['before'],
+    async check(context) {
+      const brokers = context.group('brokers');
+      if (!brokers.some(({ name }) => name === node)) return [];
+      return stateRefusals(await readStates(context, brokers), (host) =>
+        host === node ? 'undrain --node' : 'undrain',
+      );
     },
   };
 }

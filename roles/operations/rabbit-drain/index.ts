@@ -9,7 +9,7 @@ import {
   type VarsOf,
 } from '../../../lib/index.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
-import { drainGates } from './gates.ts';
+import { drainGates, mayReturn } from './gates.ts';
 import { params } from './params.ts';
 import { drainSteps, undrainSteps } from './steps.ts';
 
@@ -36,6 +36,7 @@ export const rabbitUndrain = defineOperation({
   description: 'Tests a drained broker or proxy, and returns it to service.',
   params,
   validate,
+  gates: ({ node }) => [mayReturn(node)],
   steps: ({ proxy_group }) => undrainSteps(proxy_group),
 });
 

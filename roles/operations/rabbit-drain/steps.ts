@@ -20,11 +20,15 @@ import { bookkeeping, putBack, takeOut } from '../../domain/markers/out-of-servi
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { askBroker, hasLostMembership } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
+import { reactionOf } from '../../domain/rabbitmq/states/reactions.ts';
+import { readStates } from '../../domain/rabbitmq/states/read.ts';
+import type { BrokerState } from '../../domain/rabbitmq/states/state.ts';
 import { serverOn } from '../../domain/rolling/brokers/components.ts';
 import {
   drainedBroker,
   drainedKeepalived,
   drainRecord,
+  stoppedBroker,
 } from '../../domain/rolling/brokers/drain-components.ts';
 import { brokerPhases, proxyPhases } from '../../domain/rolling/brokers/phases.ts';
 import { isOnlyProxy } from '../../domain/rolling/brokers/proxies.ts';
@@ -49,10 +53,17 @@ export function drainSteps(proxyGroup: string): readonly Step<NoVars>[] {
   return [
     step('take the host out of service', async (context) => {
       const brokers = context.hosts.filter((host) => !isOnlyProxy(host, proxyGroup));
-      const survey = await surveyForOperation(context, proxyGroup, brokers);
+      const states = await readStates(context, brokers.length > 0 ? context.group('brokers') : []);
+      const stateOf = ({ name }: HostView) => states.get(name)?.state ?? 'serving';
+      const answering = brokers.filter((host) => !isFaulty(stateOf(host)));
+      const survey = await surveyForOperation(context, proxyGroup, answering);
+      for (const host of brokers.filter((each) => reactionOf('drain --node', stateOf(each)) === 'repairs'))
+        context.warn(
+          `the broker of ${host.name} is ${stateOf(host)}, so it is stopped until undrain.ts; queues that only it has are unavailable meanwhile`,
+        );
       return (host) => {
         const warning = `${host.name} is only partly drained. Run the same command again, or: ts-play undrain.ts --node ${host.name}`;
-        return unfinishedUntilEnd(leaveService(phasesOf(host, survey)), host, warning);
+        return unfinishedUntilEnd(leaveService(phasesOf(host, survey, stateOf(host))), host, warning);
       };
     }),
   ];
@@ -87,15 +98,33 @@ function hasKeepalived(host: HostView, { proxyGroup }: Survey): boolean {
   return host.groups.includes(proxyGroup) && virtualAddresses([host]).length > 0;
 }
 
-function phasesOf(host: HostView, survey: Survey): Phases {
+/** Whether the broker can't enter maintenance mode, or can't hand anything over. */
+function isFaulty(state: BrokerState): boolean {
+  return state !== 'alarmed' && reactionOf('drain --node', state) === 'repairs';
+}
+
+/** @param usual move the queue leaders that get dead letters, then start maintenance mode */
+function handOver(state: BrokerState, usual: readonly Task[]): readonly Task[] {
+  const stop = takeOut(stoppedBroker(isFaulty(state)), { timeLimit: 900 });
+  if (isFaulty(state)) return [stop, ...usual.slice(-1)];
+  // No other broker can take its queues.
+  return [
+    ...(state === 'stale' || state === 'standalone' ? usual.slice(-1) : usual),
+    ...(state === 'stale' ? [] : [stop]),
+  ];
+}
+
+function phasesOf(host: HostView, survey: Survey, state: BrokerState = 'serving'): Phases {
   const components = {
     keepalived: hasKeepalived(host, survey) ? drainedKeepalived : undefined,
     maintenance: drainedBroker,
+    handOver: (usual: readonly Task[]) => handOver(state, usual),
     server: (proxy: string) => lasting(serverOn(brokerOf(host), proxy)),
     record: bookkeeping(takeOut(drainRecord, { title: 'record that the host is drained' })),
     removeRecord: bookkeeping(putBack(drainRecord, { title: 'remove the record of the drain' })),
   };
-  if (!isOnlyProxy(host, survey.proxyGroup)) return brokerPhases(host, survey, { components });
+  if (!isOnlyProxy(host, survey.proxyGroup))
+    return brokerPhases(host, survey, { components, isJudged: true });
   const { drain = [], resume = [] } = proxyPhases(host, survey, components.keepalived);
   return { drain: [components.record, ...drain], resume, commit: [components.removeRecord] };
 }
@@ -106,7 +135,11 @@ function undrainPhases(host: HostView, survey: Survey): Phases {
   const isWatched = hasKeepalived(host, survey) && !survey.context.check;
   return {
     ...phases,
-    change: [...(hasHaproxy ? [service({ name: 'haproxy', state: 'started' })] : []), ...change],
+    change: [
+      ...(hasHaproxy ? [service({ name: 'haproxy', state: 'started' })] : []),
+      ...change,
+      ...(isOnlyProxy(host, survey.proxyGroup) ? [] : [bookkeeping(putBack(stoppedBroker()))]),
+    ],
     verify: [...membershipTested(host, survey), ...verify],
     resume: [...resume, ...(isWatched ? standbyWatched(host, survey) : [])],
     rollback: [...drain, failAfterRollback(`${host.name} stays drained`)],

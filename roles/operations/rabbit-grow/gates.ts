@@ -1,8 +1,7 @@
 import type { Gate } from '../../../lib/index.ts';
 import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
-import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
+import { obstacles } from '../../domain/rabbitmq/gates/cluster.ts';
 import { noDrainedPlayHosts } from '../../domain/rabbitmq/gates/drained.ts';
-import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
 import { PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 
 /**
@@ -17,11 +16,10 @@ export function readyToGrow(host: string): Gate {
     async check(context) {
       const drained = await noDrainedPlayHosts.check(context);
       if (drained.length > 0) return drained;
-      const views = await healthOf(context);
-      views.delete(host);
       const newNode = (await context.query([{ name: host }], askBroker)).get(host);
       if (newNode === undefined) return [`${host} can't be reached`];
-      return clusterProblems([...views.values()], [newNode.node]);
+      const playHosts = context.playHosts.filter(({ name }) => name !== host);
+      return obstacles({ query: context.query, playHosts }, 'scale-out', [newNode.node]);
     },
   };
 }

@@ -7,6 +7,8 @@ import {
 import type { Health } from '../../domain/rabbitmq/facts/health.ts';
 import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
+import { readStates } from '../../domain/rabbitmq/states/read.ts';
+import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
 import { PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { findLeavingNode, type LeavingNode } from './leaver.ts';
 import { reasonsAgainst } from './reasons.ts';
@@ -22,10 +24,16 @@ export function mayLeave(host: string, lose: readonly string[] = []): Gate {
     allow: PARTIAL_CLUSTER,
     at: ['before'],
     async check(context) {
-      const state = await readLeavingNode(context, host);
-      return state === undefined
-        ? ['none of the remaining brokers answers']
-        : reasonsAgainst([...state.views.values()], state.leavingNode, lose);
+      const [state, brokers] = await Promise.all([
+        readLeavingNode(context, host),
+        readStates(context, [...context.playHosts, { name: host }]),
+      ]);
+      if (state === undefined) return ['none of the remaining brokers answers'];
+      const { views, leavingNode } = state;
+      // If several nodes are lost, one has to leave first.
+      const ofOthers = leavingNode.up ? 'scale-in' : undefined;
+      const refused = stateRefusals(brokers, (name) => (name === host ? 'scale-in --node' : ofOthers));
+      return refused.length > 0 ? refused : reasonsAgainst([...views.values()], leavingNode, lose);
     },
   };
 }

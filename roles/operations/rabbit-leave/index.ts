@@ -117,9 +117,10 @@ function preparation(
   cluster: readonly string[],
   awaited: readonly string[],
 ): readonly Task[] {
-  const { host, node, member, snapshot } = leavingNode;
+  const { host, node, member, up, snapshot } = leavingNode;
   if (node === undefined) return [];
-  const drains = runs(leavingNode, cluster) && hasMaintenance(snapshot?.live?.version);
+  // A node that is cut off can hand nothing over.
+  const drains = (up || !member) && runs(leavingNode, cluster) && hasMaintenance(snapshot?.live?.version);
   return [
     ...(member ? [membersKept({ node }), ...awaited.map(membersReady)] : []),
     ...(drains ? [deadLettersHandedOver(host), maintenance({ node }, { on: host })] : []),

@@ -26,7 +26,7 @@ export function reasonsAgainst(
   const discs = view.members.filter((name) => name !== node && !view.ram.includes(name));
   const others = view.draining.filter((name) => name !== node);
   return [
-    ...clusterProblems(views, gone),
+    ...clusterProblems(views, [node, ...gone]),
     ...(up && snapshot === undefined
       ? [
           `${node} runs in the cluster, but ${host} can't be reached: a running node has to leave through its own host`,

@@ -1,6 +1,6 @@
 import { defineOperation, type Play, type RoleUse, type VarsOf } from '../../../lib/index.ts';
 import { noBlockers } from '../../domain/migration/report/gate.ts';
-import { healthy } from '../../domain/rabbitmq/gates/cluster.ts';
+import { healthyFor } from '../../domain/rabbitmq/gates/cluster.ts';
 import { noDrainedHosts } from '../../domain/rabbitmq/gates/drained.ts';
 import { CLUSTER_ROLE, selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { canMigrate } from './gates.ts';
@@ -29,7 +29,7 @@ export function migrationPlays(
   const reporting: Play = {
     ...brokers,
     name: 'report',
-    gates: [{ ...healthy, at: ['before'], within: 20 }, noDrainedHosts(({ playHosts }) => playHosts)],
+    gates: [{ ...healthyFor('migrate-queues'), within: 20 }, noDrainedHosts(({ playHosts }) => playHosts)],
     roles: [...beforeReport, selfContainedSteps('report', [report(given)])],
   };
   return [

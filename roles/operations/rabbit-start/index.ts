@@ -1,4 +1,4 @@
-import { defineHandoff, defineOperation, step, type Task, until } from '../../../lib/index.ts';
+import { defineHandoff, defineOperation, type Gate, step, type Task, until } from '../../../lib/index.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { disksMounted } from '../../domain/rabbitmq/location/mounts.ts';
 import {
@@ -11,19 +11,37 @@ import {
 } from '../../domain/rabbitmq/rules/blocked.ts';
 import { lossOfForcedStart } from '../../domain/rabbitmq/rules/waiting.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
-import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
+import { sentenceOf } from '../../domain/rabbitmq/states/explain.ts';
+import { readStates } from '../../domain/rabbitmq/states/read.ts';
+import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
+import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
+import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { blockedError } from './advice.ts';
 import { params } from './params.ts';
 import { stopStaleSide } from './rejoin.ts';
 import { brokerStarting, runs } from './start.ts';
-import { bootForced, mayForce, nodesNamed } from './without.ts';
+import { bootForced, forcedMinority, mayForce, nodesNamed } from './without.ts';
 
-/** Hosts whose nodes the cluster has forgotten. They can't start until they join it again. */
-const forgottenHosts = defineHandoff<readonly string[]>({
-  name: 'forgotten hosts',
+/** Hosts whose brokers must not start, or can't until they join the cluster again. */
+const leftStopped = defineHandoff<readonly string[]>({
+  name: 'brokers that stay stopped',
   from: 'the operation rabbit-start',
   scope: 'play',
 });
+
+/** Brokers that were stopped can't show a partition between their hosts before they run. */
+const joined: Gate = {
+  name: 'the brokers have found each other',
+  allow: PARTIAL_CLUSTER,
+  at: ['after'],
+  within: 30,
+  async check(context) {
+    const brokers = await readStates(context, context.playHosts);
+    return stateRefusals(brokers, (host) =>
+      brokers.get(host)?.snapshot?.live ? 'start-cluster' : undefined,
+    );
+  },
+};
 
 /** Starts a stopped cluster: checks each node's data, then starts all nodes at once. */
 export const rabbitStart = defineOperation({
@@ -31,18 +49,28 @@ export const rabbitStart = defineOperation({
   ...CLUSTER_ROLE,
   description: 'Starts all nodes of a stopped cluster at the same time.',
   params,
-  gates: () => [disksMounted],
+  gates: () => [disksMounted, joined],
   steps: ({ within, rejoin, without, newest }) => [
     step('stop the stale side of a partition', (context) => stopStaleSide(context, rejoin)),
     step('start the disc nodes', async ({ hosts, playHosts, query, warn, report, handOff }) => {
-      const disks = await query(playHosts, askEvidence);
+      const [disks, brokers] = await Promise.all([
+        query(playHosts, askEvidence),
+        readStates({ query }, playHosts),
+      ]);
       const stopped = [...disks.values()].filter(({ running }) => !running);
       const members = membersOf(disks);
-      const forgotten = [...disks].flatMap(([host, disk]) => (isForgotten(disk, members) ? [host] : []));
-      handOff(forgottenHosts, forgotten);
+      const forgotten = [...disks].flatMap(([host, disk]) =>
+        brokers.get(host)?.state === 'forgotten' || isForgotten(disk, members) ? [host] : [],
+      );
+      const held = [...brokers].filter(([, { state }]) => state === 'offline' || state === 'full');
+      const left = [...forgotten, ...held.map(([host]) => host)];
+      handOff(leftStopped, left);
       const blocked = stopped.length > 0 ? blockedBy(disks, newest) : minorityOf(disks);
       const accepted = nodesNamed(without, members);
-      if (accepted.length > 0 && !blocked)
+      // If the brokers wait for a missing node, the next check decides.
+      const minority = blocked ? [] : forcedMinority(brokers, hosts, accepted, warn);
+      for (const [host, broker] of held) warn(sentenceOf(host, broker));
+      if (accepted.length > 0 && !blocked && minority.length === 0)
         warn('the brokers wait for no missing host, so without forces nothing');
       if (stopped.length > 0 || blocked) {
         report({
@@ -60,26 +88,29 @@ export const rabbitStart = defineOperation({
         for (const host of forgotten)
           warn(`${host} is not started: the cluster has forgotten its node; site.ts joins it again`);
       }
-      const later = hosts.flatMap(({ name }) =>
-        forgotten.includes(name) || startsLater(disks.get(name)) ? [name] : [],
-      );
-      return ({ name }) =>
-        later.includes(name) ? [] : [...(name === blocked?.host ? [bootForced({})] : []), brokerStarting({})];
+      const isForced = blocked !== undefined || minority.length > 0;
+      return ({ name }) => {
+        const { node, live } = brokers.get(name)?.snapshot ?? {};
+        // Only a new Erlang VM ends the pause without a majority.
+        const stop = isForced && node && live?.pausedWith ? [brokerStopped({ node })] : [];
+        if (left.includes(name) || startsLater(disks.get(name))) return stop;
+        return [...stop, ...(name === blocked?.host ? [bootForced({})] : []), brokerStarting({})];
+      };
     }),
     step('wait for the disc nodes', async ({ hosts, query, check, received }) => {
       const disks = await query(hosts, askEvidence);
-      const forgotten = await received(forgottenHosts, () => []);
+      const left = await received(leftStopped, () => []);
       return ({ name }) =>
-        check || forgotten.includes(name) || startsLater(disks.get(name)) ? [] : [waitUntilRuns(within)];
+        check || left.includes(name) || startsLater(disks.get(name)) ? [] : [waitUntilRuns(within)];
     }),
     // They get the metadata from a disc node.
     step('start the ram nodes', async ({ received }) => {
-      const forgotten = await received(forgottenHosts, () => []);
-      return ({ name }) => (forgotten.includes(name) ? [] : [brokerStarting({})]);
+      const left = await received(leftStopped, () => []);
+      return ({ name }) => (left.includes(name) ? [] : [brokerStarting({})]);
     }),
     step('wait for all nodes', async ({ check, received }) => {
-      const forgotten = await received(forgottenHosts, () => []);
-      return ({ name }) => (check || forgotten.includes(name) ? [] : [waitUntilRuns(within)]);
+      const left = await received(leftStopped, () => []);
+      return ({ name }) => (check || left.includes(name) ? [] : [waitUntilRuns(within)]);
     }),
   ],
 });

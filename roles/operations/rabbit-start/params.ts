@@ -13,7 +13,7 @@ export const params = {
     without: {
       type: 'string',
       description:
-        'The missing hosts that the brokers wait for, separated by commas. The cluster starts without them, and loses the changes that only these hosts have. Not possible with Khepri.',
+        'The missing hosts that the brokers wait for or need for a majority, separated by commas. The cluster starts without them, and loses the changes that only these hosts have. Not possible with Khepri.',
     },
     newest: {
       type: 'string',

@@ -1,12 +1,4 @@
-import {
-  type Change,
-  defineFact,
-  defineTask,
-  lines,
-  sh,
-  type TaskType,
-  type until,
-} from '../../../lib/index.ts';
+import { type Change, defineTask, lines, sh, type TaskType, type until } from '../../../lib/index.ts';
 import {
   isRunning,
   parseSnapshot,
@@ -15,6 +7,7 @@ import {
 } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { BROKER_SERVICE, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
 import { startApplication } from '../../domain/rabbitmq/scripts/start-application.ts';
+import { askBrokerNow } from '../../domain/rabbitmq/states/read.ts';
 
 const startUnit = sh`systemctl reset-failed ${BROKER_SERVICE} 2>/dev/null || :
 systemctl --no-block start ${BROKER_SERVICE}
@@ -22,16 +15,6 @@ n=0
 while [ "$(systemctl show -p ActiveState --value ${BROKER_SERVICE})" = inactive ] && [ "$n" -lt 50 ]; do
   sleep 0.2; n=$((n + 1))
 done`;
-
-/** The state of a broker, without waiting for one that is starting. */
-const atOnce = defineFact({
-  name: 'state of the broker',
-  script: sh`case $(systemctl show -p ActiveState --value ${BROKER_SERVICE}) in
-  activating | reloading) echo node=starting@here; echo unit=activating ;;
-  *) ${snapshotScript} ;;
-esac`,
-  parse: parseSnapshot,
-});
 
 /**
  * Starts a broker without waiting for it. Members that were stopped together wait for each other, so all have to be
@@ -41,9 +24,10 @@ export const brokerStartingType: TaskType<Record<never, never>, Snapshot> = {
   name: 'rabbit-begun',
   title: () => 'start the broker',
   claims: () => ({ 'rabbitmq application': 'running' }),
-  fact: () => atOnce,
+  fact: () => askBrokerNow,
   diff(state): readonly Change[] {
-    if (state.unit === 'activating' || isRunning(state)) return [];
+    // A paused broker resumes by itself.
+    if (state.unit === 'activating' || isRunning(state) || state.live?.pausedWith) return [];
     return [{ what: 'broker', from: state.live ? 'application stopped' : state.unit, to: 'started' }];
   },
   apply: (_want, _changes, state) => (state.live ? lines(underLock, startApplication(startUnit)) : startUnit),

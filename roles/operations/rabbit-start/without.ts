@@ -1,10 +1,14 @@
 import { defineTask, lines, PlayError, sh } from '../../../lib/index.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { hostOfNode, isOnHost } from '../../domain/rabbitmq/facts/node-names.ts';
+import { isRunning } from '../../domain/rabbitmq/facts/snapshot.ts';
 import type { Blocked } from '../../domain/rabbitmq/rules/blocked.ts';
 import { canForce } from '../../domain/rabbitmq/rules/waiting.ts';
 import { BROKER_SERVICE, setNode, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
 import { setFolders } from '../../domain/rabbitmq/scripts/data-folder.ts';
+import { explain } from '../../domain/rabbitmq/states/explain.ts';
+import { reactionOf } from '../../domain/rabbitmq/states/reactions.ts';
+import type { Brokers } from '../../domain/rabbitmq/states/state.ts';
 
 /**
  * The nodes that the parameter `without` names.
@@ -27,6 +31,40 @@ export function nodesNamed(without: string | undefined, members: readonly string
 /** Whether the cluster can start without the missing nodes, the operator has accepted that for each of them, and the newest broker is known. */
 export function mayForce(blocked: Blocked, accepted: readonly string[]): boolean {
   return canForce(blocked) && !blocked.candidates && blocked.lost.every((node) => accepted.includes(node));
+}
+
+/**
+ * The hosts of this run whose brokers the operator forces to start as a minority.
+ * @param accepted the nodes that `without` names. It can't force a start without a node that is known to run.
+ * @throws PlayError `failed` for any other broker whose state allows no start
+ */
+export function forcedMinority(
+  brokers: Brokers,
+  hosts: readonly { readonly name: string }[],
+  accepted: readonly string[],
+  warn: (text: string) => void,
+): readonly string[] {
+  const running = [...brokers.values()].flatMap(({ snapshot }) =>
+    snapshot && isRunning(snapshot) ? snapshot.node : [],
+  );
+  return hosts.flatMap(({ name }) => {
+    const broker = brokers.get(name);
+    if (broker === undefined || reactionOf('start-cluster', broker.state) !== 'refuses') return [];
+    const { state, missing = [] } = broker;
+    const { text, next } = explain(name, broker);
+    const rivals = missing.filter((node) => running.includes(node));
+    const isAccepted = missing.every((node) => accepted.includes(node));
+    if (!['paused', 'isolated'].includes(state) || !isAccepted || rivals.length > 0) {
+      const why = rivals.length > 0 && {
+        why: `these brokers run, so it can't be forced: ${rivals.join(', ')}`,
+      };
+      throw new PlayError({ kind: 'failed', what: text, ...why, next });
+    }
+    warn(
+      `${name} starts without a majority: if ${missing.join(' or ')} runs, the messages that it confirms are lost`,
+    );
+    return name;
+  });
 }
 
 /**

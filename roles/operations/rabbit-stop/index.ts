@@ -12,12 +12,14 @@ import { bookkeeping } from '../../domain/markers/out-of-service.ts';
 import { keepsRetries } from '../../domain/rabbitmq/dead-letters/gate.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
-import { healthOf, runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
+import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
+import { readStates } from '../../domain/rabbitmq/states/read.ts';
+import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
-import { type Placed, splits, stopOrder } from './order.ts';
+import { type Placed, stopOrder } from './order.ts';
 import { params } from './params.ts';
 
 /** Stops a whole cluster, one node at a time, and records the order. */
@@ -59,7 +61,10 @@ export const noPartition: Gate = {
   name: 'no network partition',
   allow: PARTIAL_CLUSTER,
   at: ['before'],
-  check: async (context) => splits([...(await healthOf(context)).values()]),
+  async check(context) {
+    const refused = stateRefusals(await readStates(context, context.playHosts), () => 'stop-cluster');
+    return refused.length === 0 ? [] : [...refused, 'to stop the cluster anyway, add --force'];
+  },
 };
 
 function stopTask({ host, node }: Placed) {

@@ -1,5 +1,3 @@
-import type { Health } from '../../domain/rabbitmq/facts/health.ts';
-
 /** A node and its host. */
 export interface Placed {
   readonly host: string;
@@ -16,22 +14,5 @@ export function stopOrder(nodes: readonly Placed[], ram: readonly string[]): rea
   return [
     ...backwards.filter(({ node }) => ram.includes(node)),
     ...backwards.filter(({ node }) => !ram.includes(node)),
-  ];
-}
-
-/** Network partitions between the running nodes, one sentence each. */
-export function splits(views: readonly Health[]): readonly string[] {
-  const running = views.filter(({ running: runs }) => runs);
-  return [
-    ...new Set(
-      running.flatMap(({ node, partitions, up, members }) => [
-        ...(partitions.length > 0
-          ? [`${node} is cut off from ${partitions.join(', ')}: a network partition`]
-          : []),
-        ...running
-          .filter((other) => members.includes(other.node) && !up.includes(other.node))
-          .map((other) => `${node} does not see ${other.node}, which runs: a network partition`),
-      ]),
-    ),
   ];
 }

@@ -1,5 +1,6 @@
 import type { VarsSchema } from '../../../lib/index.ts';
 import { replacing } from '../../domain/formerly.ts';
+import { STOP_RECORD } from '../../domain/rabbitmq/states/start-conditions.ts';
 
 export const params = {
   type: 'object',
@@ -8,7 +9,7 @@ export const params = {
     record: {
       type: 'string',
       pattern: '^/.+',
-      default: '/var/lib/ts-play/rabbitmq/stop-order.json',
+      default: STOP_RECORD,
       description: 'The file on each host that records the stop order.',
     },
   }),

@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 import { action, directory, secret, sh, until } from '../../../lib/index.ts';
+import { readStates } from '../../domain/rabbitmq/states/read.ts';
+import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 import type { ClientSpec } from '../client/spec.ts';
 import type { ClusterState } from '../cluster-state.ts';
@@ -79,8 +81,10 @@ export const begin: RunStep = async (run, context) => {
  * recover, the run is skipped and missing in the verdict.
  */
 async function healthyState(context: Context, run: Run): Promise<ClusterState | undefined> {
-  const { at, reasons, state } = await waitForRecovery(run, HEALTHY_SECONDS);
-  if (at !== null) return state;
+  const { reasons: unsettled, state } = await waitForRecovery(run, HEALTHY_SECONDS);
+  const refused = stateRefusals(await readStates(context, run.brokers), () => 'prove');
+  const reasons = refused.length > 0 ? refused : unsettled;
+  if (reasons.length === 0) return state;
   context.warn(`${run.name} is skipped because the cluster is not healthy: ${reasons.join('; ')}`);
   return undefined;
 }

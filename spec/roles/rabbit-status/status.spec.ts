@@ -5,16 +5,17 @@ import type { Checklist } from '../../../roles/domain/rabbitmq/facts/checklist.t
 import type { Evidence } from '../../../roles/domain/rabbitmq/facts/evidence.ts';
 import type { Health, QueueHealth } from '../../../roles/domain/rabbitmq/facts/health.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { statesOf } from '../../../roles/domain/rabbitmq/states/state.ts';
 import { alarmsOf } from '../../../roles/rabbit-status/alarms.ts';
 import { connectionFaults } from '../../../roles/rabbit-status/connections.ts';
 import { rabbitStatus } from '../../../roles/rabbit-status/index.ts';
 import { lossesOf } from '../../../roles/rabbit-status/losses.ts';
-import { withUnreachable } from '../../../roles/rabbit-status/out-of-service.ts';
+import { drainedHosts, withUnreachable } from '../../../roles/rabbit-status/out-of-service.ts';
 import { renderStatus } from '../../../roles/rabbit-status/render.ts';
 import type { Seen } from '../../../roles/rabbit-status/seen.ts';
 import { statusOf } from '../../../roles/rabbit-status/status.ts';
 import type { vars } from '../../../roles/rabbit-status/vars.ts';
-import { answer, context, known, live, running, user } from '../domain/rabbitmq/nodes.ts';
+import { answer, context, down, known, live, running, user } from '../domain/rabbitmq/nodes.ts';
 import { packed } from '../domain/rabbitmq/packed.ts';
 import { a, queue as aQueue, health as aView, b, c } from '../domain/rabbitmq/views.ts';
 
@@ -43,7 +44,25 @@ const hostFacts = {
   fileSystem: 'ext2/ext3',
 };
 
-const seen = (over: Partial<Seen> = {}): Seen => ({
+/** The states that follow from the brokers' health and units, unless a test gives `snapshots`. */
+function seen({
+  snapshots = {},
+  ...over
+}: Partial<Seen> & { snapshots?: Readonly<Record<string, Snapshot>> } = {}): Seen {
+  const all = { ...HEALTHY, ...over };
+  const drained = drainedHosts(all.outOfService);
+  const nodes = all.brokers.flatMap((host): (readonly [string, Snapshot])[] => {
+    const [view, unit] = [all.health.get(host), all.hosts.get(host)?.unit];
+    if (view === undefined) return unit === undefined ? [] : [[host, { ...down(host), unit }]];
+    const { members, up, partitions } = view;
+    const isDraining = [...all.health.values()].some(({ draining }) => draining.includes(view.node));
+    const node = running(host, { members, up, partitions, isDraining });
+    return [[host, drained.includes(host) ? { ...node, isDrained: true } : node]];
+  });
+  return { states: statesOf(all.brokers, new Map([...nodes, ...Object.entries(snapshots)])), ...all };
+}
+
+const HEALTHY: Omit<Seen, 'states'> = {
   brokers: ['a', 'b'],
   proxies: ['a'],
   health: new Map([
@@ -70,7 +89,6 @@ const seen = (over: Partial<Seen> = {}): Seen => ({
   ],
   pages: new Map([['a', 'http://192.0.2.11:8100/stats, user admin']]),
   live: [],
-  forgotten: [],
   vips: ['192.0.2.200'],
   wantsLimits: false,
   addresses: new Map(),
@@ -79,10 +97,9 @@ const seen = (over: Partial<Seen> = {}): Seen => ({
   paths: { faults: [], ready: new Map() },
   // Two brokers and one proxy don't survive every loss.
   accepted: ['cluster', 'queues', 'address'],
-  ...over,
-});
+};
 
-const wrong = (over: Partial<Seen>) => statusOf(seen(over)).wrong;
+const wrong = (over: Parameters<typeof seen>[0]) => statusOf(seen(over)).wrong;
 
 describe('the status of a cluster', () => {
   it('is one screen of text', () => {
@@ -146,7 +163,10 @@ no problems found`,
     );
     assert.equal(stopped.nodes[1]?.state, 'stopped');
     assert.deepEqual(
-      wrong({ health: new Map([['a', health('a', { members: ['rabbit@a'] })]]), forgotten: ['b'] }),
+      wrong({
+        health: new Map([['a', health('a', { members: ['rabbit@a'] })]]),
+        snapshots: { a: running('a', { queues: 1 }), b: down('b', [a, b]) },
+      }),
       ["the cluster has forgotten the node of b, which can't start until it joins again"],
     );
     const away = statusOf(seen({ health: new Map([['a', health('a', { draining: ['rabbit@a'] })]]) }));
@@ -720,7 +740,7 @@ describe('the advice of the status', () => {
     it(`fits ${what}`, () => assert.match(advice(over), expected));
 
   it('is printed below each problem', () => {
-    const status = statusOf(seen({ ...front({ b: 'DRAIN' }), accepted: ['cluster', 'queues'] }));
+    const status = statusOf(seen({ ...front({ a: 'UP', b: 'DRAIN' }), accepted: ['cluster', 'queues'] }));
     assert.match(
       renderStatus(status),
       /^PROBLEM +a has b DRAIN\nnext +on a, .*\nPROBLEM .*\nnext +add a second proxy/m,

@@ -1,7 +1,7 @@
 %% The one place that reads a cluster's members, users and policies. Works from RabbitMQ 3.8 on.
 -module(cluster).
 -export([members/0, up/0, ram/0, state/0, users/0, permissions/0, policies/0, operator_policies/0,
-         queues/1, partition_handling/0, connections/0, is_drained/1]).
+         queues/1, partition_handling/0, connections/0, is_drained/1, own_alarms/0]).
 -import(prelude, [field/2]).
 
 members() ->
@@ -13,14 +13,15 @@ up() ->
 ram() ->
     try rabbit_mnesia:cluster_nodes(ram) catch _:_ -> [] end.
 
-%% Of this node's application. `idle`: only its Erlang VM runs, as after stop_app. Ask a node that
+%% Of this node's application. `idle`: only its Erlang VM runs, as after stop_app. `paused`: RabbitMQ has
+%% stopped it in a partition, and the process that waits for the peers will start it again. Ask a node that
 %% boots for no queues and users: they need the feature flags, and up to 3.10 a query of those can wait for
 %% the boot while the boot waits for the query.
 state() ->
     case {catch rabbit:is_booting(), catch rabbit:is_running()} of
         {true, _} -> booting;
         {_, true} -> running;
-        _ -> idle
+        _ -> case whereis(rabbit_outside_app_process) of undefined -> idle; _ -> paused end
     end.
 
 %% With Khepri, a consistent read waits for a minute on a node that cannot reach the leader.
@@ -29,6 +30,9 @@ is_drained(Node) ->
         {badrpc, _} -> rabbit_maintenance:is_being_drained_local_read(Node);
         IsDrained -> IsDrained
     end.
+
+own_alarms() ->
+    [What || {{resource_limit, What, Node}, _} <- rabbit_alarm:get_alarms(), Node =:= node()].
 
 partition_handling() ->
     case application:get_env(rabbit, cluster_partition_handling, null) of

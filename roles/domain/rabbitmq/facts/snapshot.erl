@@ -12,6 +12,10 @@ live() ->
       node => node(),
       version => try text(rabbit_misc:version()) catch _:_ -> null end,
       running => State =:= running,
+      booting => not IsUp,
+      pausedWith => case State of paused -> nodes(); _ -> null end,
+      alarms => try running = State, cluster:own_alarms() catch _:_ -> [] end,
+      isDraining => State =:= running andalso (catch rabbit_maintenance:is_being_drained_local_read(node())) =:= true,
       ports => try
           [Name | _] = string:lexemes(atom_to_list(node()), "@"),
           {port, Port, _} = erl_epmd:port_please(Name, {127, 0, 0, 1}, 1000),

@@ -1,5 +1,6 @@
 import { defineFact, type Reply, type Script, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
+import { isDrained } from '../../markers/drained.ts';
 import { answerIn, brokerReader, saidRunning } from '../erlang/reader.ts';
 import { BOOT_SECONDS, bootOver, defineBootChecks, defineLone } from '../scripts/boot.ts';
 import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
@@ -18,6 +19,13 @@ export interface Live {
   readonly node: string;
   readonly version: string | null;
   readonly running: boolean;
+  readonly booting?: boolean;
+  /** Only while a partition has paused its application: the nodes that its Erlang VM is connected to. */
+  readonly pausedWith?: readonly string[] | null;
+  /** Its own alarms, as in `disk`. */
+  readonly alarms?: readonly string[];
+  /** It is in maintenance mode. */
+  readonly isDraining?: boolean;
   /** The ports that other nodes connect to: epmd's and its own. */
   readonly ports?: readonly number[] | null;
   readonly members: readonly string[] | null;
@@ -89,6 +97,8 @@ export interface Snapshot {
   /** Why there is no answer, if its process runs and neither starts nor stops. */
   readonly silent?: string;
   readonly disk: Disk;
+  /** drain.ts has taken its host out of service. */
+  readonly isDrained?: true;
   /** Hashes of the passwords that ts-play has set, as this host has recorded them: see {@link isSetByUs}. */
   readonly passwordsSet?: readonly string[];
 }
@@ -138,6 +148,7 @@ set -- "$d"/quorum/*/*/; if [ -e "$1" ]; then echo "quorum=$#"; fi
 set -- "$d"/stream/*/; if [ -e "$1" ]; then echo "stream=$#"; fi
 f=$broker_prefix/etc/rabbitmq/enabled_plugins
 if [ -r "$f" ]; then printf plugins=; flat "$f"; echo; fi
+if ${isDrained}; then echo drained=yes; fi
 ${listPasswords}
 ${askLive.script()}
 # A running broker on Khepri lists its members itself. Reading them from its disk takes longer.
@@ -184,6 +195,7 @@ function snapshotIn(reply: Reply): Snapshot {
       ...(fields.has('never-booted') ? { neverBooted: true as const } : {}),
       ...(fields.has('optional-mount') ? { hasOptionalMount: true as const } : {}),
     },
+    ...(fields.has('drained') ? { isDrained: true as const } : {}),
     ...(passwordsSet.length > 0 ? { passwordsSet } : {}),
   };
 }
@@ -239,6 +251,8 @@ export const askDisk = defineFact({
 ${defineLone}
 echo "node=$node"
 if [ -d "$d" ]; then echo present=yes; fi
+if on_khepri; then echo store=khepri; fi
+if ${isDrained}; then echo drained=yes; fi
 echo "members=$(disk_members)"`,
   parse: parseSnapshot,
 });

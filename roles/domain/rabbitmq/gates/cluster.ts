@@ -2,6 +2,9 @@ import type { Gate, GateContext } from '../../../../lib/index.ts';
 import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import { askHealth, type Health } from '../facts/health.ts';
 import { clusterProblems, lossOfRestart } from '../rules/safety.ts';
+import type { Playbook } from '../states/reactions.ts';
+import { readStates } from '../states/read.ts';
+import { stateRefusals } from '../states/refusals.ts';
 
 /**
  * All brokers run, and there is no partition and no alarm. Between batches the cluster has five minutes to get there.
@@ -14,8 +17,24 @@ export const healthy: Gate = {
   check: async (context) => clusterProblems([...(await healthOf(context)).values()]),
 };
 
-/** The same before the first batch, without waiting. */
-export const healthyNow: Gate = { ...healthy, within: 0, at: ['before'] };
+/** The same before the first batch, without waiting. It also requires the brokers' states to allow the playbook. */
+export function healthyFor(playbook: Playbook): Gate {
+  return { ...healthy, within: 0, at: ['before'], check: (context) => obstacles(context, playbook) };
+}
+
+/** The brokers whose states the playbook refuses. If there are none: what their peers report, also about brokers without an answer. */
+export async function obstacles(
+  { query, playHosts }: Pick<GateContext, 'query' | 'playHosts'>,
+  playbook: Playbook,
+  without: readonly string[] = [],
+): Promise<readonly string[]> {
+  const [brokers, views] = await Promise.all([
+    readStates({ query }, playHosts),
+    healthOf({ query, playHosts }),
+  ]);
+  const refused = stateRefusals(brokers, () => playbook);
+  return refused.length > 0 ? refused : clusterProblems([...views.values()], without);
+}
 
 /**
  * When the next hosts restart, the cluster and its queues keep a majority, and mirrored queues a synchronised mirror. One or two

@@ -2,6 +2,7 @@ import type { Gate, GateContext, HostView } from '../../../../lib/index.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { brokersOf } from '../brokers.ts';
 import { readCookie } from '../facts/cookie.ts';
+import { askSpace, diskLimitOf, settingsOf } from '../facts/disk-space.ts';
 import { isRunning, type Snapshot } from '../facts/snapshot.ts';
 import { classify } from '../rules/classify.ts';
 import { clusterFaults } from '../rules/cluster-faults.ts';
@@ -9,6 +10,9 @@ import { clustersOf, foundingCluster, undecided } from '../rules/clusters.ts';
 import { type Founding, foundingOf } from '../rules/founding.ts';
 import { chooseFounder, founderView } from '../rules/founding-node.ts';
 import { conflictOf, describeConflict, forgottenWithQueues, remediesFor } from '../rules/remedies.ts';
+import { statesFrom } from '../states/read.ts';
+import { stateRefusals } from '../states/refusals.ts';
+import type { Brokers } from '../states/state.ts';
 
 type Nodes = ReadonlyMap<string, Snapshot>;
 
@@ -108,7 +112,7 @@ export function refusals(nodes: Nodes, founding: Founding, inRun: readonly strin
 async function problems(context: GateContext, roles: readonly string[]): Promise<readonly string[]> {
   const inRun = namesOf(context.next);
   const joined = roles.includes('rabbit-join') ? inRun : [];
-  if (problemsOf(await brokersOf(context), context, joined).length === 0) return [];
+  if ((await problemsOf(await brokersOf(context), context, joined)).length === 0) return [];
   const nodes = await brokersOf(context, true);
   const otherCookie = await silentWithOtherCookie(nodes, context);
   const restored = roles.includes('erlang-cookie') ? otherCookie.filter((host) => inRun.includes(host)) : [];
@@ -130,20 +134,49 @@ async function silentWithOtherCookie(
   return silent.filter((host) => !working.includes(cookieOf(host)));
 }
 
-function problemsOf(
+async function problemsOf(
   nodes: Nodes,
-  { playHosts }: GateContext,
+  context: GateContext,
   repaired: readonly string[],
   otherCookie: readonly string[] = [],
-) {
-  if (playHosts.some((host) => host.setting(joinSettings, 'rabbit_allow_partial'))) return [];
+): Promise<readonly string[]> {
+  const { playHosts, next } = context;
+  const brokers = await asRepaired(await statesFrom(context, playHosts, nodes), context, repaired);
+  // No variable allows a run on a broker whose start would do harm: several roles start or restart brokers.
+  const harmful = stateRefusals(brokers, (host) => {
+    const node = nodes.get(host);
+    return node && !isRunning(node) && namesOf(next).includes(host) ? 'site' : undefined;
+  });
+  if (harmful.length > 0 || playHosts.some((host) => host.setting(joinSettings, 'rabbit_allow_partial')))
+    return harmful;
   const founding = foundingOf(playHosts);
   const clusters = clustersOf(nodes, founding);
   const cluster = foundingCluster(clusters, founding);
   // The gate canJoin reports these.
   if (cluster === undefined || undecided(clusters, founding).length > 0) return [];
   const silent = namesOf(playHosts).filter((name) => !nodes.has(name));
-  return clusterFaults({ nodes, cluster, silent, repaired, otherCookie });
+  return clusterFaults({ nodes, brokers, cluster, silent, repaired, otherCookie });
+}
+
+/** The states after the changes that the run makes before it starts these hosts' brokers. */
+async function asRepaired(
+  brokers: Brokers,
+  { next, roles, query }: GateContext,
+  repaired: readonly string[],
+): Promise<Brokers> {
+  const after = new Map(brokers);
+  const opensPorts = next.some((host) => host.setting(joinSettings, 'rabbit_firewall') === 'manage');
+  for (const host of next.filter(({ name }) => repaired.includes(name))) {
+    const broker = brokers.get(host.name);
+    // The run waits for it to resume.
+    if (broker?.state === 'paused' && opensPorts) after.set(host.name, { ...broker, state: 'minority' });
+    if (broker?.state !== 'full' || !roles.includes('rabbit-config')) continue;
+    const [space] = (await query([host], askSpace)).values();
+    const settings = new Map([...(space?.settings ?? []), ...Object.entries(settingsOf(host))]);
+    if (space && space.free > diskLimitOf({ ...space, settings }))
+      after.set(host.name, { ...broker, state: 'stopped' });
+  }
+  return after;
 }
 
 function namesOf(hosts: readonly HostView[]): readonly string[] {

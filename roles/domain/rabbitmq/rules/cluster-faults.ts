@@ -1,5 +1,8 @@
 import { isRunning, type Live, type Snapshot } from '../facts/snapshot.ts';
 import { BROKER_SERVICE } from '../scripts/commands.ts';
+import { sentenceOf } from '../states/explain.ts';
+import { reactionOf } from '../states/reactions.ts';
+import type { Brokers } from '../states/state.ts';
 import type { Cluster } from './clusters.ts';
 import { divergence } from './divergence.ts';
 import { describeSplit, splitOf, wayOut } from './partition.ts';
@@ -16,6 +19,7 @@ export interface ObservedCluster {
   readonly repaired: readonly string[];
   /** Hosts whose cookie file differs from the cookie of the running members. */
   readonly otherCookie?: readonly string[];
+  readonly brokers: Brokers;
 }
 
 /**
@@ -33,9 +37,10 @@ export function clusterFaults(observed: ObservedCluster): readonly string[] {
   const members = views.length === 0 ? [] : cluster.members;
   const missing = members.flatMap((node) => {
     const host = hosts.get(node);
-    const disconnected = views.filter((view) => view.node !== node && !view.up?.includes(node));
-    if (host !== undefined) return memberReason(node, host, disconnected, observed);
-    return unlisted.includes(node) && disconnected.length > 0 ? [unlistedReason(node)] : [];
+    if (host !== undefined) return memberReason(node, host, observed) ?? [];
+    return unlisted.includes(node) && views.some(({ up }) => !up?.includes(node))
+      ? [unlistedReason(node)]
+      : [];
   });
   const different = [...divergence(views)].map(([node, what]) => {
     const host = hosts.get(node) ?? node;
@@ -62,36 +67,25 @@ function viewsOf({ nodes, cluster }: ObservedCluster): readonly Live[] {
   });
 }
 
-/** @param disconnected running members that are not connected to it */
 function memberReason(
   node: string,
   host: string,
-  disconnected: readonly Live[],
-  { nodes, cluster, repaired, otherCookie }: ObservedCluster,
-): readonly string[] {
-  const own = nodes.get(host);
-  const runs = own !== undefined && isRunning(own);
-  if (runs && cluster.hosts.includes(host)) {
-    if (disconnected.length === 0) return [];
-    const who = disconnected.map((view) => view.node).join(', ');
-    return [
-      `${node} runs, but is not connected to ${who}: open the ports 4369 and 25672 between their hosts. ${restart(host)}`,
-    ];
-  }
-  if (repaired.includes(host)) return [];
+  { brokers, repaired, otherCookie }: ObservedCluster,
+): string | undefined {
+  const broker = brokers.get(host);
+  if (broker === undefined) return undefined;
+  const { state, snapshot } = broker;
+  const isRepaired = repaired.includes(host);
+  if (state === 'standalone' && !isRepaired)
+    return `the cluster lists ${node} as a member, but the node itself does not: ts-play site.ts -i INVENTORY joins it again`;
+  if (reactionOf(isRepaired ? 'site' : 'site --role', state) !== 'refuses') return undefined;
   if (otherCookie?.includes(host))
-    return [
-      `${node} does not answer, because the Erlang cookie on ${host} differs from the other members' cookie: ts-play site.ts -i INVENTORY --role erlang-cookie repairs it`,
-    ];
-  if (own?.silent !== undefined)
-    return [
-      `${node} runs, but does not answer (${own.silent}): look at the load and the broker's log on ${host}, then run this again`,
-    ];
-  return [
-    runs
-      ? `the cluster lists ${node} as a member, but the node itself does not: ts-play site.ts -i INVENTORY joins it again`
-      : `${node} is a member but does not run: ts-play start-cluster.ts -i INVENTORY starts it`,
-  ];
+    return `${node} does not answer, because the Erlang cookie on ${host} differs from the other members' cookie: ts-play site.ts -i INVENTORY --role erlang-cookie repairs it`;
+  if (snapshot?.silent !== undefined)
+    return `${node} runs, but does not answer (${snapshot.silent}): look at the load and the broker's log on ${host}, then run this again`;
+  return state === 'stopped'
+    ? `${node} is a member but does not run: ts-play start-cluster.ts -i INVENTORY starts it`
+    : sentenceOf(host, broker);
 }
 
 function unlistedReason(node: string): string {

@@ -8,20 +8,27 @@ export type Reasons = readonly string[];
 
 /**
  * Network partitions, members that are down, alarms, and health queries that failed.
- * @param without nodes that may be down
+ * @param without nodes that are leaving or may be down. Their own faults do not count.
  */
-export function clusterProblems(views: readonly Health[], without: readonly string[] = []): Reasons {
-  const partitions = views.flatMap(({ node, partitions: others }) =>
-    others.length > 0 ? [`${node} is cut off from ${others.join(', ')}: a network partition`] : [],
-  );
+export function clusterProblems(all: readonly Health[], without: readonly string[] = []): Reasons {
+  const counts = (node: string | null) => node === null || !without.includes(node);
+  const views = all.filter(({ node }) => counts(node));
+  const partitions = views.flatMap(({ node, partitions: lost }) => {
+    const others = lost.filter(counts);
+    return others.length > 0 ? [`${node} is cut off from ${others.join(', ')}: a network partition`] : [];
+  });
   if (views.length === 0) return ['no broker answers'];
-  const view = views.find(({ members }) => members.length > 0);
-  if (view === undefined) return ['the health of the cluster is unknown: no broker lists its members'];
-  const down = view.members.filter((node) => !view.up.includes(node) && !without.includes(node));
-  const alarms = view.alarms.map(({ what, node }) => `${node ?? 'the cluster'} has an alarm: ${what}`);
-  return [
-    ...new Set([...partitions, ...down.map((node) => `${node} is down`), ...alarms, ...unknownHealth(views)]),
-  ];
+  const listing = views.filter(({ members }) => members.length > 0);
+  if (listing.length === 0) return ['the health of the cluster is unknown: no broker lists its members'];
+  // A broker that does not run has an outdated list, and one that is cut off or standalone knows too little.
+  const running = listing.filter((view) => view.running);
+  const seen = (running.length > 0 ? running : listing).flatMap(({ members, up, alarms }) => [
+    ...members.filter((node) => !up.includes(node) && counts(node)).map((node) => `${node} is down`),
+    ...alarms
+      .filter(({ node }) => counts(node))
+      .map(({ what, node }) => `${node ?? 'the cluster'} has an alarm: ${what}`),
+  ]);
+  return [...new Set([...partitions, ...seen, ...unknownHealth(views)])];
 }
 
 /** One reason for each node on which a health query failed. */
@@ -66,10 +73,13 @@ export function lossOfRestart(
   return lossOfQueues({ ...view, queues: mirrored }, leaving);
 }
 
-/** Why this node must not be drained. A drained host may be switched off for hours, so all drained nodes count as down. */
-export function risksOfDrain(view: Health | undefined, hosts: readonly string[] = []): Reasons {
-  if (view === undefined) return ['the broker does not answer'];
-  const { node, members, draining } = view;
+/**
+ * Why a node must not be drained. A drained host may be switched off for hours, so all drained nodes count as down.
+ * @param view of a broker that remains, if there is one
+ */
+export function risksOfDrain(view: Health | undefined, node: string, hosts: readonly string[] = []): Reasons {
+  if (view === undefined) return ['no broker answers'];
+  const { members, up, draining } = view;
   const leaving = [node, ...draining];
   const losses = [
     ...(members.every((member) => leaving.includes(member))
@@ -77,7 +87,11 @@ export function risksOfDrain(view: Health | undefined, hosts: readonly string[] 
       : []),
     ...(members.length > 2 ? lossOf(view, leaving) : lossOfQueues(view, leaving)),
   ];
-  return [...clusterProblems([view]), ...withDrainedNodes(losses, view, [node], hosts)];
+  return [
+    ...clusterProblems([view], view.node === node ? [] : [node]),
+    // The cluster loses nothing more with a node that is down already.
+    ...(up.includes(node) ? withDrainedNodes(losses, view, [node], hosts) : []),
+  ];
 }
 
 /**

@@ -22,6 +22,18 @@ case $c in *.config) a=$c c= ;; esac
 case $d in '') d=$broker_prefix${DROP_INS}/*.conf ;; ${DROP_INS} | ${DROP_INS}/ | ${DROP_INS}/\* | ${DROP_INS}/\*.conf) d=${DROP_INS}/*.conf ;; esac
 if [ -d "$d" ]; then d=$d/*; fi`;
 
+/**
+ * Prints `KEY=VALUE` for these keys of rabbitmq.conf in the order in which the broker reads them, so the last line counts. In files
+ * with Erlang terms, it finds a key without a dot whose value is an atom. It overwrites the variables of {@link setConfigFiles}.
+ */
+export function printSettings(...keys: readonly string[]): Script {
+  const key = `(${keys.join('|')})`;
+  return sh`${setConfigFiles}
+sed -nE ${`s/^[[:space:]]*${key}[[:space:]]*=[[:space:]]*'?([^[:space:]'#]*).*/\\1=\\2/p`} "$c" $d 2>/dev/null || :
+sed 's/%.*//' "$a" 2>/dev/null | tr -d " \t\r\n'" | sed -nE ${`s/.*[{]${key},([a-z_]+)[}].*/\\1=\\2/p`}
+echo`;
+}
+
 /** The first line of a rabbitmq.conf or advanced.config that was written from variables, after the sign of a comment. */
 export const WRITTEN = 'Written by ts-play: what is changed here by hand is undone by the next run.';
 

@@ -1,6 +1,6 @@
 %% Short answers that the scripts of changes need.
 -module(words).
--export([maintenance/0, maintenance_support/0, node_type/0, cluster_id/0, password_digest/1]).
+-export([maintenance/0, maintenance_support/0, has_alarm/0, node_type/0, cluster_id/0, password_digest/1]).
 
 %% `none` for versions without maintenance mode, or in which it is broken.
 maintenance() ->
@@ -15,6 +15,8 @@ maintenance_support() ->
         #{maintenance_mode_status := _} -> disabled;
         _ -> available
     end.
+
+has_alarm() -> [] =/= cluster:own_alarms().
 
 node_type() -> rabbit_mnesia:node_type().
 

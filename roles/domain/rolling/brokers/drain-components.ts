@@ -1,8 +1,9 @@
 import { dirname } from 'node:path';
 import { command, lines, newPath, type Script, sh, type Task } from '../../../../lib/index.ts';
-import { DRAINED, lasting } from '../../markers/drained.ts';
+import { DRAINED, lasting, STOPPED_BY_DRAIN } from '../../markers/drained.ts';
 import { bookkeeping, type Component, markOf, recordOf } from '../../markers/out-of-service.ts';
-import { startUnit } from '../../rabbitmq/scripts/boot.ts';
+import { brokerWord } from '../../rabbitmq/erlang/writer.ts';
+import { startUnit, stopUnit } from '../../rabbitmq/scripts/boot.ts';
 import { BROKER_SERVICE, findBroker } from '../../rabbitmq/scripts/process.ts';
 import { writer } from '../../rabbitmq/writer/writer.ts';
 import { keepalived, maintenance } from './components.ts';
@@ -46,12 +47,37 @@ export const drainedBroker: Component = lasting({
       sh`'[Service]' "ExecStartPost=-$broker_tools/rabbitmqctl -q await_startup" "ExecStartPost=-$broker_tools/rabbitmq-upgrade -q drain"`,
     ),
   ),
-  restore: lines(removeDropIn(BROKER_SERVICE), startUnit, writer.awaitStartup(300), maintenance.restore),
+  restore: lines(
+    removeDropIn(BROKER_SERVICE),
+    sh`systemctl reset-failed ${BROKER_SERVICE} 2>/dev/null || :`,
+    startUnit,
+    writer.awaitStartup(300),
+    maintenance.restore,
+  ),
 });
+
+/**
+ * A broker that maintenance mode does not take out of service, so it is stopped: an alarm blocks the publishers of all brokers for
+ * as long as its node runs. The start is part of the return of {@link drainedBroker}.
+ * @param isFaulty it is stopped even without an alarm
+ */
+export function stoppedBroker(isFaulty = false): Component {
+  const state = sh`$(systemctl show -p ActiveState --value ${BROKER_SERVICE})`;
+  return {
+    id: STOPPED_BY_DRAIN,
+    title: isFaulty ? 'the faulty broker' : 'the broker, if it has an alarm',
+    probe: isFaulty
+      ? sh`case ${state} in inactive | failed) echo out ;; *) echo in ;; esac`
+      : sh`${brokerWord<[]>('words:has_alarm')()}
+if [ "$answer" = true ]; then echo in; else echo none; fi`,
+    remove: stopUnit,
+    restore: sh`:`,
+  };
+}
 
 /** For a host that has left the cluster: forgets that it was drained, and starts nothing. */
 export function drainForgotten(on: string): Task {
-  const marks = [drainedKeepalived, drainedBroker, drainRecord].map(markOf);
+  const marks = [drainedKeepalived, drainedBroker, stoppedBroker(), drainRecord].map(markOf);
   const run = lines(removeDropIn('keepalived'), removeDropIn(BROKER_SERVICE), sh`rm -f ${marks}`);
   return bookkeeping(
     command({ run, removes: markOf(drainRecord) }, { title: 'remove the record of the drain', on }),

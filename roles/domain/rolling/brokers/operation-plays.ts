@@ -8,7 +8,7 @@ import {
   step,
 } from '../../../../lib/index.ts';
 import { keepsDeadLetters } from '../../rabbitmq/dead-letters/gate.ts';
-import { healthy, healthyNow, survives } from '../../rabbitmq/gates/cluster.ts';
+import { healthy, healthyFor, survives } from '../../rabbitmq/gates/cluster.ts';
 import { restartable } from '../../rabbitmq/gates/foreign.ts';
 import { balanceSteps } from '../../rabbitmq/leaders/steps.ts';
 import { selfContainedSteps } from '../../self-contained-steps.ts';
@@ -22,7 +22,7 @@ import { noHalfSwitch } from './switching.ts';
  */
 const rollGates: readonly Gate[] = [
   keepsDeadLetters,
-  healthyNow,
+  healthyFor('restart-rolling'),
   healthy,
   { ...survives, at: ['before'], within: 60 },
   { ...survives, at: ['between'] },

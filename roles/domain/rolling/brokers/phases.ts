@@ -34,6 +34,8 @@ export interface Components {
   /** Undefined if Keepalived keeps running. */
   readonly keepalived: Component | undefined;
   readonly maintenance: Component;
+  /** Adapts the tasks that move queue leaders and clients to the other brokers. */
+  readonly handOver?: ((usual: readonly Task[]) => readonly Task[]) | undefined;
   server(proxy: string): Component;
   readonly record: Task;
   readonly removeRecord: Task;
@@ -46,6 +48,8 @@ interface Turn {
   readonly components?: Partial<Components>;
   /** Whether an earlier turn may move a virtual IP to this host, in check mode. */
   readonly mayMove?: boolean;
+  /** A gate has judged the cluster that remains, so the broker's own view does not count. */
+  readonly isJudged?: boolean;
   /** Set if the change loads new settings, which a failure rolls back. */
   readonly settings?: NewSettings | undefined;
 }
@@ -67,17 +71,22 @@ export function brokerPhases(host: HostView, survey: Survey, turn: Turn): Phases
   // A real run also lists when the broker stops and starts to serve clients.
   const listed = survey.context.check ? {} : { isAuxiliary: false };
   const resume = (without: readonly Tried[]) => resumeTasks(host, survey, components, without);
+  const handOver = [
+    deadLettersHandedOver(),
+    { ...takeOut(components.maintenance, { timeLimit: 300 }), ...listed },
+  ];
   return {
     check: [
-      safeToRestart(host.name, host.setting(configSettings, 'rabbit_config_restart_within')),
+      ...(turn.isJudged
+        ? []
+        : [safeToRestart(host.name, host.setting(configSettings, 'rabbit_config_restart_within'))]),
       ...(survey.context.playHosts.length > 1 ? othersServe(brokerOf(host), [...survey.proxies.keys()]) : []),
     ],
     drain: [
       components.record,
       ...vipsHandedOver(host, survey, components.keepalived),
       ...controlled(survey.proxies).map((on) => takeOut(components.server(on), { on })),
-      deadLettersHandedOver(),
-      { ...takeOut(components.maintenance, { timeLimit: 300 }), ...listed },
+      ...(components.handOver?.(handOver) ?? handOver),
     ],
     change: [...change, { ...revive, ...listed }],
     verify: clientTests(host, survey, routes),

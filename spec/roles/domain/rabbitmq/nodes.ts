@@ -81,6 +81,7 @@ export function answer({
   unit,
   live: status,
   failing,
+  isDrained,
   disk: { present, members, disc, stored, plugins, neverBooted, khepri, hasOptionalMount },
   passwordsSet = [],
 }: Snapshot): Reply {
@@ -89,6 +90,7 @@ export function answer({
     `unit=${unit}`,
     ...(failing === undefined ? [] : ['failing=yes', ...failing.split('\n').map((line) => `said: ${line}`)]),
     ...(khepri ? ['store=khepri'] : []),
+    ...(isDrained ? ['drained=yes'] : []),
     ...(neverBooted ? ['never-booted=yes'] : []),
     ...(hasOptionalMount ? ['optional-mount=yes'] : []),
     ...(present ? ['present=yes'] : []),

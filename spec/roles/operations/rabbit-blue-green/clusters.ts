@@ -3,7 +3,7 @@ import type { SwitchDetails } from '../../../../roles/domain/migration/progress/
 import type { Survey } from '../../../../roles/domain/migration/report/survey.ts';
 import type { Term } from '../../../../roles/domain/migration/terms/terms.ts';
 import { entities } from '../../domain/rabbitmq/entity-state.ts';
-import { context, known } from '../../domain/rabbitmq/nodes.ts';
+import { context, down, known, running } from '../../domain/rabbitmq/nodes.ts';
 import { packed } from '../../domain/rabbitmq/packed.ts';
 import { health } from '../../domain/rabbitmq/views.ts';
 
@@ -48,6 +48,7 @@ function answerOf(
       details: { green: ['new'], classic: [], ...details },
     },
     'whether HAProxy admits clients': ready === null ? undefined : { held: true, servers: ready },
+    'state of the broker': survey ? running(host) : down(host),
     "the cluster's health": survey && health(),
     'the queues and clients of the cluster': survey,
     'the queues of the cluster': survey,

@@ -103,7 +103,7 @@ describe('the drain of a broker', () => {
     ],
   };
   for (const [title, [view, reason]] of Object.entries(CASES))
-    it(title, () => assert.match(risksOfDrain(health(view)).join(), reason));
+    it(title, () => assert.match(risksOfDrain(health(view), a).join(), reason));
 
   for (const [hosts, advice] of [
     [['a.example', 'b.example'], '--node b.example'],
@@ -112,7 +112,7 @@ describe('the drain of a broker', () => {
   ] as const)
     it(`advises undrain.ts ${advice} with the hosts ${hosts.join(', ')}`, () => {
       assert.equal(
-        risksOfDrain(health({ draining: [b] }), hosts).at(-1),
+        risksOfDrain(health({ draining: [b] }), a, hosts).at(-1),
         `${b} is in maintenance mode: run ts-play undrain.ts ${advice} first`,
       );
     });

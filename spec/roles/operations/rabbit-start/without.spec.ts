@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import type { NoVars, RoleHost, StepContext } from '../../../../lib/index.ts';
+import { askEvidence } from '../../../../roles/domain/rabbitmq/facts/evidence.ts';
 import { rabbitStart } from '../../../../roles/operations/rabbit-start/index.ts';
-import { context, known } from '../../domain/rabbitmq/nodes.ts';
+import { context, down, known } from '../../domain/rabbitmq/nodes.ts';
 import { a, b, c } from '../../domain/rabbitmq/views.ts';
 
 describe('a start without a missing host', () => {
@@ -13,7 +14,11 @@ describe('a start without a missing host', () => {
       ['a', { ...stopped, node: a, lastSeen: members }],
       ['b', { ...stopped, node: b, lastSeen: [b, c] }],
     ]);
-    const query = (async () => disks) as StepContext<NoVars>['query'];
+    const ofBrokers = context(hosts, { a: down('a', members), b: down('b', members) }).context.query;
+    const query = ((asked, fact) =>
+      fact.name === askEvidence.name
+        ? Promise.resolve(disks)
+        : ofBrokers(asked, fact)) as StepContext<NoVars>['query'];
     const layout = await rabbitStart({ without: 'c' }).steps[1]?.(context(hosts, {}, { query }).context);
     const forced = hosts.filter((host) => layout?.(host).some(({ type }) => type === 'rabbit-boot-forced'));
     assert.deepEqual(

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
-import type { Health } from '../../../../roles/domain/rabbitmq/facts/health.ts';
-import { splits, stopOrder } from '../../../../roles/operations/rabbit-stop/order.ts';
+import type { Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { noPartition } from '../../../../roles/operations/rabbit-stop/index.ts';
+import { stopOrder } from '../../../../roles/operations/rabbit-stop/order.ts';
+import { context, down, known, running } from '../../domain/rabbitmq/nodes.ts';
+import { a, b, c } from '../../domain/rabbitmq/views.ts';
 
 const nodes = ['a', 'b', 'c'].map((host) => ({ host, node: `rabbit@${host}` }));
 
@@ -25,22 +28,33 @@ describe('the stop order of a cluster', () => {
 });
 
 describe('a network partition', () => {
-  const all = nodes.map(({ node }) => node);
-  const view = (node: string, state: Partial<Health> = {}) =>
-    ({ node, running: true, members: all, up: all, partitions: [], ...state }) as unknown as Health;
+  const members = [a, b, c];
+  const reasons = async (answers: Readonly<Record<string, Snapshot>>) => {
+    const hosts = nodes.map(({ host }) => ({ ...known(host, host), vars: {} }));
+    const all = {
+      a: running('a', { members }),
+      b: running('b', { members }),
+      c: running('c', { members }),
+      ...answers,
+    };
+    return noPartition.check({ ...context(hosts, all).context, moment: 'before', next: hosts, roles: [] });
+  };
 
-  it('is found if a node reports it', () => {
-    assert.deepEqual(splits([view('rabbit@a', { partitions: ['rabbit@c'] })]), [
-      'rabbit@a is cut off from rabbit@c: a network partition',
-    ]);
+  it('is found if a node reports it', async () => {
+    const found = await reasons({ c: running('c', { members, partitions: [a, b] }) });
+    assert.match(
+      found.join('\n'),
+      /^the broker of c is on the stale side of a network partition.*\n.*--force$/,
+    );
   });
 
-  it('is found if running nodes don’t see each other', () => {
-    const found = splits([view('rabbit@a', { up: ['rabbit@a', 'rabbit@b'] }), view('rabbit@c')]);
-    assert.deepEqual(found, ['rabbit@a does not see rabbit@c, which runs: a network partition']);
+  it('is found if running nodes don’t see each other', async () => {
+    const found = await reasons({ a: running('a', { members, up: [a, b] }) });
+    assert.match(found.join(), /the broker of c is on the stale side of a network partition/);
   });
 
-  it('is not reported for a stopped node', () => {
-    assert.deepEqual(splits([view('rabbit@a', { up: ['rabbit@a', 'rabbit@b'] }), view('rabbit@b')]), []);
+  it('is not reported for a stopped node', async () => {
+    const up = { members, up: [a, b] };
+    assert.deepEqual(await reasons({ a: running('a', up), b: running('b', up), c: down('c', members) }), []);
   });
 });

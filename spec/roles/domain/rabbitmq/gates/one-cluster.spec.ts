@@ -220,7 +220,7 @@ describe('the gates for a complete cluster', () => {
       return complete.check({ ...context, query, roles: ['erlang-cookie'] });
     };
     assert.deepEqual(await reasons('OTHER'), []);
-    assert.match((await reasons('SHARED')).join(), /is a member but does not run/);
+    assert.match((await reasons('SHARED')).join(), /^the broker of c is starting: wait/);
   });
 
   it('ignore a host that does not answer', async () => {

@@ -6,6 +6,7 @@ import { divergence } from '../../../../../roles/domain/rabbitmq/rules/divergenc
 import { foundingOf } from '../../../../../roles/domain/rabbitmq/rules/founding.ts';
 import { sidesOf } from '../../../../../roles/domain/rabbitmq/rules/partition.ts';
 import { matchUnreachable } from '../../../../../roles/domain/rabbitmq/rules/unreachable-members.ts';
+import { statesOf } from '../../../../../roles/domain/rabbitmq/states/state.ts';
 import { appStopped, down, live, running, user } from '../nodes.ts';
 
 const [a, b, c, x] = ['rabbit@a', 'rabbit@b', 'rabbit@c', 'rabbit@x'];
@@ -23,7 +24,7 @@ function reasons(
   const all = new Map(Object.entries(nodes));
   const cluster = foundingCluster(clustersOf(all, founding), founding);
   assert.ok(cluster);
-  return clusterFaults({ nodes: all, cluster, silent, repaired });
+  return clusterFaults({ nodes: all, brokers: statesOf([...all.keys()], all), cluster, silent, repaired });
 }
 
 const whole = { a: running('a', three), b: running('b', three), c: running('c', three) };
@@ -96,9 +97,9 @@ describe('the faults of a cluster', () => {
 
   it('include a running member that is not connected to its peers', () => {
     const disconnected = { ...whole, a: running('a', { ...three, up: [a, b] }) };
-    const [reason = ''] = reasons(disconnected);
-    assert.match(reason, /^rabbit@c runs, but is not connected to rabbit@a: open the ports 4369 and 25672/);
-    assert.match(reason, /as root on c: systemctl restart/);
+    const [, reason = ''] = reasons(disconnected);
+    assert.match(reason, /^the broker of c .* not connected to rabbit@a, .* open the ports 4369 and 25672/);
+    assert.match(reason, /start-cluster\.ts --rejoin c$/);
   });
 
   it('include a member that lost its disk, unless this run joins it again', () => {

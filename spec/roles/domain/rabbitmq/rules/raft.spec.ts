@@ -19,7 +19,7 @@ describe('Raft groups', () => {
   for (const type of ['khepri', 'coordinator'] as const)
     it(`prevent a restart or drain that would cost the majority of the group ${type}`, () => {
       const view = health({ groups: [{ type, members: [a, b, c], online: [a, c] }] });
-      for (const risks of [risksOfRestart, risksOfDrain]) {
+      for (const risks of [risksOfRestart, (own: typeof view) => risksOfDrain(own, own.node)]) {
         assert.match(risks(view).join(), /would have 1 of 3 members left, and needs 2; ts-play site/);
         assert.deepEqual(risks({ ...view, node: b }), []);
       }

@@ -170,6 +170,7 @@ describe('the code that stops a broker', () => {
     'roles/domain/rabbitmq/scripts/boot.ts',
     'roles/domain/rabbitmq/scripts/data-folder.ts',
     'roles/domain/rabbitmq/scripts/start-application.ts',
+    'roles/domain/rabbitmq/states/explain.ts',
     'roles/domain/rabbitmq/tasks/able-to-boot.ts',
     'roles/domain/rolling/brokers/phases.ts',
     'roles/erlang-cookie/cookie.ts',

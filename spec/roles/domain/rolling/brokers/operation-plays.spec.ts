@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { debug, type Gate, type Task } from '../../../../../lib/index.ts';
 import { keepsDeadLetters } from '../../../../../roles/domain/rabbitmq/dead-letters/gate.ts';
-import { healthy, healthyNow, survives } from '../../../../../roles/domain/rabbitmq/gates/cluster.ts';
+import { healthy, survives } from '../../../../../roles/domain/rabbitmq/gates/cluster.ts';
 import { rabbitMend, rollOver } from '../../../../../roles/domain/rolling/brokers/operation-plays.ts';
 import { assertMatches, first, scene, titlesOf } from '../../../scene.ts';
 import { known } from '../../rabbitmq/nodes.ts';
@@ -41,8 +41,10 @@ describe('the plays of a rolling operation', () => {
   it('check the cluster, and give mirrors more time between brokers than before the first', () => {
     const own: Gate = { name: 'own', check: () => [] };
     const gates = playsOf({ gates: [own] })[1]?.gates as readonly Gate[];
-    for (const gate of [own, keepsDeadLetters, healthy, healthyNow])
-      assert.ok(gates.includes(gate), gate.name);
+    for (const gate of [own, keepsDeadLetters, healthy]) assert.ok(gates.includes(gate), gate.name);
+    assert.ok(
+      gates.some(({ name, at, within }) => name === healthy.name && `${at}` === 'before' && within === 0),
+    );
     assert.deepEqual(
       gates.filter(({ name }) => name === survives.name).map(({ at, within }) => [at, within]),
       [

@@ -1,0 +1,60 @@
+import { defineFact, type StepContext, sh } from '../../../../lib/index.ts';
+import { hostOfNode } from '../facts/node-names.ts';
+import { askPeers } from '../facts/peers.ts';
+import {
+  askDisk,
+  isAlone,
+  isRunning,
+  knownMembers,
+  parseSnapshot,
+  type Snapshot,
+  snapshotScript,
+} from '../facts/snapshot.ts';
+import { BROKER_SERVICE } from '../scripts/commands.ts';
+import { askStartConditions } from './start-conditions.ts';
+import { type Brokers, type Outlook, statesOf } from './state.ts';
+
+type Asking = Pick<StepContext<unknown>, 'query'>;
+type Hosts = readonly { readonly name: string }[];
+
+/** The state of a broker, without waiting for one that is starting. */
+export const askBrokerNow = defineFact({
+  name: 'state of the broker',
+  fresh: true,
+  script: sh`case $(systemctl show -p ActiveState --value ${BROKER_SERVICE}) in
+  activating | reloading)
+    ${askDisk.script}
+    echo unit=activating ;;
+  *) ${snapshotScript} ;;
+esac`,
+  parse: parseSnapshot,
+});
+
+/** The current state of each of these hosts' brokers. */
+export async function readStates(context: Asking, hosts: Hosts): Promise<Brokers> {
+  return statesFrom(context, hosts, await context.query(hosts, askBrokerNow));
+}
+
+/** The same from earlier answers. It contacts only the hosts of members that do not run. */
+export async function statesFrom(
+  { query }: Asking,
+  hosts: Hosts,
+  nodes: ReadonlyMap<string, Snapshot>,
+): Promise<Brokers> {
+  const peers = [...nodes].flatMap(([host, { node, live }]) =>
+    live?.ports ? [{ host, node, hostname: hostOfNode(node), ports: live.ports }] : [],
+  );
+  const outlookOf = async (name: string, own: Snapshot): Promise<readonly (readonly [string, Outlook])[]> => {
+    const others = peers.filter(({ host }) => host !== name);
+    const [conditions, links] = await Promise.all([
+      query([{ name }], askStartConditions(own.node, knownMembers(own))).then((each) => each.get(name)),
+      query([{ name }], askPeers(others)).then((each) => each.get(name)),
+    ]);
+    const closed = others.filter(({ hostname }) => links?.closed.some((each) => each.hostname === hostname));
+    return conditions ? [[name, { ...conditions, unconnectable: closed.map(({ node }) => node) }]] : [];
+  };
+  const down = [...nodes].filter(([, each]) => !isRunning(each) && !isAlone(each));
+  const outlooks = await Promise.all(down.map(([host, own]) => outlookOf(host, own)));
+  const names = hosts.map(({ name }) => name);
+  return statesOf(names, nodes, new Map(outlooks.flat()));
+}
