@@ -521,6 +521,7 @@ export const TIERS = {
   'spec/hosts/https.spec.ts': 'full',
   'spec/hosts/upstream-defaults.spec.ts': 'full',
   'spec/hosts/khepri.spec.ts': 'full',
+  'spec/hosts/states/states.spec.ts': 'full',
   'spec/hosts/redundancy.spec.ts': 'full',
   'spec/hosts/platform/tarball.spec.ts': 'full',
   'spec/hosts/platform/firewalls.spec.ts': 'full',

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Ledger } from '../../../roles/proof/ledger/ledger.ts';
+import { type Play, paused, survive } from '../states/situations.ts';
 import { BROKERS, PROXIES, untilBackendsUp, vipHolder } from '../support/cluster.ts';
 import { SPARE } from '../support/cluster-project.ts';
 import { api, QUORUM } from '../support/dead-letters.ts';
@@ -57,6 +58,11 @@ describe('a cluster from the inventory of ts-play init', function () {
     assert.match(endedWith(2, await project.play('status.ts')).stdout, new RegExp(`Keepalived of ${holder}`));
     await succeeds('site.ts');
     await succeeds('status.ts');
+  });
+
+  it('stays closed on a paused broker, whichever playbook runs, and loses no message', () => {
+    const play: Play = (playbook, args) => project.play(playbook, args);
+    return survive(play, paused(play));
   });
 
   describeControls();

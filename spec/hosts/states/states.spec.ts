@@ -1,0 +1,200 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { packageRoot } from '../../../lib/util/package.ts';
+import { BROKERS, PROXIES, VIP, waitForBoot } from '../support/cluster.ts';
+import { LAB, lab, on, type Played, play as playOn, troubles, tsPlay } from '../support/lab.ts';
+import { underLoad } from '../support/load/load.ts';
+import { assertRejected, succeeded } from '../support/outcomes.ts';
+import { erlang } from '../support/sabotages.ts';
+import {
+  assertClosedToClients,
+  links,
+  type Play,
+  paused,
+  type Situation,
+  STOP,
+  statusOf,
+  survive,
+  TARGET,
+  untilHealthy,
+  untilState,
+} from './situations.ts';
+
+const PROFILE = join(packageRoot, 'spec/hosts/redundancy/profile.yml');
+const VARS = `ansible_connection: lab
+rabbit_admin_password: lab-admin-password
+haproxy_stats_password: lab-stats-password
+keepalived_auth_pass: lab-vrrp
+`;
+const ALARM = erlang('rabbit_disk_monitor:set_disk_free_limit(1 bsl 60)');
+const HIGH_LIMIT = '/etc/rabbitmq/conf.d/99-high-limit.conf';
+const UNDRAIN = `ts-play undrain.ts --node ${TARGET}`;
+/** Clients wait for as long as a broker has an alarm, or the cluster has no majority. */
+const OUTAGE = 600;
+
+let folder: string;
+const play: Play = (playbook, args) =>
+  playOn(join(packageRoot, 'playbooks', playbook), args, { inventory: join(folder, 'p/inventory.yml') });
+const succeeds = async (playbook: string, ...args: readonly string[]) =>
+  succeeded(await play(playbook, args));
+const drain = () => succeeds('drain.ts', '--node', TARGET);
+const warnings = ({ events }: Played) =>
+  events.flatMap((event) => (event.type === 'warning' ? JSON.stringify(event) : [])).join();
+const stopMajority = () => Promise.all(PROXIES.map((host) => on(host, STOP)));
+
+async function build(image: string): Promise<void> {
+  folder = await mkdtemp(join(tmpdir(), 'ts-play-states-'));
+  await lab('down');
+  const brokers = BROKERS.map((host, index) => `${host}=192.0.2.${11 + index}`).join();
+  for (const command of [
+    `lab up --name ${LAB} --hosts 3 --image ${image} --profile ${PROFILE}`,
+    `init ${folder}/p --template rabbitmq --install package --no-host-keys --user root --vip ${VIP}/24 --brokers ${brokers} --proxies ${PROXIES}`,
+  ]) {
+    const { code, stderr } = await tsPlay(command.split(' '));
+    assert.equal(code, 0, stderr);
+  }
+  await writeFile(join(folder, 'p/group_vars/all/vault.yml'), VARS);
+  await waitForBoot(BROKERS);
+  await succeeds('site.ts');
+}
+
+const COMMON: Readonly<Record<string, Situation>> = {
+  'systemctl stop': { state: 'stopped', enter: () => on(TARGET, STOP) },
+  'rabbitmqctl stop_app': { state: 'stopped', enter: () => on(TARGET, 'rabbitmqctl -q stop_app') },
+  'rabbitmq-upgrade drain': {
+    state: 'maintenance',
+    enter: () => on(TARGET, 'rabbitmq-upgrade -q drain'),
+    check: (site) => void assert.match(warnings(site), /hadoop003 is in maintenance/),
+    advice: 'rabbitmq-upgrade revive',
+  },
+  'drain.ts': { state: 'drained', enter: drain, advice: UNDRAIN },
+  'a disk alarm': {
+    state: 'alarmed',
+    enter: () => on(TARGET, ALARM),
+    check: (site) => void assert.match(warnings(site), /hadoop003 has an alarm: disk/),
+    advice: `ts-play drain.ts --node ${TARGET}`,
+    async follow() {
+      await drain();
+      // New clients get confirms again, and no playbook brings the alarm back.
+      await underLoad(async () => {
+        await untilState(play, 'offline');
+        assertRejected(await play('site.ts'));
+        await succeeds('start-cluster.ts');
+        await assertClosedToClients();
+      });
+      await succeeds('undrain.ts', '--node', TARGET);
+    },
+    maxWait: OUTAGE,
+  },
+  'a stop with a full disk': {
+    state: 'full',
+    enter: () => on(TARGET, `${STOP}; echo 'disk_free_limit.absolute = 900000GB' >${HIGH_LIMIT}`),
+    advice: 'then run ts-play start-cluster.ts',
+    follow: () => on(TARGET, `rm ${HIGH_LIMIT}`).then(() => succeeds('start-cluster.ts')),
+  },
+  'rabbitmqctl reset': {
+    state: 'standalone',
+    enter: () => on(TARGET, 'rabbitmqctl -q stop_app && rabbitmqctl -q reset && rabbitmqctl -q start_app'),
+  },
+  'a stop of the two other brokers': { state: 'minority', enter: stopMajority, maxWait: OUTAGE },
+  'a power cut': {
+    state: 'unreachable',
+    enter: () => lab('kill', TARGET),
+    advice: `start ${TARGET}`,
+    follow: () => lab('start', TARGET),
+  },
+};
+
+const ON_MNESIA: Readonly<Record<string, Situation>> = {
+  'a partition': paused(play),
+  'a partition and a stop': {
+    ...paused(play),
+    state: 'isolated',
+    enter: () =>
+      links('cut')
+        .then(() => untilState(play, 'paused'))
+        .then(() => on(TARGET, STOP)),
+    follow: () => links('restore').then(() => succeeds('start-cluster.ts')),
+  },
+};
+
+const ON_KHEPRI: Readonly<Record<string, Situation>> = {
+  'a partition': {
+    state: 'disconnected',
+    enter: () => links('cut'),
+    advice: 'restore the network',
+    follow: () => links('restore'),
+  },
+};
+
+for (const [version, image, own, cutOff] of [
+  ['3.10', 'bookworm', ON_MNESIA, 'paused'],
+  ['4.3', 'forky', ON_KHEPRI, 'disconnected'],
+] as const)
+  describe(`the states of a broker on RabbitMQ ${version}`, function () {
+    this.timeout('15m');
+    this.bail(true);
+
+    before(() => build(image));
+    after(async () => {
+      await lab('down');
+      await rm(folder, { recursive: true, force: true });
+    });
+
+    for (const [cause, situation] of Object.entries({ ...own, ...COMMON }))
+      it(`${situation.state} after ${cause}: no message is lost, and the cluster recovers`, () =>
+        survive(play, situation));
+
+    it('start-cluster.ts ends the outage of a minority, as status.ts advises', async () => {
+      const work = async () => {
+        await stopMajority();
+        assert.equal((await untilState(play, 'minority')).causes?.[0]?.next, 'run ts-play start-cluster.ts');
+        await succeeds('start-cluster.ts');
+        await untilHealthy(play);
+      };
+      await underLoad(work, { maxWait: OUTAGE });
+    });
+
+    it('drain.ts takes a broker out of service that is cut off, and undrain.ts waits for the network', async () => {
+      await underLoad(async () => {
+        await links('cut');
+        await untilState(play, cutOff);
+        await drain();
+        if (cutOff === 'paused') assertRejected(await play('undrain.ts', ['--node', TARGET]));
+        await assertClosedToClients();
+        await links('restore');
+        await succeeds('undrain.ts', '--node', TARGET);
+        await untilHealthy(play);
+      });
+    });
+
+    if (cutOff === 'paused')
+      it('--without starts a paused broker whose peers are down', async () => {
+        await Promise.all(PROXIES.map((host) => lab('kill', host)));
+        await untilState(play, 'paused');
+        assert.match(troubles(await play('start-cluster.ts', ['--without', PROXIES[0]])), /is paused/);
+        await assertClosedToClients();
+        assert.match(
+          warnings(await play('start-cluster.ts', ['--without', PROXIES.join()])),
+          /without a majority/,
+        );
+        assert.notEqual(await on(TARGET, 'ss -Hltn sport = :5672'), '');
+        await Promise.all(PROXIES.map((host) => lab('start', host)));
+        await untilHealthy(play);
+      });
+
+    it('scale-in.ts removes a broker despite its alarm', async () => {
+      const work = async () => {
+        await on(TARGET, ALARM);
+        await untilState(play, 'alarmed');
+        await succeeds('scale-in.ts', '--node', TARGET);
+      };
+      await underLoad(work, { maxWait: OUTAGE });
+      assert.deepEqual(
+        (await statusOf(play)).nodes.map(({ condition }) => condition),
+        ['serving', 'serving'],
+      );
+    });
+  });
