@@ -49,7 +49,7 @@ else
 ${reload.script}
   # A server that has left the configuration can't be set.
   for each in $manual; do ask set server "\${each%=*}" state "\${each#*=}" >/dev/null || :; done
-  [ -z "$reason" ] || note reload "$reason"
+  [ -z "$reason" ] || [ "$open" = 0 ] || note reload "$reason"
 fi`,
   };
 }
@@ -63,7 +63,7 @@ runs() { systemctl show -p MainPID --value haproxy.service </dev/null | grep -vx
 before=$(runs) || :
 open=$(connections)
 ${restart.script}
-if [ -n "$before" ] && [ "$(runs)" != "$before" ]; then note restart "its unit changed\${open:+; open connections: $open}"; fi`,
+if [ -n "$before" ] && [ "$open" != 0 ] && [ "$(runs)" != "$before" ]; then note restart "its unit changed\${open:+; open connections: $open}"; fi`,
   };
 }
 

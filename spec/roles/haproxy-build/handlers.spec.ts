@@ -57,6 +57,14 @@ describe('the handlers of HAProxy', () => {
     assert.equal(note(), 'restart its unit changed');
   });
 
+  it('note neither a reload nor a restart if no client is connected', async () => {
+    box.standIn('socat', 'cat >/dev/null; echo rabbitmq_cluster,FRONTEND,,,0,5');
+    await run(notedRestart(works));
+    await box.run(sh`touch users; touch -t 202001010000 /run/haproxy/haproxy.pid`);
+    assert.match((await run(gentleReload(works, ['users']))).stdout, /must reload/);
+    assert.equal(note(), '');
+  });
+
   it('fail if no new worker takes over', async () => {
     box.standIn('sleep');
     assert.equal((await run(verifiedReload(works))).code, 0);
