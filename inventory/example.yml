@@ -35,6 +35,9 @@ proxies:
     keepalived_vips: [192.0.2.200/24]
     # No other VRRP group in that network may have this number.
     keepalived_virtual_router_id: 51
+    # Only members of the cluster get clients, and connections from before a reload also leave a broker that fails.
+    # haproxy_check: member
+    # haproxy_reload_failover: true
     # A proxy downloads these versions from upstream and compiles them. Most others need haproxy_sha256 or keepalived_sha256.
     haproxy_version: 3.2.26
     keepalived_version: 2.3.4

@@ -15,6 +15,7 @@ import {
   CHECK_LOGIN,
   CONFIG,
   homeFolder,
+  OLD_WORKER_FILES,
   PEM,
   PROFILE,
   UNIT,
@@ -35,7 +36,7 @@ import { requireSafeRollback } from './keepalived-rollback.ts';
 import { testLogins } from './logins.ts';
 import { verifiedReload } from './reload.ts';
 
-const FILES = [CONFIG, USERS, PEM, CHECK_LOGIN, UNIT, ADMIN_UNIT, PROFILE];
+const FILES = [CONFIG, USERS, PEM, CHECK_LOGIN, UNIT, ADMIN_UNIT, PROFILE, ...OLD_WORKER_FILES];
 
 /** How running proxies get a new configuration. A reload keeps their connections, so no virtual IP has to move. */
 export async function haproxyChange(context: StepContext<HaproxyVars>): Promise<ProxyChange<HaproxyVars>> {
@@ -95,7 +96,7 @@ function activate(drained: readonly Route[]): Script {
     sh`systemctl is-active -q haproxy.service || restored=haproxy.service
 case $restored in
   '') ;;
-  *.service*)
+  *.service | *.service' '*)
     systemctl daemon-reload
     ${restart('haproxy').script} ;;
   *) ${verifiedReload(reload('haproxy')).script} ;;

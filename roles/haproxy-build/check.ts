@@ -1,24 +1,16 @@
-import { type Secret, secret } from '../../lib/index.ts';
+import { type HostView, type Secret, secret } from '../../lib/index.ts';
+import type { Front } from '../domain/haproxy/fronts.ts';
 import { CHECK_LOGIN } from '../domain/haproxy/paths.ts';
 import { hasFeature } from '../domain/haproxy/versions.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
+import { AMQP_HEADER, ANSWER, PROXY_HEADER } from './amqp.ts';
+import { memberRules, memberTable } from './member-check.ts';
 
-/**
- * Start of a broker's answer to the AMQP protocol header: a frame on channel 0 with the method connection.start. A port
- * with TLS answers with an alert instead, which also proves that the broker works.
- */
-const ANSWER = '^(010000[0-9A-F]{8}000A000A|1503)';
-/** The first byte of both: a pattern for text ends at the next one. */
+/** The first byte of each {@link ANSWER}: a pattern for text ends at the next one. */
 const FIRST_BYTE = String.raw`^[\x01\x15]`;
 
-/**
- * The PROXY header of a check. The one that HAProxy would send names no client, and RabbitMQ's connection process
- * crashes on that. So the check sends a header that names one.
- */
-const PROXY_HEADER = String.raw`PROXY\ TCP4\ 127.0.0.1\ 127.0.0.1\ 9\ 9\r\n`;
-
 /** The lines for health checks that do more than connect to the broker's port. */
-export function checkLines(vars: HaproxyVars): readonly string[] {
+export function checkLines(vars: HaproxyVars, protocol: Front['protocol'] = 'amqp'): readonly string[] {
   const amqp = `connect port ${vars.haproxy_backend_port}`;
   const isFormat = hasFeature(vars, 'tcp-check send-lf');
   switch (vars.haproxy_check) {
@@ -28,9 +20,17 @@ export function checkLines(vars: HaproxyVars): readonly string[] {
       return [
         'option tcp-check',
         `tcp-check ${amqp}`,
-        ...(vars.haproxy_proxy_protocol ? [`tcp-check send ${PROXY_HEADER}`] : []),
-        'tcp-check send-binary 414d515000000901',
+        ...(vars.haproxy_proxy_protocol ? [`tcp-check send ${escaped(PROXY_HEADER)}`] : []),
+        `tcp-check send-binary ${AMQP_HEADER}`,
         `tcp-check expect ${hasFeature(vars, 'tcp-check expect rbinary') ? `rbinary ${ANSWER}` : `rstring ${FIRST_BYTE}`}`,
+      ];
+    case 'member':
+      if (!isFormat) return checkLines({ ...vars, haproxy_check: 'amqp' });
+      // The comment is for adopt.ts.
+      return [
+        'option tcp-check',
+        ...memberRules(vars, protocol),
+        `# haproxy_check_port: ${vars.haproxy_check_port}`,
       ];
     case 'management':
       return [
@@ -41,6 +41,10 @@ export function checkLines(vars: HaproxyVars): readonly string[] {
         `tcp-check expect rstring ^HTTP/1\\.[01]\\ ${healthyStatus(vars)}`,
       ];
   }
+}
+
+function escaped(text: string): string {
+  return text.replaceAll(' ', '\\ ').replace('\r\n', '\\r\\n');
 }
 
 /** A pattern for the HTTP status of a healthy broker. With `management.path_prefix`, the start page is a redirect. */
@@ -61,8 +65,9 @@ function authorization(vars: HaproxyVars): string {
   return checkLogin(vars) ? `Authorization: %[str(login),map(${CHECK_LOGIN})]\\r\\n` : '';
 }
 
-/** The content of check-login.map, the login for the management API; undefined when the check needs no login. */
-export function checkLogin(vars: HaproxyVars): Secret | undefined {
+/** The content of check-login.map, the login of the check; undefined when the check needs no login. */
+export function checkLogin(vars: HaproxyVars, backends: readonly HostView[] = []): Secret | undefined {
+  if (vars.haproxy_check === 'member') return memberTable(vars, backends);
   const login = basicLogin(vars)?.reveal();
   return login === undefined
     ? undefined

@@ -18,7 +18,7 @@ export function serviceSections(vars: HaproxyVars, backends: readonly HostView[]
         { ...vars, haproxy_balance: balance, haproxy_maxconn: vars.haproxy_service_maxconn },
         service,
       ),
-      ...withPort(checkLines(vars), link.port),
+      ...withPort(checkLines(vars, service), link.port),
       ...serverLines(vars, backends, link),
     ];
     return `listen ${backendOf(service)}\n${lines.map((line) => `    ${line}\n`).join('')}`;

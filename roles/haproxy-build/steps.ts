@@ -16,6 +16,7 @@ import { together } from '../domain/together.ts';
 import { backendsOf } from './backends.ts';
 import { positionOf } from './hard-stop.ts';
 import { foreseeInterruptions, rememberInterruptions, warnAboutInterruptions } from './interruptions.ts';
+import { oldWorkerTasks } from './old-worker.ts';
 import { haproxyOrigin } from './recipe.ts';
 import { accountTasks, handlers, serviceTasks, unitTasks } from './tasks.ts';
 
@@ -40,10 +41,13 @@ const configureAndStart: Step<HaproxyVars> = async (context) => {
   return (host) => {
     const { name, vars } = host;
     const position = positionOf(name, context.playHosts);
-    return createdOnHost(
-      host,
-      serviceTasks(versioned.get(name) ?? vars, backends(vars).map(addressed), position),
-    );
+    return [
+      ...createdOnHost(host, oldWorkerTasks(vars), /follow-old-worker/),
+      ...createdOnHost(
+        host,
+        serviceTasks(versioned.get(name) ?? vars, backends(vars).map(addressed), position),
+      ),
+    ];
   };
 };
 

@@ -142,7 +142,7 @@ export function serviceTasks(
       },
       { notify: reload, tags },
     ),
-    ...secretTasks(vars),
+    ...secretTasks(vars, backends),
     configTask(vars, backends, position, reload),
     ...leftoverTasks(vars),
     service({ name: 'haproxy', state: 'started', enabled: true }, { tags: ['service'] }),
@@ -171,10 +171,10 @@ ${program(vars)} -c -f ${candidate} -f ${USERS}`,
 }
 
 /** Separate files for secrets. They are written before the configuration that refers to them. */
-function secretTasks(vars: HaproxyVars): readonly Task[] {
+function secretTasks(vars: HaproxyVars, backends: readonly HostView[]): readonly Task[] {
   const { reload: notify, renew } = handlers(vars);
   const pem = certificateOf(vars);
-  const login = checkLogin(vars);
+  const login = checkLogin(vars, backends);
   const validate = (candidate: Script) => checkPem(program(vars), candidate);
   return [
     ...(pem

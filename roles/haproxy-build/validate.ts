@@ -10,6 +10,7 @@ import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { validateCertificate } from './certificate.ts';
 import { haproxyConfig } from './config.ts';
 import { secondsOf } from './lint.ts';
+import { MAX_SERVERS } from './member-check.ts';
 import { validatePorts } from './ports.ts';
 import { haproxyRecipe } from './recipe.ts';
 import { validateServices } from './validate-services.ts';
@@ -25,6 +26,7 @@ export function validateHaproxy(hosts: readonly RoleHost<HaproxyVars>[], context
       () => validateProxyProtocol(host.vars, context),
       () => refuseMixedFailover([host, ...context.group(host.vars.haproxy_backend_group)]),
       () => validateCheck(host.vars),
+      () => validateMemberCheck(host.vars, hosts, context),
       () => validateTimeouts(host.vars),
       () => validateCertificate(host, context),
       () => validatePorts(host, context),
@@ -117,6 +119,27 @@ function validateCheck(vars: HaproxyVars): void {
   if (uri === undefined || uri.startsWith('/api/')) {
     throw inputError('haproxy_check: management needs haproxy_check_user and haproxy_check_password');
   }
+}
+
+function validateMemberCheck(
+  vars: HaproxyVars,
+  proxies: readonly RoleHost<HaproxyVars>[],
+  context: Context,
+): void {
+  if (vars.haproxy_check !== 'member') return;
+  if (context.group(vars.haproxy_backend_group).length > MAX_SERVERS)
+    throw inputError(`haproxy_check: member supports at most ${MAX_SERVERS} brokers`);
+  if (vars.haproxy_check_fall < 2)
+    throw inputError('haproxy_check: member needs a haproxy_check_fall of 2 or more', {
+      why: 'after a failed login, a second check decides whether the broker still serves its clients',
+    });
+  const isDifferent = ({ vars: other }: RoleHost<HaproxyVars>) =>
+    other.haproxy_backend_group === vars.haproxy_backend_group &&
+    other.haproxy_stats_password.reveal() !== vars.haproxy_stats_password.reveal();
+  if (proxies.some(isDifferent))
+    throw inputError('haproxy_check: member needs the same haproxy_stats_password on all proxies', {
+      why: "the password of the check's user is derived from it",
+    });
 }
 
 /** Such a proxy still passes the greeting that tests a standby. Zero means no timeout. */

@@ -1,4 +1,5 @@
 import { PlayError } from '../../lib/index.ts';
+import { CHECK_USER } from '../domain/haproxy/check-user.ts';
 import { silentText } from '../domain/rabbitmq/facts/foreign.ts';
 import { type Health, queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -33,8 +34,8 @@ export function adopt(seen: Seen): Adopted {
   const login = (host: string) => (cluster.hosts.includes(host) ? [] : connectionOf(host, seen));
   const failover = failoverOf(seen, source);
   const proxies = proxiesOf(seen, login, failover);
-  // The role rabbit-join manages these users.
-  const managed = ['guest', chooseAdministrator(live).name];
+  // No list of entities is needed for these users.
+  const managed = ['guest', chooseAdministrator(live).name, CHECK_USER];
   const entities = seen.contents ? expressEntities(seen.contents, managed) : { lines: [], rest: [UNREAD] };
   return {
     title: [

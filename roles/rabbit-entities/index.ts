@@ -8,6 +8,7 @@ import {
   type Task,
 } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
+import { checkUsersOf } from '../domain/haproxy/check-user.ts';
 import { madeEntity } from '../domain/ownership/in-cluster.ts';
 import { recordedPlugins } from '../domain/ownership/plugins.ts';
 import {
@@ -81,9 +82,9 @@ function entitiesStep(
     const isTaken = (thing: string) => claimed.has(thing) || byJoin(thing);
     const mirrored = await withMirroring(context, host, live);
     const isConfirmed = wanted === wantedEntities && isAtLeastOnce(host);
-    const entities = wanted(isConfirmed ? withConfirmedDeadLetters(context, mirrored, live) : mirrored, {
-      isTaken,
-    });
+    const own = isConfirmed ? withConfirmedDeadLetters(context, mirrored, live) : mirrored;
+    const users = [...own.rabbit_entities_users, ...checkUsersOf(host, context)];
+    const entities = wanted({ ...own, rabbit_entities_users: users }, { isTaken });
     if (entities.length === 0) return;
     const held = askEntities(entities);
     const state = live?.running ? (await query([host], held)).get(host.name) : undefined;
@@ -112,7 +113,8 @@ function entitiesStep(
     ];
   };
   return clusterStep(name, setEntities, {
-    among: ({ hosts }) => hosts.filter(({ vars }) => hasEntities(vars)),
+    among: (context) =>
+      context.hosts.filter((host) => hasEntities(host.vars) || checkUsersOf(host, context).length > 0),
     ifNoneRuns: firstHostOr(
       "no member of the cluster runs: check mode can't predict changes of its entities",
     ),

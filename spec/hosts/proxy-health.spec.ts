@@ -2,8 +2,19 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { until, waitAtMost } from '../support/polling.ts';
-import { backends, freshLab, PROXIES, VIP, vipHolder, vipHolders } from './support/cluster.ts';
+import {
+  BROKERS,
+  backends,
+  freshLab,
+  PROXIES,
+  untilBackendsUp,
+  VIP,
+  vipHolder,
+  vipHolders,
+} from './support/cluster.ts';
+import { closedDuring } from './support/idle-clients.ts';
 import { INVENTORY, lab, on, play, SITE, troubles } from './support/lab.ts';
 import { assertServesClient } from './support/load/load.ts';
 
@@ -135,5 +146,59 @@ systemctl unmask systemd-networkd; systemctl start systemd-networkd`,
   it('removes the reset script with its variable', async () => {
     await converge({});
     for (const proxy of PROXIES) assert.equal(await on(proxy, 'ls /usr/libexec/keepalived'), '');
+  });
+
+  describe('with the member check and haproxy_reload_failover', () => {
+    const site = () => converge({ haproxy_check: 'member', haproxy_reload_failover: true });
+    const onProxies = (script: string) => Promise.all(PROXIES.map((proxy) => on(proxy, script)));
+    const plugin = (verb: string) => async () => {
+      for (const host of BROKERS) await on(host, `rabbitmq-plugins -q ${verb} rabbitmq_management`);
+      await sleep(6000);
+    };
+
+    it('keeps the connections when both are enabled', async () => {
+      await untilBackendsUp();
+      assert.equal(await closedDuring(site), 0);
+    });
+
+    it('closes the connections to a frozen broker that stay in the old process', async () => {
+      const closed = await closedDuring(async () => {
+        await onProxies('systemctl reload haproxy');
+        await sleep(3000);
+        await on(BROKER, 'systemctl kill -s STOP rabbitmq-server');
+        await becomes('DOWN');
+        await sleep(4000);
+      }).finally(() => on(BROKER, 'systemctl kill -s CONT rabbitmq-server'));
+      assert.equal(closed, 2);
+      await until(
+        () => onProxies('pgrep -cx haproxy; pgrep -cf "[f]ollow-old-worker" || :'),
+        (counts) => counts.every((each) => each === '2\n0'),
+        15,
+      );
+      await untilBackendsUp();
+    });
+
+    it('keeps the connections while the management plugin is off', async () => {
+      assert.equal(await closedDuring(plugin('disable')), 0);
+      assert.equal(await closedDuring(plugin('enable')), 0);
+    });
+
+    it('keeps the connections while the user of the check is deleted, and restores it', async () => {
+      const closed = await closedDuring(async () => {
+        await on(BROKER, 'rabbitmqctl -q delete_user ts-play-haproxy');
+        await sleep(15_000);
+        await site();
+      });
+      assert.equal(closed, 0);
+    });
+
+    it('gives a reset broker no clients until it has joined again', async () => {
+      await on(BROKER, 'rabbitmqctl -q stop_app && rabbitmqctl -q reset && rabbitmqctl -q start_app');
+      await sleep(8000);
+      assert.equal((await backends(PROXY))[BROKER], 'DOWN');
+      assert.equal(await closedDuring(async () => {}), 0);
+      await site();
+      await untilBackendsUp();
+    });
   });
 });

@@ -38,6 +38,7 @@ const COMBINATIONS: Readonly<Record<string, Partial<HaproxyVars>>> = {
     haproxy_check_password: secret('x'),
     haproxy_proxy_protocol: true,
   },
+  'member check': { haproxy_check: 'member', haproxy_proxy_protocol: true, haproxy_mqtt_port: 1884 },
   'page without login': { haproxy_check: 'management', haproxy_check_uri: '/a%20b' },
   TLS: { haproxy_tls_port: 5674, haproxy_tls_min_version: 'TLSv1.3' },
   'TLS alone': { haproxy_tls_port: 5674, haproxy_tls_only: true },

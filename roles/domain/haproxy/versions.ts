@@ -59,6 +59,10 @@ export async function versionedVars(
       context.warn(
         `HAProxy ${versionOf(vars)} has no setting for haproxy_keepalive_idle: the kernel's net.ipv4.tcp_keepalive_time applies`,
       );
+    if (vars.haproxy_check === 'member' && !hasFeature(vars, 'tcp-check send-lf'))
+      context.warn(
+        `HAProxy ${versionOf(vars)} uses the check amqp, because haproxy_check: member needs 2.2 or later`,
+      );
     return [host.name, vars] as const;
   });
   return new Map(await Promise.all(all));

@@ -1,5 +1,5 @@
 import { defineFact, type Reply, sh } from '../../../lib/index.ts';
-import { USERS } from '../../domain/haproxy/paths.ts';
+import { OLD_WORKER_DROP_IN, USERS } from '../../domain/haproxy/paths.ts';
 import { listConfigs } from './config-files.ts';
 import { showHaproxy, showKeepalived } from './shown.ts';
 
@@ -24,6 +24,8 @@ export interface Fronts {
   readonly keepalived?: Front | undefined;
   /** The user of ts-play's stats page. */
   readonly statsUser?: string | undefined;
+  /** Whether the host has the files of `haproxy_reload_failover`. */
+  readonly followsOldWorker?: boolean;
   /** The addresses of names in haproxy.cfg, as the host resolves them. */
   readonly resolved: ReadonlyMap<string, string>;
 }
@@ -58,6 +60,7 @@ ss -Hltnp 2>/dev/null | while read -r _ _ _ address _ users; do
   case $users in *'"haproxy"'*) echo "address $address" ;; esac
 done
 sed -n 's/^ *user \([^ ]*\) .*/stats \1/p' ${USERS} 2>/dev/null
+if [ -e ${OLD_WORKER_DROP_IN} ]; then echo follows; fi
 front keepalived /etc/keepalived/keepalived.conf
 :`,
   parse,
@@ -93,6 +96,7 @@ function parse({ stdout }: Reply): Fronts {
     haproxy: front('haproxy'),
     keepalived: front('keepalived'),
     statsUser: valuesOf('stats')[0],
+    ...(valuesOf('follows').length > 0 && { followsOldWorker: true }),
     resolved: new Map(names),
   };
 }

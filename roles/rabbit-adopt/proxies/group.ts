@@ -1,3 +1,4 @@
+import { OLD_WORKER_DROP_IN } from '../../domain/haproxy/paths.ts';
 import { FAST } from '../../domain/settings/failover.ts';
 import { haproxyVars } from '../../domain/settings/haproxy.ts';
 import { keepalivedVars } from '../../domain/settings/keepalived.ts';
@@ -46,11 +47,15 @@ export function proxiesOf(
     found.flatMap(([host, { keepalived }]) => (keepalived ? [[host, keepalived.text]] : [])),
   );
   const haproxyOf = (host: string): readonly Line[] => {
-    const { haproxy, statsUser } = seen.fronts.get(host) ?? {};
+    const { haproxy, statsUser, followsOldWorker } = seen.fronts.get(host) ?? {};
     if (haproxy === undefined) return [absent('haproxy')];
     const { config, isOwn, program, text } = haproxy;
     if (isOwn)
-      return [...installedAs('haproxy', program), ...haproxyLines(text, config, statsUser, defaults)];
+      return [
+        ...installedAs('haproxy', program),
+        ...haproxyLines(text, config, statsUser, defaults),
+        ...linesOf({ haproxy_reload_failover: followsOldWorker }, haproxyVars, OLD_WORKER_DROP_IN, defaults),
+      ];
     const { vars, rest: lines } = expressHaproxy(
       text,
       (address) => brokerAt(address, host, seen) !== undefined,

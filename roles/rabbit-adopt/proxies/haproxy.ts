@@ -27,7 +27,11 @@ const WRITTEN: readonly Written[] = [
   ['haproxy_check_rise', LISTEN, / rise (\d+) /],
   ['haproxy_check_fall', LISTEN, / fall (\d+) /],
   ['haproxy_weight', LISTEN, / weight (\d+) /],
-  ['haproxy_check_port', LISTEN, /tcp-check connect port \d+\ntcp-check connect port (\d+)$/m],
+  [
+    'haproxy_check_port',
+    LISTEN,
+    /(?:tcp-check connect port \d+\ntcp-check connect port|# haproxy_check_port:) (\d+)$/m,
+  ],
   ['haproxy_check_uri', LISTEN, /"GET (\S+) HTTP/],
   ...SERVICES.flatMap((service): readonly Written[] => [
     [`haproxy_${service}_port`, `listen ${backendOf(service)}`, /^bind \S+:(\d+)$/m],
@@ -41,6 +45,13 @@ const WRITTEN: readonly Written[] = [
   ['haproxy_metrics_bind', 'frontend metrics', /^bind (\S+):\d+$/m],
   ['haproxy_metrics_port', 'frontend metrics', /^bind \S+:(\d+)$/m],
 ];
+
+/** The first entry whose rule the configuration has names its check. */
+const CHECKS = [
+  ['member', 'send-binary-lf '],
+  ['amqp', 'send-binary '],
+  ['management', 'send'],
+] as const;
 
 /** A broker's address in HAProxy, by the name of its server. */
 export function serverAddresses(config: string): ReadonlyMap<string, string> {
@@ -63,7 +74,7 @@ export function haproxyLines(
   const lines = sectionLines(main, LISTEN);
   const addresses = [...new Set(bindsIn(lines).map(({ address }) => address))];
   const hasTls = / ssl crt /.test(listen);
-  const check = /"GET /.test(listen) ? 'management' : /send-binary/.test(listen) ? 'amqp' : 'connect';
+  const [check = 'connect'] = CHECKS.find(([, rule]) => listen.includes(`tcp-check ${rule}`)) ?? [];
   const values = {
     ...Object.fromEntries(WRITTEN.map(([name, title, pattern]) => [name, pattern.exec(textOf(title))?.[1]])),
     haproxy_backend_port: serversIn(lines)[0]?.port,

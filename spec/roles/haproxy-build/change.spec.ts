@@ -53,7 +53,7 @@ describe('a change of a running HAProxy', () => {
 
   it("backs up its files, the link to its version, and Keepalived's check if there is one", async () => {
     const { paths } = await planned();
-    for (const name of ['haproxy.cfg', 'front.pem', 'haproxy.service', 'current'])
+    for (const name of ['haproxy.cfg', 'front.pem', 'haproxy.service', 'current', 'follow-old-worker.conf'])
       assert.ok(
         paths.some((path) => path.endsWith(name)),
         name,
@@ -79,6 +79,8 @@ describe('the rollback of HAProxy', () => {
       [sh`restored=`, ''],
       [sh`restored=haproxy.cfg`, 'reload'],
       [sh`restored=haproxy.service`, 'restart'],
+      [sh`restored='haproxy.service haproxy.cfg'`, 'restart'],
+      [sh`restored=haproxy.service.d/follow-old-worker.conf`, 'reload'],
       [sh`restored=; : >stopped`, 'restart'],
     ] as const)
       assert.equal(

@@ -19,6 +19,7 @@ const valuesOf = (lines: readonly Line[]) =>
 describe('the variables of a HAProxy that ts-play built', () => {
   const cases: readonly Partial<HaproxyVars>[] = [
     {},
+    { haproxy_check: 'member', haproxy_check_port: 15680 },
     {
       haproxy_front_port: 5680,
       haproxy_front_transparent: true,

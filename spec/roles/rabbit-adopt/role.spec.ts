@@ -28,7 +28,12 @@ const cluster: Partial<Live> = {
   ram: ['rabbit@b'],
   clusterName: 'rabbit@a',
   vhosts: ['/', 'shop'],
-  users: [user('guest', 'guest'), user('ops', 'do-not-show'), user('app', 'do-not-show', [])],
+  users: [
+    user('guest', 'guest'),
+    user('ops', 'do-not-show'),
+    user('app', 'do-not-show', []),
+    user('ts-play-haproxy', 'do-not-show', ['management']),
+  ],
   permissions: [
     { user: 'ops', vhost: '/', ...all },
     { user: 'app', vhost: 'shop', ...all },
@@ -400,6 +405,7 @@ ${second.address} STREAM ${second.name}`);
     const front = [
       'front haproxy /usr/app/haproxy/2.6.12-ab/sbin/haproxy',
       'config /usr/app/haproxy/etc/haproxy.cfg',
+      'follows',
       own(haproxyConfig(haproxyWith(), [proxyTarget('a', '198.51.100.1'), proxyTarget('b', '192.0.2.1')])),
       'stats ops',
       'front keepalived /usr/sbin/keepalived',
@@ -412,6 +418,7 @@ ${second.address} STREAM ${second.name}`);
     assert.deepEqual([haproxy_use_installed, haproxy_stats_user], ['2.6.12-ab', 'ops']);
     assert.deepEqual([keepalived_install, keepalived_vips], ['package', ['192.0.2.200/24']]);
     assert.equal(vars['haproxy_backend_address'], '198.51.100.1');
+    assert.equal(vars['haproxy_reload_failover'], true);
     assert.equal(inventory.hosts.get('b')?.vars['haproxy_backend_address'], undefined);
     assert.match(text, /haproxy_stats_password: +# FILL IN the password of ops for the stats page$/m);
   });

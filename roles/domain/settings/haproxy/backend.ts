@@ -61,10 +61,10 @@ export const backendVars = {
   },
   haproxy_check: {
     type: 'string',
-    enum: ['connect', 'amqp', 'management'],
+    enum: ['connect', 'amqp', 'management', 'member'],
     default: 'amqp',
     description:
-      'How HAProxy checks a broker. `connect` opens a TCP connection, `amqp` also starts an AMQP handshake, and `management` also queries the management API',
+      'How HAProxy checks a broker. `connect` opens a TCP connection, `amqp` also starts an AMQP handshake, `management` also queries the management API, and `member` logs in as a user that only the members of the cluster know',
   },
   haproxy_check_inter: {
     type: 'integer',
@@ -96,7 +96,7 @@ export const backendVars = {
     minimum: 1,
     maximum: 65535,
     default: 15672,
-    description: "The management API's port, for haproxy_check `management`",
+    description: "The management API's port, for haproxy_check `management` and `member`",
   },
   haproxy_check_uri: {
     type: 'string',

@@ -80,6 +80,11 @@ export const frontVars = {
     description:
       'Maximum number of AMQP client connections; the stats page and the health check have a separate limit',
   },
+  haproxy_reload_failover: {
+    type: 'boolean',
+    description:
+      'When a broker fails, also close the connections to it that stay in the old process after a reload. Default: false',
+  },
   haproxy_hard_stop_after: {
     type: 'string',
     pattern: '^[0-9]+(us|ms|s|m|h|d)$',

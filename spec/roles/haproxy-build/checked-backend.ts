@@ -1,0 +1,104 @@
+// Interprets the rules of `haproxy_check: member` for three servers. spec/hosts/proxy-health.spec.ts tests them with HAProxy.
+import assert from 'node:assert/strict';
+
+interface Broker {
+  state: 'running' | 'stopped' | 'frozen';
+  hasApi: boolean;
+  hasUser: boolean;
+}
+
+const START = '010000000001f6000a000a';
+const [RISE, FULL] = [2, 3];
+
+export class CheckedBackend {
+  /** The id of a server for each time that it was marked down, which closes its connections. */
+  readonly closed: number[] = [];
+  /** The kinds of request in the last {@link run}. */
+  readonly sent = new Set<string>();
+  private readonly servers = [1, 2, 3].map((id) => {
+    const broker: Broker = { state: 'running', hasApi: true, hasUser: true };
+    return { id, broker, health: RISE };
+  });
+  private readonly vars = new Map<string, string>();
+  private readonly rules: readonly string[];
+  private readonly table: ReadonlyMap<string, string>;
+  private round = 0;
+
+  constructor(lines: readonly string[], table: string) {
+    this.rules = lines.flatMap((line) => line.match(/(?<=^tcp-check ).*/) ?? []);
+    this.table = new Map(table.split('\n').map((row) => [row.split(' ')[0] ?? '', row.split(' ')[1] ?? '']));
+  }
+
+  change(ids: readonly number[], changed: Partial<Broker>): this {
+    for (const { id, broker } of this.servers) if (ids.includes(id)) Object.assign(broker, changed);
+    return this;
+  }
+
+  /** Checks each server this often, with `rise 2 fall 2`. */
+  run(rounds: number): this {
+    this.sent.clear();
+    for (const end = this.round + rounds; this.round < end; this.round++)
+      for (const server of this.servers) {
+        const { id, broker, health } = server;
+        if (this.passes(id, broker)) server.health = health + 1 >= RISE ? FULL : health + 1;
+        else server.health = health > RISE ? health - 1 : 0;
+        if (health >= RISE && server.health < RISE) this.closed.push(id);
+      }
+    return this;
+  }
+
+  states(): string {
+    return this.servers.map(({ health }) => (health >= RISE ? 'UP' : 'DOWN')).join(' ');
+  }
+
+  private passes(id: number, broker: Broker): boolean {
+    let [port, answer] = ['', ''];
+    return this.rules.every((rule) => {
+      const [, verb = '', last = ''] = /^(.*) (?:%\[)?(\S*?)(?:(?<=\))\])?$/.exec(rule) ?? [];
+      if (verb === 'expect rbinary') return new RegExp(last).test(answer.toUpperCase());
+      const value = /^\d+$/.test(last) ? last : this.evaluate(last, id);
+      if (verb === 'expect binary-lf') return answer.includes(value);
+      if (verb === 'connect port') {
+        port = value;
+        return port === '5672' ? broker.state !== 'stopped' : port === '15672' && broker.hasApi;
+      }
+      if (verb === 'send-binary-lf') answer = this.answer(broker, port, value);
+      else this.vars.set(/^set-var\((.*)\)$/.exec(verb)?.[1] ?? assert.fail(rule), value);
+      return true;
+    });
+  }
+
+  private answer({ state, hasUser }: Broker, port: string, bytes: string): string {
+    const kind = port === '15672' ? 'api' : bytes.length > 16 ? 'amqp' : 'greeting';
+    this.sent.add(kind);
+    if (state === 'frozen') return '';
+    if (kind !== 'api') return START + (kind === 'amqp' && hasUser ? '0100000000000c000a001e' : '');
+    return Buffer.from(`HTTP/1.1 ${hasUser ? '200 OK' : '401 Unauthorized'}`).toString('hex');
+  }
+
+  private evaluate(expression: string, id: number): string {
+    const calls = [...expression.matchAll(/(\w+)(?:\((.*?)\))?/g)];
+    return calls.reduce((value, [, name = '', argument = '']) => {
+      const variable = () => this.vars.get(argument) ?? assert.fail(`${argument} is not set`);
+      const operand = () => BigInt(/^\d+$/.test(argument) ? argument : variable());
+      const functions: Readonly<Record<string, () => string | number | bigint | undefined>> = {
+        str: () => argument,
+        var: variable,
+        srv_id: () => id,
+        rand: () => (this.round + id) % Number(argument),
+        concat: () => value + (this.vars.get(argument.slice(1)) ?? ''),
+        map: () => this.table.get(value),
+        field: () => value.split(':')[Number.parseInt(argument, 10) - 1],
+        bool: () => Number(value !== '0'),
+        add: () => BigInt(value) + operand(),
+        mul: () => BigInt(value) * operand(),
+        div: () => BigInt(value) / operand(),
+        mod: () => BigInt(value) % operand(),
+        and: () => BigInt(value) & operand(),
+        or: () => BigInt(value) | operand(),
+        xor: () => BigInt(value) ^ operand(),
+      };
+      return String(functions[name]?.() ?? assert.fail(`${name} has no result in ${expression}`));
+    }, '');
+  }
+}

@@ -1,0 +1,130 @@
+import assert from 'node:assert/strict';
+import { type HostView, secret } from '../../../lib/index.ts';
+import { CHECK_USER, checkPassword } from '../../../roles/domain/haproxy/check-user.ts';
+import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
+import { checkLines, checkLogin } from '../../../roles/haproxy-build/check.ts';
+import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
+import { validateHaproxy } from '../../../roles/haproxy-build/validate.ts';
+import { CheckedBackend } from './checked-backend.ts';
+import { brokers, haproxyWith, known, proxy } from './hosts.ts';
+
+const member = (changed: Partial<HaproxyVars> = {}) => haproxyWith({ haproxy_check: 'member', ...changed });
+const PASSWORD = checkPassword(member().haproxy_stats_password).reveal();
+
+/** The text of everything that the check can send. */
+function requests(vars: HaproxyVars, backends: readonly HostView[] = brokers): readonly string[] {
+  const rows = checkLogin(vars, backends)?.reveal() ?? '';
+  const sent = new Set(rows.match(/(?<= \d+:)[0-9a-f]+/g));
+  return [...sent].map((bytes) => Buffer.from(bytes, 'hex').toString('latin1'));
+}
+
+describe('haproxy_check: member', () => {
+  let backend: CheckedBackend;
+  beforeEach(() => {
+    backend = new CheckedBackend(checkLines(member()), checkLogin(member())?.reveal() ?? '');
+    backend.run(3);
+  });
+
+  it('sends healthy brokers only the request that they do not log', () => {
+    backend.run(20);
+    assert.deepEqual([backend.states(), backend.closed, [...backend.sent]], ['UP UP UP', [], ['api']]);
+  });
+
+  it('closes no connection while the management plugin is turned off, one broker after another', () => {
+    for (const id of [1, 2, 3]) backend.change([id], { hasApi: false }).run(30);
+    assert.deepEqual([backend.states(), backend.closed], ['UP UP UP', []]);
+    backend.change([1, 2, 3], { hasApi: true }).run(20).run(1);
+    assert.deepEqual([...backend.sent], ['api']);
+  });
+
+  for (const hasApi of [true, false]) {
+    const plugin = `${hasApi ? 'with' : 'without'} the management plugin`;
+
+    it(`closes no connection if no broker knows the user, ${plugin}`, () => {
+      backend.change([1, 2, 3], { hasApi }).run(5).change([1, 2, 3], { hasUser: false }).run(40);
+      assert.deepEqual([backend.states(), backend.closed], ['UP UP UP', []]);
+      backend.change([3], { state: 'stopped' }).run(5).change([3], { state: 'running' }).run(4);
+      backend.change([1, 2, 3], { hasUser: true, hasApi: true }).run(20).run(1);
+      assert.deepEqual([backend.states(), backend.closed, [...backend.sent]], ['UP UP UP', [3], ['api']]);
+    });
+
+    it(`keeps a broker out from its reset until it has joined again, ${plugin}`, () => {
+      backend.change([1, 2, 3], { hasApi }).run(5).change([3], { state: 'stopped' }).run(3);
+      backend.change([3], { state: 'running', hasUser: false }).run(40);
+      assert.deepEqual([backend.states(), backend.closed], ['UP UP DOWN', [3]]);
+      assert.equal(backend.change([3], { hasUser: true }).run(6).states(), 'UP UP UP');
+    });
+  }
+
+  it('closes no connection whenever the user is deleted after the management plugin', () => {
+    for (let rounds = 5; rounds < 13; rounds++) {
+      backend.change([1, 2, 3], { hasApi: false, hasUser: true }).run(16 + rounds);
+      assert.deepEqual(backend.change([1, 2, 3], { hasUser: false }).run(16).closed, []);
+    }
+  });
+
+  it('requires a login from a broker that has been down', () => {
+    backend.change([3], { state: 'stopped' }).run(2).change([3], { state: 'running', hasUser: false });
+    assert.equal(backend.run(10).sent.has('greeting'), false);
+  });
+
+  it('takes a reset broker out although no check has seen it stopped', () => {
+    assert.equal(backend.change([2], { hasUser: false }).run(8).states(), 'UP DOWN UP');
+  });
+
+  it('keeps a reset broker out when the others lose the user too', () => {
+    backend.change([3], { hasUser: false }).run(10).change([1, 2], { hasUser: false }).run(30);
+    assert.deepEqual([backend.states(), backend.closed], ['UP UP DOWN', [3]]);
+  });
+
+  it('takes a frozen or drained broker out with the second check', () => {
+    backend.change([1], { state: 'frozen' }).change([2], { state: 'stopped' });
+    assert.equal(backend.run(2).states(), 'DOWN DOWN UP');
+  });
+
+  it('accepts all brokers if HAProxy starts before the user exists', () => {
+    const early = new CheckedBackend(checkLines(member()), checkLogin(member())?.reveal() ?? '');
+    assert.deepEqual(early.change([1, 2, 3], { hasUser: false }).run(30).closed, []);
+  });
+
+  it('has separate steps for the servers of each protocol', () => {
+    const names = haproxyConfig(member({ haproxy_mqtt_port: 1884 }), brokers).match(/proc\.steps\w+/g);
+    assert.deepEqual([...new Set(names)], ['proc.steps_amqp', 'proc.steps_mqtt']);
+  });
+
+  it('follows the PROXY protocol and the path prefix of the brokers', () => {
+    const settings = { rabbit_config_settings: { 'management.path_prefix': '/mq' } };
+    const sent = requests(member({ haproxy_proxy_protocol: true }), [known('a', '192.0.2.1', [], settings)]);
+    assert.deepEqual(
+      sent.map((text) => text.split(' ', 2).join(' ')),
+      ['PROXY TCP4', 'GET /mq/api/whoami', 'PROXY TCP4'],
+    );
+  });
+
+  it('logs in with a complete AMQP frame, and keeps the password out of haproxy.cfg', () => {
+    const frame = Buffer.from(requests(member()).at(-1) ?? '', 'latin1').subarray(8);
+    assert.equal(frame.readUInt32BE(3), frame.length - 8);
+    assert.ok(frame.includes(`\0${CHECK_USER}\0${PASSWORD}`));
+    assert.doesNotMatch(haproxyConfig(member(), brokers), /[0-9a-f]{32}/);
+    assert.notEqual(checkPassword(secret('another')).reveal(), PASSWORD);
+  });
+
+  it('is the check amqp before HAProxy 2.2', () => {
+    const old = { haproxy_version: '2.0.3' };
+    assert.deepEqual(checkLines(member(old)), checkLines(haproxyWith(old)));
+  });
+
+  it('refuses variables with which it would not work', () => {
+    const validate = (second: Partial<HaproxyVars>, backends = brokers) => {
+      const proxies = [{}, second].map((vars, at) =>
+        proxy(known(`p${at}`, `192.0.2.${at + 1}`, []), { haproxy_check: 'member', ...vars }),
+      );
+      return () => validateHaproxy(proxies, { group: () => backends });
+    };
+    const many = Array.from({ length: 21 }, (_, at) => known(`b${at}`, `192.0.2.${at + 100}`));
+    validate({}, many.slice(1))();
+    assert.throws(validate({}, many), /at most 20 brokers/);
+    assert.throws(validate({ haproxy_check_fall: 1 }), /haproxy_check_fall of 2/);
+    assert.throws(validate({ haproxy_stats_password: secret('another') }), /same haproxy_stats_password/);
+  });
+});
