@@ -109,7 +109,9 @@ describe('the health of proxies and their brokers on real hosts', function () {
   it('keeps the virtual IP when systemd-networkd restarts, but only with the variable', async () => {
     /** @returns whether the kernel reported the removal of the virtual IP */
     async function isRemovedByRestart(): Promise<boolean> {
-      const script = 'timeout 4 ip monitor address & sleep 0.5; systemctl restart systemd-networkd; wait';
+      // In a container, systemd 252 removes the address only when it reloads a changed file.
+      const script = `timeout 8 ip monitor address & sleep 0.5
+systemctl restart systemd-networkd; sleep 1; touch ${NETWORK}; systemctl reload systemd-networkd; wait`;
       return new RegExp(`^Deleted .* ${VIP}/`, 'm').test(await on(await vipHolder(), script));
     }
     for (const proxy of PROXIES)
