@@ -17,6 +17,7 @@ import {
 import { closedDuring } from './support/idle-clients.ts';
 import { INVENTORY, lab, on, play, SITE, troubles } from './support/lab.ts';
 import { assertServesClient } from './support/load/load.ts';
+import { assertAsPredicted } from './support/outcomes.ts';
 
 const [PROXY] = PROXIES;
 const BROKER = 'hadoop003';
@@ -151,16 +152,22 @@ systemctl unmask systemd-networkd; systemctl start systemd-networkd`,
   });
 
   describe('with the member check and haproxy_reload_failover', () => {
-    const site = () => converge({ haproxy_check: 'member', haproxy_reload_failover: true });
+    const vars = { haproxy_check: 'member', haproxy_reload_failover: true };
+    const site = () => converge(vars);
     const onProxies = (script: string) => Promise.all(PROXIES.map((proxy) => on(proxy, script)));
     const plugin = (verb: string) => async () => {
       for (const host of BROKERS) await on(host, `rabbitmq-plugins -q ${verb} rabbitmq_management`);
       await sleep(6000);
     };
 
-    it('keeps the connections when both are enabled', async () => {
+    it('keeps the connections when both are enabled, as predicted', async () => {
       await untilBackendsUp();
-      assert.equal(await closedDuring(site), 0);
+      const args = [...FAST, JSON.stringify(vars)].flatMap((text) => ['-e', text]);
+      const closed = await closedDuring(async () => {
+        const check = await play(SITE, ['--check', ...args], { inventory });
+        assertAsPredicted(await play(SITE, args, { inventory }), check);
+      });
+      assert.equal(closed, 0);
     });
 
     it('closes the connections to a frozen broker that stay in the old process', async () => {
