@@ -64,6 +64,8 @@ export function stateProblems(seen: Seen): readonly Problem[] {
         `node ${nodeOn(host, seen)}`,
         'brokers',
         ...(isDown && state !== 'stopped' ? (['majority'] as const) : []),
+        // It knows none of the cluster's users.
+        ...(state === 'standalone' ? (['cluster'] as const) : []),
         ...(state === 'unreachable' ? ([`proxy ${host}`] as const) : []),
         ...(state === 'paused' || state === 'isolated' ? (['links', `link ${host}`] as const) : []),
       ],

@@ -22,7 +22,7 @@ export interface Situation {
   /** Part of the next step in status.ts. Without it, site.ts must repair the cluster. */
   readonly advice?: string;
   /** Follows the advice. By default, it is a command of ts-play, or of the broker's host. */
-  follow?(): Promise<unknown>;
+  follow?(confirms: () => Promise<void>): Promise<unknown>;
   /** The most seconds that clients may wait. */
   readonly maxWait?: number;
 }
@@ -70,7 +70,7 @@ export async function untilHealthy(play: Play): Promise<void> {
 /** Under load: enters the state, runs site.ts, follows status.ts, and requires a healthy cluster with all confirmed messages. */
 export async function survive(play: Play, situation: Situation): Promise<void> {
   const { state, advice, maxWait = 20 } = situation;
-  const work = async () => {
+  const work = async (confirms: () => Promise<void>) => {
     await situation.enter();
     const { causes = [] } = await untilState(play, state);
     const site = await play('site.ts');
@@ -80,7 +80,7 @@ export async function survive(play: Play, situation: Situation): Promise<void> {
     if (advice !== undefined) {
       assert.ok(causes[0]?.next?.includes(advice), JSON.stringify(causes));
       const [program, playbook = '', ...args] = advice.split(' ');
-      if (situation.follow) await situation.follow();
+      if (situation.follow) await situation.follow(confirms);
       else if (program === 'ts-play') succeeded(await play(playbook, args));
       else await on(TARGET, advice);
     }

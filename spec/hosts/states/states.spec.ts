@@ -75,15 +75,14 @@ const COMMON: Readonly<Record<string, Situation>> = {
     enter: () => on(TARGET, ALARM),
     check: (site) => void assert.match(warnings(site), /hadoop003 has an alarm: disk/),
     advice: `ts-play drain.ts --node ${TARGET}`,
-    async follow() {
+    async follow(confirms) {
       await drain();
-      // New clients get confirms again, and no playbook brings the alarm back.
-      await underLoad(async () => {
-        await untilState(play, 'offline');
-        assertRejected(await play('site.ts'));
-        await succeeds('start-cluster.ts');
-        await assertClosedToClients();
-      });
+      await confirms();
+      // No playbook brings the alarm back.
+      await untilState(play, 'offline');
+      assertRejected(await play('site.ts'));
+      await succeeds('start-cluster.ts');
+      await assertClosedToClients();
       await succeeds('undrain.ts', '--node', TARGET);
     },
     maxWait: OUTAGE,

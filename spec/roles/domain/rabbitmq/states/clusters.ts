@@ -88,7 +88,7 @@ function healthOf({ node, live, disk }: Snapshot, all: readonly Snapshot[]) {
 
 /** Answers the facts about the brokers' states. Other facts get empty output. */
 export function queryOf({ nodes, conditions, isCutOff }: Cluster) {
-  const valueOf = (host: string, node: Snapshot, fact: Fact<unknown>): unknown => {
+  const answerTo = (host: string, node: Snapshot, fact: Fact<unknown>): unknown => {
     const text = (stdout: string) => fact.parse({ code: 0, stdout, stderr: '' });
     const lastSeen = (host === 'e' && conditions?.lastSeen) || ALL;
     switch (fact.name) {
@@ -146,7 +146,7 @@ export function queryOf({ nodes, conditions, isCutOff }: Cluster) {
     new Map(
       hosts.flatMap(({ name }) => {
         const node = HOSTS.some((host) => host === name) ? nodes[name] : running(name);
-        return node ? [[name, valueOf(name, node, fact) as T] as const] : [];
+        return node ? [[name, answerTo(name, node, fact) as T] as const] : [];
       }),
     );
 }
