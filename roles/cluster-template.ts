@@ -140,9 +140,10 @@ proxies:
     # source: download from upstream and compile. package: take the distribution's.
     haproxy_install: ${install}
     keepalived_install: ${install}
-    # HAProxy checks ports 5672 and 15672 of the brokers. \`amqp\` needs only 5672, but the brokers log each of its checks.
-    haproxy_check: management
-    haproxy_check_uri: /
+    # Only members of the cluster get clients. HAProxy logs in on port 15672 of the brokers, or else on port 5672.
+    haproxy_check: member
+    # Connections from before a reload of HAProxy also leave a broker that fails.
+    haproxy_reload_failover: true
     # HAProxy then drops a silent broker within 3 s, before clients reconnect through the other proxy.
     haproxy_check_inter: 750
     # The versions to compile. They change only when you change them.

@@ -1,4 +1,5 @@
 import type { Layout, Task } from '../../lib/index.ts';
+import { checkUsersOf } from '../domain/haproxy/check-user.ts';
 import { entriesIn, forgottenInCluster } from '../domain/ownership/in-cluster.ts';
 import { listedBy } from '../domain/ownership/listed.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
@@ -8,6 +9,7 @@ import { askEntities, type Entity, entityTask } from '../domain/rabbitmq/entitie
 import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
 import { MADE_PARAMETER, type Thing } from '../domain/rabbitmq/entities/thing.ts';
+import { user } from '../domain/rabbitmq/entities/user.ts';
 import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
 import type { Vars } from '../domain/settings/leftovers.ts';
@@ -45,7 +47,8 @@ export async function inCluster(context: Context): Promise<Layout<Vars> | undefi
   // Brokers usually share their variables, so the first one leaves nothing.
   for (const host of brokers.playHosts) {
     if (entries.length === 0) break;
-    const listed = listedBy(host, live);
+    const ofProxies = checkUsersOf(host, context).flatMap((each) => user(each).things?.() ?? []);
+    const listed = new Set([...listedBy(host, live), ...ofProxies.map(entryOf)]);
     entries = entries.filter((entry) => !listed.has(entry));
   }
   if (entries.length === 0 || !isWhole(context)) return undefined;

@@ -1,4 +1,5 @@
 import {
+  daemonReload,
   defineFact,
   file,
   firewall,
@@ -9,6 +10,7 @@ import {
   type Task,
 } from '../../lib/index.ts';
 import { askProxyServices } from '../domain/former-proxies/fact.ts';
+import { OLD_WORKER_DROP_IN } from '../domain/haproxy/paths.ts';
 import { askMade, forgottenOnHost, type HostThing, owned, ownThings } from '../domain/ownership/on-host.ts';
 import { ownerOf } from '../domain/ownership/recording.ts';
 import { LIMITS, limitAbsent } from '../domain/rabbitmq/tasks/limit-absent.ts';
@@ -94,6 +96,8 @@ async function removalOf(
       return [];
     case 'file':
       if (isTlsFile(thing.name) && !(await hasRead(CONF, host, context))) return undefined;
+      if (thing.name === OLD_WORKER_DROP_IN)
+        return [file({ path: thing.name, state: 'absent' }, { notify: daemonReload })];
       return [file({ path: thing.name, state: 'absent', secret: true })];
     case 'limit of open files':
       // The role rabbit-join restarts the broker as long as this is recorded.

@@ -5,6 +5,7 @@ import type { NeedsOf } from '../domain/firewall/needs.ts';
 import { haproxyNeeds, keepalivedNeeds } from '../domain/firewall/proxies.ts';
 import { rulesOf } from '../domain/firewall/rules.ts';
 import { firewallWants, managesFirewall } from '../domain/firewall/step.ts';
+import { OLD_WORKER_FILES } from '../domain/haproxy/paths.ts';
 import { excludesUpdates, isExclusionFile } from '../domain/ownership/automatic-updates.ts';
 import type { HostThing } from '../domain/ownership/on-host.ts';
 import { entryOf } from '../domain/ownership/recording.ts';
@@ -58,6 +59,8 @@ function isListed(thing: HostThing, host: HostView, context: Context): boolean {
     case 'file':
       if (isExclusionFile(thing.name)) return excludesUpdates(host);
       if (thing.name.startsWith('/etc/sysctl.d/')) return !hasHaproxy || bindsNonlocal(host, thing.name);
+      if (OLD_WORKER_FILES.includes(thing.name))
+        return !hasHaproxy || setting(haproxySettings, 'haproxy_reload_failover') === true;
       if (!isBroker) return true;
       return isTlsFile(thing.name)
         ? needsFile(host, thing.name)

@@ -1,5 +1,6 @@
 import type { HostView } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
+import { CHECK_USER } from '../domain/haproxy/check-user.ts';
 import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
 import { askOccupied } from '../domain/rabbitmq/entities/replication.ts';
@@ -51,7 +52,10 @@ export async function staying(
     ),
     mirroringPolicies(context, host, present, state),
   ]);
-  const whole = present.filter(({ thing }) => ['user', 'vhost', 'queue'].includes(thing.what));
+  const whole = present.filter(({ thing }) =>
+    // Only HAProxy logs in as the user of its check.
+    thing.what === 'user' ? thing.name !== CHECK_USER : ['vhost', 'queue'].includes(thing.what),
+  );
   const kept = new Set([...whole, ...bindings, ...bound, ...mirroring]);
   const going = present.filter((each) => !kept.has(each));
   const named = [...kept, ...(await usedRoutes(context, host, going, bound))];

@@ -32,6 +32,7 @@ import { connectionFaults } from './connections.ts';
 import { askDetails } from './details.ts';
 import { askOutOfService, drainedHosts, withUnreachable } from './out-of-service.ts';
 import { pathsOf } from './paths.ts';
+import { proxyCheckNotes } from './proxy-checks.ts';
 import { askBrokerHost } from './questions.ts';
 import { renderStatus } from './render.ts';
 import type { Seen } from './seen.ts';
@@ -125,6 +126,7 @@ export const rabbitStatus = defineRole({
         ),
         unlisted: unlistedNotes(playHosts, live[0]),
         deletedPolicies: deletedPolicies(playHosts, live[0]),
+        proxyChecks: proxyCheckNotes(context, proxies, live[0]),
         outOfService: withUnreachable(outOfService, { brokers, health, details }),
         deadLetters,
         details,

@@ -64,6 +64,8 @@ export interface Seen {
   readonly unlisted?: readonly string[];
   /** The policies of the inventory that site.ts has created and that are gone. */
   readonly deletedPolicies?: readonly Named[];
+  /** Notes about failed brokers that the proxies would not notice. */
+  readonly proxyChecks?: readonly string[];
   readonly clients?: Clients;
   readonly deadLetters?: DeadLetters | undefined;
   readonly details?: Details | undefined;

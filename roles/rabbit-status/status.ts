@@ -188,6 +188,7 @@ export function statusOf(seen: Seen): Status {
       ...(disabledFlags.length > 0 ? [`feature flags not enabled: ${few(disabledFlags)}`] : []),
       ...partitionRisks(seen, queues),
       ...(nodeCount > 1 && (seen.isFast || view?.store === 'khepri') ? failoverNotes(seen.details) : []),
+      ...(seen.proxyChecks ?? []),
       ...waitingNotes(seen.details),
       ...deadLetterNotes(seen.deadLetters),
       ...checklistNotes(seen.checklists, nodeCount),

@@ -37,8 +37,8 @@ export const brokerNeeds: NeedsOf = async (host, { playHosts, group, query }) =>
   const proxies = group('proxies').filter((proxy) =>
     group(proxy.setting(haproxySettings, 'haproxy_backend_group')).some(({ name }) => name === host.name),
   );
-  const checking = proxies.filter(
-    (proxy) => proxy.setting(haproxySettings, 'haproxy_check') === 'management',
+  const checking = proxies.filter((proxy) =>
+    ['management', 'member'].includes(proxy.setting(haproxySettings, 'haproxy_check')),
   );
   const backend = unique(proxies.map((proxy) => proxy.setting(haproxySettings, 'haproxy_backend_port')));
   const checked = unique(checking.map((proxy) => proxy.setting(haproxySettings, 'haproxy_check_port')));

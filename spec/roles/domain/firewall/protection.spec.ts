@@ -55,6 +55,11 @@ describe('the firewall of a cluster', () => {
     ]);
   });
 
+  it('opens the management port for the member check', async () => {
+    const titles = await world({ ...manage, haproxy_check: 'member' }).titles(brokerNeeds);
+    assert.match(titles.join('\n'), /15672\/tcp open.* 192\.0\.2\.2/);
+  });
+
   it('follows plugins, settings and the networks of clients and administrators', async () => {
     const { titles } = world({
       ...manage,
