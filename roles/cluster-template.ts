@@ -137,6 +137,8 @@ proxies:
     keepalived_vips: [${vip}]
     # The proxies send VRRP directly to each other, because many networks drop multicast.
     ${ifNetwork}keepalived_unicast: true
+    # If systemd-networkd manages the interface, it keeps the virtual IP when it restarts.
+    keepalived_networkd_keep_addresses: true
     # source: download from upstream and compile. package: take the distribution's.
     haproxy_install: ${install}
     keepalived_install: ${install}

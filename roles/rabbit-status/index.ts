@@ -30,6 +30,7 @@ import { askUnready } from './boot.ts';
 import { clientsOf } from './clients.ts';
 import { connectionFaults } from './connections.ts';
 import { askDetails } from './details.ts';
+import { networkdNotes } from './networkd.ts';
 import { askOutOfService, drainedHosts, withUnreachable } from './out-of-service.ts';
 import { pathsOf } from './paths.ts';
 import { proxyCheckNotes } from './proxy-checks.ts';
@@ -60,11 +61,12 @@ export const rabbitStatus = defineRole({
         own?.rabbit_status_clients === undefined
           ? [...playHosts, ...proxies]
           : context.group(own.rabbit_status_clients);
-      const [unready, updates, outOfService, addressed] = await Promise.all([
+      const [unready, updates, outOfService, addressed, networkd] = await Promise.all([
         query(playHosts, askUnready),
         query([...playHosts, ...proxies], askUpdates),
         query([...playHosts, ...proxies], askOutOfService),
         withClusterAddresses(context, proxies, 'ssh'),
+        networkdNotes(context, proxies),
       ]);
       const isInService = ({ name }: HostView) => !drainedHosts(outOfService).includes(name);
       const ready = playHosts.filter(({ name }) => !unready.get(name));
@@ -120,6 +122,7 @@ export const rabbitStatus = defineRole({
       const seen: Seen = {
         connect: connectionInfo(playHosts, proxies),
         updates,
+        networkd,
         disks: stoppedDisks,
         queryErrors: new Map(
           [...retried].flatMap(([host, answer]) => (answer.state === 'failed' ? [[host, answer.why]] : [])),

@@ -66,6 +66,8 @@ export interface Seen {
   readonly deletedPolicies?: readonly Named[];
   /** Notes about failed brokers that the proxies would not notice. */
   readonly proxyChecks?: readonly string[];
+  /** Notes about proxies on which systemd-networkd can remove the virtual IPs. */
+  readonly networkd?: readonly string[];
   readonly clients?: Clients;
   readonly deadLetters?: DeadLetters | undefined;
   readonly details?: Details | undefined;

@@ -180,6 +180,7 @@ export function statusOf(seen: Seen): Status {
       ...versions(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
       ...unknownSeriesWarnings(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
       ...updateNotes(seen.updates),
+      ...(seen.networkd ?? []),
       ...(seen.unlisted ?? []),
       ...unlike.notes,
       ...(single.length > 0 ? [`${single.length} queues are on one node only: ${few(single)}`] : []),
