@@ -4,6 +4,7 @@ import { CHECK } from '../domain/keepalived/check-script.ts';
 import { RESET } from '../domain/keepalived/connections.ts';
 import { withoutPrefix } from '../domain/keepalived/deployed.ts';
 import type { Instance } from '../domain/keepalived/instances.ts';
+import { NO_PEER } from '../domain/keepalived/vrrp-lines.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { AUTH } from './paths.ts';
 
@@ -97,7 +98,7 @@ function resetLines({ vips }: Instance): string {
 function unicastLines({ unicast }: Site): string {
   if (unicast === undefined) return '';
   // Without a peer, Keepalived falls back to multicast, and that switch releases the virtual IPs.
-  const peers = unicast.peers.length > 0 ? unicast.peers : ['127.0.0.1'];
+  const peers = unicast.peers.length > 0 ? unicast.peers : [NO_PEER];
   return `    unicast_src_ip ${keepalivedWord(unicast.own, "the host's address")}
     unicast_peer {
 ${peers.map((peer) => `        ${keepalivedWord(peer, 'the address of a peer')}`).join('\n')}

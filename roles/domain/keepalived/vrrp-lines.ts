@@ -4,6 +4,9 @@ import { defineFact, sh } from '../../../lib/index.ts';
 const SHARED =
   /^ *(vrrp_instance |interface |virtual_router_id |advert_int |unicast_src_ip |[0-9]+[.][0-9]+[.])/;
 
+/** The unicast peer of a proxy that has no other. Every host has this address, and it is no virtual IP. */
+export const NO_PEER = '127.0.0.1';
+
 export function vrrpLines(config: string): readonly string[] {
   return config
     .split('\n')
@@ -24,7 +27,7 @@ export function routerIds(lines: readonly string[]): ReadonlyMap<string, string>
   for (const line of lines) {
     id = /^virtual_router_id +(\d+)/.exec(line)?.[1] ?? id;
     const [address] = /^[\d.]+/.exec(line) ?? [];
-    if (address !== undefined) ids.set(address, id);
+    if (address !== undefined && address !== NO_PEER) ids.set(address, id);
   }
   return ids;
 }
