@@ -13,7 +13,10 @@ export function alarmsOf(view: Health | undefined, { health, checklists }: Seen)
       what,
       checklists.get(host),
     );
-    const isAlone = host !== '' && view?.alarms.every((each) => each.node === node) && view.up.length > 2;
+    const isAlone =
+      host !== '' &&
+      view?.alarms.every((each) => each.node === node) &&
+      view.up.filter((each) => each === node || !view.draining.includes(each)).length > 2;
     const drain = isAlone
       ? `. To unblock the publishers meanwhile, run ts-play drain.ts --node ${host}, which stops that broker`
       : '';

@@ -5,6 +5,7 @@ import { brokerWord } from '../../domain/rabbitmq/erlang/writer.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
 import { risksOfDrain } from '../../domain/rabbitmq/rules/safety.ts';
+import { sentenceOf } from '../../domain/rabbitmq/states/explain.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';
 import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
 import { notTheLastServer } from '../../domain/rolling/brokers/last-server.ts';
@@ -79,11 +80,14 @@ function clusterSurvives(node: string): Gate {
       // Its dead letters can't be handed over.
       if (own?.state === 'silent' && view?.up.includes(name))
         return [`${name} runs in the cluster, but does not answer on ${node}: run ts-play status.ts`];
-      return risksOfDrain(
+      const risks = risksOfDrain(
         view,
         name,
         group('all').map((host) => host.name),
       );
+      // undrain.ts does not end a maintenance mode that someone else has started.
+      const manual = [...brokers].filter(([host, { state }]) => host !== node && state === 'maintenance');
+      return risks.length > 0 && manual.length > 0 ? manual.map((each) => sentenceOf(...each)) : risks;
     },
   };
 }

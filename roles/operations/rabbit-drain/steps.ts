@@ -46,6 +46,7 @@ import {
   returnToService,
 } from '../../domain/rolling/sequence.ts';
 import { managesHaproxy } from '../../domain/settings/haproxy.ts';
+import { handOver, isFaulty, withoutRecords } from './faulty.ts';
 import { repairMembers } from './members.ts';
 
 /** The first half of the rolling sequence. */
@@ -55,9 +56,12 @@ export function drainSteps(proxyGroup: string): readonly Step<NoVars>[] {
       const brokers = context.hosts.filter((host) => !isOnlyProxy(host, proxyGroup));
       const states = await readStates(context, brokers.length > 0 ? context.group('brokers') : []);
       const stateOf = ({ name }: HostView) => states.get(name)?.state ?? 'serving';
+      const repaired = brokers.filter((host) => reactionOf('drain --node', stateOf(host)) === 'repairs');
+      const emergency = await withoutRecords(context, repaired, states);
+      if (emergency) return () => emergency;
       const answering = brokers.filter((host) => !isFaulty(stateOf(host)));
       const survey = await surveyForOperation(context, proxyGroup, answering);
-      for (const host of brokers.filter((each) => reactionOf('drain --node', stateOf(each)) === 'repairs'))
+      for (const host of repaired)
         context.warn(
           `the broker of ${host.name} is ${stateOf(host)}, so it is stopped until undrain.ts; queues that only it has are unavailable meanwhile`,
         );
@@ -96,22 +100,6 @@ export function undrainSteps(proxyGroup: string): readonly Step<NoVars>[] {
 
 function hasKeepalived(host: HostView, { proxyGroup }: Survey): boolean {
   return host.groups.includes(proxyGroup) && virtualAddresses([host]).length > 0;
-}
-
-/** Whether the broker can't enter maintenance mode, or can't hand anything over. */
-function isFaulty(state: BrokerState): boolean {
-  return state !== 'alarmed' && reactionOf('drain --node', state) === 'repairs';
-}
-
-/** @param usual move the queue leaders that get dead letters, then start maintenance mode */
-function handOver(state: BrokerState, usual: readonly Task[]): readonly Task[] {
-  const stop = takeOut(stoppedBroker(isFaulty(state)), { timeLimit: 900 });
-  if (isFaulty(state)) return [stop, ...usual.slice(-1)];
-  // No other broker can take its queues.
-  return [
-    ...(state === 'stale' || state === 'standalone' ? usual.slice(-1) : usual),
-    ...(state === 'stale' ? [] : [stop]),
-  ];
 }
 
 function phasesOf(host: HostView, survey: Survey, state: BrokerState = 'serving'): Phases {

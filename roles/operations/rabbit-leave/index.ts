@@ -121,9 +121,11 @@ function preparation(
   if (node === undefined) return [];
   // A node that is cut off can hand nothing over.
   const drains = (up || !member) && runs(leavingNode, cluster) && hasMaintenance(snapshot?.live?.version);
+  // A broker with a full disk can crash in the attempt, which closes its connections too.
+  const mayCrash = snapshot?.live?.alarms?.length ? { ignoreFailure: true } : {};
   return [
     ...(member ? [membersKept({ node }), ...awaited.map(membersReady)] : []),
-    ...(drains ? [deadLettersHandedOver(host), maintenance({ node }, { on: host })] : []),
+    ...(drains ? [deadLettersHandedOver(host), maintenance({ node }, { on: host, ...mayCrash })] : []),
   ];
 }
 

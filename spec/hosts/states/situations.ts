@@ -6,7 +6,7 @@ import type { Status } from '../../../roles/rabbit-status/status.ts';
 import { until } from '../../support/polling.ts';
 import { on, type Played } from '../support/lab.ts';
 import { underLoad } from '../support/load/load.ts';
-import { assertRejected, succeeded } from '../support/outcomes.ts';
+import { assertRejected, endedWith, succeeded } from '../support/outcomes.ts';
 
 /** A broker that is no proxy. */
 export const TARGET = 'hadoop003';
@@ -17,6 +17,8 @@ export type Play = (playbook: string, args?: readonly string[]) => Promise<Playe
 export interface Situation {
   readonly state: BrokerState;
   enter(): Promise<unknown>;
+  /** The exit code of a site.ts that cannot repair the broker, although the table lets it try. */
+  readonly code?: number;
   /** More assertions after site.ts. */
   check?(site: Played): Promise<unknown> | undefined;
   /** Part of the next step in status.ts. Without it, site.ts must repair the cluster. */
@@ -75,7 +77,7 @@ export async function survive(play: Play, situation: Situation): Promise<void> {
     const { causes = [] } = await untilState(play, state);
     const site = await play('site.ts');
     if (reactionOf('site', state) === 'refuses') assertRejected(site);
-    else if (state !== 'unreachable') succeeded(site);
+    else endedWith(situation.code ?? 0, site);
     await situation.check?.(site);
     if (advice !== undefined) {
       assert.ok(causes[0]?.next?.includes(advice), JSON.stringify(causes));

@@ -3,6 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
+import type { Status } from '../../../roles/rabbit-status/status.ts';
+import { until } from '../../support/polling.ts';
 import { BROKERS, PROXIES, VIP, waitForBoot } from '../support/cluster.ts';
 import { LAB, lab, on, type Played, play as playOn, troubles, tsPlay } from '../support/lab.ts';
 import { underLoad } from '../support/load/load.ts';
@@ -43,6 +45,13 @@ const drain = () => succeeds('drain.ts', '--node', TARGET);
 const warnings = ({ events }: Played) =>
   events.flatMap((event) => (event.type === 'warning' ? JSON.stringify(event) : [])).join();
 const stopMajority = () => Promise.all(PROXIES.map((host) => on(host, STOP)));
+
+const handle = (mode: string) =>
+  Promise.all(
+    BROKERS.map((host) =>
+      on(host, erlang(`application:set_env(rabbit, cluster_partition_handling, ${mode})`)),
+    ),
+  );
 
 async function build(image: string): Promise<void> {
   folder = await mkdtemp(join(tmpdir(), 'ts-play-states-'));
@@ -98,8 +107,18 @@ const COMMON: Readonly<Record<string, Situation>> = {
     enter: () => on(TARGET, 'rabbitmqctl -q stop_app && rabbitmqctl -q reset && rabbitmqctl -q start_app'),
   },
   'a stop of the two other brokers': { state: 'minority', enter: stopMajority, maxWait: OUTAGE },
+  'rabbitmqctl forget_cluster_node': {
+    state: 'forgotten',
+    enter: () =>
+      on(TARGET, STOP).then(() => on(PROXIES[0], `rabbitmqctl -q forget_cluster_node rabbit@${TARGET}`)),
+    // Its disk still has replicas.
+    code: 2,
+    advice: 'run ts-play site.ts',
+    follow: () => succeeds('site.ts', '-e', JSON.stringify({ rabbit_allow_data_loss: [TARGET] })),
+  },
   'a power cut': {
     state: 'unreachable',
+    code: 4,
     enter: () => lab('kill', TARGET),
     advice: `start ${TARGET}`,
     follow: () => lab('start', TARGET),
@@ -108,6 +127,19 @@ const COMMON: Readonly<Record<string, Situation>> = {
 
 const ON_MNESIA: Readonly<Record<string, Situation>> = {
   'a partition': paused(play),
+  'a partition without pause_minority': {
+    state: 'stale',
+    async enter() {
+      await handle('ignore');
+      await links('cut');
+      await untilState(play, 'stale');
+      await links('restore');
+      const isReported = ({ causes }: Status) => causes?.[0]?.what.startsWith('a network partition') === true;
+      await until(() => statusOf(play), isReported, 60);
+    },
+    advice: `--rejoin ${TARGET}`,
+    follow: () => succeeds('start-cluster.ts', '--rejoin', TARGET).then(() => handle('pause_minority')),
+  },
   'a partition and a stop': {
     ...paused(play),
     state: 'isolated',
@@ -164,6 +196,17 @@ for (const [version, image, own, cutOff] of [
         if (cutOff === 'paused') assertRejected(await play('undrain.ts', ['--node', TARGET]));
         await assertClosedToClients();
         await links('restore');
+        await succeeds('undrain.ts', '--node', TARGET);
+        await untilHealthy(play);
+      });
+    });
+
+    it('drain.ts takes a frozen broker out of service', async () => {
+      await underLoad(async () => {
+        await on(TARGET, 'systemctl kill -s STOP rabbitmq-server');
+        assert.match((await untilState(play, 'silent')).causes?.[0]?.next ?? '', /^kill -CONT/);
+        await drain();
+        await assertClosedToClients();
         await succeeds('undrain.ts', '--node', TARGET);
         await untilHealthy(play);
       });

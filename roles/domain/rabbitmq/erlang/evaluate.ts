@@ -1,6 +1,6 @@
 import { type Script, sh } from '../../../../lib/index.ts';
 import { setNode, tool } from '../scripts/commands.ts';
-import { mayAnswer } from '../scripts/process.ts';
+import { isFrozen, mayAnswer } from '../scripts/process.ts';
 
 /** What stands in `$answer` if the broker's process runs, but neither tool got an answer. */
 export const SILENT = 'TSPLAY-SILENT';
@@ -24,10 +24,10 @@ export function evaluate(code: Script, seconds?: number): Script {
   const options = seconds === undefined ? ['-timeout', '10'] : ['-r', '-timeout', String(seconds)];
   return sh`${setNode}
 query=${code}
-answer=$(printf '%s\n' "$query" |
+${isFrozen} && answer="${SILENT} Error: its process is frozen" || answer=$(printf '%s\n' "$query" |
   HOME=$broker_home \${broker_pid:+as_broker} erl_call $name "$node" ${options} -e 2>/dev/null 9>&-) || :
 case $answer in
-  ${ANSWERED}) ;;
+  ${ANSWERED} | ${SILENT}*) ;;
   *) case $answer in *'{undef,'*) invalid= ;; '{error,'*) invalid=$answer ;; *) invalid= ;; esac
     answer=
     may_answer() ${mayAnswer}

@@ -46,6 +46,14 @@ export const mayAnswer: Script = sh`{ ${isUp} || { [ -s ${cookieFile} ] && (
       for proc in /proc/[0-9]*; do ${isBroker} && exit; done; exit 1
     ) 2>/dev/null; }; }`;
 
+/** A condition that starts no process: a signal has suspended the broker of the unit, so each call would wait for its timeout. */
+export const isFrozen: Script = sh`{ is_frozen() {
+  while read -r member_pid; do
+    read -r _ comm run_state _ <"/proc/$member_pid/stat" && [ "$comm$run_state" = '(beam.smp)T' ] && return
+  done <${`/sys/fs/cgroup/system.slice/${BROKER_SERVICE}.service/cgroup.procs`}
+  return 1
+}; is_frozen; } 2>/dev/null`;
+
 /** Belongs before each stop: the unit would start another broker, without the data of this one. */
 export const refuseForeign: Script = sh`${findBroker}
 if [ -n "$broker_pid" ] && ! systemctl is-active -q ${BROKER_SERVICE}; then

@@ -5,6 +5,7 @@ import { bookkeeping, type Component, markOf, recordOf } from '../../markers/out
 import { brokerWord } from '../../rabbitmq/erlang/writer.ts';
 import { startUnit, stopUnit } from '../../rabbitmq/scripts/boot.ts';
 import { BROKER_SERVICE, findBroker } from '../../rabbitmq/scripts/process.ts';
+import type { BrokerState } from '../../rabbitmq/states/state.ts';
 import { writer } from '../../rabbitmq/writer/writer.ts';
 import { keepalived, maintenance } from './components.ts';
 
@@ -59,18 +60,21 @@ export const drainedBroker: Component = lasting({
 /**
  * A broker that maintenance mode does not take out of service, so it is stopped: an alarm blocks the publishers of all brokers for
  * as long as its node runs. The start is part of the return of {@link drainedBroker}.
- * @param isFaulty it is stopped even without an alarm
+ * @param fault for which it is stopped even without an alarm
  */
-export function stoppedBroker(isFaulty = false): Component {
+export function stoppedBroker(fault?: BrokerState): Component {
   const state = sh`$(systemctl show -p ActiveState --value ${BROKER_SERVICE})`;
+  // An orderly stop would first let a frozen broker continue with its outdated queues.
+  const kill = sh`systemctl stop --no-block ${BROKER_SERVICE}
+systemctl kill -s KILL ${BROKER_SERVICE} 2>/dev/null || :`;
   return {
     id: STOPPED_BY_DRAIN,
-    title: isFaulty ? 'the faulty broker' : 'the broker, if it has an alarm',
-    probe: isFaulty
+    title: fault ? 'the faulty broker' : 'the broker, if it has an alarm',
+    probe: fault
       ? sh`case ${state} in inactive | failed) echo out ;; *) echo in ;; esac`
       : sh`${brokerWord<[]>('words:has_alarm')()}
 if [ "$answer" = true ]; then echo in; else echo none; fi`,
-    remove: stopUnit,
+    remove: lines(fault === 'silent' && kill, stopUnit),
     restore: sh`:`,
   };
 }

@@ -8,6 +8,7 @@ import { onNode, rabbitDrain, rabbitUndrain } from '../../../../roles/operations
 import { knownHost } from '../../../known-host.ts';
 import { answer, context, down, running } from '../../domain/rabbitmq/nodes.ts';
 import { packed } from '../../domain/rabbitmq/packed.ts';
+import { CLUSTERS, type Cluster, HOSTS, queryOf } from '../../domain/rabbitmq/states/clusters.ts';
 import { a, b, c, health, queue } from '../../domain/rabbitmq/views.ts';
 
 const vars = { keepalived_vips: ['192.0.2.200'], keepalived_install: 'keep' };
@@ -116,6 +117,40 @@ describe('the drain of a broker', () => {
         `${b} is in maintenance mode: run ts-play undrain.ts ${advice} first`,
       );
     });
+});
+
+describe('the drain of a faulty broker', () => {
+  const brokers = HOSTS.map((name) => ({ ...knownHost(name, { groups: ['brokers'] }), vars: {} }));
+  const drain = (cluster: Cluster, full = '') => {
+    const query: StepContext<NoVars>['query'] = async (asked, fact) =>
+      fact.name.includes('without space')
+        ? new Map(asked.map(({ name }) => [name, fact.parse({ code: 0, stdout: full, stderr: '' })]))
+        : queryOf(cluster)(asked, fact);
+    const group = (name: string) => (name === 'brokers' ? brokers : []);
+    return tasksOf(rabbitDrain({ node: 'e' }), context(brokers.slice(-1), {}, { query, group }).context);
+  };
+  const MAINTENANCE = "take out the broker's clients (maintenance mode)";
+  const lastTitles = async (cluster: Cluster) => (await drain(cluster)).slice(1).map(({ title }) => title);
+
+  it('hands over only what the broker can hand over', async () => {
+    assert.deepEqual((await lastTitles(CLUSTERS.alarmed)).slice(1), [
+      MAINTENANCE,
+      'take out the broker, if it has an alarm',
+    ]);
+    assert.deepEqual(await lastTitles(CLUSTERS.paused), ['take out the faulty broker', MAINTENANCE]);
+    assert.deepEqual(await lastTitles(CLUSTERS.stale), [MAINTENANCE]);
+  });
+
+  it('stops the broker and fails if the host has no space for the record', async () => {
+    const tasks = await drain(CLUSTERS.alarmed, '/var/lib/ts-play');
+    assert.deepEqual(
+      tasks.map(({ type }) => type),
+      ['rabbit-stopped', 'requirement'],
+    );
+    assert.throws(() => tasks[1]?.assess({ code: 0, stdout: '', stderr: '' }, []), {
+      next: /blocks no publisher/,
+    });
+  });
 });
 
 describe('the gate for maintenance mode', () => {

@@ -172,6 +172,8 @@ describe('the code that stops a broker', () => {
     'roles/domain/rabbitmq/scripts/start-application.ts',
     'roles/domain/rabbitmq/states/explain.ts',
     'roles/domain/rabbitmq/tasks/able-to-boot.ts',
+    // It kills a broker that does not answer.
+    'roles/domain/rolling/brokers/drain-components.ts',
     'roles/domain/rolling/brokers/phases.ts',
     'roles/erlang-cookie/cookie.ts',
     'roles/operations/rabbit-forget/index.ts',
