@@ -32,7 +32,7 @@ export function proxyProblems({ proxies, brokers, fronts, outOfService }: Seen):
       .map(([server, state]) => ({
         text: `${host} has ${server} ${state}`,
         next: serverRepair(host, server, state),
-        follows: [`broker ${server}`],
+        follows: [`broker ${server}`, `link ${host}`],
         explains: isEmpty ? relations.explains : [],
         brief: { label: `${server} is ${state} in the HAProxy of`, item: host },
       }));
@@ -69,11 +69,11 @@ export function pathProblems({ paths, fronts }: Seen): readonly Problem[] {
     const next =
       paths.steps?.get(text) ??
       "open the port in the firewalls, and check the routes; if HAProxy's configuration differs from the inventory, run ts-play site.ts --role haproxy-build";
-    if (host === undefined) return { text, next, follows: ['address', 'cluster'] };
+    if (host === undefined) return { text, next, follows: ['address', 'cluster', 'links'] };
     return {
       text,
       next,
-      follows: [`haproxy ${host}`, 'cluster'],
+      follows: [`haproxy ${host}`, 'cluster', 'links'],
       explains: ['proxies'],
       ...(!fronts.has(host) && { brief: 'omitted' }),
     };

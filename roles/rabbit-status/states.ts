@@ -61,7 +61,7 @@ export function stateProblems(seen: Seen): readonly Problem[] {
       ...describe(host, broker, seen),
       explains: [
         `broker ${serverName(host)}`,
-        `node ${nodeOn(host, seen)}`,
+        `node ${broker.snapshot?.node ?? nodeOn(host, seen)}`,
         'brokers',
         ...(isDown && state !== 'stopped' ? (['majority'] as const) : []),
         // It knows none of the cluster's users.

@@ -1,7 +1,6 @@
 import { defineTask, lines, PlayError, sh } from '../../../lib/index.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { hostOfNode, isOnHost } from '../../domain/rabbitmq/facts/node-names.ts';
-import { isRunning } from '../../domain/rabbitmq/facts/snapshot.ts';
 import type { Blocked } from '../../domain/rabbitmq/rules/blocked.ts';
 import { canForce } from '../../domain/rabbitmq/rules/waiting.ts';
 import { BROKER_SERVICE, setNode, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
@@ -44,15 +43,11 @@ export function forcedMinority(
   accepted: readonly string[],
   warn: (text: string) => void,
 ): readonly string[] {
-  const running = [...brokers.values()].flatMap(({ snapshot }) =>
-    snapshot && isRunning(snapshot) ? snapshot.node : [],
-  );
   return hosts.flatMap(({ name }) => {
     const broker = brokers.get(name);
     if (broker === undefined || reactionOf('start-cluster', broker.state) !== 'refuses') return [];
-    const { state, missing = [] } = broker;
+    const { state, missing = [], rivals = [] } = broker;
     const { text, next } = explain(name, broker);
-    const rivals = missing.filter((node) => running.includes(node));
     const isAccepted = missing.every((node) => accepted.includes(node));
     if (!['paused', 'isolated'].includes(state) || !isAccepted || rivals.length > 0) {
       const why = rivals.length > 0 && {

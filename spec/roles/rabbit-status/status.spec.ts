@@ -15,7 +15,7 @@ import { renderStatus } from '../../../roles/rabbit-status/render.ts';
 import type { Seen } from '../../../roles/rabbit-status/seen.ts';
 import { statusOf } from '../../../roles/rabbit-status/status.ts';
 import type { vars } from '../../../roles/rabbit-status/vars.ts';
-import { answer, context, down, known, live, running, user } from '../domain/rabbitmq/nodes.ts';
+import { answer, appStopped, context, down, known, live, running, user } from '../domain/rabbitmq/nodes.ts';
 import { packed } from '../domain/rabbitmq/packed.ts';
 import { a, queue as aQueue, health as aView, b, c } from '../domain/rabbitmq/views.ts';
 
@@ -612,6 +612,26 @@ describe('the status of three brokers', () => {
     );
     assert.match(causes[0]?.next ?? '', /25672 between b and c;/);
     assert.match(causes[0]?.consequences.join() ?? '', /suspended port 5672: restore its links/);
+  });
+
+  it('reports a proxy that is cut off with its paused broker as one problem', () => {
+    const pause = appStopped('a', members);
+    const { causes = [] } = statusOf(
+      seen({
+        brokers: ['a', 'b', 'c'],
+        health: new Map(['b', 'c'].map((host) => [host, health(host, { members, up: [b, c], queues: [] })])),
+        snapshots: { a: { ...pause, live: pause.live && { ...pause.live, pausedWith: [] } } },
+        fronts: new Map([
+          ['a', { servers: { a: 'DOWN', b: 'DOWN', c: 'DOWN' }, addresses: ['192.0.2.200'] }],
+        ]),
+        paths: { faults: ['no AMQP greeting at the virtual IP'], ready: new Map() },
+      }),
+    );
+    assert.deepEqual(
+      causes.map(({ what }) => what),
+      [`the broker of a is paused, because it can't reach ${b}, ${c}`],
+    );
+    assert.doesNotMatch(causes[0]?.next ?? '', /--without/);
   });
 
   it('names each reached limit once, and the full queues of all brokers', () => {

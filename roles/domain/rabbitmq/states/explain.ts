@@ -16,11 +16,14 @@ export function reachAgain(host: string): string {
 }
 
 /** The same words for gates and for status.ts. */
-export function explain(host: string, { state, snapshot, missing = [] }: Broker): Explanation {
+export function explain(host: string, { state, snapshot, missing = [], rivals = [] }: Broker): Explanation {
   const broker = `the broker of ${host}`;
   const [nodes, hosts] = [missing.join(', '), missing.map(hostOfNode)];
   const network = `restore the network and open the ports 4369 and 25672 between ${host} and ${hosts.join(', ')}`;
-  const forced = `Only if the brokers of ${hosts.join(', ')} are certainly down: ts-play start-cluster.ts --without ${hosts.join()}; if they run, all messages that ${host} then confirms are lost`;
+  const forced =
+    rivals.length > 0
+      ? ''
+      : `. Only if the brokers of ${hosts.join(', ')} are certainly down: ts-play start-cluster.ts --without ${hosts.join()}; if they run, all messages that ${host} then confirms are lost`;
   const undrain = `run ts-play undrain.ts --node ${host}`;
   const table: Readonly<Record<BrokerState, readonly [text: string, next: string]>> = {
     serving: [`${broker} is running`, 'stop it first'],
@@ -45,11 +48,11 @@ export function explain(host: string, { state, snapshot, missing = [] }: Broker)
     ],
     paused: [
       `${broker} is paused, because it can't reach ${nodes}`,
-      `${network}, or start these hosts; the broker then resumes by itself. ${forced}`,
+      `${network}, or start these hosts; the broker then resumes by itself${forced}`,
     ],
     isolated: [
       `${broker} is stopped, and would start without a majority, because it can't reach ${nodes}`,
-      `${network}, or start these hosts; then ${START}. ${forced}`,
+      `${network}, or start these hosts; then ${START}${forced}`,
     ],
     booting: [
       `${broker} is starting`,

@@ -47,6 +47,8 @@ export interface Broker {
   readonly snapshot?: Snapshot;
   /** The members whose absence causes the state. */
   readonly missing?: readonly string[];
+  /** The missing members that are known to run. */
+  readonly rivals?: readonly string[];
 }
 
 /** By host. */
@@ -81,7 +83,12 @@ export function statesOf(
   return new Map(
     hosts.map((host): [string, Broker] => {
       const snapshot = nodes.get(host);
-      return [host, snapshot ? { ...stateOf(host, snapshot), snapshot } : { state: 'unreachable' }];
+      if (snapshot === undefined) return [host, { state: 'unreachable' }];
+      const broker = stateOf(host, snapshot);
+      const rivals = all.flatMap((each) =>
+        isRunning(each) && broker.missing?.includes(each.node) ? each.node : [],
+      );
+      return [host, { ...broker, snapshot, rivals }];
     }),
   );
 }
