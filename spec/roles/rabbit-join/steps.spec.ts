@@ -209,6 +209,24 @@ describe('the join of the brokers', () => {
       assertMatches(await other, /^member/);
   });
 
+  it('warns about an alarm, and about maintenance mode unless drain.ts has started it', async () => {
+    const members = ['rabbit@a', b, 'rabbit@c'];
+    const { tasksOf, warnings } = brokers(
+      {},
+      {
+        a: running('a', { members, alarms: ['memory'] }),
+        b: running('b', { members, isDraining: true }),
+        c: { ...running('c', { members, isDraining: true }), isDrained: true },
+      },
+    );
+    await tasksOf(join);
+    assertMatches(
+      warnings,
+      /^rabbit@a has an alarm: memory/,
+      /^the broker of b is in maintenance: .* revive$/,
+    );
+  });
+
   it('takes one node at a time, and does not count the standard users as data', async () => {
     for (const check of [false, true]) {
       const task = first(await brokers({}, {}, {}, { check }).tasksOf(join, 'b'));

@@ -83,6 +83,14 @@ describe('the causes in the status', () => {
     await assertCause({ nodes: allStopped('abcde') }, NEXT.stopped);
   });
 
+  it('do not include a lost majority that a start of the stopped brokers would not restore', async () => {
+    const { causes = [] } = await statusOf({
+      nodes: allStopped('de'),
+      conditions: { pausesMinority: false, lastSeen: ['rabbit@e'] },
+    });
+    assert.doesNotMatch(causes.map(({ what }) => what).join(), /no majority of the brokers runs/);
+  });
+
   it('are one if a paused broker is the only one that answers', async () => {
     await assertCause({ nodes: { e: paused('e') } }, /^restore the network.* Only if .* --without a,b,c,d;/);
   });

@@ -634,6 +634,26 @@ describe('the status of three brokers', () => {
     assert.doesNotMatch(causes[0]?.next ?? '', /--without/);
   });
 
+  it('advises only the end of maintenance mode for the ports that it has closed', () => {
+    const admissions = new Map([['b', { ...admitting, suspended: [5672] }]]);
+    const steps = (draining: string[]) =>
+      three(() => ({ draining }), { admissions }).causes?.map(({ next }) => next);
+    assert.deepEqual(steps([b]), ['on b, run: rabbitmq-upgrade revive']);
+    assert.deepEqual(steps([]), ['rabbitmqctl resume_listeners']);
+  });
+
+  it('blames no firewall for a proxy that has no broker', () => {
+    const text = 'proxy a: no AMQP greeting';
+    const { causes = [] } = three(() => ({}), {
+      fronts: new Map([['a', { servers: { a: 'MAINT' }, addresses: ['192.0.2.200'] }]]),
+      paths: { faults: [text], owners: new Map([[text, 'a']]), ready: new Map() },
+    });
+    assert.deepEqual(
+      causes.map(({ what }) => what),
+      ['a has a MAINT'],
+    );
+  });
+
   it('names each reached limit once, and the full queues of all brokers', () => {
     const reached = [
       { scope: 'user', limit: 'max-connections', name: 'app' },

@@ -19,6 +19,8 @@ export interface StartConditions {
   readonly lastSeen: readonly string[];
   /** stop-cluster.ts has stopped all members, and this one last. The others can't start without it. */
   readonly hasStoppedLast: boolean;
+  /** An operator has declared the others lost, with `force_boot` or forget-node.ts. */
+  readonly isForced: boolean;
   /** drain.ts has stopped it. */
   readonly isKeptStopped: boolean;
   /** The free space of its data disk is below its limit. */
@@ -36,6 +38,7 @@ if ${isDrained} && [ -e ${markOf({ id: STOPPED_BY_DRAIN })} ]; then echo kept-st
 ${setNode}
 ${setFolders}
 echo "last-seen=$(tr -d ' \n' 2>/dev/null <"$d/nodes_running_at_shutdown")"
+if [ -e "$d/force_load" ]; then echo forced=yes; fi
 if [ ${STOP_RECORD} -nt "$d/rabbit_serial" ]; then echo "order=$(tr -d ' \n' <${STOP_RECORD})"; fi`,
     parse(reply) {
       const fields = fieldsOf(reply.stdout);
@@ -45,6 +48,7 @@ if [ ${STOP_RECORD} -nt "$d/rabbit_serial" ]; then echo "order=$(tr -d ' \n' <${
         pausesMinority: fields.get('cluster_partition_handling') === 'pause_minority',
         lastSeen: nodeNames(fields.get('last-seen')),
         hasStoppedLast: order.at(-1) === node && members.every((member) => order.includes(member)),
+        isForced: fields.has('forced'),
         isKeptStopped: fields.has('kept-stopped'),
         isFull: space.free < diskLimitOf(space),
       };

@@ -75,8 +75,7 @@ export function statesOf(
   const stateOf = (host: string, own: Snapshot): Broker => {
     if (isRunning(own)) return whileRunning(own, all);
     if (own.live?.pausedWith) return whilePaused(own, own.live.pausedWith, all);
-    // The disk of a stopped founder may have an outdated list of members.
-    if (founder && isRunning(founder) && classify(own, founderView(founder), []).standing === 'forgotten')
+    if (founder && classify(own, founderView(founder), []).standing === 'forgotten')
       return { state: 'forgotten' };
     return isActive(own) && !own.live ? { state: 'silent' } : whileDown(own, all, outlooks.get(host));
   };
@@ -162,7 +161,8 @@ function whileDown(own: Snapshot, all: readonly Snapshot[], outlook: Outlook | u
   const isSpare = servesWithout(own, notRunning);
   if (isSpare && outlook?.isFull) return { state: 'full' };
   if (isBooting(own)) return { state: 'booting' };
-  if (outlook?.pausesMinority && !outlook.hasStoppedLast && !own.disk.khepri && members.length > 2) {
+  const mayStartAlone = outlook?.hasStoppedLast || outlook?.isForced;
+  if (outlook?.pausesMinority && !mayStartAlone && !own.disk.khepri && members.length > 2) {
     const isSeenUp = (name: string) => !notRunning.includes(name);
     const missing = members.filter(
       (name) =>

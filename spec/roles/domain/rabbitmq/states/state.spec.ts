@@ -8,11 +8,12 @@ import { completeCluster, oneCluster } from '../../../../../roles/domain/rabbitm
 import { clusterProblems, risksOfDrain } from '../../../../../roles/domain/rabbitmq/rules/safety.ts';
 import { printSettings } from '../../../../../roles/domain/rabbitmq/scripts/config-files.ts';
 import { readStates } from '../../../../../roles/domain/rabbitmq/states/read.ts';
+import { stateRefusals } from '../../../../../roles/domain/rabbitmq/states/refusals.ts';
 import { askStartConditions } from '../../../../../roles/domain/rabbitmq/states/start-conditions.ts';
 import { rabbitStart } from '../../../../../roles/operations/rabbit-start/index.ts';
 import { reply } from '../../../scene.ts';
 import { context, down, known } from '../nodes.ts';
-import { a, b, c, health } from '../views.ts';
+import { a, b, c, health, queue } from '../views.ts';
 import {
   CLUSTERS,
   type Cluster,
@@ -54,6 +55,30 @@ describe('the state of a broker', () => {
     assert.equal(await stateOfE({ nodes: { ...allOf(stopped, 'abc'), d: member('d'), e } }), 'paused');
   });
 
+  it('has no majority with exactly half of the members', async () => {
+    const four = { members: nodesOf('abde'), up: nodesOf('de') };
+    assert.equal(await stateOfE({ nodes: allOf((host) => member(host, four), 'de') }), 'minority');
+  });
+
+  it('stays paused beside a majority that it reaches, because only the missing member ends that pause', async () => {
+    assert.equal(
+      await stateOfE({ nodes: { ...allOf((host) => member(host), 'bcd'), e: paused('e', 'bcd') } }),
+      'paused',
+    );
+  });
+
+  it('is not forgotten by the outdated disks of stopped members', async () => {
+    const nodes = { ...allOf((host) => down(host, nodesOf('abcd')), 'abcd'), e: stopped('e') };
+    assert.equal(await stateOfE({ nodes }), 'stopped');
+  });
+
+  it('prevents nothing if it is silent, but its peers see it running', async () => {
+    const refusals = async (cluster: Cluster) =>
+      stateRefusals(await readStates({ query: queryOf(cluster) }, hostsWith()), () => 'drain').length;
+    const seen = { nodes: { ...CLUSTERS.silent.nodes, a: member('a') } };
+    assert.deepEqual([await refusals(CLUSTERS.silent), await refusals(seen)], [1, 0]);
+  });
+
   it('is booting once a paused broker reaches all members', async () => {
     assert.equal(await stateOfE(withoutE(paused('e', 'abcd'))), 'booting');
   });
@@ -65,6 +90,7 @@ describe('the state of a broker', () => {
     assert.equal(await alone({}), 'stopped', 'it waits for the others');
     assert.equal(await alone({ ...STOPPED_LAST, pausesMinority: false }), 'stopped');
     assert.equal(await alone({ ...STOPPED_LAST, hasStoppedLast: true }), 'stopped');
+    assert.equal(await alone({ ...STOPPED_LAST, isForced: true }), 'stopped');
     assert.equal(await stateOfE({ nodes: allOf(stopped, 'abe'), conditions: STOPPED_LAST }), 'stopped');
     assert.equal(await stateOfE({ ...withoutE(stopped('e')), conditions: STOPPED_LAST }), 'stopped');
   });
@@ -207,6 +233,12 @@ describe('a gate for a broker that leaves service', () => {
     assert.deepEqual(risksOfDrain(alarm(c), c), []);
     assert.deepEqual(risksOfDrain(alarm(b), c), [`${b} has an alarm: disk`]);
     assert.deepEqual(clusterProblems([health({ partitions: [c] })], [c]), []);
+  });
+
+  it('counts no loss for a broker that is down already', () => {
+    const queues = [queue({ type: 'classic', members: [b, c], online: [] })];
+    assert.deepEqual(risksOfDrain(health({ up: [a, b], queues }), c), []);
+    assert.match(risksOfDrain(health({ queues }), c).join(), /no synchronised mirror/);
   });
 
   it('believes the running brokers', () => {
