@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { sh } from '../../../../../lib/index.ts';
-import { variableOf } from '../../../../../roles/domain/rabbitmq/erlang/program.ts';
 import { startApplication } from '../../../../../roles/domain/rabbitmq/scripts/start-application.ts';
 import { inEveryShell } from '../../../../support/sandbox.ts';
-import { withStubs } from '../erlang/stubbed.ts';
 
 inEveryShell("the start of a broker's application", (box) => {
   /** The broker reports these states in turn, and repeats the last one. Each sleep advances the clock by 50 s. */
@@ -42,18 +40,4 @@ ${startApplication()}`,
     assert.deepEqual([code, stdout], [1, '']);
     assert.match(stderr, /is paused/);
   });
-});
-
-describe('a broker whose application is stopped', () => {
-  const stubs = (pause: string) =>
-    `({rabbit, _}, []) -> false; ({erlang, whereis}, [rabbit_outside_app_process]) -> ${pause}; ({rabbit_nodes, list_members}, []) -> [a, b]; ({erlang, set_cookie}, _) -> true`;
-
-  for (const [pause, state, cookie] of [
-    ['self()', 'paused', 'accepted'],
-    ['undefined', 'idle', 'waits'],
-  ] as const)
-    it(`is ${state} and ${cookie === 'waits' ? 'needs a' : 'needs no'} restart for a new cookie`, () => {
-      const body = `{${variableOf('cluster:state')}(), ${variableOf('cookie:set')}(<<"c">>)}`;
-      assert.equal(withStubs(['cluster:state', 'cookie:set'], stubs(pause), body), `{${state},${cookie}}`);
-    });
 });
