@@ -51,6 +51,7 @@ export const TIERS = {
   'spec/roles/domain/build/': 'ci',
   'spec/roles/domain/certificates/signature.spec.ts': 'ci',
   'spec/roles/domain/haproxy/server-state.spec.ts': { tier: 'quick', ci: ['can be used with python3'] },
+  'spec/roles/domain/rabbitmq/erlang/application-state.spec.ts': 'ci',
   'spec/roles/domain/rabbitmq/erlang/dead-letter-workers.spec.ts': 'ci',
   'spec/roles/domain/rabbitmq/erlang/made.spec.ts': 'ci',
   'spec/roles/domain/rabbitmq/erlang/modules.spec.ts': 'ci',
