@@ -12,7 +12,7 @@ import { chooseFounder, founderView } from '../rules/founding-node.ts';
 import { conflictOf, describeConflict, forgottenWithQueues, remediesFor } from '../rules/remedies.ts';
 import { statesFrom } from '../states/read.ts';
 import { stateRefusals } from '../states/refusals.ts';
-import type { Brokers } from '../states/state.ts';
+import { type Brokers, statesOf } from '../states/state.ts';
 
 type Nodes = ReadonlyMap<string, Snapshot>;
 
@@ -140,13 +140,10 @@ async function problemsOf(
   repaired: readonly string[],
   otherCookie: readonly string[] = [],
 ): Promise<readonly string[]> {
-  const { playHosts, next } = context;
-  const brokers = await asRepaired(await statesFrom(context, playHosts, nodes), context, repaired);
-  // No variable allows a run on a broker whose start would do harm: several roles start or restart brokers.
-  const harmful = stateRefusals(brokers, (host) => {
-    const node = nodes.get(host);
-    return node && !isRunning(node) && namesOf(next).includes(host) ? 'site' : undefined;
-  });
+  const { playHosts } = context;
+  const { brokers, harmful } = [...nodes.values()].every(isRunning)
+    ? { brokers: statesOf(namesOf(playHosts), nodes), harmful: [] }
+    : await judgeStarts(nodes, context, repaired);
   if (harmful.length > 0 || playHosts.some((host) => host.setting(joinSettings, 'rabbit_allow_partial')))
     return harmful;
   const founding = foundingOf(playHosts);
@@ -156,6 +153,16 @@ async function problemsOf(
   if (cluster === undefined || undecided(clusters, founding).length > 0) return [];
   const silent = namesOf(playHosts).filter((name) => !nodes.has(name));
   return clusterFaults({ nodes, brokers, cluster, silent, repaired, otherCookie });
+}
+
+/** No variable allows a run on a broker whose start would do harm: several roles start or restart brokers. */
+async function judgeStarts(nodes: Nodes, context: GateContext, repaired: readonly string[]) {
+  const brokers = await asRepaired(await statesFrom(context, context.playHosts, nodes), context, repaired);
+  const harmful = stateRefusals(brokers, (host) => {
+    const node = nodes.get(host);
+    return node && !isRunning(node) && namesOf(context.next).includes(host) ? 'site' : undefined;
+  });
+  return { brokers, harmful };
 }
 
 /** The states after the changes that the run makes before it starts these hosts' brokers. */

@@ -37,6 +37,7 @@ export function clusterFaults(observed: ObservedCluster): readonly string[] {
   const members = views.length === 0 ? [] : cluster.members;
   const missing = members.flatMap((node) => {
     const host = hosts.get(node);
+    if (host !== undefined && observed.brokers.get(host)?.state === 'serving') return [];
     if (host !== undefined) return memberReason(node, host, observed) ?? [];
     return unlisted.includes(node) && views.some(({ up }) => !up?.includes(node))
       ? [unlistedReason(node)]
