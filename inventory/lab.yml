@@ -45,6 +45,8 @@ all:
           - WARN_CFLAGS=
           - DEBUG=
         keepalived_configure_flags: [CFLAGS=-O0 -g0 -pipe -ftrack-macro-expansion=0, --disable-hardening]
+        haproxy_check: member
+        haproxy_reload_failover: true
         haproxy_stats_user: admin
         haproxy_stats_password: lab-stats-password
         keepalived_version: 2.2.7
