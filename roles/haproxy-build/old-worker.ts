@@ -22,7 +22,9 @@ os.execvp(sys.argv[2], sys.argv[2:])`;
 
 /** The script that systemd runs before a reload. It continues in the background until the old worker has no connections. */
 export function oldWorkerScript(): string {
-  const body = sh`if [ "\${1-}" != connected ]; then
+  const body = sh`# This script is for bash, not for POSIX sh.
+# shellcheck disable=SC3000-SC3999
+if [ "\${1-}" != connected ]; then
   if command -v perl >/dev/null; then exec perl -MIO::Socket::UNIX -e ${PERL} ${SOCKET} bash "$0" connected
   elif command -v python3 >/dev/null; then exec python3 -c ${PYTHON} ${SOCKET} bash "$0" connected
   else exec socat UNIX-CONNECT:${SOCKET} "EXEC:bash $0 connected,nofork"; fi

@@ -29,6 +29,7 @@ if [ -d "$d" ]; then d=$d/*; fi`;
 export function printSettings(...keys: readonly string[]): Script {
   const key = `(${keys.join('|')})`;
   return sh`${setConfigFiles}
+# shellcheck disable=SC2086
 sed -nE ${`s/^[[:space:]]*${key}[[:space:]]*=[[:space:]]*'?([^[:space:]'#]*).*/\\1=\\2/p`} "$c" $d 2>/dev/null || :
 sed 's/%.*//' "$a" 2>/dev/null | tr -d " \t\r\n'" | sed -nE ${`s/.*[{]${key},([a-z_]+)[}].*/\\1=\\2/p`}
 echo`;

@@ -63,7 +63,6 @@ export const drainedBroker: Component = lasting({
  * @param fault for which it is stopped even without an alarm
  */
 export function stoppedBroker(fault?: BrokerState): Component {
-  const state = sh`$(systemctl show -p ActiveState --value ${BROKER_SERVICE})`;
   // An orderly stop would first let a frozen broker continue with its outdated queues.
   const kill = sh`systemctl stop --no-block ${BROKER_SERVICE}
 systemctl kill -s KILL ${BROKER_SERVICE} 2>/dev/null || :`;
@@ -71,7 +70,10 @@ systemctl kill -s KILL ${BROKER_SERVICE} 2>/dev/null || :`;
     id: STOPPED_BY_DRAIN,
     title: fault ? 'the faulty broker' : 'the broker, if it has an alarm',
     probe: fault
-      ? sh`case ${state} in inactive | failed) echo out ;; *) echo in ;; esac`
+      ? sh`case $(systemctl show -p ActiveState --value ${BROKER_SERVICE}) in
+  inactive | failed) echo out ;;
+  *) echo in ;;
+esac`
       : sh`${brokerWord<[]>('words:has_alarm')()}
 if [ "$answer" = true ]; then echo in; else echo none; fi`,
     remove: lines(fault === 'silent' && kill, stopUnit),
