@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import type { Status } from '../../../roles/rabbit-status/status.ts';
+import { leftOut } from '../../support/left-out.ts';
 import { until } from '../../support/polling.ts';
 import { BROKERS, PROXIES, VIP, waitForBoot } from '../support/cluster.ts';
 import { LAB, lab, on, type Played, play as playOn, troubles, tsPlay } from '../support/lab.ts';
@@ -212,7 +213,8 @@ for (const [version, image, own, cutOff] of [
       });
     });
 
-    if (cutOff === 'paused')
+    if (cutOff !== 'paused') leftOut('--without', 'Khepri cannot start without a majority');
+    else
       it('--without starts a paused broker whose peers are down', async () => {
         await Promise.all(PROXIES.map((host) => lab('kill', host)));
         await untilState(play, 'paused');

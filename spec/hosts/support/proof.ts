@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import type { Ledger } from '../../../roles/proof/ledger/ledger.ts';
+import { leftOut } from '../../support/left-out.ts';
 import { BROKERS, PROXIES, rabbit, vipHolder } from './cluster.ts';
 import { INVENTORY, LAB, lab, on, type Played, play, SITE, troubles } from './lab.ts';
 import { succeeded } from './outcomes.ts';
@@ -108,7 +109,8 @@ export function describeProof(...scenarios: readonly string[]): void {
       assert.deepEqual([...holders].sort(), [...PROXIES]);
     });
 
-    if (scenarios.includes('pause-host'))
+    if (!scenarios.includes('pause-host')) leftOut('the pause of a host', 'it is not among these scenarios');
+    else
       it('reaches the virtual IP within 5 s after the pause of its holder', () => {
         const { vip, faults, figures } =
           ledger.runs.find(({ scenario }) => scenario === 'pause-host') ?? assert.fail('no such run');

@@ -63,6 +63,7 @@ const haproxy = (files: string): Topics => ({
   ],
   'check of brokers': [
     { haproxy_check: 'connect' },
+    { haproxy_reload_failover: true },
     { haproxy_check_inter: 3000, haproxy_check_rise: 1, haproxy_check_fall: 3, haproxy_check_timeout: '8s' },
     MANAGEMENT_CHECK,
     { ...MANAGEMENT_CHECK, haproxy_check_uri: '/api/health/checks/virtual-hosts' },
@@ -106,6 +107,7 @@ const haproxy = (files: string): Topics => ({
 const KEEPALIVED: Topics = {
   unicast: each('keepalived_unicast', true),
   'connection resets': each('keepalived_reset_connections', true),
+  'addresses under systemd-networkd': each('keepalived_networkd_keep_addresses', true),
   'VRRP group': [
     { keepalived_virtual_router_id: 77 },
     { keepalived_auth_pass: 'walking' },
