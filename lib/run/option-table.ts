@@ -51,7 +51,10 @@ export const UNDO: Kind = [
   'true, false or an absolute path without a final slash',
 ];
 const JOURNAL: Kind = [(value) => value === false || filled[0](value), 'a directory or false'];
-const STRICT: Kind = [(value) => flag[0](value) || value === 1 || value === 2, 'true, false, 1 or 2'];
+const STRICT: Kind = [
+  (value) => flag[0](value) || value === 1 || value === 2 || value === 3,
+  'true, false, 1, 2 or 3',
+];
 const OUTPUTS = ['live', 'plain', 'json'];
 
 /** Flags appear in the help in this order. */
