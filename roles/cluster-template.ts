@@ -165,8 +165,9 @@ all:
     # snapshot of its VM, counts as lost, too. standard: the others wait a minute for it.
     rabbit_failover: fast
     # Clients are disconnected from a broker or proxy that can no longer serve them, so that they reconnect to another one.
-    # The brokers also drop the connections of a host that does not answer for 10 s.
     rabbit_client_failover: true
+    # The brokers drop the connections of a proxy that does not answer for 10 s. all: also of clients that connect directly.
+    rabbit_watchdog_peers: proxies
     # RabbitMQ and Erlang from RabbitMQ's own repositories. Without it: the distribution's, but the Red Hat family has none.
     # ts-play has been tested up to RabbitMQ 4.3, and never with 4.4.
     ${answers['rabbitmq'] === 'upstream' ? '' : '# '}rabbit_source: { upstream: true, series: '${NEWEST_KNOWN}' }

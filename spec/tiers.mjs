@@ -69,7 +69,7 @@ export const TIERS = {
   'spec/roles/operations/rabbit-migrate/replace.spec.ts': 'ci',
   'spec/roles/rabbit-clients/own-ports.spec.ts': 'ci',
   'spec/roles/rabbit-clients/plain-ports.spec.ts': 'ci',
-  'spec/roles/rabbit-config/client-watchdog.spec.ts': 'ci',
+  'spec/roles/rabbit-config/watchdog.spec.ts': 'ci',
   'spec/roles/rabbit-config/rejoin.spec.ts': 'ci',
   'spec/roles/rabbit-leftovers/role.spec.ts': 'ci',
   'spec/roles/rabbit-leftovers/variables.spec.ts': {
@@ -523,6 +523,7 @@ export const TIERS = {
   'spec/hosts/upstream-defaults.spec.ts': 'full',
   'spec/hosts/khepri.spec.ts': 'full',
   'spec/hosts/states/states.spec.ts': 'full',
+  'spec/hosts/watchdog/watchdog.spec.ts': 'full',
   'spec/hosts/redundancy.spec.ts': 'full',
   'spec/hosts/platform/tarball.spec.ts': 'full',
   'spec/hosts/platform/firewalls.spec.ts': 'full',

@@ -6,7 +6,7 @@ import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { type Cluster, clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { isTooSmall } from '../domain/rabbitmq/rules/queue-members.ts';
-import { CLIENT_WATCHDOG, FAILOVER_FILE } from '../domain/settings/failover.ts';
+import { FAILOVER_FILE } from '../domain/settings/failover.ts';
 import { chooseAdministrator } from './administrator.ts';
 import { expressEntities } from './entities/express.ts';
 import { connectionOf, hostVars } from './hosts.ts';
@@ -143,11 +143,11 @@ function clusterVars(live: Live, source: string): readonly Line[] {
 /** Without these lines, `site.ts` would return to the standard failover. */
 function failoverOf({ installations }: Seen, host: string): readonly Line[] {
   const from = installations.get(host)?.read.find((path) => path.endsWith(`/${FAILOVER_FILE}`));
+  const [script = '', ...words] = installations.get(host)?.watchdog ?? [];
   return [
     ...(from === undefined ? [] : [{ name: 'rabbit_failover', value: 'fast', from }]),
-    ...(installations.get(host)?.hasClientWatchdog
-      ? [{ name: 'rabbit_client_failover', value: true, from: CLIENT_WATCHDOG }]
-      : []),
+    ...(words.includes('clients') ? [{ name: 'rabbit_client_failover', value: true, from: script }] : []),
+    ...(words.includes('proxies') ? [{ name: 'rabbit_watchdog_peers', value: 'proxies', from: script }] : []),
   ];
 }
 

@@ -4,6 +4,7 @@ import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import { printWritten, setConfigFiles, writtenIn } from '../domain/rabbitmq/scripts/config-files.ts';
 import { cookieFile } from '../domain/rabbitmq/scripts/process.ts';
 import { CLIENT_WATCHDOG } from '../domain/settings/failover.ts';
+import { WATCHDOG } from '../domain/settings/watchdog.ts';
 
 /** How a host's software is installed and configured. No values of settings: some are passwords. */
 export interface Installation {
@@ -23,7 +24,8 @@ export interface Installation {
   readonly read: readonly string[];
   /** The files that ts-play wrote from the variables of another inventory. */
   readonly written?: readonly string[];
-  readonly hasClientWatchdog?: true;
+  /** The path of the watchdog's script, and the words of its first line. */
+  readonly watchdog?: readonly string[];
 }
 
 export const askInstallation = defineFact<Installation>({
@@ -32,7 +34,8 @@ export const askInstallation = defineFact<Installation>({
 echo "login=\${SUDO_USER:-$(id -un)}"
 echo "enabled=$(systemctl is-enabled ${BROKER_SERVICE} 2>/dev/null)"
 echo "addresses=$(ip -o -4 addr show scope global 2>/dev/null | sed 's/.* inet \([0-9.]*\).*/\1/' | tr '\n' ' ')"
-if [ -f ${CLIENT_WATCHDOG} ]; then echo watchdog=yes; fi
+if [ -f ${WATCHDOG} ]; then echo watchdog=${WATCHDOG} "$(head -n 1 ${WATCHDOG})"
+elif [ -f ${CLIENT_WATCHDOG} ]; then echo watchdog=${CLIENT_WATCHDOG} clients; fi
 ${setConfigFiles}
 echo "cookie=$(stat -c '%a %U %G' ${cookieFile} 2>/dev/null)"
 e=$broker_prefix/etc/rabbitmq
@@ -78,6 +81,6 @@ function parse({ stdout }: Reply): Installation {
     terms,
     read,
     ...(written.length > 0 && { written }),
-    ...(fields.has('watchdog') && { hasClientWatchdog: true }),
+    ...(fields.has('watchdog') && { watchdog: String(fields.get('watchdog')).split(' ') }),
   };
 }

@@ -18,13 +18,12 @@ import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
 import { diskLimitFits } from './disk-limit.ts';
 import { emptiedFiles, isConfWritten } from './emptied.ts';
-import { clientWatchdogAdvice, clientWatchdogTasks } from './failover/client-watchdog.ts';
 import { detectorTasks } from './failover/detector.ts';
 import { oneTickTime } from './failover/gate.ts';
-import { rejoinTasks } from './failover/rejoin.ts';
 import { failoverTasks } from './failover/tasks.ts';
+import { watchdogTasks, watchedProxies } from './failover/watchdog.ts';
 import { blank, discovered, type FormationWant } from './formation.ts';
-import { readEnv } from './inter-node.ts';
+import { envOrder, readEnv } from './inter-node.ts';
 import { lintConfig } from './lint.ts';
 import { ownFiles } from './own-files.ts';
 import { askPartitionFiles, type PartitionFiles } from './partition-files.ts';
@@ -109,11 +108,12 @@ export const rabbitConfig = defineRole({
     step('write the configuration', async (context) => {
       const { hosts, playHosts, query } = context;
       // In parallel, so that all facts arrive in one round trip.
-      const [nodes, found, tls, secrecy] = await Promise.all([
+      const [nodes, found, tls, secrecy, proxies] = await Promise.all([
         brokersOf(context),
         query(playHosts, askPartitionFiles),
         query(hosts, readEnv),
         query(hosts, readSecrecy),
+        watchedProxies(context),
       ]);
       const files = withFreed(hosts, found);
       const managed = hosts.filter(({ name, vars: own }) => isConfWritten(own, files.get(name)));
@@ -123,8 +123,6 @@ export const rabbitConfig = defineRole({
       const names = namesOf(nodes);
       const partitions = decide(context, nodes, files);
       const failover = failoverTasks(context, nodes, files);
-      for (const text of hosts.flatMap((host) => clientWatchdogAdvice(host, files.get(host.name)) ?? []))
-        context.warn(text);
       // Virtual hosts belong to the whole cluster, so one running member is enough.
       const actor = (await clusterOf(context, hosts))?.host.name;
       return (host) => {
@@ -134,8 +132,8 @@ export const rabbitConfig = defineRole({
         const first = startFiles(host, present).length > 0 ? [configFolder(host), ...advanced] : [];
         const plan = partitions.get(name) ?? {};
         const rest = [
-          ...rejoinTasks(host, files.get(name), plan.pauses),
-          ...clientWatchdogTasks(host, present),
+          ...watchdogTasks(host, present, plan.pauses, proxies),
+          ...(tls.get(name) ? envOrder() : []),
           ...(failover.get(name) ?? []),
         ];
         const type = name === actor ? newQueueType(own, present) : undefined;
@@ -178,12 +176,16 @@ export const rabbitPartitions = defineRole({
   steps: [
     step('set the partition handling', async (context) => {
       const { playHosts, query } = context;
-      const [nodes, files] = await Promise.all([brokersOf(context), query(playHosts, askPartitionFiles)]);
+      const [nodes, files, proxies] = await Promise.all([
+        brokersOf(context),
+        query(playHosts, askPartitionFiles),
+        watchedProxies(context),
+      ]);
       const partitions = decide(context, nodes, files);
       return (host) => {
         const plan = partitions.get(host.name) ?? {};
-        const rejoin = rejoinTasks(host, files.get(host.name), plan.pauses);
-        return [...partitionFiles(plan), ...partitionsRunning(plan), ...rejoin];
+        const watchdog = watchdogTasks(host, files.get(host.name), plan.pauses, proxies);
+        return [...partitionFiles(plan), ...partitionsRunning(plan), ...watchdog];
       };
     }),
   ],

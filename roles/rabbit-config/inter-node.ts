@@ -1,5 +1,6 @@
 import { defineFact, line, PlayError, sh, type Task } from '../../lib/index.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { keptLast } from './env-order.ts';
 import { ENV, INTER_NODE, TLS } from './paths.ts';
 
 const NAMES = ['SERVER_ADDITIONAL_ERL_ARGS', 'CTL_ERL_ARGS'];
@@ -34,6 +35,11 @@ export function envTasks(wanted: boolean): readonly Task[] {
       ...(wanted ? { line: envLine(name) } : { state: 'absent' as const }),
     }),
   );
+}
+
+/** Keeps these lines after the lines of an operator. */
+export function envOrder(): readonly Task[] {
+  return NAMES.map((name) => keptLast(name, ourLine(name)));
 }
 
 /** Erlang's options for connections between nodes: each side verifies the other's certificate. */

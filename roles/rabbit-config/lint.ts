@@ -29,7 +29,7 @@ function leftOut({ hosts, at }: LintUse<Vars>): readonly Finding[] {
       rule: 'left-out-unguarded',
       what: `with partition handling ${handling?.value ?? 'keep'}, a broker that was cut off can keep confirming messages`,
       why: 'after a freeze or a network partition it restarts to rejoin the cluster, which discards these messages',
-      next: `remove the value from ${variable}: site.ts then sets pause_minority and installs the partition watchdog`,
+      next: `remove the value from ${variable}: site.ts then sets pause_minority and installs the watchdog`,
     },
   ];
 }

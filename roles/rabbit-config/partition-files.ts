@@ -1,6 +1,7 @@
 import { defineFact, type Reply, type Script, sh } from '../../lib/index.ts';
 import { printWritten, setConfigFiles, writtenIn } from '../domain/rabbitmq/scripts/config-files.ts';
 import { CLIENT_WATCHDOG } from '../domain/settings/failover.ts';
+import { WATCHDOG } from '../domain/settings/watchdog.ts';
 import { ADVANCED, CONF, DROP_INS, ENV, FOLDER, PARTITIONS, REJOIN } from './paths.ts';
 
 /** The key in rabbitmq.conf for what a broker does in a network partition. */
@@ -30,7 +31,9 @@ export interface PartitionFiles {
   readonly detector?: 'ours' | 'set' | 'unset';
   /** The file that it reads instead of our rabbitmq-env.conf. */
   readonly env?: string;
-  /** The script of the rejoin loop exists. */
+  /** The words in the first line of the watchdog's script, if it exists. */
+  readonly watchdog?: readonly string[];
+  /** The scripts of the releases before 0.3.0 exist. */
   readonly hasRejoin?: true;
   readonly hasClientWatchdog?: true;
   /** Where the broker reads drop-in files, if not from our folder. */
@@ -62,6 +65,7 @@ look() {
 }
 e=$broker_prefix${ENV} e=\${RABBITMQ_CONF_ENV_FILE:-$e}
 case $e in ${ENV}) ;; *) echo "env=$e" ;; esac
+if [ -f ${WATCHDOG} ]; then read -r first <${WATCHDOG} || :; echo "watchdog=yes $first"; fi
 if [ -f ${REJOIN} ]; then echo rejoin=yes; fi
 if [ -f ${CLIENT_WATCHDOG} ]; then echo client-watchdog; fi
 ${printWritten(sh`"$c" "$a"`)}
@@ -86,6 +90,7 @@ function parse({ stdout }: Reply): PartitionFiles {
   const after = (word: string) =>
     lines.find((line) => line.startsWith(`${word}=`))?.slice(word.length + 1) || undefined;
   const [main, advanced, env] = [after('main'), after('advanced'), after('env')];
+  const watchdog = after('watchdog')?.split(' ');
   const written = writtenIn(stdout);
   // The tick time in a rabbitmq.conf of ts-play is that of the variables, or goes with them.
   const tickTimes = [...stdout.matchAll(/^tick=(\d+) (.+)$/gm)]
@@ -101,6 +106,7 @@ function parse({ stdout }: Reply): PartitionFiles {
     elsewhere: after('elsewhere'),
     ...(tickTimes.length === 0 ? {} : { tickTimes }),
     ...(detector === undefined ? {} : { detector }),
+    ...(watchdog && { watchdog }),
     ...(lines.includes('rejoin=yes') ? { hasRejoin: true as const } : {}),
     ...(lines.includes('client-watchdog') ? { hasClientWatchdog: true } : {}),
     ...(env === undefined ? {} : { env }),

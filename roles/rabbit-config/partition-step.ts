@@ -2,8 +2,10 @@ import type { StepContext } from '../../lib/index.ts';
 import { knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
+import { hasClientFailover } from '../domain/settings/failover.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { partitionHandlingOf } from '../domain/settings/rabbitmq/partition-handling.ts';
+import { isWatchdogAllowed } from '../domain/settings/watchdog.ts';
 import { compareVersions } from '../domain/versions.ts';
 import { adviceOf } from './partition-advice.ts';
 import type { PartitionFiles } from './partition-files.ts';
@@ -60,11 +62,16 @@ export function decide(
     report({ title, text: notes.join('\n'), data: notes });
   }
   const outcomes = new Map(views.map((view) => [view.name, withOutcome(view, decided.get(view.name) ?? {})]));
-  for (const [name, { pauses }] of outcomes) {
+  for (const host of hosts) {
+    const { name } = host;
     const env = files.get(name)?.env;
-    if (pauses && env !== undefined)
+    if (
+      env !== undefined &&
+      isWatchdogAllowed(host) &&
+      (outcomes.get(name)?.pauses || hasClientFailover(host))
+    )
       warn(
-        `${name} reads ${env}, which ts-play does not edit: its partition watchdog ends with each restart, so run this again after a restart`,
+        `${name} reads ${env}, which ts-play does not edit: its watchdog ends with each restart, so run this again after a restart`,
       );
   }
   return outcomes;

@@ -16,7 +16,7 @@ export const DROP_INS = `${FOLDER}/conf.d`;
 export const PARTITIONS = `${DROP_INS}/50-ts-play-partitions.conf`;
 /** Our drop-in file for `rabbit_failover: fast`. */
 export const FAILOVER = `${DROP_INS}/${FAILOVER_FILE}`;
-/** The script with which a broker that was frozen joins its cluster again. */
+/** The script of the partition watchdog before 0.3.0. */
 export const REJOIN = `${FOLDER}/ts-play-rejoin.erl`;
 
 /** Owner and group of configuration files that only the broker may read. */

@@ -7,7 +7,7 @@ read() ->
           lists:usort([Port || {{acceptor, _, Port} = Ref, _} <- ranch_server:get_listener_sups(),
                                ranch:get_status(Ref) =:= suspended])
       end),
-      isClosedByWatchdog => persistent_term:get(ts_play_closed, false),
+      isClosedByWatchdog => persistent_term:get(ts_play_suspended, []) =/= [] orelse persistent_term:get(ts_play_closed, false),
       stopped => ask(fun() -> [V || V <- rabbit_vhost:list_names(), not rabbit_vhost_sup_sup:is_vhost_alive(V)] end),
       reached => ask(fun() -> named_limits() ++ node_limits() end),
       stoppedQueues => ask(fun stopped_queues/0),

@@ -22,7 +22,7 @@ interface Reached {
 export interface Admission {
   /** Ports whose listeners are suspended. */
   readonly suspended: readonly number[] | null;
-  /** The client watchdog has suspended them, because the broker has lost links to other brokers. */
+  /** The watchdog has suspended them, because the broker has lost links to other brokers. */
   readonly isClosedByWatchdog?: boolean;
   /** Virtual hosts that don't run on this node. */
   readonly stopped: readonly string[] | null;
@@ -54,7 +54,7 @@ export function refusals(answers: ReadonlyMap<string, Admission | undefined>): r
         withStep(
           `the broker of ${host} has suspended port ${suspended.join(', ')}`,
           answer?.isClosedByWatchdog
-            ? 'restore its links to the other brokers, and the client watchdog reopens the ports'
+            ? 'restore its links to the other brokers, and the watchdog reopens the ports'
             : 'rabbitmqctl resume_listeners',
         ),
       stopped?.length &&

@@ -10,8 +10,6 @@ export interface Details {
   readonly drained: readonly string[];
   /** The quorum queues with an expiry. Their number of consumers is null if their leader is down. */
   readonly expiring: readonly (Named & { readonly consumers: number | null })[];
-  /** Whether the broker runs the watchdog of `rabbit_client_failover`. */
-  readonly hasWatchdog?: boolean;
   readonly stranded?: readonly Stranded[];
   /** The queues with a backlog of dead letters that no target has confirmed. */
   readonly waiting?: readonly Named[];
@@ -47,13 +45,5 @@ export function waitingNotes(details: Details | undefined): readonly string[] {
   if (names.length === 0) return [];
   return [
     `dead letters are accumulating in ${few(names)}: check that their dead-letter exchange exists, and routes each of them to a running queue that is not full`,
-  ];
-}
-
-/** What a cluster without `rabbit_client_failover` risks. */
-export function failoverNotes(details: Details | undefined): readonly string[] {
-  if (details?.hasWatchdog !== false) return [];
-  return [
-    "a dead proxy's connections can hold messages for minutes; with Khepri, a broker that is cut off also keeps its clients, and a dead broker's exclusive queues can block publishers: set rabbit_client_failover: true and run site.ts, which restarts no broker",
   ];
 }

@@ -44,6 +44,7 @@ import { deletedPolicies, unlistedNotes } from './unlisted.ts';
 import { askUpdates } from './updates.ts';
 import { vars } from './vars.ts';
 import { disksIfDown } from './waiting.ts';
+import { askWatchdog, watchdogFindings } from './watchdog.ts';
 
 /** Shows the cluster, its proxies and its virtual IPs on one screen. Changes nothing. */
 export const rabbitStatus = defineRole({
@@ -106,17 +107,22 @@ export const rabbitStatus = defineRole({
         .filter(({ name }) => health.get(name)?.running)
         .sort((a, b) => reach(b) - reach(a));
       const stopped = playHosts.filter((host) => hosts.has(host.name) && !running.includes(host));
-      const [states, [deadLetters], [details], locations, stoppedDisks, retried] = await Promise.all([
-        statesFrom(context, playHosts, withUnready(ordered(playHosts, snapshots), unready, health)),
-        query(running.slice(0, 1), askDeadLetters).then((each) => each.values()),
-        query(running.slice(0, 1), askDetails).then((each) => each.values()),
-        query(stopped, askLocation()),
-        disksIfDown(context, { health, unready }),
-        query(
-          ready.filter(({ name }) => answers.get(name)?.live?.running && !health.has(name)),
-          askHealthAnswer,
-        ),
-      ]);
+      const [states, [deadLetters], [details], locations, stoppedDisks, retried, watchdogs] =
+        await Promise.all([
+          statesFrom(context, playHosts, withUnready(ordered(playHosts, snapshots), unready, health)),
+          query(running.slice(0, 1), askDeadLetters).then((each) => each.values()),
+          query(running.slice(0, 1), askDetails).then((each) => each.values()),
+          query(stopped, askLocation()),
+          disksIfDown(context, { health, unready }),
+          query(
+            ready.filter(({ name }) => answers.get(name)?.live?.running && !health.has(name)),
+            askHealthAnswer,
+          ),
+          query(
+            ready.filter(({ name }) => answers.get(name)?.live),
+            askWatchdog,
+          ),
+        ]);
       const brokers = playHosts.map(({ name }) => name);
       const live = membersOf(ordered(context.playHosts, snapshots));
       const seen: Seen = {
@@ -165,6 +171,7 @@ export const rabbitStatus = defineRole({
           ),
         ),
         admissions,
+        watchdogs: watchdogFindings(playHosts, addressed, watchdogs),
         paths,
         clients: logins,
         migration,

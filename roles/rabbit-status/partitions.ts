@@ -31,7 +31,7 @@ export function partitionProblem({ what, next, stale }: Partition): Problem {
 
 /** The ways in which this cluster can lose confirmed messages in a partition, one sentence each. */
 export function partitionRisks(
-  { health, live, checklists }: Seen,
+  { health, live, checklists, watchdogs }: Seen,
   queues: readonly QueueHealth[],
 ): readonly string[] {
   const handledBy = (handling: string) =>
@@ -39,7 +39,8 @@ export function partitionRisks(
   const unguarded = handledBy('pause_minority')
     .filter(([, { members }]) => members.length >= MIN_FOR_MAJORITY)
     .filter(([, { node }]) => live.some((each) => each.node === node && each.rejoinLoop === null))
-    .map(([host]) => host);
+    .map(([host]) => host)
+    .filter((host) => !watchdogs?.rejoining.includes(host));
   const healing = handledBy('autoheal')
     .filter(([, { members }]) => members.length > 1)
     .map(([host]) => host);
@@ -48,7 +49,7 @@ export function partitionRisks(
     .map(queueTitle);
   return [
     unguarded.length > 0 &&
-      `${unguarded.join(', ')}: a broker that was frozen stays partitioned despite pause_minority, gets clients, and confirms messages that its restart discards; site.ts installs the partition watchdog to prevent this, without a restart, if the inventory does not have rabbit_config_partition_handling: keep`,
+      `${unguarded.join(', ')}: a broker that was frozen stays partitioned despite pause_minority, gets clients, and confirms messages that its restart discards; site.ts installs the watchdog to prevent this, without a restart, unless the inventory has rabbit_watchdog: false or rabbit_config_partition_handling: keep`,
     healing.length > 0 &&
       `${healing.join(', ')}: after a network partition, one side restarts and discards the messages that it has confirmed meanwhile (cluster_partition_handling = autoheal); with three or more brokers, set rabbit_config_partition_handling: pause_minority`,
     mirrored.length > 0 &&

@@ -15,6 +15,7 @@ import type { Details } from './details.ts';
 import type { Paths } from './paths.ts';
 import type { BrokerHost } from './questions.ts';
 import type { Updates } from './updates.ts';
+import type { WatchdogFindings } from './watchdog.ts';
 
 /** What the loss of a host can cost. */
 export type Risk = 'cluster' | 'queues' | 'address';
@@ -52,6 +53,7 @@ export interface Seen {
   /** For brokers that do not run: the mount point of a data disk that is not mounted. */
   readonly unmounted?: ReadonlyMap<string, string>;
   readonly admissions: ReadonlyMap<string, Admission | undefined>;
+  readonly watchdogs?: WatchdogFindings;
   readonly paths: Paths;
   readonly outOfService?: OutOfService;
   readonly connect?: ConnectionInfo | undefined;

@@ -18,7 +18,7 @@ import { alarmsOf } from './alarms.ts';
 import { disconnected, divergent, memberProblems, unknownMembers } from './brokers.ts';
 import { type Cause, causesOf, type Problem } from './causes.ts';
 import { clientFindings } from './clients.ts';
-import { expiryNotes, failoverNotes, waitingNotes } from './details.ts';
+import { expiryNotes, waitingNotes } from './details.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
 import { fullFrontends } from './limits.ts';
 import { type Loss, lossesOf, lossProblems } from './losses.ts';
@@ -34,6 +34,7 @@ import { unlikeBrokers } from './unlike.ts';
 import { deletedPolicyProblems } from './unlisted.ts';
 import { updateNotes } from './updates.ts';
 import { waitingProblems } from './waiting.ts';
+import { FAILOVER_NOTE } from './watchdog.ts';
 
 /** The status of the cluster as plain data. */
 export interface Status {
@@ -152,6 +153,7 @@ export function statusOf(seen: Seen): Status {
     ...pathProblems(seen),
     ...clients.wrong,
     ...lossProblems(losses, seen),
+    ...(seen.watchdogs?.problems ?? []),
   ];
   return {
     cluster: view?.clusterName ?? null,
@@ -188,7 +190,10 @@ export function statusOf(seen: Seen): Status {
       ...overlaps(seen.policies, queues, view?.version ?? NEWEST_KNOWN),
       ...(disabledFlags.length > 0 ? [`feature flags not enabled: ${few(disabledFlags)}`] : []),
       ...partitionRisks(seen, queues),
-      ...(nodeCount > 1 && (seen.isFast || view?.store === 'khepri') ? failoverNotes(seen.details) : []),
+      ...(nodeCount > 1 && (seen.isFast || view?.store === 'khepri') && seen.watchdogs?.lacksClientFailover
+        ? [FAILOVER_NOTE]
+        : []),
+      ...(seen.watchdogs?.notes ?? []),
       ...(seen.proxyChecks ?? []),
       ...waitingNotes(seen.details),
       ...deadLetterNotes(seen.deadLetters),

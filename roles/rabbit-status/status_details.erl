@@ -4,8 +4,7 @@
 
 read() ->
     case cluster:state() of
-        running -> #{drained => drained(), expiring => expiring(), stranded => stranded(), waiting => waiting(),
-                     hasWatchdog => is_pid(whereis(ts_play_clients))};
+        running -> #{drained => drained(), expiring => expiring(), stranded => stranded(), waiting => waiting()};
         _ -> null
     end.
 

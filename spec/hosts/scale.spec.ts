@@ -124,7 +124,7 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
 
   it('runs with the fast failover that init has chosen', async () => {
     const timing =
-      '{net_kernel:get_net_ticktime(), net_kernel:connecttime(), application:get_env(aten, poll_interval, 0), is_pid(whereis(ts_play_rejoin))}.';
+      '{net_kernel:get_net_ticktime(), net_kernel:connecttime(), application:get_env(aten, poll_interval, 0), is_pid(whereis(ts_play_watchdog))}.';
     assert.equal(await on('hadoop003', `rabbitmqctl -q eval '${timing}'`), '{3,2000,500,true}');
   });
 

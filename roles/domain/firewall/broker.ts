@@ -62,7 +62,7 @@ export const brokerNeeds: NeedsOf = async (host, { playHosts, group, query }) =>
           othersOf(host, checking),
         ),
       ].map((each) => ({ ...each, neededBy: 'the proxies' })),
-      // The client watchdog tests whether other brokers accept clients.
+      // The watchdog tests whether other brokers accept clients.
       ...(hasClientFailover(host) ? [{ port: backend, senders: peers }] : []),
       ...forClients(host, others(clients), peers),
       ...forAdmins(host, others(admins)),

@@ -30,7 +30,7 @@ export const CLIENT_FAILOVER = {
   keepalived: { keepalived_reset_connections: true },
 } as const;
 
-/** The script that brokers run for `rabbit_client_failover`. */
+/** The script for `rabbit_client_failover` before 0.3.0. */
 export const CLIENT_WATCHDOG = '/etc/rabbitmq/ts-play-clients.erl';
 
 export function hasClientFailover({ setting }: Pick<HostView, 'setting'>): boolean {

@@ -1,24 +1,22 @@
-%% Repairs at-least-once dead-lettering after faults from which RabbitMQ before 3.13 does not recover.
+%% Resumes at-least-once dead-lettering after the loss of a broker. A short confirm timeout would multiply the messages of a slow queue.
 -module(dead_letter_workers).
--export([watch/1, step/1]).
+-export([step/1]).
 
-watch(Lost) ->
-    timer:sleep(1000),
-    watch(try step(Lost) catch _:_ -> Lost end).
-
-%% A worker that first uses a target queue during its election keeps asking the lost leader, until that broker returns.
-%% A restart can duplicate messages, so it happens only when a broker is lost or one of its queues gets a new leader.
-step(Before) ->
-    true = rabbit:is_running(),
+%% Before 3.13, a worker that first uses a target queue during its election keeps asking the lost leader, until that broker
+%% returns. Its restart can duplicate messages, so it happens only when a broker is lost or one of its queues gets a new leader.
+%% All versions wait minutes before they resend a rejected message. Age counts the rounds since a broker has left or returned.
+step({LostBefore, PeersBefore, Age}) ->
     keep_supervisor(),
-    Lost = lost(),
-    Lost =/= Before andalso Lost =/= [] andalso restart_stalled(),
-    Lost.
+    {Lost, Peers} = {lost(), lists:sort(nodes())},
+    Lost =/= LostBefore andalso Lost =/= [] andalso restart(fun is_stalled/1),
+    Age < 60 andalso Age rem 3 =:= 2 andalso restart(fun is_idle/1),
+    {Lost, Peers, if Peers =:= PeersBefore -> Age + 1; true -> 0 end}.
 
 %% In RabbitMQ 3.10, the deletion of a queue can end this supervisor for good. Each queue with at-least-once dead-lettering
 %% would then crash when it elects its leader here.
 keep_supervisor() ->
-    whereis(rabbit_fifo_dlx_sup) =:= undefined andalso supervisor:restart_child(rabbit_sup, rabbit_fifo_dlx_sup).
+    whereis(rabbit_fifo_dlx_sup) =:= undefined andalso
+        {watchdog_log:add("restarting the supervisor of the dead-letter workers", []), supervisor:restart_child(rabbit_sup, rabbit_fifo_dlx_sup)}.
 
 %% The lost brokers, and the queues whose leader is still recorded there. Only the affected versions have format_status/2.
 lost() ->
@@ -32,20 +30,23 @@ leaders() ->
     [Leader || Queue <- rabbit_amqqueue:list(), {_, _} = Leader <- [amqqueue:get_pid(Queue)]].
 
 %% The source queue keeps the unconfirmed messages. On `setup`, a leader starts a worker if it has none.
-restart_stalled() ->
-    Stalled = [Worker || {_, Worker, _, _} <- supervisor:which_children(rabbit_fifo_dlx_sup), is_stalled(Worker)],
+restart(IsNeeded) ->
+    Stalled = [Worker || {_, Worker, _, _} <- supervisor:which_children(rabbit_fifo_dlx_sup), IsNeeded(pending(Worker))],
     Stalled =/= [] andalso begin
         Leaders = leaders(),
-        logger:warning("ts-play: restarting ~b dead-letter workers after the loss of a broker", [length(Stalled)]),
+        watchdog_log:add("restarting ~b dead-letter workers whose messages wait", [length(Stalled)]),
         [catch supervisor:terminate_child(rabbit_fifo_dlx_sup, Worker) || Worker <- Stalled],
         [ra:cast_aux_command({Name, node()}, {dlx, setup}) || {Name, _} <- Leaders]
     end.
 
 %% A worker does not answer while it tries to connect to the lost broker.
-is_stalled(Worker) ->
+is_stalled(Pending) -> Pending =:= unknown orelse [] =/= [Message || #{rejected := [_ | _]} = Message <- Pending].
+
+%% Whether messages wait although no target has any of them, so that a restart duplicates nothing.
+is_idle(Pending) -> is_list(Pending) andalso lists:usort([Sent ++ Confirmed || #{unsettled := Sent, settled := Confirmed} <- Pending]) =:= [[]].
+
+pending(Worker) ->
     try sys:get_status(Worker, 200) of
-        {status, _, _, Items} ->
-            [] =/= [Message || {data, [{"State", #{pendings := Pending}}]} <- lists:last(Items),
-                               #{rejected := [_ | _]} = Message <- maps:values(Pending)]
-    catch exit:_ -> true
+        {status, _, _, Items} -> [Message || {data, [{"State", #{pendings := All}}]} <- lists:last(Items), Message <- maps:values(All)]
+    catch exit:_ -> unknown
     end.

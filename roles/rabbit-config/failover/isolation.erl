@@ -1,29 +1,34 @@
 %% With Khepri, a broker that has lost links to other brokers keeps its ports open, and its clients hang. No health check of
-%% RabbitMQ tells whether another broker would serve them better. This loop closes the ports only while one does.
+%% RabbitMQ tells whether another broker would serve them better. This job closes the ports only while one does.
 -module(isolation).
--export([watch/1, reopen/0, candidates/3, patience/1, accepts/2, end_elections/1]).
+-export([step/1, reopen/0, candidates/3, patience/1, accepts/2, end_elections/1]).
 
 %% Rounds counts the consecutive rounds in which another broker could take the clients.
-watch(Rounds) ->
-    timer:sleep(500),
-    watch(try act(substitutes(), Rounds + 1) catch _:_ -> catch reopen(), 0 end).
-
-act([], _) -> reopen(), 0;
-act(Substitutes, Rounds) -> Rounds >= patience(Substitutes) andalso close(Substitutes), Rounds.
+step(Rounds) ->
+    Rounds =:= 0 andalso reopen(),
+    case substitutes() of
+        [] -> reopen(), 0;
+        Substitutes -> Rounds + 1 >= patience(Substitutes) andalso close(Substitutes), Rounds + 1
+    end.
 
 %% If all brokers lose each other, the one with the first name waits until the others have closed, and then stays open.
 patience(Substitutes) ->
     case node() < lists:min(Substitutes) of true -> 9; false -> 4 end.
 
-%% A healthy cluster causes no traffic here. With Mnesia, pause_minority does this job.
 substitutes() ->
-    true = erlang:module_loaded(rabbit_khepri) andalso rabbit:is_running() andalso rabbit_khepri:is_enabled(),
     Members = rabbit_khepri:locally_known_nodes(),
     Reached = [Node || Node <- Members, lists:member(Node, [node() | nodes()])],
     Views = [{Peer, running_for(Peer, Members)} || Reached =/= Members, Peer <- Reached -- [node()]],
-    #{ports := Ports} = clients:listeners(),
-    [Node || Node <- candidates(Members, Reached, Views), [_, Host] <- [string:split(atom_to_list(Node), "@")],
-             lists:any(fun(Port) -> accepts(Host, Port) end, Ports)].
+    #{ports := Ports, hasAddress := HasAddress} = clients:listeners(),
+    %% A lost broker cannot be asked for the addresses to which its listeners are bound.
+    [put({Peer, Key}, Bound) || HasAddress, Peer <- Reached, Key <- [tcp_listeners, ssl_listeners],
+                                {ok, Bound} <- [rpc:call(Peer, application, get_env, [rabbit, Key], 200)]],
+    [Node || Node <- candidates(Members, Reached, Views), [_, Name] <- [string:split(atom_to_list(Node), "@")],
+             lists:any(fun({Host, Port}) -> accepts(Host, Port) end, [{Name, Port} || Port <- Ports] ++ bound(Node))].
+
+%% An address that this broker also has is a loopback or wildcard address.
+bound(Node) ->
+    [Each || {{Of, Key}, Bound} <- get(), Of =:= Node, {_, _} = Each <- Bound -- application:get_env(rabbit, Key, [])].
 
 %% How many running brokers answer a peer. Its list of connections could still include a dead one.
 running_for(Peer, Members) ->
@@ -50,26 +55,25 @@ accepts(Host, Port) ->
     end.
 
 close(Substitutes) ->
-    persistent_term:get(ts_play_closed, false) orelse begin
-        persistent_term:put(ts_play_closed, true),
-        logger:warning("ts-play: this broker has lost links to other brokers, and leaves its clients to ~p", [Substitutes]),
-        clients:close(),
-        catch [exit(Client, kill) || Client <- rabbit_networking:local_non_amqp_connections()]
+    persistent_term:get(ts_play_suspended, none) =:= none andalso begin
+        watchdog_log:add("this broker has lost links to other brokers, and leaves its clients to ~0p", [Substitutes]),
+        persistent_term:put(ts_play_suspended, clients:close())
     end,
-    catch begin
-        [Peer | _] = [Node || Node <- Substitutes, lists:member(Node, nodes())],
-        end_elections(Peer),
-        stranded:delete_through(Peer)
-    end.
+    [{end_elections(Peer), stranded:delete_through(Peer)} || [Peer | _] <- [[Node || Node <- Substitutes, lists:member(Node, nodes())]]].
 
 %% A Raft candidate with an outdated log can never win, but each of its attempts deposes the leader behind the cut link.
 %% The peer reaches both, so it can win.
 end_elections(Peer) ->
-    [rpc:cast(Peer, ra, trigger_election, [{element(1, Row), Peer}]) || Row <- ets:tab2list(ra_state), element(2, Row) =:= candidate].
+    Names = [element(1, Row) || Row <- ets:tab2list(ra_state), element(2, Row) =:= candidate],
+    Names =/= [] andalso watchdog_log:add("asking ~s to stand in the elections that this broker cannot win", [Peer]),
+    [rpc:cast(Peer, ra, trigger_election, [{Name, Peer}]) || Name <- Names].
 
-%% A drained broker stays closed.
+%% A drained broker stays closed, and so does a listener that the operator had suspended.
 reopen() ->
-    persistent_term:get(ts_play_closed, false) andalso begin
-        rabbit_maintenance:is_being_drained_local_read(node()) orelse rabbit_maintenance:resume_all_client_listeners(),
-        persistent_term:put(ts_play_closed, false)
+    Refs = persistent_term:get(ts_play_suspended, none),
+    Refs =/= none andalso begin
+        Refs =:= [] orelse rabbit_maintenance:is_being_drained_local_read(node()) orelse
+            {[ok = ranch:resume_listener(Ref) || {Ref, _} <- ranch_server:get_listener_sups(), lists:member(Ref, Refs)],
+             watchdog_log:add("this broker accepts clients again", [])},
+        persistent_term:erase(ts_play_suspended)
     end.

@@ -1,52 +1,28 @@
 %% A broker that was frozen reconnects before it notices that it was alone, so pause_minority does not pause
-%% it, and its mirrored queues confirm messages that its next restart discards. This loop does what that
+%% it, and its mirrored queues confirm messages that its next restart discards. This job does what that
 %% setting does in any other partition.
 -module(rejoin_loop).
--export([start/1, stop/0, watch/0, has_majority/3, is_sync_stuck/1]).
+-export([step/1, has_majority/3, is_sync_stuck/1]).
 
-%% Starts the loop, in place of one that runs.
-start(Version) ->
-    stop(),
-    Caller = self(),
-    Loop = spawn(fun() ->
-        group_leader(whereis(init), self()),
-        process_flag(trap_exit, true),
-        put(version, Version),
-        register(ts_play_rejoin, self()),
-        net_kernel:monitor_nodes(true),
-        Caller ! {self(), started},
-        watch()
-    end),
-    receive {Loop, started} -> ok after 10000 -> error(loop_not_started) end.
-
-%% Ends the loop, of any release. A restart that it has begun goes on.
-stop() ->
-    case whereis(ts_play_rejoin) of
-        undefined -> ok;
-        Old -> Gone = monitor(process, Old), exit(Old, kill), receive {'DOWN', Gone, _, _, _} -> ok end
-    end.
-
-watch() ->
-    receive _ -> ok after 250 -> ok end,
-    try look() catch _:_ -> ok end,
-    watch().
+%% A change of the connections begins the next round at once.
+step(_) ->
+    put(is_subscribed, true) =:= true orelse net_kernel:monitor_nodes(true),
+    cluster:partition_handling() =:= pause_minority andalso look().
 
 %% It also closes the broker to clients when RabbitMQ pauses the node. In a partial partition, that node would
 %% confirm until it has stopped. The ports are opened afterwards, in case the node had already started again
 %% when they were closed.
 look() ->
-    {ok, pause_minority} = application:get_env(rabbit, cluster_partition_handling),
     case whereis(rabbit_outside_app_process) of
         undefined ->
-            true = rabbit:is_running() andalso is_left_out() andalso rabbit:is_running(),
-            rabbit_node_monitor:run_outside_applications(fun rejoin/0, false);
+            rabbit:is_running() andalso mnesia:system_info(is_running) =:= yes andalso is_left_out() andalso rabbit:is_running()
+                andalso spawn(fun() -> rabbit_node_monitor:run_outside_applications(fun rejoin/0, false) end);
         Pause ->
             Ref = monitor(process, Pause),
-            clients:close(),
+            clients:close() =/= [] andalso watchdog_log:add("closing this broker to clients while RabbitMQ pauses it", []),
             await_pause(Ref),
             rabbit:is_running() andalso resume(),
-            {stopped, {started, _}} = {rabbit_boot_state:get(), init:get_status()},
-            start_again()
+            {rabbit_boot_state:get(), element(1, init:get_status())} =:= {stopped, started} andalso start_again()
     end.
 
 %% The boot after a pause waits until Erlang's `global` has synchronized with all peers. If a first attempt to
@@ -67,15 +43,14 @@ is_sync_stuck(Timeout) ->
 %% The start has ended maintenance mode without systemd, so the drop-in file of drain.ts had no effect.
 resume() ->
     case filelib:is_regular("/etc/systemd/system/rabbitmq-server.service.d/ts-play-drained.conf") of
-        true -> rabbit_maintenance:drain();
+        true -> watchdog_log:add("draining this broker again after its pause", []), rabbit_maintenance:drain();
         false -> rabbit_maintenance:resume_all_client_listeners()
     end.
 
 %% Only if a majority runs without this node, so that never all nodes restart. It asks only nodes that are
-%% connected but have left this node's Mnesia: none in a healthy cluster, or with Khepri. Nodes that still
+%% connected but have left this node's Mnesia: none in a healthy cluster. Nodes that still
 %% boot don't count: two of them may have met each other before they meet this one.
 is_left_out() ->
-    yes = mnesia:system_info(is_running),
     Members = mnesia:system_info(db_nodes),
     Running = mnesia:system_info(running_db_nodes),
     Apart = [Node || Node <- Members -- Running, lists:member(Node, nodes())],
@@ -91,7 +66,7 @@ has_majority(View, Running, Members) ->
 %% A stop alone would close the broker to clients only after the plugins have stopped.
 rejoin() ->
     clients:close(),
-    logger:warning("ts-play: the majority has continued without this node, which restarts to join it again"),
+    watchdog_log:add("the majority has continued without this node, which restarts to join it again", []),
     rabbit:stop(),
     rabbit:start().
 
@@ -102,7 +77,7 @@ start_again() ->
 %% An orderly stop of such a VM hangs, so it is halted, after a second for the log. Returns false if systemd
 %% would not start it again.
 halt_for_restart() ->
-    logger:warning("ts-play: the broker did not start after its pause, and starts again"),
+    watchdog_log:add("the broker did not start after its pause, and starts again", []),
     Unit = string:lexemes(os:cmd("systemctl show -p Restart,ActiveState rabbitmq-server"), "\n"),
     Restarts = lists:member("Restart=on-failure", Unit) orelse lists:member("Restart=always", Unit),
     Restarts andalso lists:member("ActiveState=active", Unit) andalso begin timer:sleep(1000), halt(1) end.

@@ -1,23 +1,16 @@
 %% When one link is cut, a mirrored queue can have two leaders. The leader on the pausing broker deletes the queue's
 %% replication group, which stops the other leader too. RabbitMQ would start that leader only with its broker's next boot.
 -module(stopped_leaders).
--export([watch/0, step/1]).
-
-watch() -> loop({[], 0, []}).
-
-loop(State) ->
-    timer:sleep(1000),
-    loop(try step(State) catch _:_ -> {[], 0, []} end).
+-export([step/1]).
 
 %% Listing the queues is expensive, so it happens only for 30 rounds after a broker has stopped or started.
 %% A queue must be unchanged since the last round, because its supervisor may be restarting it.
 step({RunningBefore, RoundsLeft, StoppedBefore}) ->
-    true = erlang:module_loaded(rabbit_mirror_queue_master) andalso rabbit:is_running(),
     case lists:sort(mnesia:system_info(running_db_nodes)) of
         RunningBefore when RoundsLeft =:= 0 -> {RunningBefore, 0, []};
         RunningBefore ->
-            [catch restart(Queue) || Queue <- StoppedBefore, is_stopped(Queue),
-                                     rabbit_amqqueue:lookup(amqqueue:get_name(Queue)) =:= {ok, Queue}],
+            [try restart(Queue) catch _:Reason:Stack -> watchdog_log:failed(stopped_leaders, Reason, Stack, 1) end
+             || Queue <- StoppedBefore, is_stopped(Queue), rabbit_amqqueue:lookup(amqqueue:get_name(Queue)) =:= {ok, Queue}],
             {RunningBefore, RoundsLeft - 1, stopped()};
         Running -> {Running, 30, stopped()}
     end.
@@ -41,7 +34,7 @@ successors(Queue) ->
 %% Recovers the leader from its files, as RabbitMQ does after a crash. The last call waits, so that no second leader starts.
 restart(Queue) ->
     Name = amqqueue:get_name(Queue),
-    logger:warning("ts-play: restarting the stopped leader of the mirrored ~ts", [rabbit_misc:rs(Name)]),
+    watchdog_log:add("restarting the stopped leader of the mirrored ~ts", [rabbit_misc:rs(Name)]),
     [drop(Mirror) || Mirror <- amqqueue:get_slave_pids(Queue)],
     gm:forget_group(Name),
     Leader = rabbit_amqqueue_sup_sup:start_queue_process(node(), amqqueue:reset_mirroring_and_decorators(Queue), recovery),

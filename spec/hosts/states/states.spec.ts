@@ -1,20 +1,16 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { packageRoot } from '../../../lib/util/package.ts';
 import type { Status } from '../../../roles/rabbit-status/status.ts';
 import { leftOut } from '../../support/left-out.ts';
 import { until } from '../../support/polling.ts';
-import { BROKERS, PROXIES, VIP, waitForBoot } from '../support/cluster.ts';
-import { LAB, lab, on, type Played, play as playOn, troubles, tsPlay } from '../support/lab.ts';
+import { BROKERS, PROXIES } from '../support/cluster.ts';
+import { build, play, remove, succeeds } from '../support/init-cluster.ts';
+import { lab, on, type Played, troubles } from '../support/lab.ts';
 import { underLoad } from '../support/load/load.ts';
-import { assertRejected, succeeded } from '../support/outcomes.ts';
+import { assertRejected } from '../support/outcomes.ts';
 import { erlang } from '../support/sabotages.ts';
 import {
   assertClosedToClients,
   links,
-  type Play,
   paused,
   type Situation,
   STOP,
@@ -25,23 +21,12 @@ import {
   untilState,
 } from './situations.ts';
 
-const PROFILE = join(packageRoot, 'spec/hosts/redundancy/profile.yml');
-const VARS = `ansible_connection: lab
-rabbit_admin_password: lab-admin-password
-haproxy_stats_password: lab-stats-password
-keepalived_auth_pass: lab-vrrp
-`;
 const ALARM = erlang('rabbit_disk_monitor:set_disk_free_limit(1 bsl 60)');
 const HIGH_LIMIT = '/etc/rabbitmq/conf.d/99-high-limit.conf';
 const UNDRAIN = `ts-play undrain.ts --node ${TARGET}`;
 /** Clients wait for as long as a broker has an alarm, or the cluster has no majority. */
 const OUTAGE = 600;
 
-let folder: string;
-const play: Play = (playbook, args) =>
-  playOn(join(packageRoot, 'playbooks', playbook), args, { inventory: join(folder, 'p/inventory.yml') });
-const succeeds = async (playbook: string, ...args: readonly string[]) =>
-  succeeded(await play(playbook, args));
 const drain = () => succeeds('drain.ts', '--node', TARGET);
 const warnings = ({ events }: Played) =>
   events.flatMap((event) => (event.type === 'warning' ? JSON.stringify(event) : [])).join();
@@ -53,22 +38,6 @@ const handle = (mode: string) =>
       on(host, erlang(`application:set_env(rabbit, cluster_partition_handling, ${mode})`)),
     ),
   );
-
-async function build(image: string): Promise<void> {
-  folder = await mkdtemp(join(tmpdir(), 'ts-play-states-'));
-  await lab('down');
-  const brokers = BROKERS.map((host, index) => `${host}=192.0.2.${11 + index}`).join();
-  for (const command of [
-    `lab up --name ${LAB} --hosts 3 --image ${image} --profile ${PROFILE}`,
-    `init ${folder}/p --template rabbitmq --install package --no-host-keys --user root --vip ${VIP}/24 --brokers ${brokers} --proxies ${PROXIES}`,
-  ]) {
-    const { code, stderr } = await tsPlay(command.split(' '));
-    assert.equal(code, 0, stderr);
-  }
-  await writeFile(join(folder, 'p/group_vars/all/vault.yml'), VARS);
-  await waitForBoot(BROKERS);
-  await succeeds('site.ts');
-}
 
 const COMMON: Readonly<Record<string, Situation>> = {
   'systemctl stop': { state: 'stopped', enter: () => on(TARGET, STOP) },
@@ -170,10 +139,7 @@ for (const [version, image, own, cutOff] of [
     this.bail(true);
 
     before(() => build(image));
-    after(async () => {
-      await lab('down');
-      await rm(folder, { recursive: true, force: true });
-    });
+    after(remove);
 
     for (const [cause, situation] of Object.entries({ ...own, ...COMMON }))
       it(`${situation.state} after ${cause}: no message is lost, and the cluster recovers`, () =>

@@ -16,7 +16,7 @@ const shipped = (name: string, ...args: readonly string[]) =>
 const ask = (host: string, code: string) => on(host, erlang(code));
 const handle = (value: string) =>
   ask(STALE, `application:set_env(rabbit, cluster_partition_handling, ${value})`);
-const hasLoop = async (host: string) => /true/.test(await ask(host, 'is_pid(whereis(ts_play_rejoin))'));
+const hasLoop = async (host: string) => /true/.test(await ask(host, 'is_pid(whereis(ts_play_watchdog))'));
 const api = (host: string, method: string, path: string, body: object = {}) =>
   on(host, `${ADMIN_CURL} -sSf -X ${method} -d '${JSON.stringify(body)}' http://127.0.0.1:15672/api/${path}`);
 const declare = (host: string, name: string, args: object = {}) =>
@@ -99,8 +99,11 @@ export function describeLeftOut(): void {
 
     it('is a risk without the rejoin loop, which site.ts adds without a restart unless the handling is kept', async () => {
       const pids = await mainPids('rabbitmq-server', BROKERS);
-      await ask(STALE, 'exit(whereis(ts_play_rejoin), kill)');
-      await on(STALE, 'cd /etc/rabbitmq; rm ts-play-rejoin.erl; sed -i /ts-play-rejoin/d rabbitmq-env.conf');
+      await ask(STALE, 'exit(whereis(ts_play_watchdog), kill)');
+      await on(
+        STALE,
+        'cd /etc/rabbitmq; rm ts-play-watchdog.erl; sed -i /ts-play-watchdog/d rabbitmq-env.conf',
+      );
       assert.match(
         (await shipped('status.ts')).stdout,
         /hadoop003: a broker that was frozen stays partitioned/,

@@ -7,11 +7,12 @@ import { layOut } from '../../../lib/testing/index.ts';
 import { askBroker } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { haproxySettings } from '../../../roles/domain/settings/haproxy.ts';
 import { keepalivedSettings } from '../../../roles/domain/settings/keepalived.ts';
+import { WATCHDOG } from '../../../roles/domain/settings/watchdog.ts';
 import { haproxyBuild } from '../../../roles/haproxy-build/index.ts';
 import { oneTickTime } from '../../../roles/rabbit-config/failover/gate.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
 import { askPartitionFiles } from '../../../roles/rabbit-config/partition-files.ts';
-import { ADVANCED, CONF, FAILOVER, REJOIN } from '../../../roles/rabbit-config/paths.ts';
+import { ADVANCED, CONF, FAILOVER } from '../../../roles/rabbit-config/paths.ts';
 import { answer, context, known, running } from '../domain/rabbitmq/nodes.ts';
 
 const fast = { rabbit_failover: 'fast' };
@@ -53,7 +54,7 @@ describe('rabbit_failover on brokers', () => {
 
   it('writes its files, and lets one member change the tick time of all', async () => {
     const { ticks, files } = await laidOut(fast, 60);
-    assert.deepEqual([ticks, files], [['3'], [REJOIN, FAILOVER, ADVANCED].map((path) => `file ${path}`)]);
+    assert.deepEqual([ticks, files], [['3'], [WATCHDOG, FAILOVER, ADVANCED].map((path) => `file ${path}`)]);
   });
 
   it('prefers a tick time in the variables', async () => {
@@ -65,7 +66,7 @@ describe('rabbit_failover on brokers', () => {
     const { ticks, files } = await laidOut({}, 3, OURS);
     assert.deepEqual(
       [ticks, files],
-      [['60'], [REJOIN, ADVANCED, FAILOVER].map((path) => `file ${path} absent`)],
+      [['60'], [WATCHDOG, ADVANCED, FAILOVER].map((path) => `file ${path} absent`)],
     );
     assert.deepEqual((await laidOut({}, 3, `tick=20 ${CONF}\n${OURS}`)).ticks, ['20']);
   });

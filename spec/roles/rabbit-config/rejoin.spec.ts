@@ -3,12 +3,14 @@ import { parseInventory } from '../../../lib/inventory/load.ts';
 import { layOut } from '../../../lib/testing/index.ts';
 import { definitionsOf, variableOf } from '../../../roles/domain/rabbitmq/erlang/program.ts';
 import { askBroker, type Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
-import { LOOP_VERSION, rejoinLoopType } from '../../../roles/rabbit-config/failover/rejoin.ts';
+import { watchdogType } from '../../../roles/rabbit-config/failover/watchdog.ts';
 import { rabbitConfig, rabbitPartitions } from '../../../roles/rabbit-config/index.ts';
 import { askPartitionFiles } from '../../../roles/rabbit-config/partition-files.ts';
 import { CONF, FAILOVER } from '../../../roles/rabbit-config/paths.ts';
 import { erl } from '../domain/rabbitmq/erlang/erl.ts';
 import { answer, down, running } from '../domain/rabbitmq/nodes.ts';
+
+const OPTIONS = { partitions: true, clients: false, peers: 'all' } as const;
 
 interface Cluster {
   readonly names?: readonly string[];
@@ -32,7 +34,7 @@ async function loopOf(
         ? answer(running(host, { members, version }))
         : { code: 0, stderr: '', stdout: name === askPartitionFiles.name ? files : '' },
   });
-  return /broker runs (\w+) the rejoin loop/.exec(titles['b']?.join() ?? '')?.[1];
+  return /broker runs (\w+) the watchdog/.exec(titles['b']?.join() ?? '')?.[1];
 }
 
 describe('the rejoin loop', () => {
@@ -64,15 +66,29 @@ describe('the rejoin loop', () => {
     assert.equal(await loopOf({ vars: fast, files: operators }), 'with');
   });
 
-  const changes = (live: Partial<Live>, runs: boolean) =>
-    rejoinLoopType.diff(running('a', live), { runs }, []).map(({ from, to }) => `${from} ${to}`);
+  it('is removed by rabbit_watchdog: false, whatever else is set', async () => {
+    const off = { rabbit_watchdog: false, rabbit_client_failover: true };
+    assert.equal(await loopOf({ vars: off }), undefined);
+    for (const files of [installed, 'client-watchdog', 'watchdog=yes partitions'])
+      for (const more of [{}, handling('keep'), { rabbit_failover: 'fast' }])
+        assert.equal(await loopOf({ vars: { ...off, ...more }, files }), 'without');
+  });
 
-  it('replaces the loop of an earlier release in a running broker', () => {
-    assert.deepEqual(changes({ rejoinLoop: 'first' }, true), [`first ${LOOP_VERSION}`]);
-    assert.deepEqual(changes({ rejoinLoop: LOOP_VERSION }, true), []);
-    assert.deepEqual(changes({ rejoinLoop: 'first' }, false), ['first none']);
-    assert.deepEqual(changes({ rejoinLoop: null }, false), []);
-    assert.deepEqual(rejoinLoopType.diff(down('a'), { runs: true }, []), []);
+  const changes = (live: Partial<Live>, runs: boolean, clients = false) =>
+    watchdogType
+      .diff(running('a', live), runs ? { options: { ...OPTIONS, clients } } : {}, [])
+      .map(({ from, to }) => `${from} ${to}`);
+
+  it('replaces the watchdogs of an earlier release, or with other options, in a running broker', () => {
+    const version = /^none (\w{12})$/.exec(changes({}, true).join())?.[1] ?? assert.fail();
+    for (const name of ['rejoinLoop', 'clientWatchdog', 'watchdog']) {
+      assert.deepEqual(changes({ [name]: 'first' }, true), [`first ${version}`]);
+      assert.deepEqual(changes({ [name]: 'first' }, false), ['first none']);
+      assert.deepEqual(changes({ [name]: null }, false), []);
+    }
+    assert.deepEqual(changes({ watchdog: version }, true), []);
+    assert.equal(changes({ watchdog: version }, true, true).length, 1);
+    assert.deepEqual(watchdogType.diff(down('a'), { options: OPTIONS }, []), []);
   });
 
   it('is not started in a split cluster, whose messages it would discard', () => {

@@ -9,8 +9,7 @@ const ACTIONS = ['rabbitmq first start', 'default queue type of virtual hosts wi
 
 /** What a broker runs with if no task has said anything. */
 const DEFAULTS = [
-  'rabbitmq rejoin loop: false',
-  'rabbitmq client watchdog: false',
+  'rabbitmq watchdog: false',
   'rabbitmq partition handling: ignore',
   'rabbitmq tick time: 60',
 ];

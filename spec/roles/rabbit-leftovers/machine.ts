@@ -5,9 +5,9 @@ import { type Firewall, firewallsFact } from '../../../lib/tasks/system/firewall
 import { askMade, HOST_RECORD } from '../../../roles/domain/ownership/on-host.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { WRITTEN } from '../../../roles/domain/rabbitmq/scripts/config-files.ts';
-import { CLIENT_WATCHDOG } from '../../../roles/domain/settings/failover.ts';
+import { WATCHDOG } from '../../../roles/domain/settings/watchdog.ts';
 import { DETECTOR_HEADER } from '../../../roles/rabbit-config/partition-files.ts';
-import { ADVANCED, CONF, ENV, INTER_NODE, PARTITIONS, REJOIN } from '../../../roles/rabbit-config/paths.ts';
+import { ADVANCED, CONF, ENV, INTER_NODE, PARTITIONS } from '../../../roles/rabbit-config/paths.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { running } from '../domain/rabbitmq/nodes.ts';
 import type { Metadata } from './metadata.ts';
@@ -83,8 +83,7 @@ export class Machine {
         [CONF, ADVANCED].includes(path) && firstLine(path)?.includes(WRITTEN) && `written=${path}`,
         path === ADVANCED && `detector=${firstLine(path) === DETECTOR_HEADER ? 'ours' : 'unset'}`,
         path === CONF && /^default_queue_type/m.test(text) && 'queue-type',
-        path === REJOIN && 'rejoin=yes',
-        path === CLIENT_WATCHDOG && 'client-watchdog',
+        path === WATCHDOG && `watchdog=yes ${firstLine(path)}`,
       ];
     });
     return said(rows.filter(Boolean).join('\n'));
@@ -99,7 +98,7 @@ export class Machine {
     const state = this.#stateFor(task, want ?? {});
     if (task.type === 'firewall') this.#applyRules(task);
     else if (task.type === 'file') this.#write(task, want ?? {});
-    else if (task.type === 'line') this.#edit(task, String(want?.['path']));
+    else if (task.type === 'line' || task.type === 'replace') this.#edit(task, String(want?.['path']));
     else if (state !== undefined) this.#perform(task, state);
     else if (!task.wait && !task.always) this.#claim(task);
   }

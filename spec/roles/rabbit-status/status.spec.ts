@@ -355,6 +355,7 @@ no problems found`,
                 'routes of dead letters': packed({ sources: [], exchanges: [], led: [] }),
                 'drained nodes and expiring queues': packed({ drained: [], expiring: [] }),
                 'the progress of a migration': reply(''),
+                watchdog: reply(''),
                 'virtual hosts that a migration has closed': packed([]),
                 'connections to the other nodes': reply('name a 192.0.2.1\nname b 192.0.2.2'),
                 "the broker's host": reply('unit=active\naccess=400 rabbitmq rabbitmq\nhash=aaa'),
@@ -679,13 +680,19 @@ describe('the status of three brokers', () => {
     assert.match(durable, /of rabbit@c: audit; start that broker.*rabbit_binding:remove/);
   });
 
-  it('notes a missing client watchdog, and dead letters that accumulate', () => {
-    const notes = (more: object, isFast = true) =>
-      statusOf(seen({ isFast, details: { drained: [], expiring: [], ...more } })).remarks.join();
-    assert.match(notes({ hasWatchdog: false }), /set rabbit_client_failover: true/);
-    assert.equal(notes({ hasWatchdog: false }, false), '');
+  it('notes a cluster without client failover, and dead letters that accumulate', () => {
+    const notes = (more: object, isFast = true, lacksClientFailover = false) =>
+      statusOf(
+        seen({
+          isFast,
+          watchdogs: { problems: [], notes: [], rejoining: [], lacksClientFailover },
+          details: { drained: [], expiring: [], ...more },
+        }),
+      ).remarks.join();
+    assert.match(notes({}, true, true), /set rabbit_client_failover: true/);
+    assert.equal(notes({}, false, true), '');
     assert.match(notes({ waiting: [subscriber] }), /^dead letters are accumulating in sub:/);
-    assert.equal(notes({ hasWatchdog: true, waiting: [] }), '');
+    assert.equal(notes({ waiting: [] }), '');
   });
 
   it('notes expiring quorum queues that have no consumer', () => {

@@ -3,7 +3,7 @@
 -module(dead_letter_log).
 -export([quiet/0]).
 
-%% Drops that warning until the VM ends.
+%% Drops that warning while the watchdog runs.
 quiet() ->
     logger:add_primary_filter(ts_play_dead_letters, {fun
         (#{msg := {"Disabling dead-lettering for " ++ _, [_, <<"at-least-once">>]}}, _) -> stop;

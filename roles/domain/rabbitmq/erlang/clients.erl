@@ -1,13 +1,42 @@
 %% How a broker admits clients.
 -module(clients).
--export([close/0, listeners/0, plugin_listeners/0, count_by_user/1]).
+-export([close/0, sockets/0, kill/2, untrack/2, listeners/0, plugin_listeners/0, count_by_user/1]).
 
-%% Closes the broker's ports, which fails the checks of the proxies, and ends its connections. They are
-%% killed, because an orderly close waits for each one, also for one that hangs. The next start of the
-%% application opens the ports again.
+%% Closes the broker's messaging ports, which fails the checks of the proxies, and ends their connections without the
+%% handshake, which would wait for each client. A connection that is blocked or hangs does not notice, and is killed.
+%% Returns the listeners that were open. The next start of the application opens them again.
 close() ->
-    catch rabbit_maintenance:suspend_all_client_listeners(),
-    catch [exit(Client, kill) || Client <- rabbit_networking:local_connections()].
+    Open = [Ref || Ref <- messaging(), (catch ranch:get_status(Ref)) =:= running],
+    [catch ranch:suspend_listener(Ref) || Ref <- Open],
+    [gen_tcp:shutdown(Socket, read_write) || {Socket, _} <- sockets()],
+    Lists = [catch rabbit_networking:local_connections(), try rabbit_networking:local_non_amqp_connections() catch _:_ -> [] end],
+    spawn(fun() ->
+        timer:sleep(500),
+        catch kill(node(), [Pid || Pids <- Lists, is_list(Pids), Pid <- Pids, node(Pid) =:= node(), is_process_alive(Pid)])
+    end),
+    Open.
+
+%% All listeners except the management UI and the metrics. A broker that is stopping may have lost either table.
+messaging() ->
+    Web = [Port || [_ | _] = All <- [catch rabbit_networking:node_listeners(node())], {listener, _, Protocol, _, _, Port, _} <- All,
+                   lists:member(Protocol, [http, https, 'http/prometheus', 'https/prometheus'])],
+    [Ref || [_ | _] = All <- [catch ranch_server:get_listener_sups()], {{acceptor, _, Port} = Ref, _} <- All, not lists:member(Port, Web)].
+
+%% The sockets of the messaging clients, each with its peer's address.
+sockets() ->
+    Ports = [Port || {_, _, Port} <- messaging()],
+    [{Socket, Address} || Socket <- erlang:ports(), erlang:port_info(Socket, name) =:= {name, "tcp_inet"},
+                          {ok, {_, Port}} <- [inet:sockname(Socket)], lists:member(Port, Ports),
+                          {ok, {Address, _}} <- [inet:peername(Socket)]].
+
+kill(Node, Pids) ->
+    [exit(Pid, kill) || Pid <- Pids] =/= [] andalso untrack(Node, fun(Pid) -> lists:member(Pid, Pids) end).
+
+%% A killed connection cannot announce its end, and would count against the limits until its broker restarts.
+untrack(Node, IsKilled) ->
+    [{rpc:cast(Node, rabbit_core_metrics, connection_closed, [Pid]),
+      rpc:cast(Node, rabbit_event, notify, [connection_closed, [{name, element(5, Each)}, {pid, Pid}, {node, Node}]])}
+     || Each <- rabbit_connection_tracking:list_on_node(Node), Pid <- [element(6, Each)], IsKilled(Pid)].
 
 %% `Listeners` of rolling/listeners.ts.
 listeners() ->

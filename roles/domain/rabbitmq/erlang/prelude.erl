@@ -1,6 +1,6 @@
 %% What the programs for a broker share.
 -module(prelude).
--export([attempt/2, running/2, within/3, query_lists/2,
+-export([kill_registered/1, attempt/2, running/2, within/3, query_lists/2,
          text/1, texts/1, field/2, as_map/1, has_prefix/2, actor/0]).
 
 %% The result of Fun, or Default if it fails, as a function does that this version of RabbitMQ lacks.
@@ -41,3 +41,10 @@ has_prefix(Text, Prefix) -> binary:longest_common_prefix([Text, Prefix]) =:= byt
 
 %% The user that the broker's log and events name for our changes.
 actor() -> <<"ts-play">>.
+
+%% Waits until the process has ended. Returns whether it ran.
+kill_registered(Name) ->
+    case whereis(Name) of
+        undefined -> false;
+        Pid -> Gone = monitor(process, Pid), exit(Pid, kill), receive {'DOWN', Gone, _, _, _} -> true end
+    end.

@@ -32,6 +32,7 @@ live() ->
           Seconds when is_integer(Seconds) -> Seconds;
           _ -> null
       end,
+      watchdog => version_of(ts_play_watchdog),
       rejoinLoop => version_of(ts_play_rejoin),
       clientWatchdog => version_of(ts_play_clients),
       vhosts => try true = IsUp, rabbit_vhost:list_names() catch _:_ -> null end,

@@ -37,9 +37,10 @@ export interface Live {
   readonly partitionHandling: string | null;
   /** Its `net_ticktime` in effect, in seconds. */
   readonly tickTime?: number | null;
-  /** The version of the rejoin loop that runs in it; null without one. */
+  /** The version of its watchdog; null without one. */
+  readonly watchdog?: string | null;
+  /** The same for the two watchdogs of the releases before 0.3.0. */
   readonly rejoinLoop?: string | null;
-  /** The version of its client watchdog; null without one. */
   readonly clientWatchdog?: string | null;
   readonly vhosts: readonly string[] | null;
   readonly users: readonly BrokerUser[] | null;

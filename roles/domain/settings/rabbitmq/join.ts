@@ -131,6 +131,17 @@ export const vars = {
       description:
         'Ends the client connections of a broker that is cut off from other brokers, of a proxy that has lost the virtual IP, and of a host that is silent for 10 s. Off by default. Set it in the group `all`.',
     },
+    rabbit_watchdog: {
+      type: 'boolean',
+      description:
+        "`false` removes ts-play's watchdog with all its jobs from the brokers, without a restart. By default, it runs where `pause_minority` or `rabbit_client_failover` needs it.",
+    },
+    rabbit_watchdog_peers: {
+      type: 'string',
+      enum: ['all', 'proxies'],
+      description:
+        'The hosts whose connections a broker closes after 10 s of silence, with `rabbit_client_failover`. Default: `all`',
+    },
     rabbit_admin_user: {
       type: 'string',
       minLength: 1,

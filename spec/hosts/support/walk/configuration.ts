@@ -19,7 +19,7 @@ ok = file:write_file("/var/lib/rabbitmq/configuration", [
   Show("enabled plugins", rabbit_plugins:read_enabled(rabbit_plugins:enabled_plugins_file())),
   Show("policies", rabbit_policy:list()),
   Show("operator policies", rabbit_policy:list_op()),
-  Show("cluster", [rabbit_nodes:cluster_name(), is_pid(whereis(ts_play_rejoin))])])`;
+  Show("cluster", [rabbit_nodes:cluster_name(), is_pid(whereis(ts_play_watchdog))])])`;
 
 /** Asks the host, and nothing of ts-play. Copies of replaced files are left out, and so are comments. */
 const READ = `find ${FILES} -type f ! -name '*~' ! -name enabled_plugins 2>/dev/null | while read -r f; do

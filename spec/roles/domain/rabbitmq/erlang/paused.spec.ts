@@ -5,13 +5,13 @@ const WAITING = '[{rabbit_node_monitor, wait_for_cluster_recovery, 1, []}]';
 
 /** What a paused broker does. The broker `peer` runs, and the link to the broker `other` is cut. */
 function actions({ state = 'stopped', other = 'z', connected = 'peer', mnesia = 'no', stack = WAITING }) {
-  const stubs = `({application, get_env}, _) -> {ok, pause_minority}; ({rabbit_boot_state, get}, _) -> ${state};
+  const stubs = `({application, get_env}, _) -> pause_minority; ({erlang, whereis}, _) -> self(); ({rabbit_boot_state, get}, _) -> ${state};
 ({rabbit_mnesia, cluster_nodes}, _) -> [node(), peer, ${other}]; ({erlang, nodes}, _) -> [${connected}];
 ({rpc, call}, [Node, rabbit, is_running | _]) -> Node =:= peer; ({rpc, call}, [peer, rpc | _]) -> ${mnesia};
 ({erlang, processes}, _) -> [one]; ({erlang, process_info}, _) -> {current_stacktrace, ${stack}};
-({logger, warning}, _) -> ok; ({rpc, call}, [_, rabbit, start | _]) -> put(done, get(done) ++ [start]);
+({rpc, call}, [_, rabbit, start | _]) -> put(done, get(done) ++ [start]);
 ({erlang, Call}, _) when Call =:= suspend_process; Call =:= resume_process; Call =:= exit -> put(done, get(done) ++ [Call])`;
-  return withStubs(['paused:step'], stubs, 'put(done, []), Paused@step(), get(done)');
+  return withStubs(['paused:step'], stubs, 'put(done, []), Paused@step([]), get(done)');
 }
 
 describe('a broker that pause_minority has stopped', () => {

@@ -5,7 +5,6 @@ import { withStubs } from './stubbed.ts';
 function restarts({
   state = '{[], 0, []}',
   rounds = 2,
-  isRunning = true,
   isLeaderAlive = false,
   isVhostAlive = true,
   group = '',
@@ -13,8 +12,7 @@ function restarts({
   synchronized = '',
   record = 'queue',
 }) {
-  const stubs = `({erlang, module_loaded}, _) -> true; ({rabbit, is_running}, _) -> ${isRunning};
-({mnesia, system_info}, _) -> [b, a]; ({rabbit_amqqueue, list_local_mirrored_classic_names}, _) -> [name];
+  const stubs = `({mnesia, system_info}, _) -> [b, a]; ({rabbit_amqqueue, list_local_mirrored_classic_names}, _) -> [name];
 ({rabbit_amqqueue, lookup}, _) -> {ok, ${record}}; ({erlang, is_process_alive}, [leader]) -> ${isLeaderAlive};
 ({rabbit_vhost_sup_sup, is_vhost_alive}, _) -> ${isVhostAlive}; ({rabbit_misc, is_process_alive}, [Pid]) -> Pid =:= live;
 ({amqqueue, get_pid}, _) -> leader; ({amqqueue, get_gm_pids}, _) -> [${group}];
@@ -44,7 +42,6 @@ describe('the leader of a mirrored queue', () => {
     'a mirror in its group can take over': { group: '{gm, leader}', mirrors: 'live' },
     'a synchronized mirror is taking over': { mirrors: 'live', synchronized: 'live' },
     'its virtual host is starting': { isVhostAlive: false },
-    'its broker is stopping': { isRunning: false },
     'no broker has recently stopped or started': { state: '{[a, b], 1, []}', rounds: 3 },
   };
   for (const [reason, queue] of Object.entries(others))

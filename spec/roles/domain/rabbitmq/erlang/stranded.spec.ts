@@ -2,15 +2,14 @@ import assert from 'node:assert/strict';
 import { withStubs } from './stubbed.ts';
 
 /** This node, b and c. The node c has an exclusive and a shared queue, and b has an exclusive queue. */
-const CLUSTER = `({erlang, module_loaded}, _) -> true; ({rabbit, is_running}, _) -> true;
-({rabbit_khepri, is_enabled}, _) -> true; ({rabbit_khepri, locally_known_nodes}, _) -> [node(), b, c];
+const CLUSTER = `({rabbit_khepri, locally_known_nodes}, _) -> [node(), b, c];
 ({erlang, nodes}, []) -> get(node());
 ({rpc, multicall}, [Nodes | _]) -> {lists:map(fun erlang:get/1, Nodes), []};
 ({rabbit_amqqueue, list}, _) -> [of_b, of_c, shared];
 ({amqqueue, get_exclusive_owner}, [Queue]) -> maps:get(Queue, #{of_b => whereis(init), of_c => self()}, none);
 ({erlang, node}, [Pid]) -> if Pid =:= self() -> c; true -> b end;
 ({amqqueue, get_name}, [Queue]) -> Queue; ({rabbit_amqqueue, lookup}, [Queue]) -> {ok, Queue};
-({rabbit_misc, rs}, _) -> ""; ({logger, warning}, _) -> ok;
+({rabbit_misc, rs}, _) -> ""; ({rabbit_connection_tracking, _}, _) -> [];
 ({rabbit_amqqueue, internal_delete}, [Queue, _]) -> put(done, get(done) ++ [Queue]);
 ({erlang, exit}, [_, kill]) -> put(done, get(done) ++ [closed])`;
 
@@ -21,7 +20,7 @@ const doneAfter = (phases: string) =>
     CLUSTER,
     `put(done, []),
 lists:foldl(fun({Own, OfB}, State) -> put(node(), Own), put(b, OfB), Stranded@step(State) end,
-  {#{}, []}, [{Own, OfB} || {Rounds, Own, OfB} <- [${phases}], _ <- lists:seq(1, Rounds)]),
+  #{}, [{Own, OfB} || {Rounds, Own, OfB} <- [${phases}], _ <- lists:seq(1, Rounds)]),
 get(done)`,
   );
 

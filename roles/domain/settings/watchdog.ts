@@ -1,0 +1,26 @@
+import type { HostView } from '../../../lib/index.ts';
+import { joinSettings } from './rabbitmq/join.ts';
+
+/** The script that starts the watchdog after a broker's boot. */
+export const WATCHDOG = '/etc/rabbitmq/ts-play-watchdog.erl';
+
+/** The start of the script's first line, with the format. The words `partitions`, `clients` and `proxies` may follow. */
+export const WATCHDOG_HEADER = '%% ts-play watchdog 1:';
+
+/** What the inventory asks of the watchdog. The broker chooses the jobs that its version needs for this. */
+export interface WatchdogOptions {
+  /** Whether it completes `pause_minority`. */
+  readonly partitions: boolean;
+  /** `rabbit_client_failover`. */
+  readonly clients: boolean;
+  /** The addresses whose connections it closes after 10 s of silence. */
+  readonly peers: 'all' | readonly string[];
+}
+
+export function isWatchdogAllowed({ setting }: Pick<HostView, 'setting'>): boolean {
+  return setting(joinSettings, 'rabbit_watchdog') !== false;
+}
+
+export function isLimitedToProxies({ setting }: Pick<HostView, 'setting'>): boolean {
+  return setting(joinSettings, 'rabbit_watchdog_peers') === 'proxies';
+}

@@ -1,0 +1,127 @@
+import { createHash } from 'node:crypto';
+import {
+  defineTask,
+  file,
+  type HostView,
+  line,
+  type RoleHost,
+  type StepContext,
+  type Task,
+  type TaskType,
+} from '../../../lib/index.ts';
+import { withClusterAddresses } from '../../domain/cluster-address/resolve.ts';
+import { argumentsOf, callOf } from '../../domain/rabbitmq/erlang/program.ts';
+import { brokerWriter } from '../../domain/rabbitmq/erlang/writer.ts';
+import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { configFolder } from '../../domain/rabbitmq/install/tarball.ts';
+import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';
+import { CLIENT_WATCHDOG, FAST, hasClientFailover, hasFastFailover } from '../../domain/settings/failover.ts';
+import type { Vars } from '../../domain/settings/rabbitmq/config.ts';
+import {
+  isLimitedToProxies,
+  isWatchdogAllowed,
+  WATCHDOG,
+  WATCHDOG_HEADER,
+  type WatchdogOptions,
+} from '../../domain/settings/watchdog.ts';
+import { keptLast } from '../env-order.ts';
+import type { PartitionFiles } from '../partition-files.ts';
+import { ENV, REJOIN } from '../paths.ts';
+import { foundInDropIn } from './wanted.ts';
+
+/** Operators mostly set SERVER_ADDITIONAL_ERL_ARGS, which cannot replace this variable. */
+const NAME = 'SERVER_START_ARGS';
+const OURS = { path: ENV, match: `^RABBITMQ_${NAME}=.* # ts-play` };
+
+const start = brokerWriter<[options: object, isBoot: false]>('watchdog:start', { isPublic: true });
+const stop = brokerWriter<[]>('watchdog:stop');
+const callWith = (options: object) => callOf('watchdog:start', `hd(${argumentsOf([options]).list}), true`);
+
+/** The version changes with the code and with the options. */
+function versioned(options: WatchdogOptions) {
+  return { ...options, version: createHash('sha256').update(callWith(options)).digest('hex').slice(0, 12) };
+}
+
+/** The watchdog in a running broker, or none without `options`. A stopped broker starts it from its files. */
+export const watchdogType: TaskType<{ readonly options?: WatchdogOptions }, Snapshot> = {
+  name: 'rabbit-watchdog',
+  title: ({ options }) => `broker runs ${options ? 'with' : 'without'} the watchdog`,
+  logStyle: { isSelfExplanatory: true },
+  claims: ({ options }) => ({ 'rabbitmq watchdog': JSON.stringify(options ?? false) }),
+  fact: () => askBroker,
+  diff({ live }, { options }, pending) {
+    if (live === undefined || pending.some(({ claims }) => FIRST_START in claims)) return [];
+    const from = live.clientWatchdog ?? live.watchdog ?? live.rejoinLoop ?? 'none';
+    const to = options ? versioned(options).version : 'none';
+    // On a side that was left out, it would discard messages that can still be moved.
+    const isSplit = options?.partitions && live.partitions.length > 0;
+    return from === to || isSplit ? [] : [{ what: 'watchdog', from, to }];
+  },
+  apply: ({ options }) => (options ? start(versioned(options), false) : stop()),
+};
+
+const watchdog = defineTask(watchdogType);
+
+/** The proxies with their cluster addresses, if a broker limits the watchdog to them. */
+export function watchedProxies(context: StepContext<Vars>): Promise<readonly HostView[]> {
+  const group = context.hosts.find(isLimitedToProxies)?.vars.rabbit_config_proxy_group;
+  return withClusterAddresses(context, group === undefined ? [] : context.group(group), 'ssh');
+}
+
+/**
+ * The boot script, its line in rabbitmq-env.conf, and the running watchdog. Scripts are removed last, so that the next run finishes
+ * an interrupted removal.
+ * @param pauses whether the broker has `pause_minority` after this run; undefined if its partition handling is not managed
+ */
+export function watchdogTasks(
+  host: RoleHost<Vars>,
+  files: PartitionFiles | undefined,
+  pauses: boolean | undefined,
+  proxies: readonly HostView[],
+): readonly Task[] {
+  const [isAllowed, isFast, wasFast] = [
+    isWatchdogAllowed(host),
+    hasFastFailover(host),
+    foundInDropIn(files) !== undefined,
+  ];
+  const hadPartitions = (files?.hasRejoin ?? files?.watchdog?.includes('partitions')) === true;
+  const partitions = isAllowed && (isFast || (pauses ?? (hadPartitions && !wasFast)));
+  const clients = isAllowed && hasClientFailover(host);
+  const isLimited = clients && isLimitedToProxies(host);
+  const options: WatchdogOptions = {
+    partitions,
+    clients,
+    peers: isLimited ? proxies.map(({ address }) => address).sort() : 'all',
+  };
+  const runs = partitions || clients;
+  const running = watchdog(runs ? { options } : {});
+  if (!clients && !files?.hasClientWatchdog && !files?.watchdog && isFast === wasFast) {
+    // An adopted broker stays as it is, and a broker that does not read our rabbitmq-env.conf gets no files.
+    if (isAllowed && pauses === undefined && partitions === hadPartitions) return [];
+    if (!isFast && files?.env !== undefined) return [running];
+    if (!isFast && !runs && !hadPartitions) return [];
+  }
+  const former = [
+    ...(files?.hasRejoin ? [REJOIN] : []),
+    ...(files?.hasClientWatchdog ? [CLIENT_WATCHDOG] : []),
+  ];
+  const added =
+    (isFast ? ` -kernel net_setuptime ${FAST.setupTime}` : '') + (runs ? ` -run file eval ${WATCHDOG}` : '');
+  const header = [WATCHDOG_HEADER, partitions && 'partitions', clients && 'clients', isLimited && 'proxies'];
+  const content = `${header.filter(Boolean).join(' ')}
+%% Managed by ts-play. rabbitmq-env.conf makes the broker run this after its boot. rabbit_watchdog: false removes it.
+${callWith(versioned(options))}\n`;
+  const text = `RABBITMQ_${NAME}="\${RABBITMQ_${NAME}:-$${NAME}}${added}" # ts-play`;
+  return [
+    // Fast failover has made the directory for its other files.
+    ...(runs && !isFast ? [configFolder(host)] : []),
+    // The script has Erlang's atom `undefined`: the engine would call the step many times to look for an unset variable.
+    ...(runs ? [{ ...file({ path: WATCHDOG, content, mode: '0644' }), given: () => [] }] : []),
+    ...(added
+      ? [line({ ...OURS, line: text, create: true }), keptLast(NAME, OURS.match)]
+      : [line({ ...OURS, state: 'absent' })]),
+    ...former.map((path) => line({ path: ENV, match: `^RABBITMQ_\\w+=.*${path}`, state: 'absent' })),
+    running,
+    ...[...former, ...(runs ? [] : [WATCHDOG])].map((path) => file({ path, state: 'absent' })),
+  ];
+}
