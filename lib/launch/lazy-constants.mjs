@@ -30,6 +30,10 @@ export function withLazyConstants(code, isLazy) {
   const print = (/** @type {{ start: number, end: number }} */ node) => edited(code, node, edits);
   /** @type {[string, Node][]} */
   const functions = [];
+  /** esbuild has a variable for each import of a Node.js module. All use one variable, by its call of `require`. @type {Map<string, string>} */
+  const builtins = new Map();
+  /** @type {Set<string>} */
+  const unused = new Set();
 
   /** @param {Node} statement @returns {boolean} whether it defines a constant, which is now lazy */
   const defer = (statement) => {
@@ -41,7 +45,12 @@ export function withLazyConstants(code, isLazy) {
     const source = code.slice(right.start, right.end);
     const isInline = !isRecursive && source.length < INLINE_LENGTH && !/=>|\{/.test(source);
     if (!isInline) functions.push([left.name, statement]);
-    const value = () => `(${left.name}??${isInline ? `=${print(right)}` : `${left.name}$init()`})`;
+    const name = builtins.get(source) ?? left.name;
+    if (isInline && /^require\("node:[\w/]+"\)$/.test(source)) builtins.set(source, name);
+    const isPrimitive = isInline && right.type === 'Literal' && !('regex' in right);
+    if (isPrimitive || name !== left.name) unused.add(left.name);
+    const value = () =>
+      isPrimitive ? `(${source})` : `(${name}??${isInline ? `=${print(right)}` : `${left.name}$init()`})`;
     for (const { start, end, isShorthand, isWrite } of all)
       if (!isWrite)
         edits.set(start, { start, end, text: () => (isShorthand ? `${left.name}:` : '') + value() });
@@ -50,7 +59,15 @@ export function withLazyConstants(code, isLazy) {
   for (const module of modules.values()) module.statements = module.statements.filter((each) => !defer(each));
   for (const edit of wrapperEdits(modules, references, print)) edits.set(edit.start, edit);
   const definitions = functions.map(([name, node]) => `function ${name}$init(){return ${print(node)}}`);
-  return `${print({ start: 0, end: code.length })}\n${definitions.join('')}\n`;
+  return `${withoutVariables(print({ start: 0, end: code.length }), unused)}\n${definitions.join('')}\n`;
+}
+
+/** Removes declarations that have no initializer. @param {string} code @param {ReadonlySet<string>} names */
+function withoutVariables(code, names) {
+  return code.replace(/\bvar ([\w$,]+)/g, (_, /** @type {string} */ list) => {
+    const kept = list.split(',').filter((name) => !names.has(name));
+    return kept.length > 0 ? `var ${kept}` : '';
+  });
 }
 
 /**

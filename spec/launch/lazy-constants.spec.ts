@@ -18,7 +18,11 @@ async function logOf(modules: Readonly<Record<string, string>>): Promise<readonl
       {
         name: 'modules',
         setup({ onResolve, onLoad }) {
-          onResolve({ filter: /./ }, ({ path }) => ({ path, namespace: 'spec' }));
+          onResolve({ filter: /./ }, ({ path }) => ({
+            path,
+            namespace: 'spec',
+            external: path.startsWith('node:'),
+          }));
           onLoad({ filter: /./ }, ({ path }) => ({ contents: modules[path] ?? '' }));
         },
       },
@@ -26,7 +30,10 @@ async function logOf(modules: Readonly<Record<string, string>>): Promise<readonl
   });
   const code = withLazyConstants(outputFiles[0]?.text, (path: string) => path !== 'spec:eager');
   const logged: unknown[] = [];
-  runInThisContext(`(log) => {${code}}`)((value: unknown) => logged.push(value) && value);
+  runInThisContext(`(log, require) => {${code}}`)(
+    (value: unknown) => logged.push(value) && value,
+    (path: string) => logged.push(path) && process.getBuiltinModule(path),
+  );
   return logged;
 }
 
@@ -48,6 +55,16 @@ describe('lazy constants in the bundle', () => {
       main: "import { a, b, change } from 'index'; log('start'); change(); log([a, b]);",
     });
     assert.deepEqual(logged, ['eager', 1, 2, 'statement', 'start', [2, 7]]);
+  });
+
+  it('requires a Node.js module once for all its imports, and keeps the state of a pattern', async () => {
+    const logged = await logOf({
+      values:
+        "import { sep } from 'node:path'; export const name = 'two words', word = /\\w+/g; export const root = () => sep;",
+      main: `import { join } from 'node:path'; import { name, root, word } from 'values';
+log([join(root(), name), word.exec(name)[0], word.exec(name)[0]]);`,
+    });
+    assert.deepEqual(logged, ['node:path', ['/two words', 'two', 'words']]);
   });
 
   it('distinguishes a constant from properties and parameters with its name', async () => {
