@@ -8,6 +8,7 @@ import type { CheckedInput } from '../run/prepare/check-input.ts';
 import { stepLabel } from '../run/prepare/steps/step-check.ts';
 import { filePlace, PlayError } from '../util/errors.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
+import { isLibrary } from '../util/stack.ts';
 import { plural } from '../util/text/plural.ts';
 
 /** The most warnings about variables that can't be read. */
@@ -21,16 +22,24 @@ export function syntaxLines(
   // The inventory of a YAML playbook is empty here, because Ansible reads it.
   const isUnread = inventory.hosts.size === 0 && isAnsiblePlaybook(playbookName ?? '');
   const count = isUnread ? '' : `, ${plural(inventory.hosts.size, 'host')}`;
+  const unchecked = steps.filter(({ unknown }) => unknown);
+  // Users cannot change these steps.
+  const shipped = unchecked.filter(
+    ({ stage, needsRun }) => needsRun && isLibrary({ file: stage.use?.source?.place.file ?? '' }),
+  );
   return [
     `no errors in ${playbookName}; no host was contacted`,
     `  ${codeLine(playbookName ?? '')}`,
     `  inventory: ${inventory.sources.join(', ') || 'a list of hosts'}${count}`,
     ...plays.flatMap(({ name, hosts }) => [
       `  play ${name}: variables and connection settings of ${plural(hosts.length, 'host')}`,
-      ...steps
-        .filter(({ stage, unknown }) => unknown && stage.planned.hosts === hosts)
+      ...unchecked
+        .filter((step) => !shipped.includes(step) && step.stage.planned.hosts === hosts)
         .map((step) => withoutSecrets(`    not fully checked: ${stepLabel(step)}: ${step.unknown}`)),
     ]),
+    ...(shipped.length > 0
+      ? [`  only a run can fully check ${plural(shipped.length, 'step')} of the shipped roles`]
+      : []),
   ];
 }
 

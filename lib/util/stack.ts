@@ -70,7 +70,8 @@ function synchronousFrames(error: Pick<Error, 'stack'>): readonly Frame[] {
   return framesOf({ stack: stackLines(error).replace(/^\s+at async [\s\S]*/m, '') });
 }
 
-function isLibrary({ file }: Frame): boolean {
+/** Whether a file is part of ts-play. */
+export function isLibrary({ file }: Pick<Frame, 'file'>): boolean {
   return LIBRARY.some((folder) => file.startsWith(folder));
 }
 
