@@ -1,8 +1,6 @@
 import type { Finding, LintUse, RoleHost } from '../../lib/index.ts';
-import { MIRRORED, unconfirmedDeadLetters } from '../domain/rabbitmq/rules/promise.ts';
-import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
+import { MIRRORED, selectedVersion, unconfirmedDeadLetters } from '../domain/rabbitmq/rules/promise.ts';
 import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
-import { plainVersion } from '../domain/versions.ts';
 import { isQuorum } from './definition.ts';
 import { keepsAll } from './intent.ts';
 
@@ -30,7 +28,7 @@ function limitsOf({ use, host }: Wanted): readonly Finding[] {
     hosts: use.hosts.map(({ name }) => name),
   });
   // Without a version, the package may be one with mirrors.
-  const version = plainVersion(host.setting(joinSettings, 'rabbit_version') ?? '3.10.0');
+  const version = selectedVersion(host) ?? '3.10.0';
   return [
     ...(isQuorum(host.vars, version) || use.hosts.length === 1
       ? []

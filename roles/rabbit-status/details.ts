@@ -3,11 +3,14 @@ import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import type { Named } from '../domain/rabbitmq/facts/entities.ts';
 import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import { expiresWhileInUse, NO_RENEWAL } from '../domain/rabbitmq/rules/expiry.ts';
+import { DROPPING } from '../domain/rabbitmq/rules/promise.ts';
 
 /** What only the status needs from one running broker. */
 export interface Details {
   /** The nodes that went down in maintenance mode. */
   readonly drained: readonly string[];
+  /** The quorum queues with a delivery limit and no dead-letter exchange. */
+  readonly dropping?: readonly Named[];
   /** The quorum queues with an expiry. Their number of consumers is null if their leader is down. */
   readonly expiring: readonly (Named & { readonly consumers: number | null })[];
   /** Whether the broker runs the watchdog of `rabbit_client_failover`. */
@@ -29,6 +32,14 @@ export const askDetails = brokerReader<[], Details>('status_details:read', {
   name: 'drained nodes and expiring queues',
   fresh: true,
 })();
+
+export function droppingNotes(details: Details | undefined): readonly string[] {
+  const names = (details?.dropping ?? []).map(queueTitle);
+  if (names.length === 0) return [];
+  return [
+    `queues with a delivery limit and no dead-letter exchange: ${few(names)}; ${DROPPING.why}: ${DROPPING.next}`,
+  ];
+}
 
 /** Delay queues, and other quorum queues that the broker deletes although publishers use them. */
 export function expiryNotes(details: Details | undefined): readonly string[] {

@@ -18,7 +18,7 @@ import { alarmsOf } from './alarms.ts';
 import { disconnected, divergent, memberProblems, unknownMembers } from './brokers.ts';
 import { type Cause, causesOf, type Problem } from './causes.ts';
 import { clientFindings } from './clients.ts';
-import { expiryNotes, failoverNotes, waitingNotes } from './details.ts';
+import { droppingNotes, expiryNotes, failoverNotes, waitingNotes } from './details.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
 import { fullFrontends } from './limits.ts';
 import { type Loss, lossesOf, lossProblems } from './losses.ts';
@@ -174,6 +174,7 @@ export function statusOf(seen: Seen): Status {
     wrong: problems.map(({ text }) => text),
     causes: causesOf(problems),
     remarks: [
+      ...droppingNotes(seen.details),
       ...expiryNotes(seen.details),
       ...clients.remarks,
       ...([...seen.hosts.values()].some(({ isCookieWeak }) => isCookieWeak) ? [WEAK_COOKIE_NOTE] : []),

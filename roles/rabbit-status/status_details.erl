@@ -4,7 +4,8 @@
 
 read() ->
     case cluster:state() of
-        running -> #{drained => drained(), expiring => expiring(), stranded => stranded(), waiting => waiting(),
+        running -> #{dropping => dropping(),
+                     drained => drained(), expiring => expiring(), stranded => stranded(), waiting => waiting(),
                      hasWatchdog => is_pid(whereis(ts_play_clients))};
         _ -> null
     end.
@@ -29,6 +30,18 @@ waiting() ->
     lists:usort([#{vhost => Vhost, name => Name}
                  || Rows <- Tables, is_list(Rows), {{resource, Vhost, _, Name}, Metrics, 0} <- Rows,
                     {_, Count} <- [lists:keyfind(messages_dlx, 1, Metrics)], is_integer(Count), Count >= Prefetch]).
+
+%% RabbitMQ 4 has a limit by default. A negative limit means none, unless the policy or the argument sets another one.
+dropping() ->
+    HasDefault = not lists:prefix("3.", rabbit_misc:version()),
+    [#{vhost => Vhost, name => Name}
+     || Queue <- rabbit_amqqueue:list(), amqqueue:get_type(Queue) =:= rabbit_quorum_queue,
+        case values(<<"delivery-limit">>, Queue) of [] -> HasDefault; Limits -> lists:max(Limits) >= 0 end,
+        values(<<"dead-letter-exchange">>, Queue) =:= [], {resource, Vhost, _, Name} <- [amqqueue:get_name(Queue)]].
+
+values(Key, Queue) ->
+    [Value || {Name, _, Value} <- amqqueue:get_arguments(Queue), Name =:= <<"x-", Key/binary>>]
+        ++ [rabbit_policy:get(Key, Queue)] -- [undefined].
 
 expiring() ->
     [#{vhost => Vhost, name => Name, consumers => consumers(Queue)}

@@ -50,6 +50,25 @@ describe('the linter’s check of what RabbitMQ cannot promise', () => {
       assert.deepEqual(await rules(vars), [], JSON.stringify(vars));
   });
 
+  it('names quorum queues with a delivery limit and no dead-letter exchange', async () => {
+    const drops = async (vars: object, given: object = {}) =>
+      (await rules({ rabbit_entities_queues: [{ name: 'jobs', ...given }], ...vars })).includes(
+        'hint delivery-limit-drops',
+      );
+    const unlimited = { ha_policy_delivery_limit: -1 };
+    const own = {
+      rabbit_entities_policies: [{ name: 'p', pattern: '^jobs$', priority: 9, definition: SAFE }],
+    };
+    assert.ok(await drops({}));
+    assert.ok(await drops(unlimited, { arguments: { 'x-delivery-limit': 0 } }));
+    assert.ok(await drops({ ...unlimited, ...own }));
+    assert.ok(await drops({ ...unlimited, ha_policy_operator: { 'delivery-limit': 5 } }));
+    assert.ok(!(await drops(unlimited)));
+    assert.ok(!(await drops({}, { type: 'classic' })));
+    assert.ok(!(await drops({ ha_policy_definition: DEAD })));
+    assert.ok(!(await drops({ rabbit_version: '3.10.8' }, { type: 'quorum' })));
+  });
+
   it('names a partition handling with which a broker that was left out goes on confirming', async () => {
     const handling = (value: string) => ({ rabbit_config_partition_handling: value });
     assert.deepEqual(await rules(handling('autoheal')), ['warning left-out-unguarded']);

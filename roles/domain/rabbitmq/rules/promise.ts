@@ -1,4 +1,6 @@
-import type { Finding } from '../../../../lib/index.ts';
+import type { Finding, HostView } from '../../../../lib/index.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
+import { plainVersion } from '../../versions.ts';
 import { AT_LEAST_ONCE } from '../dead-letters/losses.ts';
 import { CONFIRMED, canConfirm } from '../dead-letters/strategy.ts';
 
@@ -10,8 +12,21 @@ export const MIRRORED: Limit = {
   rule: 'mirrored-queues',
   what: 'before RabbitMQ 4.0 this results in mirrored queues',
   why: 'they can lose confirmed messages when a frozen broker resumes, and can lose them or hang in a partial partition',
-  next: 'use quorum queues: migrate-queues.ts or blue-green.ts converts a cluster, and a new one needs ha_policy_replication: quorum',
+  next: 'declare queues with x-queue-type: quorum, or build a new cluster with RabbitMQ 4; migrate-queues.ts or blue-green.ts converts existing queues',
 };
+
+export const DROPPING = {
+  severity: 'hint',
+  rule: 'delivery-limit-drops',
+  why: 'a message that is redelivered more often is dropped',
+  next: "set a dead-letter-exchange, or remove the limit: ha_policy_delivery_limit: -1, or on RabbitMQ 4 delivery-limit: -1 in a queue's own policy or arguments",
+} as const;
+
+/** The RabbitMQ version that the inventory selects, if it does. */
+export function selectedVersion({ setting }: Pick<HostView, 'setting'>): string | undefined {
+  const version = setting(joinSettings, 'rabbit_version') ?? setting(joinSettings, 'rabbit_source')?.series;
+  return version && plainVersion(version);
+}
 
 /**
  * A finding if a queue with these keys of a policy dead-letters without confirms.

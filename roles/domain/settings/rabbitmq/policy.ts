@@ -49,7 +49,7 @@ export const vars = {
       enum: ['auto', 'quorum'],
       default: 'auto',
       description:
-        '`auto`: mirrored queues before RabbitMQ 4.0 and quorum queues from 4.0 on; `quorum`: quorum queues on all versions.',
+        '`auto`: mirrored queues before RabbitMQ 4.0 and quorum queues from 4.0 on; `quorum`: no mirrors on any version, so before 3.12 a queue that is declared without a type has only one copy.',
     },
     ha_policy_sync_mode: {
       type: 'string',
