@@ -31,6 +31,7 @@ import { adHoc, rounds as adHocRounds } from './parts/ad-hoc.mjs';
 import { ansiblePlaybook, ansibleRole, ansibleSsh } from './parts/ansible-role.mjs';
 import { againstFloor, converged, rounds as convergedRounds } from './parts/converged.mjs';
 import { firstRun, rounds as firstRunRounds } from './parts/first-run.mjs';
+import { firstRunPackages } from './parts/first-run-packages.mjs';
 import { growth, rounds as growthRounds } from './parts/growth.mjs';
 import { install } from './parts/install.mjs';
 import { latency, rounds as latencyRounds } from './parts/latency.mjs';
@@ -53,6 +54,7 @@ const parts = {
   'ansible-playbook': { measure: ansiblePlaybook, rounds: 3, peer: true, lab: true },
   'ansible-ssh': { measure: ansibleSsh, rounds: 3, peer: true, lab: true },
   'first-run': { measure: firstRun, rounds: firstRunRounds, peer: true, lab: true },
+  'first-run-packages': { measure: firstRunPackages, rounds: 3, lab: true },
   queues: { measure: queues, rounds: 5, lab: true, clusters: true },
   floor: { measure: againstFloor, rounds: 9, lab: true, clusters: true },
   'floor-far': { measure: (bench) => againstFloor(bench, 50), rounds: 3, lab: true, clusters: true },
@@ -120,6 +122,7 @@ const labs = {
   baselineLab: new Lab('bench-baseline', temp),
   queueLab: new Lab('bench-size', temp),
   bareLab: new Lab('bench-bare', temp, ['--hosts', '1', '--packages', 'python3,rsync']),
+  emptyLab: new Lab('bench-empty', temp, ['--profile', 'spec/bench/empty.profile.yml']),
   webLab: new Lab('bench-web', temp, ['--profile', 'spec/hosts/tasks/tasks.profile.yml']),
 };
 let exitCode = 0;
