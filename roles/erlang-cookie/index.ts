@@ -13,6 +13,7 @@ import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { cookieSettings } from '../domain/settings/rabbitmq/cookie.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { cookie } from './cookie.ts';
+import { isStartDeferred, withoutStart } from './deferred-start.ts';
 import { earlyCookie } from './early.ts';
 import { lintCookie } from './lint.ts';
 import { reachesAllMembers } from './live-change.ts';
@@ -60,12 +61,14 @@ export const erlangCookie = defineRole({
         const { name, vars } = host;
         const foreign = nodes.get(name)?.foreign;
         const installs = vars.erlang_install && !foreign;
+        const packages = installs ? install(host) : [];
         return [
           ...forget(name),
           ...location(name),
-          ...(installs && missing.get(name) ? [earlyCookie(shared)] : []),
           // The cookie belongs to the broker's account, which the package creates.
-          ...(installs ? install(host) : []),
+          ...(installs && missing.get(name)
+            ? [earlyCookie(shared), ...withoutStart(host, packages)]
+            : packages),
           cookie({ ...shared, keepAccess: vars.erlang_cookie_access === 'keep', foreign }),
           ...(vars.erlang_cookie_root && foreign?.home !== '/root'
             ? createdOnHost(host, [rootCookie(shared.cookie)], /^/)
@@ -75,7 +78,9 @@ export const erlangCookie = defineRole({
     }),
     // After the cookie is correct, because a wrong cookie can prevent the boot.
     step('repair brokers that cannot boot', async (context) => {
-      const repair = await ableToBoot(context);
+      // Invalid settings may have failed a deferred start. The role rabbit-join repairs the broker after their correction.
+      const hosts = context.hosts.filter((host) => !isStartDeferred(host));
+      const repair = await ableToBoot({ ...context, hosts });
       return ({ name }) => repair(name);
     }),
   ],

@@ -34,12 +34,13 @@ export function decide(
   { hosts, playHosts, warn, report }: Context,
   nodes: ReadonlyMap<string, Snapshot>,
   files: ReadonlyMap<string, PartitionFiles>,
+  versions?: ReadonlyMap<string, string>,
 ): ReadonlyMap<string, PartitionPlan> {
   const own = new Map(hosts.map(({ name, vars }) => [name, vars]));
   const views = playHosts.flatMap((host): readonly PartitionView[] => {
     const { name } = host;
     const live = nodes.get(name)?.live;
-    if (isKhepriOnly(live?.version)) return [];
+    if (isKhepriOnly(live?.version ?? versions?.get(name))) return [];
     const runsWith = (live?.running && live.partitionHandling) || undefined;
     return [
       {

@@ -1,8 +1,12 @@
-import type { Gate } from '../../lib/index.ts';
+import type { Gate, StepContext } from '../../lib/index.ts';
+import { byHost } from '../domain/per-host.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { askInstalled } from '../domain/rabbitmq/install/installed.ts';
 import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { varsOf } from '../domain/vars-of.ts';
+import { plainVersion } from '../domain/versions.ts';
 import { isConfWritten } from './emptied.ts';
 import { readEnv, refuseMixture } from './inter-node.ts';
 import { askPartitionFiles } from './partition-files.ts';
@@ -33,9 +37,22 @@ export function refuseConfig(
   managed: readonly { readonly name: string; readonly vars: Vars }[],
   nodes: ReadonlyMap<string, Snapshot>,
   tls: ReadonlyMap<string, boolean>,
+  versions?: ReadonlyMap<string, string>,
 ): void {
   for (const { name, vars: own } of managed) {
-    refuseOld(name, own, nodes.get(name)?.live?.version);
+    refuseOld(name, own, nodes.get(name)?.live?.version ?? versions?.get(name));
     refuseMixture(name, nodes.get(name), tls.get(name) ?? false, own.rabbit_config_tls_inter_node);
   }
+}
+
+/** The installed versions of the stopped brokers with `rabbit_defer_start`, by host. */
+export function versionsOf({ hosts, query }: StepContext<Vars>, nodes: ReadonlyMap<string, Snapshot>) {
+  const stopped = hosts.filter(
+    (host) => !nodes.get(host.name)?.live && host.setting(joinSettings, 'rabbit_defer_start'),
+  );
+  return byHost(stopped, async (host) => {
+    const [name = ''] = host.setting(joinSettings, 'rabbit_packages');
+    const broker = (await query([host], askInstalled(name))).get(host.name)?.broker;
+    return broker && plainVersion(broker.version);
+  });
 }

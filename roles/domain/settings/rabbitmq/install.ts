@@ -23,6 +23,12 @@ export const installVars = {
     description:
       'The version to install, as in `4.1.2`. To change an installed version, use `upgrade-rolling.ts`. Default: the newest available version.',
   },
+  rabbit_defer_start: {
+    type: 'boolean',
+    default: false,
+    description:
+      'A new broker first starts in the role rabbit-join, with its configuration, instead of during its installation.',
+  },
   rabbit_pin_series: {
     type: 'boolean',
     default: true,
@@ -68,7 +74,7 @@ export const installVars = {
       tarball: file,
     },
     description:
-      'Where the broker comes from: `upstream: true` for the repositories of Team RabbitMQ (with `series`, such as `"4.4"`, only that release series), `repositories`, `packages` (files) or `tarball`. Default: the repositories that the host has.',
+      'Where the broker comes from: `upstream: true` for the repositories of Team RabbitMQ (with `series`, such as `"4.3"`, only that release series), `repositories`, `packages` (files) or `tarball`. Default: the repositories that the host has.',
   },
 } as const;
 
