@@ -52,7 +52,7 @@ const DOMAIN_ORDER = [
   // What spans the cluster.
   'cluster-address',
   'ownership routes migration',
-  'firewall',
+  'firewall host-names',
   'shared-settings',
   'client-test',
   'rolling',

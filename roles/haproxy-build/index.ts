@@ -1,7 +1,7 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { packagesAvailable } from '../domain/build/available.ts';
 import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
-import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
+import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { openFirewalls } from '../domain/firewall/gate.ts';
 import { haproxyNeeds } from '../domain/firewall/proxies.ts';
 import { switchedTo } from '../domain/haproxy/tasks/held.ts';
@@ -16,6 +16,7 @@ import { onExisting } from './existing.ts';
 import { positionOf } from './hard-stop.ts';
 import { keepsBrokers, passableCheck } from './keeps-brokers.ts';
 import { lintHaproxy } from './lint.ts';
+import { withPrivatePorts } from './monitor.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
 import { freeAmqpPort } from './ports.ts';
 import { haproxyOrigin } from './recipe.ts';
@@ -99,10 +100,13 @@ export const haproxySwitch = defineRole({
       const group = await context.received(switchedTo, () => undefined);
       if (group === undefined) return;
       const versioned = await versionedVars(context);
-      const backends = await withClusterAddresses(context, context.group(group));
-      return ({ name, vars }) => [
-        configTask(versioned.get(name) ?? vars, backends, positionOf(name, context.playHosts)),
-      ];
+      const addressed = await clusterAddresses(context, [...context.group(group), ...context.hosts]);
+      return (host) => {
+        const vars = withPrivatePorts(versioned.get(host.name) ?? host.vars, addressed(host));
+        return [
+          configTask(vars, context.group(group).map(addressed), positionOf(host.name, context.playHosts)),
+        ];
+      };
     }),
   ],
 });

@@ -149,6 +149,7 @@ function openPorts(use: Use, { name, vars }: Host): readonly Finding[] {
   ] as const;
   return pages
     .filter(([variable, port]) => port !== undefined && ['*', '0.0.0.0', '::'].includes(vars[variable]))
+    .filter(([variable]) => !(vars.haproxy_private_ports && vars[variable] === '*'))
     .map(([variable, port, why]) => ({
       // One place for all hosts with this value, so that they share one finding.
       ...use.at(use.hosts.find((host) => host.vars[variable] === vars[variable])?.name ?? name, variable),
@@ -157,6 +158,6 @@ function openPorts(use: Use, { name, vars }: Host): readonly Finding[] {
       rule: 'port-open',
       what: `port ${port} listens on all addresses`,
       why,
-      next: `set ${variable} to 127.0.0.1 or to an address in an internal network, unless a firewall protects the port`,
+      next: `set ${variable} to 127.0.0.1 or to an address in an internal network, or use haproxy_private_ports, unless a firewall protects the port`,
     }));
 }

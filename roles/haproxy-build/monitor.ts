@@ -9,9 +9,27 @@ export function monitorSections(vars: HaproxyVars): readonly string[] {
   return [stats(vars), health(vars), ...metrics(vars)];
 }
 
+/** Applies `haproxy_private_ports`. @param proxy has its cluster address as `address` */
+export function withPrivatePorts(vars: HaproxyVars, proxy: { readonly address: string }): HaproxyVars {
+  if (!vars.haproxy_private_ports) return vars;
+  const bound = (given: string) => (given === '*' ? proxy.address : given);
+  return {
+    ...vars,
+    haproxy_stats_bind: bound(vars.haproxy_stats_bind),
+    haproxy_metrics_bind: bound(vars.haproxy_metrics_bind),
+  };
+}
+
+/** With `transparent`, HAProxy starts even if the private network is not up yet. */
+function binds(vars: HaproxyVars, name: `haproxy_${'stats' | 'metrics'}_bind`, port: number): string {
+  const line = `bind ${haproxyWord(vars[name], name)}:${port}`;
+  if (!vars.haproxy_private_ports || ['127.0.0.1', '0.0.0.0', '::'].includes(vars[name])) return line;
+  return `${line} transparent\n    bind 127.0.0.1:${port}`;
+}
+
 function stats(vars: HaproxyVars): string {
   return `listen monitor
-    bind ${haproxyWord(vars.haproxy_stats_bind, 'haproxy_stats_bind')}:${vars.haproxy_stats_port}
+    ${binds(vars, 'haproxy_stats_bind', vars.haproxy_stats_port)}
     mode http
     option httplog
     timeout client 30s
@@ -58,11 +76,11 @@ function health(vars: HaproxyVars): string {
 }
 
 function metrics(vars: HaproxyVars): readonly string[] {
-  const { haproxy_metrics_port: port, haproxy_metrics_bind: bind } = vars;
+  const { haproxy_metrics_port: port } = vars;
   if (port === undefined) return [];
   return [
     `frontend metrics
-    bind ${haproxyWord(bind, 'haproxy_metrics_bind')}:${port}
+    ${binds(vars, 'haproxy_metrics_bind', port)}
     mode http
     option httplog
     option dontlog-normal

@@ -16,6 +16,7 @@ import { together } from '../domain/together.ts';
 import { backendsOf } from './backends.ts';
 import { positionOf } from './hard-stop.ts';
 import { foreseeInterruptions, rememberInterruptions, warnAboutInterruptions } from './interruptions.ts';
+import { withPrivatePorts } from './monitor.ts';
 import { oldWorkerTasks } from './old-worker.ts';
 import { haproxyOrigin } from './recipe.ts';
 import { accountTasks, handlers, serviceTasks, unitTasks } from './tasks.ts';
@@ -33,7 +34,7 @@ const install = build.withUnit(UNIT, unitTasks, (vars) => handlers(vars).reload)
 const configureAndStart: Step<HaproxyVars> = async (context) => {
   const brokers = context.hosts.flatMap(({ vars }) => context.group(vars.haproxy_backend_group));
   const [addressed, backends, versioned] = await Promise.all([
-    clusterAddresses(context, brokers),
+    clusterAddresses(context, [...brokers, ...context.hosts]),
     backendsOf(context),
     versionedVars(context),
     rememberInterruptions(context),
@@ -45,7 +46,11 @@ const configureAndStart: Step<HaproxyVars> = async (context) => {
       ...createdOnHost(host, oldWorkerTasks(vars), /follow-old-worker/),
       ...createdOnHost(
         host,
-        serviceTasks(versioned.get(name) ?? vars, backends(vars).map(addressed), position),
+        serviceTasks(
+          withPrivatePorts(versioned.get(name) ?? vars, addressed(host)),
+          backends(vars).map(addressed),
+          position,
+        ),
       ),
     ];
   };

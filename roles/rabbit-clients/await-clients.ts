@@ -2,8 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { HostView, StepContext } from '../../lib/index.ts';
 import { connectionInfo, connectionLines } from '../domain/client-test/connection-info.ts';
 import { findingsOf, tryClients } from '../domain/client-test/try-clients.ts';
+import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { haproxySettings } from '../domain/settings/haproxy.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
+import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 
 /** Milliseconds between two tries. */
 const PAUSE = 2000;
@@ -34,8 +36,14 @@ export async function awaitClients<V>(context: StepContext<V>, seconds: number):
     const broken = findingsOf(ports, 'broken');
     if (broken.length === 0 || isLast) {
       for (const text of [...omissions, ...findingsOf(ports, 'doubt')]) warn(text);
+      const brokers = backends.length > 0 ? backends : clusterOf(context);
       const info =
-        broken.length === 0 && connectionInfo(backends.length > 0 ? backends : clusterOf(context), proxies);
+        broken.length === 0 &&
+        connectionInfo(
+          brokers,
+          proxies,
+          await clusterAddresses(context, brokers.filter(hasPrivatePorts), 'ssh'),
+        );
       if (info)
         context.report({ title: 'how to connect', text: connectionLines(info).join('\n'), data: info });
       return broken;

@@ -62,7 +62,11 @@ function hasSecrets(own: Vars): boolean {
 
 /** Whether any variable needs rabbitmq.conf. If none does, a file of others is not touched. */
 export function isConfManaged(own: Vars): boolean {
-  return settings(own, []).length > 0 || own.rabbit_config_peer_discovery !== undefined;
+  return (
+    own.rabbit_config_private_ports ||
+    settings(own, []).length > 0 ||
+    own.rabbit_config_peer_discovery !== undefined
+  );
 }
 
 function tls(own: Vars): readonly (readonly [string, string])[] {

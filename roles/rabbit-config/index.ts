@@ -1,6 +1,7 @@
 import { defineRole, type RoleHost, type StepBody, step, type Task } from '../../lib/index.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
+import { reachesPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { createdOnHost } from '../domain/ownership/on-host.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
@@ -33,7 +34,8 @@ import { partitionFiles, partitionsRunning } from './partition-tasks.ts';
 import { ADVANCED, CONF, ENV, FAILOVER, INTER_NODE } from './paths.ts';
 import { pinnedTypes } from './pinned-types.ts';
 import { warningOfPlainProxies } from './plain-proxies.ts';
-import { possibleConfig, refuseConfig } from './possible.ts';
+import { possibleConfig, refuseConfig, versionsOf } from './possible.ts';
+import { privatePorts } from './private-ports.ts';
 import { reachedByProxies } from './reached.ts';
 import { readByBroker } from './read-by-broker.ts';
 import { keepsCertificate } from './renewal.ts';
@@ -98,6 +100,7 @@ export const rabbitConfig = defineRole({
     readByBroker,
     possibleConfig,
     reachedByProxies,
+    reachesPrivatePorts,
     oneTickTime,
     keepsCertificate,
     diskLimitFits,
@@ -109,19 +112,21 @@ export const rabbitConfig = defineRole({
     step('write the configuration', async (context) => {
       const { hosts, playHosts, query } = context;
       // In parallel, so that all facts arrive in one round trip.
-      const [nodes, found, tls, secrecy] = await Promise.all([
+      const [nodes, found, tls, secrecy, portsOf] = await Promise.all([
         brokersOf(context),
         query(playHosts, askPartitionFiles),
         query(hosts, readEnv),
         query(hosts, readSecrecy),
+        privatePorts(context),
       ]);
       const files = withFreed(hosts, found);
       const managed = hosts.filter(({ name, vars: own }) => isConfWritten(own, files.get(name)));
       // New listeners and peer discovery need their ports before the role rabbit-join runs.
       const protection = await protectionTasks(context, brokerNeeds, managed);
-      refuseConfig(managed, nodes, tls);
+      const versions = await versionsOf(context, nodes);
+      refuseConfig(managed, nodes, tls, versions);
       const names = namesOf(nodes);
-      const partitions = decide(context, nodes, files);
+      const partitions = decide(context, nodes, files, versions);
       const failover = failoverTasks(context, nodes, files);
       for (const text of hosts.flatMap((host) => clientWatchdogAdvice(host, files.get(host.name)) ?? []))
         context.warn(text);
@@ -139,18 +144,20 @@ export const rabbitConfig = defineRole({
           ...(failover.get(name) ?? []),
         ];
         const type = name === actor ? newQueueType(own, present) : undefined;
+        const ports = portsOf(host);
         const before = { hasInterNode: tls.get(name) ?? false, hasSecrets: secrecy.get(name) ?? false };
         const tasks = isConfWritten(own, present)
           ? [
               ...protection(host),
               ...first,
+              ...ports.tasks,
               ...(type === undefined ? [] : [pinnedTypes({ type })]),
               // Only these lines of rabbitmq-env.conf need a restart.
               ...keepingPrevious(
                 [INTER_NODE, ENV],
                 createdOnHost(
                   host,
-                  warningOfPlainProxies(host, context, configTasks(own, names, before, plan)),
+                  warningOfPlainProxies(host, context, configTasks(ports.vars, names, before, plan)),
                   /\.pem$/,
                 ),
               ),

@@ -2,6 +2,7 @@ import type { Gate } from '../../lib/index.ts';
 import { hasClusterAddress } from '../domain/cluster-address/choose.ts';
 import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
+import { askHostsFile } from '../domain/host-names/hosts-file.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
 import { askPeers } from '../domain/rabbitmq/facts/peers.ts';
@@ -10,7 +11,6 @@ import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.t
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { nameKindFaults, peerFaults, peersOf } from '../domain/rabbitmq/rules/peers.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
-import { askHostsFile } from './hosts-file.ts';
 
 /**
  * A node that joins and the members find each other's host names and reach each other's ports. So does a member whose entry in

@@ -3,6 +3,7 @@ import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import { openFirewalls } from '../domain/firewall/gate.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
+import { reachesPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { excludeFromUpdates } from '../domain/ownership/automatic-updates.ts';
 import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
@@ -19,9 +20,8 @@ import { sameAdministrator } from './administrator.ts';
 import { canConnect } from './connected.ts';
 import { limitFile } from './limit.ts';
 import { lintCluster } from './lint.ts';
-import { resolveHostNames } from './names.ts';
 import { spreadRecord } from './record.ts';
-import { enablePlugins, install, join, nameAndUsers, openPorts, start } from './steps.ts';
+import { enablePlugins, hostNames, install, join, nameAndUsers, openPorts, start } from './steps.ts';
 import { validate } from './validate.ts';
 
 export { withOptionalProxies } from '../domain/cluster-groups.ts';
@@ -43,6 +43,7 @@ export const rabbitJoin = defineRole({
     ownUnit,
     ...oneCluster,
     ownClusterAddress,
+    reachesPrivatePorts,
     canConnect,
     sameAdministrator,
     openFirewalls('the brokers', brokerNeeds),
@@ -51,7 +52,7 @@ export const rabbitJoin = defineRole({
   steps: [
     step(
       'install and start RabbitMQ',
-      together(openPorts, install, excludeFromUpdates('rabbitmq'), recordAddresses, resolveHostNames, start),
+      together(openPorts, install, excludeFromUpdates('rabbitmq'), recordAddresses, hostNames, start),
     ),
     // When all brokers run: one that starts with the new limit of open files needs no restart.
     ...restartSteps(limitFile),

@@ -1,6 +1,7 @@
 import type { Finding, LintUse, RoleHost } from '../../lib/index.ts';
 import { isGuessable } from '../domain/passwords.ts';
 import type { Vars } from '../domain/settings/rabbitmq/join.ts';
+import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';
 
 /** Checks what protects a broker: the administrator's password, and the ports that clients don't need. */
@@ -19,7 +20,8 @@ export function lintAccess(use: LintUse<Vars>, host: RoleHost<Vars>): readonly F
   }
   const port = (setting: string) => lineOf(host, setting)?.value;
   const open = (number: string, setting: string, why: string) => {
-    if (!['0.0.0.0', '::', undefined].includes(lineOf(host, setting)?.value)) return;
+    const address = lineOf(host, setting)?.value;
+    if (address === undefined ? hasPrivatePorts(host) : !['0.0.0.0', '::'].includes(address)) return;
     findings.push({
       // One place for all hosts, so that they share one finding.
       ...use.at(use.hosts[0]?.name ?? name, 'rabbit_config_settings'),
@@ -28,7 +30,7 @@ export function lintAccess(use: LintUse<Vars>, host: RoleHost<Vars>): readonly F
       rule: 'port-open',
       what: `port ${number} listens on all addresses`,
       why,
-      next: `set ${setting} in rabbit_config_settings to an address in an internal network, unless a firewall protects the port`,
+      next: `set ${setting} in rabbit_config_settings to an address in an internal network, or use rabbit_config_private_ports, unless a firewall protects the port`,
     });
   };
   open(

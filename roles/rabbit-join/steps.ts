@@ -2,6 +2,7 @@ import { type Step, type StepBody, service } from '../../lib/index.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
 import { servicePlugins } from '../domain/haproxy/services.ts';
+import { resolveHostNames } from '../domain/host-names/names.ts';
 import { madeInCluster } from '../domain/ownership/in-cluster.ts';
 import { recordedPlugins } from '../domain/ownership/plugins.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
@@ -26,8 +27,9 @@ import { sentenceOf } from '../domain/rabbitmq/states/explain.ts';
 import { statesOf } from '../domain/rabbitmq/states/state.ts';
 import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
-import { COOKIE, statusOf } from '../domain/role-parts.ts';
+import { BROKER_CONFIG, COOKIE, statusOf } from '../domain/role-parts.ts';
 import type { Vars } from '../domain/settings/rabbitmq/join.ts';
+import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { administratorOf, guestConnections } from './administrator.ts';
 import { application } from './application.ts';
 import { recordedName } from './cluster-name.ts';
@@ -46,6 +48,12 @@ import { possibleType } from './node-type.ts';
 import { brokerUser } from './user.ts';
 
 export const openPorts: Step<Vars> = (context) => protectionTasks(context, brokerNeeds);
+
+/** With private ports, the role rabbit-config has already written the entries. */
+export const hostNames: Step<Vars> = (context) =>
+  context.hosts.every((host) => hasPrivatePorts(host) && statusOf(host, BROKER_CONFIG) === 'selected')
+    ? () => []
+    : resolveHostNames(context);
 
 /** The broker's packages, unless it was installed in another way, and its limit of open files. */
 export const install: Step<Vars> = async (context) => {

@@ -1,6 +1,6 @@
 import { defineRole, type HostView, step, type Task } from '../../lib/index.ts';
 import { connectionInfo } from '../domain/client-test/connection-info.ts';
-import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
+import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { askStatsPages, statsPageUrl } from '../domain/haproxy/facts/stats.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { underwayOn } from '../domain/migration/progress/unfinished.ts';
@@ -65,12 +65,12 @@ export const rabbitStatus = defineRole({
         query(playHosts, askUnready),
         query([...playHosts, ...proxies], askUpdates),
         query([...playHosts, ...proxies], askOutOfService),
-        withClusterAddresses(context, proxies, 'ssh'),
+        clusterAddresses(context, [...playHosts, ...proxies], 'ssh'),
         networkdNotes(context, proxies),
       ]);
       const isInService = ({ name }: HostView) => !drainedHosts(outOfService).includes(name);
       const ready = playHosts.filter(({ name }) => !unready.get(name));
-      const greetings = pathsOf(context, addressed.filter(isInService), clients);
+      const greetings = pathsOf(context, proxies.map(addressed).filter(isInService), clients);
       const [health, answers, disks, fronts, checklists, admissions, paths, migration, logins] =
         await Promise.all([
           healthOf({ query, playHosts: ready }),
@@ -120,7 +120,7 @@ export const rabbitStatus = defineRole({
       const brokers = playHosts.map(({ name }) => name);
       const live = membersOf(ordered(context.playHosts, snapshots));
       const seen: Seen = {
-        connect: connectionInfo(playHosts, proxies),
+        connect: connectionInfo(playHosts, proxies, addressed),
         updates,
         networkd,
         disks: stoppedDisks,
@@ -147,7 +147,7 @@ export const rabbitStatus = defineRole({
         live,
         pages: new Map(
           proxies.flatMap((proxy) => {
-            const url = statsPageUrl(proxy);
+            const url = statsPageUrl(proxy, addressed(proxy).address);
             return url === undefined ? [] : [[proxy.name, url] as const];
           }),
         ),

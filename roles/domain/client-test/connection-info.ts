@@ -1,4 +1,5 @@
 import type { HostView } from '../../../lib/index.ts';
+import type { Addressed } from '../cluster-address/resolve.ts';
 import { listensOn, servedAddresses } from '../haproxy/facts/greeting.ts';
 import { frontsOf } from '../haproxy/fronts.ts';
 import { bracketed } from '../haproxy/names.ts';
@@ -8,6 +9,7 @@ import { joinSettings } from '../settings/rabbitmq/join.ts';
 import {
   addressOf,
   amqpListening,
+  hasPrivatePorts,
   isListed,
   type Listening,
   pluginListeners,
@@ -26,6 +28,7 @@ export interface ConnectionInfo {
 export function connectionInfo(
   brokers: readonly HostView[],
   proxies: readonly HostView[],
+  addressed: Addressed = (host) => host,
 ): ConnectionInfo | undefined {
   const user = brokers[0]?.setting(joinSettings, 'rabbit_admin_user');
   if (user === undefined) return undefined;
@@ -40,6 +43,7 @@ export function connectionInfo(
         ? management
         : brokers
             .filter((host) => isListed(host, 'management'))
+            .map((host) => (hasPrivatePorts(host) ? addressed(host) : host))
             .flatMap((host) => brokerUrls(host, pluginListeners(host, 'management'), 'http')),
   };
 }

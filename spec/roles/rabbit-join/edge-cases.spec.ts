@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
+import { hostsEntry } from '../../../roles/domain/host-names/names.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { joinSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { application } from '../../../roles/rabbit-join/application.ts';
 import { lintCluster } from '../../../roles/rabbit-join/lint.ts';
 import { type MemberWant, member } from '../../../roles/rabbit-join/membership.ts';
-import { hostsEntry } from '../../../roles/rabbit-join/names.ts';
 import { brokerUser } from '../../../roles/rabbit-join/user.ts';
 import { validate } from '../../../roles/rabbit-join/validate.ts';
 import { assessed } from '../../support/decisions.ts';

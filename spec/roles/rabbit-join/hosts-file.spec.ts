@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { askHostsFile, cloudInitWarnings } from '../../../roles/rabbit-join/hosts-file.ts';
+import { askHostsFile, cloudInitWarnings } from '../../../roles/domain/host-names/hosts-file.ts';
 
 const TEMPLATE = '/etc/cloud/templates/hosts.debian.tmpl';
 const MANAGED = `192.0.2.1 a\n# 'manage_etc_hosts' is on\n# edit ${TEMPLATE}\n`;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import { hostsEntry, resolves } from '../../../roles/domain/host-names/names.ts';
 import { SILENT } from '../../../roles/domain/rabbitmq/erlang/evaluate.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { plugins } from '../../../roles/domain/rabbitmq/tasks/plugins.ts';
 import { application } from '../../../roles/rabbit-join/application.ts';
 import { clusterName } from '../../../roles/rabbit-join/cluster-name.ts';
-import { hostsEntry, resolves } from '../../../roles/rabbit-join/names.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { answer, appStopped, down, running } from '../domain/rabbitmq/nodes.ts';
 

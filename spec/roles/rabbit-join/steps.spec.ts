@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { StepContext, Task } from '../../../lib/index.ts';
+import { resolveHostNames } from '../../../roles/domain/host-names/names.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { foundingOf } from '../../../roles/domain/rabbitmq/rules/founding.ts';
 import { joinSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/join.ts';
@@ -15,7 +16,6 @@ import {
 import { guestTasks } from '../../../roles/rabbit-join/guest.ts';
 import { rabbitJoin, rabbitPorts } from '../../../roles/rabbit-join/index.ts';
 import { limitFile, limitOf } from '../../../roles/rabbit-join/limit.ts';
-import { resolveHostNames } from '../../../roles/rabbit-join/names.ts';
 import { install, join, nameAndUsers, start } from '../../../roles/rabbit-join/steps.ts';
 import { assessed } from '../../support/decisions.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';

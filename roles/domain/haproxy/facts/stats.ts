@@ -114,11 +114,12 @@ export function statsPageOf(host: HostView): StatsPage {
 }
 
 /** The URL and user of the stats page, for display. Undefined for a HAProxy that ts-play does not configure. */
-export function statsPageUrl(host: HostView): string | undefined {
+export function statsPageUrl(host: HostView, clusterAddress = host.address): string | undefined {
   if (!managesHaproxy(host)) return undefined;
   const { port, uri } = statsPageOf(host);
   const bind = host.setting(haproxySettings, 'haproxy_stats_bind');
-  const address = bind === '*' ? host.address : bind;
+  const own = host.setting(haproxySettings, 'haproxy_private_ports') ? clusterAddress : host.address;
+  const address = bind === '*' ? own : bind;
   return `http://${bracketed(address)}:${port}${uri}, user ${host.setting(haproxySettings, 'haproxy_stats_user')}`;
 }
 

@@ -2,6 +2,12 @@ import type { VarsSchema } from '../../../../lib/index.ts';
 
 /** The stats page, the health check and metrics. */
 export const monitorVars = {
+  haproxy_private_ports: {
+    type: 'boolean',
+    default: false,
+    description:
+      'The stats page and the metrics listen on the cluster address instead of `*`, and on 127.0.0.1',
+  },
   haproxy_stats_bind: {
     type: 'string',
     default: '*',

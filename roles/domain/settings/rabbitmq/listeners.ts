@@ -69,6 +69,27 @@ export function pluginListeners(host: HostView, plugin: Plugin): Listening {
   return { tcp: [at(ip, PLUGIN_PORTS[plugin])], ssl };
 }
 
+export function hasPrivatePorts({ setting }: HostView): boolean {
+  return setting(configSettings, 'rabbit_config_private_ports');
+}
+
+/** The keys of rabbitmq.conf that bind the private ports. A key for a listener that is not configured would open that listener. */
+export function privateKeys(host: HostView): readonly string[] {
+  const given = listenerSettings(host);
+  const others = ['management.ssl', 'management.listener', 'prometheus.ssl'].filter(
+    (each) => `${each}.port` in given,
+  );
+  const hasHttp =
+    Object.keys(given).some((key) => key.startsWith('management.tcp.')) ||
+    !others.some((each) => each.startsWith('management'));
+  const listeners = [
+    ...(hasHttp ? ['management.tcp'] : []),
+    ...(given['prometheus.tcp.listener'] === 'none' ? [] : ['prometheus.tcp']),
+    ...others,
+  ];
+  return ['distribution.listener.interface', ...listeners.map((each) => `${each}.ip`)];
+}
+
 /** Whether a variable of the broker itself enables a plugin. */
 export function isListed(host: HostView, plugin: Plugin): boolean {
   return [

@@ -70,6 +70,7 @@ const haproxy = (files: string): Topics => ({
   ],
   'transparent ports': each('haproxy_front_transparent', true),
   'addresses of HAProxy': [{ haproxy_front_addresses: [VIP] }, { haproxy_front_bind: '0.0.0.0' }],
+  'private ports': [{ haproxy_private_ports: true, rabbit_cluster_network: '192.0.2.0/24' }],
   'port for clients': each('haproxy_front_port', 5683),
   'TLS of proxies': [
     { haproxy_tls_port: 5674, haproxy_tls_pem_file: `${files}/one.pem`, haproxy_tls_min_version: 'TLSv1.3' },

@@ -1,4 +1,4 @@
-import { defineFact, sh } from '../../lib/index.ts';
+import { defineFact, sh } from '../../../lib/index.ts';
 
 const TEMPLATES = '/etc/cloud/templates';
 

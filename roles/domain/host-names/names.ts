@@ -1,16 +1,16 @@
-import { check, line, type Step, sh, type Task } from '../../lib/index.ts';
-import { hasClusterAddress } from '../domain/cluster-address/choose.ts';
-import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
-import { madeOnHost } from '../domain/ownership/on-host.ts';
-import { brokersOf } from '../domain/rabbitmq/brokers.ts';
-import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
-import { withPlannedNames } from '../domain/rabbitmq/location/index.ts';
-import type { Vars } from '../domain/settings/rabbitmq/join.ts';
+import { check, type HostView, line, type StepContext, sh, type Task } from '../../../lib/index.ts';
+import { hasClusterAddress } from '../cluster-address/choose.ts';
+import { withClusterAddresses } from '../cluster-address/resolve.ts';
+import { madeOnHost } from '../ownership/on-host.ts';
+import { brokersOf } from '../rabbitmq/brokers.ts';
+import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
+import { withPlannedNames } from '../rabbitmq/location/index.ts';
+import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { askHostsFile, cloudInitWarnings } from './hosts-file.ts';
 
 /** Each broker must find the others by the host names in their node names. */
-export const resolveHostNames: Step<Vars> = async (context) => {
-  const writing = context.hosts.filter(({ vars }) => vars.rabbit_hosts_entries);
+export async function resolveHostNames<V>(context: StepContext<V>) {
+  const writing = context.hosts.filter(({ setting }) => setting(joinSettings, 'rabbit_hosts_entries'));
   const [current, files, brokers] = await Promise.all([
     brokersOf(context),
     context.query(writing, askHostsFile),
@@ -24,9 +24,9 @@ export const resolveHostNames: Step<Vars> = async (context) => {
       : { name: broker.name, address: broker.address, hostname: hostOfNode(node) };
   });
   for (const text of cloudInitWarnings(files, entries)) context.warn(text);
-  return (host) =>
+  return (host: HostView): readonly Task[] =>
     entries.flatMap(({ name, address, hostname }) => {
-      if (!host.vars.rabbit_hosts_entries) return [resolves(hostname)];
+      if (!host.setting(joinSettings, 'rabbit_hosts_entries')) return [resolves(hostname)];
       const rows = files.get(host.name)?.rows ?? [];
       const [first, ...names] = rows.find((row) => row.includes(hostname, 1)) ?? [];
       if (name === host.name && names.length > 1 && !names.includes('localhost') && hasClusterAddress(host))
@@ -40,7 +40,7 @@ export const resolveHostNames: Step<Vars> = async (context) => {
         ...(name === host.name || isPending ? [] : [resolves(hostname, address)]),
       ];
     });
-};
+}
 
 /** Whether the first line with the name has the right address and other names. A line above it would change `hostname -f`. */
 function isAlias(rows: readonly (readonly string[])[], hostname: string, address: string): boolean {
