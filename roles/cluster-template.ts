@@ -6,7 +6,8 @@ import { stringify } from 'yaml';
 import type { Answers, TemplateContent, TemplateMaker } from '../lib/cli/shipped.ts';
 import { CURRENT } from './domain/build/current.ts';
 import { isReserved, isVip, subnetOf } from './domain/keepalived/addresses.ts';
-import { NEWEST_KNOWN } from './domain/rabbitmq/capabilities.ts';
+import { NEWEST_KNOWN, NEWEST_TESTED } from './domain/rabbitmq/capabilities.ts';
+import { knownSeries } from './domain/rabbitmq/rules/upgrade-path.ts';
 import { FAST } from './domain/settings/failover.ts';
 import { joinSettings } from './domain/settings/rabbitmq/join.ts';
 
@@ -53,9 +54,9 @@ function mistakeIn(option: string, answers: Answers): string | undefined {
       ? undefined
       : `${JSON.stringify(text)} is neither source nor package`;
   if (option === 'rabbitmq')
-    return ['distribution', 'upstream'].includes(text)
+    return ['distribution', 'upstream', ...knownSeries()].includes(text)
       ? undefined
-      : `${JSON.stringify(text)} is neither distribution nor upstream`;
+      : `${JSON.stringify(text)} is neither distribution nor upstream, nor one of the series ${knownSeries().join(', ')}`;
   if (option === 'names')
     return ['short', 'long'].includes(text) ? undefined : `${JSON.stringify(text)} is neither short nor long`;
   if (option === 'data')
@@ -115,7 +116,8 @@ function contentOf(answers: Answers): TemplateContent {
 }
 
 function inventoryOf(answers: Answers): string {
-  const { user, data, names, vip = '', install = 'source' } = answers;
+  const { user, data, names, vip = '', install = 'source', rabbitmq = 'distribution' } = answers;
+  const series = knownSeries().includes(rabbitmq) ? rabbitmq : NEWEST_TESTED;
   const scalar = (text: string) => stringify(text, { version: '1.1', directives: false }).trimEnd();
   const members = (group: string) =>
     hostsIn(answers[group])
@@ -139,6 +141,8 @@ proxies:
     ${ifNetwork}keepalived_unicast: true
     # If systemd-networkd manages the interface, it keeps the virtual IP when it restarts.
     keepalived_networkd_keep_addresses: true
+    # The statistics and metrics listen only in rabbit_cluster_network and on 127.0.0.1.
+    ${ifNetwork}haproxy_private_ports: true
     # source: download from upstream and compile. package: take the distribution's.
     haproxy_install: ${install}
     keepalived_install: ${install}
@@ -161,6 +165,8 @@ all:
     ${ifNetwork}rabbit_cluster_network: ${network ?? '10.0.0.0/24'}
     # The brokers get each other's addresses in /etc/hosts. Without this, their names must resolve to those addresses.
     ${ifNetwork}rabbit_hosts_entries: true
+    # Erlang distribution, epmd, the management UI and the metrics listen only in that subnet. This needs both lines above.
+    ${ifNetwork}rabbit_config_private_ports: true
     # fast: clients work again seconds after a host goes silent. But a broker that only stalls for ${FAST.tickTime} s, as in a
     # snapshot of its VM, counts as lost, too. standard: the others wait a minute for it.
     rabbit_failover: fast
@@ -168,8 +174,10 @@ all:
     # The brokers also drop the connections of a host that does not answer for 10 s.
     rabbit_client_failover: true
     # RabbitMQ and Erlang from RabbitMQ's own repositories. Without it: the distribution's, but the Red Hat family has none.
-    # ts-play has been tested up to RabbitMQ 4.3, and never with 4.4.
-    ${answers['rabbitmq'] === 'upstream' ? '' : '# '}rabbit_source: { upstream: true, series: '${NEWEST_KNOWN}' }
+    # ${NEWEST_TESTED} is the newest series that ts-play has been tested with. The current series, ${NEWEST_KNOWN}, is untested.
+    ${rabbitmq === 'distribution' ? '# ' : ''}rabbit_source: { upstream: true, series: '${series}' }
+    # A new broker starts only after it has its configuration, so that it needs no restart.
+    rabbit_defer_start: true
     # unattended-upgrades and needrestart leave the brokers and proxies alone. status.ts lists their pending updates.
     rabbit_automatic_updates: exclude
     # RabbitMQ's production checklist: metrics on port 15692, all stable feature flags, and a disk reserve of 60 % of the memory.
@@ -183,6 +191,9 @@ all:
     # quorum: replicated, but queues with x-expires, x-max-priority or x-queue-mode need x-queue-type: classic.
     # keep: RabbitMQ's default, classic queues with only one copy.
     ha_policy_default_queue_type: quorum
+    # -1: a quorum queue redelivers a requeued message without limit, even one that always crashes its consumer. With a limit,
+    # such as RabbitMQ 4's default of 20, the queue then drops the message, unless it has a dead-letter exchange.
+    ha_policy_delivery_limit: -1
     # Quorum queues keep each dead letter until its target has it, so retry queues lose nothing. The cost: a full quorum
     # queue rejects new messages instead of dropping old ones, and dead letters that match no binding stay in their queue.
     ha_policy_dead_letter_strategy: at-least-once

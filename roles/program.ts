@@ -95,9 +95,9 @@ export const shipped: Shipped = {
         },
         {
           name: 'rabbitmq',
-          value: 'distribution|upstream',
+          value: 'distribution|upstream|SERIES',
           description:
-            "RabbitMQ and Erlang: the distribution's (default), or from RabbitMQ's own repositories, which the Red Hat family needs; upstream selects 4.4, which is untested",
+            "RabbitMQ and Erlang: the distribution's (default), or from RabbitMQ's own repositories, which the Red Hat family needs; upstream selects 4.3, the newest tested series; the current series, 4.4, is untested",
           example: 'upstream',
         },
       ],

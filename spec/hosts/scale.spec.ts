@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { hostAddress } from '../../lib/connection/lab/names.ts';
 import {
   BROKERS,
   backends,
@@ -85,7 +86,7 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
     on(
       host,
       `${curlAs(`admin:${passwords.rabbit_admin_password}`)} -sf -X PUT -H 'content-type: application/json' \
--d '${JSON.stringify({ durable: true, arguments: args })}' http://127.0.0.1:15672/api/queues/${path}`,
+-d '${JSON.stringify({ durable: true, arguments: args })}' http://${hostAddress(host)}:15672/api/queues/${path}`,
     );
 
   /** Two members are too few, so the next new node gets one. */
@@ -162,7 +163,12 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
       on(host, `cp /etc/hosts /root/hosts; sed '${edit}' /root/hosts >/etc/hosts`);
     await wrong(SPARE, 's/^192.0.2.13 /192.0.2.12 /');
     await wrong('hadoop002', '/hadoop004/d');
-    const refused = await scale('out', SPARE, ['-e', 'rabbit_hosts_entries=false']).finally(() =>
+    const refused = await scale('out', SPARE, [
+      '-e',
+      'rabbit_hosts_entries=false',
+      '-e',
+      'rabbit_config_private_ports=false',
+    ]).finally(() =>
       Promise.all([SPARE, 'hadoop002'].map((host) => on(host, 'cat /root/hosts >/etc/hosts'))),
     );
     assertRejected(refused);

@@ -71,6 +71,20 @@ describe("the README's commands on servers with a public and a private network",
     assert.equal(await on(FIRST, 'hostname -f'), `${FIRST}.example.com`);
   });
 
+  it('open no administrative port on the public network', async () => {
+    const ports = '4369 8100 15672 15692 25672';
+    const open = (address: string) =>
+      on(
+        FIRST,
+        `echo $(for p in 5672 ${ports}; do bash -c ": </dev/tcp/${address}/$p" 2>/dev/null && echo $p; done)`,
+      );
+    assert.equal(await open('198.51.100.11'), '5672');
+    assert.equal(await open('192.0.2.11'), `5672 ${ports}`);
+    const { stdout } = await shell('ts-play status.ts');
+    for (const url of ['http://192.0.2.11:15672', 'http://192.0.2.11:8100'])
+      assert.ok(stdout.includes(url), stdout);
+  });
+
   it('change nothing in a second run, and need no extra round trip for the addresses', async () => {
     const roundTrips = async () => {
       const again = await play(use('Build or update'));

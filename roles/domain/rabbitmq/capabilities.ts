@@ -115,6 +115,8 @@ function within(version: string, { since, until }: Span): boolean {
 
 /** The newest RabbitMQ series whose internal functions the `.erl` modules were checked against. */
 export const NEWEST_KNOWN = '4.4';
+/** The newest series with which the roles have been run. */
+export const NEWEST_TESTED = '4.3';
 
 /** A warning for each RabbitMQ series among these versions that is newer than the known ones. */
 export function unknownSeriesWarnings(versions: readonly string[]): readonly string[] {

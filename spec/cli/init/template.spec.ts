@@ -89,16 +89,28 @@ describe('ts-play init --template rabbitmq', () => {
     assert.equal(hosts.get('a')?.vars['ansible_host'], '192.0.2.11');
     assert.deepEqual(hosts.get('no')?.vars['keepalived_vips'], ['192.0.2.200/24']);
     assert.equal(hosts.get('d')?.vars['ansible_user'], 'ops');
-    assert.deepEqual(hosts.get('a')?.vars['rabbit_source'], { upstream: true, series: '4.4' });
+    assert.deepEqual(hosts.get('a')?.vars['rabbit_source'], { upstream: true, series: '4.3' });
     assert.match(String(hosts.get('a')?.vars['rabbit_leftovers_owner']), /^project-\w{8}$/);
     assert.equal(hosts.get('a')?.vars['haproxy_install'], 'package');
     assert.equal(hosts.get('a')?.vars['keepalived_install'], 'package');
   });
 
   it('writes a project that passes --syntax-check and lint, with current schemas', async () => {
-    assert.equal((await ok('site.ts', '--syntax-check')).stderr, '');
-    await ok('lint', 'site.ts');
+    const { stdout, stderr } = await ok('site.ts', '--syntax-check');
+    assert.equal(stderr, '');
+    assert.match(stdout, /only a run can fully check \d+ steps of the shipped roles/);
+    assert.doesNotMatch(stdout, /not fully checked/);
+    assert.doesNotMatch((await ok('lint', 'site.ts')).stdout, /all addresses|mirrored/);
     assert.equal((await ok('schema')).stdout, readFileSync(place.path('inventory.schema.json'), 'utf8'));
+  });
+
+  it('accepts a known series of RabbitMQ', () => {
+    const answers = { brokers: 'a', rabbitmq: '4.0' };
+    assert.equal(clusterTemplate.mistakeIn('rabbitmq', answers), undefined);
+    const { hosts } = parseInventory(clusterTemplate.contentOf(answers).inventory, 'inventory.yml');
+    assert.deepEqual(hosts.get('a')?.vars['rabbit_source'], { upstream: true, series: '4.0' });
+    for (const rabbitmq of ['4', '4.3.6', '3.9', '9.9'])
+      assert.match(clusterTemplate.mistakeIn('rabbitmq', { rabbitmq }) ?? '', /series 3\.10, .* 4\.4$/);
   });
 
   it('names versions with a built-in sum, of a long-term series of HAProxy', () => {

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { hostAddress } from '../../../lib/connection/lab/names.ts';
 import { until } from '../../support/polling.ts';
 import { ADMIN_CURL, FRONT_PORT, VIP } from './cluster.ts';
 import { LAB, on, tsPlay } from './lab.ts';
@@ -20,7 +21,10 @@ export function api(
   body?: object,
 ): Promise<string> {
   const data = body === undefined ? '' : `-H content-type:application/json -d '${JSON.stringify(body)}'`;
-  return on(host, `${ADMIN_CURL} -sSf -X ${method} ${data} http://127.0.0.1:15672/api/${what}/%2F/${name}`);
+  return on(
+    host,
+    `${ADMIN_CURL} -sSf -X ${method} ${data} http://${hostAddress(host)}:15672/api/${what}/%2F/${name}`,
+  );
 }
 
 /** Declares a queue, and `NAME.dead` for its dead letters, which `host` leads. With `ttl` in the name, its messages expire. */

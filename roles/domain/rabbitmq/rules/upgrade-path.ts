@@ -18,6 +18,10 @@ const PATHS: Readonly<Record<string, readonly string[]>> = {
 /** The oldest series from which blue-green.ts can move a cluster. */
 export const OLDEST_MOVABLE = '3.10';
 
+/** The series that a new cluster may have. */
+export const knownSeries = (): readonly string[] =>
+  Object.keys(PATHS).filter((series) => compareVersions(series, OLDEST_MOVABLE) >= 0);
+
 /** A warning for each version that is about to be installed, although no playbook leads from it to a current series. */
 export function deadEndWarnings(versions: readonly string[]): readonly string[] {
   return versions
