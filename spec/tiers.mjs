@@ -517,6 +517,7 @@ export const TIERS = {
   'spec/hosts/broker-sources.spec.ts': 'full',
   'spec/hosts/rpm.spec.ts': 'full',
   'spec/hosts/first-boot.spec.ts': 'full',
+  'spec/hosts/new-project.spec.ts': 'full',
   'spec/hosts/fronts.spec.ts': 'full',
   'spec/hosts/proxy-health.spec.ts': 'full',
   'spec/hosts/https.spec.ts': 'full',
