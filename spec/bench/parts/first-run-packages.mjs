@@ -36,9 +36,10 @@ export async function firstRunPackages({ emptyLab: lab, temp, rounds, say }) {
   for (let round = 0; round < rounds; round++) took.push(await run());
   await lab.down();
   return [
+    { what: WHAT, measured: times(took), against: '', figure: times(took), met: true },
     row({
       what: `${WHAT}: boots of each broker`,
-      measured: `${boots}; the run takes ${times(took)}`,
+      measured: String(boots),
       against: 'limit: 1',
       figure: boots,
       bound: 'most',
