@@ -18,7 +18,7 @@ import { alarmsOf } from './alarms.ts';
 import { disconnected, divergent, memberProblems, unknownMembers } from './brokers.ts';
 import { type Cause, causesOf, type Problem } from './causes.ts';
 import { clientFindings } from './clients.ts';
-import { expiryNotes, waitingNotes } from './details.ts';
+import { droppingNotes, expiryNotes, waitingNotes } from './details.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
 import { fullFrontends } from './limits.ts';
 import { type Loss, lossesOf, lossProblems } from './losses.ts';
@@ -176,6 +176,7 @@ export function statusOf(seen: Seen): Status {
     wrong: problems.map(({ text }) => text),
     causes: causesOf(problems),
     remarks: [
+      ...droppingNotes(seen.details),
       ...expiryNotes(seen.details),
       ...clients.remarks,
       ...([...seen.hosts.values()].some(({ isCookieWeak }) => isCookieWeak) ? [WEAK_COOKIE_NOTE] : []),
