@@ -69,6 +69,11 @@ const RULES = {
     declaration:
       "pass a value such as a version or a timestamp with -e; if it may differ, give the role allow: ['temporal-values']",
   },
+  'misspelled-tag': {
+    level: 3,
+    cause: 'A task is about to run, and its tag differs only by a typo from an unknown tag in `--skip-tags`.',
+    declaration: "if they are different tags, give the role allow: ['misspelled-tag']",
+  },
   'failed-play': {
     level: 2,
     cause:
@@ -128,6 +133,7 @@ export const WARNING_CODES = {
   'gate-query': { cause: 'A failed gate could not read a fact of a host.' },
   'host-lease': { cause: 'The run waits for another run that is changing the host.' },
   'host-pattern': { cause: 'A part of a host pattern matches no host.' },
+  'ignored-config': { cause: '`run` is called without `strict` in a project that has a configuration file.' },
   'incomplete-list': { cause: 'A list omits tasks or tags that are known only during a run.' },
   'invalid-for-run': { cause: 'A listing has succeeded, but a run would be rejected.' },
   inventory: { cause: 'An inventory source has content that is ignored or doubtful.' },
