@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { homedir } from 'node:os';
+import { homeDirectory } from '../util/files/home.ts';
 import type { Connection } from './connection.ts';
 import { connectSpawned } from './spawned.ts';
 
@@ -8,6 +8,6 @@ export function connectLocal(): Connection {
   return connectSpawned({
     name: 'the local connection',
     argv: (command) => ['/bin/sh', '-c', command],
-    cwd: existsSync(homedir()) ? homedir() : '/',
+    cwd: existsSync(homeDirectory()) ? homeDirectory() : '/',
   });
 }

@@ -1,11 +1,11 @@
-import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { homeDirectory } from '../util/files/home.ts';
 
 /** The default folder of the journals: one file for each run. */
 export function defaultRunsFolder(): string {
   const state =
     process.env['TS_PLAY_STATE'] ||
-    join(process.env['XDG_STATE_HOME'] || join(homedir(), '.local', 'state'), 'ts-play');
+    join(process.env['XDG_STATE_HOME'] || join(homeDirectory(), '.local', 'state'), 'ts-play');
   return join(state, 'runs');
 }
 

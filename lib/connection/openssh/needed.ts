@@ -1,7 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { expandHome } from '../../util/files/home.ts';
+import { expandHome, homeDirectory } from '../../util/files/home.ts';
 import { perRun } from '../../util/run-scope.ts';
 import type { ConnectionDefaults, Route } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
@@ -32,7 +31,7 @@ export function opensshInstead(vars: VarReader, defaults: ConnectionDefaults): R
 function onlySecurityKey(): string | undefined {
   if (process.env['SSH_AUTH_SOCK']) return undefined;
   const find = (names: readonly string[]) =>
-    names.map((name) => join(homedir(), '.ssh', name)).find((file) => existsSync(file));
+    names.map((name) => join(homeDirectory(), '.ssh', name)).find((file) => existsSync(file));
   return find(USUAL) === undefined ? find(USUAL_SECURITY_KEYS) : undefined;
 }
 

@@ -1,6 +1,8 @@
-import { homedir, userInfo } from 'node:os';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { PlayError } from '../../util/errors.ts';
+import { homeDirectory } from '../../util/files/home.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { askOpenSsh } from './config/ask-openssh.ts';
 import type { ProxyOption, SshOptions } from './config/options.ts';
 import { expandTokens } from './config/paths.ts';
@@ -63,7 +65,9 @@ async function complete({ name, options: given }: Wanted, run: SshRun): Promise<
 
 /** ssh looks for its configuration in the home folder of the user database, ts-play in that of the environment. */
 export function ownFile(): string | undefined {
-  return homedir() === userInfo().homedir ? undefined : join(homedir(), '.ssh/config');
+  return homeDirectory() === orUndefined(userInfo)?.homedir
+    ? undefined
+    : join(homeDirectory(), '.ssh/config');
 }
 
 /** The jump host of a proxy option, or the command if it isn't one. */

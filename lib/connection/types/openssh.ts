@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { userInfo } from 'node:os';
+import { localUser } from '../../util/files/home.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { type ConnectionDefaults, defineConnection, type Route } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
@@ -36,7 +36,7 @@ export function prepareOpenssh(
   const passphrase = extra.passphrase ?? vars.secret(NAMES.passphrase);
   const options = [...optionsOf(vars, defaults, seconds || CONNECT_SECONDS), ...(extra.options ?? [])];
   const configured = (name: string) => configuredValue(name, program, options, address);
-  const user = vars.text(NAMES.user) ?? defaults.user ?? configured('user') ?? userInfo().username;
+  const user = vars.text(NAMES.user) ?? defaults.user ?? configured('user') ?? localUser();
   return {
     user,
     warnings: keyWarnings(vars.text(NAMES.keyFile)),

@@ -1,10 +1,10 @@
 import { PlayError } from '../../util/errors.ts';
+import { localUser } from '../../util/files/home.ts';
 import { defineConnection } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
 import { waitForAttempts } from '../login-wait.ts';
 import { isInstalled, opensshInstead } from '../openssh/needed.ts';
 import type { SshConfig } from '../ssh/config/config.ts';
-import { localUser } from '../ssh/config/settings.ts';
 import { configOf, type SshRun, sshRun } from '../ssh/run-context.ts';
 import { givenOptions, ignoredOptions, missingKeys, readSshVars, refuseKeyFile } from '../ssh/vars.ts';
 import type { VarReader } from '../var-reader.ts';

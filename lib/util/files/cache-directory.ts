@@ -1,12 +1,13 @@
 import { accessSync, constants, existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { homeDirectory } from './home.ts';
 
 let temporary: string | undefined;
 
 /** The user's cache directory. If it is not writable, as in many containers, a directory that lasts as long as the process. */
 export function userCacheDirectory(): string {
-  const path = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'ts-play');
+  const path = join(process.env['XDG_CACHE_HOME'] ?? join(homeDirectory(), '.cache'), 'ts-play');
   if (isWritable(path)) return path;
   if (temporary === undefined || !existsSync(temporary)) {
     if (!isWritable(tmpdir())) return path;

@@ -1,9 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { inputError, type Place, PlayError } from '../../../util/errors.ts';
 import { entriesOf } from '../../../util/files/folders.ts';
-import { expandHome } from '../../../util/files/home.ts';
+import { expandHome, homeDirectory } from '../../../util/files/home.ts';
 import { wildcardMatches } from './wildcard.ts';
 import { splitWords } from './words.ts';
 
@@ -137,7 +136,7 @@ function isFile(path: string): boolean {
 
 /** The two files that ssh reads for every host: the user's and the system's. */
 export function standardFiles(): readonly Directive[] {
-  const own = join(homedir(), '.ssh/config');
+  const own = join(homeDirectory(), '.ssh/config');
   const system = '/etc/ssh/ssh_config';
   return [
     ...readConfigFile(own, { base: dirname(own), isOwn: true }),

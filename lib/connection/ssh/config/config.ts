@@ -1,9 +1,10 @@
 // ssh_config is evaluated here: `ssh -G` would cost a process for each host, and gives no lines for errors. Only `Match` and
 // `CanonicalizeHostname` need it.
+
 import { existsSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { filePlace, inputError } from '../../../util/errors.ts';
+import { homeDirectory } from '../../../util/files/home.ts';
 import { type Condition, type Directive, readConfigFile, standardFiles } from './config-file.ts';
 import { type Found, isSupported, type SshOptions, setOption } from './options.ts';
 import { absolute } from './paths.ts';
@@ -39,7 +40,7 @@ export class SshConfig {
         ? standardFiles()
         : file === 'none'
           ? []
-          : readConfigFile(existing(absolute(file)), { base: join(homedir(), '.ssh') });
+          : readConfigFile(existing(absolute(file)), { base: join(homeDirectory(), '.ssh') });
   }
 
   /**

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { homedir, hostname, userInfo } from 'node:os';
+import { hostname } from 'node:os';
+import { homeDirectory, localUser } from '../../../util/files/home.ts';
 import { absolutePath } from '../../../util/working-directory.ts';
 
 /** The values of OpenSSH's tokens, such as `%h`. */
@@ -22,8 +23,8 @@ const VALUES: Readonly<Record<string, (tokens: Tokens) => string>> = {
   p: ({ port }) => String(port),
   r: ({ user }) => user,
   k: ({ name, hostKeyAlias }) => hostKeyAlias ?? name,
-  d: () => homedir(),
-  u: () => userInfo().username,
+  d: () => homeDirectory(),
+  u: () => localUser(),
   i: () => String(process.getuid?.() ?? ''),
   l: () => hostname(),
   L: () => hostname().replace(/\..*$/s, ''),
@@ -34,7 +35,7 @@ const VALUES: Readonly<Record<string, (tokens: Tokens) => string>> = {
 
 /** Makes a path absolute: `~` is the home folder, and a relative path starts in the current folder. */
 export function absolute(path: string): string {
-  return absolutePath(path.replace(/^(?:~|%d)(?=\/|$)/, homedir()));
+  return absolutePath(path.replace(/^(?:~|%d)(?=\/|$)/, homeDirectory()));
 }
 
 /** Replaces OpenSSH's tokens. @throws Error with one sentence for an unknown one */

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
+import { homeDirectory, localUser } from '../../../util/files/home.ts';
 import type { Secret } from '../../../util/secrets/secret.ts';
 import type { SshTarget } from '../target.ts';
 import type { SshOptions } from './options.ts';
@@ -18,14 +18,6 @@ export interface Wanted {
   readonly isJump?: boolean;
 }
 
-let ownName: string | undefined;
-
-/** The login user if nothing sets one. Looked up once: it is needed for every host. */
-export function localUser(): string {
-  ownName ??= userInfo().username;
-  return ownName;
-}
-
 /**
  * The target that the complete options describe.
  * @throws Error with one sentence for a path that can't be expanded
@@ -40,7 +32,7 @@ export function targetOf(
   const port = options.port ?? 22;
   const user = options.user ?? localUser();
   const tokens = { name, address, port, user, hostKeyAlias: options.hostKeyAlias };
-  const ssh = join(homedir(), '.ssh');
+  const ssh = join(homeDirectory(), '.ssh');
   const paths = (files: readonly string[]) =>
     files.filter((file) => file !== 'none').map((file) => expandPath(file, tokens));
   const ownKnownHosts = paths(options.userKnownHostsFiles ?? [join(ssh, 'known_hosts')]);

@@ -1,7 +1,8 @@
 // The kernel does not say who has written a file. So a change counts as the work of a task only if nothing speaks for an update.
+
 import fs from 'node:fs';
-import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
+import { homeDirectory } from '../../../../util/files/home.ts';
 import { orUndefined } from '../../../../util/or-undefined.ts';
 import { randomHex } from '../../../../util/random-hex.ts';
 import { withoutSecrets } from '../../../../util/secrets/redact.ts';
@@ -33,7 +34,7 @@ export class Writing {
   #hasUpdate: boolean | undefined;
 
   /** @param text the program @param folder its working directory */
-  constructor(project: string, text: () => string, folder = homedir()) {
+  constructor(project: string, text: () => string, folder = homeDirectory()) {
     this.#project = project;
     this.#text = text;
     this.#folder = folder;
