@@ -1,4 +1,5 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
+import { hostPriorities } from '../../model/flow/host-priority.ts';
 import type { HostOrder, Play } from '../../model/play.ts';
 import { inputError, type PlayError } from '../../util/errors.ts';
 
@@ -33,6 +34,14 @@ export function inOrder(
 /** Checks the numbers of a play and applies them to its hosts. @throws PlayError `input` */
 export function paceOf(hosts: readonly InventoryHost[], play: Play): Pace {
   return { batches: batches(hosts, play), maxFailed: mostFailed(hosts.length, play) };
+}
+
+/** Reorders the batches at the start of a play that has priorities. */
+export function prioritized<P extends Pace & { readonly play: Play }>(planned: P): P {
+  const priority = hostPriorities.get(planned.play);
+  if (!priority) return planned;
+  const hosts = planned.batches.flat().sort((a, b) => priority(b.name) - priority(a.name));
+  return { ...planned, batches: batches(hosts, planned.play) };
 }
 
 function mostFailed(all: number, { maxFailed, name: play }: Play): number | undefined {

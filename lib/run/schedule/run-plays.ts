@@ -1,6 +1,7 @@
 import { factBook } from '../../inventory/facts/book.ts';
 import { foreignPlayOf } from '../../model/foreign.ts';
 import { allEnded } from '../../util/all-ended.ts';
+import { prioritized } from '../prepare/pace.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
 import { preflight } from './play-gates.ts';
@@ -76,7 +77,7 @@ async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Bra
   const foreign = foreignPlayOf(planned.play);
   if (foreign) running.controllerWrites.push({ title: planned.name, isSpeculative: true });
   const inPlay = planned.play.always ? running : { ...running, removed };
-  const roll = () => new Roll(planned, rollWork(planned, inPlay, order.reached), removed);
+  const roll = () => new Roll(prioritized(planned), rollWork(planned, inPlay, order.reached), removed);
   const later = () => (order.isOver ? [] : [...order.waiting]);
   const holds = foreign
     ? await (await import('./foreign/run-foreign-play.ts')).runForeignPlay(foreign, planned, running, removed)
