@@ -354,7 +354,10 @@ export const TIERS = {
     ci: ['finds nothing in any template of the product', 'finds a fault in a template'],
   },
   'spec/testing/docs-examples.spec.ts': { tier: 'full', ci: ['pass: test a role'] },
-  'spec/undo/batches.spec.ts': { tier: 'full', ci: ['finishes each batch', 'invalid size'] },
+  'spec/undo/batches.spec.ts': {
+    tier: 'full',
+    ci: ['finishes each batch', 'still broken', 'hosts share', 'invalid size'],
+  },
   'spec/undo/command.spec.ts': {
     tier: 'full',
     ci: ['takes the hosts from the journal', 'ends with the trash and the counts', 'needs no journal'],

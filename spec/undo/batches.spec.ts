@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type UndoOptions, undoPlaybook } from '../../lib/adhoc/index.ts';
-import { file, PlayError, parseInventory, type RunOptions, sh } from '../../lib/index.ts';
+import { action, file, PlayError, parseInventory, type RunOptions, sh } from '../../lib/index.ts';
+import { runRequest, undoRun } from '../../lib/request/index.ts';
 import { eachWorld, rewriting } from './world.ts';
 
 describe('undo with serial', () => {
@@ -10,7 +11,7 @@ describe('undo with serial', () => {
     'hosts.yml',
   );
   const store = () => `${world().top}/HOST`;
-  const options = (down?: string): Partial<RunOptions> => ({
+  const options = (down?: string): Required<Pick<RunOptions, 'inventory' | 'undo' | 'connect'>> => ({
     inventory,
     undo: store(),
     async connect({ name }) {
@@ -24,6 +25,12 @@ describe('undo with serial', () => {
   const undo = (given: UndoOptions, down?: string) =>
     world().undo({ store: store(), ...given }, options(down));
   const files = () => world().sh('cat */f');
+
+  const afterLog = () =>
+    action({
+      title: 'wait',
+      run: sh`for _ in $(seq 200); do [ ! -e ${world().at('log')} ] || break; sleep 0.05; done`,
+    });
 
   /** Each host's handler logs the files of all hosts. */
   async function deploy(content = '1', limit = 'all'): Promise<void> {
@@ -65,6 +72,49 @@ describe('undo with serial', () => {
     }
     world().sh('rm b.broken');
     assert.deepEqual([(await undo({ serial: 2 })).exitCode, files()], [0, '000']);
+  });
+
+  for (const oneAtATime of [undefined, 'app'])
+    it(`begins with a host that is still broken${oneAtATime ? ', not with one that waited for it' : ''}`, async () => {
+      world().sh('mkdir a b c; printf 0 | tee a/f b/f c/f; touch c.broken');
+      const tasks = ({ name }: { readonly name: string }) => {
+        const script = sh`cd ${world().root}; echo ${name} >>log; [ ! -e ${name}.broken ]`;
+        const notify = { name: 'restart', script, ...(oneAtATime && { oneAtATime }) };
+        return [
+          file({ path: world().at(`${name}/f`), content: '1' }, { notify }),
+          ...(name === 'c' ? [] : [afterLog()]),
+        ];
+      };
+      await world().run({ plays: [{ name: 'p', hosts: 'all', tasks }] }, options());
+      world().sh('rm log c.broken');
+      const { exitCode, said } = await undo({ serial: 1 });
+      assert.deepEqual([exitCode, world().sh('cat log')], [0, 'c\na\nb'], said);
+    });
+
+  it('begins with a host that is still broken according to the journal', async () => {
+    const tasks = ({ name }: { readonly name: string }) => [
+      file({ path: world().at(name), content: '1' }),
+      action({ title: 'test', run: sh`[ ${name} != b ]` }),
+    ];
+    const settings = { journal: `${world().top}/runs`, undo: store() };
+    const context = { inventory, connect: options().connect };
+    const playbook = { plays: [{ name: 'p', hosts: 'all', tasks }] };
+    await runRequest({ playbook: 'site', inventory: 'hosts', ...settings }, { ...context, playbook });
+    const result = await undoRun(undefined, settings, { ...context, serial: 1 });
+    assert.deepEqual(
+      result.tasks.flatMap(({ host, status }) => (status === 'changed' ? host : [])),
+      ['b', 'a', 'c'],
+    );
+  });
+
+  it('is not needed in a directory that the hosts share', async () => {
+    world().sh('for h in a b c; do for n in 1 2 3 4; do printf 0 >$h$n; done; done');
+    const before = world().state();
+    const tasks = ({ name }: { readonly name: string }) =>
+      [1, 2, 3, 4].map((n) => file({ path: world().at(name + n), content: '1' }));
+    await world().run({ plays: [{ name: 'p', hosts: 'all', tasks }] }, options());
+    const { exitCode, said } = await undo({});
+    assert.deepEqual([exitCode, world().state()], [0, before], said);
   });
 
   it('selects the run from the records of all hosts', async () => {

@@ -1,6 +1,8 @@
 // One deployment may take several runs: a failed run, then retries or `resume`. The journals name the candidates, and the records decide.
+
 import { basename } from 'node:path';
 import type { RecordPlace } from '../../model/resources/undo.ts';
+import type { TaskRef } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import type { RecordedRun } from '../../model/results/recorded-run.ts';
 
@@ -12,6 +14,10 @@ export interface Attempt {
   readonly places: readonly RecordPlace[];
   /** `resumed` and `retried`: by the next attempt. `previous`: it is unrelated, but the later runs reported no change. */
   readonly relation: 'selected' | 'resumed' | 'retried' | 'previous';
+  readonly number: number;
+  readonly failedHosts: readonly string[];
+  /** The number of a failed run shortly before, which stays because this run did other work. */
+  leaves?: number;
 }
 
 export type Journal = RecordedRun & { readonly file: string };
@@ -39,22 +45,54 @@ export async function attemptsOf(
   earlier: AsyncIterable<Journal>,
   isNamed: boolean,
 ): Promise<readonly Attempt[]> {
-  const attempts: Attempt[] = [{ places: placesOf(selected), relation: 'selected' }];
+  const first = attemptOf(selected, 'selected');
+  const attempts = [first];
+  const included = [selected];
   let [later, hasChanged] = [selected, hasChangedTask(selected)];
   for await (const run of earlier) {
     const resumed = later.start.request?.resume;
     const places = placesOf(run);
     if (resumed !== undefined) {
       if (numberOf(String(resumed)) !== numberOf(run.file)) continue;
-      attempts.push({ places, relation: 'resumed' });
+      attempts.push(attemptOf(run, 'resumed'));
     } else if (isNamed || (places.length === 0 && hasChangedTask(run))) break;
-    else if (isRetry(later, run)) attempts.push({ places, relation: 'retried' });
-    else if (places.length === 0) continue;
+    else if (isRetry(later, run)) {
+      if (places.length > 0 && included.some((each) => hasOtherWork(each, run))) {
+        first.leaves = numberOf(run.file);
+        break;
+      }
+      attempts.push(attemptOf(run, 'retried'));
+    } else if (places.length === 0) continue;
     else if (hasChanged) break;
-    else attempts.push({ places, relation: 'previous' });
+    else attempts.push(attemptOf(run, 'previous'));
+    included.push(run);
     [later, hasChanged] = [run, hasChanged || hasChangedTask(run)];
   }
   return attempts.filter(({ places }) => places.length > 0);
+}
+
+function attemptOf(run: Journal, relation: Attempt['relation']): Attempt {
+  const failedHosts = hostsWith(run, 'failed', 'unreachable');
+  return { places: placesOf(run), relation, number: numberOf(run.file), failedHosts };
+}
+
+function hostsWith({ events }: RecordedRun, ...outcomes: readonly unknown[]): readonly string[] {
+  const last = events.at(-1)?.event;
+  const hosts = Object.entries(last?.type === 'recap' ? last.hosts : {});
+  return hosts.flatMap(([name, { outcome }]) => (outcomes.includes(outcome) ? name : []));
+}
+
+/** Whether a run has changed what a failed run had found correct, or has a new change for a host that had finished. */
+function hasOtherWork(later: RecordedRun, failed: RecordedRun): boolean {
+  const tasksWith = ({ events }: RecordedRun, status: string) =>
+    events.flatMap(({ event }) => (event.type === 'task' && event.status === status ? event : []));
+  const keyOf = ({ host, play, role, task }: TaskRef) => [host, play, role, task].join('\n');
+  const changed = new Set(tasksWith(failed, 'changed').map(keyOf));
+  const correct = new Set(tasksWith(failed, 'ok').map(keyOf));
+  const finished = new Set(hostsWith(failed, 'ok', 'changed'));
+  return tasksWith(later, 'changed').some(
+    (task) => !changed.has(keyOf(task)) && (correct.has(keyOf(task)) || finished.has(task.host)),
+  );
 }
 
 /** The number of a run, from that number or the path of its journal. */

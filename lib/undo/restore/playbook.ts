@@ -1,4 +1,5 @@
 // The entry point for restoring: `ts-play undo` is an ordinary playbook.
+import { hostPriorities } from '../../model/flow/host-priority.ts';
 import { playSteps } from '../../model/operation.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import type { Task } from '../../model/task.ts';
@@ -53,6 +54,7 @@ export function undoPlays(
       order: 'sorted',
       anyErrorsFatal: true,
     };
+    hostPriorities.set(batches, (host) => rollback().urgency.get(host) ?? 0);
     return [reading(`prepare ${name}`, target, prepare), batches];
   });
   return { name: 'undo', plays: [...surveys.slice(1), ...plays] };

@@ -25,6 +25,7 @@ import {
 } from './survey.ts';
 import { tasksOf } from './tasks.ts';
 import { withSpaceForTimer } from './timer-space.ts';
+import { urgencyOf } from './urgency.ts';
 
 const NO_RECORDS = 'has no records of this run: they have expired, or were never written';
 const UNVERIFIED = 'the rollback of this host is incomplete, and has no verified result: run undo again';
@@ -44,6 +45,8 @@ export class Rollback {
   /** The hosts whose result waits for the rollback of another user's changes. */
   readonly #unreported = new Set<string>();
   readonly #warned = new Set<Account>();
+  /** By host. With `serial`, a higher number goes first. */
+  readonly urgency = new Map<string, number>();
   /** Newest first. */
   #runs: readonly StoredRun[] = [];
 
@@ -66,7 +69,13 @@ export class Rollback {
     const accounts = await this.load(target, context);
     if (accounts.length === 0) return;
     if (this.#runs.length === 0) this.#selectRuns(context);
-    const { approve } = this.#options;
+    const { approve, serial } = this.#options;
+    const rank = async (account: Account) => {
+      const ofHandlers = await urgencyOf(account.host, historyIn(account, this.#runs), context);
+      const hasFailed = this.#attempts[0]?.failedHosts.includes(account.host);
+      this.urgency.set(account.host, ofHandlers + (hasFailed ? 1 : 0));
+    };
+    if (serial !== undefined) await Promise.all(accounts.map(rank));
     const [run] = this.#runs;
     if (!approve || !run || context.check) return;
     const plans = [...(await this.#plans(accounts, context))];
@@ -100,7 +109,7 @@ export class Rollback {
   #selectRuns({ group, hosts, warn }: Context): void {
     const { id, force, serial } = this.#options;
     const accounts = [...this.#accounts.values()].flat();
-    const runs = runsToUndo(accounts, this.#attempts, id);
+    const runs = runsToUndo(accounts, this.#attempts, id, warn);
     const excluded = new Set(group('all').flatMap(({ name }) => (this.#selected.has(name) ? [] : name)));
     for (const text of checkExcludedHosts(accounts, runs, excluded, force)) warn(text);
     for (const run of runs) {

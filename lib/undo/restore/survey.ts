@@ -1,9 +1,11 @@
 // Loads the records of all hosts and users before anything is planned.
+
 import type { StepContext } from '../../model/step.ts';
 import { PlayError } from '../../util/errors.ts';
+import { canRollbackAffectLogin } from '../confirmed/login-risk.ts';
 import type { StoredRun } from '../store/format.ts';
 import { type Attempt, idsOf, RETRY_MS } from './attempts.ts';
-import { type History, hasChanges, historyOf } from './history.ts';
+import { type History, hasChanges, historyOf, isValueChanged } from './history.ts';
 import { isRestoredWithout } from './milestones.ts';
 import { type Records, recordsFact, type Store, storeFact } from './read.ts';
 
@@ -90,6 +92,7 @@ export function runsToUndo(
   accounts: readonly Account[],
   attempts: readonly Attempt[],
   id: string | undefined,
+  warn: Context['warn'],
 ): readonly StoredRun[] {
   const loaded = new Map(
     accounts.flatMap(({ records }) => [...records].map(([name, { run }]) => [name, run] as const)),
@@ -97,7 +100,8 @@ export function runsToUndo(
   if (loaded.size === 0) throw noRecords(accounts, id);
   if (attempts.length === 0) return newestFirst([{ runs: [...loaded.values()] }]);
   const runs: StoredRun[] = [];
-  for (const { places, relation } of attempts) {
+  let left = attempts[0]?.leaves;
+  for (const { places, relation, number } of attempts) {
     if (relation === 'previous' && accounts.some((account) => hasChanges(historyIn(account, runs)))) break;
     const own = accounts.flatMap(({ records }) => idsOf(places).flatMap((each) => records.get(each) ?? []));
     const changed = own.filter((each) => hasChanges(historyOf('', [each])));
@@ -107,11 +111,37 @@ export function runsToUndo(
       changed.every((each) => isRestoredWithout(each, runs))
     )
       break;
+    if (
+      relation === 'retried' &&
+      hasOwnLoginChange(
+        changed,
+        accounts.map((each) => historyIn(each, runs)),
+      )
+    ) {
+      left = number;
+      break;
+    }
     // Each client that attaches to a run on Temporal writes its own journal.
     const recorded = idsOf(places).flatMap((each) => loaded.get(each) ?? []);
     runs.push(...recorded.filter((run) => !runs.includes(run)));
   }
+  if (left !== undefined)
+    warn(`undo keeps the changes of the failed run ${left}; to roll it back too: ts-play undo ${left}`);
   return runs;
+}
+
+/** Whether a run changed logins, and later runs changed only other things. A presumed retry must not restore a revoked key. */
+function hasOwnLoginChange(run: readonly Records[], later: readonly History[]): boolean {
+  const namesIn = ({ paths, values }: History) => [
+    ...paths.map(({ path }) => path),
+    ...[...values.values()]
+      .flat()
+      .filter(isValueChanged)
+      .map(({ name }) => name),
+  ];
+  const own = new Set(run.flatMap((each) => namesIn(historyOf('', [each]))));
+  const others = new Set(later.flatMap(namesIn));
+  return others.size > 0 && [...own].some((name) => canRollbackAffectLogin(name) && !others.has(name));
 }
 
 /** The run of the same playbook shortly before these runs, if they changed no file or setting. Only a journal tells whether they retried it. */

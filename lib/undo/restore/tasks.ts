@@ -1,4 +1,5 @@
 // Turns a plan into ordinary tasks.
+import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { block } from '../../model/flow/block.ts';
@@ -85,14 +86,15 @@ function handlerOf(stored: StoredHandler, history: History, isRolling: boolean):
 function actionScript({ paths, values, handlers }: Action, history: History, trash: string): Script {
   return lines(
     sh`store=${history.store} trash=${trash}/files progress=${progressFile(history)}`,
-    defineRestore(history.id),
+    // Hosts may share a directory, and only the names of entries differ between hosts. Up to 0.2.3, the name was the run's id.
+    defineRestore(posix.basename(history.entries.at(-1)?.prefix ?? history.id)),
     noteStart(history),
     ...handlers.map(markPending),
     // The list settings must not reach the scripts of values.
     sh`(`,
     LISTS,
     sh`secret_paths=${history.secretPaths.join('\n')}
-[ ! -f "$progress" ] || for p in $(cat "$progress"); do ! enter "$p" 2>/dev/null || rm -rf "$staging"; done`,
+[ ! -f "$progress" ] || for p in $(cat "$progress"); do ! enter "$p" 2>/dev/null || rm -rf "$staging" ./.ts-play.${history.id}; done`,
     ...pathCalls(paths),
     ...archiveTimeCalls(paths),
     reloadUnits,
