@@ -10,7 +10,7 @@ import { warnOnce } from '../load/loader.ts';
 import type { RecordPlace } from '../model/resources/undo.ts';
 import type { RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import { attemptsOf, hasChangedTask, type Journal, placesOf } from '../undo/restore/attempts.ts';
+import { attemptsOf, type Journal, numberOf, placesOf } from '../undo/restore/attempts.ts';
 import type { UndoOptions } from '../undo/restore/options.ts';
 import { type Target, undoPlays } from '../undo/restore/playbook.ts';
 import { inputError } from '../util/errors.ts';
@@ -18,8 +18,8 @@ import { groupBy } from '../util/group-by.ts';
 import { quote } from '../util/sh.ts';
 import { someOf } from '../util/text/some-of.ts';
 import { workingDirectory } from '../util/working-directory.ts';
-import { requireCompleteJournal, requireLatestJournal } from './complete-journal.ts';
 import { type Opening, openJob } from './job.ts';
+import { lastRun, requireCompleteJournal } from './last-run.ts';
 import { hasUnknownConnection, playbookConnections } from './own-connections.ts';
 import { runsFolder } from './runs-folder.ts';
 import { requestOf, temporalOf } from './stored.ts';
@@ -129,21 +129,12 @@ async function named(run: string, { journal }: Partial<RunRequest>): Promise<Jou
 /** The last run in this folder that has changed something, with this inventory if one is given. */
 async function lastOf({ journal, inventory }: Partial<RunRequest>): Promise<Journal | undefined> {
   if ((journal ?? (await projectSettings('.')).journal) === false) return undefined;
-  const folder = journal || (await runsFolder());
-  for (const { id, start } of await listRuns(folder)) {
-    const isOther = inventory !== undefined && String(inventory) !== String(start.inventory);
-    if (start.check || start.folder !== workingDirectory() || isOther) continue;
-    const found = await readRun(String(id), folder);
-    if (placesOf(found).length === 0 && !hasChangedTask(found)) continue;
-    requireCompleteJournal(found);
-    requireLatestJournal(found, inventory);
-    if (placesOf(found).length > 0) return found;
-    // An older run is not the one that the user means.
-    throw inputError(`the last run that has changed something, ${id}, has no undo records`, {
-      next: 'to roll back an earlier run, name it: ts-play undo RUN',
-    });
-  }
-  return undefined;
+  const found = await lastRun('undo', journal || (await runsFolder()), inventory);
+  if (!found || placesOf(found).length > 0) return found;
+  // An older run is not the one that the user means.
+  throw inputError(`the last run that has changed something, ${numberOf(found.file)}, has no undo records`, {
+    next: 'to roll back an earlier run, name it: ts-play undo RUN',
+  });
 }
 
 /** Variables may select the login, the zone or the connection. Variables that the journal has masked are omitted. */

@@ -4,6 +4,7 @@ import { listRuns } from '../../../journal/list.ts';
 import { readRun } from '../../../journal/read.ts';
 import type { RecordedRun } from '../../../model/results/recorded-run.ts';
 import { openJob } from '../../../request/job.ts';
+import { lastRun } from '../../../request/last-run.ts';
 import { refuseResume } from '../../../request/resume.ts';
 import { runsFolder } from '../../../request/runs-folder.ts';
 import { requestOf } from '../../../request/stored.ts';
@@ -31,7 +32,7 @@ If you have changed variables or roles, run the playbook again instead: that tak
     )
     .action(async (given: string | undefined, flags: VaultFlags) => {
       const journals = await runsFolder();
-      const recorded = await readRun(given ?? (await lastRunHere(journals)), journals);
+      const recorded = await (given === undefined ? lastRunHere(journals) : readRun(given, journals));
       const resume = resolve(recorded.file);
       const args = withVault(resumingArgs(recorded, resume), flags);
       try {
@@ -70,12 +71,12 @@ function withVault(args: readonly string[], flags: VaultFlags): readonly string[
   return given.length === 0 ? args : [...args.filter(isKept), ...given];
 }
 
-/** The number of the last run in the working directory. @throws PlayError `input` if there are only runs of other directories */
-async function lastRunHere(journals: string): Promise<string | undefined> {
-  const runs = await listRuns(journals);
-  const [last] = runs;
-  const own = runs.find(({ start }) => start.folder === process.cwd());
-  if (own || !last) return own?.id.toString();
+/** The last run in the working directory. @throws PlayError `input` if there are only runs of other directories */
+async function lastRunHere(journals: string): ReturnType<typeof readRun> {
+  const own = await lastRun('resume', journals);
+  if (own) return own;
+  const [last] = await listRuns(journals);
+  if (!last) return readRun(undefined, journals);
   throw inputError('no run was started in this directory', {
     why: `the last run, ${last.id}, ran ${last.start.playbook} in ${last.start.folder}`,
     next: `to resume that run: ts-play resume ${last.id}`,
