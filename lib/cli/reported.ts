@@ -17,7 +17,7 @@ import { withoutPrintedReason } from './process/ansible-terminal.ts';
 import { printError } from './process/failed.ts';
 import { whatStopped, whileUnderWay } from './process/guard.ts';
 import { whileRead } from './process/outputs.ts';
-import { writeErr } from './process/terminal.ts';
+import { ignoresHangUp, writeErr } from './process/terminal.ts';
 
 export interface ReportedOptions {
   readonly output: Output;
@@ -71,7 +71,7 @@ export async function reported<T>(
   });
   process.on('SIGINT', onSignal);
   process.on('SIGTERM', onSignal);
-  process.on('SIGHUP', onHangUp);
+  if (!ignoresHangUp()) process.on('SIGHUP', onHangUp);
   let release: (() => void) | undefined;
   const errors: EventError[] = [];
   let hasReturned = false;

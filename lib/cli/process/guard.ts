@@ -7,6 +7,7 @@ import { EXIT, exitCodeOf } from '../../model/results/exit-code.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { isEngineError } from '../../util/stack.ts';
 import { watchOutputs, written } from './outputs.ts';
+import { ignoresHangUp } from './terminal.ts';
 import { type Current, endedEarly, exitCalled, neverSettles, uncaught } from './uncaught.ts';
 
 /** Reports the error that stopped the program. @returns the exit code */
@@ -30,6 +31,7 @@ export async function guarded(report: Failed, program: () => Promise<number>): P
   process.on('unhandledRejection', (reason) => caught(reason, true));
   process.on('beforeExit', onIdle);
   process.on('exit', onExit);
+  if (ignoresHangUp()) process.on('SIGHUP', () => {});
   process.exit = exit;
   // For code that imports `exit` by name.
   syncBuiltinESMExports();

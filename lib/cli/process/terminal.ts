@@ -1,3 +1,5 @@
+import { fstatSync } from 'node:fs';
+import { isatty } from 'node:tty';
 import { printable } from '../../report/text/printable.ts';
 
 /** Writes to stdout. Names and values in the text can't control the terminal. */
@@ -13,4 +15,12 @@ export function writeErr(text: string): void {
 /** Writes a line to stdout, with its colours. */
 export function print(line: string): void {
   process.stdout.write(`${line}\n`);
+}
+
+/**
+ * Whether SIGHUP is ignored, as `nohup` intends. Node.js resets the signal's disposition at its start, so only the streams tell:
+ * `nohup` leaves none of them on a terminal. A socket leads to a supervising program, which sends the signal deliberately.
+ */
+export function ignoresHangUp(): boolean {
+  return ![0, 1, 2].some(isatty) && !fstatSync(1).isSocket();
 }

@@ -1,5 +1,5 @@
 import type { RunFlags } from '../../../cli/context.ts';
-import { writeErr, writeOut } from '../../../cli/process/terminal.ts';
+import { ignoresHangUp, writeErr, writeOut } from '../../../cli/process/terminal.ts';
 import type { Executor } from '../../../job/check-request.ts';
 import type { Job } from '../../../job/job.ts';
 import type { openJob } from '../../../request/job.ts';
@@ -39,6 +39,6 @@ export function onTemporal(
 /** A closed terminal ends the client, but not its run. */
 export function whenHungUp(): AbortSignal {
   const hungUp = new AbortController();
-  process.once('SIGHUP', () => hungUp.abort());
+  if (!ignoresHangUp()) process.once('SIGHUP', () => hungUp.abort());
   return hungUp.signal;
 }
