@@ -11,6 +11,9 @@ import { NAME, settingOf } from './settings.ts';
 /** The number of characters before a value in which the name of its setting is expected. */
 const CONTEXT = 100;
 
+/** A word that may be generated: it has a digit and both cases, or letters among several digits. */
+const RANDOM = /^(?=.*\d)(?=.*[a-z])(?=.*[A-Z])|\d[a-zA-Z]+\d|^[\w-]*[a-zA-Z][_-]?\d{4}/;
+
 /** How strongly a part of a template's result depends on a secret. */
 export const TAINT = {
   none: 0,
@@ -46,6 +49,7 @@ export function recordSpans(result: Secret, spans: readonly Span[]): void {
   const hasCodeSecrets = hasPlainValues() || secretOrigin(result).isMarked;
   const [lines, hidden] = [new Map<string, string>(), new Set<string>()];
   let [line, shown] = ['', ''];
+  const literals: string[] = [];
   const isHidden = (text: string, { taint, isLiteral }: Span) => {
     if (isLiteral || taint > TAINT.code) return taint > TAINT.code;
     if (taint === TAINT.code && hasCodeSecrets && settingOf(`name ${text}`) !== `name ${text}`) return true;
@@ -55,17 +59,34 @@ export function recordSpans(result: Secret, spans: readonly Span[]): void {
   for (const span of [...spans, { text: '\n', taint: TAINT.none }])
     for (const [text] of span.text.matchAll(/[^\n]+|\n/g)) {
       if (text === '\n') {
+        shown = withoutLiteralSecrets(shown, literals.splice(0));
         if (shown !== line || !lines.has(line)) lines.set(line, shown);
         [line, shown] = ['', ''];
         continue;
       }
       line += text;
+      if (span.isLiteral) literals.push(text);
       if (isHidden(text, span)) {
         if (!span.isLiteral && text.trim() !== '') hidden.add(text.trim());
         if (!shown.endsWith(MASK)) shown += MASK;
       } else shown += text;
     }
   maskedTexts.set(result, { lines, hidden });
+}
+
+/** A template that reads one secret may contain another secret as literal text. */
+function withoutLiteralSecrets(shown: string, literals: readonly string[]): string {
+  const words = (text: string) => text.replaceAll(/\W/g, '');
+  // The punctuation around a hidden part stays.
+  const parts = shown
+    .split(MASK)
+    .map((part) => (words(maskedLine(part)) === words(part) ? part : maskedLine(part)));
+  return parts
+    .join(MASK)
+    .replaceAll(/[^\s"'=,;:@<>*]{8,}/g, (word) =>
+      RANDOM.test(word) && literals.some((text) => text.includes(word)) ? MASK : word,
+    )
+    .replaceAll(MASK + MASK, MASK);
 }
 
 /** Both versions of the file without secrets. A line that differs only in a hidden part is marked. */
