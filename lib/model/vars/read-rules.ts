@@ -12,9 +12,9 @@ export function watchReads(strict: Strictness = false): void {
   reads().strict = strict;
 }
 
-/** Whether the current run has any level of `strict`. */
-export function isStrictRun(): boolean {
-  return Boolean(reads().strict);
+/** Whether the current run stops at a rule. */
+export function isFatalRead(code: StrictCode): boolean {
+  return isFatal(code, reads().strict);
 }
 
 /** Returns a function that raises the rule in the current run. It throws PlayError `input` from the rule's level. */
