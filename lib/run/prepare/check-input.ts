@@ -81,6 +81,14 @@ export async function checkInput(
     for (const host of foreignPlayOf(play) ? [] : hosts) checkBecome(host, play.become);
   for (const host of isChecked ? [] : locked) checkBecome(host, true);
   mistakes.refuse();
+  if (options.skipTags?.length)
+    await (await import('./steps/skipped-tags.ts')).watchSkippedTags(
+      { playbook, plays, options },
+      steps,
+      tags,
+      purpose,
+      warn,
+    );
   for (const { what, where, why } of ofRun.error ? errorsIn(ofRun.error) : [])
     warn(
       `a run would be rejected: ${[filePlace(where), what, why].filter(Boolean).join(': ')}`,

@@ -65,19 +65,21 @@ export function judgeTexts(
 /**
  * Warns about the word `undefined` in tasks, unless it comes from the code, a variable, a source file or a host.
  * @param isEarly before the run, when an earlier play may still assign a variable of the playbook's code
+ * @param hasUncheckedReads the step has read variables, and must not be called again to find an unset variable
  */
 export function undefinedWarnings(
   tasks: readonly Task[],
   host: InventoryHost,
   vars: CheckedVars,
   isEarly: boolean,
+  hasUncheckedReads: boolean,
 ): readonly string[] {
   const hasWord = (text: string) => text.includes('undefined');
   return tasks.flatMap(({ odd, type, say }) => {
     const file = !say && odd?.texts.some(hasWord) && callerFile(odd.origin);
     if (!odd || !file || printedWords().has('undefined')) return [];
     const code = codeOf(file).replaceAll(KEYWORD, '');
-    if ((isEarly || READS.test(code)) && !code.includes('process.env')) return [];
+    if (!hasUncheckedReads && (isEarly || READS.test(code)) && !code.includes('process.env')) return [];
     const files = type === 'template' ? [...runSources()].map(sourceOf) : [];
     if ([code, valuesOf(vars as Vars, host.vars), ...files].some(hasWord)) return [];
     return `${filePlace(ownPlace(odd.origin) ?? { file })}: an unset value, such as an environment variable, has become "undefined" in task ${type}: set it, or write a default after it: ?? …`;

@@ -8,11 +8,12 @@ import type { Layout, StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
 import { reportLateWarnings, warnLater } from '../../../util/late-warnings.ts';
+import { perRun } from '../../../util/run-scope.ts';
 import { hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
 import { callerFile, ownPlace } from '../../../util/stack.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
-import type { Reading, Stage } from '../steps/stage.ts';
+import { hasSideEffects, type Reading, type Stage } from '../steps/stage.ts';
 import { comparedSecrets } from './compared-secrets.ts';
 import { findMaskedSecret } from './masked-secrets.ts';
 import { judgeTexts, undefinedWarnings } from './odd-texts.ts';
@@ -33,6 +34,11 @@ export interface StepCall {
   reading?(host: InventoryHost): Reading;
 }
 
+/** The checks that could not be completed before the run. They get the tasks of a step, and throw to stop it. */
+export const lateChecks = perRun(
+  (): { tags?(tasks: readonly Task[], stage: Stage, warn: CodedWarn): Promise<void> } => ({}),
+);
+
 /** Warns about unknown keys and Jinja in the tasks, once in a run. @returns by host, the error for a value that has become text */
 export async function taskSlips(
   { stage, step, layout, hosts, first, tasks, reading }: StepCall,
@@ -41,6 +47,7 @@ export async function taskSlips(
   for (const text of [...tasks.values()].flat().flatMap(({ warnings = [] }) => warnings))
     warnLater(text, 'arguments');
   const selected = new Map([...tasks].map(([host, own]) => [host, own.filter(stage.selected)]));
+  if (reading) await lateChecks().tags?.([...tasks.values()].flat(), stage, warn);
   const layOutAgain = async (host: InventoryHost, again: typeof layout, onUnset: OnUnset) => {
     const watched: typeof layout = (view) => again(watchHost(view, onUnset));
     const own = reading
@@ -53,7 +60,7 @@ export async function taskSlips(
     stage.use?.selfContained ? withUserTexts(selected) : selected,
     async (onUnset) => {
       const again =
-        context && stage.hasContext
+        context && stage.hasContext && !hasSideEffects(stage)
           ? await stage.step(watchContext(context, onUnset)).catch(() => layout)
           : layout;
       return async (name) => {
@@ -69,7 +76,14 @@ export async function taskSlips(
     const odd = selected.get(host.name)?.filter((task) => task.odd) ?? [];
     if (odd.length === 0 || found.has(host.name)) continue;
     const vars = stage.vars(host);
-    for (const text of undefinedWarnings(odd, host, vars, !reading)) warnLater(text, 'undefined-in-text');
+    for (const text of undefinedWarnings(
+      odd,
+      host,
+      vars,
+      !reading,
+      Boolean(context) && hasSideEffects(stage),
+    ))
+      warnLater(text, 'undefined-in-text');
     const error =
       (await findOddVar(odd, (onUnset) => layOutAgain(host, layout, onUnset), [vars, host.vars])) ??
       judgeTexts(odd, host, vars, (text) => warnLater(text, 'jinja-in-text'));

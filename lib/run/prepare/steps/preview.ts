@@ -11,7 +11,7 @@ import type { Task } from '../../../model/task.ts';
 import { withSecrets } from '../../../util/secrets/slow-secrets.ts';
 import { layOutEarly, type StepCall } from '../slips/task-slips.ts';
 import { Handoffs, handoffContext } from './handoffs.ts';
-import type { Stage } from './stage.ts';
+import { hasSideEffects, type Stage } from './stage.ts';
 
 interface Rule {
   /** When to call a step that takes a context. Projects without `strict` may rely on the order of its side effects. */
@@ -85,11 +85,6 @@ interface Visitor {
 
 type Failed = Pick<HostPreview, 'host' | 'isAsync'>;
 type Call = Pick<StepCall, 'stage' | 'layout' | 'first'>;
-
-/** Whether the role declares that this step must be called only in its turn. */
-export function hasSideEffects({ hasContext, use }: Stage): boolean {
-  return hasContext && use?.allow?.includes('early-error') === true;
-}
 
 /** Calls a step for these hosts without contacting them, as far as the rule of the purpose permits. */
 export async function previewOf(

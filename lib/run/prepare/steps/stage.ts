@@ -255,3 +255,8 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
     },
   };
 }
+
+/** Whether the role declares that this step must be called only in its turn. */
+export function hasSideEffects({ hasContext, use }: Stage): boolean {
+  return hasContext && use?.allow?.includes('early-error') === true;
+}

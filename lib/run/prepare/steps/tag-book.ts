@@ -81,12 +81,17 @@ export class TagBook {
 
   /** A warning for each unknown tag in `--skip-tags` that resembles a tag which is not skipped. */
   get skipTagWarnings(): readonly string[] {
-    const candidates = this.known.filter((tag) => !this.#skip.includes(tag));
+    return this.typosOf(this.known).map((text) => `${text}; if it is a typo, press Ctrl-C`);
+  }
+
+  /** Describes each unknown tag in `--skip-tags` that resembles one of these tags. */
+  typosOf(tags: readonly string[]): readonly string[] {
+    const candidates = tags.filter((tag) => !this.#skip.includes(tag));
     return this.#skip.filter(this.#isUnknown).flatMap((tag) => {
       const intended = candidates.find((known) => isSlip(tag.toLowerCase(), known.toLowerCase()));
       return intended === undefined
         ? []
-        : `--skip-tags: "${tag}" matches no task so far, and does not skip the tasks tagged "${intended}"; if it is a typo, press Ctrl-C`;
+        : `--skip-tags: "${tag}" matches no task so far, and does not skip the tasks tagged "${intended}"`;
     });
   }
 

@@ -102,6 +102,49 @@ describe('the calls of a step with a context', () => {
   });
 });
 
+describe('a step whose role allows early-error', () => {
+  it('is called once although it reads an unset variable and returns the word undefined', async () => {
+    const reads: unknown[] = [];
+    const step: Step<object> = ({ hosts }) => {
+      reads.push(hosts[0]?.inventoryVars['port']);
+      return () => [action({ name: 'x === undefined' })];
+    };
+    const roles = [defineRole({ name: 'r', allow: ['early-error'], steps: [step] })()];
+    assert.deepEqual([(await new Site().run([{ roles }])).exitCode, reads.length], [0, 1]);
+  });
+});
+
+describe('a skipped tag that only a step with a context could have', () => {
+  const tagged = (tag: string) => role(tag, (_context) => () => [action({ name: tag }, { tags: [tag] })])();
+  async function outcome(play: Partial<Play>, tag: string, options: Partial<RunOptions> = {}) {
+    const site = new Site();
+    const codes: unknown[] = [];
+    const onEvent: RunOptions['onEvent'] = (event) =>
+      void (event.type === 'warning' && codes.push(event.code));
+    const { exitCode } = await site.run([{ hosts: 'h1', ...play }], { skipTags: [tag], onEvent, ...options });
+    return [exitCode !== 0, site.host('h1').done.length, codes[0]];
+  }
+
+  it('stops the step that has the intended tag', async () => {
+    assert.deepEqual(await outcome({ roles: [tagged('reset')] }, 'rest'), [true, 0, 'unknown-tag']);
+  });
+
+  it('is rejected before the run if a similar tag is known', async () => {
+    await assert.rejects(outcome({ ...first, roles: [tagged('reset')] }, 'slo'), /has the tag "slo"/);
+  });
+
+  it('is accepted if a later step has it', async () => {
+    assert.deepEqual(await outcome({ roles: [tagged('db1'), tagged('db2')] }, 'db2'), [false, 1, undefined]);
+  });
+
+  it('causes a warning if the step queries, and an error at level 3', async () => {
+    const { roles } = logged();
+    assert.deepEqual(await outcome({ roles }, 'lat', { syntaxCheck: true }), [false, 0, 'unknown-tag']);
+    assert.deepEqual(await outcome({ roles }, 'lat', { strict: 2 }), [false, 1, 'misspelled-tag']);
+    assert.deepEqual(await outcome({ roles }, 'lat', { strict: 3 }), [true, 0, 'unknown-tag']);
+  });
+});
+
 describe('the first task of an unreachable host', () => {
   const create = action({ name: 'create' }, { on: 'h9' });
   const delegated = async (plays: readonly Partial<Play>[], strict = false) => {
