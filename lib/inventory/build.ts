@@ -11,6 +11,7 @@ import {
 import { treeOf } from './group-tree.ts';
 import type { Inventory, InventoryHost } from './inventory.ts';
 import { varsOf } from './vars/boolean-words.ts';
+import { overrideWarnings } from './vars/overrides.ts';
 import {
   definitionsIn,
   groupLayers,
@@ -42,6 +43,14 @@ export function buildInventory(
   const hosts = [...draft.hosts.values()].map((host) =>
     buildHost(host, ofGroups(own.get(host.name) ?? []), hostLayers(host, folders), folders),
   );
+  // The first layer has the defaults of ansible.cfg.
+  const layersOf = (host: DraftHost) =>
+    ofGroups(own.get(host.name) ?? [])
+      .layers.slice(1)
+      .concat(hostLayers(host, folders));
+  for (const each of folders.playbook)
+    if (each.groups.size + each.hosts.size > 0 && !folders.inventory.includes(each))
+      draft.warnings.push(...overrideWarnings([...draft.hosts.values()].map(layersOf), each));
   return bindTemplates({
     sources,
     hosts: new Map(hosts.map((host) => [host.name, host])),

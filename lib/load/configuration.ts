@@ -1,5 +1,4 @@
-import { existsSync } from 'node:fs';
-import { dirname, extname, join, resolve } from 'node:path';
+import { dirname, extname, resolve } from 'node:path';
 import { type AnsibleSettings, readAnsibleConfig } from '../inventory/ansible-cfg/config.ts';
 import { shortPath } from '../inventory/ansible-cfg/reader.ts';
 import { isHostList } from '../inventory/sources/host-list.ts';
@@ -7,13 +6,12 @@ import { readInput } from '../inventory/sources/read-input.ts';
 import { readYaml } from '../inventory/yaml/yaml-file.ts';
 import type { ProjectConfig } from '../model/config.ts';
 import { inputError } from '../util/errors.ts';
+import { findConfig } from '../util/files/find-config.ts';
 import { isForeign } from '../util/files/foreign.ts';
 import { expandHome } from '../util/files/home.ts';
 import { absolutePath } from '../util/working-directory.ts';
 import { loadCode } from './load-code.ts';
 import { checkedSettings, settingsIn } from './settings.ts';
-
-const NAMES = ['ts', 'mts', 'js', 'mjs', 'json'].map((suffix) => `ts-play.config.${suffix}`);
 
 /** The settings for a folder: the environment overrides the configuration file, which overrides `ansible.cfg`. @throws PlayError `input` */
 export async function projectSettings(
@@ -38,13 +36,6 @@ async function jsonSettings(file: string): Promise<ProjectConfig> {
   const yaml = readYaml(await readInput(file, 'configuration'), file);
   const places = new Map(yaml.entries(yaml.data).map(({ key, place }) => [key, place]));
   return checkedSettings(yaml.data, (name) => places.get(name) ?? yaml.place);
-}
-
-/** The nearest configuration file in the folder or above. */
-function findConfig(from: string): string | undefined {
-  const found = NAMES.map((name) => join(from, name)).find((path) => existsSync(path));
-  if (found !== undefined || dirname(from) === from) return found;
-  return findConfig(dirname(from));
 }
 
 /** In a folder such as /tmp, another user could have written the file, and its code would run. */

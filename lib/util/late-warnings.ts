@@ -7,6 +7,7 @@ export type LateCode =
   | 'arguments'
   | 'compared-secret'
   | 'deprecated'
+  | 'ignored-config'
   | 'jinja-in-text'
   | 'missing-key'
   | 'printed-secret'

@@ -1,10 +1,20 @@
 // Runs the compiler for a type check.
+
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { inputError } from '../../util/errors.ts';
 import { endingWithRun } from '../../util/interrupt.ts';
 import { packageRoot } from '../../util/package.ts';
-import { tscScript } from '../../util/tsconfig/compiler.ts';
+import { packageFolders, tscScript } from '../../util/tsconfig/compiler.ts';
 
 /** The compiler's output: its errors, and the user's files that it read. */
 export interface Compiled {
@@ -54,11 +64,21 @@ export function runTsc(args: readonly string[]): Promise<Compiled> {
       (error, stdout, stderr) => {
         const compiled = partsOf(stdout);
         if (error && compiled.errors === '')
-          reject(new Error(`the type check could not run: ${stderr || error.message}`));
+          reject(missingCompiler() ?? new Error(`the type check could not run: ${stderr || error.message}`));
         else resolve(error ? compiled : { ...compiled, errors: '' });
       },
     );
     endingWithRun(child);
+  });
+}
+
+/** TypeScript's executable is in an optional dependency. */
+function missingCompiler(): Error | undefined {
+  const name = `@typescript/typescript-${process.platform}-${process.arch}`;
+  if (packageFolders(dirname(tscScript())).some((each) => existsSync(join(each, name)))) return undefined;
+  return inputError(`the type check needs the package ${name}, which is not installed`, {
+    why: 'it is an optional dependency of TypeScript, so --omit=optional skips it',
+    next: 'npm install --include=optional, or run with --no-type-check',
   });
 }
 
