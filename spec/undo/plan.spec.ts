@@ -1,0 +1,284 @@
+import assert from 'node:assert/strict';
+import { canRollbackAffectLogin } from '../../lib/undo/confirmed/login-risk.ts';
+import { keyOf } from '../../lib/undo/record/footprint.ts';
+import { actionsOf, changesOf } from '../../lib/undo/restore/actions.ts';
+import { fromFormat1 } from '../../lib/undo/restore/format-1.ts';
+import { missedRestarts } from '../../lib/undo/restore/other-users.ts';
+import type { Plan } from '../../lib/undo/restore/plan.ts';
+import { timerSeconds } from '../../lib/undo/restore/protection.ts';
+import { describeResults, failureOf, resultOf } from '../../lib/undo/restore/result.ts';
+import { withSpaceForTimer } from '../../lib/undo/restore/timer-space.ts';
+import { type Circumstances, directoryAt, type Edit, fileAt, linkAt, planFor, valueIs } from './records.ts';
+
+const [F1, F2, F3] = [fileAt('/f', 1), fileAt('/f', 2), fileAt('/f', 3)];
+const [G1, G2] = [fileAt('/g', 1), fileAt('/g', 2)];
+const [ON, OFF, MASKED] = [valueIs('on'), valueIs('off'), valueIs('masked')];
+const [PRIVATE, D] = [fileAt('/f', 1, '8180'), directoryAt('/d')];
+const EDIT: Edit = [F1, F2];
+const handler = (name: string, rank = 0) => ({ name, script: name, rank });
+const RESTART: Edit = ['', '', { repeats: [handler('restart')] }];
+
+/** What the operator is told: the changes and handlers in their order, and then what stays. */
+function summaryOf(plan: Plan): string {
+  const { remaining, irreversible } = resultOf('h', plan);
+  return [
+    ...actionsOf(plan).flatMap((action) => [
+      ...changesOf(action).map(({ what, from, to }) => [what, from, '>', to].filter(Boolean).join(' ')),
+      ...action.handlers.map(({ name }) => `run ${name}`),
+    ]),
+    ...remaining.map((text) => `keep ${text}`),
+    ...irreversible.map((text) => `lost ${text}`),
+  ].join(' | ');
+}
+
+describe('the plan of a rollback', () => {
+  const command = (script: string): Edit => ['', '', { repeats: [{ name: 'c', script, isCommand: true }] }];
+  const failed = (script: string) => ({
+    failureMarkers: new Set([`/store/run/failed-${keyOf(`c\n${script}`)}`]),
+  });
+  const release = D + fileAt('/d/f', 1) + linkAt('/l', 'd');
+  const build: readonly Edit[] = [
+    ['', release],
+    ['', '', { lost: ['make'] }],
+  ];
+  const children = new Map([['/d', ['/d/f', '/d/out']]]);
+  const interrupted = new Set(['/f']);
+  const index = (content: number) => directoryAt('/.git') + fileAt('/.git/index', content);
+  const cases: Record<string, readonly [readonly Edit[], string, string | RegExp, Circumstances?]> = {
+    'a restored file': [[EDIT], F1, ''],
+    'two edits of one file': [[EDIT, [F2, F3]], F3, '/f > old content'],
+    'an edit that a timer has reverted': [[EDIT, [F2, F3]], F2, '/f > old content'],
+    'a later edit': [[EDIT], F3, 'keep /f: it has changed since the run'],
+    'a later mode': [[EDIT], fileAt('/f', 2, '8180'), 'keep /f: it has changed since the run'],
+    'a mode and later content': [[[PRIVATE, F1]], F3, '/f file 0:0 0644 > file 0:0 0600'],
+    'a mode and content': [[[PRIVATE, F1], EDIT], F2, '/f file 0:0 0644 > file 0:0 0600, old content'],
+    'a foreign edit between two tasks': [[EDIT, [F3, F2]], F2, /^keep \/f: .*between two tasks$/],
+    'a revert between two tasks': [[EDIT, [F1, F3]], F3, '/f > old content'],
+    'an interrupted task': [[EDIT, [F2, undefined]], F3, /^keep \/f: its task was interrupted/],
+    'an interrupted undo': [[EDIT], F3, '/f > old content', { interrupted }],
+    'an undo that was interrupted at its end': [[EDIT], F1, 'temporary files > absent', { interrupted }],
+    'a missing copy': [[EDIT], F2, /^keep \/f: no copy/, { hasCopies: false }],
+    'a new file, which needs no copy': [[['', F1]], F1, '/f file > absent', { hasCopies: false }],
+    'a damaged copy': [[EDIT], F2, 'keep /f: its copy is damaged', { checksums: new Map() }],
+    'an invalid name': [[['', fileAt('/\ufffd', 1)]], '', /^keep .*not UTF-8$/],
+    'an unlisted directory': [[[`${D}! /d\n`, '']], '', /^keep \/d: it has too many files/],
+    'a new unlisted directory that is gone': [[['', `${D}! /d\n`]], '', ''],
+    'an unmanaged file': [[[F1, `${F2}unmanaged /f\n`]], F2, ''],
+    'a refreshed Git index': [[[index(1), index(2)]], index(3), ''],
+    'a refreshed Git index of a changed clone': [
+      [[index(1) + F1, index(2) + F2]],
+      index(3) + F2,
+      '/.git/index > old content | /f > old content',
+    ],
+    'a new tree': [[['', release]], release, '/l link > absent | /d/f file > absent | /d directory > absent'],
+    'a removed tree': [
+      [[fileAt('/d/f', 1) + D, '']],
+      '',
+      '/d absent > directory 0:0 0755 | /d/f absent > file 0:0 0644, old content',
+    ],
+    'a built release': [
+      build,
+      release,
+      /^\/l link > absent \| lost make \| lost the new directory \/d: .* out in it$/,
+      { children },
+    ],
+    'a built release, with force': [
+      build,
+      release,
+      /^\/l link > absent \| \/d\/f file > absent \| lost make/,
+      { children, force: true },
+    ],
+    'a foreign file without a build': [[['', D]], D, /^keep \/d: /, { children }],
+    'a link': [[[linkAt('/l', 'a'), linkAt('/l', 'b')]], linkAt('/l', 'b'), '/l > link to a'],
+    'secret states': [
+      [[linkAt('/l', 'a') + ON, linkAt('/l', 'b') + OFF, { hidesStates: true }]],
+      linkAt('/l', 'b') + OFF,
+      '/l > link to its old target | unit > as before',
+    ],
+    'a broken hard link': [
+      [[fileAt('/f', 1, '81a4', '2#7'), F2]],
+      F2,
+      /^\/f > old content \| lost all hard links of \/f/,
+    ],
+    'a value': [
+      [
+        [ON, OFF],
+        [OFF, MASKED],
+      ],
+      MASKED,
+      'unit masked > off | unit off > on',
+    ],
+    'a half restored value': [
+      [
+        [ON, OFF],
+        [OFF, MASKED],
+      ],
+      OFF,
+      'unit off > on',
+    ],
+    'a restored value': [[[ON, OFF]], ON, ''],
+    'a later value': [
+      [[ON + F1, OFF + F2]],
+      MASKED + F2,
+      /^keep \/f: it belongs to the unit.* \| keep unit: it has changed/,
+    ],
+    'an unreadable value': [[[ON, OFF]], '', /^keep unit: no copy/],
+    'a value without a copy': [[[ON, OFF]], OFF, /^keep unit: no copy/, { hasCopies: false }],
+    'a value of an interrupted task': [[[ON, undefined]], MASKED, 'unit > on'],
+    'a stop around an edit': [
+      [[ON, OFF], EDIT, [OFF, ON]],
+      ON + F2,
+      'unit on > off | /f > old content | unit off > on',
+    ],
+    'a stop between edits': [
+      [EDIT, [ON, OFF], [OFF, ON], [G1, G2]],
+      ON + F2 + G2,
+      '/g > old content | /f > old content',
+    ],
+    'ranked handlers': [
+      [[F1, F2, { handlers: [handler('b', 2), handler('a', 1)] }]],
+      F2,
+      '/f > old content | run a | run b',
+    ],
+    'a handler without a script': [
+      [[F1, F2, { handlers: [{ name: 'a' }] }]],
+      F2,
+      /keep "a": its script was not recorded/,
+    ],
+    'a restart between edits': [
+      [EDIT, RESTART, [G1, G2]],
+      F2 + G2,
+      '/g > old content | /f > old content | run restart',
+    ],
+    'a failed command': [[EDIT, command('cat /f')], F1, 'c failed > pending | run c', failed('cat /f')],
+    'a failed command for a removed file': [[['', F1], command("cat '/f';")], '', '', failed("cat '/f';")],
+    'a masked path of an old format': [
+      [['', '', { lost: ['"file /x/***"', 'apt'] }]],
+      '',
+      /^keep "file .*no record[^|]*\| lost apt$/,
+    ],
+    'incomplete records': [[], '', /^keep further changes/, { isComplete: false }],
+  };
+  for (const [title, [edits, now, expected, circumstances]] of Object.entries(cases))
+    it(`handles ${title}`, () => {
+      const summary = summaryOf(planFor(edits, now, circumstances));
+      if (typeof expected === 'string') assert.equal(summary, expected);
+      else assert.match(summary, expected);
+    });
+});
+
+describe('the result of a rollback', () => {
+  const failure = (plan: Plan) => failureOf(resultOf('h', plan), [plan])?.what;
+
+  it('counts only what the host shows as restored', () => {
+    const result = resultOf('h', planFor([EDIT, [G1, G2]], F2 + G2), planFor([], F1 + G2).current);
+    assert.deepEqual(result.remaining, ['/g: it still differs from its state before the run']);
+    assert.equal(describeResults([result, result], false), '2 restored, 2 remaining');
+    assert.equal(
+      describeResults([{ ...result, remaining: [], irreversible: ['x'] }], true, true),
+      '1 to restore, 1 not covered by undo',
+    );
+  });
+
+  it('is a failure if a change stays, or if undo covers no change', () => {
+    assert.match(failure(planFor([EDIT], F3)) ?? '', /one change/);
+    assert.match(failure(planFor([['', ''], RESTART], '')) ?? '', /restored nothing/);
+    assert.equal(failure(planFor([EDIT, RESTART], F2)), undefined);
+    assert.equal(failure(planFor([['', '']], '')), undefined);
+  });
+
+  it("names a restart that does not follow another user's files", () => {
+    const [files, both, restart] = [
+      planFor([EDIT], F2),
+      planFor([EDIT, RESTART], F2),
+      planFor([RESTART], ''),
+    ];
+    const orders = [[files, both], [both, files], [files, restart], [restart, restart], [both]];
+    assert.deepEqual(
+      orders.map((plans) => missedRestarts(plans).length),
+      [0, 1, 1, 0, 0],
+    );
+  });
+});
+
+describe('the timer of a rollback', () => {
+  const seconds = (plan: Plan, force = false) => timerSeconds(plan, actionsOf(plan), force);
+
+  it('protects logins, confirmed tasks, and restarts with mixed files', () => {
+    const mixed = planFor([EDIT, ['', fileAt('/d/g', 2)], RESTART], F2 + D + fileAt('/d/g', 3));
+    assert.equal(seconds(planFor([EDIT, RESTART], F2)), undefined);
+    assert.equal(
+      seconds(
+        planFor(
+          [
+            [F1, F2, { isConfirmed: true }],
+            [G1, G2],
+          ],
+          F2 + G2,
+        ),
+      ),
+      60,
+    );
+    assert.equal(seconds(planFor([[F1, F2, { handlers: [handler('reload sshd'), handler('b')] }]], F2)), 90);
+    assert.deepEqual([seconds(mixed), seconds(mixed, true)], [600, undefined]);
+  });
+
+  it('keeps only the changes that need it if it has no space', () => {
+    const restored = (free: number) => {
+      const disks = new Map(['/', '/store'].map((path) => [path, { device: '1', free }]));
+      const plan = planFor(
+        [
+          [F1, F2, { isConfirmed: true }],
+          [G1, G2],
+        ],
+        F2 + G2,
+        { disks },
+      );
+      return withSpaceForTimer(plan, { force: false, removedElsewhere: [] }).restored.map(({ name }) => name);
+    };
+    assert.deepEqual([restored(250_000), restored(2_000_000)], [['/g'], ['/f', '/g']]);
+  });
+
+  it('tells login settings from similar names', () => {
+    const risky =
+      '/etc/group,/root,/home,/home/ann,/srv/.ssh,/srv/.ssh/rc,restart ssh.service,ssh.socket,rules of ufw,kernel setting net.a'.split(
+        ',',
+      );
+    const harmless =
+      '/etc/groups,/srv/etc/passwd,/srv/root,/home/ann/f,/srv/.sshx,autossh,sshguard,kernel setting vm.a'.split(
+        ',',
+      );
+    assert.deepEqual(
+      [...risky, ...harmless].filter((name) => canRollbackAffectLogin(name)),
+      risky,
+    );
+    const scripts = ['ip route show', 'ip route add x', 'ip -4 -br addr flush', 'ip6tables -F'];
+    assert.deepEqual(
+      scripts.filter((script) => canRollbackAffectLogin('h', script)),
+      scripts.slice(1),
+    );
+  });
+});
+
+describe('an entry of format 1 with several tasks', () => {
+  it('assigns each handler to the paths that may have notified it', () => {
+    const lost = ['crontab: it has a secret', 'the handler "s": it has a secret, so run it yourself', 'apt'];
+    const { about, lists } = fromFormat1(
+      {
+        title: 't',
+        count: 3,
+        values: [],
+        lost,
+        things: ['/f', '/g', 'crontab'],
+        handlers: [{ name: 'a', things: ['/f'] }],
+      },
+      ['c/f', 'c/g', 'c/linked'],
+    );
+    assert.deepEqual(lists, [['c/f'], ['c/g'], ['c/linked']]);
+    assert.deepEqual(
+      about.tasks.map(({ handlers, values }) => [...handlers, ...values].join()),
+      ['a,s', 's', 'a,s', `s,${keyOf('crontab')}`],
+    );
+    assert.deepEqual([about.lost, about.repeats, about.isConfirmed], [['apt'], [], false]);
+  });
+});
