@@ -22,5 +22,6 @@ export function print(line: string): void {
  * `nohup` leaves none of them on a terminal. A socket leads to a supervising program, which sends the signal deliberately.
  */
 export function ignoresHangUp(): boolean {
-  return ![0, 1, 2].some(isatty) && !fstatSync(1).isSocket();
+  // Without bigint, the result for a pipe stays in a shared buffer, and makes the next `require` skip symbolic links.
+  return ![0, 1, 2].some(isatty) && !fstatSync(1, { bigint: true }).isSocket();
 }
