@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
-import { canRollbackAffectLogin } from '../../lib/undo/confirmed/login-risk.ts';
-import { keyOf } from '../../lib/undo/record/footprint.ts';
+import { file, group, service, sh, type Task, user } from '../../lib/index.ts';
+import { canAffectLogin, canRollbackAffectLogin } from '../../lib/undo/confirmed/login-risk.ts';
+import { entryOf, type RecordedTask } from '../../lib/undo/record/entry.ts';
+import { keyOf, UNKNOWN } from '../../lib/undo/record/footprint.ts';
 import { actionsOf, changesOf } from '../../lib/undo/restore/actions.ts';
 import { fromFormat1 } from '../../lib/undo/restore/format-1.ts';
+import { historyOf } from '../../lib/undo/restore/history.ts';
 import { missedRestarts } from '../../lib/undo/restore/other-users.ts';
 import type { Plan } from '../../lib/undo/restore/plan.ts';
 import { timerSeconds } from '../../lib/undo/restore/protection.ts';
@@ -280,5 +283,46 @@ describe('an entry of format 1 with several tasks', () => {
       ['a,s', 's', 'a,s', `s,${keyOf('crontab')}`],
     );
     assert.deepEqual([about.lost, about.repeats, about.isConfirmed], [['apt'], [], false]);
+  });
+});
+
+describe('the record of a change', () => {
+  const changeOf = (task: Task) => ({ ...UNKNOWN, task, apply: { script: sh`:` } }) as RecordedTask;
+
+  it('has a login risk only for the login user and for login services', () => {
+    const units = ['ssh', 'ops'].map((name) => service({ name, state: 'started' }));
+    const tasks = [user({ name: 'ops' }), user({ name: 'ann' }), group({ name: 'ssh' }), ...units];
+    assert.deepEqual(
+      tasks.map((task) => canAffectLogin(changeOf(task), 'ops')),
+      [true, false, false, true, false],
+    );
+  });
+
+  it("has the step's checks only if the change restarts something", () => {
+    const [want, notify] = [
+      { path: '/f', content: '' },
+      { name: 'n', script: sh`:` },
+    ];
+    const check: Task = { ...file(want), checkAfterUndo: () => notify };
+    const changes = [
+      changeOf(file(want)),
+      changeOf(file(want, { notify })),
+      { ...changeOf(file(want)), repeat: notify },
+    ];
+    assert.deepEqual(
+      changes.map((change) => entryOf([change], [check], '').checks.length),
+      [0, 1, 1],
+    );
+  });
+
+  it('omits a file that appeared during a recursive change of attributes', () => {
+    const { history } = planFor([[D, `${directoryAt('/d', '41c0')}a:81a4:0:0:5:100 /d/upload`]], '');
+    const entries = history.entries.map((entry) => ({ ...entry, lists: [['A/d']] }));
+    const run = { version: 3, id: 'run', playbook: 'site', who: 'me', since: '' };
+    const { paths } = historyOf('/store', [{ run, entries, files: [], isComplete: true }]);
+    assert.deepEqual(
+      paths.map(({ path }) => path),
+      ['/d'],
+    );
   });
 });
