@@ -370,6 +370,10 @@ export const TIERS = {
     ],
   },
   'spec/undo/joint.spec.ts': { tier: 'full', ci: ['leave the same as one by one, with new and old files'] },
+  'spec/undo/lock-out.spec.ts': {
+    tier: 'full',
+    ci: ['stops before the next batch', 'leaves no copies', 'lets a play'],
+  },
   'spec/undo/missing-copies.spec.ts': {
     tier: 'full',
     ci: ['keeps a moved file', 'moves the last copy of a private key to the trash'],
@@ -488,7 +492,13 @@ export const TIERS = {
   },
   'spec/hosts/lock-outs.spec.ts': {
     tier: 'full',
-    ci: ['take back a service, a job', 'revert a lock-out by sshd'],
+    ci: [
+      'take back a service, a job',
+      'revert a lock-out by sshd',
+      'level 3 after an account',
+      'a home that sshd rejects',
+      'fail a restart until',
+    ],
   },
   'spec/hosts/interrupt.spec.ts': 'ci',
   'spec/hosts/handlers.spec.ts': 'ci',

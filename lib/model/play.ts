@@ -92,8 +92,11 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
    * doesn't end the run. Set `maxFailed: 0` if the run needs all hosts.
    */
   readonly anyErrorsFatal?: boolean;
-  /** `['failed-play']` declares that later plays do not depend on this one, so they start even if all its hosts fail. */
-  readonly allow?: readonly 'failed-play'[] | undefined;
+  /**
+   * `'failed-play'` declares that later plays do not depend on this one, so they start even if all its hosts fail. `'lock-out'`
+   * declares that the play may close the login that the run uses.
+   */
+  readonly allow?: readonly ('failed-play' | 'lock-out')[] | undefined;
   /** Also run on hosts that failed in an earlier play, because this play doesn't depend on earlier ones. */
   readonly always?: boolean;
   /** Become root (`true`) or another user, with sudo by default. `ansible_become*` in the inventory override it. */

@@ -101,7 +101,7 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
       ],
       undo: ['unknown'],
       anyErrorsFatal: ['boolean'],
-      allow: [{ items: [{ literal: 'failed-play' }] }],
+      allow: [{ items: [{ literal: 'failed-play' }, { literal: 'lock-out' }] }],
       always: ['boolean'],
       become: ['boolean', 'string'],
       remoteUser: ['string'],

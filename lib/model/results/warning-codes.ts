@@ -113,6 +113,18 @@ const RULES = {
     declaration:
       'wait until the queues are empty, or accept the loss with -e rabbit_allow_lost_dead_letters=true',
   },
+  'lock-out': {
+    level: 3,
+    cause: 'A new login to the host fails after a change.',
+    declaration: "to close this login on purpose, give the play or role allow: ['lock-out']",
+  },
+  'failed-probe': {
+    level: 3,
+    cause:
+      'An `unless` guard or the fact of a custom task type fails, or a custom fact cannot run its program.',
+    declaration:
+      "if the exit code is expected, list it in the command's unlessExitCodes or the fact's exitCodes",
+  },
 } satisfies Readonly<Record<string, Rule>>;
 
 /** Programs select warnings by their code, so a released code never changes. */
@@ -134,7 +146,6 @@ export const WARNING_CODES = {
   'jinja-in-text': { cause: 'A TypeScript string contains Jinja syntax, which is not evaluated.' },
   journal: { cause: 'The journal of the run could not be written.' },
   'localhost-outside-limit': { cause: 'A play runs on `localhost` although `--limit` does not select it.' },
-  'lock-out': { cause: 'A new login to the host fails after a change.' },
   'login-wait': { cause: 'The run waits for the first login to a host.' },
   'missing-output': { cause: 'Some output of a run on Temporal is unavailable.' },
   'orphaned-handler': { cause: 'A handler is pending from an earlier run, but no task notifies it.' },

@@ -120,6 +120,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
     return {
       fields: {
         run: ['Script'],
+        unlessExitCodes: [{ items: ['number'] }],
         cwd: ['string'],
         env: [{ fields: {}, rest: ['string', 'number', 'Secret'] }],
         stdin: ['string', 'Secret'],
