@@ -40,9 +40,11 @@ export function runEvent(prepared: PreparedRun): RunEvent {
 }
 
 /** Ends the connections of a run. Before that, it warns about orphaned handlers, and if the run has locked the user out. */
-export async function closeRunning(running: Running): Promise<void> {
+export async function closeRunning(running: Running, isComplete = false): Promise<void> {
+  const { drift, roles = [], tags = [], skipTags = [] } = running.options;
+  const hasSeenAll = isComplete && roles.length + tags.length + skipTags.length === 0;
   try {
-    running.pool.orphans.warn(running.emit);
+    running.pool.orphans.warn(running.emit, drift, hasSeenAll ? runName(running) : undefined);
     reportLateWarnings((text, code) => running.emit({ type: 'warning', code, text }));
     if (running.loginRisks.size > 0 && !running.options.signal?.aborted)
       await (await import('./schedule/hosts/lock-outs.ts')).warnOfLockOuts(running);

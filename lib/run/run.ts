@@ -76,7 +76,7 @@ async function runPrepared(
     if (!options.signal?.aborted && asPlayError(thrown, 'failed').kind !== 'aborted') throw thrown;
     aborted = true;
   } finally {
-    await closeRunning(running);
+    await closeRunning(running, !aborted && tally.exitCode === EXIT.ok);
   }
   for (const text of temporaryStates().values()) emit({ type: 'warning', code: 'temporary-state', text });
   const stop = stopOf(options.signal);

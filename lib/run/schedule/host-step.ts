@@ -87,7 +87,8 @@ export async function runHostStep(
   const around = running.around?.({ ...of, branch }, selected);
   const ok = await converge(tasks, {
     shell: (on) => shell(on),
-    records: () => shells.records(host.name, tasks, () => shell(undefined), selected),
+    records: () => shells.records(host.name, tasks, (on) => shell(on), selected, stage.use),
+    playbook: options.playbookName ?? running.playbook.name,
     host: host.name,
     isLoginDeferred: () => running.pool.isDeferred(host.name),
     changes: (on) => running.pool.changes(on ?? host.name),

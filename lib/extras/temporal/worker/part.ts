@@ -102,7 +102,8 @@ export async function runPart(
   } catch (thrown) {
     if (!running.options.signal?.aborted) throw thrown;
   } finally {
-    await closeRunning(running);
+    const isWhole = work.kind === 'span' && plays.slice(work.play, work.end).length === plays.length;
+    await closeRunning(running, isWhole && tally.exitCode === 0 && !running.options.signal?.aborted);
   }
   const stop = stopOf(running.options.signal);
   if (stop) throw stop;

@@ -1,7 +1,8 @@
 import type { Shell } from '../../../host/session.ts';
 import { isUnreported } from '../../../model/resources/reversible.ts';
+import { isFatal } from '../../../model/results/warning-codes.ts';
 import type { Task } from '../../../model/task.ts';
-import type { HostLogin } from '../../../undo/engine.ts';
+import type { HostLogin, StepDeclarations } from '../../../undo/engine.ts';
 import { StepRecords } from '../../../undo/record/step-records.ts';
 import { unfinishedRecords } from '../../../undo/record/unfinished.ts';
 import { undoSetting } from '../../../undo/store/location.ts';
@@ -14,18 +15,23 @@ import { logIn, userOf, withLogin } from './login.ts';
 /** Connects a step to lib/undo. @throws PlayError `input` for an invalid `TS_PLAY_UNDO` */
 export async function stepRecords(
   tasks: readonly Task[],
-  shell: () => Shell,
+  shell: (on?: string) => Shell,
   target: (on?: string) => LoginTarget,
   running: Running,
+  declared: StepDeclarations,
 ): Promise<StepRecords> {
   const { author, playbook, options } = running;
   const setting = undoSetting(options.undo);
   if (!UNDO[0](setting)) throw inputError(`TS_PLAY_UNDO must be ${UNDO[1]}, not '${setting}'`);
-  const host = (on?: string) => hostLogin(target(on), running);
+  const host = (on?: string, becomesRoot = false) =>
+    hostLogin({ ...target(on), ...(becomesRoot && { become: 'root' }) }, running);
   const warn = (text: string) =>
     running.emit({ type: 'warning', code: 'undo-record', host: target().host.name, text });
   const unfinished = setting && tasks.some(isUnreported) ? await unfinishedRecords() : [];
   return new StepRecords({
+    ...declared,
+    // Ansible's roles and playbooks have no task list whose end could be tested.
+    guardsLogins: tasks.length > 0 && isFatal('lock-out', options.strict),
     tasks,
     author,
     playbook,

@@ -4,6 +4,7 @@ import { type HostSession, LOOK_SECONDS, type Shell } from '../../../host/sessio
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
 import { isReadOnly } from '../../../model/resources/reversible.ts';
+import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
 import type { StepRecords } from '../../../undo/record/step-records.ts';
 import { inputError } from '../../../util/errors.ts';
@@ -127,8 +128,9 @@ export class Shells {
   async records(
     name: string,
     tasks: readonly Task[],
-    shell: () => Shell,
+    shell: (on?: string) => Shell,
     selected = tasks,
+    role?: Pick<RoleUse, 'allow' | 'selfContained'>,
   ): Promise<StepRecords> {
     const { stepRecords } = await import('./recorded-step.ts');
     const target = (on = name) => {
@@ -136,7 +138,10 @@ export class Shells {
       if (!isLoginOnly(on, name, selected)) return { host, become: this.#planned.play.become };
       return { host: { ...host, vars: overlay(host.vars, { ansible_become: false }) }, become: false };
     };
-    return stepRecords(tasks, shell, target, this.#running);
+    return stepRecords(tasks, shell, target, this.#running, {
+      isLockOutAllowed: [this.#planned.play.allow, role?.allow].flat().includes('lock-out'),
+      isSelfContained: role?.selfContained ?? false,
+    });
   }
 
   /** Where a host's task runs, and as whom. */
