@@ -1,6 +1,6 @@
 // What recording and `confirmed` need from the engine. lib/run/schedule/hosts/recorded-step.ts provides it.
 import type { Author } from '../host/lease/apply-record.ts';
-import type { Shell } from '../host/session.ts';
+import type { HostSession, Shell } from '../host/session.ts';
 import type { Login } from '../model/flow/confirmation.ts';
 import type { Playbook } from '../model/play.ts';
 import type { RecordPlace } from '../model/resources/undo.ts';
@@ -26,15 +26,23 @@ export interface HostLogin {
   readonly isPosixOnly?: boolean;
   with(login: Login): HostLogin;
   /** Opens a new connection, and becomes the user. @returns the shell, or the reason for the failure */
-  logIn(seconds: number): Promise<Pick<Shell, 'ask'> | PlayError>;
+  logIn(seconds: number): Promise<Pick<HostSession, 'ask' | 'close'> | PlayError>;
   /** Makes the run try this login if it can't reconnect in the usual way. */
   useAsFallback(): void;
   /** Makes the run try this login at its end, and warn about the task if it fails. */
   verifyAtEnd(task: string): void;
 }
 
+/** What the play and the role of a step declare. */
+export interface StepDeclarations {
+  readonly isLockOutAllowed: boolean;
+  readonly isSelfContained: boolean;
+}
+
 /** One step on one host. */
-export interface RecordedStep {
+export interface RecordedStep extends StepDeclarations {
+  /** Whether the strict level of the run includes the rule `lock-out`. */
+  readonly guardsLogins: boolean;
   readonly tasks: readonly Task[];
   readonly author: Author;
   readonly playbook: Playbook;
@@ -44,7 +52,7 @@ export interface RecordedStep {
   readonly unfinished: readonly RecordPlace[];
   readonly signal: AbortSignal | undefined;
   /** @param on the host of a delegated task */
-  host(on?: string): HostLogin;
-  shell(): Shell;
+  host(on?: string, becomesRoot?: boolean): HostLogin;
+  shell(on?: string): Shell;
   warn(text: string): void;
 }

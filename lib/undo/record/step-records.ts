@@ -1,15 +1,19 @@
 // The engine's entry point for recording.
+
 import type { ApplyOptions } from '../../host/session-options.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
 import { isReadOnly, isRepeatable, isUnreported } from '../../model/resources/reversible.ts';
 import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { Task } from '../../model/task.ts';
+import type { PlayError } from '../../util/errors.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { lines, sh } from '../../util/sh.ts';
-import { canAffectLogin } from '../confirmed/login-risk.ts';
+import { LoginGuard, replaceLogin } from '../confirmed/login-guard.ts';
+import { canAffectLogin, isGuarded } from '../confirmed/login-risk.ts';
 import { Transaction } from '../confirmed/transaction.ts';
 import type { HostLogin, RecordedStep, TaskChange } from '../engine.ts';
-import { type Entry, entryOf, randomId } from './entry.ts';
+import { type Entry, entryOf, isUndo, randomId } from './entry.ts';
 import { type Footprint, footprintOf, secretPathsOf, UNKNOWN } from './footprint.ts';
 import { continuationOf, recordingOf } from './recording.ts';
 
@@ -25,6 +29,9 @@ export class StepRecords {
   /** The `confirmed` whose tasks are running. */
   #transaction: Transaction | undefined;
   #isComplete = false;
+  #login: Confirmation['login'];
+  /** By the `on` of their tasks. */
+  readonly #guards = new Map<string | undefined, LoginGuard>();
 
   constructor(step: RecordedStep) {
     this.#step = step;
@@ -60,8 +67,19 @@ export class StepRecords {
     const transaction = on === undefined ? this.#transaction : undefined;
     if (transaction && (changing.length > 0 || transaction.isBegun))
       return transaction.around(entry, recorded);
+    if (this.#step.guardsLogins && !isUndo(entry)) {
+      const handlers = changes.flatMap((each) =>
+        each.task.type === 'handler' ? { ...each, ...UNKNOWN } : [],
+      );
+      const guarded = [...changing, ...handlers].filter((each) =>
+        isGuarded(each, host.loginUser, this.#step.isSelfContained),
+      );
+      if (guarded.length === 0) return recorded;
+      const guard = getOrInsert(this.#guards, on, () => new LoginGuard(this.#step, on));
+      return { ...options, recording: guard.around(guarded, this.#phase, recorded.recording) };
+    }
     const risky = changing.find((change) => canAffectLogin(change, host.loginUser));
-    if (risky) host.verifyAtEnd(risky.task.title);
+    if (risky && !this.#step.isLockOutAllowed) host.verifyAtEnd(risky.task.title);
     return recorded;
   }
 
@@ -69,6 +87,7 @@ export class StepRecords {
   enter(confirmation: Confirmation, isLast: boolean): void {
     this.#transaction ??= new Transaction(confirmation, this.#step);
     this.#isComplete ||= isLast;
+    this.#login = confirmation.login;
   }
 
   /** Ends a `confirmed`; see {@link Transaction.decide}. */
@@ -77,10 +96,29 @@ export class StepRecords {
     this.#transaction = undefined;
     this.#isComplete = false;
     await transaction?.decide(isComplete);
+    if (!transaction?.isBegun || !isComplete) return;
+    if (this.#login) replaceLogin(this.#step.host(), this.#login);
+    await this.#guards.get(undefined)?.close();
+  }
+
+  /**
+   * Tests the logins that the step may have affected, and restores those that fail.
+   * @param isFinal false if the step continues, because a pending handler may still activate a change
+   * @returns the first failure
+   */
+  async verifyLogins(isFinal: boolean): Promise<PlayError | undefined> {
+    const errors = [];
+    // Within `confirmed`, the login may be changing on purpose.
+    for (const guard of this.#transaction?.isBegun ? [] : this.#guards.values()) {
+      errors.push(await guard.verify());
+      if (isFinal) await guard.close();
+    }
+    return errors.find(Boolean);
   }
 
   /** For a step that has ended in the middle of a `confirmed`. @returns what happens to its changes */
   async abandon(): Promise<string | undefined> {
+    for (const guard of this.#guards.values()) guard.abandon();
     if (!this.#transaction?.isBegun) return undefined;
     if (!this.#step.signal?.aborted) return this.#transaction.afterLoss();
     return 'the changes were not confirmed, so the host reverts them when its timer expires';

@@ -10,6 +10,7 @@
 //   RUN/undo-began        its time is the start of the first rollback; only for a run with checks
 //   RUN/undone-ID         marks a run whose paths and values the rollback of the run ID has restored
 //   confirm-ID/           the entries and the timer of a pending `confirmed`
+//   login-RUN-ID/         the same without a timer, for a running step that may affect logins
 //   trash-ID/NAME/PATH    the files that a rollback removed or overwrote, and NAME.KEY the values
 
 /** Format 1 has neither `#` lines nor `tasks`; see restore/format-1.ts. Formats 1 and 2 omit all copies and scripts with a secret. */
