@@ -17,12 +17,18 @@ export function needsKey({ script, hasPlainSecrets = false }: Omit<Effect, 'user
  * @param key With it, the values of secrets count. Whoever has both the key and the result can test guesses of a secret, so
  * keep them apart, or both private. Without it, only the places of secrets count, and nothing of a script with
  * `hasPlainSecrets`. A script without secrets has the same identity with every key.
+ * @param text replaces the text of the script
  */
-export function identifyChange(effect: Effect, key?: string | Uint8Array): string {
+export function identifyChange(effect: Effect, key?: string | Uint8Array, text?: string): string {
   const { script, user, uploads = [], hasPlainSecrets } = effect;
   const hasSecrets = key !== undefined && needsKey(effect);
   const secrets = hasSecrets ? createHmac('sha256', key).update(script.reveal()).digest('hex') : null;
   const files = [...new Set(uploads.map(({ sha256 }) => sha256))].sort();
-  const all = JSON.stringify([hasPlainSecrets ? null : String(script), user ?? null, files, secrets]);
+  const all = JSON.stringify([
+    hasPlainSecrets ? null : (text ?? String(script)),
+    user ?? null,
+    files,
+    secrets,
+  ]);
   return createHash('sha256').update(all).digest('hex').slice(0, 32);
 }

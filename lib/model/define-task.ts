@@ -4,7 +4,7 @@ import { callerFolder, callSite } from '../util/stack.ts';
 import type { Checked } from './arguments/check.ts';
 import { containsPlainSecrets, recordRevealedSecrets } from './arguments/plain-secrets.ts';
 import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments.ts';
-import { unlistedExitCode } from './fact-failure.ts';
+import { type FactRule, parseQueried } from './fact-failure.ts';
 import { NO_RUN, renewable, renewed, wouldWait } from './flow/renewal.ts';
 import { localPath } from './local-path.ts';
 import { askingFor, checkPrograms } from './programs.ts';
@@ -63,6 +63,7 @@ export function defineTask<Want, State>(
       joint: fact.joint,
       ...(fact.isPrivate && { isPrivate: true }),
     };
+    const reader = !type.argumentShape ? 'task' : type.name === 'command' ? 'guard' : 'built-in';
     const stateId = () => wholeStateId(type.name, probe);
     return renewable(make, [written, givenOptions], {
       type: type.name,
@@ -107,7 +108,10 @@ export function defineTask<Want, State>(
         const whole = type.after && pending.length > 0 && predictedOf(pending, WHOLE_STATE, stateId());
         // The id keeps the states of each task type apart.
         const left = predicted ?? (whole ? (whole['whole'] as Predicted) : undefined);
-        const read = left ? (left.state as State) : fact.parse(reply);
+        const failures: [string, FactRule][] = [];
+        const read = left
+          ? (left.state as State)
+          : parseQueried(fact, reply, (...failure) => failures.push(failure), reader);
         const found = type.predict && pending.length > 0 ? type.predict(read, want, pending) : read;
         const inStep = type.beside && step ? type.beside(found, want, step) : found;
         const state = type.withOrigin && origin ? type.withOrigin(inStep, want, origin) : inStep;
@@ -116,9 +120,9 @@ export function defineTask<Want, State>(
           want: args.revealed.length === 0 ? written : want,
           state,
           changes,
-          ...((type.warnings || fact.exitCodes) &&
+          ...((type.warnings || failures.length > 0) &&
             withRules((rule) => [
-              ...rule('failed-fact', unlistedExitCode(fact, reply)),
+              ...failures.flatMap(([text, code]) => rule(code, [text])),
               ...(type.warnings?.(state, want, rule) ?? []),
             ])),
           ...(type.dependsOn && {

@@ -7,42 +7,68 @@ import { HIDDEN_OUTPUT } from './secret-output.ts';
 /** How many lines of standard error a message quotes. */
 const SHOWN_LINES = 3;
 
-/** Parses the reply to a query. A fact without `exitCodes` handles the exit code if its `parse` reads or returns it. */
-export function parseQueried<T>(fact: Fact<T>, reply: Reply, onFailure: (text: string) => void): T {
-  if (reply.code === 0 || fact.exitCodes !== undefined) {
-    for (const text of unlistedExitCode(fact, reply)) onFailure(text);
-    return fact.parse(reply);
-  }
-  let isHandled = false;
+/** The exit codes with which a shell reports a program that it can't execute or find. */
+const [NOT_EXECUTABLE, NOT_FOUND] = [126, 127];
+
+/** Who reads a fact: a query, a custom task type, a built-in task type, or `command` for its guards. */
+type Reader = 'query' | 'task' | 'built-in' | 'guard';
+export type FactRule = 'failed-fact' | 'failed-probe';
+
+/** Parses a reply, and reports an exit code that is not an answer. */
+export function parseQueried<T>(
+  fact: Fact<T>,
+  reply: Reply,
+  onFailure: (text: string, rule: FactRule) => void,
+  reader: Reader = 'query',
+): T {
+  const { exitCodes = [] } = fact;
+  if (!Array.isArray(exitCodes) || !exitCodes.every(Number.isInteger))
+    throw new Error(`exitCodes of the fact "${fact.name}" must be a list of integers, such as [1]`);
+  return reply.code === 0 ? fact.parse(reply) : parseFailed(fact, reply, onFailure, reader);
+}
+
+function parseFailed<T>(...[fact, reply, onFailure, reader]: Parameters<typeof parseQueried<T>>): T {
+  let isRead = false;
   const watched: Reply = {
     ...reply,
     get code() {
-      isHandled = true;
+      isRead = true;
       return reply.code;
     },
   };
   let value: T | undefined;
   try {
     value = fact.parse(watched);
-    return value;
+    // Plans have a hash of the state, in which a getter differs from its value.
+    return value === watched ? (reply as T) : value;
   } finally {
     // If `parse` has thrown, the failure of the script is the likely cause.
-    if (!isHandled && value !== watched && isCustom(fact.script)) onFailure(describeFailure(fact, reply));
+    const [rule, code] = brokenRule(fact, reply, isRead || value === watched, reader) ?? [];
+    const subject = reader === 'guard' ? `the ${fact.name}` : `the script of the fact "${fact.name}"`;
+    const output = fact.isPrivate
+      ? HIDDEN_OUTPUT
+      : reply.stderr.trim().split('\n').slice(-SHOWN_LINES).join('\n');
+    if (rule) onFailure(`${subject} failed with exit code ${code}${output && ` (${output})`}`, rule);
   }
 }
 
-/** The warning `failed-fact`, if the fact has `exitCodes` and the reply has another code. */
-export function unlistedExitCode(fact: Fact<unknown>, reply: Reply): readonly string[] {
-  const { exitCodes } = fact;
-  if (exitCodes === undefined) return [];
-  if (!Array.isArray(exitCodes) || !exitCodes.every(Number.isInteger))
-    throw new Error(`exitCodes of the fact "${fact.name}" must be a list of integers, such as [1]`);
-  return reply.code === 0 || exitCodes.includes(reply.code) ? [] : [describeFailure(fact, reply)];
-}
-
-function describeFailure({ name, isPrivate }: Fact<unknown>, { code, stderr }: Reply): string {
-  const output = isPrivate ? HIDDEN_OUTPUT : stderr.trim().split('\n').slice(-SHOWN_LINES).join('\n');
-  return `the script of the fact "${name}" failed with exit code ${code}${output && ` (${output})`}`;
+/** @param isRead whether `parse` has read or returned the exit code */
+function brokenRule(
+  { exitCodes, script }: Fact<unknown>,
+  reply: Reply,
+  isRead: boolean,
+  reader?: Reader,
+): readonly [FactRule, number] | undefined {
+  if (reader !== 'guard') {
+    if (exitCodes && !exitCodes.includes(reply.code)) return ['failed-fact', reply.code];
+    if (reader === 'built-in' || !isCustom(script)) return undefined;
+    if (!exitCodes && !isRead && reader === 'query') return ['failed-fact', reply.code];
+  }
+  // In `missing | grep -q x`, only the shell's diagnostic remains of the exit code 127.
+  const code =
+    reply.code === 1 && /^\S*sh: .*: (?:command )?not found$/m.test(reply.stderr) ? NOT_FOUND : reply.code;
+  const isAnswer = code === 1 || (isRead && code !== NOT_EXECUTABLE && code !== NOT_FOUND);
+  return isAnswer || exitCodes?.includes(code) ? undefined : ['failed-probe', code];
 }
 
 /** Whether a part of the script was written outside ts-play. The built-in facts report failures in their output. */

@@ -38,7 +38,7 @@ export interface Fact<T> extends Probe {
   readonly timeLimit?: number | undefined;
   /**
    * The exit codes other than 0 that are not a failure, such as `[1]` for `grep`. Any other code causes the warning `failed-fact`.
-   * Default: all codes if `parse` reads `code` or the fact is the state of a task, and otherwise none.
+   * Default: all codes but 126 and 127 if `parse` reads `code`; otherwise 1 for the state of a task, and none for a query.
    */
   readonly exitCodes?: readonly number[] | undefined;
   /** Parses the output. Throws an Error if it can't. */

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { type Script, sh } from '../util/sh.ts';
 import { identifyChange } from './change-identity.ts';
 import { type Marker, Markers, readMarkers } from './handler-marker.ts';
+import { notesOf } from './handler-notes.ts';
 import { mergeOrders } from './handler-order.ts';
 import { type Turn, turnLine } from './handler-turns.ts';
 import { withClaims } from './resources/claims.ts';
@@ -10,7 +11,7 @@ import type { Handler, Task } from './task.ts';
 /** A handler as a task. Its state is its markers: without one there is nothing to do. */
 export interface HandlerTask extends Task {
   /** The script that marks it as pending for a task of a running step. */
-  mark(notifier: Task, step: string): Script;
+  mark(notifier: Task, step: string, playbook?: string): Script;
   /** The script that takes back the last mark of a running step. */
   unmark(step: string): Script;
   /** Its turn on a host, if it has `oneAtATime`. */
@@ -105,7 +106,11 @@ export function handlerTask(
 ): HandlerTask {
   const { name, timeLimit, oneAtATime } = handler;
   const markers = new Markers(role, name);
-  const script = hash(role, name, identifyChange({ script: handler.script, user: undefined }));
+  const script = hash(
+    role,
+    name,
+    identifyChange({ script: handler.script, user: undefined }, undefined, markedText(handler.script)),
+  );
   const identify = (task: Task) => notifierId(role, name, play, task);
   const owns = (marker: Marker) =>
     marker.script === script ||
@@ -125,7 +130,8 @@ export function handlerTask(
     probe: { script: markers.probe },
     owns,
     markerPrefix: `${markers.prefix}${script}.`,
-    mark: (notifier, step) => markers.write({ script, step }, identify(notifier)),
+    mark: (notifier, step, playbook) =>
+      markers.write({ script, step }, [identify(notifier), ...notesOf(handler, playbook)].join()),
     unmark: (step) => markers.withdraw({ script, step }),
     turnOn: (host) => (oneAtATime === undefined ? undefined : { lock: oneAtATime, host, role, title: name }),
     markTurn: (turn) => markers.append(turnLine(turn)),
@@ -157,8 +163,15 @@ export function notifierId(role: string, handler: string, play: string, task: Ta
     role,
     handler,
     play,
-    Object.keys(claims)[0] ?? resources?.[0]?.id ?? `${title}\n${task.probe.script}`,
+    Object.keys(claims)[0] ?? resources?.[0]?.id ?? `${title}\n${markedText(task.probe.script)}`,
   );
+}
+
+/** A script as 0.2.3 wrote it, without the later checks of `restart` and `unless`. Markers on hosts have hashes of this text. */
+function markedText(script: Script): string {
+  return String(script)
+    .replace(/# begin PartOf\n.*?# end PartOf\n/gs, '')
+    .replace(/if unless_code=0; (.*)then :; else unless_code=.*/s, 'if ! $1then echo unless; fi\necho asked');
 }
 
 function hash(...parts: readonly string[]): string {

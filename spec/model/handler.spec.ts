@@ -52,11 +52,11 @@ describe('handlers', () => {
       const other = stepOf('shop', 'other', 'blog');
       assert.equal(await isPending(other[1]), false);
       const warnings: string[] = [];
-      new StepMarkers({ tasks: other }, new StepOrder(), (text) => warnings.push(text)).visible(
-        other[1],
-        await box().run(other[1].probe.script),
-      );
-      assert.match(warnings.join(), /another handler named "restart" is pending.* rm \//);
+      new StepMarkers({ tasks: other }, new StepOrder(), {
+        host: 'h',
+        warn: (text) => warnings.push(text),
+      }).visible(other[1], await box().run(other[1].probe.script));
+      assert.match(warnings.join(), /another handler named "restart" is pending.* --drop \w{16}/);
     });
 
     it('of earlier releases count', async () => {
@@ -66,7 +66,8 @@ describe('handlers', () => {
 
     it('of a running step are left to it, and count for steps after its end', async () => {
       const order = new StepOrder();
-      const begin = () => new StepMarkers({ tasks: [task, handler] }, order, (text) => assert.fail(text));
+      const begin = () =>
+        new StepMarkers({ tasks: [task, handler] }, order, { host: 'h', warn: (text) => assert.fail(text) });
       const [own, beside] = [begin(), begin()];
       await box().run(lines(own.before(task)));
       const reply = await box().run(handler.probe.script);

@@ -1,0 +1,29 @@
+// In a marker, a notifier may be followed by `,playbook1:NAME` and `,script1:SECONDS:BASE64`, where 1 is the version of the form.
+// They identify and run a handler that has left its playbook. Earlier releases read them as unknown notifiers, which have no effect.
+import { withoutSecrets } from '../util/secrets/redact.ts';
+import { fileName, type Marker } from './handler-marker.ts';
+import type { Handler } from './task.ts';
+
+/** The note for the markers of a playbook. It omits the directory, which differs between checkouts. */
+export function playbookNote(playbook: string): string {
+  return `playbook1:${fileName(playbook.replace(/.*\//, ''))}`;
+}
+
+/** A script with secrets is not stored, because its encoded form would not be masked. */
+export function notesOf({ script, timeLimit }: Handler, playbook: string | undefined): readonly string[] {
+  if (playbook === undefined) return [];
+  const text = script.reveal();
+  if (script.secrets.length > 0 || withoutSecrets(text) !== text) return [playbookNote(playbook)];
+  const packed = process.getBuiltinModule('node:zlib').deflateSync(text).toString('base64');
+  return [playbookNote(playbook), `script1:${timeLimit ?? ''}:${packed}`];
+}
+
+/** The script that a marker has stored, if any. */
+export function storedScript({
+  notifiers,
+}: Marker): { readonly text: string; readonly timeLimit: number } | undefined {
+  const [, seconds, packed] = notifiers.find((each) => each.startsWith('script1:'))?.split(':') ?? [];
+  if (packed === undefined) return undefined;
+  const text = String(process.getBuiltinModule('node:zlib').inflateSync(Buffer.from(packed, 'base64')));
+  return { text, timeLimit: Number(seconds) || 600 };
+}
