@@ -44,6 +44,11 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: async () => (await import('./commands/ad-hoc/fetch.ts')).fetchCommand,
   },
   {
+    name: 'pending-handlers',
+    description: () => 'lists, runs or drops the handlers that failed runs have left on hosts',
+    load: async () => (await import('./commands/ad-hoc/pending-handlers.ts')).pendingHandlersCommand,
+  },
+  {
     name: 'drift',
     description: () => 'lists the hosts that differ from the desired state; exit code 2 if there are any',
     load: async () => (await import('./commands/drift.ts')).driftCommand,
