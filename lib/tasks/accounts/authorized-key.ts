@@ -16,8 +16,9 @@ import { describeKey, formatKey, isComplete, type PublicKey, parseKey } from './
 
 /**
  * When the task looks for an existing key, it ignores the key's options and comment. Whenever the task changes a key,
- * it sets `~/.ssh` to mode 0700 and `authorized_keys` to mode 0600. The task also corrects permissions that sshd would
- * reject. Symbolic links in the home directory are followed with the permissions of `user`, so a link cannot make root
+ * it sets `~/.ssh` to mode 0700 and `authorized_keys` to mode 0600. The task also corrects their permissions if sshd
+ * would reject them, and warns if sshd would reject the owner or mode of the home directory.
+ * Symbolic links in the home directory are followed with the permissions of `user`, so a link cannot make root
  * overwrite another file.
  */
 export interface AuthorizedKeyWant {
@@ -176,7 +177,7 @@ function diff(state: KeyFile, want: AuthorizedKeyWant, pending: readonly Pending
 }
 
 function warnings(
-  { text, account, isLogin, isHomeOpen }: KeyFile,
+  { text, account, isLogin, isHomeOpen, isHomeForeign }: KeyFile,
   want: AuthorizedKeyWant,
 ): readonly string[] {
   const [before, after] = [keysIn(text), keysIn(edited(text, want))];
@@ -189,6 +190,10 @@ function warnings(
   if (isHomeOpen && want.state !== 'absent' && after.length > 0)
     found.push(
       `sshd ignores the keys of ${want.user}, because others can write to ${account?.home}: add permissions({ path: '${account?.home}', mode: 'go-w' })`,
+    );
+  if (isHomeForeign && want.state !== 'absent' && after.length > 0)
+    found.push(
+      `sshd ignores the keys of ${want.user}, because another user owns ${account?.home}: give ${want.user} another home, or add permissions({ path: '${account?.home}', owner: '${want.user}' })`,
     );
   return found;
 }

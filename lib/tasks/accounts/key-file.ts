@@ -15,8 +15,10 @@ export interface KeyFile extends HostText {
   readonly folder: Entry;
   /** The run has logged in as this user, with SSH. */
   readonly isLogin?: true;
-  /** All users can write to the home. */
+  /** Other users can write to the home. */
   readonly isHomeOpen?: true;
+  /** The home belongs neither to the user nor to root. */
+  readonly isHomeForeign?: true;
 }
 
 /**
@@ -33,7 +35,16 @@ const READ = sh`if (enter && dd if=authorized_keys iflag=nofollow count=0) 2>/de
 then (enter && dd if=authorized_keys iflag=nofollow 2>/dev/null) | base64
 else (export p; echo 'base64 <"$p"' | as_user); fi`;
 
-const [LOGIN, OPEN_HOME] = ['login:', 'open-home:'];
+const [LOGIN, OPEN_HOME, FOREIGN_HOME] = ['login:', 'open-home:', 'foreign-home:'];
+
+/** Only Debian's sshd accepts a group-writable home, and only if the user is the only member of the group. */
+const CHECK_HOME = sh`stat -c '%u %g %A' "$home/" 2>/dev/null | while read -r owner gid mode; do
+  [ "$owner" = 0 ] || [ "$owner" = "$uid" ] || echo ${FOREIGN_HOME}
+  case $mode in ????????w*) echo ${OPEN_HOME} ;; ?????w*)
+    members=$({ getent passwd | grep "^[^:]*:[^:]*:[^:]*:$gid:" | cut -d: -f1; getent group "$gid" | cut -d: -f4; } | grep . | sort -u)
+    [ -e /etc/debian_version ] && [ "$members" = "$user" ] || echo ${OPEN_HOME} ;;
+  esac
+done`;
 
 /** @param path another place than the home */
 export function keyFileFact(user: string, path: string | undefined): Fact<KeyFile> {
@@ -56,12 +67,13 @@ home=\${home##*:}`,
           )
         : lines(sh`echo absent`, textProbe(path)),
       sh`[ -z "\${SSH_CONNECTION-}\${SUDO_USER-}" ] || [ "\${SUDO_USER:-\${LOGNAME-}}" != "$user" ] || echo ${LOGIN}`,
-      path === undefined &&
-        sh`[ -z "$(find "$home/" -maxdepth 0 -perm -002 2>/dev/null)" ] || echo ${OPEN_HOME}`,
+      path === undefined && CHECK_HOME,
     ),
     parse(reply) {
       const rows = printedLines(reply);
-      const [account = '', folder, ...file] = rows.filter((row) => row !== LOGIN && row !== OPEN_HOME);
+      const [account = '', folder, ...file] = rows.filter(
+        (row) => ![LOGIN, OPEN_HOME, FOREIGN_HOME].includes(row),
+      );
       const [uid, gid, , home = ''] = account.split(':');
       return {
         ...(account !== '' && { account: { uid: Number(uid), gid: Number(gid), home } }),
@@ -69,6 +81,7 @@ home=\${home##*:}`,
         ...parseText(file, path ?? `${home}/.ssh/authorized_keys`),
         ...(rows.includes(LOGIN) && { isLogin: true }),
         ...(rows.includes(OPEN_HOME) && { isHomeOpen: true }),
+        ...(rows.includes(FOREIGN_HOME) && { isHomeForeign: true }),
       };
     },
   });

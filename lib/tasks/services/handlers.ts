@@ -2,6 +2,7 @@ import type { Handler } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { unlessStopped } from '../support/undo/service.ts';
 import { unitFunctions, unitId, unitName } from './unit.ts';
+import { checkingParts } from './unit-parts.ts';
 import { inScope, type ScopedUnit, scopedUnit, type UnitScope, validateUnit } from './user-manager.ts';
 
 /** A handler that restarts a service, or starts it if it is stopped. Reloads systemd first if the unit file changed. */
@@ -41,7 +42,7 @@ function handler(verb: string, unit: ScopedUnit, script: Script): Handler {
 set -eu
 ${unitFunctions(unit)}
 reload_if_changed
-${script}
+${checkingParts(script)}
 )`;
   const afterUndo = unlessStopped(unitName(unit.name), whole);
   return {

@@ -9,6 +9,7 @@ import { willExist } from '../support/pending.ts';
 import { activity, enablement } from '../support/undo/service.ts';
 import { daemonReload, reload, restart } from './handlers.ts';
 import { installPending, isTemplate, unitFunctions, unitId, unitName, unitPending } from './unit.ts';
+import { checkingParts } from './unit-parts.ts';
 import { type UnitState, unitFact } from './unit-state.ts';
 import { inScope, type ScopedUnit, scopeSuffix, validateUnit } from './user-manager.ts';
 
@@ -254,7 +255,7 @@ is() { [ "$(systemctl show -p UnitFileState -- "$unit" </dev/null)" = "UnitFileS
       sh`id=$(systemctl show -p Id -- "$unit" </dev/null); id=\${id#Id=}; unit=\${id:-$unit}`,
     enables && run(enabled ? 'enable' : 'disable'),
     enables && !enabled && sh`if is enabled-runtime; then ${run('disable', '--runtime')}; fi`,
-    verb && sh`launch ${verb}`,
+    verb && (verb === 'start' ? sh`launch ${verb}` : checkingParts(sh`launch ${verb}`)),
     goal === 'stopped' && sh`${run('stop')} || { show_status; exit 1; }`,
     goal === 'stopped' && sh`settle inactive`,
     change('masked') && masked && lines(sh`unit=${unitName(name)}`, run('mask')),
