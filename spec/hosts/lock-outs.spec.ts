@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
+  action,
   authorizedKey,
   confirmed,
   cron,
@@ -9,10 +10,12 @@ import {
   firewall,
   line,
   parseInventory,
+  permissions,
   restart,
   service,
   sh,
   sysctl,
+  user,
 } from '../../lib/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { lab, on, tsPlay } from './support/lab.ts';
@@ -168,6 +171,61 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
   it('warn of a lock-out outside of confirmed', async () => {
     assert.match((await play([sshd('AllowUsers nobody')])).said, /you may be locked out/);
     await on(HOST, `rm ${SSHD}; systemctl restart ssh`);
+  });
+
+  const script = (run: ReturnType<typeof sh>) => action({ title: 'script', run });
+  for (const [cause, tasks] of Object.entries({
+    keys: [authorizedKey({ user: 'ops', key: KEY, exclusive: true })],
+    'an account': [
+      user({
+        name: 'ops',
+        shell: '/usr/sbin/nologin',
+        groups: ['adm'],
+        onlyGroups: true,
+        expires: '2001-01-01',
+      }),
+    ],
+    'a script that locks the account': [script(sh`usermod -L -e 1 ops`)],
+    sudoers: [file({ path: '/etc/sudoers.d/ops', state: 'absent' })],
+    'a home': [permissions({ path: '/home/ops', mode: '0777' })],
+    'a handler': [sshd('AllowUsers nobody')],
+    'a script that restarts sshd': [
+      file({ path: SSHD, content: 'AllowUsers nobody\n' }),
+      script(sh`systemctl restart ssh`),
+    ],
+    'a stopped sshd': [service({ name: 'ssh', state: 'stopped' })],
+  }))
+    it(`restore the login at level 3 after ${cause}`, async () => {
+      const account = 'grep ^ops: /etc/passwd /etc/shadow; id ops';
+      const before = await on(HOST, `usermod -aG users ops; ${account}`);
+      const { exitCode, said } = await play(tasks, { strict: 3, undo: cause !== 'keys' });
+      assert.match(said, /the changes to the login were rolled back/);
+      assert.deepEqual([exitCode, await on(HOST, account)], [2, before]);
+      await isOpen();
+    });
+
+  it('warn of a home that sshd rejects', async () => {
+    const warnings = async (owner: string, mode: number) => {
+      await on(HOST, `chown ${owner} ~plain; chmod ${mode} ~plain`);
+      return (await play([authorizedKey({ user: 'plain', key: KEY })], { check: true })).said;
+    };
+    assert.match(await warnings('ops:plain', 755), /another user owns \/home\/plain/);
+    assert.match(await warnings('plain:ops', 775), /others can write/);
+    assert.deepEqual([await warnings('plain:plain', 775), await warnings('plain:plain', 755)], ['', '']);
+  });
+
+  it('fail a restart until the parts that it took down run again', async () => {
+    await on(
+      HOST,
+      `cd /etc/systemd/system; echo good >/etc/zz-db
+printf '[Service]\\nType=oneshot\\nRemainAfterExit=yes\\nExecStart=/bin/true\\n' >db.service
+printf '[Unit]\\nPartOf=db.service\\nAfter=db.service\\n[Service]\\nExecStartPre=/bin/sleep 1\\nExecStartPre=/bin/grep -q %%i /etc/zz-db\\nExecStart=/bin/sleep 999\\n' >db@.service
+systemctl daemon-reload; systemctl start db db@good; ! systemctl start db@broken`,
+    );
+    const set = (content: string) => play([file({ path: '/etc/zz-db', content }, { notify: restart('db') })]);
+    assert.deepEqual(await set('also good'), OK);
+    for (const _ of [1, 2]) assert.match((await set('bad')).said, /no longer run: db@good.service$/m);
+    assert.deepEqual([await set('good'), await on(HOST, 'systemctl is-active db@good')], [OK, 'active']);
   });
 
   it('revert if the controller is killed', async () => {

@@ -1,7 +1,8 @@
 import type { Answer } from '../../host/look.ts';
 import type { Fact } from '../../model/fact.ts';
+import type { Resource } from '../../model/resources/resource.ts';
 import { strictFailure } from '../../model/results/strict.ts';
-import { isStrictCode } from '../../model/results/warning-codes.ts';
+import { isStrictCode, withDeclaration } from '../../model/results/warning-codes.ts';
 import type { Assessment, Predicted } from '../../model/task.ts';
 import { resourcesBeside } from '../predict/claims.ts';
 import { isCondition } from './continuation.ts';
@@ -16,9 +17,18 @@ export async function assess(entry: Entry, step: HostStep): Promise<Assessment> 
   checkRules(assessment, step);
   for (const text of assessment.warnings ?? []) {
     const code = assessment.rules?.get(text) ?? 'task';
-    if (code !== 'stale-mount' || !awaitsHandlers(entry, step)) step.warn(text, code);
+    if (code === 'failed-probe') step.warn(withDeclaration(text, code), code);
+    else if (code !== 'stale-mount' || !awaitsHandlers(entry, step)) step.warn(text, code);
   }
+  for (const each of entry.task.resources ?? [])
+    if (each.id.startsWith('/etc/sudoers.d/')) checkSudoersName(each, step);
   return assessment;
+}
+
+function checkSudoersName({ kind, id, state }: Resource, { warn }: HostStep): void {
+  const isRemoved = typeof state === 'string' ? state === 'absent' : state['exists'] === false;
+  if (kind === 'file' && !isRemoved && /(?:\.[^/]*|~)$/.test(id))
+    warn(`sudo ignores ${id}, because its name contains a dot or ends with ~: rename the file`, 'task');
 }
 
 /** @throws PlayError `failed` if strict mode turns a warning of the task into an error */

@@ -6,7 +6,7 @@ import { HIDDEN_OUTPUT, maskOutput } from '../../model/secret-output.ts';
 import type { Apply, Assessment } from '../../model/task.ts';
 import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
-import { assess, reassess } from './assess.ts';
+import { assess, checkRules, reassess } from './assess.ts';
 import { sendChange } from './batch/changes.ts';
 import { checkReversible, checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
 import { describeChange, NOT_CONFIRMED, OK, type Outcome, skipped } from './outcome.ts';
@@ -57,8 +57,14 @@ export async function applyChange(entry: Entry, step: HostStep, finish?: Finish)
 /** Probes the task again. @throws PlayError `failed` if the host still differs */
 export async function verify(entry: Entry, step: HostStep): Promise<void> {
   const { changes } = await reassess(entry, step);
-  const why = changes.map(describeChange).join('\n');
+  const why = [...changes.map(describeChange), ...guardErrors(entry, step)].join('\n');
   if (changes.length > 0) throw failed('the change ran without error, but the host still differs', { why });
+}
+
+/** The last lines that the guard of a command has written to standard error. */
+function guardErrors(entry: Entry, { answers }: HostStep): readonly string[] {
+  const answer = entry.task.type === 'command' && !entry.task.probe.isPrivate && answers.known(entry);
+  return typeof answer === 'object' ? answer.stderr.split('\n').filter(Boolean).slice(-10) : [];
 }
 
 function dependsOnProbe(entry: Entry, step: HostStep): boolean {
@@ -71,6 +77,7 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   const { task } = entry;
   if (found === undefined || (dependsOnProbe(entry, step) && step.answers.isStale(entry)))
     return change(entry, step, finish, await reassess(entry, step));
+  checkRules(found, step);
   const assessment = await withConsequences(task, found, step.shell(task.options.on), false);
   const { changes } = assessment;
   if (changes.length === 0) return OK;
@@ -105,6 +112,12 @@ async function runScript(
   progress.applying(step.recorder?.placeOf(task));
   notifyHandlers(task, step.list);
   const apply = assessment.apply();
+  // Such a change closes the connection that a rollback needs.
+  if (apply.restartSeconds ?? apply.resetsConnection) {
+    step.lockOut ??= await step.recorder?.verifyLogins(false);
+    if (step.lockOut) throw step.lockOut;
+  }
+  for (const line of guardErrors(entry, step)) progress.line('stderr', line);
   step.onApply?.(task, apply);
   startTemporaryState(task);
   const reply = await sendChange(entry, { task, assessment, apply }, step).catch((thrown: unknown) => {

@@ -24,19 +24,44 @@ export async function converge(tasks: readonly Task[], options: ConvergeOptions)
     ...options,
     list,
     answers: new Answers(list, options),
-    markers: new StepMarkers(list, options.turns.steps, options.warn),
+    markers: new StepMarkers(list, options.turns.steps, options),
     prediction: new Prediction(options.pendingChanges, options.isSelfContained),
     hasRescue: false,
     run: (entry) => runTask(entry, step),
   };
   try {
-    return await runBlocks(step, (entry) => runEntry(entry, step));
+    const isOk = await runBlocks(step, (entry) => runEntry(entry, step));
+    return (!step.recorder || (await canLogIn(step, isOk))) && isOk;
   } finally {
     step.markers.end();
     reportHeld(list);
     const warning = await step.recorder?.abandon();
     if (warning !== undefined) step.warn(warning, 'undo-record');
   }
+}
+
+/** Reports a lockout as a failed task, which no block rescues. */
+async function canLogIn(
+  { recorder, list, onInsert, progressOf, lockOut }: HostStep,
+  isOk: boolean,
+): Promise<boolean> {
+  const error = (await recorder?.verifyLogins(true)) ?? (isOk && lockOut);
+  const [first] = list.tasks;
+  if (!error || !first) return true;
+  const { probe, assess } = first;
+  const task = {
+    type: 'confirm',
+    title: 'test a new login',
+    always: false,
+    options: {},
+    claims: {},
+    probe,
+    assess,
+  };
+  reportHeld(list);
+  onInsert?.([task]);
+  progressOf(task).done({ status: 'failed', changes: [], error, durationMs: 0 });
+  return false;
 }
 
 /** @returns false if the task failed, or a handler that had to run before it */

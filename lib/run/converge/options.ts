@@ -20,6 +20,8 @@ export interface ConvergeOptions {
   /** Counter of all changes on that host in this run. */
   changes(on: string | undefined): number;
   readonly host: string;
+  /** The name of the playbook, if it has one. */
+  readonly playbook?: string | undefined;
   readonly check: boolean;
   readonly turns: Turns;
   readonly sources?: HostSources | undefined;

@@ -1,10 +1,16 @@
 import type { Reply } from '../../model/fact.ts';
 import { type HandlerTask, isHandlerTask, notified, notifies } from '../../model/handler.ts';
-import { readMarkers } from '../../model/handler-marker.ts';
+import { handlersCommand, readMarkers } from '../../model/handler-marker.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
 import { randomHex } from '../../util/random-hex.ts';
-import { lines, quote, type Script } from '../../util/sh.ts';
+import { lines, type Script } from '../../util/sh.ts';
+
+interface Options {
+  readonly host: string;
+  readonly playbook?: string | undefined;
+  readonly warn: CodedWarn;
+}
 
 /** The order of a run's steps. They overlap on a machine in branches, and if it has several names. */
 export class StepOrder {
@@ -34,21 +40,21 @@ export class StepMarkers {
   readonly #list: { readonly tasks: readonly Task[] };
   readonly #order: StepOrder;
   readonly #id: string;
-  readonly #warn: CodedWarn;
+  readonly #options: Options;
   readonly #named = new Set<string>();
 
-  constructor(list: { readonly tasks: readonly Task[] }, order: StepOrder, warn: CodedWarn) {
+  constructor(list: { readonly tasks: readonly Task[] }, order: StepOrder, options: Options) {
     this.#list = list;
     this.#order = order;
     this.#id = order.begin();
-    this.#warn = warn;
+    this.#options = options;
   }
 
   /** The task's prelude, and the script that marks its handlers as pending, or a handler's turn as begun. They must run before the task's change. */
   before(task: Task, host = ''): Script | undefined {
     const turn = isHandlerTask(task) && task.turnOn(host);
     if (turn) return task.markTurn(turn);
-    const marks = this.#forHandlers(task, (handler) => handler.mark(task, this.#id));
+    const marks = this.#forHandlers(task, (handler) => handler.mark(task, this.#id, this.#options.playbook));
     return marks ? lines(task.prelude?.(), marks) : task.prelude?.();
   }
 
@@ -73,8 +79,8 @@ export class StepMarkers {
     for (const marker of readMarkers(stdout)) {
       if (task.owns(marker) || this.#named.has(marker.path)) continue;
       this.#named.add(marker.path);
-      this.#warn(
-        `another handler named "${task.title}" is pending: run the play that has notified it, or discard it on the host: rm ${quote(marker.path)}`,
+      this.#options.warn(
+        `another handler named "${task.title}" is pending: run the play that has notified it, or discard it: ${handlersCommand(this.#options.host, 'drop', marker)}`,
         'pending-handler',
       );
     }

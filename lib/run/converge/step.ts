@@ -15,6 +15,8 @@ export interface HostStep extends ConvergeOptions {
   readonly prediction: Prediction;
   /** Loaded before the first change. */
   recorder?: StepRecords | undefined;
+  /** A lockout that was found before the end of the step. Neither `rescue` nor `ignoreFailure` hides it. */
+  lockOut?: Outcome['error'];
   /** Whether a block rescues the host if the current task fails. */
   hasRescue: boolean;
   /** The last error that started a rescue. */

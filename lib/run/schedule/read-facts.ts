@@ -46,11 +46,11 @@ export async function readFact<T>(
     const [reply] = await shell.ask([fact], { fresh: fact.fresh ?? false, seconds });
     if (typeof reply !== 'object') throw unanswered(reply, `"${fact.name}"`, seconds);
     notePrinted(reply);
-    return parseQueried(fact, reply, (text) => {
+    return parseQueried(fact, reply, (text, rule) => {
       // In check mode, the script may need an earlier change that was not made.
       const strict = running.pendingChanges(host).pending.length === 0 && running.options.strict;
-      if (isFatal('failed-fact', strict, owner)) throw strictFailure(text, 'failed-fact');
-      if (!owner?.allow?.includes('failed-fact')) warnOnce(running, text, 'failed-fact', host);
+      if (isFatal(rule, strict, owner)) throw strictFailure(text, rule);
+      if (!owner?.allow?.includes(rule)) warnOnce(running, text, rule, host);
     });
   } catch (thrown) {
     throw asPlayError(thrown, 'failed', { host, task: fact?.name });

@@ -16,6 +16,8 @@ import { inContext, type ScriptContext, validateContext } from './script-context
 interface CommandBase extends ScriptContext, Judged {
   /** The script, which runs with `set -eu`. */
   readonly run: Script;
+  /** The exit codes of `unless` that mean "not done", in addition to 1. Any other code means that the guard has failed. */
+  readonly unlessExitCodes?: readonly number[] | undefined;
 }
 
 interface Guards {
@@ -64,6 +66,10 @@ export const commandType: TaskType<CommandWant, CommandState> = {
   title: ({ run }) => `command ${firstLine(run)}`,
   validate(want) {
     validateContext(want);
+    if (
+      want.unlessExitCodes?.some((code) => !want.unless || !Number.isInteger(code) || code < 1 || code > 255)
+    )
+      throw new Error('unlessExitCodes needs unless, and integers from 1 to 255, such as [2]');
     if (!hasGuard(want) && (want.changedWhen ?? want.failedWhen) === undefined) {
       throw new Error(
         'command needs unless, creates or removes; for a command without a guard, use action() or changedWhen',
@@ -81,7 +87,12 @@ export const commandType: TaskType<CommandWant, CommandState> = {
         removes !== undefined && sh`if [ -e ${removes} ] || [ -L ${removes} ]; then echo removes; fi`,
         unless && unlessProbe(inContext(unless, { cwd, env })),
         sh`echo asked`,
+        // If another guard requires the command, the answer of `unless` does not matter.
+        unless && creates !== undefined && sh`[ -e ${creates} ] || [ -L ${creates} ] || exit 0`,
+        unless && removes !== undefined && sh`[ ! -e ${removes} ] && [ ! -L ${removes} ] || exit 0`,
+        unless && sh`exit "$unless_code"`,
       ),
+      exitCodes: want.unlessExitCodes,
       isPrivate: want.secret,
       parse({ stdout, stderr }) {
         const open = stdout.split('\n');
@@ -162,11 +173,11 @@ function openAfter(
   ];
 }
 
-/** Runs the guard in a subshell: it may call `exit`, and its output does not matter. */
+/** Runs the guard in a subshell: it may call `exit`, and its output does not matter. `markedText` depends on this text. */
 function unlessProbe(unless: Script): Script {
-  return sh`if ! (
+  return sh`if unless_code=0; (
 ${unless}
-) </dev/null >/dev/null; then echo unless; fi`;
+) </dev/null >/dev/null; then :; else unless_code=$?; echo unless; fi`;
 }
 
 /** The first line of a script, shortened, with secrets as `***`. */

@@ -1,4 +1,5 @@
 // Tells whether a change may make the next login fail.
+import { notified } from '../../model/handler.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { TaskChange } from '../engine.ts';
 import type { Footprint } from '../record/footprint.ts';
@@ -25,7 +26,26 @@ export function canAffectLogin({ task, apply, paths }: TaskChange & Footprint, u
   );
 }
 
-/** The same for a rollback. @param name a path, or the name of a value or a handler */
+/** The wider test of strict level 3. It includes the user's tasks whose effects are unknown, such as commands and packages. */
+export function isGuarded(change: TaskChange & Footprint, user: string, isSelfContained: boolean): boolean {
+  const { task, apply, paths } = change;
+  const handlers = task.type === 'handler' ? [task.title] : notified(task).map(({ name }) => name);
+  if (apply.restartSeconds !== undefined) return false;
+  return (
+    handlers.some((name) => canRollbackAffectLogin(name)) ||
+    canAffectLogin(change, user) ||
+    task.type === 'authorizedKey' ||
+    // A home directory outside /home, and the startup files of the shell.
+    paths.some(
+      ({ path }) => path.startsWith('/etc/ssh/') || path.replace(/\/\.[^/]+$/, '').endsWith(`/${user}`),
+    ) ||
+    (!isSelfContained &&
+      task.options.on === undefined &&
+      (task.sideEffects !== undefined || task.call !== undefined || task.type === 'group'))
+  );
+}
+
+/** {@link canAffectLogin} for a rollback. @param name a path, or the name of a value or a handler */
 export function canRollbackAffectLogin(name: string, script = ''): boolean {
   if (name.startsWith('/')) return PATHS.test(name);
   const words = `${name} ${script}`.split(/[\s'";]+/).map((word) => word.replace(/\.service$/, ''));

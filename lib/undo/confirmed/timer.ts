@@ -1,9 +1,13 @@
 // Changes that wait for their confirmation have a directory `confirm-ID` in the store, with entries as in a run, and the script
 // `revert`. A service runs that script, also after a boot. Whoever first creates the link `verdict` decides.
+
 import { posix } from 'node:path';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Entry } from '../record/entry.ts';
+import { keyOf } from '../record/footprint.ts';
 import { recordAll, snapshotAfter } from '../record/scripts.ts';
+import { handlerScript } from '../restore/scripts.ts';
+import { handlerId, inRunOrder } from '../store/handler-order.ts';
 import { LISTS } from '../store/snapshot.ts';
 import { defineErase, findStore, openStore } from '../store/store.ts';
 import { defineIsDead, UNIT_PREFIX } from './pending.ts';
@@ -15,13 +19,19 @@ export interface Timer {
   readonly id: string;
   /** In seconds. */
   readonly within: number;
+  /** Set to the id of the run if no timer starts, so that only this run can revert the changes. */
+  readonly run?: string;
 }
+
+/** The time limit for the host's work after a verdict. */
+export const VERDICT_SECONDS = 600;
 
 const UNITS = posix.dirname(UNIT_PREFIX);
 
 const unitOf = ({ id }: Timer) => `${posix.basename(UNIT_PREFIX)}${id}.service`;
+const directoryOf = ({ id, run }: Timer) => (run === undefined ? `confirm-${id}` : `login-${run}-${id}`);
 const enter = (timer: Timer) => sh`${findStore(timer.store)}
-run=$store/confirm-${timer.id}`;
+run=$store/${directoryOf(timer)}`;
 
 /** Removes the service and all copies. The verdict and the log stay for the run. */
 function disarm(timer: Timer): Script {
@@ -30,13 +40,30 @@ rm -f ${`${UNITS}/${unitOf(timer)}`} ${`${UNITS}/multi-user.target.wants/${unitO
 set +f; erase "$run"/*.* "$run/revert"; true >"$run/done"`;
 }
 
+function writeRevert(timer: Timer): Script {
+  return sh`mkdir "$run" && true >"$run/index" && true >"$run/handlers" &&
+  printf '%s\n' ${lines(revertScript(timer.id, timer.within), disarm(timer)).quoted()} >"$run/revert" ||
+  { erase "$run"; echo "can't write the rollback timer to $store: free some disk space, and run again" >&2; exit 1; }`;
+}
+
+/** Writes `revert` without starting it, and deletes the copies that killed runs have left. */
+function prepare(timer: Timer, run: string): Script {
+  return sh`${defineErase}
+for other in "$store"/login-*-????????????/revert; do case $other in */login-${run}-*) ;; *) erase "\${other%/*}" ;; esac; done
+${writeRevert(timer)}
+echo 0 >"$run/pid"`;
+}
+
+/** Keeps the changes that have no timer, and deletes their copies. */
+export function discard(timer: Timer): Script {
+  return lines(enter(timer), defineErase, sh`[ -z "$store" ] || erase "$run"`);
+}
+
 /** Starts `revert`. Prints `unguarded` if it will not be started again after a boot. */
 function arm(timer: Timer): Script {
   const unit = unitOf(timer);
   return sh`${rejectOthers}
-mkdir "$run" && true >"$run/index" && true >"$run/handlers" &&
-  printf '%s\n' ${lines(revertScript(timer.id, timer.within), disarm(timer)).quoted()} >"$run/revert" ||
-  { erase "$run"; echo "can't write the rollback timer to $store: free some disk space, and run again" >&2; exit 1; }
+${writeRevert(timer)}
 if [ -d /run/systemd/system ] && [ -w ${UNITS} ]; then
   ( umask 022; mkdir -p ${UNITS}/multi-user.target.wants
   printf '%s\n' '[Unit]' 'Description=Revert changes of ts-play unless they are confirmed' \
@@ -74,14 +101,17 @@ export function askOthers(timer: Timer): Script {
 /**
  * Runs before each change: starts the timer if this is the first one, and records what it takes to revert. If that fails, or
  * the time is over, so does this script.
- * @param handlers the scripts of all changes so far, in order, by a key of letters and digits
+ * @param entries all changes so far, including this one
  */
-export function beforeChange(timer: Timer, entry: Entry, handlers: ReadonlyMap<string, Script>): Script {
+export function beforeChange(timer: Timer, entry: Entry, entries: readonly Entry[]): Script {
+  const handlers = new Map(
+    inRunOrder(entries).map((each) => [keyOf(handlerId(each)), handlerScript(each.script, each)]),
+  );
   const snapshot = lines(sh`e=\${0%.*}`, LISTS, snapshotAfter({ ...entry, values: [] }));
   return sh`( set +eu
 ${openStore(timer.store)}
-run=$store/confirm-${timer.id}
-if [ ! -d "$run" ]; then ${arm(timer)}; fi
+run=$store/${directoryOf(timer)}
+if [ ! -d "$run" ]; then ${timer.run === undefined ? arm(timer) : prepare(timer, timer.run)}; fi
 echo $$ >"$run/busy"
 [ -d "$run" ] && [ ! -L "$run/verdict" ] || { echo 'the time is over: the host reverts the changes' >&2; exit 1; }
 ( ${recordAll(entry)}

@@ -4,21 +4,24 @@ import type { ApplyOptions } from '../../host/session-options.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
 import { isUnreported } from '../../model/resources/reversible.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
-import { lines, type Script, sh } from '../../util/sh.ts';
+import { lines, sh } from '../../util/sh.ts';
 import type { HostLogin, RecordedStep } from '../engine.ts';
 import { type Entry, isUndo, randomId } from '../record/entry.ts';
-import { keyOf } from '../record/footprint.ts';
-import { handlerScript } from '../restore/scripts.ts';
-import { handlerId, inRunOrder } from '../store/handler-order.ts';
 import { customStore } from '../store/location.ts';
 import { isRefusal } from './login-risk.ts';
-import { afterChange, askOthers, beforeChange, decide, forget, type Timer } from './timer.ts';
+import { LOGIN_SECONDS, type LoginResult, logInBefore } from './new-login.ts';
+import {
+  afterChange,
+  askOthers,
+  beforeChange,
+  decide,
+  forget,
+  type Timer,
+  VERDICT_SECONDS,
+} from './timer.ts';
 
-/** The most seconds of one login, and of the host's work after a verdict. */
-const [LOGIN_SECONDS, VERDICT_SECONDS] = [20, 600];
 /** For how many seconds after the deadline the run tries to learn the verdict. A host may be booting. */
 const LATE_SECONDS = 90;
-const MAX_REFUSALS = 2;
 
 const UNGUARDED =
   'confirmed needs root and systemd to revert after a reboot; here only a process guards the changes';
@@ -34,8 +37,6 @@ const ADVICE = {
     time: 'allow more time with --within SECONDS',
   },
 };
-
-type LoginResult = Awaited<ReturnType<HostLogin['logIn']>>;
 
 /** The changes of one `confirmed` on one host, from the first change to the verdict. */
 export class Transaction {
@@ -72,7 +73,7 @@ export class Transaction {
     this.#entries.push(entry);
     return {
       ...options,
-      before: lines(beforeChange(this.#timer, entry, this.#handlers()), before),
+      before: lines(beforeChange(this.#timer, entry, this.#entries), before),
       recording: {
         ...recording,
         before: recording?.before ?? sh`:`,
@@ -89,12 +90,6 @@ export class Transaction {
     this.#deadline = performance.now() + this.#timer.within * 1000;
   }
 
-  /** The scripts that a revert runs, in order, by a key of letters and digits. */
-  #handlers(): ReadonlyMap<string, Script> {
-    const handlers = inRunOrder(this.#entries);
-    return new Map(handlers.map((each) => [keyOf(handlerId(each)), handlerScript(each.script, each)]));
-  }
-
   /**
    * Confirms the changes with a new login, or has them reverted.
    * @param isComplete whether all tasks and their handlers have succeeded
@@ -107,7 +102,9 @@ export class Transaction {
       if (typeof answer !== 'object' || answer.code !== 1) return;
       throw new PlayError({ kind: 'failed', what: answer.stderr });
     }
-    const login = isComplete ? await this.#logIn() : undefined;
+    const login = isComplete
+      ? await logInBefore(this.#deadline ?? 0, this.#next, this.#step.signal)
+      : undefined;
     const isIn = login !== undefined && !(login instanceof PlayError);
     const isOwner = isIn && this.#next.user === this.#host.user;
     const [verdict, ...rest] = await this.#verdict(isOwner ? login : shell, isIn ? 'confirmed' : 'reverted');
@@ -126,17 +123,6 @@ export class Transaction {
   async afterLoss(): Promise<string> {
     const error = await this.decide(false).catch((thrown: unknown) => asPlayError(thrown, 'failed'));
     return error instanceof PlayError ? error.what : 'no change of confirmed had begun';
-  }
-
-  async #logIn(): Promise<LoginResult> {
-    for (let [pause, refusals] = [1, 0]; ; pause = Math.min(2 * pause, 8)) {
-      const seconds = Math.min(LOGIN_SECONDS, Math.max(2, this.#left()));
-      const login = await this.#next.logIn(seconds);
-      if (!(login instanceof PlayError)) return login;
-      if (isRefusal(login)) refusals += 1;
-      if (refusals === MAX_REFUSALS || this.#left() <= pause) return login;
-      await sleep(pause * 1000, undefined, { signal: this.#step.signal });
-    }
   }
 
   /** Seconds until the deadline. */

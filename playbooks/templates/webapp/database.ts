@@ -60,6 +60,7 @@ export const database = definePlay({
             stdin: CREATE_DATABASE,
             env: { PGPASSWORD: vars.db_password },
             unless: sh`psql -h localhost -U shop -c 'SELECT 1'`,
+            unlessExitCodes: [2], // psql could not log in.
           },
           { title: 'create the database and set its password', as: 'postgres' },
         ),

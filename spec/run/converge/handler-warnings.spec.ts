@@ -24,7 +24,10 @@ describe('warnings about handlers', () => {
     const restart = handler('restart', sh`test -e ${root}/repaired`);
     await warningsOf([write('a', restart)]);
     for (const task of [write('a', handler('renamed')), write('a')])
-      assert.match(await warningsOf([task]), /"restart .* is pending from an earlier run, .* rm \//);
+      assert.match(
+        await warningsOf([task]),
+        /"restart .* is pending from an earlier run, .* pending-handlers here/,
+      );
     assert.equal(await warningsOf([write('other')]), '');
     assert.equal(await warningsOf([write('a')], [write('repaired', restart)]), '');
     assert.equal(await warningsOf([write('a')]), '');

@@ -21,7 +21,7 @@ export async function warnOfLockOuts(running: Running): Promise<void> {
         type: 'warning',
         code: 'lock-out',
         host: target.host.name,
-        text: `you may be locked out: a new login fails after "${target.task}": ${login.what}; keep any open session, and repair the host there. In confirmed({ tasks }), the host reverts such a change by itself`,
+        text: `you may be locked out: a new login fails after "${target.task}": ${login.what}; keep any open session, and repair the host there. Strict level 3 and confirmed({ tasks }) roll such a change back`,
       });
     }),
   );

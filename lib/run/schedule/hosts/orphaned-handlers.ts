@@ -1,13 +1,21 @@
 // A pending handler runs only if the playbook still has a handler with its name and role.
+
 import type { Notices } from '../../../host/batches.ts';
 import { isHandlerTask, notifierId } from '../../../model/handler.ts';
-import { type Marker, Markers, namesOf, readMarkers } from '../../../model/handler-marker.ts';
+import {
+  handlersCommand,
+  type Marker,
+  Markers,
+  namesOf,
+  readMarkers,
+} from '../../../model/handler-marker.ts';
+import { playbookNote } from '../../../model/handler-notes.ts';
 import type { FailedTurns } from '../../../model/handler-turns.ts';
 import { inMarkerFolders } from '../../../model/host-state.ts';
 import type { Listener } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
-import { lines, quote, sh } from '../../../util/sh.ts';
+import { lines, sh } from '../../../util/sh.ts';
 
 const reportMarkers = sh`(${inMarkerFolders(sh`for marker in "$folder"/*@2.*; do
     [ ! -f "$marker" ] || mark notice marker "$marker $(tr '\n' , <"$marker")"
@@ -23,6 +31,8 @@ interface Pending extends Marker {
 export class OrphanedHandlers {
   /** By host and path. */
   readonly #pending = new Map<string, Map<string, Pending>>();
+  /** The hosts that have run a step. The run may only have queried the others. */
+  readonly #played = new Set<string>();
 
   /** Adds the search for markers to the notices of a session, so that it costs no round trip. */
   withMarkers(host: string, turns: FailedTurns, others: Notices): Notices {
@@ -41,6 +51,7 @@ export class OrphanedHandlers {
 
   /** Compares the markers of a host with the tasks and handlers of a step that has run. */
   addStep(step: Readonly<Record<'host' | 'play' | 'role', string>>, tasks: readonly Task[]): void {
+    this.#played.add(step.host);
     for (const marker of this.#pending.get(step.host)?.values() ?? []) {
       const { role, name } = namesOf(marker);
       const hasNotified = (task: Task) =>
@@ -48,18 +59,39 @@ export class OrphanedHandlers {
       marker.notifier ??= tasks.find(hasNotified)?.title;
       marker.hasHandler ||= tasks
         .filter(isHandlerTask)
-        .some(({ title }) => marker.path.includes(`/${new Markers(step.role, title).prefix}`));
+        .some(
+          (task) =>
+            marker.path.includes(`/${new Markers(step.role, task.title).prefix}`) && task.owns(marker),
+        );
     }
   }
 
-  /** Call it at the end of the run, because a later step may still have the handler. */
-  warn(emit: Listener): void {
+  /**
+   * Call it at the end of the run, because a later step may still have the handler.
+   * @param playbook its name, if the run has seen all of its steps
+   */
+  warn(emit: Listener, isDrift = false, playbook?: string): void {
     for (const [host, markers] of this.#pending)
-      for (const marker of markers.values()) {
-        if (marker.notifier === undefined || marker.hasHandler) continue;
-        const { role, name } = namesOf(marker);
-        const text = `the handler "${name}" (role ${role}) is pending from an earlier run, but did not run because "${marker.notifier}" no longer notifies it: restore the handler for one run, or perform it by hand and discard it on the host: rm ${quote(marker.path)}`;
-        emit({ type: 'warning', code: 'orphaned-handler', host, text });
-      }
+      for (const marker of markers.values())
+        if (!marker.hasHandler)
+          report(marker, host, emit, isDrift, this.#played.has(host) ? playbook : undefined);
   }
+}
+
+function report(marker: Pending, host: string, emit: Listener, isDrift: boolean, playbook?: string): void {
+  const { notifier, notifiers, path } = marker;
+  if (notifier === undefined && !(playbook && notifiers.includes(playbookNote(playbook)))) return;
+  const { role, name } = namesOf(marker);
+  const cause = notifier === undefined ? 'no task notifies it' : `"${notifier}" no longer notifies it`;
+  const text = `the handler "${name}" (role ${role}) is pending from an earlier run, but did not run because ${cause}. Run it with ${handlersCommand(host, 'run', marker)}, or use --drop instead of --run`;
+  emit({ type: 'warning', code: 'orphaned-handler', host, text });
+  if (!isDrift) return;
+  const ref = { id: `${host}:${path}`, play: 'pending handlers', role, host, task: name };
+  emit({
+    type: 'task',
+    ...ref,
+    status: 'would change',
+    changes: [{ what: 'pending', to: 'run' }],
+    durationMs: 0,
+  });
 }

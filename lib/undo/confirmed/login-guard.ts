@@ -1,0 +1,110 @@
+// The rule `lock-out`. Unlike `confirmed`, it starts no timer, because a step may take any time and may reboot its host.
+import type { Recording } from '../../host/session-options.ts';
+import type { Login } from '../../model/flow/confirmation.ts';
+import { WARNING_CODES } from '../../model/results/warning-codes.ts';
+import { PlayError } from '../../util/errors.ts';
+import { perRun } from '../../util/run-scope.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { someOf } from '../../util/text/some-of.ts';
+import type { HostLogin, RecordedStep } from '../engine.ts';
+import { type Entry, entryOf, type RecordedTask, randomId } from '../record/entry.ts';
+import { customStore } from '../store/location.ts';
+import { accountValue, reloadSshd } from './login-state.ts';
+import { logInBefore } from './new-login.ts';
+import { afterChange, beforeChange, decide, discard, type Timer, VERDICT_SECONDS } from './timer.ts';
+
+/** Longer than the 30 seconds for which `ufw limit` counts connections. */
+const RETRY_SECONDS = 40;
+
+const replacedLogins = perRun(() => new Map<string, Login | 'closed'>());
+const loginKey = ({ loginUser, name }: HostLogin) => `${loginUser}@${name}`;
+
+/** Tells later steps that the run has replaced or closed a login on purpose. */
+export function replaceLogin(host: HostLogin, login: Login | 'closed'): void {
+  replacedLogins().set(loginKey(host), login);
+}
+
+/** The changes of one step that may affect the login to one host. */
+export class LoginGuard {
+  readonly #step: RecordedStep;
+  readonly #on: string | undefined;
+  readonly #timer: Timer;
+  readonly #tasks: RecordedTask[] = [];
+  readonly #entries: Entry[] = [];
+
+  constructor(step: RecordedStep, on: string | undefined) {
+    this.#step = step;
+    this.#on = on;
+    this.#timer = { id: randomId(), run: step.author.run, within: 0, store: customStore(step.setting) };
+  }
+
+  /** Adds the records for a rollback to a batch. If the host can't write them, the batch still runs. */
+  around(tasks: readonly RecordedTask[], phase: string, recording?: Recording): Recording | undefined {
+    this.#tasks.push(...tasks);
+    const restorable = tasks.filter(({ paths, values }) => paths.length + values.length > 0);
+    const { user, loginUser } = this.#step.host(this.#on);
+    const account = user === 'root' && this.#entries.length === 0 ? [accountValue(loginUser)] : [];
+    if (this.#step.isLockOutAllowed || restorable.length + account.length === 0) return recording;
+    const own = entryOf(restorable, this.#step.tasks, phase);
+    const reload = own.paths.some(({ path }) => path.startsWith('/etc/ssh/')) ? [reloadSshd] : [];
+    const entry = { ...own, values: [...own.values, ...account], repeats: [...own.repeats, ...reload] };
+    this.#entries.push(entry);
+    const silent = (script: Script) => lines(sh`(`, script, sh`) >/dev/null 2>&1 || :`);
+    return {
+      ...recording,
+      before: lines(silent(beforeChange(this.#timer, entry, this.#entries)), recording?.before),
+      after: lines(silent(afterChange(this.#timer, entry)), recording?.after),
+    };
+  }
+
+  /** Tests a new login, and rolls back if it fails. @returns the error of the host */
+  async verify(): Promise<PlayError | undefined> {
+    const failure = this.#tasks.length > 0 && (await this.#logIn());
+    if (!failure) return undefined;
+    if (this.#step.isLockOutAllowed) return void replaceLogin(this.#step.host(this.#on), 'closed');
+    const answer = await this.#ask(decide(this.#timer, 'reverted'));
+    this.#step.shell(this.#on).outdate();
+    const isLost = (await this.#logIn()) !== undefined;
+    const titles = this.#tasks.map(({ task }) => `"${task.title}"`);
+    await this.close();
+    return new PlayError({
+      kind: 'failed',
+      what: `a new login failed after ${someOf(titles, 3)}; ${isLost ? 'the login could not be restored' : 'the changes to the login were rolled back'}`,
+      why: [failure.what, failure.why, /^failed$.*?^log\n(.*)/ms.exec(answer)?.[1]]
+        .filter(Boolean)
+        .join('\n'),
+      next: `${isLost ? 'repair the host from an open session or its console' : 'correct the tasks'}; ${WARNING_CODES['lock-out'].declaration}`,
+    });
+  }
+
+  /** Deletes the records, and starts anew. */
+  async close(): Promise<void> {
+    this.#tasks.length = 0;
+    if (this.#entries.splice(0).length > 0) await this.#ask(discard(this.#timer));
+  }
+
+  /** Leaves the test to the end of the run, because the step has ended early. */
+  abandon(): void {
+    const last = this.#tasks.at(-1);
+    if (last && !this.#step.isLockOutAllowed) this.#step.host(this.#on).verifyAtEnd(last.task.title);
+  }
+
+  async #ask(script: Script): Promise<string> {
+    const [answer] = await this.#step
+      .shell(this.#on)
+      .ask([{ script }], { fresh: true, seconds: VERDICT_SECONDS });
+    return typeof answer === 'object' ? answer.stdout : '';
+  }
+
+  async #logIn(): Promise<PlayError | undefined> {
+    const host = this.#step.host(
+      this.#on,
+      this.#tasks.some(({ task }) => task.options.as === 'root'),
+    );
+    const replaced = replacedLogins().get(loginKey(host));
+    if (replaced === 'closed') return undefined;
+    const deadline = performance.now() + (this.#step.isLockOutAllowed ? 5 : RETRY_SECONDS) * 1000;
+    const login = await logInBefore(deadline, replaced ? host.with(replaced) : host, this.#step.signal);
+    return login instanceof PlayError ? login : void (await login.close());
+  }
+}

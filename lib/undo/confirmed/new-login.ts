@@ -1,0 +1,26 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { PlayError } from '../../util/errors.ts';
+import type { HostLogin } from '../engine.ts';
+import { isRefusal } from './login-risk.ts';
+
+/** The time limit of one login. */
+export const LOGIN_SECONDS = 20;
+const MAX_REFUSALS = 2;
+
+export type LoginResult = Awaited<ReturnType<HostLogin['logIn']>>;
+
+/** Retries a new login, because sshd may be restarting. @param deadline a value of `performance.now()` */
+export async function logInBefore(
+  deadline: number,
+  host: HostLogin,
+  signal?: AbortSignal,
+): Promise<LoginResult> {
+  const left = () => Math.floor((deadline - performance.now()) / 1000);
+  for (let [pause, refusals] = [1, 0]; ; pause = Math.min(2 * pause, 8)) {
+    const login = await host.logIn(Math.min(LOGIN_SECONDS, Math.max(2, left())));
+    if (!(login instanceof PlayError)) return login;
+    if (isRefusal(login)) refusals += 1;
+    if (refusals === MAX_REFUSALS || left() <= pause) return login;
+    await sleep(pause * 1000, undefined, { signal });
+  }
+}

@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict';
+import {
+  check,
+  command,
+  definePlay,
+  defineTask,
+  type Fact,
+  file,
+  type Script,
+  sh,
+  type Task,
+} from '../../../lib/index.ts';
+import { eachWorld } from '../../undo/world.ts';
+
+describe('the rule failed-probe', () => {
+  const world = eachWorld();
+  const touch = () => sh`touch ${world().at('ran')}`;
+  const untilRun = (script: Script) => sh`if [ -e ${world().at('ran')} ]; then echo yes; else ${script}; fi`;
+  const guarded = (guard: Script, more = {}) => command({ run: touch(), unless: untilRun(guard), ...more });
+  const custom = (script: Script, more: Partial<Fact<boolean>> = {}) =>
+    defineTask<object, boolean>({
+      name: 'custom',
+      title: () => 'custom',
+      fact: () => ({
+        name: 'state',
+        script: untilRun(script),
+        parse: ({ stdout }) => stdout === 'yes',
+        ...more,
+      }),
+      diff: (isDone) => (isDone ? [] : [{ what: 'state' }]),
+      apply: touch,
+    })({});
+  const parse: Fact<boolean>['parse'] = ({ code }) => code === 0;
+  async function outcome(task: Task, strict: 2 | 3): Promise<string> {
+    const { exitCode, said } = await world().play([task], { strict });
+    return `${exitCode} ${world().sh('ls')} ${said}`.trim();
+  }
+
+  for (const [name, task] of Object.entries({
+    'a guard without its program': () => guarded(sh`zz-cause`),
+    'a pipeline without its program': () => guarded(sh`zz-cause | grep -q x`),
+    'an undeclared code of a guard': () => guarded(sh`echo zz-cause >&2; exit 2`, { unlessExitCodes: [3] }),
+    'a failed task type': () => custom(sh`echo zz-cause >&2; exit 2`),
+    'a task type that reads the code 127': () => custom(sh`zz-cause`, { parse }),
+  }))
+    it(`stops level 3 and warns level 2 at ${name}`, async () => {
+      assert.match(await outcome(task(), 3), /^2 {2}the .* exit code \d+ \(.*zz-cause/);
+      assert.match(await outcome(task(), 2), /^0 ran the .* exit code \d+ \(.*zz-cause/);
+    });
+
+  for (const [name, task] of Object.entries({
+    'the code 1': () => guarded(sh`echo 'Error: release: not found' >&2; false`),
+    'a declared code': () => guarded(sh`zz-cause`, { unlessExitCodes: [127] }),
+    'a guard that creates overrules': () => guarded(sh`zz-cause`, { creates: world().at('ran') }),
+    'a code that a task type reads': () => custom(sh`exit 3`, { parse }),
+  }))
+    it(`accepts ${name}`, async () => assert.equal(await outcome(task(), 3), '0 ran'));
+
+  it('leaves the exit code of a check to its function', async () => {
+    assert.equal(await outcome(check({ that: 't', probe: sh`zz-cause`, holds: () => true }), 3), '0');
+  });
+
+  it('stops at a query without its program', async () => {
+    const fact = { name: 'f', script: sh`zz-cause`, parse };
+    const play = definePlay({
+      name: 'p',
+      hosts: 'all',
+      tasks: async ({ query }) => [file({ path: world().at('ran'), content: `${await query(fact)}` })],
+    });
+    assert.deepEqual(
+      [(await world().run({ plays: [play] }, { strict: 3 })).exitCode, world().sh('ls')],
+      [2, ''],
+    );
+  });
+
+  it('shows the standard error of a guard that stays false, unless it is secret', async () => {
+    const unless = sh`echo zz-cause >&2; false`;
+    assert.match(await outcome(command({ run: sh`:`, unless }), 2), /still differs.*zz-cause/s);
+    assert.doesNotMatch(await outcome(command({ run: sh`:`, unless, secret: true }), 2), /zz-cause/);
+  });
+});
+
+describe('a file in /etc/sudoers.d', () => {
+  const world = eachWorld();
+
+  it('causes a warning if sudo ignores its name', async () => {
+    const task = defineTask<{ id: string; exists: boolean }, null>({
+      name: 'rule',
+      title: ({ id }) => id,
+      resources: ({ id, exists }) =>
+        file({ path: `/etc/sudoers.d/${id}`, ...(exists ? { content: '' } : { state: 'absent' }) })
+          .resources ?? [],
+      fact: () => ({ name: 'nothing', script: sh`:`, parse: () => null }),
+      diff: () => [],
+      apply: () => sh`:`,
+    });
+    const { said } = await world().play(
+      ['a.b', 'c~', 'd', 'old.e'].map((id) => task({ id, exists: id !== 'old.e' })),
+    );
+    assert.deepEqual(said.match(/(?<=sudo ignores \/etc\/sudoers.d\/)[^,]+/g), ['a.b', 'c~']);
+  });
+});
