@@ -90,6 +90,8 @@ export const commandType: TaskType<CommandWant, CommandState> = {
         // If another guard requires the command, the answer of `unless` does not matter.
         unless && creates !== undefined && sh`[ -e ${creates} ] || [ -L ${creates} ] || exit 0`,
         unless && removes !== undefined && sh`[ ! -e ${removes} ] && [ ! -L ${removes} ] || exit 0`,
+        // Without its directory, the command can't run. In check mode, an earlier task may create the directory.
+        unless && cwd !== undefined && sh`[ -d ${cwd} ] || exit 0`,
         unless && sh`exit "$unless_code"`,
       ),
       exitCodes: want.unlessExitCodes,

@@ -56,6 +56,11 @@ describe('the rule failed-probe', () => {
   }))
     it(`accepts ${name}`, async () => assert.equal(await outcome(task(), 3), '0 ran'));
 
+  it('predicts a command whose directory does not exist yet', async () => {
+    const task = guarded(sh`zz-cause`, { cwd: world().at('release') });
+    assert.equal((await world().change([task], { strict: 3, check: true })).said, '');
+  });
+
   it('leaves the exit code of a check to its function', async () => {
     assert.equal(await outcome(check({ that: 't', probe: sh`zz-cause`, holds: () => true }), 3), '0');
   });
