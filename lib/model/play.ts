@@ -87,15 +87,19 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
   /** Rollback tasks that run on all hosts of a batch if one host fails. They are unrelated to `ts-play undo`. */
   readonly undo?: T;
   /**
-   * If a host fails or its connection is lost, the other hosts finish this play, and then the run ends. Only plays with
+   * If a host fails or its connection is lost, the run ends. Below `strict: 3`, the other hosts finish this play. Only plays with
    * `always` still start. As in Ansible's `any_errors_fatal`, with one difference: a host that was unreachable from the start
    * doesn't end the run. Set `maxFailed: 0` if the run needs all hosts.
    */
   readonly anyErrorsFatal?: boolean;
-  /** `['failed-play']` declares that later plays do not depend on this one, so they start even if all its hosts fail. */
-  readonly allow?: readonly 'failed-play'[] | undefined;
+  /** The rules of strict mode that do not apply to this play. With `failed-play`, later plays start even if all its hosts fail. */
+  readonly allow?:
+    | readonly ('failed-play' | 'failed-turn' | 'change-after-failure' | 'failed-host-later')[]
+    | undefined;
   /** Also run on hosts that failed in an earlier play, because this play doesn't depend on earlier ones. */
   readonly always?: boolean;
+  /** With `always`: the names of the earlier plays whose work it reverts. `resume` repeats them. */
+  readonly reverts?: readonly string[] | undefined;
   /** Become root (`true`) or another user, with sudo by default. `ansible_become*` in the inventory override it. */
   readonly become?: boolean | string;
   /** The user to log in as. It overrides `-u` and `ansible.cfg`; `ansible_user` in the inventory or in `-e` overrides it. */

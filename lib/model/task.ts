@@ -296,8 +296,8 @@ export interface TaskOptions {
   readonly env?: Environment | undefined;
   /**
    * A lock name. Tasks with the same lock name run on one host at a time. When a host gets the lock, the task checks
-   * again whether the change is needed. If the task fails on one host, it still runs on the other hosts. If a failure
-   * must stop the other hosts, make the change in a handler and set `oneAtATime` on that handler.
+   * again whether the change is needed. With `strict: 3`, a failure on one host keeps these tasks from starting on the
+   * other hosts.
    */
   readonly oneAtATime?: string;
   /** How many seconds the task may take to apply its change. Default 600. */

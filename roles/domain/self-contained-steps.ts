@@ -6,8 +6,19 @@ import { playSteps, type RoleUse, type StrictCode } from '../../lib/index.ts';
  */
 export const PARTIAL_CLUSTER: readonly StrictCode[] = ['incomplete-query', 'unknown-group', 'failed-fact'];
 
+/** The roles order their hosts, finish or roll back a change, and continue an earlier run by the state of the cluster. */
+const OWN_RECOVERY: readonly StrictCode[] = [
+  'failed-turn',
+  'change-after-failure',
+  'failed-host-later',
+  'reverted-play',
+];
+
 /** The options that all roles and operations of the cluster have. Their files with secrets all have a mode. */
-export const CLUSTER_ROLE = { selfContained: true, allow: [...PARTIAL_CLUSTER, 'guessed-mode'] } as const;
+export const CLUSTER_ROLE = {
+  selfContained: true,
+  allow: [...PARTIAL_CLUSTER, ...OWN_RECOVERY, 'guessed-mode'],
+} as const;
 
 /** `playSteps` with the options of the cluster's roles. */
 export function selfContainedSteps(name: string, steps: Parameters<typeof playSteps>[1]): RoleUse {

@@ -101,8 +101,18 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
       ],
       undo: ['unknown'],
       anyErrorsFatal: ['boolean'],
-      allow: [{ items: [{ literal: 'failed-play' }] }],
+      allow: [
+        {
+          items: [
+            { literal: 'failed-play' },
+            { literal: 'failed-turn' },
+            { literal: 'change-after-failure' },
+            { literal: 'failed-host-later' },
+          ],
+        },
+      ],
       always: ['boolean'],
+      reverts: [{ items: ['string'] }],
       become: ['boolean', 'string'],
       remoteUser: ['string'],
       tags: [{ items: ['string'] }],

@@ -225,6 +225,8 @@ export type RunEvent =
       readonly selfExplanatory?: boolean | undefined;
       /** The task has the option `once`. */
       readonly once?: boolean | undefined;
+      /** For a change in a playbook that has a play with `always`: an opaque id of the managed state. Empty for a handler. */
+      readonly stateId?: string | undefined;
       /** With the option `basis`, for `would change` and `unknown`. */
       readonly basis?: Basis | undefined;
       /** The exit code of the task's script, or of an ad hoc command. Missing if none ran, or if it did not end. */

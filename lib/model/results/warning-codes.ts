@@ -14,7 +14,7 @@ interface Rule extends Warning {
   /** How to declare what is intended. */
   readonly declaration: string;
   /** The code in events, if the warning was released with that code before it became a rule. */
-  readonly reportedAs?: 'task';
+  readonly reportedAs?: 'task' | 'task-result';
 }
 
 /** The rules have their own table, because a run does not need the descriptions of the other warnings. */
@@ -112,6 +112,34 @@ const RULES = {
     cause: 'Stopping the cluster may lose the messages of a retry queue.',
     declaration:
       'wait until the queues are empty, or accept the loss with -e rabbit_allow_lost_dead_letters=true',
+  },
+  'failed-turn': {
+    level: 3,
+    cause: 'A task with `oneAtATime` would start after a failure with the same lock on another host.',
+    declaration: "if the other hosts may continue, give the play or role allow: ['failed-turn']",
+  },
+  'change-after-failure': {
+    level: 3,
+    cause: 'A host would continue a play with `anyErrorsFatal` after another host has failed.',
+    declaration: "if the other hosts must finish, give the play or role allow: ['change-after-failure']",
+  },
+  'failed-host-later': {
+    level: 3,
+    cause:
+      'With `serial`, other hosts come before a host that failed in its last run. At this level, that host goes first.',
+    declaration: "if the order must not change, give the play or role allow: ['failed-host-later']",
+  },
+  'unshared-result': {
+    level: 3,
+    cause: 'The follow-up tasks of a task with `once` would run only for the first host.',
+    declaration: 'write withResult(task, next, { shared: true }), or give the follow-up tasks once: true',
+    reportedAs: 'task-result',
+  },
+  'reverted-play': {
+    level: 3,
+    cause: '`resume` would skip a play that a play with `always` may have reverted.',
+    declaration:
+      "list the plays to repeat in the play with always: reverts: ['NAME'], or reverts: [] for none",
   },
 } satisfies Readonly<Record<string, Rule>>;
 

@@ -75,5 +75,10 @@ function playOf(
     // The step asks the operator and keeps state, so it must be called only in its turn.
     { allow: ['incomplete-query', 'early-error'] },
   );
-  return { name, ...target, roles: [role], allow: ['failed-play'] };
+  return {
+    name,
+    ...target,
+    roles: [role],
+    allow: ['failed-play', 'change-after-failure', 'failed-host-later'],
+  };
 }
