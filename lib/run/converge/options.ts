@@ -10,7 +10,17 @@ import type { PendingChanges } from '../predict/pending-changes.ts';
 import type { HostSources } from '../sources/host-sources.ts';
 import type { AroundStep, Outcome } from './outcome.ts';
 import type { Progress } from './progress.ts';
-import type { EarlierTurns, Turns } from './turns.ts';
+import type { EarlierTurns, TurnRule, Turns } from './turns.ts';
+
+/** Stops a step because another host has failed. */
+export interface Halt {
+  /** Whether the current task runs in any case, because it cleans up or was already sent. */
+  isExempt?: boolean;
+  /** Set when the step has stopped. */
+  reason?: string;
+  /** Whether the current task, or its change, may start. If not, the step stops. */
+  mayStart(isChange: boolean): boolean;
+}
 
 export interface ConvergeOptions {
   /** The shell of the host itself, or of the host that a task's `on` names. */
@@ -54,6 +64,8 @@ export interface ConvergeOptions {
   /** Coordinates the tasks with `once` between hosts. */
   readonly once?: { around(task: Task, work: (outcome?: Outcome) => Promise<Outcome>): Promise<Outcome> };
   readonly earlierTurns?: EarlierTurns;
+  readonly turnRule?: TurnRule;
+  readonly halt?: Halt | undefined;
   /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
   readonly after?: (task: Task, result: ScriptResult, all: readonly Task[]) => Promise<readonly Task[]>;
   readonly onInsert?: (tasks: readonly Task[]) => void;
