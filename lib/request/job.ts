@@ -8,6 +8,7 @@ import { openPlaybook } from '../load/load-playbook.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { RunOptions } from '../run/options.ts';
+import { withEarlierRuns } from '../run/prepare/earlier-runs.ts';
 import { inputError } from '../util/errors.ts';
 import { readAll } from '../util/mistakes.ts';
 import { finishedBy } from './resume.ts';
@@ -46,7 +47,8 @@ export async function openJob(wanted: RunRequest, opening: Opening): Promise<Job
     extraVars: withVars(extra, restoredVars(request, extra, origin, usage), playbook),
     ...(request.resume !== undefined && (await finishedBy(request.resume, given, request.journal))),
   };
-  return { asked, request, playbook, options };
+  const readFailed = async () => (await import('../journal/failed-hosts.ts')).failedHosts(request);
+  return { asked, request, playbook, options: withEarlierRuns(options, { readFailed }) };
 }
 
 function openTypedPlaybook(

@@ -5,6 +5,7 @@ import { readRun } from '../journal/read.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { OmitOptions } from '../run/options.ts';
+import { withEarlierRuns } from '../run/prepare/earlier-runs.ts';
 import { inputError } from '../util/errors.ts';
 import { absolutePath } from '../util/working-directory.ts';
 
@@ -28,7 +29,10 @@ export async function finishedBy(
   }
   const progress = new Progress();
   for (const { event } of events) progress.take(event);
-  return { finished: (...of) => progress.finished(...of), made: (...of) => progress.made(...of) };
+  return withEarlierRuns<OmitOptions>(
+    { finished: (...of) => progress.finished(...of), made: (...of) => progress.made(...of) },
+    { resumed: progress },
+  );
 }
 
 /** @throws PlayError `input` if the run can't be resumed */

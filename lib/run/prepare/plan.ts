@@ -14,6 +14,7 @@ import { asInputError, inputError, type PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { RunOptions, Selection } from '../options.ts';
+import { inEarlierOrder } from './earlier-runs.ts';
 import { checkForeignRoles } from './foreign-roles.ts';
 import {
   CONTROLLER,
@@ -213,7 +214,9 @@ function planPlay(
   const wanted = selection.roles ?? [];
   const isSelected = (host: InventoryHost) =>
     isInLimit(host) && (wanted.length === 0 || selected.get(host.name)?.length);
-  const hosts = (fixed ?? all.filter(isSelected)).map((host) =>
+  const ordered = (own: readonly InventoryHost[]) =>
+    play.serial || play.order ? inEarlierOrder(own, { ...play, name }, selection, warn) : own;
+  const hosts = (fixed ?? ordered(all.filter(isSelected))).map((host) =>
     withPlayLogin(host, play, withCode(warn, 'connection-setting')),
   );
   requireDecrypted(hosts);

@@ -23,6 +23,7 @@ import { asRun } from '../as-run.ts';
 import { checkOptions } from '../check-options.ts';
 import type { Offered, RunOptions } from '../options.ts';
 import { type CheckedInput, checkInput } from './check-input.ts';
+import { readEarlierRuns } from './earlier-runs.ts';
 import { withForeignPlays } from './foreign-playbooks.ts';
 import { makePlaybook } from './make.ts';
 import { checkPlaybookOptions } from './slips/playbook-options.ts';
@@ -111,7 +112,9 @@ export async function prepareRun(
   const mistakes = new Mistakes();
   mistakes.attempt(() => refuseUnknownExtraVars(requested, playbook, given.inventory, extra));
   const options = {
-    ...given,
+    ...(playbook.plays.some((play) => play.serial || play.always || play.reverts)
+      ? await readEarlierRuns(given, playbook.plays, warn)
+      : given),
     inventory: inventory === given.inventory ? withExtraVars(inventory, extra.vars) : inventory,
   };
   for (const text of sourceWarnings.get(requested) ?? []) warn(text, 'source-text');

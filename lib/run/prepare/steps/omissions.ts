@@ -1,4 +1,5 @@
 import { nameTest } from '../../../inventory/patterns/names.ts';
+import { behindBarrier } from '../../../model/flow/once.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
 import { driftSupportOf } from '../../../model/kinds/support.ts';
 import { FINISHED_ONCE, NOT_CHECKED, ONCE_HOST } from '../../../model/results/events.ts';
@@ -60,7 +61,7 @@ export class Omissions {
         if (this.#options.drift && driftSupportOf(task) === 'counted' && stage.selected(task))
           return `${NOT_CHECKED}${task.continuation ? 'other tasks depend on its result' : 'it sets a state'}, but drift runs no actions`;
         if (done.has(host)) return FINISHED;
-        return task.options.once && done.has(ONCE_HOST)
+        return behindBarrier(task).options.once && done.has(ONCE_HOST)
           ? FINISHED_ONCE
           : this.#options[OMIT]?.(stage.role, task);
       };

@@ -54,6 +54,8 @@ export interface Preview {
   /** The `on` of each host's first selected task; an empty list if it has no task. See `isSameForAll`. */
   readonly firstTargets: Map<string, readonly (string | undefined)[]>;
   hasOnce?: boolean;
+  /** Whether it has a handler with `oneAtATime`. Only set in a play with `serial`. */
+  hasTurns?: boolean;
   /** Whether a run has tasks that are missing here. */
   hasMore?: boolean;
   /** Whether the step itself needs a run, so that its tasks and errors may differ there. */
@@ -177,6 +179,8 @@ async function visitHost(
       found.unknown ??= 'some tasks depend on the result of a task';
     found.hasMore ||= !selected?.every((task) => !task.continuation);
     found.hasOnce ||= selected?.some((task) => task.options.once || isOnceBarrier(task)) === true;
+    if (stage.planned.batches.length > 1)
+      found.hasTurns ||= tasks?.some((task) => isHandlerTask(task) && task.options.oneAtATime) === true;
     if (selected) found.firstTargets.set(host.name, selected[0] ? [selected[0].options.on] : []);
     if (rule.lists) for (const task of selected ?? []) if (!isOnceBarrier(task)) found.titles.add(task.title);
     visitor.onHost?.({ host, tasks, missing, isAsync, again: () => attempt().value }, found);

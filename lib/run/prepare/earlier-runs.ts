@@ -1,0 +1,91 @@
+// What a saved plan and the journals mean for the order of a run's hosts, and for the plays that it skips.
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import type { Progress } from '../../journal/progress.ts';
+import type { Play } from '../../model/play.ts';
+import type { CodedWarn } from '../../model/results/warning.ts';
+import { isFatal, withDeclaration } from '../../model/results/warning-codes.ts';
+import { inputError } from '../../util/errors.ts';
+import { someOf } from '../../util/text/some-of.ts';
+import type { RunOptions } from '../options.ts';
+
+const EARLIER = Symbol('earlier runs');
+const RULE = 'failed-host-later';
+
+interface EarlierRuns {
+  /** The run in check mode whose changes this run makes. */
+  readonly plan?: Progress;
+  readonly resumed?: Progress;
+  /** The hosts that failed in their last run of the playbook. */
+  readonly failed?: readonly string[] | undefined;
+  readonly readFailed?: () => Promise<readonly string[]>;
+}
+
+/** The internal option that {@link withEarlierRuns} has set. */
+export function earlierRuns(options: object): EarlierRuns {
+  return Reflect.get(options, EARLIER) ?? {};
+}
+
+/** Adds to what the options know about earlier runs. */
+export function withEarlierRuns<T extends object>(options: T, more: EarlierRuns): T {
+  return { ...options, [EARLIER]: { ...earlierRuns(options), ...more } };
+}
+
+/** Reads what these plays need to know. @throws PlayError `input` for an invalid `reverts` */
+export async function readEarlierRuns(
+  options: RunOptions,
+  plays: readonly Play[],
+  warn: CodedWarn,
+): Promise<RunOptions> {
+  const { resumed, failed, readFailed } = earlierRuns(options);
+  for (const [at, { name, always, reverts = [] }] of plays.entries())
+    for (const other of reverts)
+      if (!always || !plays.slice(0, at).some((play) => play.name === other))
+        throw inputError(`play "${name}" cannot revert "${other}"`, {
+          next: 'give the play always: true, and list only the names of earlier plays in reverts',
+        });
+  for (const text of resumed?.forgetReverted(plays) ?? [])
+    warn(
+      isFatal('reverted-play', options.strict) ? text : withDeclaration(text, 'reverted-play'),
+      'reverted-play',
+    );
+  return failed || plays.every(keepsOrder)
+    ? options
+    : withEarlierRuns(options, { failed: await readFailed?.() });
+}
+
+/** Whether a host that has failed keeps its position in the play. */
+export function keepsOrder({ serial, allow, roles = [] }: Play): boolean {
+  return serial === undefined || [{ allow }, ...roles].some((owner) => !isFatal(RULE, 3, owner));
+}
+
+/** Moves the failed hosts to the front. */
+export function failedFirst(
+  hosts: readonly InventoryHost[],
+  failed: readonly string[],
+): readonly InventoryHost[] {
+  const names = new Set(failed);
+  return hosts.toSorted((one, other) => Number(names.has(other.name)) - Number(names.has(one.name)));
+}
+
+/** The hosts of a play in the order that earlier runs require. */
+export function inEarlierOrder(
+  hosts: readonly InventoryHost[],
+  play: Play,
+  options: Pick<RunOptions, 'strict' | 'limit'>,
+  warn: CodedWarn,
+): readonly InventoryHost[] {
+  const { plan, resumed, failed = [] } = earlierRuns(options);
+  const recorded = play.order === 'shuffle' ? (plan ?? resumed) : !keepsOrder(play) && plan;
+  const ranks = new Map(recorded ? recorded.hostsOf(play.name).map((host, at) => [host, at]) : []);
+  const rank = ({ name }: InventoryHost) => ranks.get(name) ?? ranks.size;
+  const kept = hosts.toSorted((one, other) => rank(one) - rank(other));
+  if (plan || keepsOrder(play)) return kept;
+  const moved = failedFirst(kept, failed);
+  if (isFatal(RULE, options.strict)) return moved;
+  const late = moved.flatMap((host, at) =>
+    host !== kept[at] && failed.includes(host.name) ? host.name : [],
+  );
+  const text = `play "${play.name}" begins with other hosts than ${someOf(late, 3)}, where the last run failed: set strict: 3 to begin there`;
+  if (late.length > 0) warn(withDeclaration(text, RULE), RULE);
+  return kept;
+}
