@@ -1,5 +1,6 @@
-import { undoName } from '../model/play.ts';
+import { type Play, undoName } from '../model/play.ts';
 import { FINISHED_ONCE, ONCE_HOST, type RunEvent, type TaskRef } from '../model/results/events.ts';
+import { type Changed, revertedBy } from './reverted.ts';
 
 /** What a run has finished, from its events. */
 export class Progress {
@@ -15,12 +16,17 @@ export class Progress {
   readonly #failed = new Set<string>();
   /** By play, the hosts on which it has cleaned up after a failure. It must run there again after the failed work is repeated. */
   readonly #cleanupHosts = new Map<string, ReadonlySet<string>>();
+  readonly #afterFailure = new Set<string>();
   /** Hosts that were stopped or reverted because others failed. */
   readonly #incomplete = new Set<string>();
   /** The roles that have not ended on a host which has run their tasks with `once`. */
   readonly #withOnce = new Set<string>();
   /** By play, the host that has finished tasks with `once`. */
   readonly #onceHosts = new Map<string, string>();
+  /** The roles in which a host has not skipped its tasks with `once`. */
+  readonly #ranOnce = new Set<string>();
+  /** All changes except those of handlers. */
+  readonly #changes: Changed[] = [];
 
   take(event: RunEvent): void {
     switch (event.type) {
@@ -28,6 +34,7 @@ export class Progress {
         this.#plays = event.plays;
         break;
       case 'play':
+        if (this.#hasFailure) this.#afterFailure.add(event.play);
         this.#cleanupHosts.set(
           event.play,
           new Set(event.always && this.#hasFailure ? event.hosts : this.#failed),
@@ -36,6 +43,10 @@ export class Progress {
         break;
       case 'task':
         if (event.once) this.#withOnce.add(keyOf(event.play, event.host, event.role));
+        if (event.once && event.status !== 'skipped')
+          this.#ranOnce.add(keyOf(event.play, event.host, event.role));
+        if (event.status === 'changed' && event.stateId !== '')
+          this.#changes.push({ play: event.play, stateId: event.stateId, changes: event.changes });
         if (event.reason === FINISHED_ONCE) this.#finishOnce(event);
         break;
       case 'role-end':
@@ -63,6 +74,37 @@ export class Progress {
   /** The identities of a role's changes on a host. Undefined if the run did not record them. */
   made(play: string, host: string, role: string): ReadonlySet<string> | undefined {
     return this.#made.get(keyOf(play, host, role));
+  }
+
+  /** Whether another host has finished the role's tasks with `once`. */
+  hasOnceElsewhere(play: string, host: string, role: string): boolean {
+    return this.finished(play, ONCE_HOST, role) > 0 && !this.#ranOnce.has(keyOf(play, host, role));
+  }
+
+  /** The hosts of a play, in their order. */
+  hostsOf(name: string): readonly string[] {
+    return [...new Set(this.#plays.flatMap(({ play, hosts }) => (play === name ? hosts : [])))];
+  }
+
+  /** Forgets the plays that a play with `always` has reverted after the failure. @returns warnings where that is unclear */
+  forgetReverted(plays: readonly Play[]): readonly string[] {
+    const keysOf = (play: string) => [...this.#finished.keys()].filter((key) => key.startsWith(`${play}\n`));
+    const names = plays.map(({ name }, at) => name || `play ${at + 1}`);
+    // Only a declaration may repeat an action.
+    const isRepeatable = (play: string) => this.#changes.every((each) => each.play !== play || each.stateId);
+    return plays.flatMap(({ always, reverts, roles }, at) => {
+      const name = names[at] ?? '';
+      if (!always || !this.#afterFailure.has(name)) return [];
+      if (!reverts && roles?.some(({ allow }) => allow?.includes('reverted-play'))) return [];
+      const found = revertedBy(name, this.#changes);
+      for (const key of (reverts ?? found.plays.filter(isRepeatable)).flatMap(keysOf))
+        this.#finished.delete(key);
+      const unclear = names
+        .slice(0, at)
+        .filter((play) => keysOf(play).length > 0 && (!found.isComplete || found.plays.includes(play)));
+      if (reverts || unclear.length === 0) return [];
+      return `play "${name}" ran after the failure, and may have reverted finished work of "${unclear.join('", "')}", which a resumed run skips`;
+    });
   }
 
   /** The hosts that failed, were unreachable, or did not finish all their plays, in the order of the plays. */

@@ -17,12 +17,13 @@ import { Handoffs } from './prepare/steps/handoffs.ts';
 import { Omissions } from './prepare/steps/omissions.ts';
 import { runTags } from './prepare/steps/unknown-tags.ts';
 import { Pool, type PoolOptions } from './schedule/hosts/pool.ts';
+import { onceRecords } from './schedule/once-records.ts';
 import type { Running } from './schedule/running.ts';
 
 /** What an executor adds that runs only a part of a run in this process. */
 export type RunHooks = Pick<PoolOptions, 'onSession' | 'beforeChange'> & {
   readonly mayWaitFor?: (host: string) => boolean;
-} & Partial<Pick<Running, 'author' | 'around' | 'aroundBatch' | 'aroundGate' | 'forks'>>;
+} & Partial<Pick<Running, 'author' | 'around' | 'aroundBatch' | 'aroundGate' | 'forks' | 'once'>>;
 
 /** The name of a run in its output and on its hosts. */
 export function runName({ options, playbook }: PreparedRun): string {
@@ -102,7 +103,7 @@ export function openRunning(
     stop: (error) => stopping.abort(error),
     pendingChanges: (host) => getOrInsert(pending, host, () => new PendingChanges()),
     shownWarnings: new Set(prepared.warnings.events.map(({ text }) => text)),
-    onceResults: new Map(),
+    once: onceRecords(),
     histories: new Map(),
     branch: '',
     loginRisks: new Map(),

@@ -7,6 +7,7 @@ import { withinLimit } from '../run/prepare/hosts-of.ts';
 import { execute } from '../run/run.ts';
 import { inputError, PlayError } from '../util/errors.ts';
 import { differenceOf, goalOf, isBeyondPlan, type Predicted, predictedBy, unplanned } from './compare.ts';
+import { refuseDependants, withPlannedOnce } from './once.ts';
 import { withComparableSecrets } from './secrets.ts';
 import { OtherVersion } from './versions/other-version.ts';
 import { basisOfUnknown } from './versions/want.ts';
@@ -28,7 +29,7 @@ export function runOfPlan(
   return async (playbook, given) => {
     const limited = isLimited && plan.start.limit !== undefined ? withinPlan(given, hostsOf(planned)) : given;
     const other = OtherVersion.of(plan, limited);
-    const options = other?.withoutAddedTasks(limited) ?? limited;
+    const options = withPlannedOnce(other?.withoutAddedTasks(limited) ?? limited, planned, applied);
     const now: RunEvent[] = [];
     const check = { check: true, write: false, basis: true, diff: true, scripts: false };
     const predict = (events: RunEvent[]) =>
@@ -135,6 +136,7 @@ function refusals(
     const { kind, code, what, why, next } = event.error;
     refused.set(event.host, new PlayError({ kind, code, what, why, next }));
   }
+  refuseDependants(refused, now);
   return refused;
 }
 

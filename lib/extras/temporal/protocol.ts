@@ -78,6 +78,8 @@ export interface Submission {
   readonly workerTimeout?: number | undefined;
   /** For a resumed run: its {@link Finished} roles, packed. */
   readonly finished?: string | undefined;
+  /** The hosts that failed in their last run, for plays with `serial`. */
+  readonly failedHosts?: readonly string[] | undefined;
 }
 
 /** The hosts on which an earlier run has finished a role, each as often as it did. */
@@ -165,6 +167,10 @@ export interface OnceStep {
   readonly step: number;
   /** Whether such a task is known to run. */
   readonly isCertain: boolean;
+  /** Its name in {@link OnceResults}. Missing in releases in which only the first batch has such tasks. */
+  readonly key?: string;
+  /** Whether only facts decide if it has such a task, so that the survey of the play can tell. */
+  readonly isSurveyed?: boolean;
   /** The hosts to which the step applies, as positions in {@link Outline.hosts}. Default: all hosts of the play. */
   readonly hosts?: Ranges | undefined;
 }
@@ -245,7 +251,7 @@ export function positionsOf({ hosts }: PlayOutline): readonly number[] {
   });
 }
 
-/** By key, whether a task with `once`, or its step, has succeeded. */
+/** By key, whether a task with `once`, or its step, has succeeded. `begun KEY` and `found KEY` mark a step. */
 export type OnceResults = Readonly<Record<string, boolean>>;
 
 /** A play on a slice of its hosts. `survey` only looks for tasks that tie hosts together. */

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { counted } from '../../util/counted.ts';
 import { sh } from '../../util/sh.ts';
 import type { Task } from '../task.ts';
+import { isSharedOnce } from './with-result.ts';
 
 /** It replaces a task with `once` on all hosts but the first, which wait there for the task's result. */
 export interface OnceBarrier extends Task {
@@ -15,7 +16,7 @@ export function isRequiredOnce({ options, blocks = [] }: Task): boolean {
 
 /** The barrier for a task with `once`. It has the task's title, tags and blocks. */
 export function onceBarrier(task: Task): OnceBarrier {
-  const { title, options, blocks } = task;
+  const { title, options, blocks, continuation } = task;
   const nothing = { script: sh`:` };
   return {
     replaces: task,
@@ -25,6 +26,7 @@ export function onceBarrier(task: Task): OnceBarrier {
     say: () => '',
     options: { ...(options.tags && { tags: options.tags }) },
     ...(blocks && { blocks }),
+    ...(continuation && isSharedOnce(task) && { continuation }),
     claims: {},
     probe: nothing,
     assess: () => ({ state: undefined, changes: [], apply: () => nothing }),
@@ -34,6 +36,11 @@ export function onceBarrier(task: Task): OnceBarrier {
 /** Whether the task was made by {@link onceBarrier}. */
 export function isOnceBarrier(task: Task): task is OnceBarrier {
   return 'replaces' in task;
+}
+
+/** The task that a barrier replaces, or the task itself. */
+export function behindBarrier(task: Task): Task {
+  return isOnceBarrier(task) ? task.replaces : task;
 }
 
 /**
@@ -52,7 +59,7 @@ export class OnceKeys {
   /** Adds one host's task list, or the follow-up tasks of a `withResult`. */
   add(tasks: readonly Task[]): void {
     const all = tasks.filter((task) => task.options.once || isOnceBarrier(task));
-    const sites = all.map((task) => (isOnceBarrier(task) ? task.replaces : task).callSite);
+    const sites = all.map((task) => behindBarrier(task).callSite);
     for (const [at, task] of all.entries()) {
       // The positions in two loops of different lengths are not comparable.
       const site = `${sites[at]}\n${sites.filter((each) => each === sites[at]).length}`;

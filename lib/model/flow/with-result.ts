@@ -12,16 +12,20 @@ type ResultOf<T> =
       ? WithSecrets<ScriptResult>
       : ScriptResult;
 
+const SHARED = Symbol.for('ts-play.shared-result');
+
 /**
  * Passes a task's result to a function that returns follow-up tasks, like Ansible's `register`. Example:
  * `...withResult(action({ … }), ({ stdout }) => [file({ path, content: stdout })])`. The follow-up tasks have the
  * task's tags and blocks, and share the handlers of its step. Check mode runs no script, so it reports them as
  * `unknown`, unless the task has nothing to do.
+ * @param options with `shared`, every host gets the result of a task with `once`, and runs its own follow-up tasks
  * @throws PlayError `input` if it does not get one task and a function
  */
 export function withResult<T extends Task>(
   task: T,
   next: (result: ResultOf<T>) => OptionalTasks | Promise<OptionalTasks>,
+  options?: { readonly shared?: boolean },
 ): readonly Task[] {
   const isTask = isUnmade(task) || task?.probe !== undefined;
   if (!isTask || task.continuation !== undefined || typeof next !== 'function')
@@ -29,7 +33,13 @@ export function withResult<T extends Task>(
       where: callerPlace(withResult),
       next: 'write ...withResult(action({ … }), ({ code, stdout }) => [ … tasks … ])',
     });
-  return [{ ...task, continuation: next }];
+  const continuation = options?.shared ? Object.assign(next.bind(undefined), { [SHARED]: true }) : next;
+  return [{ ...task, continuation }];
+}
+
+/** Whether every host gets the result of this task with `once`. */
+export function isSharedOnce({ continuation, options }: Task): boolean {
+  return options.once === true && continuation !== undefined && SHARED in continuation;
 }
 
 /** The title that stands for the tasks of {@link withResult} while they are not known. */

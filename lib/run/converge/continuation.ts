@@ -1,4 +1,5 @@
 import type { Reply } from '../../model/fact.ts';
+import { behindBarrier } from '../../model/flow/once.ts';
 import { continuationTitle } from '../../model/flow/with-result.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
@@ -22,7 +23,7 @@ export async function insertContinuation(
     step.onInsert?.(tasks);
     return list.insertAfter(entry, tasks);
   };
-  const { continuation: _, ...rest } = task;
+  const { continuation: _, ...rest } = behindBarrier(task);
   const title = continuationTitle(task);
   const placeholder = { ...rest, type: 'result', title, options: {}, claims: {}, resources: [] };
   const reportInstead = (own: Outcome) =>

@@ -5,6 +5,7 @@ import type { Turn } from '../../model/handler-turns.ts';
 import type { Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { failed } from './failures.ts';
+import type { Outcome } from './outcome.ts';
 import { StepOrder } from './step-markers.ts';
 
 /** The handlers with `oneAtATime` that failed in earlier runs. */
@@ -14,7 +15,24 @@ export interface EarlierTurns {
   repair(turn: Turn): void;
 }
 
-type TurnStep = { readonly host: string; readonly earlierTurns?: EarlierTurns; shell(on: undefined): Shell };
+/** The rule `failed-turn` in one step. */
+export interface TurnRule {
+  /** Only failures in the same scope count, so that a play that cleans up can start. */
+  readonly scope: string;
+  /** Whether the rule stops tasks. */
+  isFatal(): boolean;
+  /** Throws or warns, unless the step allows the situation. */
+  raise(task: Task, cause: Failure): void;
+}
+
+type Failure = Pick<Turn, 'host' | 'title'>;
+
+interface TurnStep {
+  readonly host: string;
+  readonly earlierTurns?: EarlierTurns;
+  readonly turnRule?: TurnRule;
+  shell(on: undefined): Shell;
+}
 
 /** Coordinates the steps of all hosts of a run. */
 export class Turns {
@@ -26,17 +44,31 @@ export class Turns {
   readonly #delegates = new WeakMap<Shell, PQueue>();
   /** The handler that failed in a turn, by key. */
   readonly #failed = new Map<string, Turn>();
+  /** The task or handler that failed in a turn, by scope and key. */
+  readonly #failures = new Map<string, Failure>();
+
+  /** Runs all attempts of a task. Other hosts wait for the last attempt, because only that one can be a failure. */
+  around(task: Task, step: TurnStep, work: () => Promise<Outcome>): Promise<Outcome> {
+    const { oneAtATime, retry } = task.options;
+    if (oneAtATime === undefined || !retry || !step.turnRule?.isFatal()) return work();
+    return this.#queue(`retry\n${oneAtATime}`).add(async () => {
+      const outcome = await work();
+      // The last attempt may have needed no change, and so no turn.
+      if (outcome.status !== 'failed') this.#forget(task, step);
+      return outcome;
+    });
+  }
 
   /**
    * Calls `work` after all earlier tasks with the same `oneAtATime` have ended. After a failed handler, the service may be down on
    * that host. The same handler could take it down on all others, so they keep their handlers pending.
    */
-  async take<T>(task: Task, step: TurnStep, work: () => Promise<T>): Promise<T> {
+  async take<T>(task: Task, step: TurnStep, change: () => Promise<T>): Promise<T> {
     const key = task.options.oneAtATime;
-    if (key === undefined) return work();
-    const queue = getOrInsert(this.#queues, key, () => new PQueue({ concurrency: 1 }));
+    if (key === undefined) return change();
+    const queue = this.#queue(key);
     const turn = isHandlerTask(task) && task.turnOn(step.host);
-    if (!turn) return queue.add(work);
+    if (!turn) return queue.add(() => this.#unlessFailed(task, step, change));
     const earlier = await step.earlierTurns?.wait(turn);
     return queue.add(async () => {
       const cause = this.#failed.get(key) ?? earlier;
@@ -48,17 +80,45 @@ export class Turns {
           next: `repair ${cause.host} and run the playbook again; the handler stays pending until it has succeeded there, unless --limit excludes that host`,
         });
       }
-      // Also counts a lost connection: the state of that host is unknown.
-      this.#failed.set(key, turn);
-      const result = await work();
+      const result = await this.#unlessFailed(task, step, () => {
+        // Also counts a lost connection: the state of that host is unknown.
+        this.#failed.set(key, turn);
+        return change();
+      });
       this.#failed.delete(key);
       step.earlierTurns?.repair(turn);
       return result;
     });
   }
 
+  async #unlessFailed<T>(task: Task, step: TurnStep, change: () => Promise<T>): Promise<T> {
+    if (task.blocks?.some(({ part }) => part !== 'tasks')) return change();
+    const key = failureKey(task, step);
+    const cause = this.#failures.get(key);
+    if (cause && cause.host !== step.host) step.turnRule?.raise(task, cause);
+    if (!cause && !task.options.ignoreFailure)
+      this.#failures.set(key, { host: step.host, title: task.title });
+    const result = await change();
+    this.#forget(task, step);
+    return result;
+  }
+
+  #forget(task: Task, step: TurnStep): void {
+    const key = failureKey(task, step);
+    const cause = this.#failures.get(key);
+    if (cause?.host === step.host && cause.title === task.title) this.#failures.delete(key);
+  }
+
+  #queue(key: string): PQueue {
+    return getOrInsert(this.#queues, key, () => new PQueue({ concurrency: 1 }));
+  }
+
   /** Queues the delegated tasks of one shell. Otherwise, each change would make all waiting tasks probe the host again. */
   onDelegate<T>(shell: Shell, work: () => Promise<T>): Promise<T> {
     return getOrInsert(this.#delegates, shell, () => new PQueue({ concurrency: 1 })).add(work);
   }
+}
+
+function failureKey({ options }: Task, { turnRule }: TurnStep): string {
+  return `${turnRule?.scope}\n${options.oneAtATime}`;
 }

@@ -3,6 +3,7 @@ import { flatTasks } from '../../model/flow/task-list.ts';
 import { isHandlerTask, notifies } from '../../model/handler.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
+import { isFatal, withDeclaration } from '../../model/results/warning-codes.ts';
 import { withSecretStrings } from '../../model/secret-output.ts';
 import { notePrinted } from '../../model/slips/odd-texts.ts';
 import type { Layout } from '../../model/step.ts';
@@ -12,7 +13,7 @@ import { isCondition } from '../converge/continuation.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
 import { type StepCall, taskSlips } from '../prepare/slips/task-slips.ts';
 import type { Reading } from '../prepare/steps/stage.ts';
-import { isWithoutOutput, resultWarnings, watchedResult } from './result-slips.ts';
+import { isWithoutOutput, resultWarnings, unsharedResult, watchedResult } from './result-slips.ts';
 
 /** Returns the function that gets the tasks of `withResult` for one host's step. It throws the error of the user's function. */
 export function continuationsOf(
@@ -45,8 +46,11 @@ export function continuationsOf(
     const call = { stage, layout, first, hosts: [host], tasks: new Map([[host.name, tasks]]) };
     const [slip] = (await taskSlips({ ...call, reading: () => reading }, warn)).values();
     if (slip) throw slip;
-    for (const text of resultWarnings(source, result, reads, tasks, stage.planned.hosts.length))
-      warn(text, 'task-result');
+    for (const text of resultWarnings(source, result, reads, tasks)) warn(text, 'task-result');
+    const unshared = unsharedResult(source, tasks);
+    const code = 'unshared-result';
+    if (unshared && stage.planned.hosts.filter(stage.includes).length > 1)
+      warn(isFatal(code, stage.options.strict) ? unshared : withDeclaration(unshared, code), code);
     for (const task of tasks) layouts.set(task, layout);
     return tasks;
   };

@@ -1,13 +1,23 @@
 // A host on which a handler with `oneAtATime` failed in an earlier run may be down. Until the handler succeeds there, it must not
 // start on another host.
+
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import type { Turn } from '../../model/handler-turns.ts';
+import { strictFailure } from '../../model/results/strict.ts';
+import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
-import type { EarlierTurns } from '../converge/turns.ts';
+import type { EarlierTurns, TurnRule } from '../converge/turns.ts';
+import { failedFirst, keepsOrder } from '../prepare/earlier-runs.ts';
+import { paceOf } from '../prepare/pace.ts';
+import type { PlannedPlay } from '../prepare/plan.ts';
+import type { Stage } from '../prepare/steps/stage.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
-import type { LaidOutStage, PlayBatch } from './play-batch.ts';
+import { isAllowed } from './halt.ts';
+import { type LaidOutStage, PlayBatch } from './play-batch.ts';
+import type { Running } from './running.ts';
+import { warnOnce } from './strict-context.ts';
 
 /** The hosts that must start before the others, because the others may wait for them. */
 export async function leadingHosts(all: readonly LaidOutStage[], batch: PlayBatch): Promise<string[]> {
@@ -22,13 +32,55 @@ export async function leadingHosts(all: readonly LaidOutStage[], batch: PlayBatc
   return failed.length > 0 ? [...firsts, ...failed] : [];
 }
 
+/** The play, with the hosts on which such a handler has failed in its first batches. A saved plan keeps its order. */
+export async function withFailedTurnsFirst(planned: PlannedPlay, running: Running): Promise<PlannedPlay> {
+  const { options, pool, steps, removed } = running;
+  const hasTurns = steps.some(({ stage, hasTurns }) => hasTurns && stage.planned.hosts === planned.hosts);
+  const isFixed = options.check || options.refuse || keepsOrder(planned.play);
+  if (!hasTurns || isFixed || !isFatal('failed-host-later', options.strict)) return planned;
+  const batch = new PlayBatch(
+    planned,
+    planned.hosts.filter(({ name }) => !removed?.has(name)),
+    running,
+  );
+  await readMarkers(batch, true, (read) => batch.hosts.inTurn(read));
+  const hosts = failedFirst(
+    planned.hosts,
+    pool.failedTurns.open().map(({ host }) => host),
+  );
+  return { ...planned, ...paceOf(hosts, planned.play) };
+}
+
+/** What a failure in this run means for the tasks of a step that have the same lock. */
+export function turnRule(stage: Stage, running: Running): TurnRule {
+  const { planned, options } = stage;
+  return {
+    scope: planned.play.always || !running.plays.includes(planned) ? planned.name : '',
+    isFatal: () => isFatal('failed-turn', options.strict) && !isAllowed('failed-turn', stage),
+    raise(task, { title, host }) {
+      const cause = `"${title}" failed on ${host} with the same oneAtATime`;
+      if (this.isFatal()) throw strictFailure(`not started, because ${cause}`, 'failed-turn');
+      if (!isAllowed('failed-turn', stage))
+        warnOnce(
+          running,
+          `"${task.title}" starts although ${cause}: set strict: 3 to stop it`,
+          'failed-turn',
+        );
+    },
+  };
+}
+
 /** The markers arrive with a shell's first answer. A host that fails to answer reports that in its own step. */
-function readMarkers(batch: PlayBatch, isIdle: boolean): Promise<unknown> {
+function readMarkers(
+  batch: PlayBatch,
+  isIdle: boolean,
+  limit = (read: () => Promise<void>) => read(),
+): Promise<unknown> {
   const read = async (host: InventoryHost) => {
     const shell = batch.running.pool.isDeferred(host.name) ? undefined : await batch.shells.session(host);
     if (!isIdle || shell?.roundTrips === 0) await shell?.ask([{ script: sh`:` }]);
   };
-  batch.markersRead ??= Promise.allSettled(batch.hosts.left.map(read));
+  batch.markersRead ??= Promise.allSettled(batch.hosts.left.map((host) => limit(() => read(host))));
   return batch.markersRead;
 }
 

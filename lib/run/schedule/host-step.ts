@@ -1,6 +1,6 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isRescue } from '../../model/flow/block.ts';
-import { isOnceBarrier } from '../../model/flow/once.ts';
+import { behindBarrier, isOnceBarrier } from '../../model/flow/once.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
 import { strictly } from '../../model/results/strict.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
@@ -10,6 +10,7 @@ import { getOrInsert } from '../../util/get-or-insert.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
 import { converge } from '../converge/converge.ts';
+import { NOT_CONFIRMED } from '../converge/outcome.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
 import { TaskHistory } from '../predict/task-history.ts';
 import { FINISHED } from '../prepare/steps/omissions.ts';
@@ -17,7 +18,8 @@ import { HostSources } from '../sources/host-sources.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import { writeOf } from '../sources/writes.ts';
 import { continuationsOf, followedTitles } from './continuations.ts';
-import { earlierTurns } from './failed-turns.ts';
+import { earlierTurns, turnRule } from './failed-turns.ts';
+import { haltOf } from './halt.ts';
 import type { Shells } from './hosts/shells.ts';
 import { onceTasks } from './once-tasks.ts';
 import { type LaidOutStage, type PlayBatch, placeOf } from './play-batch.ts';
@@ -43,7 +45,7 @@ export async function runHostStep(
   /** Tasks that follow from a change. They don't recur on a converged host, so they conflict with no other task. */
   const transient = new Set<Task>();
   const select = (more: readonly Task[]) => {
-    once.keys.add(more);
+    once.add(more);
     const added = more.filter(isSelected);
     selected.push(...added);
     const wishing = added.filter((task) => !isRescue(task) && !transient.has(task));
@@ -85,6 +87,8 @@ export async function runHostStep(
   });
   const branch = [running.branch, ...(stage.use?.branches ?? []).map((part) => part.branch)].join();
   const around = running.around?.({ ...of, branch }, selected);
+  const halt = haltOf(host.name, stage, batch);
+  let hasFailed = false;
   const ok = await converge(tasks, {
     shell: (on) => shell(on),
     records: () => shells.records(host.name, tasks, () => shell(undefined), selected),
@@ -103,7 +107,7 @@ export async function runHostStep(
       made.add(of, task, apply);
       around?.applying?.(task, apply);
     },
-    confirm: async (...given) => confirm?.(proposal(...given)) ?? true,
+    confirm: async (...given) => halt?.mayStart(true) !== false && (confirm?.(proposal(...given)) ?? true),
     isConfirmed: (...given) => {
       around?.joining?.(given[0]);
       return confirm === undefined || confirm.isCertain?.(proposal(...given)) === true;
@@ -122,10 +126,14 @@ export async function runHostStep(
     around,
     once,
     earlierTurns: earlierTurns(batch, builds),
-    async after(task, result, known) {
-      const more = await tasksAfter(task, result, known);
+    turnRule: turnRule(stage, running),
+    halt,
+    async after(task, own, known) {
+      const [source, result] = [behindBarrier(task), once.resultOf(task, own)];
+      const more = await tasksAfter(source, result, known);
       sources.checkRemaining([...more, ...known.slice(known.indexOf(task) + 1)].filter(isSelected));
-      const canConverge = !task.always || task.call !== undefined || task.judge?.hasChanged !== undefined;
+      const canConverge =
+        !source.always || source.call !== undefined || source.judge?.hasChanged !== undefined;
       if ((result.changed && canConverge) || transient.has(task))
         for (const each of more) transient.add(each);
       select(more);
@@ -134,7 +142,19 @@ export async function runHostStep(
     },
     onInsert: announce,
     ...(!stage.isSelfContained && { onSuccess: historyOf(host, batch, warn) }),
-    progressOf: (task) => taskEvents(task, shown, running, () => shells.canBecome(host)),
+    progressOf(task) {
+      const events = taskEvents(task, shown, running, () => shells.canBecome(host));
+      const done: typeof events.done = (outcome) => {
+        if (outcome.status === 'failed') {
+          hasFailed = true;
+          batch.failing ??= host.name;
+          once.fail();
+        }
+        const reason = outcome.reason === NOT_CONFIRMED.reason && halt?.reason;
+        events.done(reason ? { ...outcome, reason } : outcome);
+      };
+      return { ...events, done };
+    },
     warn,
     isFatal: (code) => isFatal(code, options.strict, stage.use),
     signal: options.signal,
@@ -142,6 +162,10 @@ export async function runHostStep(
   once.end(ok);
   running.pool.orphans.addStep(of, [...tasks, ...selected]);
   around?.ended?.(ok);
+  if (halt?.reason && !hasFailed) {
+    batch.unfinished.add(host.name);
+    return true;
+  }
   if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...made.summary(of) });
   return ok;
 }
@@ -159,7 +183,7 @@ function sourcesOf(
     writes: running.controllerWrites,
     builds,
     check,
-    writeOf: (task) => ownWrite(isOnceBarrier(task) ? task.replaces : task),
+    writeOf: (task) => ownWrite(behindBarrier(task)),
     warn: (text) => running.emit({ type: 'warning', code: 'missing-source', text }),
   });
 }

@@ -5,6 +5,7 @@ import type { Apply, Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { someOf } from '../../util/text/some-of.ts';
+import { earlierRuns } from '../prepare/earlier-runs.ts';
 import type { Shells } from './hosts/shells.ts';
 import type { Running } from './running.ts';
 
@@ -36,7 +37,10 @@ export class MadeChanges {
     if (options.made === undefined) return;
     const earlier = options.made(of.play, of.host, of.role);
     for (const identity of earlier ?? []) this.#of(of).add(identity);
-    const tasks = skipped.filter((task) => task.wait === undefined && !isRescue(task));
+    const isOnceDone = earlierRuns(options).resumed?.hasOnceElsewhere(of.play, of.host, of.role);
+    const tasks = skipped.filter(
+      (task) => !task.wait && !isRescue(task) && !(task.options.once && isOnceDone),
+    );
     // A shell sends probes that wait at the same time together.
     const done = await Promise.all(tasks.map((task) => this.#isDone(of, task, earlier !== undefined)));
     const titles = tasks.filter((_, index) => !done[index]).map(({ title }) => `"${title}"`);

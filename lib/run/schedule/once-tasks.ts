@@ -1,13 +1,23 @@
-import { isOnceBarrier, isRequiredOnce, type OnceBarrier, OnceKeys } from '../../model/flow/once.ts';
-import { continuationTitle } from '../../model/flow/with-result.ts';
+import {
+  behindBarrier,
+  isOnceBarrier,
+  isRequiredOnce,
+  type OnceBarrier,
+  OnceKeys,
+} from '../../model/flow/once.ts';
+import { continuationTitle, isSharedOnce } from '../../model/flow/with-result.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import { FINISHED_ONCE } from '../../model/results/events.ts';
 import { strictFailure } from '../../model/results/strict.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
-import type { Task } from '../../model/task.ts';
-import { OK, type Outcome } from '../converge/outcome.ts';
+import type { ScriptResult, Task } from '../../model/task.ts';
+import { PlayError } from '../../util/errors.ts';
+import { someOf } from '../../util/text/some-of.ts';
+import { failed } from '../converge/failures.ts';
+import { OK, type Outcome, unknown } from '../converge/outcome.ts';
 import { FINISHED } from '../prepare/steps/omissions.ts';
 import type { HostSources } from '../sources/host-sources.ts';
+import { stepKey } from './once-records.ts';
 import type { LaidOutStage, PlayBatch } from './play-batch.ts';
 import { strictWarn } from './strict-context.ts';
 
@@ -15,27 +25,76 @@ import { strictWarn } from './strict-context.ts';
 export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, sources: HostSources) {
   const { stage, tasks, first, whyOmitted } = laid;
   const { running, options, planned } = batch;
-  const { onceResults: results } = running;
-  const play = running.plays.indexOf(planned);
+  const { hosts, results, shared } = running.once;
   /** The key of the step's own result, which applies to the tasks that the first host has not run. */
-  const step = [play, planned.roles.findIndex(({ vars }) => vars === stage.owner), stage.index].join();
+  const step = stepKey(stage, running.plays);
   const taskKeys = new OnceKeys(step);
   /** By their keys: the tasks whose result includes their follow-up tasks, which have not finished yet. */
   const open = new Map<readonly string[], Task>();
-  return { keys: taskKeys, around, end };
+  /** The keys of the latest task with `once`, or barrier. */
+  let current: readonly string[] = [];
+  if (host === first) {
+    hosts[step] = host;
+    sources.context.builds.wake();
+  }
+  return { add, around, resultOf, fail, end };
+
+  /** Adds the host's tasks, or follow-up tasks. */
+  function add(more: readonly Task[]): void {
+    taskKeys.add(more);
+    for (const task of more)
+      if (
+        isSharedOnce(behindBarrier(task)) &&
+        stage.selected(task) &&
+        whyOmitted(host, task) === FINISHED_ONCE
+      )
+        throw withoutResult(task, 'an earlier run has finished the task, and results are not stored');
+  }
 
   /** Runs any task of the step. @param work gets the outcome of a barrier */
   async function around(task: Task, work: (outcome?: Outcome) => Promise<Outcome>): Promise<Outcome> {
     const own = taskKeys.next(task);
+    current = own ?? current;
     if (own && isOnceBarrier(task)) return work(await pass(task, own));
     for (const [keys, source] of isHandlerTask(task) ? [] : open)
       if (!task.follows?.includes(continuationTitle(source))) settle(keys, true);
     if (own) open.set(own, task);
     const outcome = await work();
-    if (outcome.status === 'failed' && !task.options.ignoreFailure)
-      for (const keys of open.keys()) settle(keys, false);
+    if (outcome.status === 'failed' && !task.options.ignoreFailure) fail();
     else if (own && !task.continuation) settle(own, true);
-    return outcome;
+    return outcome.error && !own ? { ...outcome, error: withWaitingHosts(task, outcome.error) } : outcome;
+  }
+
+  /** Records the failure of the tasks that have no result yet. */
+  function fail(): void {
+    for (const keys of open.keys()) settle(keys, false);
+  }
+
+  /** The result for the `withResult` function of the task that has just ended. */
+  function resultOf(task: Task, own: ScriptResult): ScriptResult {
+    if (isSharedOnce(task)) settle(current, true, own);
+    const result = isOnceBarrier(task) ? sharedResult() : own;
+    if (result === undefined)
+      throw withoutResult(task, 'it has failed, was skipped, or ran on a lost worker');
+    return { ...result };
+  }
+
+  function sharedResult(): ScriptResult | undefined {
+    return current.map((key) => shared.get(key)).find(Boolean);
+  }
+
+  /** The first host may have waited for something that the other hosts do only after their barrier. */
+  function withWaitingHosts(task: Task, error: PlayError): PlayError {
+    if (host !== first || (error.code !== 'task-timeout' && !task.options.retry)) return error;
+    const waiting = [...tasks.keys()].filter((other) => sources.context.builds.isWaiting(other, host));
+    if (waiting.length === 0) return error;
+    const cause = `meanwhile, ${someOf(waiting, 3)} waited for a later task with once on ${host}`;
+    const next = 'if this task needs later tasks of those hosts, move these tasks before the task with once';
+    return new PlayError({
+      ...error.toTrouble(),
+      why: [error.why, cause].filter(Boolean).join('\n'),
+      next: [error.next, next].filter(Boolean).join('; '),
+    });
   }
 
   /** Records the result of the whole step. */
@@ -51,14 +110,16 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
 
   async function pass({ title, replaces }: OnceBarrier, keys: readonly string[]): Promise<Outcome> {
     if (first === undefined && options.lacksOnceResults) return OK;
-    const isKnown = () => results.has(keys[0] ?? '') || results.has(step);
+    const isShared = isSharedOnce(replaces);
+    const isKnown = () => [keys[0] ?? '', step].some((key) => (isShared ? shared.has(key) : key in results));
     await sources.context.builds.waitFor(first ?? '', isKnown, host);
-    const [own] = keys.flatMap((key) => results.get(key) ?? []);
-    const isAbsent = own === undefined && results.has(`${step} complete`);
-    if (!isAbsent && (own ?? results.get(step))) return OK;
+    const passed = isShared && running.options.check && !sharedResult() ? unknown('it has not run') : OK;
+    const [own] = keys.flatMap((key) => results[key] ?? []);
+    const isAbsent = own === undefined && `${step} complete` in results;
+    if (!isAbsent && (own ?? results[step])) return passed;
     if (!isAbsent) sources.failedTasks.push(replaces);
     // Check mode changes nothing that a host could depend on, and a play's `undo` must finish.
-    if (running.options.check || play < 0 || !isRequiredOnce(replaces)) return OK;
+    if (running.options.check || !running.plays.includes(planned) || !isRequiredOnce(replaces)) return passed;
     const text = isAbsent
       ? 'runs only once, but the first host has not run it: give every host the task, or move it to a play for the hosts that need it'
       : 'runs only once, and has not succeeded on the first host';
@@ -69,9 +130,17 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
     return OK;
   }
 
-  function settle(keys: readonly string[], isOk: boolean): void {
+  function settle(keys: readonly string[], isOk: boolean, result?: ScriptResult): void {
     open.delete(keys);
-    for (const key of keys) results.set(key, isOk);
+    for (const key of keys) {
+      results[key] = isOk;
+      shared.set(key, result);
+    }
     sources.context.builds.wake();
   }
+}
+
+function withoutResult({ title }: Task, why: string): PlayError {
+  const next = 'run the playbook again for all hosts that need the result';
+  return failed(`the shared result of "${title}" is not available`, { why, next });
 }

@@ -18,6 +18,7 @@ import { workOf } from '../prepare/work.ts';
 import { PlayFacts } from './hosts/play-facts.ts';
 import { Shells } from './hosts/shells.ts';
 import { MadeChanges } from './made-changes.ts';
+import { stepKey } from './once-records.ts';
 import { FORKS, PlayHosts } from './play-hosts.ts';
 import { differingTasks, readFact } from './read-facts.ts';
 import type { Running } from './running.ts';
@@ -44,7 +45,7 @@ export function placeOf({ role, name }: Stage): { readonly role: string; readonl
 }
 
 interface BatchOptions {
-  /** True for all batches but the first: tasks with `once` have already run. */
+  /** True for all batches but the first. */
   readonly later?: boolean;
   /** For a slice of a batch: whether it has the first host of a step, which runs the tasks with `once`. */
   readonly hasFirst?: (stage: Stage) => boolean;
@@ -71,6 +72,8 @@ export class PlayBatch {
   readonly ignored: string[] = [];
   /** Whether a role has ended the play, so that no later batch starts. */
   endsPlay = false;
+  /** The first host on which a task has failed. It may still be running the `always` tasks of its blocks. */
+  failing: string | undefined;
   markersRead: Promise<unknown> | undefined;
   readonly #claims = new Map<string, ClaimBook>();
   readonly warn: CodedWarn = (text, code) => this.running.emit({ type: 'warning', code, text });
@@ -153,10 +156,14 @@ export class PlayBatch {
     };
   }
 
-  /** The host that runs the tasks with `once`. */
+  /** The host that runs the tasks with `once`, unless another batch or slice has that host. */
   first(stage: Stage): string | undefined {
     const { later, hasFirst } = this.options;
-    return later || hasFirst?.(stage) === false ? undefined : this.hosts.left.find(stage.includes)?.name;
+    const { once, plays } = this.running;
+    const holder = later ? once.hosts[stepKey(stage, plays)] : undefined;
+    // After a handover, the record may name a host of this batch.
+    const isTaken = holder !== undefined && !this.hosts.has(holder) && !this.hosts.failed.includes(holder);
+    return isTaken || hasFirst?.(stage) === false ? undefined : this.hosts.left.find(stage.includes)?.name;
   }
 
   view(stage: Stage): StepView {

@@ -12,6 +12,8 @@ import { StepBuilds } from '../sources/step-builds.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
 import { doWork } from './do-work.ts';
 import { leadingHosts } from './failed-turns.ts';
+import { withFirstHost } from './free-first-host.ts';
+import { isHalted } from './halt.ts';
 import { runHostStep } from './host-step.ts';
 import { canDefer, logInOrDefer } from './hosts/deferred-login.ts';
 import type { Shells } from './hosts/shells.ts';
@@ -88,12 +90,12 @@ function judgeUnreachable({ planned: { name, play }, hosts, ignored, running }: 
     running.emit({ type: 'warning', code: 'unreachable-not-fatal', host, text });
 }
 
-/** The selected tasks of all steps, for the hosts as they are now. None of them runs. */
-export async function selectedTasks(batch: PlayBatch): Promise<readonly Task[]> {
+/** The selected tasks of each step, for the hosts as they are now. None of them runs. */
+export async function selectedTasks(batch: PlayBatch): Promise<readonly Task[][]> {
   const tasks: Task[][] = [];
   for (const stage of stagesOf(batch.planned, batch.running))
     tasks.push([...(await batch.layOut(stage, batch.shells)).tasks.values()].flat().filter(stage.selected));
-  return tasks.flat();
+  return tasks;
 }
 
 /** Reads what the steps will need, in as few round trips as possible. Hosts that can't be reached are skipped. */
@@ -143,8 +145,9 @@ async function runSections(all: readonly Section<Stage>[], shells: Shells, batch
 /** Runs steps between which hosts don't wait for each other. A step that reads its hosts must still wait for earlier changes. */
 async function runTogether(stages: readonly Stage[], shells: Shells, batch: PlayBatch): Promise<void> {
   const { hosts, unfinished } = batch;
-  if (batch.mayFail < 0) for (const { name } of hosts.left) unfinished.add(name);
-  if (batch.mayFail < 0 || hosts.left.length === 0) return;
+  const isStopped = (stage?: Stage) => batch.mayFail < 0 || isHalted(batch, stage);
+  if (isStopped(stages[0])) for (const { name } of hosts.left) unfinished.add(name);
+  if (isStopped(stages[0]) || hosts.left.length === 0) return;
   const laidOut: LaidOutStage[] = [];
   for (const stage of stages) {
     const laid = await batch.layOut(stage, shells, laidOut.length === 0);
@@ -158,10 +161,14 @@ async function runTogether(stages: readonly Stage[], shells: Shells, batch: Play
     if (use?.foreign) batch.running.controllerWrites.push({ title: use.name, isSpeculative: true });
   const builds = new StepBuilds(batch.running.options.signal);
   const runOn = async (host: InventoryHost) => {
-    for (const laid of done?.has(host.name) ? [] : laidOut) {
+    for (const [at, given] of done?.has(host.name) ? [] : laidOut.entries()) {
+      const laid =
+        at > 0 && hosts.has(host.name)
+          ? await withFirstHost(host, given, laidOut.slice(0, at), { batch, shells, builds })
+          : given;
       // It can also fail in another branch.
       if (!hosts.has(host.name)) return;
-      if (batch.mayFail < 0) unfinished.add(host.name);
+      if (isStopped(laid.stage)) unfinished.add(host.name);
       else if (!(await runHostStep(host, laid, shells, batch, builds))) hosts.leave(host.name);
     }
   };

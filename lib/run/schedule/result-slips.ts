@@ -1,3 +1,4 @@
+import { isSharedOnce } from '../../model/flow/with-result.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 
 /** A copy of the result that adds the name of each property that is read to `reads`. */
@@ -26,11 +27,8 @@ export function resultWarnings(
   result: ScriptResult,
   reads: ReadonlySet<string>,
   tasks: readonly Task[],
-  hosts = 1,
 ): readonly string[] {
-  const changing = tasks.filter(
-    (task) => !task.say && !task.wait && !['requirement', 'flush handlers', 'handler'].includes(task.type),
-  );
+  const changing = tasks.filter(isChanging);
   const usesOutput = ['stdout', 'stderr', 'data'].some((name) => reads.has(name));
   const { as, on } = source.options;
   const [first] = changing;
@@ -50,10 +48,19 @@ export function resultWarnings(
     warnings.push(
       `"${otherHost.title}" does not inherit on: '${on}' from "${source.title}", and runs on the play's host: set its on option`,
     );
-  const skipped = source.options.once && hosts > 1 && changing.find(({ options }) => !options.once);
-  if (skipped)
-    warnings.push(
-      `"${skipped.title}" runs only for the first host, because it follows "${source.title}", which has once: give it once: true too, or read the value for every host with a task that has on instead of once`,
-    );
   return warnings;
+}
+
+/** The warning about a follow-up task that the other hosts do not get. */
+export function unsharedResult(source: Task, tasks: readonly Task[]): string | undefined {
+  if (!source.options.once || isSharedOnce(source)) return undefined;
+  const skipped = tasks.find((task) => isChanging(task) && !task.options.once);
+  return (
+    skipped &&
+    `"${skipped.title}" runs only for the first host, because it follows "${source.title}", which has once`
+  );
+}
+
+function isChanging({ say, wait, type }: Task): boolean {
+  return !say && !wait && !['requirement', 'flush handlers', 'handler'].includes(type);
 }

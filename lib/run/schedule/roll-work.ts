@@ -4,6 +4,7 @@ import { undoName } from '../../model/play.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { Omissions } from '../prepare/steps/omissions.ts';
 import { TagBook } from '../prepare/steps/tag-book.ts';
+import { onceRecords } from './once-records.ts';
 import { PlayBatch } from './play-batch.ts';
 import { checkPlayGates } from './play-gates.ts';
 import { runBatch } from './play-run.ts';
@@ -53,6 +54,6 @@ export function undoPlay(planned: PlannedPlay, batch: readonly InventoryHost[]):
 /** `undo` always runs completely, even if the run was limited to some roles or tags. */
 export function undoBatch(play: PlannedPlay, batch: readonly InventoryHost[], running: Running): PlayBatch {
   const options = { ...running.options, roles: [], tags: [], skipTags: [] };
-  const complete = { options, tags: new TagBook(), omissions: new Omissions(), onceResults: new Map() };
+  const complete = { options, tags: new TagBook(), omissions: new Omissions(), once: onceRecords() };
   return new PlayBatch(undoPlay(play, batch), batch, { ...running, ...complete });
 }

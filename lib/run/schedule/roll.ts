@@ -74,7 +74,7 @@ export class Roll<Host extends { readonly name: string }> {
     later: () => readonly Pick<Rolled<Host>, 'hosts' | 'play'>[],
   ): Promise<boolean> {
     const { name, hosts, play } = this.#planned;
-    if (!(await this.#runBatches())) return false;
+    if (!(await this.#runBatches(strict))) return false;
     const hasNoHost = hosts.length > 0 && this.#remaining(hosts).length === 0;
     const isLost = this.#loss === 'batch' || (hasNoHost && (this.#loss || !play.ignoreUnreachable));
     if (!isLost || play.allow?.includes('failed-play')) return true;
@@ -90,7 +90,7 @@ export class Roll<Host extends { readonly name: string }> {
     return !stops;
   }
 
-  async #runBatches(): Promise<boolean> {
+  async #runBatches(strict: Strictness | undefined): Promise<boolean> {
     const { name, hosts, play, maxFailed } = this.#planned;
     const batches = this.#batches;
     const { emit, gates, wasReached } = this.#work;
@@ -131,8 +131,10 @@ export class Roll<Host extends { readonly name: string }> {
           this.#stop(why, turn + 1, unfinished);
           return false;
         }
-        if (maxFailed === undefined && turn < batches.length - 1) {
-          this.#stop(`${failed.join(', ')} failed`, turn + 1);
+        const halts = hasFailed && play.anyErrorsFatal && isFatal('change-after-failure', strict, play);
+        const halted = halts ? unfinished : [];
+        if (((maxFailed === undefined || halts) && turn < batches.length - 1) || halted.length > 0) {
+          this.#stop(`${failed.join(', ')} failed`, turn + 1, halted);
           return !(hasFailed && play.anyErrorsFatal);
         }
       }

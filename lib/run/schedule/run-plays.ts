@@ -3,6 +3,7 @@ import { foreignPlayOf } from '../../model/foreign.ts';
 import { allEnded } from '../../util/all-ended.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
+import { withFailedTurnsFirst } from './failed-turns.ts';
 import { preflight } from './play-gates.ts';
 import { Roll, warnOfStop } from './roll.ts';
 import { rollWork } from './roll-work.ts';
@@ -76,7 +77,8 @@ async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Bra
   const foreign = foreignPlayOf(planned.play);
   if (foreign) running.controllerWrites.push({ title: planned.name, isSpeculative: true });
   const inPlay = planned.play.always ? running : { ...running, removed };
-  const roll = () => new Roll(planned, rollWork(planned, inPlay, order.reached), removed);
+  const ordered = planned.batches.length > 1 ? await withFailedTurnsFirst(planned, inPlay) : planned;
+  const roll = () => new Roll(ordered, rollWork(planned, inPlay, order.reached), removed);
   const later = () => (order.isOver ? [] : [...order.waiting]);
   const holds = foreign
     ? await (await import('./foreign/run-foreign-play.ts')).runForeignPlay(foreign, planned, running, removed)

@@ -15,6 +15,7 @@ import type { Omissions } from '../prepare/steps/omissions.ts';
 import type { TagBook } from '../prepare/steps/tag-book.ts';
 import type { ControllerWrite } from '../sources/writes.ts';
 import type { Pool } from './hosts/pool.ts';
+import type { OnceRecords } from './once-records.ts';
 import type { BatchResult } from './roll.ts';
 
 /** A host, and the `become` of the play that changes it. */
@@ -62,8 +63,7 @@ export interface Running extends PreparedRun {
   readonly pendingChanges: (host: string) => PendingChanges;
   /** The warnings about steps and gates that the run has shown. Their code may be called many times. */
   readonly shownWarnings: Set<string>;
-  /** By key: whether the tasks with `once` have succeeded. */
-  readonly onceResults: Map<string, boolean>;
+  readonly once: OnceRecords;
   /** The finished tasks, by host. */
   readonly histories: Map<string, TaskHistory>;
   /** The values that steps and gates handed on. Each play has its own store. */

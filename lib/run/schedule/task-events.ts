@@ -7,6 +7,7 @@ import { transferBar } from '../../util/text/transfer-bar.ts';
 import type { TaskOutcome } from '../converge/outcome.ts';
 import type { Progress } from '../converge/progress.ts';
 import { eventError } from '../emit.ts';
+import { hashOf } from '../predict/basis.ts';
 import { adviseBecome } from './hosts/permission.ts';
 import type { Running } from './running.ts';
 
@@ -50,11 +51,21 @@ export function taskEvents(
         ...ref(),
         ...result,
         ...(task.options.once && { once: true }),
+        ...(result.status === 'changed' && stateIdOf(task, of.host, running)),
         ...(task.isAuxiliary && !error && { auxiliary: true }),
         ...(task.isSelfExplanatory && { selfExplanatory: true }),
       });
       if (isHandlerTask(task)) current = undefined;
     },
+  };
+}
+
+/** With this id, `resume` finds the changes that a play with `always` has reverted. */
+function stateIdOf(task: Task, host: string, { playbook, redactor }: Running): { stateId?: string } {
+  if (task.always || !playbook.plays.some(({ always }) => always)) return {};
+  const name = Object.keys(task.claims)[0] ?? task.resources?.[0]?.id ?? task.title;
+  return {
+    stateId: isHandlerTask(task) ? '' : hashOf([task.options.on ?? host, redactor.clean(name)]).slice(0, 12),
   };
 }
 

@@ -208,6 +208,26 @@ describe('the next attempt of a run on Temporal', function () {
     assert.deepEqual([there.ending, there.log], [0, 'migrate-a end-a end-b']);
   });
 
+  it('remembers a task with once of an earlier batch, if its host is gone', async () => {
+    const tasks: Play['tasks'] = ({ name }) => [
+      log(`begin-${name}`),
+      log('migrate', { once: true }),
+      log(`end-${name}`),
+    ];
+    const playbook = { plays: [logging('p', { serial: 1, tasks })] };
+    const [folder, strict] = [place.path('.'), { ...options, strict: true }];
+    const first = await attempted(without(undefined, playbook), strict, { folder, changes: 4 });
+    assert.match(String(first.ending), LEFT);
+    await attempted(without('a', playbook), strict, { folder, left: first.stored });
+    assert.equal(takeLog(), 'begin-a migrate end-a begin-b end-b');
+  });
+
+  it('shares the result of a task with once that the first worker has run', async () => {
+    const tasks: Play['tasks'] = ({ name }) =>
+      withResult(log('token', { once: true }), ({ stdout }) => [log(`${stdout}-${name}`)], { shared: true });
+    await assertLikeLocal(() => ({ plays: [logging('p', { tasks })] }), 'token token-a token-b');
+  });
+
   it('does not stop at a gate that had held before the changes of the run', async () => {
     const check = () => (existsSync(place.path('log')) ? ['it is changed'] : []);
     const gates = [{ name: 'untouched', at: ['preflight', 'before'], within: 3600, check }] as const;

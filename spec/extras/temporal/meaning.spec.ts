@@ -14,8 +14,8 @@ const FIRST = Number(process.env['TS_PLAY_FLEET_SEED'] ?? 1);
 const CASES = caseCount('TS_PLAY_FLEET_CASES', 5);
 /** With it, Temporal suggests a new history after a few parts. */
 const SHORT_HISTORIES = ['--dynamic-config-value', 'limit.historyCount.suggestContinueAsNew=60'];
-/** The warnings about limited parallelism, which a local run does not have. */
-const LIMIT = /unsliced|hosts at a time/;
+/** The warnings about limited parallelism, which a local run does not have, and the warning that depends on the hosts' speed. */
+const LIMIT = /unsliced|hosts at a time|other hosts still change/;
 
 describe('a run through workers', function () {
   this.timeout(600_000);
@@ -155,6 +155,44 @@ describe('a run through workers', function () {
     );
     assert.equal(warnings.length, 1);
     assert.match(warnings[0] ?? '', /the first host has not run it/);
+  });
+
+  it('gives a task with once to the first host that reaches its step, in any batch or slice', async () => {
+    const { same } = await compare({
+      ...fixed(
+        [
+          { hosts: 'up', serial: 2, only: 'h3 h4 h5', steps: [[item('once')]] },
+          { hosts: 'odd', tasks: [item('facts', 'h1', 'h2')] },
+          { hosts: 'odd', strategy: 'free', steps: [[item('fail', 'h1')]], tasks: [item('once')] },
+        ],
+        { strict: true },
+      ),
+      slice: 1,
+    });
+    assert.deepEqual(
+      same.log.filter((line) => !line.endsWith('fail')),
+      ['p0s0 h3 once', 'p1own h1 facts', 'p2own h3 once'],
+    );
+  });
+
+  it('starts all slices together if their facts lead to no task with once', async () => {
+    const { out } = fleet();
+    fleet().clear();
+    fleet().write({
+      'two.yml': localHosts(2),
+      'meet.mjs': `import { file, sh, until } from 'ts-play';
+export default { plays: [{ name: 'meet', hosts: 'all', tasks: ({ name, facts }) => [
+  file({ path: '${out}/up-' + name, content: facts.os.id }),
+  until({ that: 'both are up', probe: sh\`ls ${out} | grep -c ^up-\`, holds: ({ stdout }) => stdout === '2' || stdout, within: 60 }),
+] }] };`,
+    });
+    const { code, output } = await fleet().submit(['meet.mjs', '-i', 'two.yml', '--slice', '1']).ended;
+    assert.equal(code, 0, output);
+  });
+
+  it('stops all hosts for anyErrorsFatal at level 3', async () => {
+    const play = { hosts: 'odd', anyErrorsFatal: true, tasks: [item('fail', 'h1')] };
+    assert.deepEqual((await compare(fixed([play], { strict: 3, forks: 1 }))).same.log, ['p0own h1 fail']);
   });
 
   it('ends at level 2 after a play in which every host has failed, unless the play allows that', async () => {

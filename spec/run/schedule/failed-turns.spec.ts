@@ -67,6 +67,11 @@ describe('the run after a handler with oneAtATime has failed on the second host'
     assert.equal(await restarts(set('very good'), { forks: 1 }), 'ab 0');
   });
 
+  it('begins the batches with that host at level 3', async () => {
+    assert.equal(await restarts({ ...set('bad'), serial: 1 }, { strict: 3 }), 'b 2');
+    assert.equal(await restarts({ ...set('good'), serial: 1 }, { strict: 3 }), 'ba 0');
+  });
+
   it('holds the other host if that host fails before its handler', async () => {
     assert.equal(await restarts({ tasks: ({ name }) => [setting(name, 'bad'), isUp(name)] }), ' 2');
     assert.equal(await restarts({ ...set('bad'), preTasks: ({ name }) => [isUp(name)] }), ' 2');

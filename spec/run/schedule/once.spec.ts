@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
+import { defineRole, sh, until } from '../../../lib/index.ts';
 import { withResult } from '../../../lib/model/flow/with-result.ts';
 import type { TaskHost } from '../../../lib/model/play.ts';
-import { names, Site } from '../site.ts';
+import { names, role, Site } from '../site.ts';
 import { action } from '../things.ts';
 
 const STRICT = { strict: true };
@@ -77,5 +78,106 @@ describe('the hosts that do not run a task with once', () => {
     const site = new Site();
     await site.run([{ tasks: ({ name }) => (name === 'h1' ? [once('a')] : [once('a'), deploy]) }], STRICT);
     assert.deepEqual(done(site), ['a', 'deploy', 'deploy']);
+  });
+});
+
+describe('the host of a task with once', () => {
+  it('is in the first batch that has the role', async () => {
+    const site = new Site();
+    const db = defineRole({ name: 'db', appliesTo: ({ name }) => name !== 'h1', tasks: [once('migrate')] });
+    await site.run([{ serial: 1, roles: [db()], tasks: [deploy] }], STRICT);
+    assert.deepEqual(done(site), ['deploy', 'migrate,deploy', 'deploy']);
+  });
+
+  for (const play of [
+    { strategy: 'free' },
+    { strategy: 'free', throttle: 1 },
+    { serial: 1, maxFailed: 1 },
+  ] as const)
+    for (const fails of [true, false])
+      it(`is the first to pass the earlier roles, with ${JSON.stringify({ ...play, fails })}`, async () => {
+        const site = new Site(async (host, { code }) => {
+          if (host !== 'h1' || !code.includes('do a')) return undefined;
+          for (let count = 0; count < 200; count += 1) await turn();
+          return fails ? { code: 1 } : undefined;
+        });
+        const roles = [role('first', () => () => [action({ name: 'a' })])()];
+        await site.run([{ ...play, roles, tasks: [deploy, once('m')] }], STRICT);
+        assert.deepEqual(done(site), [
+          ...(fails ? ['', 'a,deploy,m'] : ['a,deploy,m', 'a,deploy']),
+          'a,deploy',
+        ]);
+      });
+
+  it('is not replaced in a later batch after the task has failed', async () => {
+    const site = new Site((host, { code }) =>
+      host === 'h1' && code.includes('do m') ? { code: 1 } : undefined,
+    );
+    await site.run([{ serial: 1, maxFailed: 2, tasks: [once('m'), deploy] }], STRICT);
+    assert.deepEqual(done(site), ['', '', '']);
+  });
+
+  it('names the waiting hosts if it times out before the task', async () => {
+    const replicas = until({
+      that: 'replicas run',
+      probe: sh`:`,
+      holds: () => 'no',
+      within: 0.05,
+      every: 0.01,
+    });
+    const { errors } = await new Site().run([
+      { tasks: ({ name }) => [...(name === 'h1' ? [replicas] : []), once('m')] },
+    ]);
+    assert.match(errors[0]?.why ?? '', /h2, h3 waited for a later task with once on h1/);
+  });
+});
+
+describe('the result of a task with once', () => {
+  const join =
+    (shared: boolean, source = once('token')) =>
+    ({ name }: TaskHost) => [
+      ...withResult(
+        source,
+        ({ stdout, failed }) => [action({ name: `${name}-${failed || stdout}` }), once('m')],
+        { shared },
+      ),
+      deploy,
+    ];
+  const issuing = () => new Site((host, { code }) => (code.includes('do token') ? `of-${host}` : undefined));
+
+  for (const serial of [1, 3])
+    it(`reaches every host with shared, in batches of ${serial}`, async () => {
+      const site = issuing();
+      await site.run([{ serial, tasks: join(true) }], { strict: 3 });
+      assert.deepEqual(
+        [done(site), codes(site)],
+        [['h1-of-h1,m,deploy', 'h2-of-h1,deploy', 'h3-of-h1,deploy'], []],
+      );
+    });
+
+  it('is unknown to every host in check mode', async () => {
+    const { exitCode, tasks } = await issuing().run([{ tasks: join(true) }], { check: true });
+    assert.deepEqual(
+      [exitCode, tasks.flatMap(({ status, host }) => (status === 'unknown' ? host : [])).sort()],
+      [0, names],
+    );
+  });
+
+  it('is shared after an ignored failure, and fails every host after another failure', async () => {
+    for (const [ignoreFailure, expected] of [
+      [true, 'h2-true,deploy'],
+      [false, ''],
+    ] as const) {
+      const site = failing();
+      await site.run([{ tasks: join(true, action({ name: 'migrate' }, { once: true, ignoreFailure })) }]);
+      assert.equal(done(site)[1], expected);
+    }
+  });
+
+  it('stops all hosts at level 3 if only one host would use it', async () => {
+    const site = issuing();
+    const { exitCode, errors } = await site.run([{ tasks: join(false) }], { strict: 3 });
+    assert.deepEqual([exitCode, done(site)], [2, ['', '', '']]);
+    assert.match(errors[0]?.next ?? '', /shared: true/);
   });
 });

@@ -187,7 +187,7 @@ describe('a play in batches', () => {
       // The other hosts finish the play.
       assert.equal(site.host('h3').values.get('t'), 'new');
       assert.match(
-        site.of('warning')[0]?.text ?? '',
+        site.of('warning').at(-1)?.text ?? '',
         /the run stops after play "p1"; plays not started: p2, p4$/,
       );
     });

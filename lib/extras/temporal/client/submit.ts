@@ -6,6 +6,7 @@ import type { ParametricPlaybook, Playbook } from '../../../model/play.ts';
 import { ONCE_HOST } from '../../../model/results/events.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import type { RunOptions } from '../../../run/options.ts';
+import { earlierRuns } from '../../../run/prepare/earlier-runs.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
 import { prepareRun } from '../../../run/prepare/prepare.ts';
 import { inputError } from '../../../util/errors.ts';
@@ -93,6 +94,7 @@ export async function submit(
     environment: digestOfEnvironment(),
     key: publicKeyOf(userKey()),
     finished: options.finished && pack(finishedIn(plays, options.finished)),
+    failedHosts: prepared && earlierRuns(prepared.options).failed,
     slice,
     workerTimeout,
   };

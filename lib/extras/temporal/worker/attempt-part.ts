@@ -4,6 +4,7 @@ import type { Task } from '../../../model/task.ts';
 import type { AroundStep, StepPlace } from '../../../run/converge/outcome.ts';
 import type { RunHooks } from '../../../run/open-running.ts';
 import type { PreparedRun } from '../../../run/prepare/prepare.ts';
+import { onceRecords } from '../../../run/schedule/once-records.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
 import type { Outcomes, PartResult } from '../protocol.ts';
@@ -114,7 +115,9 @@ function hooksOf(
       },
     };
   };
+  if (!isCheck) attempt.checkpoint.once ??= { hosts: {}, results: {} };
   return {
+    once: onceRecords(attempt.checkpoint.once),
     author: authorOf(prepared, identity),
     around,
     aroundBatch: finished && ((play, branch) => finished.batches.around(play, branch)),

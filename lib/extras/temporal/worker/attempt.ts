@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { StoredOnce } from '../../../run/schedule/once-records.ts';
 import type { BatchResult } from '../../../run/schedule/roll.ts';
 import { inputError, PlayError } from '../../../util/errors.ts';
 import {
@@ -40,6 +41,8 @@ export interface Checkpoint {
   finished?: Outcomes;
   /** How hosts have left the batches of plays, and how these have ended. */
   batches?: Record<string, StoredBatch>;
+  /** The hosts and results of the tasks with `once`. */
+  once?: StoredOnce;
   /** For each gate, a letter for each of its verdicts. */
   gates?: Record<string, string>;
   /** The replies for `withResult`, encrypted. */

@@ -89,9 +89,8 @@ function playOutline(
   const onceSteps = (isUndo: boolean) =>
     ties.once
       .filter((each) => each.isUndo === isUndo)
-      .map(({ step, isCertain, included }) => ({
-        step,
-        isCertain,
+      .map(({ isUndo: _, included, ...step }) => ({
+        ...step,
         hosts: included.length < hosts.length ? ranges(included) : undefined,
       }));
   return {

@@ -5,6 +5,7 @@ import { strictError } from '../../../model/results/strict.ts';
 import { withDeclaration } from '../../../model/results/warning-codes.ts';
 import { redacting } from '../../../run/emit.ts';
 import { runEvent } from '../../../run/open-running.ts';
+import { withEarlierRuns } from '../../../run/prepare/earlier-runs.ts';
 import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
 import { inputError } from '../../../util/errors.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';
@@ -36,6 +37,7 @@ export async function plan(
     values: ofClient,
     environment,
     finished,
+    failedHosts: failed = [],
     isChecked = false,
     defaultQueue,
     slice,
@@ -49,7 +51,7 @@ export async function plan(
   const job = await run.open(request, given);
   // The keys of other zones may be missing here.
   const prepared = await run.inputs.observe('prepare', () =>
-    prepareRun(job.playbook, { ...job.options, designOnly: true }, isChecked),
+    prepareRun(job.playbook, withEarlierRuns({ ...job.options, designOnly: true }, { failed }), isChecked),
   );
   const values = await run.defineValues(prepared);
   const difference = ofClient && firstDifference(ofClient, values);

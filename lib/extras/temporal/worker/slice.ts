@@ -1,9 +1,11 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { behindBarrier } from '../../../model/flow/once.ts';
 import type { AroundTask } from '../../../run/converge/outcome.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
 import { hasReadActiveHosts } from '../../../run/prepare/steps/run-vars.ts';
 import { type Stage, stagesOf } from '../../../run/prepare/steps/stage.ts';
 import { hostsByName, Shells } from '../../../run/schedule/hosts/shells.ts';
+import { stepKey } from '../../../run/schedule/once-records.ts';
 import { PlayBatch } from '../../../run/schedule/play-batch.ts';
 import { runBatch, selectedTasks } from '../../../run/schedule/play-run.ts';
 import { undoBatch } from '../../../run/schedule/roll-work.ts';
@@ -58,20 +60,23 @@ export async function runSlice(
     { steps, mayFail, hasFirst, lacksOnceResults },
   );
   if (kind === 'steps') {
-    const { onceResults } = running;
-    for (const [key, isOk] of Object.entries(work.once ?? {})) onceResults.set(key, isOk);
+    const once = Object.assign(running.once.results, work.once);
     const result = await runBatch(batch);
-    return leads.length > 0 && onceResults.size > 0
-      ? { ...result, once: Object.fromEntries(onceResults) }
-      : result;
+    for (const key of Object.keys(running.once.hosts)) once[`begun ${key}`] = true;
+    return leads.length > 0 ? { ...result, once } : result;
   }
-  const tasks = [
-    ...(await selectedTasks(batch)),
-    ...(running.options.check ? [] : await selectedTasks(undo)),
-  ];
+  const own = await selectedTasks(batch);
+  const tasks = [...own, ...(running.options.check ? [] : await selectedTasks(undo))].flat();
+  const isUnsure = batch.hosts.failed.length > batch.hosts.unreachable.length;
+  const found = led.filter(
+    (_, at) => isUnsure || own[at]?.some((task) => behindBarrier(task).options.once || task.continuation),
+  );
   if (tasks.some((task) => task.continuation) && callbackTie(code, true)) return { tie: RESULT_TIE };
   const readsHosts = hasReadActiveHosts(planned) && !work.removed;
   return {
+    ...(found.length > 0 && {
+      once: Object.fromEntries(found.map((stage) => [`found ${stepKey(stage, running.plays)}`, true])),
+    }),
     tie: tasks.map(tieOf).find(Boolean) ?? (readsHosts ? 'reads ansible_play_hosts and facts' : undefined),
   };
 }

@@ -2,8 +2,11 @@
 
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
+import { behindBarrier } from '../../../model/flow/once.ts';
+import { isSharedOnce } from '../../../model/flow/with-result.ts';
 import { notified } from '../../../model/handler.ts';
 import { supportOf } from '../../../model/kinds/support.ts';
+import { isFatal } from '../../../model/results/warning-codes.ts';
 import type { Task } from '../../../model/task.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
 import type { PreparedRun } from '../../../run/prepare/prepare.ts';
@@ -12,10 +15,11 @@ import { hasReadActiveHosts } from '../../../run/prepare/steps/run-vars.ts';
 import { joined, type Stage, stagesOf } from '../../../run/prepare/steps/stage.ts';
 import { TagBook } from '../../../run/prepare/steps/tag-book.ts';
 import { hostsByName } from '../../../run/schedule/hosts/shells.ts';
+import { stepKey } from '../../../run/schedule/once-records.ts';
 import { undoPlay } from '../../../run/schedule/roll-work.ts';
 import { writeOf } from '../../../run/sources/writes.ts';
 import { isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
-import type { CodeTraits } from '../protocol.ts';
+import type { CodeTraits, OnceStep } from '../protocol.ts';
 import { isRecomputed } from '../values.ts';
 import { isController } from '../zones.ts';
 
@@ -40,14 +44,15 @@ export interface Ties {
   /** The hosts outside the play whose facts it reads. */
   readonly factSources: Set<string>;
   /** The steps that may have tasks with `once`. */
-  readonly once: { step: number; isUndo: boolean; isCertain: boolean; included: readonly InventoryHost[] }[];
-  readonly barriers: readonly number[];
+  readonly once: (OnceStep & { isUndo: boolean; included: readonly InventoryHost[] })[];
+  barriers: readonly number[];
 }
 
 /** Why a task needs the other hosts of its play on the same worker. */
 export function tieOf(task: Task): string | undefined {
   if (task.options.on === 'localhost') return 'delegates a task to localhost, which is the worker';
   if (takesTurns(task)) return 'has a task or a handler with oneAtATime';
+  if (isSharedOnce(behindBarrier(task))) return 'shares the result of a task with once';
   return supportOf(task).temporal === 'one worker' ? 'fetches files to the worker' : undefined;
 }
 
@@ -84,6 +89,10 @@ export async function tiesOf(
     stages.some(({ use }) => use?.branches?.length) && 'has roles in parallel',
     roles.some(({ usesFacts }) => usesFacts) &&
       'has a role whose variables are checked with the facts of all hosts',
+    play.anyErrorsFatal &&
+      !options.check &&
+      isFatal('change-after-failure', options.strict, play) &&
+      'has anyErrorsFatal',
     play.throttle !== undefined && 'has throttle',
     isHere && 'is for localhost, which is the worker',
     options.check &&
@@ -122,11 +131,16 @@ export async function tiesOf(
     if (needsRun) addUnknownStep();
     if (stage.use && !ties.why && (await isRecomputed(stage)))
       ties.why = `has the role ${stage.role}, whose step computes new values at each call`;
-    if (!found.mayHaveOnce) continue;
+    if (!found.mayHaveOnce && !found.needsFacts) continue;
     const isUndo = undoing.includes(stage);
     const step = isUndo ? 0 : stages.indexOf(stage);
+    // With `strategy: 'free'`, the first host of this step is known only after the earlier steps.
+    if (found.hasOnce && !options.check)
+      ties.barriers = [...new Set([...ties.barriers, step])].sort((a, b) => a - b);
     ties.once.push({
       step,
+      key: stepKey(stage, prepared.plays),
+      isSurveyed: !found.mayHaveOnce && !isUndo,
       isUndo,
       isCertain: found.hasOnce && !options.check,
       included: hosts.filter(stage.includes),
@@ -143,13 +157,15 @@ interface Inspection {
   readonly code: CodeTraits;
   mayHaveOnce: boolean;
   hasOnce: boolean;
+  needsFacts?: boolean;
 }
 
 function inspect(found: Inspection, { host, tasks = [], missing = new Set(), isAsync }: HostPreview): void {
   const { ties, stage } = found;
   if (isAsync) addCallback(found, false);
   ties.needsFacts ||= missing.size > 0;
-  found.mayHaveOnce ||= missing.size > 0 || tasks.some(({ options }) => options.once);
+  found.needsFacts ||= missing.size > 0;
+  found.mayHaveOnce ||= tasks.some(({ options }) => options.once);
   for (const name of missing)
     if (!hostsByName(stage.planned).has(name)) ties.factSources.add(name);
     else if (name !== host.name) ties.why ??= PEER_FACTS_TIE;

@@ -7,6 +7,7 @@ import type { RunRequest } from '../../../model/results/run-request.ts';
 import { conclude } from '../../../run/conclude.ts';
 import { redacting } from '../../../run/emit.ts';
 import { runEvent } from '../../../run/open-running.ts';
+import { withEarlierRuns } from '../../../run/prepare/earlier-runs.ts';
 import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
 import { TagBook } from '../../../run/prepare/steps/tag-book.ts';
 import { resultOf } from '../../../run/result.ts';
@@ -36,7 +37,9 @@ export async function wholeRun(run: OwnRun, request: RunRequest, attempt: Attemp
     const job = await run.open(request, checkpoint.fingerprint, snapshot);
     for (const field of ['journal', 'report', 'junit'] as const)
       if (request[field]) own(field, request[field]);
-    const prepared = await run.inputs.observe('prepare', () => prepareRun(job.playbook, job.options));
+    // Each worker has other journals, but all attempts need the same batches.
+    const options = withEarlierRuns(job.options, { failed: [] });
+    const prepared = await run.inputs.observe('prepare', () => prepareRun(job.playbook, options));
     const difference = await run.differenceFrom(checkpoint.values, prepared);
     if (difference !== undefined) throw run.otherValues(difference);
     checkpoint.values ??= packValues(await run.defineValues(prepared));

@@ -1,5 +1,5 @@
 // Divides the work of a batch into slices, and decides which slice runs the tasks with `once`.
-import type { PlayOutline, SliceWork } from '../protocol.ts';
+import type { OnceStep, PlayOutline, SliceWork } from '../protocol.ts';
 import { inRanges } from '../ranges.ts';
 import type { Job, WaveResult, Waves } from './waves.ts';
 
@@ -77,7 +77,10 @@ export async function jobsOf(
 ): Promise<readonly Job[]> {
   const [from, to] = work.steps ?? [0, Number.POSITIVE_INFINITY];
   const all = (work.kind === 'undo' ? play.undoOnce : play.once) ?? [];
-  const steps = all.filter(({ step }) => !work.isRest && step >= from && step < to);
+  const { onceKeys, outline } = waves;
+  const isOpen = (key?: string) => key !== undefined && !onceKeys.has(`begun ${key}`) && !onceKeys.has(key);
+  const mayHaveOnce = ({ key, isSurveyed }: OnceStep) => !isSurveyed || onceKeys.has(`found ${key}`);
+  const steps = all.filter(({ step, key }) => (!work.isRest || isOpen(key)) && step >= from && step < to);
   const isAlone = slices(waves, batch.left(), work).length <= 1;
   const firsts: (string | undefined)[] = [];
   for (const { hosts } of steps) {
@@ -94,7 +97,7 @@ export async function jobsOf(
     const delegates = job.hosts.filter((host) => targets.has(host));
     return {
       ...job,
-      isFirst: led.some(({ isCertain }) => isCertain || waves.outline.hasOnceBarriers),
+      isFirst: led.some((step) => step.isCertain || (outline.hasOnceBarriers && mayHaveOnce(step))),
       work: { ...job.work, leads: led.map(({ step }) => step), delegates },
     };
   });

@@ -81,6 +81,8 @@ export class Waves {
   readonly tags: TagBook;
   /** The hosts that later plays must not use. */
   readonly failed = new Set<string>();
+  /** The keys of `once` in the waves so far. A new history collects them in the same order. */
+  readonly onceKeys = new Set<string>();
   readonly reached: Set<string>;
   readonly drifted: Set<string>;
   readonly outcomes = new HostOutcomes();
@@ -128,6 +130,12 @@ export class Waves {
 
   /** @param mayFail with more failed hosts, no further part starts */
   async run(title: string, jobs: readonly Job[], mayFail?: number): Promise<WaveResult> {
+    const result = await this.#run(title, jobs, mayFail);
+    for (const key of Object.keys(result.once ?? {})) this.onceKeys.add(key);
+    return result;
+  }
+
+  async #run(title: string, jobs: readonly Job[], mayFail?: number): Promise<WaveResult> {
     const wave = this.#wave++;
     this.jobs = jobs;
     const result = () => this.#results[wave] ?? NOTHING;

@@ -1,0 +1,40 @@
+// With `strategy: 'free'`, several steps get their tasks together. The first host may fail before it reaches a later step.
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import { isOnceBarrier } from '../../model/flow/once.ts';
+import type { StepBuilds } from '../sources/step-builds.ts';
+import type { Shells } from './hosts/shells.ts';
+import { stepKey } from './once-records.ts';
+import type { LaidOutStage, PlayBatch } from './play-batch.ts';
+
+/** The step, with the tasks with `once` given to the first host that has reached it. @param earlier the steps before it */
+export async function withFirstHost(
+  host: InventoryHost,
+  laid: LaidOutStage,
+  earlier: readonly LaidOutStage[],
+  { batch, shells, builds }: { batch: PlayBatch; shells: Shells; builds: StepBuilds },
+): Promise<LaidOutStage> {
+  const { stage, layout, tasks } = laid;
+  const { once, plays, options } = batch.running;
+  const barrier = tasks.get(host.name)?.findIndex(isOnceBarrier) ?? -1;
+  if (barrier < 0 || laid.first === undefined || options.startAtTask !== undefined) return laid;
+  const key = stepKey(stage, plays);
+  for (const { name } of batch.hosts.left.filter(stage.includes)) {
+    if (name === host.name || key in once.hosts) break;
+    // That host may be waiting for a task that this host has before its barrier.
+    const mayDeadlock = barrier > 0 && earlier.some((each) => each.tasks.get(name)?.some(({ wait }) => wait));
+    if (mayDeadlock && Number(options.strict ?? 0) < 3) return { ...laid, first: name };
+    await builds.waitFor(name, () => key in once.hosts, host.name);
+  }
+  once.hosts[key] ??= host.name;
+  const first = once.hosts[key];
+  if (first !== host.name) return { ...laid, first };
+  const own = await stage.layOutReading(host, layout, first, batch.reading(host, shells, stage));
+  return {
+    ...laid,
+    first,
+    tasks: new Map(tasks).set(
+      first,
+      own.map((task) => shells.withUser(first, task)),
+    ),
+  };
+}

@@ -1,0 +1,163 @@
+import assert from 'node:assert/strict';
+import { readFileSync, rmSync } from 'node:fs';
+import { Workplace } from '../../cli/command.ts';
+
+describe('a command that follows an earlier run', function () {
+  this.timeout(120_000);
+  let place: Workplace;
+  beforeEach(() => {
+    place = new Workplace({ typeCheck: false, inProcess: true });
+  });
+  afterEach(() => place.dispose());
+
+  /** `log(word)` is an action that fails while the file `broken` contains the word. */
+  function write(plays: string, broken = '', strict = 3): void {
+    place.write({
+      broken,
+      'hosts.yml': 'all: { vars: { ansible_connection: local }, hosts: { a: , b: , c: } }',
+      'ts-play.config.mjs': `export default { inventory: 'hosts.yml', strict: ${strict} };`,
+      'site.mjs': `import { action, definePlaybook, file, sh, withResult } from 'ts-play';
+const at = (name) => '${place.folder}/' + name;
+const log = (word, options) => action({ title: word, run: sh\`echo \${word} >>\${at('log')}; ! grep -qx \${word} \${at('broken')}\` }, options);
+export default definePlaybook({ plays: [${plays}] });`,
+    });
+  }
+  let output = '';
+  /** The exit code, and the actions that have run. */
+  async function run(...args: readonly string[]): Promise<string> {
+    place.write({ log: '' });
+    const { code, stdout, stderr } = await place.run(...args);
+    output = (stdout + stderr).replaceAll(/\s+/g, ' ');
+    return `${code} ${readFileSync(place.path('log'), 'utf8').replaceAll('\n', ' ')}`.trim();
+  }
+  const repair = () => place.write({ broken: '' });
+
+  describe('with serial', () => {
+    const rolling = (more = '') =>
+      `{ name: 'p', hosts: 'all', serial: 1, ${more} tasks: ({ name }) => [log(name)] }`;
+
+    it('begins with the failed host until that host has succeeded', async () => {
+      write(rolling(), 'b');
+      assert.equal(await run('site.mjs'), '2 a b');
+      assert.equal(await run('site.mjs', '--check'), '0');
+      assert.equal(await run('site.mjs', '-l', 'c'), '0 c');
+      assert.equal(await run('site.mjs'), '2 b');
+      repair();
+      assert.equal(await run('site.mjs'), '0 b a c');
+      assert.equal(await run('site.mjs'), '0 a b c');
+    });
+
+    for (const [title, more, strict] of [
+      ['warns below level 3', '', 2],
+      ['is silent with the declaration', "allow: ['failed-host-later'],", 3],
+    ] as const)
+      it(`keeps the order, and ${title}`, async () => {
+        write(rolling(more), 'b', strict);
+        await run('site.mjs');
+        assert.equal(await run('site.mjs'), '2 a b');
+        assert.equal(output.includes('other hosts than b,'), strict === 2);
+      });
+  });
+
+  describe('apply', () => {
+    const deploy = (task = "log('migrate', { once: true })", more = '') =>
+      `{ name: 'p', hosts: 'all', throttle: 1, ${more} tasks: ({ name }) => [file({ path: at(name), content: '2' }), ${task}, log(name)] }`;
+    const plan = () => run('plan', 'site.mjs', '-o', 'plan.json');
+
+    it('runs a task with once only in the stage of its host', async () => {
+      write(deploy());
+      await plan();
+      assert.equal(await run('apply', 'plan.json', '-l', '!a'), '2');
+      assert.throws(() => rmSync(place.path('c')), /ENOENT/);
+      assert.equal(await run('apply', 'plan.json', '-l', 'a'), '0 migrate a');
+      assert.equal(await run('apply', 'plan.json', '-l', '!a'), '0 b c');
+    });
+
+    it('does not repeat a task with once that the plan could not list', async () => {
+      write(deploy("withResult(log('ask'), () => [log('migrate', { once: true })])"));
+      await plan();
+      assert.equal(await run('apply', 'plan.json', '-l', 'b'), '0 ask migrate b');
+      assert.equal(await run('apply', 'plan.json', '-l', '!b'), '0 ask a ask c');
+    });
+
+    it('keeps the shuffled order of the plan', async () => {
+      write(deploy(undefined, "order: 'shuffle',"));
+      await plan();
+      const [, hosts = ''] =
+        /"hosts":\s*(\[[^\]]*\])/.exec(readFileSync(place.path('plan.json'), 'utf8')) ?? [];
+      assert.equal(await run('apply', 'plan.json'), `0 migrate ${JSON.parse(hosts).join(' ')}`);
+    });
+
+    it('shares a result within a stage, and refuses a later stage', async () => {
+      write(deploy("withResult(log('token', { once: true }), () => [log('join')], { shared: true })"));
+      await plan();
+      assert.equal(await run('apply', 'plan.json', '-l', 'a,b'), '0 token join a join b');
+      assert.equal(await run('apply', 'plan.json', '-l', 'c'), '2');
+      assert.match(output, /the shared result of "token" is not available/);
+    });
+  });
+
+  describe('resume, after a play with always', () => {
+    const [on, off] = [
+      "file({ path: at('flag'), content: 'on' })",
+      "file({ path: at('flag'), state: 'absent' })",
+    ];
+    const probe = `action({ title: 'probe', run: sh\`! grep -qs on \${at('flag')} || echo protected >>\${at('log')}\` })`;
+    for (const [title, begin, end, more, strict, expected] of [
+      ['repeats only the play whose state it has reverted', on, off, '', 2, '0 protected migrate'],
+      [
+        'does so when the content of a file was replaced',
+        on,
+        on.replace("'on'", "'no'"),
+        '',
+        3,
+        '0 protected migrate',
+      ],
+      [
+        'repeats the plays that it names',
+        "log('on')",
+        "log('off')",
+        "reverts: ['on'],",
+        3,
+        '0 on migrate off',
+      ],
+      ['repeats no play if it names none', on, off, 'reverts: [],', 3, '0 migrate'],
+      ['repeats no play if it has changed nothing', "log('on')", off, '', 3, '0 migrate'],
+      ['is refused if it has run an action', "log('on')", "log('off')", '', 3, '1'],
+      ['is refused if the reverted play has run an action', `${on}, log('on')`, off, '', 3, '1'],
+      ['only warns of that below level 3', "log('on')", "log('off')", '', 2, '0 migrate off'],
+    ] as const)
+      it(title, async () => {
+        const plays = { backup: "log('backup')", on: begin, migrate: `${probe}, log('migrate')` };
+        const first = Object.entries(plays).map(
+          ([name, tasks]) => `{ name: '${name}', hosts: 'a', tasks: [${tasks}] }`,
+        );
+        write(
+          `${first}, { name: 'off', hosts: 'a', always: true, ${more} tasks: [${end}] }`,
+          'migrate',
+          strict,
+        );
+        await run('site.mjs');
+        repair();
+        assert.equal(await run('resume'), expected, output);
+        assert.equal(output.includes('reverts: []'), /refused|warns/.test(title));
+      });
+
+    it('rejects the name of an unknown play', async () => {
+      write("{ name: 'off', hosts: 'a', always: true, reverts: ['onn'], tasks: [log('off')] }");
+      assert.equal(await run('site.mjs'), '1');
+      assert.match(output, /play "off" cannot revert "onn"/);
+    });
+  });
+
+  it('does not advise repeating a task with once whose host is missing', async () => {
+    write(
+      "{ name: 'p', hosts: 'all', tasks: ({ name }) => [log('migrate', { once: true }), log(name)] }",
+      'c',
+    );
+    await run('site.mjs');
+    repair();
+    assert.equal(await run('site.mjs', '--resume', '1', '-l', '!a'), '0 c');
+    assert.doesNotMatch(output, /skipped as finished/);
+  });
+});
