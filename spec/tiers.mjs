@@ -82,9 +82,10 @@ export const TIERS = {
     tier: 'quick',
     ci: ['sends downloads and git through a proxy'],
   },
+  'spec/run/schedule/earlier-runs.spec.ts': 'ci',
   'spec/run/schedule/failed-turns.spec.ts': {
     tier: 'full',
-    ci: ['restarts that host first', 'holds the other host'],
+    ci: ['restarts that host first', 'holds the other host', 'begins the batches'],
   },
   'spec/run/schedule/hosts/lock.spec.ts': 'ci',
   'spec/run/schedule/relay-as.spec.ts': 'ci',
@@ -285,6 +286,7 @@ export const TIERS = {
     tier: 'full',
     ci: [
       'calls the function of withResult with the first result',
+      'remembers a task with once',
       'fails all hosts, but cleans up, if the result has a secret',
       'fails all hosts, but cleans up, if the result is encrypted for another worker',
     ],
