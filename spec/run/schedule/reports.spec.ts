@@ -1,0 +1,100 @@
+import assert from 'node:assert/strict';
+import { block, type GateContext, playSteps, sh, withResult } from '../../../lib/index.ts';
+import { Progress } from '../../../lib/journal/progress.ts';
+import type { Play } from '../../../lib/model/play.ts';
+import type { Task } from '../../../lib/model/task.ts';
+import { role, Site } from '../site.ts';
+import { action, thing } from '../things.ts';
+
+const act = (name: string, options = {}) => action({ name }, options);
+const set = (value: string, options = {}) => thing({ name: 't', value }, options);
+
+describe('what a resumed run says about the tasks that it skips', () => {
+  const hashKey = () => 'key';
+  for (const [title, tasks, isRecorded, named] of [
+    ['nothing if they are the same', [act('a'), set('1')], true, ''],
+    ['a state with another value', [act('a'), set('2')], true, '"t"'],
+    ['a new action', [act('a'), act('b')], true, '"b"'],
+    ['nothing about a rescue', block({ tasks: [act('a')], rescue: [act('b')] }), true, ''],
+    ['only states if the journal has no identities', [act('b'), set('2')], false, '"t"'],
+    ['a state that cannot be read', [thing({ name: 'lost', value: '1' })], true, '"lost"'],
+  ] as const)
+    it(`names ${title}`, async () => {
+      const first = new Site();
+      await first.run([{ hosts: 'h1', tasks: [act('a'), set('1')] }], { hashKey });
+      const progress = new Progress();
+      for (const event of first.events) progress.take(event);
+      const site = new Site((_, { code }) => (code.includes('get lost') ? { code: 1 } : undefined));
+      site.host('h1').values.set('t', '1');
+      await site.run([{ hosts: 'h1', tasks }], {
+        hashKey,
+        finished: (...of) => progress.finished(...of),
+        made: (...of) => (isRecorded ? progress.made(...of) : undefined),
+      });
+      const names = site.of('warning').map(({ text }) => /since: (.*);/.exec(text)?.[1]);
+      assert.deepEqual(
+        [names.join(), site.host('h1').done, site.host('h1').values.get('t')],
+        [named, [], '1'],
+      );
+    });
+});
+
+describe('the events of a step', () => {
+  it('announce each task once, without barriers, and end a role after its last step', async () => {
+    const site = new Site();
+    const steps = [[act('a', { once: true })], withResult(act('b'), () => [act('c', { on: 'h9' })])];
+    await site.run([{ roles: [role('r', ...steps.map((tasks) => () => () => tasks))()] }]);
+    const seen = site.events.flatMap((event) => {
+      if (!('host' in event) || event.host !== 'h2') return [];
+      if (event.type === 'role') return `[${event.tasks}]`;
+      return event.type === 'task' ? event.task : event.type === 'role-end' ? `end ${event.ok}` : [];
+    });
+    assert.deepEqual(seen, ['[]', '[b]', 'b', '[c]', 'c (on h9)', 'end true']);
+    assert.equal(new Set(site.of('task').map(({ id }) => id)).size, 7);
+  });
+
+  it('mark an auxiliary task only while it succeeds', async () => {
+    const site = new Site((_, { code }) => (code.includes('do b') ? { code: 3 } : undefined));
+    const tasks = ['a', 'b'].map((name): Task => ({ ...act(name), isAuxiliary: true }));
+    await site.run([{ hosts: 'h1', tasks }]);
+    assert.deepEqual(
+      site.of('task').map(({ auxiliary, code }) => [auxiliary, code]),
+      [
+        [true, 0],
+        [undefined, 3],
+      ],
+    );
+  });
+
+  it('identify a changed state by its target, not by its value or title', async () => {
+    const site = new Site();
+    await site.run([
+      { hosts: 'h1', tasks: [set('1', { notify: { name: 'h', script: sh`do h` } }), act('a')] },
+      { hosts: 'h2', always: true, tasks: [set('2', { on: 'h1', title: 'other' }), set('2')] },
+    ]);
+    const [first, action, handler, delegated, own] = site.of('task').map(({ stateId }) => stateId);
+    assert.deepEqual([action, handler, delegated], [undefined, '', first]);
+    assert.notEqual(own, first);
+  });
+});
+
+describe("a preflight gate learns whether the user's tasks precede it", () => {
+  const contained = playSteps('contained', [() => () => []], { selfContained: true });
+  const cases: readonly (readonly [string, Partial<Play>, Partial<Play>, boolean])[] = [
+    ['self-contained roles', { roles: [contained] }, { roles: [contained] }, false],
+    ['the later tasks of its own play', { roles: [contained] }, { tasks: [act('a')] }, false],
+    ['the tasks of an earlier play', { tasks: [act('a')] }, {}, true],
+    ['preTasks', { roles: [contained] }, { preTasks: [act('a')] }, true],
+    ['an ordinary role', { roles: [role('r', () => () => [])()] }, {}, true],
+  ];
+  for (const [title, earlier, own, expected] of cases)
+    it(`${expected ? 'counts' : 'ignores'} ${title}`, async () => {
+      const seen: unknown[] = [];
+      const check = ({ followsOwnTasks }: GateContext) => {
+        seen.push(followsOwnTasks?.());
+        return [];
+      };
+      await new Site().run([earlier, { ...own, gates: [{ name: 'g', at: ['preflight'], check }] }]);
+      assert.deepEqual(seen, [expected]);
+    });
+});
