@@ -171,7 +171,7 @@ export const rabbitStatus = defineRole({
           ),
         ),
         admissions,
-        watchdogs: watchdogFindings(playHosts, addressed, watchdogs),
+        watchdogs: watchdogFindings(playHosts, proxies.map(addressed), watchdogs),
         paths,
         clients: logins,
         migration,
