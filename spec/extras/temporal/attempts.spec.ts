@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { connectLocal } from '../../../lib/connection/local.ts';
+import { unpack } from '../../../lib/extras/temporal/sealed.ts';
+import type { Checkpoint } from '../../../lib/extras/temporal/worker/attempt.ts';
 import { Replies } from '../../../lib/extras/temporal/worker/replies.ts';
 import {
   action,
@@ -218,6 +220,7 @@ describe('the next attempt of a run on Temporal', function () {
     const [folder, strict] = [place.path('.'), { ...options, strict: true }];
     const first = await attempted(without(undefined, playbook), strict, { folder, changes: 4 });
     assert.match(String(first.ending), LEFT);
+    assert.deepEqual(Object.values(unpack<Checkpoint>(first.stored ?? '').once?.hosts ?? {}), ['a']);
     await attempted(without('a', playbook), strict, { folder, left: first.stored });
     assert.equal(takeLog(), 'begin-a migrate end-a begin-b end-b');
   });
