@@ -43,12 +43,12 @@ function parseFailed<T>(...[fact, reply, onFailure, reader]: Parameters<typeof p
     return value === watched ? (reply as T) : value;
   } finally {
     // If `parse` has thrown, the failure of the script is the likely cause.
-    const [rule, code] = brokenRule(fact, reply, isRead || value === watched, reader) ?? [];
+    const rule = brokenRule(fact, reply, isRead || value === watched, reader);
     const subject = reader === 'guard' ? `the ${fact.name}` : `the script of the fact "${fact.name}"`;
     const output = fact.isPrivate
       ? HIDDEN_OUTPUT
       : reply.stderr.trim().split('\n').slice(-SHOWN_LINES).join('\n');
-    if (rule) onFailure(`${subject} failed with exit code ${code}${output && ` (${output})`}`, rule);
+    if (rule) onFailure(`${subject} failed with exit code ${reply.code}${output && ` (${output})`}`, rule);
   }
 }
 
@@ -58,17 +58,15 @@ function brokenRule(
   reply: Reply,
   isRead: boolean,
   reader?: Reader,
-): readonly [FactRule, number] | undefined {
+): FactRule | undefined {
   if (reader !== 'guard') {
-    if (exitCodes && !exitCodes.includes(reply.code)) return ['failed-fact', reply.code];
+    if (exitCodes && !exitCodes.includes(reply.code)) return 'failed-fact';
     if (reader === 'built-in' || !isCustom(script)) return undefined;
-    if (!exitCodes && !isRead && reader === 'query') return ['failed-fact', reply.code];
+    if (!exitCodes && !isRead && reader === 'query') return 'failed-fact';
   }
-  // In `missing | grep -q x`, only the shell's diagnostic remains of the exit code 127.
-  const code =
-    reply.code === 1 && /^\S*sh: .*: (?:command )?not found$/m.test(reply.stderr) ? NOT_FOUND : reply.code;
+  const { code } = reply;
   const isAnswer = code === 1 || (isRead && code !== NOT_EXECUTABLE && code !== NOT_FOUND);
-  return isAnswer || exitCodes?.includes(code) ? undefined : ['failed-probe', code];
+  return isAnswer || exitCodes?.includes(code) ? undefined : 'failed-probe';
 }
 
 /** Whether a part of the script was written outside ts-play. The built-in facts report failures in their output. */

@@ -7,6 +7,7 @@ import {
   type Fact,
   file,
   type Script,
+  secret,
   sh,
   type Task,
 } from '../../../lib/index.ts';
@@ -39,6 +40,8 @@ describe('the rule failed-probe', () => {
   for (const [name, task] of Object.entries({
     'a guard without its program': () => guarded(sh`zz-cause`),
     'a pipeline without its program': () => guarded(sh`zz-cause | grep -q x`),
+    'a pipeline whose database is down': () =>
+      guarded(sh`(echo zz-cause ${secret("it's a secret")} >&2; exit 2) | grep -q x && true`),
     'an undeclared code of a guard': () => guarded(sh`echo zz-cause >&2; exit 2`, { unlessExitCodes: [3] }),
     'a failed task type': () => custom(sh`echo zz-cause >&2; exit 2`),
     'a task type that reads the code 127': () => custom(sh`zz-cause`, { parse }),
@@ -50,6 +53,9 @@ describe('the rule failed-probe', () => {
 
   for (const [name, task] of Object.entries({
     'the code 1': () => guarded(sh`echo 'Error: release: not found' >&2; false`),
+    'a pipeline that fails without a message': () => guarded(sh`(exit 2) | grep -q x`),
+    'a pipeline with a warning': () => guarded(sh`(echo warning >&2; exit 1) | grep -q x`),
+    'a declared code in a pipeline': () => guarded(sh`zz-cause | grep -q x`, { unlessExitCodes: [127] }),
     'a declared code': () => guarded(sh`zz-cause`, { unlessExitCodes: [127] }),
     'a guard that creates overrules': () => guarded(sh`zz-cause`, { creates: world().at('ran') }),
     'a code that a task type reads': () => custom(sh`exit 3`, { parse }),
