@@ -10,6 +10,7 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
+import { hiddenFailure } from './hidden-failure.ts';
 import { type Judged, judgeOf, type ScriptTask } from './judged.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
@@ -92,7 +93,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
         unless && removes !== undefined && sh`[ ! -e ${removes} ] && [ ! -L ${removes} ] || exit 0`,
         // Without its directory, the command can't run. In check mode, an earlier task may create the directory.
         unless && cwd !== undefined && sh`[ -d ${cwd} ] || exit 0`,
-        unless && failedStage(inContext(unless, { cwd, env })),
+        unless && hiddenFailure(inContext(unless, { cwd, env })),
         unless && sh`exit "$unless_code"`,
       ),
       exitCodes: want.unlessExitCodes,
@@ -181,21 +182,6 @@ function unlessProbe(unless: Script): Script {
   return sh`if unless_code=0; (
 ${unless}
 ) </dev/null >/dev/null; then :; else unless_code=$?; echo unless; fi`;
-}
-
-/**
- * In `psql … | grep -q x`, the code 1 may hide a failure of an earlier command, and POSIX sh discards that command's code. So bash
- * repeats a guard that has said "no". A command that fails without a message has answered, as in `getent passwd x | grep -q y`.
- */
-function failedStage(unless: Script): Script | false {
-  if (!/[^|]\|[^|]/.test(String(unless))) return false;
-  const repeated = sh`{
-${unless}
-} </dev/null >/dev/null
-for code in "\${PIPESTATUS[@]}"; do case $code in 0 | 1 | 141) ;; *) echo "$code" >&3; break ;; esac; done`;
-  return sh`if [ "$unless_code" = 1 ] && command -v bash >/dev/null; then
-  stage=$(exec 3>&1; message=$(printf %s ${repeated.quoted()} | bash --posix 2>&1) || :; [ -n "$message" ]) && unless_code=\${stage:-1}
-fi`;
 }
 
 /** The first line of a script, shortened, with secrets as `***`. */

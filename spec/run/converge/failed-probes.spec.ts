@@ -42,6 +42,7 @@ describe('the rule failed-probe', () => {
     'a pipeline without its program': () => guarded(sh`zz-cause | grep -q x`),
     'a pipeline whose database is down': () =>
       guarded(sh`(echo zz-cause ${secret("it's a secret")} >&2; exit 2) | grep -q x && true`),
+    'a substitution without its program': () => guarded(sh`[ "$(zz-cause)" = 1 ]`),
     'an undeclared code of a guard': () => guarded(sh`echo zz-cause >&2; exit 2`, { unlessExitCodes: [3] }),
     'a failed task type': () => custom(sh`echo zz-cause >&2; exit 2`),
     'a task type that reads the code 127': () => custom(sh`zz-cause`, { parse }),
@@ -56,11 +57,18 @@ describe('the rule failed-probe', () => {
     'a pipeline that fails without a message': () => guarded(sh`(exit 2) | grep -q x`),
     'a pipeline with a warning': () => guarded(sh`(echo warning >&2; exit 1) | grep -q x`),
     'a declared code in a pipeline': () => guarded(sh`zz-cause | grep -q x`, { unlessExitCodes: [127] }),
+    'a search for a program': () => guarded(sh`command -v zz-cause`),
     'a declared code': () => guarded(sh`zz-cause`, { unlessExitCodes: [127] }),
     'a guard that creates overrules': () => guarded(sh`zz-cause`, { creates: world().at('ran') }),
     'a code that a task type reads': () => custom(sh`exit 3`, { parse }),
   }))
     it(`accepts ${name}`, async () => assert.equal(await outcome(task(), 3), '0 ran'));
+
+  it('does not take a missing program for a negative answer', async () => {
+    for (const guard of [sh`! zz-cause`, sh`[ -z "$(zz-cause)" ]`])
+      assert.match(await outcome(guarded(guard), 3), /^2 {2}the .* exit code 127 \(.*zz-cause/);
+    assert.equal(await outcome(guarded(sh`! grep -q x /zz-missing`), 3), '0');
+  });
 
   it('predicts a command whose directory does not exist yet', async () => {
     const task = guarded(sh`zz-cause`, { cwd: world().at('release') });
