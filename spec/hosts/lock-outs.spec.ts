@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import {
   action,
   authorizedKey,
+  command,
   confirmed,
   cron,
   file,
@@ -186,6 +187,7 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
       }),
     ],
     'a script that locks the account': [script(sh`usermod -L -e 1 ops`)],
+    'a script that replaces the keys': [script(sh`echo >~ops/.ssh/authorized_keys`)],
     sudoers: [file({ path: '/etc/sudoers.d/ops', state: 'absent' })],
     'a home': [permissions({ path: '/home/ops', mode: '0777' })],
     'a handler': [sshd('AllowUsers nobody')],
@@ -203,6 +205,31 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
       assert.deepEqual([exitCode, await on(HOST, account)], [2, before]);
       await isOpen();
     });
+
+  it('restore the login at level 3 after a configuration of an earlier run, also if only tasks become root', async () => {
+    for (const become of [true, false]) {
+      const options = { strict: 3, become } as const;
+      await on(HOST, 'systemctl reset-failed ssh; systemctl restart ssh; rm -rf /run/ts-play-login.1');
+      await play([file({ path: SSHD, content: 'AllowUsers nobody\n' }, { as: 'root' })], options);
+      const { said } = await play([service({ name: 'ssh', state: 'restarted' }, { as: 'root' })], options);
+      assert.match(said, /the changes to the login were rolled back/);
+      assert.equal(
+        await on(HOST, `tar -xOf ${/tar archive (\S+)/.exec(said)?.[1]} ${SSHD.slice(1)}`),
+        'AllowUsers nobody',
+      );
+      await isOpen();
+    }
+  });
+
+  it('stop at level 3 at a guard whose program sudo does not find', async () => {
+    const guarded = (program: string) =>
+      play([command({ run: sh`touch /tmp/zz-ran`, unless: sh`sudo -u plain ${program} /tmp/zz-ran` })], {
+        strict: 3,
+      });
+    assert.match((await guarded('zz-missing')).said, /exit code 127/);
+    await on(HOST, '! test -e /tmp/zz-ran');
+    assert.deepEqual(await guarded('stat'), OK);
+  });
 
   it('warn of a home that sshd rejects', async () => {
     const warnings = async (owner: string, mode: number) => {

@@ -9,12 +9,14 @@ import { someOf } from '../../util/text/some-of.ts';
 import type { HostLogin, RecordedStep } from '../engine.ts';
 import { type Entry, entryOf, type RecordedTask, randomId } from '../record/entry.ts';
 import { customStore } from '../store/location.ts';
-import { accountValue, reloadSshd } from './login-state.ts';
+import { accountValue, copyLoginFiles, reloadSshd, restoreLoginFiles } from './login-state.ts';
 import { logInBefore } from './new-login.ts';
 import { afterChange, beforeChange, decide, discard, type Timer, VERDICT_SECONDS } from './timer.ts';
 
 /** Longer than the 30 seconds for which `ufw limit` counts connections. */
 const RETRY_SECONDS = 40;
+
+const silent = (script: Script) => lines(sh`(`, script, sh`) >/dev/null 2>&1 || :`);
 
 const replacedLogins = perRun(() => new Map<string, Login | 'closed'>());
 const loginKey = ({ loginUser, name }: HostLogin) => `${loginUser}@${name}`;
@@ -40,16 +42,35 @@ export class LoginGuard {
 
   /** Adds the records for a rollback to a batch. If the host can't write them, the batch still runs. */
   around(tasks: readonly RecordedTask[], phase: string, recording?: Recording): Recording | undefined {
+    const before = this.#tasks.length > 0 ? this.#needsSudo : undefined;
     this.#tasks.push(...tasks);
+    if (this.#step.isLockOutAllowed) return recording;
+    const recorded = this.#recorded(tasks, phase, recording);
+    if (before === this.#needsSudo) return recorded;
+    const copy = this.#privileged(copyLoginFiles(this.#step.host(this.#on).loginUser));
+    return { after: undefined, ...recorded, before: lines(silent(copy), recorded?.before) };
+  }
+
+  /** Whether only single tasks become root. */
+  get #needsSudo(): boolean {
+    return (
+      this.#step.host(this.#on).user !== 'root' && this.#tasks.some(({ task }) => task.options.as === 'root')
+    );
+  }
+
+  #privileged(script: Script): Script {
+    return this.#needsSudo ? sh`sudo -n sh -c ${script.quoted()}` : script;
+  }
+
+  #recorded(tasks: readonly RecordedTask[], phase: string, recording?: Recording): Recording | undefined {
     const restorable = tasks.filter(({ paths, values }) => paths.length + values.length > 0);
     const { user, loginUser } = this.#step.host(this.#on);
     const account = user === 'root' && this.#entries.length === 0 ? [accountValue(loginUser)] : [];
-    if (this.#step.isLockOutAllowed || restorable.length + account.length === 0) return recording;
+    if (restorable.length + account.length === 0) return recording;
     const own = entryOf(restorable, this.#step.tasks, phase);
     const reload = own.paths.some(({ path }) => path.startsWith('/etc/ssh/')) ? [reloadSshd] : [];
     const entry = { ...own, values: [...own.values, ...account], repeats: [...own.repeats, ...reload] };
     this.#entries.push(entry);
-    const silent = (script: Script) => lines(sh`(`, script, sh`) >/dev/null 2>&1 || :`);
     return {
       ...recording,
       before: lines(silent(beforeChange(this.#timer, entry, this.#entries)), recording?.before),
@@ -63,14 +84,20 @@ export class LoginGuard {
     if (!failure) return undefined;
     if (this.#step.isLockOutAllowed) return void replaceLogin(this.#step.host(this.#on), 'closed');
     const answer = await this.#ask(decide(this.#timer, 'reverted'));
+    const archive = (await this.#logIn()) && (await this.#ask(this.#privileged(restoreLoginFiles)));
     this.#step.shell(this.#on).outdate();
-    const isLost = (await this.#logIn()) !== undefined;
+    const isLost = archive !== undefined && (await this.#logIn()) !== undefined;
     const titles = this.#tasks.map(({ task }) => `"${task.title}"`);
     await this.close();
     return new PlayError({
       kind: 'failed',
       what: `a new login failed after ${someOf(titles, 3)}; ${isLost ? 'the login could not be restored' : 'the changes to the login were rolled back'}`,
-      why: [failure.what, failure.why, /^failed$.*?^log\n(.*)/ms.exec(answer)?.[1]]
+      why: [
+        failure.what,
+        failure.why,
+        /^failed$.*?^log\n(.*)/ms.exec(answer)?.[1],
+        archive && `the replaced files are in the tar archive ${archive}`,
+      ]
         .filter(Boolean)
         .join('\n'),
       next: `${isLost ? 'repair the host from an open session or its console' : 'correct the tasks'}; ${WARNING_CODES['lock-out'].declaration}`,

@@ -1,5 +1,5 @@
 // What a rollback after a lockout restores in addition to the records of the tasks.
-import { sh } from '../../util/sh.ts';
+import { type Script, sh } from '../../util/sh.ts';
 import type { EntryHandler } from '../record/entry.ts';
 import type { RecordedValue } from '../record/footprint.ts';
 
@@ -30,3 +30,35 @@ export const reloadSshd: EntryHandler = {
   active | activating | failed) systemctl reset-failed "$unit"; exec systemctl reload-or-restart "$unit" ;;
 esac; done`,
 };
+
+/** Enters the private directory of the copies, format 1. Nothing in it survives a boot. */
+const enterCopies = sh`umask 077
+[ "$(id -u)" != 0 ] || XDG_RUNTIME_DIR=/run
+copies=\${XDG_RUNTIME_DIR:?}/ts-play-login.1
+mkdir -p "$copies" && cd / || exit`;
+
+const SSHD_FILES = ['etc/ssh/sshd_config', 'etc/ssh/sshd_config.d'];
+
+/**
+ * Copies the files of a login, for changes that no record of the step has: those of a script, and a configuration that an earlier
+ * step or run wrote and this step activates. sshd rewrites its PID file whenever it loads its configuration.
+ */
+export function copyLoginFiles(user: string): Script {
+  return sh`${enterCopies}
+home=$(getent passwd ${user} | cut -d : -f 6)
+rm -f "$copies/keys"
+tar -cf "$copies/keys" "\${home#/}/.ssh/authorized_keys" etc/sudoers etc/sudoers.d || :
+[ -n "$(find "$copies/sshd" -newer /run/sshd.pid)" ] || rm -f "$copies/sshd"
+[ ! -e /run/sshd.pid ] || [ -n "$(find ${SSHD_FILES} -cnewer /run/sshd.pid)" ] || tar -cf "$copies/sshd" ${SSHD_FILES}`;
+}
+
+/** Restores these copies, and prints the archive that keeps the replaced files. */
+export const restoreLoginFiles = sh`set +e
+${enterCopies}
+replaced=$(mktemp /var/tmp/ts-play-replaced.XXXXXX) || exit
+{ tar -tf "$copies/keys"; printf '%s\n' ${SSHD_FILES}; } | tar -cf "$replaced" -T -
+echo "$replaced"
+tar -xpf "$copies/keys"
+tar -xpf "$copies/sshd" || exit
+for file in etc/ssh/sshd_config.d/*; do tar -tf "$copies/sshd" "$file" >/dev/null || rm -f "$file"; done
+${reloadSshd.script}`;
