@@ -21,9 +21,13 @@ export async function failedHosts({
     : (await listRuns(journal).catch(() => [])).toReversed()) {
     const paths = [start.playbook, ...start.inventory].map((path) => resolve(start.folder, path));
     if (start.check || last?.event.type !== 'recap' || paths.join() !== own) continue;
+    // A partial run may have skipped the task that failed.
+    const { tags, roles, startAtTask } = start.request ?? {};
+    const isWhole = !tags?.length && !roles?.length && !startAtTask;
     for (const [host, { outcome, ...counts }] of Object.entries(last.event.hosts))
       if (counts.failed > 0 || (counts.unreachable > 0 && counts.roundTrips > 0)) failed.add(host);
-      else if (outcome === undefined || outcome === 'ok' || outcome === 'changed') failed.delete(host);
+      else if (isWhole && (outcome === undefined || outcome === 'ok' || outcome === 'changed'))
+        failed.delete(host);
   }
   return [...failed];
 }

@@ -1,5 +1,12 @@
+import { onceRole } from '../model/flow/once.ts';
 import { type Play, undoName } from '../model/play.ts';
-import { FINISHED_ONCE, ONCE_HOST, type RunEvent, type TaskRef } from '../model/results/events.ts';
+import {
+  FINISHED_ONCE,
+  ONCE_HOST,
+  PERFORMED_ONCE,
+  type RunEvent,
+  type TaskRef,
+} from '../model/results/events.ts';
 import { type Changed, revertedBy } from './reverted.ts';
 
 /** What a run has finished, from its events. */
@@ -47,6 +54,7 @@ export class Progress {
           this.#ranOnce.add(keyOf(event.play, event.host, event.role));
         if (event.status === 'changed' && event.stateId !== '')
           this.#changes.push({ play: event.play, stateId: event.stateId, changes: event.changes });
+        if (event.once) this.#takeOnce(event);
         if (event.reason === FINISHED_ONCE) this.#finishOnce(event);
         break;
       case 'role-end':
@@ -79,6 +87,22 @@ export class Progress {
   /** Whether another host has finished the role's tasks with `once`. */
   hasOnceElsewhere(play: string, host: string, role: string): boolean {
     return this.finished(play, ONCE_HOST, role) > 0 && !this.#ranOnce.has(keyOf(play, host, role));
+  }
+
+  /** The roles of a play whose tasks with `once` have finished, and the {@link onceRole} of each such task that has made a change. */
+  onceRoles(play: string): readonly string[] {
+    const prefix = keyOf(play, ONCE_HOST, '');
+    return [...this.#finished.keys()].flatMap((key) =>
+      key.startsWith(prefix) ? key.slice(prefix.length) : [],
+    );
+  }
+
+  #takeOnce(event: Extract<RunEvent, { type: 'task' }>): void {
+    const { play, host, status, reason } = event;
+    if ((status !== 'changed' && reason !== PERFORMED_ONCE) || this.#cleanupHosts.get(play)?.has(host))
+      return;
+    this.#finished.set(keyOf(play, ONCE_HOST, onceRole(event.role, event.step, event.task)), 1);
+    this.#onceHosts.set(play, host);
   }
 
   /** The hosts of a play, in their order. */

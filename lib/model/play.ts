@@ -94,7 +94,14 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
   readonly anyErrorsFatal?: boolean;
   /** The rules of strict mode that do not apply to this play. With `failed-play`, later plays start even if all its hosts fail. */
   readonly allow?:
-    | readonly ('failed-play' | 'lock-out' | 'failed-turn' | 'change-after-failure' | 'failed-host-later')[]
+    | readonly (
+        | 'failed-play'
+        | 'lock-out'
+        | 'repeated-once'
+        | 'failed-turn'
+        | 'change-after-failure'
+        | 'failed-host-later'
+      )[]
     | undefined;
   /** Also run on hosts that failed in an earlier play, because this play doesn't depend on earlier ones. */
   readonly always?: boolean;

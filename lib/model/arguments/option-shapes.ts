@@ -106,6 +106,7 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
           items: [
             { literal: 'failed-play' },
             { literal: 'lock-out' },
+            { literal: 'repeated-once' },
             { literal: 'failed-turn' },
             { literal: 'change-after-failure' },
             { literal: 'failed-host-later' },

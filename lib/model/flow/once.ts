@@ -43,6 +43,11 @@ export function behindBarrier(task: Task): Task {
   return isOnceBarrier(task) ? task.replaces : task;
 }
 
+/** The role under which the option `finished` counts a single task with `once`. @param task its title in events */
+export function onceRole(role: string, step: string | undefined, task: string): string {
+  return createHash('sha256').update([role, step, task].join('\n')).digest('hex').slice(0, 16);
+}
+
 /**
  * Gives a task with `once` and its barriers the same key on every host. A task is identified by the code that has created it, and
  * by its position if that code has created several. The keys are hashes, because executors store them.

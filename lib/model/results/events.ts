@@ -38,6 +38,9 @@ export const AFTER_FAILURE = 'an earlier task failed';
 /** The reason of a task with `once` that a resumed run skips. */
 export const FINISHED_ONCE = 'an earlier run finished it on another host';
 
+/** The same for a single task of a role that has failed. */
+export const PERFORMED_ONCE = 'an earlier run performed it';
+
 /** In the progress of a run, this name stands for the host that has run a role's tasks with `once`. */
 export const ONCE_HOST = '';
 

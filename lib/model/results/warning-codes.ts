@@ -152,6 +152,18 @@ const RULES = {
     declaration: 'write withResult(task, next, { shared: true }), or give the follow-up tasks once: true',
     reportedAs: 'task-result',
   },
+  'empty-result': {
+    level: 3,
+    cause: 'A follow-up task is built from the output of a command that its guard has skipped.',
+    declaration: "if the output may be empty, give the role allow: ['empty-result']",
+    reportedAs: 'task-result',
+  },
+  'repeated-once': {
+    level: 3,
+    cause:
+      '`resume` would repeat an action with `once` that has succeeded. At this level, it skips the action if it can.',
+    declaration: "if the task may run again, give the play or role allow: ['repeated-once']",
+  },
   'reverted-play': {
     level: 3,
     cause: '`resume` would skip a play that a play with `always` may have reverted.',

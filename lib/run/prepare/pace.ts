@@ -12,13 +12,13 @@ export interface Pace {
 }
 
 /** Sorts the hosts of a play, which are in the order of the inventory. */
-export function inOrder(
-  hosts: readonly InventoryHost[],
+export function inOrder<Host extends { readonly name: string }>(
+  hosts: readonly Host[],
   { order = 'inventory' }: Play,
   random = Math.random,
-): readonly InventoryHost[] {
+): readonly Host[] {
   const sorted = () => hosts.toSorted((one, other) => (one.name < other.name ? -1 : 1));
-  const orders: Readonly<Record<HostOrder, () => readonly InventoryHost[]>> = {
+  const orders: Readonly<Record<HostOrder, () => readonly Host[]>> = {
     inventory: () => hosts,
     reverse_inventory: () => hosts.toReversed(),
     sorted,

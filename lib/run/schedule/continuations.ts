@@ -13,7 +13,13 @@ import { isCondition } from '../converge/continuation.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
 import { type StepCall, taskSlips } from '../prepare/slips/task-slips.ts';
 import type { Reading } from '../prepare/steps/stage.ts';
-import { isWithoutOutput, resultWarnings, unsharedResult, watchedResult } from './result-slips.ts';
+import {
+  emptyResult,
+  isWithoutOutput,
+  resultWarnings,
+  unsharedResult,
+  watchedResult,
+} from './result-slips.ts';
 
 /** Returns the function that gets the tasks of `withResult` for one host's step. It throws the error of the user's function. */
 export function continuationsOf(
@@ -46,7 +52,9 @@ export function continuationsOf(
     const call = { stage, layout, first, hosts: [host], tasks: new Map([[host.name, tasks]]) };
     const [slip] = (await taskSlips({ ...call, reading: () => reading }, warn)).values();
     if (slip) throw slip;
-    for (const text of resultWarnings(source, result, reads, tasks)) warn(text, 'task-result');
+    const empty = isWithoutOutput(source, result) && emptyResult(source, reads, tasks);
+    if (empty) warn(empty, 'empty-result');
+    for (const text of resultWarnings(source, reads, tasks)) warn(text, 'task-result');
     const unshared = unsharedResult(source, tasks);
     const code = 'unshared-result';
     if (unshared && stage.planned.hosts.filter(stage.includes).length > 1)

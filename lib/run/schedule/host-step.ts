@@ -2,6 +2,7 @@ import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { behindBarrier, isOnceBarrier } from '../../model/flow/once.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
+import { PERFORMED_ONCE } from '../../model/results/events.ts';
 import { strictly } from '../../model/results/strict.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
@@ -67,7 +68,9 @@ export async function runHostStep(
     stage.use,
   );
   announce(tasks);
-  const finished = tasks.filter((task) => whyOmitted(host.name, task) === FINISHED && stage.selected(task));
+  const finished = tasks.filter(
+    (task) => [FINISHED, PERFORMED_ONCE].includes(whyOmitted(host.name, task) ?? '') && stage.selected(task),
+  );
   if (finished.length > 0) await made.compare(of, finished);
   const basis: BasisOf = (assessment, task) => {
     const target = shells.targetOf(host.name, task);
@@ -108,8 +111,12 @@ export async function runHostStep(
       made.add(of, task, apply);
       around?.applying?.(task, apply);
     },
-    confirm: async (...given) => halt?.mayStart(true) !== false && (confirm?.(proposal(...given)) ?? true),
+    async confirm(...given) {
+      if (given[0].options.once) once.beforeChange(given[0]);
+      return halt?.mayStart(true) !== false && (confirm?.(proposal(...given)) ?? true);
+    },
     isConfirmed: (...given) => {
+      if (given[0].options.once && (options.finished || play.play.serial)) return false;
       around?.joining?.(given[0]);
       return confirm === undefined || confirm.isCertain?.(proposal(...given)) === true;
     },

@@ -7,14 +7,17 @@ import {
 } from '../../model/flow/once.ts';
 import { continuationTitle, isSharedOnce } from '../../model/flow/with-result.ts';
 import { isHandlerTask } from '../../model/handler.ts';
-import { FINISHED_ONCE } from '../../model/results/events.ts';
+import { FINISHED_ONCE, PERFORMED_ONCE } from '../../model/results/events.ts';
 import { strictFailure } from '../../model/results/strict.ts';
-import { isFatal } from '../../model/results/warning-codes.ts';
+import { isFatal, withDeclaration } from '../../model/results/warning-codes.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import { failed } from '../converge/failures.ts';
 import { OK, type Outcome, unknown } from '../converge/outcome.ts';
+import { keepsOrder } from '../prepare/earlier-runs.ts';
+import { inOrder } from '../prepare/pace.ts';
+import { isDoneOnce } from '../prepare/steps/done-once.ts';
 import { FINISHED } from '../prepare/steps/omissions.ts';
 import type { HostSources } from '../sources/host-sources.ts';
 import { stepKey } from './once-records.ts';
@@ -37,7 +40,7 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
     hosts[step] = host;
     sources.context.builds.wake();
   }
-  return { add, around, resultOf, fail, end };
+  return { add, around, beforeChange, resultOf, fail, end };
 
   /** Adds the host's tasks, or follow-up tasks. */
   function add(more: readonly Task[]): void {
@@ -63,6 +66,31 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
     if (outcome.status === 'failed' && !task.options.ignoreFailure) fail();
     else if (own && !task.continuation) settle(own, true);
     return outcome.error && !own ? { ...outcome, error: withWaitingHosts(task, outcome.error) } : outcome;
+  }
+
+  /** @throws PlayError if an earlier run may have made the change of this task with `once` */
+  function beforeChange(task: Task): void {
+    if (isDoneOnce(task, stage)) {
+      const text = `"${task.title}" runs only once, and has succeeded in the run that is resumed`;
+      if (isFatal('repeated-once', running.options.strict)) throw strictFailure(text, 'repeated-once');
+      batch.warn(withDeclaration(`${text}: it runs again`, 'repeated-once'), 'repeated-once');
+    }
+    const { play, allHosts, hosts: ordered } = planned;
+    if (task.always || task.options.on || keepsOrder(play) || play.order === 'shuffle') return;
+    if (!isFatal('failed-host-later', running.options.strict)) return;
+    // The task has read the state of this host, which goes first only because it has failed.
+    const rest = new Set(
+      ordered
+        .slice(ordered.findIndex(({ name }) => name === host))
+        .filter(stage.includes)
+        .map(({ name }) => name),
+    );
+    const usual = inOrder(allHosts, play).find(({ name }) => rest.has(name))?.name ?? host;
+    if (usual !== host)
+      throw strictFailure(
+        `this task runs only once, usually on ${usual}, but ${host} goes first after its failure: give the task on: '${usual}'`,
+        'failed-host-later',
+      );
   }
 
   /** Records the failure of the tasks that have no result yet. */
@@ -103,7 +131,7 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
     // After a resume, an earlier run may have finished the tasks that have no result.
     const isResumed = tasks
       .get(first)
-      ?.some((task) => [FINISHED, FINISHED_ONCE].includes(whyOmitted(first, task) ?? ''));
+      ?.some((task) => [FINISHED, FINISHED_ONCE, PERFORMED_ONCE].includes(whyOmitted(first, task) ?? ''));
     if (isOk && !isResumed) settle([`${step} complete`], true);
     for (const keys of [...open.keys(), [step]]) settle(keys, isOk);
   }

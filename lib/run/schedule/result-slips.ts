@@ -24,31 +24,40 @@ export function isWithoutOutput({ type, always }: Task, { changed, failed, stdou
 /** The warnings about the tasks that a `withResult` function has returned. @param reads see {@link watchedResult} */
 export function resultWarnings(
   source: Task,
-  result: ScriptResult,
   reads: ReadonlySet<string>,
   tasks: readonly Task[],
 ): readonly string[] {
   const changing = tasks.filter(isChanging);
-  const usesOutput = ['stdout', 'stderr', 'data'].some((name) => reads.has(name));
   const { as, on } = source.options;
-  const [first] = changing;
   const otherUser = changing.find(({ options }) => options.as === undefined && options.on === on);
   const otherHost = changing.find(({ options }) => options.on === undefined);
   const warnings: string[] = [];
-  if (first && usesOutput && !reads.has('changed') && isWithoutOutput(source, result))
-    warnings.push(
-      `"${source.title}" had nothing to do, so withResult built "${first.title}" from an empty stdout: write ({ changed, stdout }) => [changed && …]`,
-    );
   if (otherUser && as !== undefined && as !== 'root')
     warnings.push(
       `"${otherUser.title}" does not inherit as: '${as}' from "${source.title}", and runs as the play's user: set its as option`,
     );
   // Passing the output from one host to another is the usual purpose of a delegated result.
-  if (otherHost && on !== undefined && !usesOutput)
+  if (otherHost && on !== undefined && !usesOutput(reads))
     warnings.push(
       `"${otherHost.title}" does not inherit on: '${on}' from "${source.title}", and runs on the play's host: set its on option`,
     );
   return warnings;
+}
+
+const usesOutput = (reads: ReadonlySet<string>) =>
+  ['stdout', 'stderr', 'data'].some((name) => reads.has(name));
+
+/** The warning about a follow-up task of a command that has not run. */
+export function emptyResult(
+  source: Task,
+  reads: ReadonlySet<string>,
+  tasks: readonly Task[],
+): string | undefined {
+  const first = usesOutput(reads) && !reads.has('changed') ? tasks.find(isChanging) : undefined;
+  return (
+    first &&
+    `"${source.title}" had nothing to do, so withResult built "${first.title}" from an empty stdout: write ({ changed, stdout }) => [changed && …]`
+  );
 }
 
 /** The warning about a follow-up task that the other hosts do not get. */

@@ -64,9 +64,8 @@ describe('a playbook that succeeds with an unintended result', () => {
 
   it('warns if a follow-up task loses the user of its source', () => {
     const as = (user: string) => action({ title: user, run: sh`:` }, { as: user });
-    const result = { code: 0, stdout: '', stderr: '', changed: true, failed: false };
-    assert.match(resultWarnings(as('app'), result, new Set(), [script]).join(), /does not inherit as: 'app'/);
-    assert.deepEqual(resultWarnings(as('app'), result, new Set(), [as('root')]), []);
+    assert.match(resultWarnings(as('app'), new Set(), [script]).join(), /does not inherit as: 'app'/);
+    assert.deepEqual(resultWarnings(as('app'), new Set(), [as('root')]), []);
   });
 
   it('warns if two plays revert each other, but not about a temporary file', async () => {

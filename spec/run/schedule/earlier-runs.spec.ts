@@ -16,7 +16,7 @@ describe('a command that follows an earlier run', function () {
       broken,
       'hosts.yml': 'all: { vars: { ansible_connection: local }, hosts: { a: , b: , c: } }',
       'ts-play.config.mjs': `export default { inventory: 'hosts.yml', strict: ${strict} };`,
-      'site.mjs': `import { action, definePlaybook, file, sh, withResult } from 'ts-play';
+      'site.mjs': `import { action, block, command, definePlaybook, file, sh, withResult } from 'ts-play';
 const at = (name) => '${place.folder}/' + name;
 const log = (word, options) => action({ title: word, run: sh\`echo \${word} >>\${at('log')}; ! grep -qx \${word} \${at('broken')}\` }, options);
 export default definePlaybook({ plays: [${plays}] });`,
@@ -45,6 +45,27 @@ export default definePlaybook({ plays: [${plays}] });`,
       repair();
       assert.equal(await run('site.mjs'), '0 b a c');
       assert.equal(await run('site.mjs'), '0 a b c');
+    });
+
+    it('remembers the failed host after a run of other tags', async () => {
+      write(rolling().replace('[log(name)]', "[log(name), log('motd', { tags: ['motd'] })]"), 'b');
+      await run('site.mjs');
+      assert.equal(await run('site.mjs', '--tags', 'motd'), '0 motd motd motd');
+      assert.equal(await run('site.mjs'), '2 b');
+    });
+
+    it('does not give the failed host the state that a task with once has made on the first host', async () => {
+      const primary = "file({ path: at('primary-' + name), content: '' }, { once: true })";
+      write(
+        rolling().replace('[log(name)]', `[file({ path: at(name), content: '' }), ${primary}, log(name)]`),
+        'b',
+      );
+      assert.equal(await run('site.mjs'), '2 a b');
+      repair();
+      rmSync(place.path('b'));
+      assert.equal(await run('site.mjs'), '2');
+      assert.match(output, /usually on a, but b goes first/);
+      assert.throws(() => rmSync(place.path('primary-b')), /ENOENT/);
     });
 
     for (const [title, more, strict] of [
@@ -148,6 +169,42 @@ export default definePlaybook({ plays: [${plays}] });`,
       assert.equal(await run('site.mjs'), '1');
       assert.match(output, /play "off" cannot revert "onn"/);
     });
+  });
+
+  const migrate = "log('migrate', { once: true })";
+  for (const [title, task, more, strict, expected] of [
+    ['skips it', migrate, '', 3, '0 a'],
+    ['warns below level 3', migrate, '', 2, '0 migrate a'],
+    ['repeats it with the declaration', migrate, "allow: ['repeated-once'],", 3, '0 migrate a'],
+    ['repeats it after the undo of its play', migrate, "undo: [log('revert')],", 3, '0 migrate a'],
+    ['refuses if its result is needed', `withResult(${migrate}, () => [])`, '', 3, '2'],
+    [
+      'refuses if a cleanup may have reverted it',
+      `block({ tasks: [${migrate}], always: [file({ path: at('f'), content: '' })] })`,
+      '',
+      3,
+      '2',
+    ],
+  ] as const)
+    it(`resumes a role whose task with once has succeeded, and ${title}`, async () => {
+      write(`{ name: 'p', hosts: 'a', ${more} tasks: [${task}, log('a')] }`, 'a', strict);
+      await run('site.mjs');
+      if (title === 'skips it') assert.equal(await run('resume'), '2 a');
+      repair();
+      assert.equal(await run('resume'), expected, output);
+      assert.equal(/repeated-once|skipped as finished/.test(output), /warns|refuses/.test(title), output);
+    });
+
+  it('keeps what an earlier run wrote from the output of a guarded command', async () => {
+    const create = `command({ run: sh\`echo 7 | tee \${at('id')}\`, creates: at('id') }, { once: true })`;
+    write(
+      `{ name: 'p', hosts: 'all', tasks: ({ name }) => [withResult(${create}, ({ stdout }) => [file({ path: at(name), content: stdout })], { shared: true })] }`,
+    );
+    assert.deepEqual([await run('site.mjs'), await run('site.mjs')], ['0', '2']);
+    assert.deepEqual(
+      ['a', 'c'].map((name) => readFileSync(place.path(name), 'utf8')),
+      ['7', '7'],
+    );
   });
 
   it('does not advise repeating a task with once whose host is missing', async () => {

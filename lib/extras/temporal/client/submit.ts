@@ -93,7 +93,7 @@ export async function submit(
     values: prepared && packValues(await valuesOf(prepared)),
     environment: digestOfEnvironment(),
     key: publicKeyOf(userKey()),
-    finished: options.finished && pack(finishedIn(plays, options.finished)),
+    finished: options.finished && pack(finishedIn(plays, options)),
     failedHosts: prepared && earlierRuns(prepared.options).failed,
     slice,
     workerTimeout,
@@ -132,15 +132,16 @@ function expanded(limit: string): string {
     .join(',');
 }
 
-function finishedIn(plays: readonly PlannedPlay[], finished: NonNullable<RunOptions['finished']>): Finished {
+function finishedIn(plays: readonly PlannedPlay[], options: Pick<RunOptions, 'finished'>): Finished {
+  const onceRoles = (play: string) => earlierRuns(options).resumed?.onceRoles(play) ?? [];
   const all = new Map<string, Finished[number]>();
   for (const { name: play, roles, hosts } of plays)
-    for (const role of ['preTasks', ...roles.map(({ use }) => use.name), 'tasks']) {
+    for (const role of ['preTasks', ...roles.map(({ use }) => use.name), 'tasks', ...onceRoles(play)]) {
       const key = `${play}\n${role}`;
       const known = all.get(key)?.[2] ?? [];
       const seen = new Set(known);
       const names = [...hosts, { name: ONCE_HOST }].flatMap(({ name }) =>
-        seen.has(name) ? [] : Array(finished(play, name, role)).fill(name),
+        seen.has(name) ? [] : Array(options.finished?.(play, name, role) ?? 0).fill(name),
       );
       all.set(key, [play, role, [...known, ...names]]);
     }

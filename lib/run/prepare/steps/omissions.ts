@@ -2,11 +2,12 @@ import { nameTest } from '../../../inventory/patterns/names.ts';
 import { behindBarrier } from '../../../model/flow/once.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
 import { driftSupportOf } from '../../../model/kinds/support.ts';
-import { FINISHED_ONCE, NOT_CHECKED, ONCE_HOST } from '../../../model/results/events.ts';
+import { FINISHED_ONCE, NOT_CHECKED, ONCE_HOST, PERFORMED_ONCE } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import type { OmitOptions, RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
+import { canSkipOnce, isDoneOnce } from './done-once.ts';
 import type { Stage } from './stage.ts';
 
 /** The reason for tasks that the option `finished` omits. */
@@ -61,9 +62,12 @@ export class Omissions {
         if (this.#options.drift && driftSupportOf(task) === 'counted' && stage.selected(task))
           return `${NOT_CHECKED}${task.continuation ? 'other tasks depend on its result' : 'it sets a state'}, but drift runs no actions`;
         if (done.has(host)) return FINISHED;
-        return behindBarrier(task).options.once && done.has(ONCE_HOST)
-          ? FINISHED_ONCE
-          : this.#options[OMIT]?.(stage.role, task);
+        if (this.#options.finished && behindBarrier(task).options.once) {
+          if (done.has(ONCE_HOST)) return FINISHED_ONCE;
+          if (isDoneOnce(task, stage) && canSkipOnce(task, tasks.get(host) ?? [], stage))
+            return PERFORMED_ONCE;
+        }
+        return this.#options[OMIT]?.(stage.role, task);
       };
     };
   }

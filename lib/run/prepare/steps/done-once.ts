@@ -1,0 +1,25 @@
+// The tasks with `once` that an earlier run has performed in a role that then failed.
+import { behindBarrier, onceRole } from '../../../model/flow/once.ts';
+import { ONCE_HOST } from '../../../model/results/events.ts';
+import { isFatal } from '../../../model/results/warning-codes.ts';
+import type { Task } from '../../../model/task.ts';
+import type { Stage } from './stage.ts';
+
+/** Whether a resumed run would perform the task a second time. Other tasks decide from the state of their host. */
+export function isDoneOnce(given: Task, { options, planned, role, name, use }: Stage): boolean {
+  if ([planned.play.allow, use?.allow].flat().includes('repeated-once')) return false;
+  const { always, title, options: own } = behindBarrier(given);
+  const key = onceRole(role, name, own.on === undefined ? title : `${title} (on ${own.on})`);
+  return always && Boolean(options.finished?.(planned.name, ONCE_HOST, key));
+}
+
+/** Whether nothing needs the task's result, no cleanup may have reverted it, and its title identifies it. */
+export function canSkipOnce(task: Task, step: readonly Task[], { planned, role, options }: Stage): boolean {
+  return (
+    isFatal('repeated-once', options.strict) &&
+    !behindBarrier(task).continuation &&
+    step.every(({ blocks = [] }) => blocks.every(({ part }) => part === 'tasks')) &&
+    step.filter(({ title }) => title === task.title).length === 1 &&
+    planned.roles.filter(({ use }) => use.name === role).length <= 1
+  );
+}
