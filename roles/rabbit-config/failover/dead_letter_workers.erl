@@ -9,7 +9,7 @@ step({LostBefore, PeersBefore, Age}) ->
     keep_supervisor(),
     {Lost, Peers} = {lost(), lists:sort(nodes())},
     Lost =/= LostBefore andalso Lost =/= [] andalso restart(fun is_stalled/1),
-    Age < 60 andalso Age rem 3 =:= 2 andalso restart(fun is_idle/1),
+    lists:member(Age, [2, 5, 8, 12, 20, 35, 59]) andalso restart(fun is_idle/1),
     {Lost, Peers, if Peers =:= PeersBefore -> Age + 1; true -> 0 end}.
 
 %% In RabbitMQ 3.10, the deletion of a queue can end this supervisor for good. Each queue with at-least-once dead-lettering

@@ -68,12 +68,14 @@ end_elections(Peer) ->
     Names =/= [] andalso watchdog_log:add("asking ~s to stand in the elections that this broker cannot win", [Peer]),
     [rpc:cast(Peer, ra, trigger_election, [{Name, Peer}]) || Name <- Names].
 
-%% A drained broker stays closed, and so does a listener that the operator had suspended.
+%% A drained broker stays closed. So does a broker whose other listeners an operator has suspended.
 reopen() ->
     Refs = persistent_term:get(ts_play_suspended, none),
     Refs =/= none andalso begin
-        Refs =:= [] orelse rabbit_maintenance:is_being_drained_local_read(node()) orelse
-            {[ok = ranch:resume_listener(Ref) || {Ref, _} <- ranch_server:get_listener_sups(), lists:member(Ref, Refs)],
-             watchdog_log:add("this broker accepts clients again", [])},
+        All = [Ref || {{acceptor, _, _} = Ref, _} <- ranch_server:get_listener_sups()],
+        Refs =:= [] orelse lists:usort([ranch:get_status(Ref) || Ref <- All -- Refs]) =:= [suspended]
+            orelse rabbit_maintenance:is_being_drained_local_read(node())
+            orelse {[ok = ranch:resume_listener(Ref) || Ref <- All, lists:member(Ref, Refs)],
+                    watchdog_log:add("this broker accepts clients again", [])},
         persistent_term:erase(ts_play_suspended)
     end.

@@ -31,7 +31,7 @@ import { foundInDropIn } from './wanted.ts';
 
 /** Operators mostly set SERVER_ADDITIONAL_ERL_ARGS, which cannot replace this variable. */
 const NAME = 'SERVER_START_ARGS';
-const OURS = { path: ENV, match: `^RABBITMQ_${NAME}=.* # ts-play` };
+const OURS = { path: ENV, match: `^${NAME}=.* # ts-play` };
 
 const start = brokerWriter<[options: object, isBoot: false]>('watchdog:start', { isPublic: true });
 const stop = brokerWriter<[]>('watchdog:stop');
@@ -111,7 +111,8 @@ export function watchdogTasks(
   const content = `${header.filter(Boolean).join(' ')}
 %% Managed by ts-play. rabbitmq-env.conf makes the broker run this after its boot. rabbit_watchdog: false removes it.
 ${callWith(versioned(options))}\n`;
-  const text = `RABBITMQ_${NAME}="\${RABBITMQ_${NAME}:-$${NAME}}${added}" # ts-play`;
+  // A value with the prefix would hide an operator's later line without it.
+  const text = `${NAME}="\${RABBITMQ_${NAME}:-$${NAME}}${added}" RABBITMQ_${NAME}= # ts-play`;
   return [
     // Fast failover has made the directory for its other files.
     ...(runs && !isFast ? [configFolder(host)] : []),

@@ -78,7 +78,9 @@ for (const [version, image, isKhepri] of [
 
     it("starts beside the operator's Erlang options", async () => {
       const own = ['RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-first 1"', 'SERVER_START_ARGS="-second 2"'];
-      await on(TARGET, `echo '${own.join('\n')}' >>/etc/rabbitmq/rabbitmq-env.conf`);
+      await on(TARGET, `echo '${own.join('\n')}' >>/etc/rabbitmq/rabbitmq-env.conf; ${RESTART}`);
+      assert.equal(await evaluate('init:get_argument(second)'), '{ok,[["2"]]}');
+      await untilProblem(/the watchdog of hadoop003 is missing/);
       await configure();
       await on(TARGET, RESTART);
       await untilHealthy(play);

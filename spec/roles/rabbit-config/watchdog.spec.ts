@@ -136,6 +136,20 @@ receive {stack_size, Words} -> {[element(1, Event) || Event <- element(2, proces
     assert.equal(withClient("'http/prometheus'", 'running', body), '{0,{error,timeout}}');
   });
 
+  it('reopens its listeners unless an operator has suspended or drained the broker meanwhile', () => {
+    const reopened = (management: string, isDrained: boolean) =>
+      withStubs(
+        ['isolation:reopen'],
+        `({ranch_server, _}, _) -> [{{acceptor, any, Port}, pid} || Port <- [amqp, http]]; ({ranch, get_status}, _) -> ${management};
+({rabbit_maintenance, _}, _) -> ${isDrained}; ({ranch, resume_listener}, [{_, _, Port}]) -> put(Port, resumed), ok`,
+        'persistent_term:put(ts_play_suspended, [{acceptor, any, amqp}]), Isolation@reopen(), get_keys(resumed)',
+      );
+    assert.deepEqual(
+      [reopened('running', false), reopened('suspended', false), reopened('running', true)],
+      ['[amqp]', '[]', '[]'],
+    );
+  });
+
   it('announces the end of a connection that it kills', () => {
     const stubs = `({erlang, exit}, _) -> true; ({rpc, cast}, [b, _, _, Args]) -> Args;
 ({rabbit_connection_tracking, _}, [b]) -> [{tracked_connection, id, b, vhost, name, Pid} || Pid <- [killed, other]]`;
