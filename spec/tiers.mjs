@@ -501,6 +501,8 @@ export const TIERS = {
       'take back a service, a job',
       'revert a lock-out by sshd',
       'level 3 after an account',
+      'level 3 after a configuration',
+      'sudo does not find',
       'a home that sshd rejects',
       'fail a restart until',
     ],

@@ -76,9 +76,8 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
       batch.warn(withDeclaration(`${text}: it runs again`, 'repeated-once'), 'repeated-once');
     }
     const { play, allHosts, hosts: ordered } = planned;
-    if (task.always || task.options.on || keepsOrder(play) || play.order === 'shuffle') return;
+    if (task.options.on || keepsOrder(play) || play.order === 'shuffle') return;
     if (!isFatal('failed-host-later', running.options.strict)) return;
-    // The task has read the state of this host, which goes first only because it has failed.
     const rest = new Set(
       ordered
         .slice(ordered.findIndex(({ name }) => name === host))
@@ -86,11 +85,11 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
         .map(({ name }) => name),
     );
     const usual = inOrder(allHosts, play).find(({ name }) => rest.has(name))?.name ?? host;
-    if (usual !== host)
-      throw strictFailure(
-        `this task runs only once, usually on ${usual}, but ${host} goes first after its failure: give the task on: '${usual}'`,
-        'failed-host-later',
-      );
+    if (usual === host) return;
+    const text = `"${task.title}" runs only once, usually on ${usual}, but ${host} goes first after its failure: give the task on: '${usual}'`;
+    // Its state or its result may differ on this host, as for a primary or a generated key.
+    if (!task.always || task.continuation) throw strictFailure(text, 'failed-host-later');
+    batch.warn(`${text} if its host matters`, 'failed-host-later');
   }
 
   /** Records the failure of the tasks that have no result yet. */

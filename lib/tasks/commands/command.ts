@@ -93,7 +93,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
         unless && removes !== undefined && sh`[ ! -e ${removes} ] && [ ! -L ${removes} ] || exit 0`,
         // Without its directory, the command can't run. In check mode, an earlier task may create the directory.
         unless && cwd !== undefined && sh`[ -d ${cwd} ] || exit 0`,
-        unless && hiddenFailure(inContext(unless, { cwd, env })),
+        unless && hiddenFailure(unless, { cwd, env }),
         unless && sh`exit "$unless_code"`,
       ),
       exitCodes: want.unlessExitCodes,

@@ -1,14 +1,15 @@
 // POSIX sh discards the exit codes within `a | b`, `$(a)` and `! a`, and dash gives `command -v` the code of a missing program.
 import { type Script, sh } from '../../util/sh.ts';
+import { inContext, type ScriptContext } from './script-context.ts';
 
 /** By exit code, the syntax that can make it misleading. Other guards are not repeated, to save time. */
-const DOUBTFUL = { 0: /! [^-]|(?:-z|!=) /, 1: /[^|]\|[^|]|\$\(|`|sudo /, 127: /(?:command -v|type) / };
+const DOUBTFUL = { 0: /! [^-]|(?:-z|!=) /, 1: /[|;`\n]|\$\(|sudo /, 127: /(?:command -v|type) / };
 
 /**
- * Repeats a guard in bash, and corrects `$unless_code` from the exit codes of its parts. A part that fails without a message has
- * answered, as in `getent passwd x | grep -q y`. sudo ends with 1 for a missing program, so it is asked for the program.
+ * Repeats a guard in bash, and corrects `$unless_code` from the exit codes of its parts. A program that runs and fails without a message
+ * has answered, as in `getent passwd x | grep -q y`. sudo ends with 1 for a missing program, so it is asked for the program.
  */
-export function hiddenFailure(guard: Script): Script | false {
+export function hiddenFailure(guard: Script, context: ScriptContext): Script | false {
   const codes = Object.entries(DOUBTFUL).flatMap(([code, syntax]) =>
     syntax.test(String(guard)) ? code : [],
   );
@@ -20,16 +21,16 @@ sudo() {
   command sudo "$@"
 }
 {
-${guard}
+${inContext(guard, context)}
 } </dev/null >/dev/null
 set -- $? "\${PIPESTATUS[@]}"
 [ "$1" = 0 ] || for code; do case $code in 0 | 1 | 141) ;; *) echo "$code" >&3 ;; esac; done
 [ "$1" != 1 ] || echo 1 >&3`;
   return sh`for doubtful in ${codes}; do
   [ "$unless_code" = "$doubtful" ] && command -v bash >/dev/null || continue
-  if found=$(exec 3>&1; message=$(printf %s ${repeated.quoted()} | bash --posix 2>&1) || :; [ -n "$message" ]) || [ "$found" = 1 ]; then
-    [ -z "$found" ] || unless_code=\${found%%[!0-9]*}
-  fi
+  found=$(exec 3>&1; message=$(printf %s ${repeated.quoted()} | bash --posix 2>&1) || :; [ -n "$message" ]) ||
+    case $unless_code:$found in 127:1 | 1:127*) ;; *) found= ;; esac
+  [ -z "$found" ] || unless_code=\${found%%[!0-9]*}
   break
 done`;
 }

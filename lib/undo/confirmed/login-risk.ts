@@ -35,6 +35,8 @@ export function isGuarded(change: TaskChange & Footprint, user: string, isSelfCo
     handlers.some((name) => canRollbackAffectLogin(name)) ||
     canAffectLogin(change, user) ||
     task.type === 'authorizedKey' ||
+    // A task that becomes another user has no recorded paths.
+    (task.resources ?? []).some(({ kind, id }) => kind === 'file' && PATHS.test(id)) ||
     // A home directory outside /home, and the startup files of the shell.
     paths.some(
       ({ path }) => path.startsWith('/etc/ssh/') || path.replace(/\/\.[^/]+$/, '').endsWith(`/${user}`),

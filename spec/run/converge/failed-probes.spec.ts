@@ -65,8 +65,17 @@ describe('the rule failed-probe', () => {
     it(`accepts ${name}`, async () => assert.equal(await outcome(task(), 3), '0 ran'));
 
   it('does not take a missing program for a negative answer', async () => {
-    for (const guard of [sh`! zz-cause`, sh`[ -z "$(zz-cause)" ]`])
+    for (const guard of [
+      sh`zz-cause || false`,
+      sh`echo zz-cause >&2; zz-cause 2>&1 | grep -q zz-no`,
+      sh`! zz-cause`,
+      sh`[ -z "$(zz-cause)" ]`,
+    ])
       assert.match(await outcome(guarded(guard), 3), /^2 {2}the .* exit code 127 \(.*zz-cause/);
+    assert.match(
+      await outcome(guarded(sh`zz-cause 2>/dev/null | grep -q x`), 3),
+      /^2 {2}the .* exit code 127/,
+    );
     assert.equal(await outcome(guarded(sh`! grep -q x /zz-missing`), 3), '0');
   });
 

@@ -54,6 +54,20 @@ export default definePlaybook({ plays: [${plays}] });`,
       assert.equal(await run('site.mjs'), '2 b');
     });
 
+    it('lets the failed host run an action with once, unless the others get its result', async () => {
+      const key = "log('key', { once: true })";
+      write(rolling().replace('[log', `[${key}, log`), 'b');
+      assert.deepEqual([await run('site.mjs'), await run('site.mjs')], ['2 key a b', '2 key b']);
+      assert.match(output, /usually on a/);
+      place.write({
+        'site.mjs': readFileSync(place.path('site.mjs'), 'utf8').replace(
+          key,
+          `withResult(${key}, () => [], { shared: true })`,
+        ),
+      });
+      assert.equal(await run('site.mjs'), '2');
+    });
+
     it('does not give the failed host the state that a task with once has made on the first host', async () => {
       const primary = "file({ path: at('primary-' + name), content: '' }, { once: true })";
       write(
