@@ -136,5 +136,8 @@ export function revealValue<T>(value: T): Exclude<T, Secret> | string {
 /** The secrets in a value, at any depth. */
 export function secretsIn(value: unknown): readonly Secret[] {
   if (typeof value !== 'object' || value === null) return [];
-  return value instanceof Secret ? [value] : Object.values(value).flatMap(secretsIn);
+  if (value instanceof Secret) return [value];
+  const found: (readonly Secret[])[] = [];
+  for (const each of Object.values(value)) if (typeof each === 'object') found.push(secretsIn(each));
+  return found.flat();
 }

@@ -79,13 +79,14 @@ export function commandsOf(code: string): readonly Command[] {
 
 /** Code of the same length, with `%` for quoted characters and expansions, and spaces for comments and here-documents. */
 function masked(code: string): string {
-  const parts = stepsOf(code).map(({ text, outermost, isDelimiter, depth }) => {
-    if (outermost === 'a here-document' && isDelimiter && depth === 1 && text === '\n') return text;
-    if (outermost === 'a here-document' || outermost === 'a comment') return ' '.repeat(text.length);
-    if (outermost === undefined && text === '\\\n') return '  ';
-    return outermost !== undefined || text.startsWith('\\') ? '%'.repeat(text.length) : text;
-  });
-  return parts.join('');
+  let result = '';
+  for (const { text, outermost, isDelimiter, depth } of stepsOf(code)) {
+    if (outermost === 'a here-document' && isDelimiter && depth === 1 && text === '\n') result += text;
+    else if (outermost === 'a here-document' || outermost === 'a comment') result += ' '.repeat(text.length);
+    else if (outermost === undefined && text === '\\\n') result += '  ';
+    else result += outermost !== undefined || text.startsWith('\\') ? '%'.repeat(text.length) : text;
+  }
+  return result;
 }
 
 /** A word after quote removal. `$name` and a program lookup stay, a variable whose name means options becomes `$OPTIONS`, and any other expansion becomes `_`. */

@@ -196,7 +196,9 @@ export function acceptedNames(schema: VarsSchema): readonly string[] {
 }
 
 function formerNames({ properties }: VarsSchema): readonly string[] {
-  return Object.values(properties).flatMap(({ formerly = [] }) => formerly);
+  const names: string[] = [];
+  for (const { formerly } of Object.values(properties)) if (formerly) names.push(...formerly);
+  return names;
 }
 
 /** A warning for each variable that is set by a former name, with its place. */
