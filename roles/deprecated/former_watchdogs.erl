@@ -1,6 +1,9 @@
 %% Ends the two watchdogs of the releases before 0.3.0 in a running broker, and reverts what they have left.
 -module(former_watchdogs).
--export([stop/0]).
+-export([stop/0, is_running/0]).
+
+%% After a downgrade, which does not know the new watchdog.
+is_running() -> is_pid(whereis(ts_play_rejoin)) orelse is_pid(whereis(ts_play_clients)).
 
 %% Returns whether the client watchdog ran.
 stop() ->

@@ -43,9 +43,9 @@ candidates(Members, Reached, Views) ->
     [Peer || {Peer, Count} <- Views, Count > length(Reached)]
         ++ [Node || 2 * length(Reached) < length(Members), Node <- Members -- Reached].
 
-%% The kernel also accepts connections for a frozen broker, but only a running one closes them.
+%% The kernel also accepts connections for a frozen broker, but only a running one closes them. A blackhole route raises an error.
 accepts(Host, Port) ->
-    case gen_tcp:connect(Host, Port, [{active, false}], 1000) of
+    case catch gen_tcp:connect(Host, Port, [{active, false}], 1000) of
         {ok, Socket} ->
             gen_tcp:shutdown(Socket, write),
             Answer = gen_tcp:recv(Socket, 0, 1000),

@@ -30,6 +30,7 @@ consumer_timeout(From, To) ->
 
 %% Chooses the jobs, and again only if a feature flag or a join changes the metadata store.
 supervise(Options, Series, Before) ->
+    former_watchdogs:is_running() andalso exit(watchdog_log:handle({log, <<"an earlier release has replaced this watchdog">>})),
     Store = store(Series, Before),
     Store =:= Before orelse begin
         [{erase(Key), unlink(Pid), exit(Pid, kill)} || {{job, _} = Key, Pid} <- get()],

@@ -69,6 +69,16 @@ receive {stack_size, Words} -> {[element(1, Event) || Event <- element(2, proces
       '{[],true}',
     ));
 
+  it('ends the watchdog of an earlier release, and yields if that release starts it again', () => {
+    const former = 'register(ts_play_rejoin, spawn(timer, sleep, [infinity]))';
+    const body = `${former}, Watchdog@start(#{<<"version">> => 1, <<"partitions">> => false, <<"clients">> => false, <<"peers">> => []}, false),
+Replaced = whereis(ts_play_rejoin), monitor(process, ts_play_watchdog), ${former},
+receive {'DOWN', _, _, _, Reason} -> {Replaced, Reason} after 20000 -> running end`;
+    const stubs =
+      '({rabbit_misc, version}, _) -> "4.3.6"; ({M, _}, _) when M =:= logger; M =:= file; M =:= rabbit_json -> ok';
+    assert.equal(withStubs(['watchdog:start'], stubs, body), '{undefined,ok}');
+  });
+
   it('expects errors while the broker stops', () =>
     assert.equal(eventsOf(['put(is_stopped, true), error(a)']), '{[],true}'));
 
@@ -98,6 +108,9 @@ receive {stack_size, Words} -> {[element(1, Event) || Event <- element(2, proces
   it('lets the first broker wait longer than the others', () => {
     assert.equal(evaluate('isolation:patience', 'F([y, z]) > F([a, z])'), 'true');
   });
+
+  it('does not fail if no connection to a peer can be attempted', () =>
+    assertResults('isolation:accepts', { '"127.0.0.1", -1': 'false' }));
 
   it('counts neither a frozen nor a closed broker as a substitute', () => {
     const ask = 'F("127.0.0.1", Number)';
