@@ -105,8 +105,7 @@ describe("the README's commands on servers with a public and a private network",
     const holder = await vipHolder();
     await underLoad(() => on(holder, 'systemctl stop keepalived'), { password: vault.rabbit_admin_password });
     assert.notEqual(await vipHolder(), holder);
-    const program = `import { run } from 'ts-play';
-import playbook from 'ts-play/playbooks/site';
+    const program = `import { runRequest } from 'ts-play/project';
 const { exitCode, errors } = ${use('from a program')};
 console.log(errors);
 process.exitCode = exitCode;`;
