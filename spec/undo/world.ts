@@ -142,7 +142,14 @@ const WITHOUT_TIMER: Replacements = [
 
 /** A connection to this machine that replaces texts in all scripts. Pending handlers stay in the world. */
 export function rewriting({ top }: World, given: Replacements): Connection {
-  const replacements = [...given, ...WITHOUT_TIMER, ['/var/lib/ts-play/owed', `${top}/owed`] as const];
+  const replacements: Replacements = [
+    ...given,
+    ...WITHOUT_TIMER,
+    ['/var/lib/ts-play/owed', `${top}/owed`],
+    // Without root, other specs may have left markers in these directories, which would take precedence.
+    ['.local/state/ts-play/owed-', '.local/state/ts-play/unused-'],
+    ['/var/tmp/ts-play-owed-', `${top}/owed-`],
+  ];
   const local = connectLocal();
   const rewrite = (chunk: Uint8Array) =>
     Buffer.from(replacements.reduce((text, [from, to]) => text.replaceAll(from, () => to), String(chunk)));
