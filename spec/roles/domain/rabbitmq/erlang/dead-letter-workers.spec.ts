@@ -4,10 +4,11 @@ import { withStubs } from './stubbed.ts';
 const status = (rejected: string, unsettled = '', settled = '') =>
   `{status, pid, module, [running, [{header, ""}, {data, [{"State", #{pendings => #{1 => #{rejected => [${rejected}], unsettled => [${unsettled}], settled => [${settled}]}}}}]}]]}`;
 
-/** What one round does in a cluster with the broker `peer`, the queue `retry` and one dead-letter worker. */
+/** What the job does in a cluster with the broker `peer`, the queue `retry` and one dead-letter worker. */
 function actions({
   before = '[]',
   age = 0,
+  rounds = 1,
   connected = '',
   leader = 'node()',
   worker = status('work'),
@@ -20,7 +21,8 @@ function actions({
 ({supervisor, which_children}, _) -> [{undefined, worker, worker, []}]; ({sys, get_status}, _) -> ${worker};
 ({supervisor, Call}, _) -> put(done, get(done) ++ [Call]);
 ({ra, cast_aux_command}, [{retry, Node}, {dlx, setup}]) when Node =:= node() -> put(done, get(done) ++ [setup])`;
-  const body = `put(done, []), Dead_letter_workers@step({${before}, [], ${age}}), get(done)`;
+  const body = `put(done, []),
+lists:foldl(fun(_, State) -> Dead_letter_workers@step(State) end, {${before}, [], ${age}}, lists:seq(1, ${rounds})), get(done)`;
   return withStubs(['dead_letter_workers:step'], stubs, body);
 }
 
@@ -29,6 +31,7 @@ describe('a dead-letter worker', () => {
     'its messages are rejected after the loss of a broker': {},
     'it does not answer after the loss of a broker': { worker: 'exit(timeout)' },
     'a queue of the lost broker has a new leader': { before: '[peer, retry]' },
+    'no target has its messages soon after a broker has returned': { age: 99, connected: 'peer', rounds: 4 },
     'no target has its messages soon after the loss, on any version': { age: 2, isAffected: false },
   };
   for (const [reason, cluster] of Object.entries(restarts))
