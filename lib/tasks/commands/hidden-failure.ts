@@ -14,9 +14,11 @@ export function hiddenFailure(guard: Script, context: ScriptContext): Script | f
     syntax.test(String(guard)) ? code : [],
   );
   if (codes.length === 0) return false;
-  const repeated = sh`command_not_found_handle() { echo "$1" >&2; echo 127 >&3; return 127; }
+  const repeated = sh`# This script is for bash, not for POSIX sh.
+# shellcheck disable=SC3000-SC3999
+command_not_found_handle() { echo "$1" >&2; echo 127 >&3; return 127; }
 sudo() {
-  local program=$1; [ "$1" != -u ] || program=$3
+  local program="$1"; [ "$1" != -u ] || program=$3
   case $program in -* | *=*) ;; *) command sudo -n -l "$@" >/dev/null 2>&1 || echo 127 >&3 ;; esac
   command sudo "$@"
 }
