@@ -10,6 +10,9 @@ const SHOWN_LINES = 3;
 /** The exit codes with which a shell reports a program that it can't execute or find. */
 const [NOT_EXECUTABLE, NOT_FOUND] = [126, 127];
 
+/** The last line of a guard's probe if a command in a pipeline or substitution has failed. */
+export const FAILED_PART = 'failed-part';
+
 /** Who reads a fact: a query, a custom task type, a built-in task type, or `command` for its guards. */
 type Reader = 'query' | 'task' | 'built-in' | 'guard';
 export type FactRule = 'failed-fact' | 'failed-probe';
@@ -24,7 +27,7 @@ export function parseQueried<T>(
   const { exitCodes = [] } = fact;
   if (!Array.isArray(exitCodes) || !exitCodes.every(Number.isInteger))
     throw new Error(`exitCodes of the fact "${fact.name}" must be a list of integers, such as [1]`);
-  return reply.code === 0 ? fact.parse(reply) : parseFailed(fact, reply, onFailure, reader);
+  return reply.code === 0 && !reply.stderr ? fact.parse(reply) : parseFailed(fact, reply, onFailure, reader);
 }
 
 function parseFailed<T>(...[fact, reply, onFailure, reader]: Parameters<typeof parseQueried<T>>): T {
@@ -48,7 +51,8 @@ function parseFailed<T>(...[fact, reply, onFailure, reader]: Parameters<typeof p
     const output = fact.isPrivate
       ? HIDDEN_OUTPUT
       : reply.stderr.trim().split('\n').slice(-SHOWN_LINES).join('\n');
-    if (rule) onFailure(`${subject} failed with exit code ${reply.code}${output && ` (${output})`}`, rule);
+    const how = reply.code === 0 ? 'printed only an error, with' : 'failed with';
+    if (rule) onFailure(`${subject} ${how} exit code ${reply.code}${output && ` (${output})`}`, rule);
   }
 }
 
@@ -59,13 +63,18 @@ function brokenRule(
   isRead: boolean,
   reader?: Reader,
 ): FactRule | undefined {
+  const { code, stdout, stderr } = reply;
   if (reader !== 'guard') {
-    if (exitCodes && !exitCodes.includes(reply.code)) return 'failed-fact';
+    if (code !== 0 && exitCodes && !exitCodes.includes(code)) return 'failed-fact';
     if (reader === 'built-in' || !isCustom(script)) return undefined;
-    if (!exitCodes && !isRead && reader === 'query') return 'failed-fact';
+    if (code !== 0 && !exitCodes && !isRead && reader === 'query') return 'failed-fact';
   }
-  const { code } = reply;
-  const isAnswer = code === 1 || (isRead && code !== NOT_EXECUTABLE && code !== NOT_FOUND);
+  // The shell discards the exit codes within pipelines and substitutions.
+  const hasFailedPart =
+    reader === 'guard'
+      ? stdout.endsWith(FAILED_PART)
+      : !stdout && stderr && /[^|]\|[^|]|\$\(/.test(String(script));
+  const isAnswer = !hasFailedPart && (code <= 1 || (isRead && code !== NOT_EXECUTABLE && code !== NOT_FOUND));
   return isAnswer || exitCodes?.includes(code) ? undefined : 'failed-probe';
 }
 

@@ -2,6 +2,7 @@ import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { FAILED_PART } from '../../model/fact-failure.ts';
 import { wishesOf } from '../../model/resources/wishes.ts';
 import { HIDDEN_OUTPUT } from '../../model/secret-output.ts';
 import type { Change, Pending, TaskType, WrittenTaskOptions } from '../../model/task.ts';
@@ -99,7 +100,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
       exitCodes: want.unlessExitCodes,
       isPrivate: want.secret,
       parse({ stdout, stderr }) {
-        const open = stdout.split('\n');
+        const open = stdout.split('\n').filter((line) => line !== FAILED_PART);
         if (open.pop() !== 'asked')
           throw new Error(`the guard failed: ${want.secret ? HIDDEN_OUTPUT : stderr}`);
         return { open };

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import {
   check,
   command,
@@ -44,6 +45,12 @@ describe('the rule failed-probe', () => {
       guarded(sh`(echo zz-cause ${secret("it's a secret")} >&2; exit 2) | grep -q x && true`),
     'a substitution without its program': () => guarded(sh`[ "$(zz-cause)" = 1 ]`),
     'an undeclared code of a guard': () => guarded(sh`echo zz-cause >&2; exit 2`, { unlessExitCodes: [3] }),
+    'a pipeline that cannot read its file': () => guarded(sh`cat /zz-cause | grep -q x`),
+    'a pipeline before another command': () => guarded(sh`cat /zz-cause | grep -q x || false`),
+    'a substitution that cannot read its file': () => guarded(sh`[ -n "$(ls /zz-cause)" ]`),
+    'a pipeline in a substitution': () => guarded(sh`[ "$(cat /zz-cause | wc -l)" -gt 0 ] && true`),
+    'a pipeline in a task type': () => custom(sh`cat /zz-cause | grep -q x`, { parse }),
+    'a pipeline in a task type that ends with 0': () => custom(sh`zz-cause | head -n 1`),
     'a failed task type': () => custom(sh`echo zz-cause >&2; exit 2`),
     'a task type that reads the code 127': () => custom(sh`zz-cause`, { parse }),
   }))
@@ -55,7 +62,12 @@ describe('the rule failed-probe', () => {
   for (const [name, task] of Object.entries({
     'the code 1': () => guarded(sh`echo 'Error: release: not found' >&2; false`),
     'a pipeline that fails without a message': () => guarded(sh`(exit 2) | grep -q x`),
-    'a pipeline with a warning': () => guarded(sh`(echo warning >&2; exit 1) | grep -q x`),
+    'a pipeline with a warning': () => guarded(sh`(echo warning >&2) | grep -q x`),
+    'a substitution with a warning': () => guarded(sh`[ -n "$(echo warning >&2)" ]`),
+    'a subshell that answers with a message': () => guarded(sh`(cd /; cat zz-missing)`),
+    'a declared code 1 in a pipeline': () =>
+      guarded(sh`cat /zz-missing | grep -q x`, { unlessExitCodes: [1] }),
+    'a declared pipeline in a task type': () => custom(sh`cat /zz-missing | head -n 1`, { exitCodes: [0] }),
     'a declared code in a pipeline': () => guarded(sh`zz-cause | grep -q x`, { unlessExitCodes: [127] }),
     'a search for a program': () => guarded(sh`command -v zz-cause`),
     'a declared code': () => guarded(sh`zz-cause`, { unlessExitCodes: [127] }),
@@ -77,6 +89,19 @@ describe('the rule failed-probe', () => {
       /^2 {2}the .* exit code 127/,
     );
     assert.equal(await outcome(guarded(sh`! grep -q x /zz-missing`), 3), '0');
+  });
+
+  it('finds a failed pipeline on a host without bash', () => {
+    world().sh('mkdir bin; for name in sh cat grep; do ln -s "$(command -v $name)" bin; done');
+    const warnings = (unless: Script) => {
+      const task = command({ run: touch(), unless });
+      const options = { env: { PATH: world().at('bin') }, encoding: 'utf8' } as const;
+      const { status, stdout, stderr } = spawnSync('sh', ['-c', task.probe.script.reveal()], options);
+      return task.assess({ code: status ?? 0, stdout: stdout.trim(), stderr }, []).warnings?.join();
+    };
+    assert.match(warnings(sh`cat /zz-cause | grep -q x`) ?? '', /exit code 1 .*zz-cause/);
+    assert.equal(warnings(sh`echo y | grep -q x`), '');
+    assert.equal(warnings(sh`command -v zz-cause`), '');
   });
 
   it('predicts a command whose directory does not exist yet', async () => {
