@@ -3,11 +3,13 @@ import { noExtraVars } from '../inventory/vars/extra-vars.ts';
 import { defaultRunsFolder, retryFile, runFile } from '../journal/folder.ts';
 import { OutputCap } from '../journal/output-cap.ts';
 import { Progress } from '../journal/progress.ts';
+import { writeResults } from '../journal/shared-results.ts';
 import { journalWriter } from '../journal/write.ts';
 import type { Listener } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
 import { junitAt, pageAt, refuseUnwritable, writeDocument } from '../report/documents.ts';
+import { earlierRuns } from '../run/prepare/earlier-runs.ts';
 import type { PlayError } from '../util/errors.ts';
 import { asPlayError, messageOf } from '../util/errors.ts';
 import { version } from '../util/package.ts';
@@ -82,9 +84,12 @@ export function recordsOf(
     if (folder === undefined || writer?.id === undefined) return {};
     const written = { journal: { id: writer.id, file: runFile(folder, writer.id) } };
     const hosts = progress.unfinishedHosts;
-    if (check || exitCode === EXIT.ok || hosts.length === 0) return written;
+    const results = [...(earlierRuns(job.options).results ?? [])];
     const file = retryFile(folder, writer.id);
     try {
+      if (!check && results.length > 0 && (job.partOfPlan || exitCode !== EXIT.ok))
+        writeResults(written.journal.file, results);
+      if (check || exitCode === EXIT.ok || hosts.length === 0) return written;
       writeFileSync(file, `${hosts.join('\n')}\n`, { mode: 0o600 });
       return { ...written, retryFile: file };
     } catch (thrown) {

@@ -19,6 +19,11 @@ export function retryFile(folder: string, id: number): string {
   return join(folder, `${id}.retry`);
 }
 
+/** The shared results of a run that `resume` or a later stage of `apply` continues. */
+export function resultsFile(journal: string): string {
+  return `${journal}.results.v1`;
+}
+
 /** The numbers of the runs in a list of file names, oldest first. */
 export function idsIn(names: readonly string[]): readonly number[] {
   return names

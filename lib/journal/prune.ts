@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { LIMITS } from '../util/limits.ts';
-import { retryFile, runFile } from './folder.ts';
+import { resultsFile, retryFile, runFile } from './folder.ts';
 
 /** A journal with a longer first line counts as a real run. */
 const HEAD_BYTES = 16 * 1024;
@@ -18,7 +18,11 @@ export async function prune(folder: string, ids: readonly number[], isDryRun: bo
   if (overLimit(journals).length === 0) return;
   const buffer = Buffer.alloc(HEAD_BYTES);
   const sameKind = journals.filter(({ id }) => recordsDryRun(runFile(folder, id), buffer) === isDryRun);
-  const files = overLimit(sameKind).flatMap(({ id }) => [runFile(folder, id), retryFile(folder, id)]);
+  const files = overLimit(sameKind).flatMap(({ id }) => [
+    runFile(folder, id),
+    retryFile(folder, id),
+    resultsFile(runFile(folder, id)),
+  ]);
   await Promise.all(files.map((file) => rm(file, { force: true })));
 }
 

@@ -8,7 +8,7 @@ import { openPlaybook } from '../load/load-playbook.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { RunOptions } from '../run/options.ts';
-import { withEarlierRuns } from '../run/prepare/earlier-runs.ts';
+import { earlierRuns, withEarlierRuns } from '../run/prepare/earlier-runs.ts';
 import { inputError } from '../util/errors.ts';
 import { readAll } from '../util/mistakes.ts';
 import { finishedBy } from './resume.ts';
@@ -48,7 +48,8 @@ export async function openJob(wanted: RunRequest, opening: Opening): Promise<Job
     ...(request.resume !== undefined && (await finishedBy(request.resume, given, request.journal))),
   };
   const readFailed = async () => (await import('../journal/failed-hosts.ts')).failedHosts(request);
-  return { asked, request, playbook, options: withEarlierRuns(options, { readFailed }) };
+  const { results = new Map() } = earlierRuns(options);
+  return { asked, request, playbook, options: withEarlierRuns(options, { readFailed, results }) };
 }
 
 function openTypedPlaybook(

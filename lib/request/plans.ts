@@ -3,8 +3,9 @@ import type { Job } from '../job/job.ts';
 import { openPlaybook } from '../load/load-playbook.ts';
 import { useTypeCheck } from '../load/type-check-switch.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import { appliedHosts } from '../saved-plan/applied-hosts.ts';
+import { withEarlierRuns } from '../run/prepare/earlier-runs.ts';
 import { runOfPlan } from '../saved-plan/apply.ts';
+import { earlierStages } from '../saved-plan/earlier-stages.ts';
 import { planAt, readPlan, refuseOtherSources } from '../saved-plan/file.ts';
 import { inputError } from '../util/errors.ts';
 import { processPath } from '../util/working-directory.ts';
@@ -67,10 +68,11 @@ export async function openApplying(file: string, changes: PlanChanges, opening: 
     usage: `ts-play apply ${file}`,
   });
   const isLimited = changes.limit !== undefined;
-  const execute = runOfPlan(plan, isLimited, await appliedHosts(plan, job.request.journal));
+  const { hosts, results } = await earlierStages(plan, job.request.journal);
   return {
     ...job,
-    execute,
+    options: withEarlierRuns(job.options, { results }),
+    execute: runOfPlan(plan, isLimited, hosts),
     appliesPlan: true,
     planFile: file,
     partOfPlan: isLimited ? plan.start.started : undefined,

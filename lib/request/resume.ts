@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { defaultRunsFolder } from '../journal/folder.ts';
 import { Progress } from '../journal/progress.ts';
 import { readRun } from '../journal/read.ts';
+import { readResults } from '../journal/shared-results.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { OmitOptions } from '../run/options.ts';
@@ -31,7 +32,7 @@ export async function finishedBy(
   for (const { event } of events) progress.take(event);
   return withEarlierRuns<OmitOptions>(
     { finished: (...of) => progress.finished(...of), made: (...of) => progress.made(...of) },
-    { resumed: progress },
+    { resumed: progress, results: new Map(readResults(recorded.file)) },
   );
 }
 

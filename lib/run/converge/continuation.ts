@@ -18,7 +18,8 @@ export async function insertContinuation(
 ): Promise<boolean> {
   const { task } = entry;
   const { check, list, prediction } = step;
-  if (step.around?.isOver || (!check && outcome.status === 'skipped')) return true;
+  const restored = step.once?.restored.get(task);
+  if (step.around?.isOver || (!check && !restored && outcome.status === 'skipped')) return true;
   const insert = (tasks: readonly Task[]) => {
     step.onInsert?.(tasks);
     return list.insertAfter(entry, tasks);
@@ -36,7 +37,8 @@ export async function insertContinuation(
     return reportInstead(prediction.unknown(placeholder, 'check mode does not know its result'));
   }
   try {
-    const tasks = await step.after?.(task, resultOf(task, outcome, entry.reply !== undefined), list.tasks);
+    const result = restored ?? resultOf(task, outcome, entry.reply !== undefined);
+    const tasks = await step.after?.(task, result, list.tasks);
     if (tasks?.length) insert(tasks);
     return true;
   } catch (thrown) {

@@ -74,8 +74,8 @@ async function runEntry(entry: Entry, step: HostStep): Promise<boolean> {
   if (entry.task.type === 'requirement' && outcome.status === 'ok') warnOfEarlyCheck(entry, step);
   const hasSucceeded = outcome.status === 'ok' || outcome.status === 'changed';
   if (hasSucceeded) step.onSuccess?.(entry.task, outcome.changes);
-  if (entry.isSelected && entry.task.continuation && !(await insertContinuation(entry, outcome, step)))
-    return false;
+  const isContinued = entry.task.continuation && (entry.isSelected || step.once?.restored.has(entry.task));
+  if (isContinued && !(await insertContinuation(entry, outcome, step))) return false;
   const check =
     hasSucceeded && !step.check && awaitsHandlers(entry, step) && entry.task.afterHandlers?.(entry.task);
   if (check) step.list.insertAfter(entry, [withInheritedOptions(check, undefined)]);

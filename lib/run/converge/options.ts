@@ -64,7 +64,10 @@ export interface ConvergeOptions {
   readonly records?: (() => Promise<StepRecords>) | undefined;
   readonly around?: AroundStep | undefined;
   /** Coordinates the tasks with `once` between hosts. */
-  readonly once?: { around(task: Task, work: (outcome?: Outcome) => Promise<Outcome>): Promise<Outcome> };
+  readonly once?: {
+    readonly restored: ReadonlyMap<Task, ScriptResult>;
+    around(task: Task, work: (outcome?: Outcome) => Promise<Outcome>): Promise<Outcome>;
+  };
   readonly earlierTurns?: EarlierTurns;
   readonly turnRule?: TurnRule;
   readonly halt?: Halt | undefined;

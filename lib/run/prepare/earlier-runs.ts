@@ -4,6 +4,7 @@ import type { Progress } from '../../journal/progress.ts';
 import type { Play } from '../../model/play.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import { isFatal, withDeclaration } from '../../model/results/warning-codes.ts';
+import type { ScriptResult } from '../../model/task.ts';
 import { inputError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import type { RunOptions } from '../options.ts';
@@ -15,6 +16,8 @@ interface EarlierRuns {
   /** The run in check mode whose changes this run makes. */
   readonly plan?: Progress;
   readonly resumed?: Progress;
+  /** The shared results of tasks with `once`. This run adds its own. */
+  readonly results?: Map<string, ScriptResult>;
   /** The hosts that failed in their last run of the playbook. */
   readonly failed?: readonly string[] | undefined;
   readonly readFailed?: () => Promise<readonly string[]>;

@@ -12,7 +12,7 @@ export interface StoredOnce {
 
 /** Where the tasks with `once` of a run have run, and how they have ended. */
 export interface OnceRecords extends StoredOnce {
-  /** By the key of a task that has ended: its shared result, if it has one. It may be secret, so it is not stored. */
+  /** By the key of a task that has ended: its shared result, if it has one. It may be secret, so an executor does not store it. */
   readonly shared: Map<string, ScriptResult | undefined>;
 }
 

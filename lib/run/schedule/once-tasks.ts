@@ -10,12 +10,13 @@ import { isHandlerTask } from '../../model/handler.ts';
 import { FINISHED_ONCE, PERFORMED_ONCE } from '../../model/results/events.ts';
 import { strictFailure } from '../../model/results/strict.ts';
 import { isFatal, withDeclaration } from '../../model/results/warning-codes.ts';
+import { maskOutput } from '../../model/secret-output.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import { failed } from '../converge/failures.ts';
 import { OK, type Outcome, unknown } from '../converge/outcome.ts';
-import { keepsOrder } from '../prepare/earlier-runs.ts';
+import { earlierRuns, keepsOrder } from '../prepare/earlier-runs.ts';
 import { inOrder } from '../prepare/pace.ts';
 import { isDoneOnce } from '../prepare/steps/done-once.ts';
 import { FINISHED } from '../prepare/steps/omissions.ts';
@@ -36,22 +37,31 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
   const open = new Map<readonly string[], Task>();
   /** The keys of the latest task with `once`, or barrier. */
   let current: readonly string[] = [];
+  /** The results of the tasks that an earlier run has finished. */
+  const restored = new Map<Task, ScriptResult>();
   if (host === first) {
     hosts[step] = host;
     sources.context.builds.wake();
   }
-  return { add, around, beforeChange, resultOf, fail, end };
+  return { add, around, restored, beforeChange, resultOf, fail, end };
 
   /** Adds the host's tasks, or follow-up tasks. */
   function add(more: readonly Task[]): void {
     taskKeys.add(more);
-    for (const task of more)
-      if (
-        isSharedOnce(behindBarrier(task)) &&
-        stage.selected(task) &&
-        whyOmitted(host, task) === FINISHED_ONCE
-      )
-        throw withoutResult(task, 'an earlier run has finished the task, and results are not stored');
+    for (const task of more) {
+      if (!isSharedOnce(behindBarrier(task)) || !stage.selected(task)) continue;
+      if (![FINISHED_ONCE, PERFORMED_ONCE].includes(whyOmitted(host, task) ?? '')) continue;
+      const result = earlierRuns(running.options).results?.get(storedKey(taskKeys.next(task)));
+      if (!result)
+        throw withoutResult(task, 'an earlier run has finished the task, but its result is not stored');
+      if (behindBarrier(task).hasSecretOutput) maskOutput(result);
+      restored.set(task, result);
+    }
+  }
+
+  /** The playbook may be edited between runs, so the key has names instead of a line of code. */
+  function storedKey(keys: readonly string[] = []): string {
+    return [planned.name, stage.role, keys[1]].join();
   }
 
   /** Runs any task of the step. @param work gets the outcome of a barrier */
@@ -99,7 +109,11 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
 
   /** The result for the `withResult` function of the task that has just ended. */
   function resultOf(task: Task, own: ScriptResult): ScriptResult {
-    if (isSharedOnce(task)) settle(current, true, own);
+    if (restored.has(task)) return { ...own };
+    if (isSharedOnce(task)) {
+      settle(current, true, own);
+      if (!running.options.check) earlierRuns(running.options).results?.set(storedKey(current), own);
+    }
     const result = isOnceBarrier(task) ? sharedResult() : own;
     if (result === undefined)
       throw withoutResult(task, 'it has failed, was skipped, or ran on a lost worker');

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { Workplace } from '../../cli/command.ts';
 
 describe('a command that follows an earlier run', function () {
@@ -97,6 +97,7 @@ export default definePlaybook({ plays: [${plays}] });`,
   describe('apply', () => {
     const deploy = (task = "log('migrate', { once: true })", more = '') =>
       `{ name: 'p', hosts: 'all', throttle: 1, ${more} tasks: ({ name }) => [file({ path: at(name), content: '2' }), ${task}, log(name)] }`;
+    const token = `action({ title: 'token', run: sh\`echo token >>\${at('log')}; echo $$\` }, { once: true })`;
     const plan = () => run('plan', 'site.mjs', '-o', 'plan.json');
 
     it('runs a task with once only in the stage of its host', async () => {
@@ -123,12 +124,30 @@ export default definePlaybook({ plays: [${plays}] });`,
       assert.equal(await run('apply', 'plan.json'), `0 migrate ${JSON.parse(hosts).join(' ')}`);
     });
 
-    it('shares a result within a stage, and refuses a later stage', async () => {
-      write(deploy("withResult(log('token', { once: true }), () => [log('join')], { shared: true })"));
+    it('gives a shared result to later stages, and refuses them if it is lost', async () => {
+      write(deploy(`withResult(${token}, ({ stdout }) => [log('t' + stdout)], { shared: true })`));
       await plan();
-      assert.equal(await run('apply', 'plan.json', '-l', 'a,b'), '0 token join a join b');
+      const [, value] = /^0 token (t\d+) a$/.exec(await run('apply', 'plan.json', '-l', 'a')) ?? [];
+      assert.equal(await run('apply', 'plan.json', '-l', 'b'), `0 ${value} b`);
+      for (const name of readdirSync(place.folder, { recursive: true, encoding: 'utf8' }))
+        if (name.endsWith('.results.v1')) {
+          assert.doesNotMatch(readFileSync(place.path(name), 'latin1'), /stdout/);
+          place.write({ [name]: 'damaged' });
+        }
       assert.equal(await run('apply', 'plan.json', '-l', 'c'), '2');
       assert.match(output, /the shared result of "token" is not available/);
+    });
+
+    it('gives a shared result to each resumed run', async () => {
+      write(
+        deploy(`withResult(${token}, ({ stdout }) => [log('t' + stdout)], { shared: true })`, 'serial: 1,'),
+        'a',
+      );
+      const [, value] = /^2 token (t\d+) a$/.exec(await run('site.mjs')) ?? [];
+      place.write({ broken: 'b' });
+      assert.equal(await run('resume'), `2 ${value} a ${value} b`);
+      repair();
+      assert.equal(await run('resume'), `0 ${value} b ${value} c`);
     });
   });
 

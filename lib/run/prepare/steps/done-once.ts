@@ -1,5 +1,6 @@
 // The tasks with `once` that an earlier run has performed in a role that then failed.
 import { behindBarrier, onceRole } from '../../../model/flow/once.ts';
+import { isSharedOnce } from '../../../model/flow/with-result.ts';
 import { ONCE_HOST } from '../../../model/results/events.ts';
 import { isFatal } from '../../../model/results/warning-codes.ts';
 import type { Task } from '../../../model/task.ts';
@@ -13,11 +14,11 @@ export function isDoneOnce(given: Task, { options, planned, role, name, use }: S
   return always && Boolean(options.finished?.(planned.name, ONCE_HOST, key));
 }
 
-/** Whether nothing needs the task's result, no cleanup may have reverted it, and its title identifies it. */
+/** Whether the task's result is stored or not needed, no cleanup may have reverted it, and its title identifies it. */
 export function canSkipOnce(task: Task, step: readonly Task[], { planned, role, options }: Stage): boolean {
   return (
     isFatal('repeated-once', options.strict) &&
-    !behindBarrier(task).continuation &&
+    (!behindBarrier(task).continuation || isSharedOnce(behindBarrier(task))) &&
     step.every(({ blocks = [] }) => blocks.every(({ part }) => part === 'tasks')) &&
     step.filter(({ title }) => title === task.title).length === 1 &&
     planned.roles.filter(({ use }) => use.name === role).length <= 1
