@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import type { RelayOptions } from '../../../../lib/host/session-options.ts';
+import { PlayError, sh } from '../../../../lib/index.ts';
+import { relayAs } from '../../../../lib/run/schedule/foreign/relay-as.ts';
+import type { Shells } from '../../../../lib/run/schedule/hosts/shells.ts';
+
+describe("the shell for another program's command with become", () => {
+  /** Sends two commands, and returns where they ran. */
+  async function route(
+    become: object | undefined,
+    { hasOutputLog = false, error = undefined as PlayError | undefined } = {},
+  ) {
+    const log: string[] = [];
+    const sessionOf = (name: string) => ({
+      expire: () => log.push('renew'),
+      async relay({ as = '', isChange, script }: RelayOptions) {
+        if (name === 'root' && error) throw error;
+        if (isChange) log.push(`${name}:${as}`);
+        return { code: 0, stderr: '', stdout: hasOutputLog && String(script).includes('/fd/1') ? as : '' };
+      },
+    });
+    const [login, root] = [sessionOf('login'), sessionOf('root')];
+    const shells = {
+      forUser: async (_: unknown, as?: string) =>
+        as && become ? { session: root, become: { user: as, ...become } } : { session: login, as },
+    } as unknown as Shells;
+    for (const title of ['a', 'b'])
+      await relayAs(shells, {} as never, 'root', { title, script: sh`:`, isChange: true } as RelayOptions);
+    return log.join();
+  }
+  const sudo = { method: 'sudo' };
+
+  it('is the login shell with sudo', async () => {
+    for (const become of [sudo, undefined]) assert.equal(await route(become), 'login:root,login:root');
+  });
+
+  it('is a new shell with other programs, or if sudo logs the output', async () => {
+    for (const found of [
+      route({ method: 'su' }),
+      route({ ...sudo, program: 'wrapper' }),
+      route(sudo, { hasOutputLog: true }),
+    ])
+      assert.equal(await found, 'renew,root:,renew,root:');
+  });
+
+  it('is the login shell if sudo rejects a shell, but not after a wrong password or another error', async () => {
+    const failure = (what: string) => new PlayError({ kind: 'failed', code: 'become-failed', what });
+    assert.equal(await route(sudo, { error: failure('no terminal') }), 'login:root,login:root');
+    for (const error of [failure('wrong password'), new PlayError({ kind: 'unreachable', what: 'lost' })])
+      await assert.rejects(route(sudo, { error }), error);
+  });
+});

@@ -1,0 +1,158 @@
+// The parts of a batch that an executor, such as a Temporal worker, controls.
+import assert from 'node:assert/strict';
+import { defineFact, type RunOptions, sh } from '../../../lib/index.ts';
+import type { Play } from '../../../lib/model/play.ts';
+import { closeRunning, openRunning } from '../../../lib/run/open-running.ts';
+import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
+import { PlayBatch } from '../../../lib/run/schedule/play-batch.ts';
+import { checkPlayGates } from '../../../lib/run/schedule/play-gates.ts';
+import { runBatch, selectedTasks } from '../../../lib/run/schedule/play-run.ts';
+import { differingTasks } from '../../../lib/run/schedule/read-facts.ts';
+import type { Running } from '../../../lib/run/schedule/running.ts';
+import { inNewScope } from '../../../lib/util/run-scope.ts';
+import { inventory, role, Site } from '../site.ts';
+import { action, thing } from '../things.ts';
+
+describe('a slice of a batch', () => {
+  let site: Site;
+  function inSlice<T>(
+    play: Partial<Play>,
+    work: (batch: PlayBatch) => Promise<T>,
+    {
+      slice = {} as PlayBatch['options'],
+      hooks = {} as Partial<Running>,
+      options = {} as Partial<RunOptions>,
+    } = {},
+  ) {
+    site = new Site((_, { code }) => (/(?:do|get) bad/.test(code) ? { code: 1 } : undefined));
+    return inNewScope(async () => {
+      const prepared = await prepareRun(
+        { plays: [{ name: 'p', hosts: 'h1', ...play }] },
+        { inventory, connect: async ({ name }) => site.host(name), ...options },
+      );
+      const running = {
+        ...openRunning(prepared, (event) => void site.events.push(event), new AbortController().signal),
+        ...hooks,
+      };
+      const [planned] = running.plays;
+      assert.ok(planned);
+      return work(new PlayBatch(planned, planned.hosts, running, slice)).finally(() =>
+        closeRunning(running, false),
+      );
+    });
+  }
+  const done = () => site.host('h1').done.join();
+  const roles = [...'abc'].map((name) =>
+    role(name, async () => () => [action({ name }, { tags: [name] })])(),
+  );
+
+  it('runs only its own steps', async () => {
+    assert.deepEqual(await inSlice({ roles }, runBatch, { slice: { steps: [1, 2] } }), {
+      failed: [],
+      unfinished: [],
+    });
+    assert.equal(done(), 'b');
+  });
+
+  it('lists the selected tasks without running them', async () => {
+    const steps = await inSlice({ roles }, selectedTasks, { options: { skipTags: ['b'] } });
+    assert.deepEqual([steps.flat().map(({ title }) => title), done()], [['a', 'c'], '']);
+  });
+
+  it('finds conflicts with the selected tasks of steps that ran elsewhere', async () => {
+    const fact = defineFact({ name: 'x', script: sh`get x`, parse: () => 'x' });
+    const setting = (value: string) =>
+      role(value, async ({ hosts, query }) => {
+        await query(hosts, fact);
+        return () => [thing({ name: 'x', value }, { tags: [value] })];
+      })();
+    for (const [skipTags, expected] of [
+      [[], ['h1']],
+      [['a'], []],
+    ] as const) {
+      const { failed } = await inSlice({ roles: ['a', 'b'].map(setting) }, runBatch, {
+        slice: { steps: [1, 2] },
+        options: { skipTags },
+      });
+      assert.deepEqual(failed, expected);
+    }
+  });
+
+  it('runs a task with once only if it has the first host', async () => {
+    const tasks = [action({ name: 'a' }, { once: true }), action({ name: 'b' })];
+    for (const [hasFirst, lacksOnceResults, expected] of [
+      [true, true, 'a,b'],
+      [false, true, 'b'],
+      [false, false, ''],
+    ] as const) {
+      await inSlice({ tasks }, runBatch, {
+        slice: { hasFirst: () => hasFirst, lacksOnceResults },
+        options: { strict: 3 },
+      });
+      assert.equal(done(), expected);
+    }
+  });
+
+  it('lets the executor replace its result and the verdict of a gate', async () => {
+    const [names, seen]: [string[], unknown[]] = [[], []];
+    const hooks: Partial<Running> = {
+      aroundBatch: () => ({
+        failure: () => undefined,
+        dropped() {},
+        ended: ({ failed }) => ({ failed: [], unfinished: failed }),
+      }),
+      async aroundGate(name, check) {
+        names.push(name, ...(await check(false)));
+        return [];
+      },
+    };
+    assert.deepEqual(await inSlice({ tasks: [action({ name: 'bad' })] }, runBatch, { hooks }), {
+      failed: [],
+      unfinished: ['h1'],
+    });
+    const gates: Play['gates'] = [
+      {
+        name: 'g',
+        within: 3,
+        async check({ roles, cacheDir, group }) {
+          seen.push([roles, cacheDir, group('web').length]);
+          return ['closed'];
+        },
+      },
+    ];
+    assert.ok(
+      await inSlice(
+        { roles, gates },
+        ({ planned, running }) => checkPlayGates(planned, running, 'before', []),
+        { hooks, options: { cacheDir: '/cache' } },
+      ),
+    );
+    assert.deepEqual([names, seen], [['\np\nbefore\ng', 'closed'], [[[...'abc'], '/cache', 3]]]);
+  });
+
+  it('counts an unreadable task as differing', async () => {
+    const tasks = [
+      thing({ name: 'a', value: 'old' }),
+      thing({ name: 'b', value: 'new' }),
+      thing({ name: 'bad', value: 'old' }),
+    ];
+    assert.deepEqual(
+      await inSlice({ roles }, (batch) =>
+        differingTasks(batch.mode({ role: 'r' }, batch.shells), 'h1', tasks),
+      ),
+      tasks.slice(1),
+    );
+  });
+
+  it('tells steps whether the run has changed a host', async () => {
+    for (const check of [false, true]) {
+      const seen: unknown[] = [];
+      const reader = role('r', async ({ hasChanged }) => {
+        seen.push(hasChanged?.());
+        return () => [];
+      })();
+      await inSlice({ roles: [...roles, reader] }, runBatch, { options: { check } });
+      assert.deepEqual([seen[0], seen.at(-1)], [false, !check]);
+    }
+  });
+});
