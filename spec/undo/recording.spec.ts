@@ -92,7 +92,7 @@ describe('the records of a step', () => {
       [{}, { become: 'root' }],
       [{ user: 'ops' }, {}],
       [{ user: 'ops', isPlayLogin: true }, { become: 'ops' }],
-    ]) {
+    ] as const) {
       const { records, name } = new SimulatedStep({}, host);
       const tasks: Task[] = [reload(), handlerTask('r', repeat), { ...writing('/f'), type: 'undo' }];
       for (const task of tasks) assert.equal(records.placeOf(task), undefined);

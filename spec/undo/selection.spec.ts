@@ -143,8 +143,8 @@ function fleet(
 ) {
   const [warnings, reports]: [string[], string[]] = [[], []];
   const query: Context['query'] = async (asked, fact) => {
-    const answer = (name: string): unknown =>
-      ({
+    const answer = (name: string): unknown => {
+      const known: Record<string, () => unknown> = {
         'recorded runs': () => ({
           directory: '/store',
           identity: name,
@@ -153,7 +153,9 @@ function fleet(
         }),
         'records of a run': () => hosts[name]?.find(({ run }) => String(fact.script).includes(`/${run.id} `)),
         'state of what a run has changed': () => planFor([], now).current,
-      })[fact.name]?.() ?? fact.parse({ code: 0, stdout: markers, stderr: '' });
+      };
+      return known[fact.name]?.() ?? fact.parse({ code: 0, stdout: markers, stderr: '' });
+    };
     return new Map(asked.map(({ name }) => [name, answer(name) as never]));
   };
   const context: Context = {

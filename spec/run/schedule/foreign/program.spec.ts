@@ -132,7 +132,7 @@ describe('the roles of another program', () => {
     assert.deepEqual(jobs[0]?.hosts, ['h1', 'h2']);
     await play(() => {}, {}, { startAtTask: 'task b' });
     assert.equal(jobs[0]?.hasStartTask, true);
-    await play(() => {}, {}, { finished: (_play, _host, role) => role === 'a' });
+    await play(() => {}, {}, { finished: (_play, _host, role) => Number(role === 'a') });
     assert.equal(jobs[0]?.hasStartTask, false);
     await play(() => {}, {}, { startAtTask: 'later' });
     assert.deepEqual([jobs.length, continued()], [0, 'h1,h2,h3']);
@@ -382,7 +382,7 @@ describe('a play of another program', () => {
 
   it('is skipped by resume only if all its hosts are known to have finished', async () => {
     const finished: RunOptions['finished'] = (play, host, role) =>
-      play === 'other' && role === 'tasks' && host !== 'h3';
+      Number(play === 'other' && role === 'tasks' && host !== 'h3');
     for (const [hosts, expected] of [
       [
         ['h1', 'h2'],
