@@ -16,7 +16,9 @@ export function frontLines(vars: HaproxyVars, protocol: Front['protocol'] = 'amq
   );
   const ssl = ` ssl crt ${PEM} ssl-min-ver ${vars.haproxy_tls_min_version}`;
   const transparent = vars.haproxy_front_transparent ? ' transparent' : '';
-  const idle = vars.haproxy_keepalive_idle;
+  const usual = [`idle ${vars.haproxy_keepalive_idle}`, 'intvl 10s', 'cnt 6'];
+  // Brokers drop the connections of a paused proxy. Afterwards, only a probe tells the proxy to close its idle clients.
+  const toBrokers = transparent ? ['idle 3s', 'intvl 3s', 'cnt 40'] : usual;
   return [
     ...frontsIn(vars)
       .filter((front) => front.protocol === protocol)
@@ -29,7 +31,7 @@ export function frontLines(vars: HaproxyVars, protocol: Front['protocol'] = 'amq
     ...['cli', 'srv'].flatMap((side) => [
       `option ${side}tcpka`,
       ...(hasFeature(vars, 'clitcpka-idle')
-        ? [`${side}tcpka-idle ${idle}`, `${side}tcpka-intvl 10s`, `${side}tcpka-cnt 6`]
+        ? (side === 'srv' ? toBrokers : usual).map((setting) => `${side}tcpka-${setting}`)
         : []),
     ]),
   ];

@@ -84,6 +84,16 @@ frontend health
 describe("HAProxy's configuration", () => {
   it('has these defaults', () => assert.equal(haproxyConfig(haproxyWith(), brokers), GOLDEN));
 
+  it('probes only the broker side every few seconds for client failover', () => {
+    const text = haproxyConfig(haproxyWith({ haproxy_front_transparent: true }), brokers);
+    assert.deepEqual(text.match(/\w+-(?:idle|intvl) .*/g), [
+      'clitcpka-idle 60s',
+      'clitcpka-intvl 10s',
+      'srvtcpka-idle 3s',
+      'srvtcpka-intvl 3s',
+    ]);
+  });
+
   it('closes old connections later on the second proxy', () => {
     const stop = (time: string) =>
       /^ {4}hard-stop-after (.+)$/m.exec(
