@@ -108,9 +108,9 @@ ${peers.map((peer) => `        ${keepalivedWord(peer, 'the address of a peer')}`
 
 /** The content of auth.conf, which keepalived.conf includes. */
 export function keepalivedAuth(password: Secret): Secret {
-  return secret(`authentication {
+  return secret`authentication {
     auth_type PASS
     auth_pass ${keepalivedWord(password.reveal(), 'keepalived_auth_pass')}
 }
-`);
+`;
 }

@@ -123,6 +123,18 @@ const RULES = {
     cause: 'A new login to the host fails after a change.',
     declaration: "to close this login on purpose, give the play or role allow: ['lock-out']",
   },
+  'exposed-credential': {
+    level: 3,
+    cause:
+      'A file without `mode` would be world-readable, and contains a credential that code has revealed, escaped or cut.',
+    declaration: "set mode, such as '0600', or '0644' to allow it",
+  },
+  'unusable-password': {
+    level: 3,
+    cause:
+      'The `password` of a `user` is a hash, is empty, has a line break, or conflicts with `passwordHash`.',
+    declaration: 'give password one line of plain text, or use only passwordHash',
+  },
   'failed-probe': {
     level: 3,
     cause:

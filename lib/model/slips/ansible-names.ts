@@ -54,7 +54,6 @@ export function forKey(key: string, known: readonly string[]): string | undefine
     ['option gpgkey signed_by key_url', 'key'],
     ['version', 'ref'],
     ['checksum', 'sha256'],
-    ['password', 'passwordHash'],
     ['fstype', 'type'],
     ['opts key_options', 'options'],
     ['minute hour day month weekday special_time', 'schedule'],

@@ -1,10 +1,11 @@
 import { posix } from 'node:path';
 import { newPath, relabel } from '../../model/new-path.ts';
 import type { Program } from '../../model/programs.ts';
-import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { reveal, Secret, secret } from '../../util/secrets/secret.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { listMounts } from '../files/support/mounts.ts';
 import { hostPath } from '../support/paths.ts';
+import type { UserWant } from './user-state.ts';
 
 /** A program of the shadow suite. BusyBox has other ones. */
 export function accountProgram(name: string, isFor: Program['isFor']): Program {
@@ -26,9 +27,40 @@ export function passwordProbe(name: string, hash: string | Secret): Script {
 esac`;
 }
 
+/** Why `password` has no effect. In Ansible, this argument is a hash. Up to 0.2.3, it was ignored with a warning. */
+export function passwordProblem({ password, passwordHash }: UserWant): string | false {
+  if (password === undefined) return false;
+  if (passwordHash !== undefined) return 'passwordHash is also set';
+  if (/^(?:[!*]+$|!*\$\w{1,4}\$)/.test(reveal(password)))
+    return 'it is a hash or a lock: write passwordHash in its place';
+  return !/^[^\n\r\0]+$/.test(reveal(password)) && 'it is empty or has a line break';
+}
+
+/** The password to set, unless it has a problem. */
+export function plainPassword(want: UserWant): Secret | undefined {
+  return want.password === undefined || passwordProblem(want) ? undefined : secret(want.password);
+}
+
+/** {@link passwordProbe} for plain text. The host's crypt function knows the host's hash methods. */
+export function plainPasswordProbe(name: string, password: Secret): Script {
+  return sh`hash=$(getent shadow ${name}) || echo password unreadable
+hash=\${hash#*:}; hash=\${hash%%:*}
+again=$(printf '%s\n' ${password} "$hash" | if command -v perl >/dev/null; then
+  perl -e 'chomp(@line = <STDIN>); print crypt($line[0], $line[1])'
+else python3 -c 'import ctypes, ctypes.util, sys
+crypt = ctypes.CDLL(ctypes.util.find_library("crypt")).crypt
+crypt.restype = ctypes.c_char_p
+print((crypt(*sys.stdin.buffer.read().split(b"\n")[:2]) or b"").decode())'
+fi) || echo password incomparable
+[ -n "$hash" ] && [ "$again" = "$hash" ] || echo password other`;
+}
+
 /** Every user of the host could read an argument of `usermod -p`. */
-export function setPassword(name: string, hash: string | Secret): Script {
-  return sh`printf '%s:%s\n' ${name} ${hidden(hash)} | chpasswd -e`;
+export function setPassword(want: UserWant): Script | false {
+  const { name, passwordHash } = want;
+  const password = plainPassword(want);
+  if (password !== undefined) return sh`printf '%s:%s\n' ${name} ${password} | chpasswd`;
+  return passwordHash !== undefined && sh`printf '%s:%s\n' ${name} ${hidden(passwordHash)} | chpasswd -e`;
 }
 
 /** `!` and `*` are no secrets. */

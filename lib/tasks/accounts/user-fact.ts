@@ -1,6 +1,6 @@
 import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
 import { sh } from '../../util/sh.ts';
-import { passwordProbe, removalProbe } from './account.ts';
+import { passwordProbe, plainPassword, plainPasswordProbe, removalProbe } from './account.ts';
 import { expiryProbe, parseExpiry } from './expiry.ts';
 import type { UserState, UserWant } from './user-state.ts';
 
@@ -8,6 +8,8 @@ import type { UserState, UserWant } from './user-state.ts';
 export function userFact(want: UserWant): Fact<UserState> {
   const { name } = want;
   const home = (want.state === 'absent' ? undefined : want.home) ?? sh`"\${h##*:}"`;
+  const password = plainPassword(want);
+  const plain = password ? plainPasswordProbe(name, password) : sh`:`;
   return defineFact({
     name: `user ${name}`,
     script: sh`ids=
@@ -18,7 +20,7 @@ if u=$(getent passwd ${name}); then
   h=\${u%:*}
   if [ -d ${home} ]; then echo home; else echo homeless; fi
   ${want.state === 'absent' && want.removeHome ? removalProbe(name, sh`${home}`) : sh`:`}
-  ${want.passwordHash === undefined ? sh`:` : passwordProbe(name, want.passwordHash)}
+  ${want.passwordHash === undefined ? plain : passwordProbe(name, want.passwordHash)}
   ${want.expires === undefined || want.state === 'absent' ? sh`:` : expiryProbe(name)}
 else echo absent; fi
 for g in ${groupsOf(want)}; do
@@ -43,6 +45,8 @@ function parse({ stdout }: Reply, name: string): UserState {
   if (passwd === 'absent') return { missing };
   if (rows.includes('password unreadable'))
     throw new Error(`can't read the password of ${name}: that needs root and a local user`);
+  if (rows.includes('password incomparable'))
+    throw new Error(`can't compare the password of ${name}: install perl or python3, or use passwordHash`);
   const fields = passwd.split(':');
   const groups = [...id.replace(/^.*? groups=/, '').matchAll(/\d+\(([^)]*)\)/g)].map(
     ([, group = '']) => group,

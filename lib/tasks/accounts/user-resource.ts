@@ -33,7 +33,7 @@ export function userAfter(now: UserState, want: UserWant, pending: readonly Pend
   let { hasOtherPassword = false } = now;
   for (const { state } of wishes) {
     if (known === undefined || state.password !== undefined)
-      hasOtherPassword = want.passwordHash !== undefined && state.password !== passwordOf(want);
+      hasOtherPassword = passwordOf(want) !== undefined && state.password !== passwordOf(want);
     const primary: string | undefined = known?.group;
     const kept = state.onlyGroups ? [] : (known?.groups ?? []).filter((each) => each !== primary);
     const groups = [...new Set([...kept, ...(state.groups ?? [])])];
@@ -69,6 +69,6 @@ export function userAfter(now: UserState, want: UserWant, pending: readonly Pend
   };
 }
 
-function passwordOf({ passwordHash }: UserWant): string | undefined {
+function passwordOf({ password, passwordHash = password }: UserWant): string | undefined {
   return passwordHash && fingerprint(passwordHash);
 }

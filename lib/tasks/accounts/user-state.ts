@@ -21,6 +21,8 @@ export interface UserWant {
   readonly shell?: string | undefined;
   /** The full name. Default: unchanged. */
   readonly comment?: string | undefined;
+  /** The password in plain text. The host compares it with the current hash, for which it needs Perl or Python. Never shown. Default: unchanged. */
+  readonly password?: string | Secret | undefined;
   /**
    * The hash for /etc/shadow, for example from `openssl passwd -6`; `'!'` locks the password. Never shown. Default:
    * unchanged.

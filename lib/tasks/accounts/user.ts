@@ -1,6 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
 import { newPath } from '../../model/new-path.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
+import { unmarked } from '../../model/results/warning.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { refuseMounts } from '../files/support/mounts.ts';
@@ -9,7 +10,7 @@ import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
 import { forChanges } from '../support/programs.ts';
-import { accountProgram, makeHome, setPassword, validatePasswordHash } from './account.ts';
+import { accountProgram, makeHome, passwordProblem, setPassword, validatePasswordHash } from './account.ts';
 import { expiryOf, expiryOption, expiryWarnings } from './expiry.ts';
 import { groupsOf, userFact } from './user-fact.ts';
 import { removeUser } from './user-removal.ts';
@@ -34,15 +35,19 @@ export const userType: TaskType<UserWant, UserState> = {
         ],
   predict: userAfter,
   validate,
-  programs: ({ state, passwordHash }) => [
+  programs: ({ state, password, passwordHash }) => [
     accountProgram(state === 'absent' ? 'userdel' : 'useradd', forChanges('user')),
     accountProgram('usermod', forChanges('uid', 'group', 'groups', 'home', 'shell', 'comment', 'expires')),
-    ...(passwordHash === undefined || state === 'absent'
+    ...((password ?? passwordHash) === undefined || state === 'absent'
       ? []
       : [accountProgram('chpasswd', forChanges('user', 'password'))]),
   ],
   fact: userFact,
-  warnings: (_, want) => expiryWarnings(want),
+  warnings(_, want, rule = unmarked) {
+    const problem = want.state !== 'absent' && passwordProblem(want);
+    const unused = problem ? [`the password of user ${want.name} has no effect, because ${problem}`] : [];
+    return [...expiryWarnings(want), ...rule('unusable-password', unused)];
+  },
   diff,
   apply,
 };
@@ -54,7 +59,7 @@ export const userType: TaskType<UserWant, UserState> = {
  */
 export const user = defineTask(userType);
 
-function claimOf({ name: _, state, passwordHash, ...rest }: UserWant): string {
+function claimOf({ name: _, state, password, passwordHash = password, ...rest }: UserWant): string {
   if (state === 'absent') return state;
   return JSON.stringify({ ...rest, passwordHash: passwordHash && fingerprint(passwordHash) });
 }
@@ -128,7 +133,7 @@ function apply(want: UserWant, changes: readonly Change[], { account }: UserStat
   const { name } = want;
   // Without a home directory, `userdel -r` removes the user and fails.
   if (want.state === 'absent') return removeUser(want, want.removeHome && account?.hasHome ? ['-r'] : []);
-  const password = want.passwordHash !== undefined && setPassword(name, want.passwordHash);
+  const password = setPassword(want);
   if (!account) return lines(create(want), password);
   const flags: Readonly<Record<string, string>> = {
     uid: '-u',

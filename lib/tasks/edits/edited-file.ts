@@ -1,6 +1,6 @@
 import { containsRevealedSecret } from '../../model/arguments/plain-secrets.ts';
 import { defineFact } from '../../model/fact.ts';
-import { unmarked } from '../../model/results/warning.ts';
+import { type MarkRule, unmarked } from '../../model/results/warning.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { currentStack } from '../../util/caller.ts';
 import type { Origin } from '../../util/secrets/origin.ts';
@@ -20,7 +20,7 @@ import { type BackupLocation, backupWarnings, validateBackup } from '../files/su
 import { exists, newEntry } from '../files/support/entry.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import type { Validate } from '../files/support/replace.ts';
-import { modeWarnings, secretMode } from '../files/support/secret-mode.ts';
+import { credentialWarnings, modeWarnings, secretMode } from '../files/support/secret-mode.ts';
 import { expectedText } from '../support/expected.ts';
 import { losses, MOST_NAMED } from '../support/losses.ts';
 import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
@@ -33,7 +33,7 @@ import { addedLines, lostLines, successorsOf } from './lost-lines.ts';
 export interface EditedFile extends Attributes, BackupLocation {
   /** Absolute path; a symbolic link is followed. */
   readonly path: string;
-  /** Never show the file's content, and keep no copy for `undo`. */
+  /** `true` never shows the file's content, and keeps no copy for `undo`. `false` shows the old text of a private file. */
   readonly secret?: boolean | undefined;
   /** Checks the new file before it is installed; see the `file` task. */
   readonly validate?: Validate | undefined;
@@ -112,7 +112,7 @@ export function editType<Want>(
       ? { ...edit, file: { ...edit.file, mode: secretMode(edit.file.mode, entry, origin) } }
       : edit;
   };
-  const secretWarnings = (state: HostText, want: Want): readonly string[] => {
+  const secretWarnings = (state: HostText, want: Want, rule: MarkRule): readonly string[] => {
     const { entry, text } = state;
     const edit = editFor(want, state);
     const isPublic = exists(entry) && (entry.mode & 0o004) !== 0;
@@ -121,11 +121,14 @@ export function editType<Want>(
     const added = addedLines(text, edit.edit(text)).join('\n');
     if (added === '') return [];
     const origin = originIn(want, added);
-    if (isCreated || !(edit.hasSecret || origin?.isCredential)) return modeWarnings(edit.file, entry, origin);
+    if (!origin && !edit.hasSecret)
+      return rule('exposed-credential', credentialWarnings(edit.file.path, entry, added));
+    if (isCreated || !(edit.hasSecret || origin?.isCredential))
+      return rule('guessed-mode', modeWarnings(edit.file, entry, origin));
     // An edit keeps the mode, because other users may need the rest of the file.
-    return [
+    return rule('guessed-mode', [
       `all users can read ${edit.file.path}, which gets a secret: set mode, such as '0640', or '0644' to allow it`,
-    ];
+    ]);
   };
   return {
     ...own,
@@ -152,7 +155,7 @@ export function editType<Want>(
     diff: (state, want, pending) => diff(state, editFor(want, state), pending),
     warnings(state, want, rule = unmarked) {
       const { file } = editOf(want);
-      return [...rule('guessed-mode', secretWarnings(state, want)), ...backupWarnings(file, [file.path])];
+      return [...secretWarnings(state, want, rule), ...backupWarnings(file, [file.path])];
     },
     resources(want) {
       const edit = editOf(want);
@@ -203,7 +206,7 @@ function diff({ entry, text }: HostText, edit: FileEdit, pending: readonly Pendi
   const path = hostPath(edit.file.path);
   if (edit.ifMissing === 'nothing' && !exists(entry)) return [];
   const next = edit.edit(text);
-  const isPrivate = exists(entry) && (entry.mode & 0o004) === 0;
+  const isPrivate = exists(entry) && (entry.mode & 0o004) === 0 && edit.file.secret !== false;
   const texts = isHidden(edit) ? {} : shownTexts(edit.file.path, text, next, isPrivate);
   if (exists(entry)) {
     const attributes = attributeChanges(entry, edit.file);

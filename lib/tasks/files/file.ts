@@ -29,7 +29,7 @@ import { type Content, isLarge, localContent, textContent } from './support/cont
 import { type Entry, exists, isPrivate } from './support/entry.ts';
 import { modeAfter } from './support/mode.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
-import { modeWarnings, secretMode } from './support/secret-mode.ts';
+import { credentialWarnings, modeWarnings, secretMode } from './support/secret-mode.ts';
 import { exposureWarnings } from './support/source-file.ts';
 import { jointWrite } from './support/write-many.ts';
 
@@ -44,7 +44,7 @@ export interface FileOptions extends Attributes, BackupLocation {
   readonly follow?: boolean | undefined;
   /** If false, an existing file keeps its content, owner and mode. Default `true`. */
   readonly update?: boolean | undefined;
-  /** Never show the content, and keep no copy for `undo`. A Secret is always hidden. */
+  /** `true` never shows the content, and keeps no copy for `undo`. `false` shows the old text of a private file. A Secret is always hidden. */
   readonly secret?: boolean | undefined;
   /**
    * Filters the old and new content before a diff is shown, for example to mask passwords.
@@ -108,6 +108,7 @@ export const fileType: TaskType<FileWant, FileState> = {
   diff,
   warnings: (state, want, rule = unmarked) => [
     ...rule('guessed-mode', warnings(state, want)),
+    ...(want.mode === undefined ? rule('exposed-credential', exposure(state, want)) : []),
     ...backupWarnings(want, [want.path]),
   ],
   apply,
@@ -254,7 +255,7 @@ function shownTexts(before: string | undefined, entry: Entry, want: FileWant): P
   if (before === undefined || after === undefined) return {};
   const texts = masked
     ? maskedVersions(before, after, masked)
-    : { before, after, ...(isPrivate(entry) && !want.shown && { isPrivate: true }) };
+    : { before, after, ...(isPrivate(entry) && !want.shown && want.secret !== false && { isPrivate: true }) };
   return { text: { ...texts, before: shown(texts.before), after: shown(texts.after), path } };
 }
 
@@ -280,6 +281,14 @@ function warnings({ entry, sha256 }: FileState, want: FileWant): readonly string
   return exists(entry) && (isConverged || want.update === false)
     ? []
     : modeWarnings(want, entry, secrecyOf(want));
+}
+
+function exposure({ entry, sha256 }: FileState, want: FileWant): readonly string[] {
+  const { content, path, state, update } = want;
+  const isKept =
+    state === 'absent' || sha256 === contentOf(want)?.sha256 || (exists(entry) && update === false);
+  if (isKept || typeof content !== 'string' || secrecyOf(want)) return [];
+  return credentialWarnings(path, entry, content);
 }
 
 /** The attributes that were given, and the defaults for the others. */

@@ -85,6 +85,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
         createHome: ['boolean'],
         shell: ['string'],
         comment: ['string'],
+        password: ['string', 'Secret'],
         passwordHash: ['string', 'Secret'],
         expires: ['string', 'number'],
         system: ['boolean'],

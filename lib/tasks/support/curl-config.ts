@@ -1,5 +1,6 @@
 // Options that curl reads from its stdin: every user of a host can read a command line.
 
+import { publicLines } from '../../util/secrets/redact.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { validateName } from './names.ts';
 
@@ -25,7 +26,13 @@ export function composed(make: (open: Open) => string): string | Secret {
     isSecret ||= value instanceof Secret;
     return value instanceof Secret ? value.reveal() : String(value);
   });
-  return isSecret ? new Secret(text) : text;
+  if (!isSecret) return text;
+  // Only the lines with a secret part are masked in output.
+  publicLines().set(
+    text,
+    new Set(make((value) => (value instanceof Secret ? '\0' : String(value))).split('\n')),
+  );
+  return new Secret(text);
 }
 
 /** @param name the request, for errors */

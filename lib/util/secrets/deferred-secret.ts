@@ -49,7 +49,7 @@ export class DeferredSecret extends Secret {
       if (!isInRun()) state.outcome = undefined;
       throw outcome.error;
     }
-    announce(outcome.value);
+    announce(outcome.value, DeferredSecret.prototype.reveal);
     return outcome.value;
   }
 

@@ -30,6 +30,9 @@ export function recordPlainValue(value: string, origin = UNKNOWN_ORIGIN): void {
   values.origins ??= new Map();
   values.search.learn(value);
   runRedactor().learn(value);
+  // The redactor of an older copy of the library lacks the method.
+  if (origin.isCredential && !origin.isUncertain)
+    for (const each of [values.search, runRedactor()]) each.learnCredential?.(value);
   values.beforeUse?.();
   // Short lines, such as PEM headers, also occur in unrelated files.
   const line = secretLines(value).reduce((a, b) => (b.length > a.length ? b : a), '');

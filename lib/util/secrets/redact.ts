@@ -1,6 +1,7 @@
 import { perRun } from '../run-scope.ts';
 import { sharedValue } from '../shared.ts';
 import { escapeRegex } from '../text/glob.ts';
+import { Fragments } from './fragments.ts';
 import { isPartOfName, type Match } from './names.ts';
 import { spellings } from './spellings.ts';
 
@@ -27,6 +28,7 @@ export class Redactor {
   /** Values that are too short to be searched for in words. */
   readonly #short = new Set<string>();
   #shortPattern: RegExp | undefined;
+  #fragments: Fragments | undefined;
 
   add(...secrets: readonly { reveal(): string }[]): void {
     for (const secret of secrets) this.learn(secret.reveal());
@@ -38,6 +40,17 @@ export class Redactor {
     this.#known.add(value);
     const shown = publicLines().get(value);
     for (const spelling of spellings(value)) if (!shown?.has(spelling)) this.#addSpelling(spelling);
+  }
+
+  /** Also hides the long parts of a value that code can escape or cut. */
+  learnCredential(value: string): void {
+    this.#fragments ??= new Fragments();
+    this.#fragments.add(value);
+  }
+
+  /** Whether a text has a long part of such a value. */
+  hasCredential(text: string): boolean {
+    return (this.#fragments?.clean(text) ?? text) !== text;
   }
 
   get isEmpty(): boolean {
@@ -78,7 +91,8 @@ export class Redactor {
     }
     if (onMatch && this.#short.size > 0)
       for (const [word] of text.matchAll(this.#pattern())) onMatch(word, true);
-    const long = end === 0 ? text : cleaned + text.slice(end);
+    const whole = end === 0 ? text : cleaned + text.slice(end);
+    const long = this.#fragments?.clean(whole) ?? whole;
     if (this.#short.size === 0) return long;
     return long.replaceAll(this.#pattern(), (word, at: number) =>
       isKept?.({ text: long, start: at, end: at + word.length }) ? word : '***',

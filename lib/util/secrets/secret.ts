@@ -3,14 +3,20 @@ import { inspect } from 'node:util';
 import { brandClass } from '../brand.ts';
 import { isInRun } from '../run-scope.ts';
 import { UnsetValue } from '../unset-value.ts';
+import { isBundled, isCalledByUser } from '../user-caller.ts';
 import { MASK, recordConversion } from './conversions.ts';
 import { plainValues } from './plain-values.ts';
 import { checkNotPrinted } from './printed-output.ts';
-import { runRedactor } from './redact.ts';
+import { publicLines, runRedactor } from './redact.ts';
 
-/** Tells the current run about a value that is no longer hidden in a {@link Secret}. */
-export function announce(value: string): void {
-  if (isInRun()) runRedactor().learn(value);
+/**
+ * Tells the current run about a value that is no longer hidden in a {@link Secret}.
+ * @param called the function that returns the value. If the user's code has called it, that code may escape or cut the value.
+ */
+export function announce(value: string, called?: () => string): void {
+  if (!isInRun()) return;
+  runRedactor().learn(value);
+  if (called && !isBundled && isCalledByUser(called)) runRedactor().learnCredential?.(value);
 }
 
 /**
@@ -28,7 +34,7 @@ export class Secret {
   /** The value in plain text. The run that calls this hides it in all output from now on. */
   reveal(): string {
     // A text of several lines is mostly a configuration file, whose lines are no secrets of their own.
-    if (!this.#value.includes('\n')) announce(this.#value);
+    if (!this.#value.includes('\n')) announce(this.#value, Secret.prototype.reveal);
     return this.#value;
   }
 
@@ -86,9 +92,13 @@ export function secret(
   if (texts.every((part) => typeof part === 'string')) texts.forEach(checkNotPrinted);
   // The secrets in a list or a script have just become masks.
   if (objects.some((part) => String(part).includes(MASK))) recordConversion(secret);
+  // The literal lines of ts-play's own files and requests are not secret.
+  const isOurs = value.join().includes('\n') && !isBundled && !isCalledByUser(secret);
   return new ComposedSecret(texts, () => {
     const parts = texts.map(reveal);
-    return value.map((literal, index) => `${literal}${parts[index] ?? ''}`).join('');
+    const text = value.map((literal, index) => `${literal}${parts[index] ?? ''}`).join('');
+    if (isOurs) publicLines().set(text, new Set(value.join('\0').split(/\s*\n\s*/)));
+    return text;
   });
 }
 

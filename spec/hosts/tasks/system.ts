@@ -15,6 +15,7 @@ const home = `${ROOT}/home`;
 const groups = sh`for g in zzold zznew zzmore; do groupadd $g; done`;
 const account = sh`${groups}; useradd -M -d ${home} -g zzold zzu`;
 /** New versions of shadow check its length. */
+const PASSWORD = "it's: $ä \\1";
 const HASH = `$6$salt$${'h/a.sh'.padEnd(86, '0')}`;
 const FILES = ['passwd', 'shadow', 'group', 'gshadow', 'subuid', 'subgid'].map(
   (each) => `content /etc/${each}*`,
@@ -190,6 +191,15 @@ stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
     shows: [sh`getent group zzmore`, 'zzmore:x:4711:zzu'],
     changes: [...FILES, 'group zzmore'],
   },
+  ...Object.entries({ 'a new': groups, 'an existing': sh`${account}; echo zzu:other | chpasswd` }).map(
+    ([kind, given]): TaskCase => ({
+      title: `user sets the plain password of ${kind} account`,
+      given,
+      tasks: user({ name: 'zzu', group: 'zzold', createHome: false, password: PASSWORD }),
+      shows: [sh`printf '%s\0' ${PASSWORD} | unix_chkpwd zzu nonull && echo accepted`, 'accepted'],
+      changes: [...FILES, 'user zzu'],
+    }),
+  ),
   ...Object.entries({ 'a new': groups, 'an existing': account }).map(
     ([kind, given]): TaskCase => ({
       title: `user sets the password hash of ${kind} account`,

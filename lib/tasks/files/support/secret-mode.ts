@@ -1,5 +1,6 @@
 // The mode of a file that contains a secret. docs/guide/secrets.md states the rule.
 import type { Origin } from '../../../util/secrets/origin.ts';
+import { runRedactor } from '../../../util/secrets/redact.ts';
 import { type Attributes, octal } from './attributes.ts';
 import { type Entry, exists, isPrivate } from './entry.ts';
 import { isSymbolic, modeAfter } from './mode.ts';
@@ -38,4 +39,10 @@ export function modeWarnings(
       ? `${effect} contains an encrypted value: set mode`
       : `${effect} contains the value of the encrypted variable ${name}: set mode, or add '${name}' to publicVars in ts-play.config.ts if it is not secret`,
   ];
+}
+
+/** For new text that contains a credential in a form that does not affect the mode. */
+export function credentialWarnings(path: string, entry: Entry, text: string): readonly string[] {
+  if ((exists(entry) && isPrivate(entry)) || !runRedactor().hasCredential?.(text)) return [];
+  return [`all users can read ${path}, which contains a credential or a long part of one: set mode`];
 }

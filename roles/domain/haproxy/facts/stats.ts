@@ -3,7 +3,7 @@ import {
   type Fact,
   type HostView,
   type Script,
-  Secret,
+  type Secret,
   type StepContext,
   secret,
   sh,
@@ -34,9 +34,7 @@ export interface StatsPage {
 /** Reads the CSV of the stats page with bash, because not every host has curl. The password is sent only to stdin. */
 function readPage({ address, port, uri, login }: StatsPage): Script {
   const basic = secret(Buffer.from(login.reveal()).toString('base64'));
-  const request = new Secret(
-    `GET ${uri};csv HTTP/1.0\r\nHost: localhost\r\nAuthorization: Basic ${basic.reveal()}\r\n\r\n`,
-  );
+  const request = secret`GET ${uri};csv HTTP/1.0\r\nHost: localhost\r\nAuthorization: Basic ${basic}\r\n\r\n`;
   return sh`printf '%s' ${request} | timeout 10 bash -c 'exec 3<>"/dev/tcp/$0/$1" || exit 1
 cat >&3
 cat <&3' ${address} ${port} 2>/dev/null`;
