@@ -52,7 +52,7 @@ function schemas(): Readonly<Record<RunEvent['type'] | 'journal', object>> {
     task: event(
       { ...ref, status, changes: list(record({ what: text }, all(text, 'from to'))), durationMs: number },
       {
-        ...all(text, 'step diff reason'),
+        ...all(text, 'step diff preview inputs reason'),
         error,
         dependsOn: list(text),
         code: number,

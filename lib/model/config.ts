@@ -26,6 +26,8 @@ export interface ProjectConfig {
   readonly output?: 'live' | 'plain' | 'json';
   /** Show the changes in text files. */
   readonly diff?: boolean;
+  /** In the diff of a dry run, also show scripts and arguments. Default: true from `strict: 3`. */
+  readonly diffScripts?: boolean;
   /** Accept and save the host keys of new hosts. */
   readonly acceptNew?: boolean;
   /** How many seconds to retry the first login to each host, for example to a new machine. Default: no retries. */

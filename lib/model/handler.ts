@@ -10,6 +10,7 @@ import type { Handler, Task } from './task.ts';
 
 /** A handler as a task. Its state is its markers: without one there is nothing to do. */
 export interface HandlerTask extends Task {
+  readonly handler: Handler;
   /** The script that marks it as pending for a task of a running step. */
   mark(notifier: Task, step: string, playbook?: string): Script;
   /** The script that takes back the last mark of a running step. */
@@ -128,6 +129,7 @@ export function handlerTask(
     claims,
     resources: withClaims([], claims),
     probe: { script: markers.probe },
+    handler,
     owns,
     markerPrefix: `${markers.prefix}${script}.`,
     mark: (notifier, step, playbook) =>

@@ -1,7 +1,14 @@
 import { AFTER_FAILURE, type EventError, NOT_CHECKED, type RunEvent } from '../model/results/events.ts';
 import { groupBy } from '../util/group-by.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
-import { countTroubled, countUnknown, type RecapEvent, type TaskEvent, taskError } from './state.ts';
+import {
+  countTroubled,
+  countUnknown,
+  type RecapEvent,
+  shownDiff,
+  type TaskEvent,
+  taskError,
+} from './state.ts';
 import { Sink } from './stream/sink.ts';
 import { WaitingLine } from './stream/waiting-line.ts';
 import { AlikeErrors } from './text/alike.ts';
@@ -109,15 +116,16 @@ function taskLines(event: TaskEvent, { diff, verbosity }: ReporterOptions, paint
   const title = oneLine(event.task);
   const unchecked = whyUnchecked(event);
   if (unchecked) return [`  ${paint('magenta', title)}: ${oneLine(unchecked)}`];
+  const details = diff && shownDiff(event) ? [{ diff: shownDiff(event) }] : [];
   switch (event.status) {
     case 'failed':
       return errorLines(title, taskError(event), paint);
     case 'would change': {
       const changes = `  ${paint('yellow', title)}: ${describeOwnChanges(event, verbosity) || 'differs'}`;
-      return diff && event.diff ? [changes, { diff: event.diff }] : [changes];
+      return [changes, ...details];
     }
     case 'unknown':
-      return [`  ${paint('magenta', title)}: unknown: ${oneLine(event.reason ?? '')}`];
+      return [`  ${paint('magenta', title)}: unknown: ${oneLine(event.reason ?? '')}`, ...details];
     default:
       return verbosity > 0 ? [`  ${title}: ${event.status}`] : [];
   }
@@ -138,7 +146,7 @@ function closingLine({ hosts, durationMs, exitCode }: RecapEvent, coverage: Cove
   const { failed, unreachable } = countTroubled(all);
   const unknown = countUnknown(all);
   const hasFindings = drifted + failed + unreachable > 0;
-  // The failure of a host can stop a play before its later batches.
+  // A preflight gate can stop the run.
   const omitted = Object.entries(hosts).filter(
     ([name, own]) => !begun.has(name) && own.failed + own.unreachable === 0,
   ).length;

@@ -2,7 +2,7 @@ import type { EventError, RunEvent, TaskRef } from '../model/results/events.ts';
 import { LONG_MS, longChanges, longQueries } from './long-changes.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
 import { recapText } from './recap.ts';
-import { countTasks, isQuiet, type TaskEvent } from './state.ts';
+import { countTasks, isQuiet, shownDiff, type TaskEvent } from './state.ts';
 import { Sink } from './stream/sink.ts';
 import { AlikeErrors } from './text/alike.ts';
 import {
@@ -199,11 +199,12 @@ class PlainLines {
   }
 
   #task(event: TaskEvent): string[] {
-    const { status, error, diff, durationMs } = event;
+    const { status, error, durationMs } = event;
     const { verbosity, diff: showsDiff } = this.#options;
     if (isQuiet(event) && verbosity < 1) return [];
     const paint = this.#paint;
     const word = paint(STATUS_STYLE[status], `${statusWord(status, this.#tracker.check)}:`);
+    const diff = shownDiff(event);
     const time = status === 'changed' && durationMs >= 1000 ? ` (${duration(durationMs)})` : '';
     return [
       ...this.#stepHeading(event),

@@ -14,8 +14,8 @@ export { recapTable };
 
 /** Characters for a line of an error that is repeated in the recap; the full error was printed before. */
 const MAX_ERROR = 200;
-/** Lines of its reason. */
-const WHY_LINES = 3;
+/** Lines from the start and from the end of its reason. */
+const [FIRST_LINES, LAST_LINES] = [3, 7];
 /** Characters for the names of its hosts. */
 const MAX_NAMES = 300;
 
@@ -97,13 +97,16 @@ function causeLines({ firstErrors, paint, columns = COLUMNS, verbosity = 0 }: Re
   });
 }
 
-/** The end of a reason: that is where a script says why it gives up. */
+/** A program names the cause first or last. The indentation stays, because a caret may point into the previous line. */
 function whyLines(why = ''): string[] {
-  const lines = clean(why).split('\n').map(oneLine).filter(Boolean);
-  const label = lines.length > WHY_LINES ? 'why: … ' : 'why: ';
-  return lines
-    .slice(-WHY_LINES)
-    .map((line, index) => `    ${index === 0 ? label : '     '}${shorten(line, MAX_ERROR)}`);
+  const lines = clean(why)
+    .split('\n')
+    .filter((line) => line.trim() !== '');
+  const omitted = lines.length - FIRST_LINES - LAST_LINES;
+  if (omitted > 1) lines.splice(FIRST_LINES, omitted, '…');
+  return lines.map(
+    (line, index) => `    ${index === 0 ? 'why: ' : '     '}${shorten(line.trimEnd(), MAX_ERROR)}`,
+  );
 }
 
 function interruptedLines({ interrupted, exitCode }: RecapEvent, paint: Paint): string[] {

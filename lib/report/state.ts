@@ -90,6 +90,11 @@ export function countUnknown(hosts: readonly HostRecap[]): number {
 }
 
 /** Whether text output lists the task only with `-v`. */
-export function isQuiet({ status, auxiliary }: TaskEvent): boolean {
-  return status === 'ok' || status === 'skipped' || auxiliary === true;
+export function isQuiet({ status, auxiliary, preview }: TaskEvent): boolean {
+  return !preview && (status === 'ok' || status === 'skipped' || auxiliary === true);
+}
+
+/** What `--diff` shows of a task. */
+export function shownDiff({ preview, diff }: TaskEvent): string {
+  return [preview, diff].filter(Boolean).join('\n');
 }

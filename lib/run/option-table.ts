@@ -87,6 +87,18 @@ export const OPTIONS: { readonly [Name in OptionName]: Row<Name> } = {
   ],
   resume: ['request', filled, '--resume <run>', 'skip the roles that this earlier run finished'],
   diff: ['request run config', flag, '-D, --diff', 'show the changes in text files'],
+  diffScripts: [
+    'request run config',
+    flag,
+    '--diff-scripts',
+    'in the diff of a dry run, also show scripts and arguments',
+  ],
+  runValidators: [
+    'request run',
+    flag,
+    '--run-validators',
+    'in a dry run, check new content with its validate command',
+  ],
   extraVars: [
     'request run',
     {

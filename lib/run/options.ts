@@ -63,6 +63,10 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly undo?: boolean | string;
   /** Add unified diffs to `task` events. */
   readonly diff?: boolean;
+  /** In the diff of a dry run, also show scripts and arguments. Default: true from `strict: 3`. */
+  readonly diffScripts?: boolean;
+  /** In a dry run, check each new content with its `validate` command, in a temporary directory. */
+  readonly runValidators?: boolean;
   /** Emit a `script` event for each script that ran on a host. */
   readonly scripts?: boolean;
   /** False: don't write files on the controller, such as the inventory; show what would be written. */

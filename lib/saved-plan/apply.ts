@@ -5,10 +5,20 @@ import type { TaskEvent } from '../report/state.ts';
 import type { Proposal, RunOptions } from '../run/options.ts';
 import { withinLimit } from '../run/prepare/hosts-of.ts';
 import { execute } from '../run/run.ts';
-import { inputError, PlayError } from '../util/errors.ts';
-import { differenceOf, goalOf, isBeyondPlan, type Predicted, predictedBy, unplanned } from './compare.ts';
+import { inputError, PlayError, type Trouble } from '../util/errors.ts';
+import { otherCause, withInputs } from './cause.ts';
+import {
+  type Difference,
+  differenceOf,
+  goalOf,
+  isBeyondPlan,
+  type Predicted,
+  predictedBy,
+  unplanned,
+} from './compare.ts';
 import { refuseDependants, withPlannedOnce } from './once.ts';
 import { withComparableSecrets } from './secrets.ts';
+import { hasOtherVariables } from './versions/origin.ts';
 import { OtherVersion } from './versions/other-version.ts';
 import { basisOfUnknown } from './versions/want.ts';
 
@@ -31,10 +41,10 @@ export function runOfPlan(
     const other = OtherVersion.of(plan, limited);
     const options = withPlannedOnce(other?.withoutAddedTasks(limited) ?? limited, planned, applied);
     const now: RunEvent[] = [];
-    const check = { check: true, write: false, basis: true, diff: true, scripts: false };
+    const check = { check: true, write: false, basis: true, diff: true, scripts: false, diffScripts: false };
     const predict = (events: RunEvent[]) =>
       execute(playbook, {
-        ...options,
+        ...withInputs(options),
         ...check,
         basisOf: withGoal(other?.basisOf(), options.hashKey?.()),
         onEvent: (event) => events.push(event),
@@ -56,13 +66,28 @@ export function runOfPlan(
     const finished = new Set(applied.filter((host) => !predicted.has(host)));
     const remaining = new Map([...before].filter(([host]) => !finished.has(host)));
     const onEvent = (event: RunEvent) => {
+      // A declaration in the playbook would not help against a refusal.
+      if (event.type === 'warning' && event.code === 'failed-play' && refused.size > 0) return;
       const isUnplanned = event.type === 'task' && isBeyondPlan(before.get(event.host) ?? [], event);
       options.onEvent?.(isUnplanned ? { ...event, unplanned: true } : event);
       if (event.type === 'run')
         for (const text of [...(other?.warnings ?? []), ...warnings])
           options.onEvent?.({ type: 'warning', code: 'plan-comparison', text });
     };
-    const refused = refusals(remaining, predicted, now, other?.name, applied);
+    const isEdited = hasOtherVariables(plan.start, options);
+    const refused = refusals(
+      remaining,
+      predicted,
+      now,
+      (host, difference) =>
+        otherCause(host, difference, [planned, now], isEdited) ?? {
+          what: `the host is not as it was when the plan was made${other ? `, or ${other.name}, which made it, wanted other changes` : ''}`,
+          why: difference.why,
+          next: applied.includes(host)
+            ? `the plan was already applied to this host: exclude it with --limit, or ${NEXT}`
+            : NEXT,
+        },
+    );
     const isDone = refused.size === 0 && predicted.size === 0;
     if (!isDone && !options.signal?.aborted)
       return execute(playbook, {
@@ -112,24 +137,17 @@ function noPlannedHost({ limit }: RunOptions): PlayError {
   });
 }
 
-/** The hosts that are not as the plan expects them, with the reason. @param maker names another ts-play that made it */
+/** The hosts that are not as the plan expects them, with the reason. */
 function refusals(
   planned: Predicted,
   predicted: Predicted,
   now: readonly RunEvent[],
-  maker: string | undefined,
-  applied: readonly string[],
+  explain: (host: string, difference: Difference) => Omit<Trouble, 'kind'>,
 ): ReadonlyMap<string, PlayError> {
   const refused = new Map<string, PlayError>();
   for (const host of hostsOf(now)) {
-    const why = differenceOf(planned.get(host) ?? [], predicted.get(host) ?? []);
-    if (why === undefined) continue;
-    const also = maker === undefined ? '' : `, or ${maker}, which made it, wanted other changes`;
-    const what = `the host is not as it was when the plan was made${also}`;
-    const next = applied.includes(host)
-      ? `the plan was already applied to this host: exclude it with --limit, or ${NEXT}`
-      : NEXT;
-    refused.set(host, new PlayError({ kind: 'failed', what, why, next }));
+    const difference = differenceOf(planned.get(host) ?? [], predicted.get(host) ?? []);
+    if (difference) refused.set(host, new PlayError({ kind: 'failed', ...explain(host, difference) }));
   }
   for (const event of now) {
     if (event.type !== 'unreachable' && event.type !== 'host-failed') continue;

@@ -33,20 +33,32 @@ export function predictedBy(events: readonly RunEvent[]): Predicted {
   );
 }
 
+/** The first task whose prediction differs from the plan. */
+export interface Difference {
+  readonly task: TaskEvent;
+  readonly why: string;
+}
+
 /** How the prediction for a host differs from the planned one; undefined if it is the same. */
-export function differenceOf(planned: readonly TaskEvent[], now: readonly TaskEvent[]): string | undefined {
+export function differenceOf(
+  planned: readonly TaskEvent[],
+  now: readonly TaskEvent[],
+): Difference | undefined {
   const left = planned.filter(({ status }) => status !== 'ok');
   for (const task of now.filter(({ status }) => status !== 'ok')) {
     const at = left.findIndex((other) => isSameTask(other, task) && isSameResult(other, task));
     if (at >= 0) left.splice(at, 1);
     else
-      return changeOf(
-        left.find((other) => isSameTask(other, task)),
+      return {
         task,
-      );
+        why: changeOf(
+          left.find((other) => isSameTask(other, task)),
+          task,
+        ),
+      };
   }
   const [gone] = left;
-  return gone && `"${gone.task}": planned: ${resultOf(gone)}; now: no change`;
+  return gone && { task: gone, why: `"${gone.task}": planned: ${resultOf(gone)}; now: no change` };
 }
 
 /** Why a change is not in the plan; undefined if it is. A task that was uncertain may make any change towards its goal. */

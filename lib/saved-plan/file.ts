@@ -12,6 +12,7 @@ import { execute } from '../run/run.ts';
 import { inputError } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
 import { absolutePath } from '../util/working-directory.ts';
+import { withInputs } from './cause.ts';
 import { buildHash, variablesHash } from './versions/origin.ts';
 import { basisOfUnknown, wantOf } from './versions/want.ts';
 
@@ -39,7 +40,7 @@ export function planAt(
         const { hash, rendered } = wantOf(change, key);
         return { ...change.basis, want: hash, rendered };
       };
-      return execute(playbook, { ...options, basis: true, diff: true, basisOf });
+      return execute(playbook, { ...withInputs(options), basis: true, diff: true, basisOf });
     },
     document: {
       path,

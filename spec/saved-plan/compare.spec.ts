@@ -40,8 +40,8 @@ describe('the comparison of a plan with a new prediction', () => {
   it('takes the same tasks in any order, each as often as it was planned', () => {
     const [one, other] = [task(), task({ task: 'u' })];
     assert.equal(differenceOf([one, other], [other, one]), undefined);
-    assert.match(differenceOf([one], [one, one]) ?? '', /planned: no change; now: mode/);
-    assert.match(differenceOf([one, other], [one]) ?? '', /^"u": planned: mode.*now: no change/);
+    assert.match(differenceOf([one], [one, one])?.why ?? '', /planned: no change; now: mode/);
+    assert.match(differenceOf([one, other], [one])?.why ?? '', /^"u": planned: mode.*now: no change/);
   });
 
   const CASES: readonly (readonly [string, Partial<TaskEvent>, RegExp])[] = [
@@ -61,7 +61,7 @@ describe('the comparison of a plan with a new prediction', () => {
   ];
   for (const [what, more, reason] of CASES)
     it(`notices another ${what}`, () => {
-      assert.match(differenceOf([task()], [task(more)]) ?? '', reason);
+      assert.match(differenceOf([task()], [task(more)])?.why ?? '', reason);
       assert.notEqual(differenceOf([task(more)], [task()]), undefined);
     });
 

@@ -215,6 +215,7 @@ export interface Outline {
   readonly plays: readonly PlayOutline[];
   readonly forks: number;
   readonly isCheck: boolean;
+  readonly isDrift?: boolean | undefined;
   /** Missing in the outlines of releases without levels. */
   readonly strict?: Strictness | undefined;
   /** Whether slices wait for the results of the tasks with `once`. In 0.2.2, they did so only with `strict`. */

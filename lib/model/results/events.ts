@@ -215,6 +215,10 @@ export type RunEvent =
       readonly changes: readonly Change[];
       /** Unified diff, with the option `diff`. Missing for secrets. */
       readonly diff?: string | undefined;
+      /** With the option `diffScripts`: the scripts and arguments that the task would send, as text. */
+      readonly preview?: string | undefined;
+      /** In a plan: a keyed hash of the task's arguments. */
+      readonly inputs?: string | undefined;
       readonly error?: EventError | undefined;
       /** Why the status is `skipped` or `unknown`. */
       readonly reason?: string | undefined;

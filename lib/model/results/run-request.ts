@@ -32,6 +32,10 @@ export interface RunRequest {
   /** Like `ts-play drift`. */
   readonly drift?: boolean;
   readonly diff?: boolean;
+  /** In the diff of a dry run, also show scripts and arguments. Default: true from `strict: 3`. */
+  readonly diffScripts?: boolean;
+  /** In a dry run, check each new content with its `validate` command, in a temporary directory. */
+  readonly runValidators?: boolean;
   /** Emit the scripts that ran, like `-vvv`. */
   readonly scripts?: boolean;
   /** False is `--no-write`. */

@@ -1,6 +1,6 @@
 import { counted } from '../../util/counted.ts';
 import { groupBy } from '../../util/group-by.ts';
-import { type TaskEvent, taskError } from '../state.ts';
+import { shownDiff, type TaskEvent, taskError } from '../state.ts';
 import { causesOf, commonText, withoutHost } from '../text/alike.ts';
 import { describeError, describeTask, STATUS_STYLE, statusWord } from '../text/describe.ts';
 import { showDiff } from '../text/diff.ts';
@@ -42,7 +42,7 @@ export function linesByTask(
   );
   const changeLines = kept.flatMap((group) => [
     commonText(group, line),
-    ...[...groupBy(group, (task) => (diff && task.diff) || '')].flatMap(([text, same]) => [
+    ...[...groupBy(group, (task) => (diff && shownDiff(task)) || '')].flatMap(([text, same]) => [
       `  on ${named(same.map(({ host }) => host))}`,
       ...(text ? [showDiff(text, paint)] : []),
     ]),

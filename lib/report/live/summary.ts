@@ -10,6 +10,7 @@ import {
   openRole,
   type PlayState,
   type RoleState,
+  shownDiff,
   type TaskEvent,
 } from '../state.ts';
 import { AlikeErrors, MAX_EXPLAINED } from '../text/alike.ts';
@@ -165,6 +166,6 @@ function taskLines(
   return [
     `${word} ${describeTask(task, verbosity)}`,
     ...(task.error ? describeError(task.error, paint) : []),
-    ...(diff && task.diff ? [diffs.show(task.host, task.diff, paint)] : []),
+    ...(diff && shownDiff(task) ? [diffs.show(task.host, shownDiff(task), paint)] : []),
   ];
 }

@@ -29,6 +29,7 @@ export interface Detail {
   readonly changes?: readonly string[] | undefined;
   readonly reason?: string | undefined;
   readonly error?: PageError | undefined;
+  readonly preview?: string | undefined;
   /** Unified diff. */
   readonly diff?: string | undefined;
   /** The lines that the apply printed. */

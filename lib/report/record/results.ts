@@ -34,7 +34,7 @@ export class Results {
         if (!event.transfer) this.#addLine(event.id, outputLine(event.line));
         return undefined;
       case 'task': {
-        const { status, changes, reason, error, diff, durationMs } = event;
+        const { status, changes, reason, error, diff, preview, durationMs } = event;
         this.#running.delete(event.id);
         return this.#add(event, status, now, durationMs, {
           ...(changes.length === 0 || event.selfExplanatory
@@ -42,6 +42,7 @@ export class Results {
             : { changes: changes.map((change) => describeChanges([change])) }),
           ...(reason === undefined ? {} : { reason: clean(reason) }),
           ...(error === undefined ? {} : { error: cleanError(error) }),
+          ...(preview && { preview: clean(preview.replaceAll('\r', '␍')) }),
           ...(diff === undefined ? {} : { diff: clean(diff.replaceAll('\r', '␍')) }),
           ...this.#outputOf(event.id),
         });

@@ -23,7 +23,8 @@ export class ShownDiffs {
 
   /** Like {@link showDiff}, or one line that names the first host with this diff. */
   show(host: string, diff: string, paint: Paint): string {
-    const first = this.#firstHosts.get(diff);
+    // Different tasks can have the same short arguments.
+    const first = /^--- /m.test(diff) || !diff.startsWith(' ') ? this.#firstHosts.get(diff) : undefined;
     if (first !== undefined) return paint('dim', `  the same diff as on ${first}`);
     this.#firstHosts.set(diff, host);
     return showDiff(diff, paint);

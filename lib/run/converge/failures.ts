@@ -87,12 +87,16 @@ export function exitFailure({ code, stderr }: Reply): string | undefined {
   return `the change failed with exit code ${code}${missing ? `: the host has no ${missing}` : ''}`;
 }
 
-/** Adds the pending handlers to an error, because the task may need them. */
-export function withPending(error: PlayError, handlers: readonly string[]): PlayError {
+/** Adds the pending handlers to an error, and for a check the advice to run them first. */
+export function withPending(error: PlayError, handlers: readonly string[], { type }: Task): PlayError {
   if (handlers.length === 0) return error;
   const names = handlers.join(', ');
   const next = `if the task needs ${names} first, put flushHandlers() before it, or move it to a later step`;
-  return explained(error, `pending until the end of the step: ${names}`, next);
+  return explained(
+    error,
+    `pending until the end of the step: ${names}`,
+    type === 'requirement' ? next : undefined,
+  );
 }
 
 /** The error for a probe that did not end. @param seconds the time limit of the look */

@@ -55,6 +55,7 @@ export interface ConvergeOptions {
   readonly isPlanned?: boolean;
   /** Whether the run shows the texts of changes. */
   readonly hasDiffs?: boolean;
+  readonly runsValidators?: boolean | undefined;
   /** The host on which a task runs. */
   readonly hostOf?: (task: Task) => CallHost;
   readonly originOf?: (task: Task, all: readonly Task[]) => TaskOrigin;

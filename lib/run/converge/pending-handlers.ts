@@ -1,5 +1,7 @@
 // Runs pending handlers before the end of their step: for a flush, and before a wait. If a task waited for something that a later
 // handler does, it would always time out, and the handler would never run.
+
+import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { notifies } from '../../model/handler.ts';
 import type { Task } from '../../model/task.ts';
 import { Script } from '../../util/sh.ts';
@@ -17,8 +19,7 @@ const VALIDATES =
 export function warnOfEarlyCheck(entry: Entry, { list, warn, check }: HostStep): void {
   const pending = check ? undefined : pendingBefore(entry, list).find((name) => name !== 'require a reboot');
   if (pending === undefined) return;
-  const [want] = [entry.task.given?.()].flat();
-  const probe: unknown = Reflect.get(Object(want), 'probe');
+  const { probe } = argumentsOf(entry.task);
   if (!(probe instanceof Script) || VALIDATES.test(String(probe))) return;
   const place = probe.source?.place;
   if (place !== undefined && callerFile(place) === undefined) return;

@@ -89,6 +89,10 @@ async function runOnce(entry: Entry, step: HostStep): Promise<Outcome> {
     const error = asPlayError(thrown, 'failed', { task: task.title });
     if (error.kind !== 'failed') throw error;
     if (step.check) return step.prediction.failed(task, error);
-    return { status: 'failed', changes: [], error: withPending(error, pendingBefore(entry, step.list)) };
+    return {
+      status: 'failed',
+      changes: [],
+      error: withPending(error, pendingBefore(entry, step.list), task),
+    };
   }
 }

@@ -10,6 +10,9 @@ import { sh } from '../../util/sh.ts';
 /** Hashes what a predicted change rests on. */
 export type BasisOf = (assessment: Assessment, task: Task) => Basis;
 
+/** The key of an internal option of a run: a function that hashes the arguments of a task. */
+export const INPUTS = Symbol('inputs');
+
 /** A change that check mode predicts. */
 export interface PredictedChange extends Target {
   readonly play: string;

@@ -122,6 +122,7 @@ export async function runHostStep(
     },
     isPlanned: confirm?.isCertain !== undefined,
     hasDiffs: options.diff ?? false,
+    runsValidators: options.runValidators,
     hostOf: (task) => {
       const target = shells.targetOf(host.name, task).host;
       return {
@@ -151,7 +152,7 @@ export async function runHostStep(
     onInsert: announce,
     ...(!stage.isSelfContained && { onSuccess: historyOf(host, batch, warn) }),
     progressOf(task) {
-      const events = taskEvents(task, shown, running, () => shells.canBecome(host));
+      const events = taskEvents(task, shown, running, () => shells.canBecome(host), stage);
       const done: typeof events.done = (outcome) => {
         if (outcome.status === 'failed') {
           hasFailed = true;

@@ -10,6 +10,8 @@ export interface Rolled<Host> {
   readonly hosts: readonly Host[];
   readonly batches: readonly (readonly Host[])[];
   readonly maxFailed?: number | undefined;
+  /** For `drift` and plans: no failure stops the other hosts. */
+  readonly readsAll?: boolean | undefined;
   readonly play: Pick<Play, 'always' | 'anyErrorsFatal' | 'maxFailed' | 'ignoreUnreachable' | 'allow'>;
 }
 
@@ -77,7 +79,7 @@ export class Roll<Host extends { readonly name: string }> {
     if (!(await this.#runBatches(strict))) return false;
     const hasNoHost = hosts.length > 0 && this.#remaining(hosts).length === 0;
     const isLost = this.#loss === 'batch' || (hasNoHost && (this.#loss || !play.ignoreUnreachable));
-    if (!isLost || play.allow?.includes('failed-play')) return true;
+    if (!isLost || this.#planned.readsAll || play.allow?.includes('failed-play')) return true;
     const stops = isFatal('failed-play', strict);
     // The hosts of an Ansible play may be unknown until it starts.
     const mayRun = (all: readonly Host[]) =>
@@ -91,7 +93,7 @@ export class Roll<Host extends { readonly name: string }> {
   }
 
   async #runBatches(strict: Strictness | undefined): Promise<boolean> {
-    const { name, hosts, play, maxFailed } = this.#planned;
+    const { name, hosts, play, maxFailed, readsAll } = this.#planned;
     const batches = this.#batches;
     const { emit, gates, wasReached } = this.#work;
     let hasFailed = false;
@@ -102,13 +104,13 @@ export class Roll<Host extends { readonly name: string }> {
     for (const [turn, batch] of batches.entries()) {
       const next = this.#remaining(batch);
       if (next.length === 0) continue;
-      if (!(await gates(moment, next))) {
+      if (!(await gates(moment, next)) && !readsAll) {
         this.#stop('a gate does not hold', turn);
         return false;
       }
       const result = await this.#work.batch(next, {
         later: moment === 'between',
-        mayFail: maxFailed === undefined ? undefined : maxFailed - allFailed.length,
+        mayFail: maxFailed === undefined || readsAll ? undefined : maxFailed - allFailed.length,
       });
       const { unfinished, ignored = [] } = result;
       const failed = result.failed.filter((host) => !ignored.includes(host));
@@ -120,7 +122,7 @@ export class Roll<Host extends { readonly name: string }> {
           batches.splice(turn + 1, 1, following.slice(0, size), following.slice(size));
         continue;
       }
-      if (failed.length > 0) {
+      if (failed.length > 0 && !readsAll) {
         allFailed.push(...failed);
         this.#loss = maxFailed === undefined && result.failed.length === next.length ? 'batch' : 'host';
         await this.#work.undo(next.filter((host) => !ignored.includes(host.name)));

@@ -79,7 +79,10 @@ async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Bra
   if (foreign) running.controllerWrites.push({ title: planned.name, isSpeculative: true });
   const inPlay = planned.play.always ? running : { ...running, removed };
   const ordered = planned.batches.length > 1 ? await withFailedTurnsFirst(planned, inPlay) : planned;
-  const roll = () => new Roll(prioritized(ordered), rollWork(planned, inPlay, order.reached), removed);
+  const { check, drift, basis } = running.options;
+  const readsAll = check && (drift || basis);
+  const roll = () =>
+    new Roll({ ...prioritized(ordered), readsAll }, rollWork(planned, inPlay, order.reached), removed);
   const later = () => (order.isOver ? [] : [...order.waiting]);
   const holds = foreign
     ? await (await import('./foreign/run-foreign-play.ts')).runForeignPlay(foreign, planned, running, removed)

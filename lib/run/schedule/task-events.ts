@@ -1,13 +1,16 @@
+import { isRescue } from '../../model/flow/block.ts';
 import { isOnceBarrier } from '../../model/flow/once.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import type { TaskRef } from '../../model/results/events.ts';
-import type { Task } from '../../model/task.ts';
+import type { Assessment, Task } from '../../model/task.ts';
 import { maskedDiff } from '../../util/secrets/masked-diff.ts';
 import { transferBar } from '../../util/text/transfer-bar.ts';
 import type { TaskOutcome } from '../converge/outcome.ts';
 import type { Progress } from '../converge/progress.ts';
 import { eventError } from '../emit.ts';
-import { hashOf } from '../predict/basis.ts';
+import { hashOf, INPUTS } from '../predict/basis.ts';
+import { taskPreview } from '../predict/task-preview.ts';
+import type { Stage } from '../prepare/steps/stage.ts';
 import { adviseBecome } from './hosts/permission.ts';
 import type { Running } from './running.ts';
 
@@ -20,6 +23,7 @@ export function taskEvents(
   of: Pick<TaskRef, 'play' | 'role' | 'step' | 'host'>,
   running: Running,
   canBecome: () => boolean,
+  stage?: Pick<Stage, 'selected' | 'isSelfContained'>,
 ): Progress {
   const { emit, ids, options } = running;
   const newRef = (): TaskRef => ({ id: `${of.play}/${++ids.last}`, ...of, task: shownTitle(task) });
@@ -30,7 +34,11 @@ export function taskEvents(
     current ??= newRef();
     return current;
   };
+  let predicted: Assessment | undefined;
   return {
+    predicted(assessment) {
+      predicted = assessment;
+    },
     show(text) {
       const { play, role, host } = of;
       emit({ type: 'report', play, role, title: `${host}: ${shownTitle(task)}`, text, data: { host, text } });
@@ -46,10 +54,25 @@ export function taskEvents(
       const isAdvised = error && (task.options.as ?? task.options.on) === undefined && canBecome();
       const shown = isAdvised ? { ...outcome, error: adviseBecome(error) } : outcome;
       const result = taskResult(shown, diffOf(task, outcome, running), options.check);
+      const { check, diff, diffScripts = options.strict === 3 } = options;
+      // A command that reports no change is skipped in check mode, and a rescue runs only after a failure.
+      const mayRun = () =>
+        outcome.status === 'skipped'
+          ? predicted || (isRescue(task) && !options.drift)
+          : outcome.status !== 'ok' || (outcome.dependsOn && !task.resources?.length);
+      const preview =
+        check &&
+        diff &&
+        diffScripts &&
+        stage?.selected(task) &&
+        mayRun() &&
+        taskPreview(task, result.diff ?? '', predicted, stage.isSelfContained);
       emit({
         type: 'task',
         ...ref(),
         ...result,
+        ...(preview && { preview }),
+        ...(options.basis && { inputs: Reflect.get(options, INPUTS)?.(task) }),
         ...(task.options.once && { once: true }),
         ...(result.status === 'changed' && stateIdOf(task, of.host, running)),
         ...(task.isAuxiliary && !error && { auxiliary: true }),

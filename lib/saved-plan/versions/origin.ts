@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { RunStart } from '../../model/results/recorded-run.ts';
 import type { RunOptions } from '../../run/options.ts';
 import { hashOf, keyedHash } from '../../run/predict/basis.ts';
 import { packageRoot, refuseBundled } from '../../util/package.ts';
@@ -34,4 +35,10 @@ export function variablesHash({ inventory, extraVars, hashKey }: RunOptions):
     ]),
   );
   return { key: keyedHash(key, ''), hash: keyedHash(key, hashOf([hosts, { ...extraVars?.vars }])) };
+}
+
+/** Whether the variables are known to differ from the variables of a plan. */
+export function hasOtherVariables({ variables: was }: RunStart, options: RunOptions): boolean {
+  const is = was && variablesHash(options);
+  return was?.key === is?.key && was?.hash !== is?.hash;
 }

@@ -13,7 +13,7 @@ import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import { isSameTask, isUncertain, predictedBy } from '../compare.ts';
 import { isAddedAfter, isDroppedAfter } from './added-tasks.ts';
-import { buildHash, variablesHash } from './origin.ts';
+import { buildHash, hasOtherVariables } from './origin.ts';
 import { hasUncertainQuoting } from './quoting.ts';
 import { isScriptComparable, scriptHashes } from './script-hashes.ts';
 import { stateHashes } from './state.ts';
@@ -45,13 +45,12 @@ export class OtherVersion {
   }
 
   private constructor({ start, events }: RecordedRun, options: RunOptions) {
-    const { variables: was, basisVersion = 1 } = start;
-    const is = was && variablesHash(options);
+    const { basisVersion = 1 } = start;
     this.#planned = events.map(({ event }) => event);
     this.#version = basisVersion;
     this.#program = start.program;
     this.#key = options.hashKey?.();
-    this.#hasOtherVariables = was?.key === is?.key && was?.hash !== is?.hash;
+    this.#hasOtherVariables = hasOtherVariables(start, options);
   }
 
   /** For people. */

@@ -38,7 +38,7 @@ export function basisOfUnknown(change: PredictedChange, key: string | undefined)
  * @param asSecrets hash the untyped strings of encrypted files as the `Secret`s that they were before 0.2.0
  */
 export function wantOf(
-  { task, assessment, user }: PredictedChange,
+  { task, assessment, user }: Pick<PredictedChange, 'task' | 'assessment' | 'user'>,
   key: string | undefined,
   asSecrets = false,
 ): Want {

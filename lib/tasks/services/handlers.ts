@@ -1,5 +1,6 @@
 import type { Handler } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { scriptSummaries } from '../../util/shell/summary.ts';
 import { unlessStopped } from '../support/undo/service.ts';
 import { unitFunctions, unitId, unitName } from './unit.ts';
 import { checkingParts } from './unit-parts.ts';
@@ -44,10 +45,15 @@ ${unitFunctions(unit)}
 reload_if_changed
 ${checkingParts(script)}
 )`;
+  const scoped = inScope(unit, whole);
+  scriptSummaries.set(
+    scoped,
+    `systemctl ${verb} ${unitId(unit)} # shortened: the script also verifies the unit`,
+  );
   const afterUndo = unlessStopped(unitName(unit.name), whole);
   return {
     name: `${verb} ${unitId(unit)}`,
-    script: inScope(unit, whole),
+    script: scoped,
     // systemd does not notice a restored unit file, which is older. A rollback itself reloads only the system's manager.
     afterUndo: unit.scope === 'user' ? inScope(unit, lines(daemonReload.script, afterUndo)) : afterUndo,
   };

@@ -1,5 +1,6 @@
 // Derives from a task's declarations what its change touches.
 import { createHash } from 'node:crypto';
+import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
 import { isReversible } from '../../model/resources/reversible.ts';
 import type { Restorable, Undo } from '../../model/resources/undo.ts';
@@ -42,12 +43,8 @@ export function keyOf(text: string): string {
 
 /** The paths of the tasks with `secret: true`, which get no copy. */
 export function secretPathsOf(tasks: readonly Task[]): ReadonlySet<string> {
-  const marked = tasks.filter((task) => givenArgument(task, 'secret') === true);
+  const marked = tasks.filter((task) => argumentsOf(task)['secret'] === true);
   return new Set(marked.flatMap(({ resources = [] }) => resources.map(({ id }) => id)));
-}
-
-function givenArgument(task: Task, name: string): unknown {
-  return Reflect.get(Object([task.given?.()].flat()[0]), name);
 }
 
 export function footprintOf({ task, assessment }: TaskChange, secretPaths: ReadonlySet<string>): Footprint {
@@ -57,7 +54,7 @@ export function footprintOf({ task, assessment }: TaskChange, secretPaths: Reado
   const recordable = all.filter(({ id }) => /^\/[^\n]+$/.test(id));
   const { secret, backup }: Record<string, unknown> = Object(assessment.want);
   const isSecret = (id: string) => secretPaths.has(id) || secret === true;
-  const follows = task.type !== 'file' || givenArgument(task, 'follow') !== false;
+  const follows = task.type !== 'file' || argumentsOf(task)['follow'] !== false;
   const paths = widestScopes(recordable.map((file) => pathOf(file, isSecret(file.id), follows)));
   // A task with the argument `backup` also creates a file next to each file that it replaces.
   const backups = backup ? paths.map((path): RecordedPath => ({ ...path, scope: 'b' })) : [];

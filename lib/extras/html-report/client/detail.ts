@@ -7,7 +7,7 @@ import { nameOf } from './row.ts';
 /** Everything that is known about one task on one host. */
 export function detailOf(item: Item, close: () => void): readonly HTMLElement[] {
   const { index, host, play, role, title, status, start, detail } = item;
-  const { changes, reason, error, diff, output } = detail;
+  const { changes, reason, error, preview, diff, output } = detail;
   const button = element('button', { type: 'button', 'aria-label': 'Close' }, '✕');
   button.addEventListener('click', close);
   const address = addressOf({ text: '', statuses: new Set(), by: 'host', task: index });
@@ -35,6 +35,7 @@ export function detailOf(item: Item, close: () => void): readonly HTMLElement[] 
     ),
     element('h2', {}, title),
     element('dl', {}, ...fields.flatMap(([label, text]) => field(label, text))),
+    ...(preview === undefined ? [] : [element('h3', {}, 'Would send'), diffOf(preview)]),
     ...(diff === undefined ? [] : [element('h3', {}, 'Diff'), diffOf(diff)]),
     ...(output === undefined
       ? []

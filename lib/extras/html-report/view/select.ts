@@ -35,10 +35,18 @@ function finder(word: string): (item: Item) => boolean {
     isInDetail(item.detail);
 }
 
-function textsOf({ changes = [], reason, error, diff, output }: Detail): readonly string[] {
-  return [...changes, reason, error?.what, error?.where, error?.why, error?.next, diff, output].filter(
-    (text) => text !== undefined,
-  );
+function textsOf({ changes = [], reason, error, preview, diff, output }: Detail): readonly string[] {
+  return [
+    ...changes,
+    reason,
+    error?.what,
+    error?.where,
+    error?.why,
+    error?.next,
+    preview,
+    diff,
+    output,
+  ].filter((text) => text !== undefined);
 }
 
 function remembered<Key>(known: Map<Key, boolean>, key: Key, find: () => boolean): boolean {

@@ -73,6 +73,7 @@ export async function outlineOf(
     forks,
     maxSlice: forks * Math.ceil(MAX_SLICE / forks),
     isCheck: options.check ?? false,
+    isDrift: options.drift,
     strict: options.strict,
     hasOnceBarriers: !options.check,
   };

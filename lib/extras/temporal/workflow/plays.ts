@@ -39,7 +39,7 @@ export async function runPlays(waves: Waves): Promise<void> {
     next = span?.end ?? index + 1;
     if (span !== undefined) isOver = await runSpan(waves, index, span, isOver);
     else if (!isSkipped) {
-      const rolled = { ...play, hosts, batches: batchesOf(hosts, play.batches) };
+      const rolled = { ...play, hosts, readsAll: outline.isDrift, batches: batchesOf(hosts, play.batches) };
       const later = () =>
         outline.plays.slice(next).map((each) => ({ ...each, hosts: hostsOf(each, outline) }));
       const roll = new Roll(rolled, rollWork(waves, index, play), failed);

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
+import { argumentsOf } from '../../../model/arguments/arguments-of.ts';
 import { exportsOf } from '../../../model/environment.ts';
 import { handlersOf, notifies } from '../../../model/handler.ts';
 import type { Apply, Predicted } from '../../../model/task.ts';
@@ -82,7 +83,7 @@ async function writeEdits(
 
 /** The edits that can share a write with the first one. Each is compared with the text that the earlier ones leave. */
 function planEdits(first: Edit, step: HostStep): readonly Edit[] {
-  const key = keyOf(first.entry);
+  const key = editKey(first.entry);
   const edits: Edit[] = [];
   // A task that is given a state does not read the reply.
   const reply = { code: 0, stdout: '', stderr: '' };
@@ -90,7 +91,7 @@ function planEdits(first: Edit, step: HostStep): readonly Edit[] {
   try {
     for (const entry of key ? step.list.adjacent(first.entry.index) : []) {
       const { task } = entry;
-      if (!isDeepStrictEqual(keyOf(entry), key)) break;
+      if (!isDeepStrictEqual(editKey(entry), key)) break;
       const assessment = left ? task.assess(reply, [], left) : first.assessment;
       const refusal = refusalOf({ entry, assessment }, step);
       if (assessment.changes.length > 0) {
@@ -113,14 +114,14 @@ function refusalOf({ entry: { task }, assessment }: Edit, step: HostStep): strin
     checkRules(assessment, step);
     return undefined;
   } catch (thrown) {
-    if (!Reflect.get(Object([task.given?.()].flat()[0]), 'validate')) throw thrown;
+    if (!argumentsOf(task)['validate']) throw thrown;
     const { what, why, next } = asPlayError(thrown, 'failed');
     return [what, why, next].filter(Boolean).join('; ');
   }
 }
 
 /** Equal for the tasks that can share a write. */
-function keyOf(entry: Entry): readonly unknown[] | undefined {
+export function editKey(entry: Entry): readonly unknown[] | undefined {
   const { deferralKey, prelude, probe, options, confirmed } = entry.task;
   const key = prelude || !canShareBatch(entry) ? undefined : deferralKey?.();
   if (key === undefined) return undefined;

@@ -1,9 +1,10 @@
 import { applyChange, predictChange, verify } from '../change.ts';
 import type { Runner } from '../step.ts';
+import { predictValidated } from '../validators.ts';
 
 /** A desired state, such as a file. It counts as changed only if its probe finds no difference after its script. */
 export const state: Runner<'state'> = {
-  predict: predictChange,
+  predict: (entry, step) => (step.runsValidators ? predictValidated : predictChange)(entry, step),
   async apply(entry, step) {
     try {
       return await applyChange(entry, step, verify);

@@ -1,0 +1,60 @@
+// Explains why a host does not match its plan.
+
+import type { RunEvent } from '../model/results/events.ts';
+import type { Task } from '../model/task.ts';
+import type { RunOptions } from '../run/options.ts';
+import { INPUTS, keyedHash, UNASSESSED } from '../run/predict/basis.ts';
+import type { Trouble } from '../util/errors.ts';
+import { orUndefined } from '../util/or-undefined.ts';
+import type { Difference } from './compare.ts';
+import { isSameTask } from './compare.ts';
+import { wantOf } from './versions/want.ts';
+
+const NEW_PLAN = 'make a new plan';
+
+/** The options with a hash of each task's arguments in its event. */
+export function withInputs(options: RunOptions): RunOptions {
+  const key = options.hashKey?.();
+  const hash = (task: Task) =>
+    key &&
+    orUndefined(
+      () =>
+        `${keyedHash(key, '').slice(0, 4)} ${wantOf({ task, assessment: UNASSESSED, user: undefined }, key).hash}`,
+    );
+  return Object.assign({ [INPUTS]: hash }, options);
+}
+
+/**
+ * The cause of a difference, unless the host itself has changed.
+ * @param hasOtherVariables whether a variable of any host differs from the plan
+ */
+export function otherCause(
+  host: string,
+  { task, why }: Difference,
+  [planned, now]: readonly [readonly RunEvent[], readonly RunEvent[]],
+  hasOtherVariables: boolean,
+): Omit<Trouble, 'kind'> | undefined {
+  const own = planned.filter((event) => 'host' in event && event.host === host);
+  const lost = own.find((event) => event.type === 'unreachable' || event.type === 'host-failed');
+  if (lost || !own.some(({ type }) => type === 'task' || type === 'role'))
+    return {
+      what: `the host was ${lost?.type === 'unreachable' ? 'unreachable' : 'not read'} when the plan was made`,
+      why: lost?.error.what,
+      next: `${NEW_PLAN}, or exclude the host with --limit`,
+    };
+  const [was = '', is = ''] = [own, now].map((events) =>
+    events
+      .flatMap(
+        (event) =>
+          (event.type === 'task' && event.host === host && isSameTask(event, task) && event.inputs) || [],
+      )
+      .join(),
+  );
+  const isComparable =
+    was !== '' && was.slice(0, 4) === is.slice(0, 4) && task.changes[0]?.what !== 'pending';
+  if (isComparable ? was === is : !hasOtherVariables) return undefined;
+  const input = hasOtherVariables
+    ? 'a variable'
+    : 'a variable, secret, source file or fact that the task uses';
+  return { what: `${input} has changed since the plan was made`, why, next: `restore it, or ${NEW_PLAN}` };
+}
