@@ -56,5 +56,9 @@ export function otherCause(
   const input = hasOtherVariables
     ? 'a variable'
     : 'a variable, secret, source file or fact that the task uses';
-  return { what: `${input} has changed since the plan was made`, why, next: `restore it, or ${NEW_PLAN}` };
+  return {
+    what: `${input} has changed since the plan was made`,
+    why: isComparable ? `"${task.task}" has other arguments or content` : why,
+    next: `restore it, or ${NEW_PLAN}`,
+  };
 }

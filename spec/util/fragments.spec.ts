@@ -43,6 +43,16 @@ describe('the parts of a credential', () => {
     for (const password of [...generated, ...wordy]) assert.equal(clean(password, text), text, password);
   });
 
+  it('are masked if the credential is short, or was both cut and escaped', () => {
+    assert.equal(clean("a'B3$xé", "1 a''B3$xé 2 a'\\''B3%24x%C3%A9 3 612742332478c3a9"), '1 *** 2 *** 3 ***');
+    assert.equal(clean("k#9$L'x&2Q!z", "echo k#9$L'\\''x& end"), 'echo *** end');
+  });
+
+  it('are not masked within a longer name if they are only words', () => {
+    const text = '/srv/production-main production-mailserver.example.org';
+    assert.equal(clean('production-mailserver-X9k2', `${text} production-mails`), `${text} ***`);
+  });
+
   it('need only eight characters if these are mixed', () => {
     assert.equal(clean('Kq7zLm2xVb9', 'Kq7zLm2x Kq7zLm2'), '*** Kq7zLm2');
   });

@@ -60,7 +60,10 @@ export async function predictValidated(entry: Entry, step: HostStep): Promise<Ou
   return {
     ...outcome,
     status: 'failed',
-    error: failed(`the new content of ${path} fails its validation`, { why }),
+    error: failed(
+      `the new content of ${path} fails its validation${deferred.has(entry) ? ' after this edit and the previous edits' : ''}`,
+      { why },
+    ),
   };
 }
 

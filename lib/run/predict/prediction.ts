@@ -1,6 +1,7 @@
 import { notified } from '../../model/handler.ts';
 import { isLacking } from '../../model/programs.ts';
 import type { Basis } from '../../model/results/events.ts';
+import { WARNING_CODES } from '../../model/results/warning-codes.ts';
 import type { Assessment, Change, Pending, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
@@ -60,7 +61,8 @@ export class Prediction {
   /** Predicts the result of a task that failed in check mode. It is unknown if an earlier change could be the reason. */
   failed(task: Task, error: PlayError): Outcome {
     const awaited = isLacking(error.what) ? this.#of(task).installer : this.awaited(task);
-    if (awaited === undefined) return { status: 'failed', changes: [], error };
+    const isCertain = error.next === WARNING_CODES['exposed-credential'].declaration;
+    if (awaited === undefined || isCertain) return { status: 'failed', changes: [], error };
     const providers = this.#of(task).providers(task, error.what);
     const isProvided = providers.length > 0 || this.#of(task).installer !== undefined;
     const titles = (providers.length > 0 ? providers : [awaited]).map((title) => `"${title}"`);

@@ -1,6 +1,7 @@
 // Finds a credential in a text after code has escaped or cut it, so that none of its known spellings matches.
+import { escapeRegex } from '../text/glob.ts';
 
-/** The shortest part that counts. It must have mixed characters, unless it is as long as few words are. */
+/** The shortest part that counts. It must have mixed characters, unless it is long and not part of a longer name. */
 const [SHORTEST, LONG] = [8, 12];
 const WORDS = /^\W*(?:[A-Z]?[a-z\s._/-]*|[A-Z_]*|[\d.:-]*)\W*$/;
 /** Documents, paths and addresses, whose parts also occur elsewhere. */
@@ -11,51 +12,62 @@ export class Fragments {
   readonly #rests = new Map<string, string[]>();
   /** The first two characters of these parts. Most positions of a text need only this test. */
   readonly #starts = new Uint8Array(0x4000);
-  /** For credentials with characters that code may escape. */
+  /** For each credential, the converted forms of it and of its parts. */
   readonly #escaped: RegExp[] = [];
   readonly #known = new Set<string>();
 
   add(given: string): void {
     const value =
       /:\/\/[^\s:/@]*:([^\s@]+)@/.exec(given)?.[1] ?? given.replace(/^[A-Za-z_]{4,}=(?=.{8})/, '');
-    if (value.length < SHORTEST || value.length > 256 || this.#known.has(value) || NO_CREDENTIAL.test(value))
-      return;
+    if (value.length < 6 || value.length > 256 || this.#known.has(value) || NO_CREDENTIAL.test(value)) return;
     this.#known.add(value);
     for (let at = 0; at <= value.length - SHORTEST; at += 1) {
       const part = value.slice(at, at + SHORTEST);
       this.#rests.set(part, [...(this.#rests.get(part) ?? []), value.slice(at)]);
       this.#starts[((part.charCodeAt(0) << 7) ^ part.charCodeAt(1)) & 0x3fff] = 1;
     }
-    if (/\w\W+\w/.test(value) && value.replaceAll(/\W/g, '').length >= 6)
-      this.#escaped.push(escapedPattern(value));
+    const forms = [value];
+    for (let at = 0; /[^\w.-]/.test(value) && at <= value.length - SHORTEST; at += 1)
+      forms.push(value.slice(at, at + SHORTEST));
+    const patterns = forms
+      .filter((form) => /\W/.test(form) && /(?:\w\W*){4}/.test(form) && (form === value || !WORDS.test(form)))
+      .map(escapedPattern);
+    const hex = Buffer.from(value).toString('hex');
+    const cases = WORDS.test(value) ? [] : [value.toUpperCase(), value.toLowerCase()].map(escapeRegex);
+    this.#escaped.push(new RegExp([...patterns, hex, hex.toUpperCase(), ...cases].join('|'), 'g'));
   }
 
-  /** The text with `***` for each escaped credential and each long part. */
-  clean(given: string): string {
-    let text = given;
-    for (const pattern of this.#escaped) text = text.replaceAll(pattern, '***');
-    let [cleaned, end] = ['', 0];
+  /** The text with `***` for each converted credential and each long part. */
+  clean(text: string): string {
+    const spans: [start: number, end: number][] = [];
+    for (const pattern of this.#escaped)
+      for (let found = pattern.exec(text); found; found = pattern.exec(text)) {
+        spans.push([found.index, pattern.lastIndex]);
+        pattern.lastIndex = found.index + 1;
+      }
     for (let at = 0; at <= text.length - SHORTEST; at += 1) {
       if (this.#starts[((text.charCodeAt(at) << 7) ^ text.charCodeAt(at + 1)) & 0x3fff] === 0) continue;
       for (const rest of this.#rests.get(text.slice(at, at + SHORTEST)) ?? []) {
-        let length = SHORTEST;
-        while (length < rest.length && rest[length] === text[at + length]) length += 1;
-        if (length < LONG && WORDS.test(rest.slice(0, length))) continue;
-        if (at >= end) cleaned += `${text.slice(end, at)}***`;
-        end = Math.max(end, at + length);
+        let end = at + SHORTEST;
+        while (end < text.length && rest[end - at] === text[end]) end += 1;
+        const isAlone = end - at >= LONG && !/[\w./-]/.test(text.charAt(at - 1) + text.charAt(end));
+        if (isAlone || !WORDS.test(text.slice(at, end))) spans.push([at, end]);
       }
     }
-    return cleaned + text.slice(end);
+    let [cleaned, last] = ['', 0];
+    for (const [start, end] of spans.sort(([a], [b]) => a - b)) {
+      if (start >= last) cleaned += `${text.slice(last, start)}***`;
+      last = Math.max(last, end);
+    }
+    return cleaned + text.slice(last);
   }
 }
 
-/** An escape sequence keeps its character, as `''` does, or begins like `&amp;`, `%27` or `\x27`. */
-function escapedPattern(value: string): RegExp {
-  const source = value
-    .replaceAll(/^\W+|\W+$/g, '')
-    .replaceAll(
-      /\W+/g,
-      (run) => `(?=[^\\w\\s]{0,4}\\${run[0]}|[&%\\\\])${/\s/.test(run) ? '.' : '\\S'}{1,${8 * run.length}}?`,
-    );
-  return new RegExp(source, 'g');
+/** Code doubles or quotes a character, puts backslashes before it, or replaces it with a sequence such as `&amp;`, `%27` or `\x27`. */
+function escapedPattern(value: string): string {
+  return value.replaceAll(/(\W)\1*/g, (run, character: string) => {
+    const own = `\\${character}`;
+    const quoted = character === "'" ? `'\\\\''|'"'"'|` : '';
+    return `(?:${quoted}&#?\\w{2,6};|%[\\dA-Fa-f]{2}|\\\\(?:x|u..)[\\dA-Fa-f]{2}|\\\\{0,3}${own}){1,${Math.min(3 * run.length, 12)}}`;
+  });
 }

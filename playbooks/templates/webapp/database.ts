@@ -13,9 +13,11 @@ import {
 } from 'ts-play';
 import { vars } from './vars.ts';
 
-const installedVersion = defineFact({
+/** The installed version, or else the version that apt would install. Empty on a host without package lists. */
+const postgresVersion = defineFact({
   name: 'PostgreSQL version',
-  script: sh`ls -v /etc/postgresql | tail -n 1`,
+  script: sh`if [ -d /etc/postgresql ]; then ls -v /etc/postgresql
+else apt-cache depends postgresql 2>/dev/null | sed -n 's/.*Depends: postgresql-\([0-9]*\)$/\1/p'; fi | tail -n 1`,
   parse: ({ stdout }) => stdout,
 });
 
@@ -34,10 +36,9 @@ export const database = definePlay({
   become: true,
   anyErrorsFatal: true,
   vars,
-  tasks: ({ vars, query }) =>
-    // The paths depend on the version that the distribution installs.
-    withResult(packages({ names: 'postgresql', updateCache: true }), async () => {
-      const version = await query(installedVersion);
+  tasks: async ({ vars, query }) => {
+    const install = packages({ names: 'postgresql', updateCache: true });
+    const configure = (version: string) => {
       const config = `/etc/postgresql/${version}/main`;
       const unit = `postgresql@${version}-main`;
       return [
@@ -54,16 +55,24 @@ export const database = definePlay({
           { notify: reload(unit) },
         ),
         service({ name: unit, state: 'started' }),
-        command(
-          {
-            run: sh`psql -v ON_ERROR_STOP=1`,
-            stdin: CREATE_DATABASE,
-            env: { PGPASSWORD: vars.db_password },
-            unless: sh`psql -h localhost -U shop -c 'SELECT 1'`,
-            unlessExitCodes: [2], // psql could not log in.
-          },
-          { title: 'create the database and set its password', as: 'postgres' },
-        ),
       ];
-    }),
+    };
+    // With a known version, a plan for a new host can show the files.
+    const known = await query(postgresVersion);
+    return [
+      known
+        ? [install, configure(known)]
+        : withResult(install, async () => configure(await query(postgresVersion))),
+      command(
+        {
+          run: sh`psql -v ON_ERROR_STOP=1`,
+          stdin: CREATE_DATABASE,
+          env: { PGPASSWORD: vars.db_password },
+          unless: sh`psql -h localhost -U shop -c 'SELECT 1'`,
+          unlessExitCodes: [2], // psql could not log in.
+        },
+        { title: 'create the database and set its password', as: 'postgres' },
+      ),
+    ];
+  },
 });

@@ -54,13 +54,10 @@ describe('the last line of drift', () => {
     assert.match(await report({ tasks }), /0 with drift, 2 tasks not checked,/);
   });
 
-  it('counts the hosts of batches that a failure has prevented', async () => {
+  it('includes the batches after a failure', async () => {
     const site = new Site();
     await site.run([{ serial: 1, tasks: [fail('no')] }], { drift: true });
-    assert.match(
-      await driftReport(site.events),
-      new RegExp(`1 failed, ${names.length - 1} hosts not checked,`),
-    );
+    assert.match(await driftReport(site.events), new RegExp(`${names.length} failed, \\S+ m?s\n$`));
   });
 
   it('says that a gate has ended the run after drift was found', async () => {
@@ -70,8 +67,9 @@ describe('the last line of drift', () => {
     assert.match(await driftReport(site.events), /with drift, check incomplete,/);
   });
 
-  it('gives no all-clear if a gate has ended the run', async () => {
+  it('gives no all-clear if a gate does not hold', async () => {
     const gates = [{ name: 'closed', check: () => ['it is closed'] }];
-    assert.match(await report({ gates, tasks: [missing()] }), /^1 host, check incomplete, \S+ m?s\n$/);
+    assert.match(await report({ gates, tasks: [missing()] }), /1 with drift, check incomplete/);
+    assert.match(await report({ gates, tasks: [] }), /^1 host, check incomplete, \S+ m?s\n$/);
   });
 });
