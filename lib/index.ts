@@ -154,6 +154,7 @@ export {
   type ScriptResult,
   type SecretTask,
   type Task,
+  type TaskHandler,
   type TaskOptions,
   type TaskType as FactTaskType,
   type Upload,
@@ -183,6 +184,7 @@ export { type FileOrigin, fileOrigins } from './tasks/files/support/origins.ts';
 export { atomicWrite } from './tasks/files/support/replace.ts';
 export * from './tasks/index.ts';
 export { packageTransaction } from './tasks/packages/package-transaction.ts';
+export { type Pruned, pruned } from './tasks/pruned/pruned.ts';
 export type { UnitScope } from './tasks/services/user-manager.ts';
 export { type DownloadOptions, downloadTo } from './tasks/support/download.ts';
 export {

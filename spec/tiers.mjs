@@ -421,6 +421,7 @@ export const TIERS = {
       'webapp returns to the first release',
       'webapp prunes old releases',
       'server sets up the administrator',
+      'server removes the access',
       'patch upgrades and reboots',
       'patch changes nothing in a rerun',
     ],

@@ -5,6 +5,7 @@ import type { Checked } from './arguments/check.ts';
 import { containsPlainSecrets, recordRevealedSecrets } from './arguments/plain-secrets.ts';
 import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments.ts';
 import { type FactRule, parseQueried } from './fact-failure.ts';
+import { REMOVAL } from './flow/pruning.ts';
 import { NO_RUN, renewable, renewed, wouldWait } from './flow/renewal.ts';
 import { localPath } from './local-path.ts';
 import { askingFor, checkPrograms } from './programs.ts';
@@ -93,6 +94,7 @@ export function defineTask<Want, State>(
       sideEffects: type.sideEffects && ((changes) => type.sideEffects?.(want, changes)),
       isVerifiable: expects !== undefined,
       ...(type.deferral && { deferralKey: () => type.deferral?.key(want) }),
+      ...(type.removal && { [REMOVAL]: () => type.removal?.(want) }),
       hasUndo: type.undo !== undefined,
       predicts: type.predict !== undefined,
       accounts: type.accounts?.(want),

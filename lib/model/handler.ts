@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto';
 import { type Script, sh } from '../util/sh.ts';
 import { identifyChange } from './change-identity.ts';
+import { handlerTasks } from './flow/task-handler.ts';
 import { type Marker, Markers, readMarkers } from './handler-marker.ts';
 import { notesOf } from './handler-notes.ts';
 import { mergeOrders } from './handler-order.ts';
 import { type Turn, turnLine } from './handler-turns.ts';
 import { withClaims } from './resources/claims.ts';
-import type { Handler, Task } from './task.ts';
+import type { Handler, Task, TaskOptions } from './task.ts';
 
 /** A handler as a task. Its state is its markers: without one there is nothing to do. */
 export interface HandlerTask extends Task {
@@ -25,8 +26,34 @@ export interface HandlerTask extends Task {
   readonly markerPrefix: string;
 }
 
+/** A handler that a delegated task notifies. It runs on the host that the task has changed. */
+interface DelegatedHandler extends Handler {
+  readonly delegate?: { readonly name: string; readonly options: Pick<TaskOptions, 'on' | 'become'> };
+}
+
+/** Gives the handlers of a delegated task their own names in the step. Their markers keep the original names. */
+function withDelegatedHandlers(task: Task): Task {
+  const { on, become } = task.options;
+  if (on === undefined || task.options.notify === undefined) return task;
+  const notify = notified(task).map(
+    (handler): DelegatedHandler => ({
+      // Several hosts may notify it at the same time.
+      ...(handlerTasks(handler) && { oneAtATime: `${handler.name} on ${on}` }),
+      ...handler,
+      name: `${handler.name} (on ${on})`,
+      delegate: { name: handler.name, options: { on, ...(become === false && { become }) } },
+    }),
+  );
+  return { ...task, options: { ...task.options, notify } };
+}
+
 export function isHandlerTask(task: Task): task is HandlerTask {
   return task.type === 'handler' && 'owns' in task;
+}
+
+/** The tasks of a handler that is a list of tasks; undefined for any other task. */
+export function tasksOfHandler(task: Task): readonly Task[] | undefined {
+  return isHandlerTask(task) ? handlerTasks(task.handler) : undefined;
 }
 
 /** The handlers that the tasks notify, each once, in the order in which they run. */
@@ -101,11 +128,12 @@ export function withDistinctHandlers(
  */
 export function handlerTask(
   role: string,
-  handler: Handler,
+  handler: DelegatedHandler,
   tasks: readonly Task[] = [],
   play = '',
 ): HandlerTask {
-  const { name, timeLimit, oneAtATime } = handler;
+  const { name: title, timeLimit, oneAtATime, delegate } = handler;
+  const { name } = delegate ?? handler;
   const markers = new Markers(role, name);
   const script = hash(
     role,
@@ -115,14 +143,15 @@ export function handlerTask(
   const identify = (task: Task) => notifierId(role, name, play, task);
   const owns = (marker: Marker) =>
     marker.script === script ||
-    tasks.some((task) => notifies(task, name) && marker.notifiers.includes(identify(task)));
+    tasks.some((task) => notifies(task, title) && marker.notifiers.includes(identify(task)));
   // Check mode runs a pending handler once, also if several plays would.
   const claims = { ...handler.claims, [`handler ${script}`]: 'run' };
   return {
     type: 'handler',
-    title: name,
+    title,
     always: false,
     options: {
+      ...delegate?.options,
       ...(timeLimit === undefined ? {} : { timeLimit }),
       ...(oneAtATime === undefined ? {} : { oneAtATime }),
     },
@@ -135,7 +164,10 @@ export function handlerTask(
     mark: (notifier, step, playbook) =>
       markers.write({ script, step }, [identify(notifier), ...notesOf(handler, playbook)].join()),
     unmark: (step) => markers.withdraw({ script, step }),
-    turnOn: (host) => (oneAtATime === undefined ? undefined : { lock: oneAtATime, host, role, title: name }),
+    turnOn: (host) =>
+      oneAtATime === undefined
+        ? undefined
+        : { lock: oneAtATime, host: delegate?.options.on ?? host, role, title: name },
     markTurn: (turn) => markers.append(turnLine(turn)),
     assess({ stdout }) {
       const paths = readMarkers(stdout)
@@ -149,7 +181,7 @@ export function handlerTask(
           // The subshell makes sure that the markers are removed even if the handler calls `exit 0`.
           script: sh`(
 :
-${handler.script}
+${handlerTasks(handler) ? sh`:` : handler.script}
 )
 rm -f -- ${paths}`,
         }),
@@ -189,7 +221,7 @@ export function withHandlers(
 ): readonly Task[] {
   if (given.every(({ options }) => options.notify === undefined)) return given;
   const known = handlersOf(earlier);
-  const tasks = withOrderWarnings(withDistinctHandlers(given, known), earlier);
+  const tasks = withOrderWarnings(withDistinctHandlers(given.map(withDelegatedHandlers), known), earlier);
   const added = handlersOf(tasks).filter(({ name }) => !known.some((each) => each.name === name));
   return [...tasks, ...added.map((handler) => handlerTask(role, handler, tasks, play))];
 }

@@ -234,6 +234,11 @@ export interface TaskType<Want, State> {
    */
   undo?(want: Want, state: State): Undo;
   /**
+   * Lets `pruned` remove the task's first resource. The host stores `script`, which must be safe to repeat. `exists` gets the
+   * state before a change, and so tells whether the task creates the resource.
+   */
+  removal?(want: Want): { readonly script: Script; exists(state: State): boolean };
+  /**
    * Lets changes of unrelated resources share a round trip. The returned function gets the state before the change, and returns
    * a pattern of the shell's `case` that the fact's output matches only in the wanted state.
    */
@@ -311,7 +316,7 @@ export interface TaskOptions {
   readonly ignoreFailure?: boolean;
   /**
    * Run the task on this host of the inventory instead, like Ansible's `delegate_to`. The result is reported for the
-   * original host, and the task order does not change.
+   * original host, and the task order does not change. Its handlers run on the host that it changes.
    */
   readonly on?: string;
   /**
@@ -321,8 +326,15 @@ export interface TaskOptions {
   readonly once?: boolean;
 }
 
+type NestedTasks = readonly (Task | false | 0 | '' | NestedTasks)[];
+
+/** A handler that is a list of tasks. It stays pending until all of them have succeeded, so they must be safe to repeat. */
+export interface TaskHandler extends Pick<Handler, 'name' | 'oneAtATime'> {
+  readonly tasks: NestedTasks;
+}
+
 /** The result of `condition && handler`. */
-type OptionalHandler = Handler | false | 0 | '' | null | undefined;
+type OptionalHandler = Handler | TaskHandler | false | 0 | '' | null | undefined;
 
 /** The options as a task's function takes them: a handler may have a condition. */
 export interface WrittenTaskOptions extends Omit<TaskOptions, 'notify'> {

@@ -6,7 +6,6 @@ import { runSources } from '../util/run-sources.ts';
 import { callerFolder, ownPlace } from '../util/stack.ts';
 import { redacted } from './arguments/argument-error.ts';
 import type { Checked } from './arguments/check.ts';
-import { SUPPORT } from './kinds/support.ts';
 import { localPath, searchPaths } from './local-path.ts';
 import type { Task, TaskOptions, TaskType } from './task.ts';
 import { UnreadSource } from './unread-source.ts';
@@ -52,9 +51,6 @@ export function validateTask<Want, State>(
         searches.set(absolute, existsSync(absolute) ? [absolute] : paths);
         return absolute;
       }) ?? given;
-    if (options.on !== undefined && options.notify !== undefined && SUPPORT.handler.on === 'rejected') {
-      throw new Error(`a task with on: '${options.on}' can't notify handlers`);
-    }
     if (options.timeLimit === Number.POSITIVE_INFINITY)
       throw new Error('timeLimit must be a finite number of seconds');
     type.validate?.(want);

@@ -13,6 +13,7 @@ import type { RunRequest } from '../model/results/run-request.ts';
 import { attemptsOf, type Journal, numberOf, placesOf } from '../undo/restore/attempts.ts';
 import type { UndoOptions } from '../undo/restore/options.ts';
 import { type Target, undoPlays } from '../undo/restore/playbook.ts';
+import type { Procedures } from '../undo/restore/procedures.ts';
 import { inputError } from '../util/errors.ts';
 import { groupBy } from '../util/group-by.ts';
 import { quote } from '../util/sh.ts';
@@ -23,6 +24,7 @@ import { lastRun, requireCompleteJournal } from './last-run.ts';
 import { hasUnknownConnection, playbookConnections } from './own-connections.ts';
 import { runsFolder } from './runs-folder.ts';
 import { requestOf, temporalOf } from './stored.ts';
+import { findTaskHandlers } from './task-handlers.ts';
 
 /** The fields of a run's request that say how to reach its hosts. */
 const ACCESS =
@@ -51,11 +53,12 @@ export async function openUndoing(
   const places = attempts.flatMap((attempt) => attempt.places.toReversed());
   const request = journal ? accessOf(journal, changes) : { playbook: 'undo', ...changes };
   const id = isId ? name : places[0]?.id;
-  const open = (some: readonly RecordPlace[], store?: string) =>
+  const open = (some: readonly RecordPlace[], store?: string, procedures?: Procedures) =>
     undoPlays(
       journal ? targetsOf(some) : [{ hosts: 'all' }],
-      { id, store, approve, force, login, serial, within },
+      { id, store, approve, force, login, serial: procedures ? (serial ?? 1) : serial, within },
       attempts,
+      procedures,
     );
   const job = await openJob({ ...request, journal: false }, { ...opening, playbook: open(places) });
   const { undo } = job.request;
@@ -63,9 +66,15 @@ export async function openUndoing(
   const own = hasUnknownConnection(job, hosts, opening.connections) && {
     connections: await playbookConnections(job, opening.playbook),
   };
+  const procedures = places.some((place) => place.hasTaskHandlers)
+    ? await findTaskHandlers(job, opening.playbook)
+    : undefined;
   const direct = {
     ...job,
-    playbook: { ...open(inInventory(places, job), typeof undo === 'string' ? undo : undefined), ...own },
+    playbook: {
+      ...open(inInventory(places, job), typeof undo === 'string' ? undo : undefined, procedures),
+      ...own,
+    },
     options: { ...job.options, playbookName: 'undo' },
   };
   // Workers cannot use what exists only in the calling program.

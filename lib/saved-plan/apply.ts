@@ -2,6 +2,7 @@ import { undoName } from '../model/play.ts';
 import type { RunEvent } from '../model/results/events.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { TaskEvent } from '../report/state.ts';
+import { UNKNOWN_RESULT } from '../run/converge/continuation.ts';
 import type { Proposal, RunOptions } from '../run/options.ts';
 import { withinLimit } from '../run/prepare/hosts-of.ts';
 import { execute } from '../run/run.ts';
@@ -88,6 +89,16 @@ export function runOfPlan(
             : NEXT,
         },
     );
+    // The plan has no hash of follow-up tasks that it could not list.
+    for (const [host, tasks] of isEdited && options.strict === 3 ? remaining : []) {
+      const why = tasks.find(({ reason }) => reason === UNKNOWN_RESULT)?.task;
+      const what = 'a variable has changed since the plan was made';
+      if (why && !refused.has(host))
+        refused.set(
+          host,
+          new PlayError({ kind: 'failed', what, why: `it may affect the ${why}`, next: NEXT }),
+        );
+    }
     const isDone = refused.size === 0 && predicted.size === 0;
     if (!isDone && !options.signal?.aborted)
       return execute(playbook, {
@@ -143,7 +154,7 @@ function refusals(
   predicted: Predicted,
   now: readonly RunEvent[],
   explain: (host: string, difference: Difference) => Omit<Trouble, 'kind'>,
-): ReadonlyMap<string, PlayError> {
+): Map<string, PlayError> {
   const refused = new Map<string, PlayError>();
   for (const host of hostsOf(now)) {
     const difference = differenceOf(planned.get(host) ?? [], predicted.get(host) ?? []);

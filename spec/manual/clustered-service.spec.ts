@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { Workplace } from '../cli/command.ts';
 import { manual } from '../support/manual.ts';
 import { writeFiles } from '../support/walkthrough.ts';
@@ -37,7 +37,10 @@ describe("the manual's playbooks for a clustered service", () => {
       'local.yml': 'all: { vars: { ansible_connection: local } }',
     });
   });
-  afterEach(() => place.dispose());
+  afterEach(() => {
+    process.env['TS_PLAY_UNDO'] = 'false';
+    place.dispose();
+  });
 
   /** @returns the commands that have changed the service */
   async function run(exitCode: number, ...args: readonly string[]): Promise<string> {
@@ -63,10 +66,16 @@ describe("the manual's playbooks for a clustered service", () => {
       assert.equal(await run(0, 'apply', 'plan.json'), `${restart('app2')}resume app2\n`);
     });
 
-  it('tasks.ts restarts a host whose file was restored without a restart', async () => {
-    await run(0, 'tasks.ts', '-e', 'workers=7');
-    for (const host of HOSTS) place.write({ [`${host}/app.conf`]: 'workers = 4\n' });
-    assert.equal(await run(0, 'tasks.ts'), rollout);
+  it('undo drains a host of tasks.ts, and refuses without the handler', async () => {
+    process.env['TS_PLAY_UNDO'] = place.path('records');
+    await run(0, 'tasks.ts');
+    await run(0, 'tasks.ts', '-e', 'workers=7', '--limit', 'app2');
+    renameSync(place.path('tasks.ts'), place.path('moved'));
+    assert.equal(await run(2, 'undo', '--yes'), '');
+    assert.equal(read('app2/app.conf'), 'workers = 7\n');
+    renameSync(place.path('moved'), place.path('tasks.ts'));
+    assert.equal(await run(0, 'undo', '--yes'), `${restart('app2')}resume app2\n`);
+    assert.equal(await run(0, 'tasks.ts'), '');
   });
 
   it('cluster-id.ts passes a value between hosts, also with --limit', async () => {

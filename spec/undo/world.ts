@@ -145,6 +145,8 @@ export function rewriting({ top }: World, given: Replacements): Connection {
   const replacements: Replacements = [
     ...given,
     ...WITHOUT_TIMER,
+    ['/var/lib/ts-play-pruned', `${top}/pruned`],
+    ['[ -O /var/lib ]', 'true'],
     ['/var/lib/ts-play/owed', `${top}/owed`],
     // Without root, other specs may have left markers in these directories, which would take precedence.
     ['.local/state/ts-play/owed-', '.local/state/ts-play/unused-'],

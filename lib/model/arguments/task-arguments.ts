@@ -1,5 +1,6 @@
 import { UnsetValue } from '../../util/unset-value.ts';
 import { checkEnvironment } from '../environment.ts';
+import { asHandler } from '../flow/task-handler.ts';
 import { checkKeys, isPlainObject } from '../slips/unknown-keys.ts';
 import type { TaskOptions, TaskType, WrittenTaskOptions } from '../task.ts';
 import { type Checked, checkShape } from './check.ts';
@@ -27,7 +28,7 @@ export function checkTaskArguments<Want>(given: Want, type: Declared): Checked<W
 /** Checks the second argument of a task. Throws like {@link checkShape}. */
 export function checkTaskOptions(given: WrittenTaskOptions, type: string): Checked<TaskOptions> {
   // In JavaScript, `items.map(file)` passes an index, and `condition && { … }` may pass false.
-  const options = typeof given === 'number' || !given ? {} : withoutFalsyHandlers(given);
+  const options = typeof given === 'number' || !given ? {} : withPlainHandlers(given);
   const context = { subject: `the options of task ${type}` };
   const checked = checkShape(options, OPTION_SHAPES.TaskOptions, context);
   const { env, as, become } = checked.value;
@@ -42,10 +43,11 @@ export function checkTaskOptions(given: WrittenTaskOptions, type: string): Check
   return { ...checked, value, warnings: [...checked.warnings, ...ignored] };
 }
 
-function withoutFalsyHandlers(options: WrittenTaskOptions): TaskOptions {
-  if (options.notify === undefined || [options.notify].flat().every(Boolean)) return options as TaskOptions;
+function withPlainHandlers(options: WrittenTaskOptions): TaskOptions {
+  if (options.notify === undefined || [options.notify].flat().every((each) => each && !Object(each).tasks))
+    return options as TaskOptions;
   const { notify, ...rest } = options;
-  const handlers = [notify].flat().flatMap((handler) => handler || []);
+  const handlers = [notify].flat().flatMap((handler) => (handler ? asHandler(handler) : []));
   return handlers.length === 0 ? rest : { ...rest, notify: handlers };
 }
 

@@ -9,7 +9,7 @@ type Cells = [
   resume: 'yes',
   undo: 'yes' | 'no need' | 'if reversible' | 'listed',
   confirmed: 'yes' | 'if reversible' | 'rejected' | 'n/a',
-  on: 'yes' | 'rejected' | 'n/a',
+  on: 'yes' | 'n/a',
   temporal: 'yes' | 'one worker' | 'rejected',
 ];
 
@@ -32,7 +32,7 @@ export const SUPPORT: Readonly<Record<Kind['name'] | 'result' | 'role', Support>
   wait:      row('yes',     'yes',     'yes',          'yes', 'no need',       'yes',           'yes',      'yes'),
   download:  row('yes',     'yes',     'yes',          'yes', 'no need',       'yes',           'yes',      'one worker'),
   message:   row('yes',     'no need', 'yes',          'yes', 'no need',       'yes',           'yes',      'yes'),
-  handler:   row('yes',     'yes',     'yes',          'yes', 'yes',           'yes',           'rejected', 'yes'),
+  handler:   row('yes',     'yes',     'yes',          'yes', 'yes',           'yes',           'yes',      'yes'),
   flush:     row('yes',     'no need', 'yes',          'yes', 'no need',       'yes',           'n/a',      'yes'),
   confirm:   row('yes',     'no need', 'yes',          'yes', 'no need',       'rejected',      'n/a',      'yes'),
   inProcess: row('yes',     'yes',     'yes',          'yes', 'no need',       'n/a',           'n/a',      'rejected'),

@@ -1,3 +1,5 @@
+import { handlerTasks } from '../flow/task-handler.ts';
+import { notified } from '../handler.ts';
 import { supportOf } from '../kinds/support.ts';
 import type { Task } from '../task.ts';
 
@@ -30,6 +32,11 @@ export function isRepeatable({ type, always, options }: Task): boolean {
 
 /** Why `confirmed` rejects a task, and what to do about it; undefined if the host can roll it back. */
 export function rejectionByConfirmed(task: Task): readonly [what: string, next: string] | undefined {
+  if (notified(task).some(handlerTasks))
+    return [
+      `confirmed can't revert "${task.title}", because its handler is a list of tasks`,
+      'move it outside confirmed(), or give the handler a script',
+    ];
   const cell = supportOf(task).confirmed;
   if (cell === 'yes' || isReadOnly(task) || (cell === 'if reversible' && isReversible(task)))
     return undefined;

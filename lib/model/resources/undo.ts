@@ -42,6 +42,8 @@ export interface RecordPlace {
   readonly host: string;
   /** The user who owns them, unless that is the login user. */
   readonly become?: string | undefined;
+  /** Whether the step has a handler that is a list of tasks, which `undo` takes from the playbook. */
+  readonly hasTaskHandlers?: boolean | undefined;
   /** For `localhost` in a run on Temporal: the task queue of the worker that has the records. */
   readonly queue?: string | undefined;
 }

@@ -10,6 +10,8 @@ import { report } from './results.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
 
+export const UNKNOWN_RESULT = 'check mode does not know its result';
+
 /** Inserts the tasks of `withResult`. If they can't be known, one result stands for them. @returns false if that is a failure */
 export async function insertContinuation(
   entry: Entry,
@@ -34,7 +36,7 @@ export async function insertContinuation(
   const isKnown = outcome.status === 'ok' && !mayDiffer && !(outcome.reply && prediction.awaited(task));
   if (check && !isKnown) {
     step.sources?.context.writes.push({ title: task.title, isSpeculative: true });
-    return reportInstead(prediction.unknown(placeholder, 'check mode does not know its result'));
+    return reportInstead(prediction.unknown(placeholder, UNKNOWN_RESULT));
   }
   try {
     const result = restored ?? resultOf(task, outcome, entry.reply !== undefined);
@@ -46,6 +48,20 @@ export async function insertContinuation(
     if (error.kind === 'aborted' || error.kind === 'unreachable' || step.signal?.aborted) throw error;
     return reportInstead({ status: failInBlock(error, step), changes: [], error });
   }
+}
+
+/** Prepares and announces tasks that the engine adds to a step, like follow-up tasks. @param known the tasks whose handlers they share */
+export async function expand(
+  source: Task,
+  tasks: readonly Task[],
+  known: readonly Task[],
+  step: HostStep,
+): Promise<readonly Task[]> {
+  const result = { code: 0, stdout: '', stderr: '', changed: true, failed: false };
+  const added =
+    (await step.after?.({ ...source, type: 'expansion', continuation: () => tasks }, result, known)) ?? [];
+  step.onInsert?.(added);
+  return added;
 }
 
 /**

@@ -2,7 +2,7 @@
 // handler does, it would always time out, and the handler would never run.
 
 import { argumentsOf } from '../../model/arguments/arguments-of.ts';
-import { notifies } from '../../model/handler.ts';
+import { notifies, tasksOfHandler } from '../../model/handler.ts';
 import type { Task } from '../../model/task.ts';
 import { Script } from '../../util/sh.ts';
 import { callerFile } from '../../util/stack.ts';
@@ -76,7 +76,11 @@ async function runDue(entry: Entry, step: HostStep): Promise<boolean> {
 /** Runs the handlers that {@link runDue} has deferred. If one fails, it runs again later. */
 export async function runDeferredHandlers(entry: Entry, step: HostStep): Promise<void> {
   for (const handler of handlersBefore(entry, step.list)) {
+    const { hasRescue } = step;
+    // The tasks of a handler report their own results.
+    step.hasRescue ||= tasksOfHandler(handler.task) !== undefined;
     const failure = await runIfPending(handler, entry, step);
+    step.hasRescue = hasRescue;
     if (failure === undefined) continue;
     handler.progress.applied();
     const why = [failure.error?.what, failure.error?.why].filter(Boolean).join(': ');

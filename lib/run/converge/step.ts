@@ -1,4 +1,5 @@
 import type { Kind } from '../../model/kinds/kind.ts';
+import type { Task } from '../../model/task.ts';
 import type { StepRecords } from '../../undo/record/step-records.ts';
 import type { Prediction } from '../predict/prediction.ts';
 import type { Answers } from './answers.ts';
@@ -23,6 +24,8 @@ export interface HostStep extends ConvergeOptions {
   rescued?: Outcome['error'];
   /** True after a joint script has stopped: the next one would stop, too. */
   hasJointFailed?: boolean;
+  /** Runs a list of tasks within the current task. @returns false if one failed */
+  nest(tasks: readonly Task[], options: Partial<ConvergeOptions>): Promise<boolean>;
   /** Runs a task, and does not report its result. */
   run(entry: Entry): Promise<TaskOutcome>;
 }

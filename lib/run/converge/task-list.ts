@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Reply } from '../../model/fact.ts';
-import { byHandlerOrder } from '../../model/handler.ts';
+import { byHandlerOrder, notifies } from '../../model/handler.ts';
 import { type Kind, kindOf } from '../../model/kinds/kind.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
@@ -73,6 +73,13 @@ export class TaskList {
   willRun({ task: { blocks = [], options }, isSelected }: Entry): boolean {
     if (this.lost !== undefined && options.on === undefined) return false;
     return isSelected && blocks.every(({ block, part }) => part !== 'rescue' || this.rescuing.has(block));
+  }
+
+  /** Whether a task that notifies the handler is still to come. */
+  willNotify(handler: string): boolean {
+    return this.#entries.some(
+      (entry) => !entry.reported && this.willRun(entry) && notifies(entry.task, handler),
+    );
   }
 
   /** Whether the task's sources must be read again before it is sent. */

@@ -31,7 +31,7 @@ interface TurnStep {
   readonly host: string;
   readonly earlierTurns?: EarlierTurns;
   readonly turnRule?: TurnRule;
-  shell(on: undefined): Shell;
+  shell(on: string | undefined): Shell;
 }
 
 /** Coordinates the steps of all hosts of a run. */
@@ -74,7 +74,7 @@ export class Turns {
       const cause = this.#failed.get(key) ?? earlier;
       if (cause !== undefined && cause.host !== turn.host) {
         const apply = { script: task.markTurn(cause) };
-        await step.shell(undefined).apply({ title: task.title, apply, onLine() {} }, []);
+        await step.shell(task.options.on).apply({ title: task.title, apply, onLine() {} }, []);
         throw failed(`not started, because "${cause.title}" failed on ${cause.host}`, {
           why: 'these handlers run on one host at a time, and a failure stops them, so that it affects only one host',
           next: `repair ${cause.host} and run the playbook again; the handler stays pending until it has succeeded there, unless --limit excludes that host`,

@@ -20,6 +20,8 @@ interface Earlier {
 export class TaskHistory {
   readonly #earlier = new Map<string, Earlier[]>();
   #count = 0;
+  /** The names of the resources of tasks that only the run knows. */
+  readonly dynamic = new Set<string>();
 
   /**
    * Adds a task that has succeeded.

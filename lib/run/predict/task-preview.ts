@@ -2,7 +2,7 @@
 
 import { inspect } from 'node:util';
 import { argumentsOf } from '../../model/arguments/arguments-of.ts';
-import { isHandlerTask } from '../../model/handler.ts';
+import { isHandlerTask, tasksOfHandler } from '../../model/handler.ts';
 import { isPlainObject } from '../../model/slips/unknown-keys.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
@@ -28,7 +28,14 @@ export function taskPreview(
   isOnlyScripts = false,
 ): string {
   // Only an Ansible module knows which of its arguments are secret.
-  if (task.call || task.say || (isOnlyScripts && !SCRIPT_TYPES.includes(task.type))) return '';
+  if (
+    task.call ||
+    task.say ||
+    tasksOfHandler(task) ||
+    ['result', 'pruned records'].includes(task.type) ||
+    (isOnlyScripts && !SCRIPT_TYPES.includes(task.type))
+  )
+    return '';
   const { ...fields }: Record<string, unknown> = argumentsOf(task);
   if (fields['secret'] === true) return field('arguments', MASK);
   const isDiffWhole = diff !== '' && diff.split('\n').length <= MAX_LINES;
@@ -37,14 +44,16 @@ export function taskPreview(
   if (typeof validate === 'function') fields['validate'] = validate(sh`FILE`);
   const script = isHandlerTask(task) ? task.handler.script : assessment && applyOf(assessment)?.script;
   if (script && !fields['run'] && (isHandlerTask(task) || isOwn(script))) fields['script'] = script;
-  const { as, env } = task.options;
+  const { as, env, once } = task.options;
   if (SCRIPT_TYPES.includes(task.type)) fields['env'] = { ...env, ...Object(fields['env']) };
+  const { within, login } = task.confirmed?.of ?? {};
+  const confirmed = within && `rolled back unless ${login?.user ?? 'the run'} can log in within ${within} s`;
   const words = task.title.split(/[:,]? /);
-  return Object.entries({ ...fields, as })
+  return Object.entries({ ...fields, as, once, confirmed })
     .map(([name, value]) => [name, textOf(name, value)] as const)
     .filter(
       ([name, text]) =>
-        text !== '' && text !== task.title && !(/^(?:path|name)$/.test(name) && words.includes(text)),
+        text !== '' && text !== task.title && !(/^(?:path|names?)$/.test(name) && words.includes(text)),
     )
     .map(([name, text]) => field(name, text))
     .join('\n');

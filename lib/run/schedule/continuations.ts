@@ -47,7 +47,11 @@ export function continuationsOf(
     // The search for unset variables calls the function with another view of the host, which only the outer function takes.
     const outer = layouts.get(source) ?? step.layout;
     const again: unknown = async (view: Parameters<typeof outer>[0]) =>
-      next(flatTasks(await outer(view)).find((each) => each.continuation && each.title === source.title));
+      next(
+        source.type === 'expansion'
+          ? source
+          : flatTasks(await outer(view)).find((each) => each.continuation && each.title === source.title),
+      );
     const layout = again as Layout<CheckedVars>;
     const call = { stage, layout, first, hosts: [host], tasks: new Map([[host.name, tasks]]) };
     const [slip] = (await taskSlips({ ...call, reading: () => reading }, warn)).values();

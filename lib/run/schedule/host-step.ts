@@ -1,7 +1,10 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { behindBarrier, isOnceBarrier } from '../../model/flow/once.ts';
+import type { Pruner } from '../../model/flow/pruning.ts';
+import { prunedBlockOf } from '../../model/flow/pruning.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
+import { wishesOf } from '../../model/resources/wishes.ts';
 import { PERFORMED_ONCE } from '../../model/results/events.ts';
 import { strictly } from '../../model/results/strict.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
@@ -15,6 +18,7 @@ import { NOT_CONFIRMED } from '../converge/outcome.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
 import { TaskHistory } from '../predict/task-history.ts';
 import { FINISHED } from '../prepare/steps/omissions.ts';
+import type { Stage } from '../prepare/steps/stage.ts';
 import { HostSources } from '../sources/host-sources.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import { writeOf } from '../sources/writes.ts';
@@ -24,6 +28,7 @@ import { haltOf } from './halt.ts';
 import type { Shells } from './hosts/shells.ts';
 import { onceTasks } from './once-tasks.ts';
 import { type LaidOutStage, type PlayBatch, placeOf } from './play-batch.ts';
+import { pruneContext } from './prune-context.ts';
 import { shownTitle, taskEvents } from './task-events.ts';
 import { originOf } from './task-origin.ts';
 
@@ -45,7 +50,13 @@ export async function runHostStep(
   const selected: Task[] = [];
   /** Tasks that follow from a change. They don't recur on a converged host, so they conflict with no other task. */
   const transient = new Set<Task>();
+  let pruner: Pruner | undefined;
   const select = (more: readonly Task[]) => {
+    for (const task of more)
+      if (task.blocks) {
+        pruner ??= prunedBlockOf(task)?.open(pruneContext(host, stage, batch, shells));
+        pruner?.add(task);
+      }
     once.add(more);
     const added = more.filter(isSelected);
     selected.push(...added);
@@ -137,6 +148,7 @@ export async function runHostStep(
     earlierTurns: earlierTurns(batch, builds),
     turnRule: turnRule(stage, running),
     halt,
+    pruner: () => pruner,
     async after(task, own, known) {
       const [source, result] = [behindBarrier(task), once.resultOf(task, own)];
       const more = await tasksAfter(source, result, known);
@@ -150,7 +162,7 @@ export async function runHostStep(
       return more;
     },
     onInsert: announce,
-    ...(!stage.isSelfContained && { onSuccess: historyOf(host, batch, warn) }),
+    ...(!stage.isSelfContained && { onSuccess: historyOf(host, batch, warn, stage) }),
     progressOf(task) {
       const events = taskEvents(task, shown, running, () => shells.canBecome(host), stage);
       const done: typeof events.done = (outcome) => {
@@ -159,6 +171,8 @@ export async function runHostStep(
           batch.failing ??= host.name;
           once.fail();
         }
+        pruner?.done(task, isSelected(task) ? outcome.status : 'excluded');
+        if (task.options.on !== undefined) builds.wake();
         const reason = outcome.reason === NOT_CONFIRMED.reason && halt?.reason;
         events.done(reason ? { ...outcome, reason } : outcome);
       };
@@ -202,12 +216,15 @@ function historyOf(
   host: InventoryHost,
   { running, planned }: PlayBatch,
   warn: CodedWarn,
+  { hasContext }: Stage,
 ): (task: Task, changes: readonly Change[]) => void {
   const history = getOrInsert(running.histories, host.name, () => new TaskHistory());
   const play = running.playbook.plays.indexOf(planned.play);
   return (task, changes) => {
     // A play's `undo` tasks and `ts-play undo` revert other tasks on purpose.
     if (play < 0 || running.options.playbookName === 'undo') return;
+    if ((task.follows || hasContext) && !task.options.on)
+      for (const { name, state } of wishesOf(task)) if (state['exists'] !== false) history.dynamic.add(name);
     const warning = history.add(task, changes, play);
     if (warning !== undefined) warn(warning, 'task-order');
   };

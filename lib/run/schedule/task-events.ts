@@ -59,7 +59,8 @@ export function taskEvents(
       const mayRun = () =>
         outcome.status === 'skipped'
           ? predicted || (isRescue(task) && !options.drift)
-          : outcome.status !== 'ok' || (outcome.dependsOn && !task.resources?.length);
+          : outcome.status !== 'ok' ||
+            (outcome.dependsOn && (!task.resources?.length || isHandlerTask(task)));
       const preview =
         check &&
         diff &&
@@ -100,8 +101,8 @@ function diffOf(task: Task, { changes }: TaskOutcome, { secretFiles }: Running):
 }
 
 /** The title of a task in events. */
-export function shownTitle({ title, options: { on } }: Task): string {
-  return on === undefined ? title : `${title} (on ${on})`;
+export function shownTitle({ type, title, options: { on } }: Task): string {
+  return on === undefined || type === 'handler' ? title : `${title} (on ${on})`;
 }
 
 function taskResult(

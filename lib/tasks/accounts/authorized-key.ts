@@ -33,7 +33,7 @@ export interface AuthorizedKeyWant {
   readonly options?: string | undefined;
   /** The comment at the end of each key's line. Default: taken from `key`. */
   readonly comment?: string | undefined;
-  /** Remove all keys that are not in `key`; with `key: []`, remove every key. The output lists the removed keys. */
+  /** Remove all keys that are not in `key`; with `key: []`, remove every key. It has no effect with `state: 'absent'`. The output lists the removed keys. */
   readonly exclusive?: boolean | undefined;
   /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
@@ -52,11 +52,9 @@ const authorizedKeyType: TaskType<AuthorizedKeyWant, KeyFile> = {
     return `key ${want.state === 'absent' ? 'absent for' : 'of'} ${want.user}: ${names.join(', ') || 'none'}`;
   },
   validate(want) {
-    const { user = '', state, exclusive } = want;
+    const { user = '', exclusive } = want;
     validateName('user', user, ACCOUNT);
     if (want.path !== undefined) hostPath(want.path);
-    if (exclusive && state === 'absent')
-      throw new Error(`key of ${user} takes either exclusive or state: 'absent'`);
     // An empty text is more likely an unset variable or an empty file than a decision.
     const revokesAll = exclusive && Array.isArray(want.key) && want.key.length === 0;
     if (wantedKeys(want).length === 0 && !revokesAll)
@@ -122,7 +120,13 @@ function resources(want: AuthorizedKeyWant): readonly Resource[] {
 }
 
 /** The errors never show the text, which may be a private key. */
-function wantedKeys({ user, key = [], options, comment, state }: AuthorizedKeyWant): readonly PublicKey[] {
+export function wantedKeys({
+  user,
+  key = [],
+  options,
+  comment,
+  state,
+}: AuthorizedKeyWant): readonly PublicKey[] {
   const keys = linesOf([key].flat().map(reveal).join('\n')).flatMap((line, index) => {
     if (/^\s*(?:#|$)/.test(line)) return [];
     const given = parseKey(line);
@@ -152,7 +156,9 @@ function edited(text: string, want: AuthorizedKeyWant): string {
   return [...groupBy(wanted, ({ data }) => data)].reduce(
     (rest, [data, entries]) =>
       withKeyLines(rest, data, want.state === 'absent' ? [] : entries.map(formatKey)),
-    mapLines(text, (line) => (want.exclusive && isOther(parseKey(line)) ? undefined : line)),
+    mapLines(text, (line) =>
+      want.exclusive && want.state !== 'absent' && isOther(parseKey(line)) ? undefined : line,
+    ),
   );
 }
 

@@ -70,7 +70,7 @@ export type FileWant = FileOptions &
         readonly content: string | Secret;
         readonly source?: undefined;
         /** The desired state. Default `'present'`. */
-        readonly state?: 'present' | undefined;
+        readonly state?: 'present' | 'absent' | undefined;
       }
     | {
         /** A file on the controller, relative to the calling file. */
@@ -78,7 +78,7 @@ export type FileWant = FileOptions &
         /** If false, a source that is encrypted with Ansible Vault is copied without decryption. Default `true`. */
         readonly decrypt?: boolean | undefined;
         readonly content?: undefined;
-        readonly state?: 'present' | undefined;
+        readonly state?: 'present' | 'absent' | undefined;
       }
     | { readonly state: 'absent'; readonly content?: undefined; readonly source?: undefined }
   );
@@ -101,7 +101,7 @@ export const fileType: TaskType<FileWant, FileState> = {
   },
   predict: fileAfter,
   localPaths: (want, absolute) =>
-    want.source === undefined ? want : { ...want, source: absolute(want.source) },
+    want.source === undefined || want.state === 'absent' ? want : { ...want, source: absolute(want.source) },
   validate,
   fact: (want) => fileFact(want, contentOf(want), maskedTextOf(want) !== undefined),
   accounts: accountsOf,
@@ -176,8 +176,6 @@ function validate(want: FileWant): void {
   if (want.state !== 'absent' && (want.content === undefined) === (want.source === undefined)) {
     throw new Error(`file ${want.path} needs either content or source`);
   }
-  if (want.state === 'absent' && want.update === false)
-    throw new Error(`file ${want.path} can't be absent with update: false`);
   // Reports an unreadable source.
   contentOf(want);
   if (secrecyOf(want)?.isMarked && want.mode !== undefined && (modeAfter(want.mode, 0o600) & 0o007) !== 0) {

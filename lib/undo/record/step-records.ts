@@ -2,6 +2,8 @@
 
 import type { ApplyOptions } from '../../host/session-options.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
+import { knownHandlers } from '../../model/flow/pruning.ts';
+import { handlerTasks } from '../../model/flow/task-handler.ts';
 import { isReadOnly, isRepeatable, isUnreported } from '../../model/resources/reversible.ts';
 import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { Task } from '../../model/task.ts';
@@ -49,6 +51,9 @@ export class StepRecords {
       id: this.#step.author.run,
       host: name,
       ...((isPlayLogin || user !== loginUser) && { become: user }),
+      ...([task, ...this.#step.tasks].some((each) => knownHandlers(each).some(handlerTasks)) && {
+        hasTaskHandlers: true,
+      }),
     };
   }
 

@@ -8,6 +8,7 @@ import { inputError } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
 import type { Attempt } from './attempts.ts';
 import type { UndoOptions } from './options.ts';
+import type { Procedures } from './procedures.ts';
 import { Rollback } from './rollback.ts';
 import type { Context } from './survey.ts';
 
@@ -25,6 +26,7 @@ export function undoPlays(
   targets: readonly Target[],
   options: UndoOptions,
   attempts: readonly Attempt[] = [],
+  procedures?: Procedures,
 ): Playbook {
   confirmed({ tasks: [], within: options.within, login: options.login });
   const { serial } = options;
@@ -32,7 +34,7 @@ export function undoPlays(
     throw inputError(`serial of undo must be a positive whole number, not ${JSON.stringify(serial)}`, {
       next: 'give the number of hosts to roll back at a time, as in --serial 1',
     });
-  const rollback = perRun(() => new Rollback(options, attempts));
+  const rollback = perRun(() => new Rollback(options, attempts, procedures));
   // A rollback in batches must not begin while one of its hosts is down.
   const reading = (name: string, target: Target, read: (context: Context) => Promise<unknown>): Play => ({
     ...playOf(name, 'undo-records', target, (context) => read(context).then(() => new Map())),

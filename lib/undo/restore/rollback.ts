@@ -13,6 +13,8 @@ import { isRemovedWithoutCopy } from './history.ts';
 import type { UndoOptions, UndoProposal } from './options.ts';
 import { missedRestarts } from './other-users.ts';
 import { type Plan, planOf } from './plan.ts';
+import type { Procedures } from './procedures.ts';
+import { isProcedure, procedureError } from './procedures.ts';
 import { restartsWithMixedFiles, timerSeconds } from './protection.ts';
 import { describeResults, failureOf, resultOf, sumOf, type UndoResult } from './result.ts';
 import {
@@ -35,6 +37,7 @@ const MAX_SECONDS = 3600;
 export class Rollback {
   readonly #options: UndoOptions;
   readonly #attempts: readonly Attempt[];
+  readonly #procedures: Procedures | undefined;
   /** By the index of the target. */
   readonly #accounts = new Map<number, readonly Account[]>();
   readonly #results = new Map<Account, { readonly plan: Plan; readonly result: UndoResult }>();
@@ -50,7 +53,8 @@ export class Rollback {
   /** Newest first. */
   #runs: readonly StoredRun[] = [];
 
-  constructor(options: UndoOptions, attempts: readonly Attempt[]) {
+  constructor(options: UndoOptions, attempts: readonly Attempt[], procedures?: Procedures) {
+    this.#procedures = procedures;
     this.#options = options;
     this.#attempts = attempts;
   }
@@ -69,6 +73,7 @@ export class Rollback {
     const accounts = await this.load(target, context);
     if (accounts.length === 0) return;
     if (this.#runs.length === 0) this.#selectRuns(context);
+    await this.#requireProcedures(accounts, context);
     const { approve, serial } = this.#options;
     const rank = async (account: Account) => {
       const ofHandlers = await urgencyOf(account.host, historyIn(account, this.#runs), context);
@@ -97,6 +102,35 @@ export class Rollback {
       return account.aliasOf ? aliasTasks(account, context) : this.#withoutRecords(account, context);
     };
     return new Map(accounts.map((account) => [account.host, tasksFor(account)]));
+  }
+
+  /** @throws PlayError `failed` if files would be restored without the handler that drains and restarts their host */
+  async #requireProcedures(own: readonly Account[], context: Context): Promise<void> {
+    for (const account of [...this.#accounts.values()].flat()) {
+      const { host, aliasOf } = account;
+      const handlers = historyIn(account, this.#runs).handlers.filter(isProcedure);
+      const missing = handlers.find((each) => !this.#procedures?.(host, each));
+      if (missing)
+        throw procedureError(
+          host,
+          missing,
+          "it is a list of tasks, so undo needs the run's journal, and a playbook that defines it without facts, queries and templates",
+        );
+      if (!handlers[0] || !own.includes(account)) continue;
+      if (aliasOf)
+        throw procedureError(
+          host,
+          handlers[0],
+          `${aliasOf} is the same machine, so the two can't take turns`,
+        );
+      for (const [, plan] of await this.#plan(account, context))
+        if (timerSeconds(plan, actionsOf(plan), this.#options.force ?? false))
+          throw procedureError(
+            host,
+            handlers[0],
+            "the rollback may affect logins, and the host's timer cannot run a list of tasks",
+          );
+    }
   }
 
   /** Whether a later play rolls back more changes of the account's host. */
@@ -188,6 +222,7 @@ export class Rollback {
     return tasksOf(plan, actions, {
       check: context.check,
       isRolling,
+      procedure: (handler) => this.#procedures?.(host, handler),
       confirmation: seconds ? { login, within: within ?? Math.min(seconds * turns, MAX_SECONDS) } : undefined,
       verify: (after, trash) => {
         const failure = this.#report(account, plan, { ...resultOf(host, plan, after), trash }, context);

@@ -4,7 +4,8 @@ import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { block } from '../../model/flow/block.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
-import type { Handler, Task } from '../../model/task.ts';
+import type { Handler, Task, TaskHandler } from '../../model/task.ts';
+import { action } from '../../tasks/commands/action.ts';
 import { withConfirmation } from '../../tasks/commands/confirmed.ts';
 import { flushHandlers } from '../../tasks/commands/flush-handlers.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -18,6 +19,7 @@ import { type Current, currentFact, progressFile } from './current.ts';
 import type { History } from './history.ts';
 import { noteRestored, noteStart, readStart } from './milestones.ts';
 import type { Plan } from './plan.ts';
+import { isProcedure } from './procedures.ts';
 import { footprintOfAction } from './protection.ts';
 import { defineRestore, handlerScript, markPending, reloadUnits } from './scripts.ts';
 
@@ -25,6 +27,8 @@ export interface Execution {
   readonly check: boolean;
   /** Whether each handler runs on one host at a time. */
   readonly isRolling: boolean;
+  /** The tasks of a handler that is a list of tasks. */
+  procedure?(handler: StoredHandler): readonly Task[] | undefined;
   /** Set if a timer protects the rollback. */
   readonly confirmation: Confirmation | undefined;
   /** Gets the state after the rollback, also after a failure. It throws to fail the host. */
@@ -40,10 +44,10 @@ export function tasksOf(
   actions: readonly Action[],
   execution: Execution,
 ): readonly Task[] {
-  const { check, confirmation, isRolling } = execution;
+  const { check, confirmation } = execution;
   const trash = `${history.store}/trash-${randomId()}`;
   const notifying = ({ handlers }: Action | History) => ({
-    notify: handlers.flatMap((each) => handlerOf(each, history, isRolling) ?? []),
+    notify: handlers.flatMap((each) => handlerOf(each, history, execution) ?? []),
   });
   // This task sets the order of all handlers, and includes any that an interrupted undo left pending.
   const first = defineTask({ ...NO_CHANGE, title: () => 'look for pending handlers' })(
@@ -69,9 +73,18 @@ export function tasksOf(
   });
 }
 
-function handlerOf(stored: StoredHandler, history: History, isRolling: boolean): Handler | undefined {
+function handlerOf(
+  stored: StoredHandler,
+  history: History,
+  { isRolling, procedure }: Execution,
+): Handler | TaskHandler | undefined {
   const { name, script, timeLimit, oneAtATime = isRolling ? name : undefined } = stored;
   if (script === undefined) return undefined;
+  const tasks = isProcedure(stored) && procedure?.(stored);
+  if (tasks) {
+    const end = action({ title: `record the success of ${name}`, run: handlerScript(sh`:`, stored) });
+    return { name, oneAtATime: oneAtATime ?? name, tasks: [tasks, { ...end, isAuxiliary: true }] };
+  }
   const run = history.checks.includes(stored)
     ? lines(readStart(history), sh`eval ${script}`)
     : sh`eval ${script}`;

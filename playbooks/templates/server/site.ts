@@ -6,6 +6,7 @@ import {
   file,
   firewall,
   packages,
+  pruned,
   reload,
   sh,
   user,
@@ -32,6 +33,12 @@ const baseline = definePlay({
     properties: {
       admin_user: { type: 'string', description: 'The account that may use sudo without a password.' },
       admin_keys: { type: 'array', items: { type: 'string' }, minItems: 1, description: 'Public SSH keys.' },
+      team: {
+        type: 'object',
+        additionalProperties: { type: 'array', items: { type: 'string' }, minItems: 1 },
+        default: {},
+        description: 'The public SSH keys of each further person who may use sudo.',
+      },
       open_ports: { type: 'array', items: { type: 'integer' }, description: 'TCP ports, including SSH.' },
       proxy_url: { type: 'string', pattern: '^https?://', description: 'An HTTP proxy for downloads.' },
     },
@@ -52,6 +59,21 @@ const baseline = definePlay({
       content: `${vars.admin_user} ALL=(ALL) NOPASSWD: ALL\n`,
       mode: '0440',
       validate: (candidate) => sh`visudo -cf ${candidate}`,
+    }),
+
+    // A person who leaves the list loses the account, the keys and the sudo rule. The home directory stays.
+    pruned({
+      name: 'team',
+      tasks: Object.entries(vars.team).map(([name, key]) => [
+        user({ name, shell: '/bin/bash', force: true }),
+        authorizedKey({ user: name, key, exclusive: true }),
+        file({
+          path: `/etc/sudoers.d/team-${name.replaceAll('.', '+')}`,
+          content: `${name} ALL=(ALL) NOPASSWD: ALL\n`,
+          mode: '0440',
+          validate: (candidate) => sh`visudo -cf ${candidate}`,
+        }),
+      ]),
     }),
 
     // The host rolls these changes back by itself unless the administrator can log in afterwards.

@@ -55,6 +55,17 @@ systemd-run python3 -m http.server -d /srv 8080`,
       await workstation.assertConverged();
     });
 
+    it('removes the access of a person who leaves the team', async () => {
+      await workstation.ok(`echo "team: { dev.one: [$(cat ~/.ssh/id_ed25519.pub)] }" >team.yml`);
+      await workstation.tsPlay('site.ts -e @team.yml');
+      assert.equal(await on(HOST, 'runuser -u dev.one -- sudo -n whoami'), 'root');
+      assert.match((await workstation.ok('ts-play drift site.ts', 2)).stdout, /user dev.one absent/);
+      await workstation.tsPlay('site.ts');
+      const left =
+        'id dev.one 2>/dev/null; grep -rl dev.one /etc/sudoers.d; wc -l </home/dev.one/.ssh/authorized_keys';
+      assert.equal(await on(HOST, `set +e; ${left}`), '0');
+    });
+
     itExcludesTheClusterFromUpdates(HOST);
 
     it('reports and repairs drift', async () => {

@@ -272,11 +272,6 @@ describe('a task on another host', () => {
     ]);
     assert.equal(unknown.exitCode, 2);
   });
-
-  it('can’t notify handlers', () => {
-    const handler = { name: 'h', script: sh`:` };
-    assert.throws(() => thing({ name: 'x', value: 'v' }, { on: 'h1', notify: handler }), /can't notify/);
-  });
 });
 
 describe('a task with once', () => {

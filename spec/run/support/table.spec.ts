@@ -8,7 +8,6 @@ import { moduleAfterAction, SAMPLES, type Sample } from './samples.ts';
 const REJECTIONS: Partial<Record<keyof Support, RegExp>> = {
   plan: /a plan can't have/,
   confirmed: /confirmed can't (?:revert|contain)/,
-  on: /can't notify handlers/,
   temporal: /Temporal can't have|only one worker/,
 };
 

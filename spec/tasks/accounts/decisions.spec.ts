@@ -17,7 +17,12 @@ describe('what authorizedKey decides', () => {
   decides(task, [
     ['refuses a wrong user', { user: '-r' }, '', /not the name of a user/],
     ['refuses a relative path', { path: 'keys', state: 'absent' }, '', /not an absolute path/],
-    ['refuses exclusive with absent', { exclusive: true, state: 'absent' }, '', /either exclusive/],
+    [
+      'keeps other keys with exclusive and absent',
+      { key: other, exclusive: true, state: 'absent' },
+      host(folder, file),
+      '',
+    ],
     ['never removes all keys for an empty text', { key: [''], exclusive: true }, '', /is empty/],
     ['needs exclusive for an empty list', { key: [] }, '', /is empty: .* exclusive: true/],
     [

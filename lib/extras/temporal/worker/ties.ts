@@ -3,6 +3,7 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
 import { behindBarrier } from '../../../model/flow/once.ts';
+import { handlerTasks } from '../../../model/flow/task-handler.ts';
 import { isSharedOnce } from '../../../model/flow/with-result.ts';
 import { notified } from '../../../model/handler.ts';
 import { supportOf } from '../../../model/kinds/support.ts';
@@ -52,6 +53,7 @@ export interface Ties {
 export function tieOf(task: Task): string | undefined {
   if (task.options.on === 'localhost') return 'delegates a task to localhost, which is the worker';
   if (takesTurns(task)) return 'has a task or a handler with oneAtATime';
+  if (notified(task).some(handlerTasks)) return 'has a handler that is a list of tasks';
   if (isSharedOnce(behindBarrier(task))) return 'shares the result of a task with once';
   return supportOf(task).temporal === 'one worker' ? 'fetches files to the worker' : undefined;
 }

@@ -50,7 +50,11 @@ async function writeEdits(
   const { entry } = first;
   const changing = edits.filter(({ assessment }) => assessment.changes.length > 0).map((each) => each.entry);
   const tasks = changing.map(({ task }) => task);
-  const marks = tasks.flatMap((task) => step.markers.before(task) ?? []);
+  const marks = edits.flatMap(
+    (each) =>
+      (changing.includes(each.entry) && step.markers.before(each.entry.task, step.host, each.assessment)) ||
+      [],
+  );
   const plain: ApplyOptions = {
     title: `${entry.task.title} (first of ${tasks.length} changes)`,
     apply,

@@ -7,6 +7,7 @@ import {
   unexpandedReferences,
 } from '../../../model/environment.ts';
 import type { Probe } from '../../../model/fact.ts';
+import { handlerTasks } from '../../../model/flow/task-handler.ts';
 import { notified } from '../../../model/handler.ts';
 import type { Assessment, Handler, Task } from '../../../model/task.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
@@ -14,6 +15,7 @@ import { lines, type Script, sh } from '../../../util/sh.ts';
 
 /** The task types whose probe is the user's script. Other probes keep the C locale, because ts-play parses their output. */
 const USER_PROBES = new Set(['command', 'requirement', 'until']);
+const HAS_ENV = Symbol('has env');
 const LOCALE = /^(?:LANG$|LC_)/;
 
 /** The task with the options of its blocks, and with its environment variables in all of its scripts. */
@@ -42,10 +44,13 @@ export function withSecretEnvironment(task: Task, env: Environment): Task {
 
 /** The host stores the script of a handler for rollbacks, so the script gets no secrets. */
 function handlerWith(handler: Handler, env: Environment): Handler {
+  // A removal in `pruned` notifies the handlers of tasks that already have the variables.
+  if (handlerTasks(handler) || HAS_ENV in handler) return handler;
   const setup = setupOf(Object.fromEntries(Object.entries(env).filter(([, value]) => !isSecret(value))));
   const { script, afterUndo } = handler;
   return {
     ...handler,
+    ...{ [HAS_ENV]: true },
     script: lines(setup, script),
     ...(afterUndo && { afterUndo: lines(setup, afterUndo) }),
   };

@@ -1,4 +1,5 @@
 import { nameTest } from '../../../inventory/patterns/names.ts';
+import { isInHandler } from '../../../model/flow/handler-block.ts';
 import { behindBarrier } from '../../../model/flow/once.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
 import { driftSupportOf } from '../../../model/kinds/support.ts';
@@ -57,7 +58,7 @@ export class Omissions {
         [ONCE_HOST, ...tasks.keys()].filter((host) => this.#isFinished(play.name, host, stage)),
       );
       return (host, task) => {
-        if (isHandlerTask(task)) return undefined;
+        if (isHandlerTask(task) || (task.blocks && isInHandler(task))) return undefined;
         if (early.get(host)?.has(task)) return 'before --start-at-task';
         if (this.#options.drift && driftSupportOf(task) === 'counted' && stage.selected(task))
           return `${NOT_CHECKED}${task.continuation ? 'other tasks depend on its result' : 'it sets a state'}, but drift runs no actions`;

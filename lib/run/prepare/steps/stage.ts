@@ -2,6 +2,7 @@ import { isPromise } from 'node:util/types';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { withGuards } from '../../../model/flow/guards.ts';
 import { onceBarrier } from '../../../model/flow/once.ts';
+import { withLateRemovals } from '../../../model/flow/pruning.ts';
 import { renewed } from '../../../model/flow/renewal.ts';
 import { flatTasks, type HostQuery } from '../../../model/flow/task-list.ts';
 import { continuationTitle, following } from '../../../model/flow/with-result.ts';
@@ -183,7 +184,7 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
         if (write) omittedWrites().set(write.title, write);
       } else own.push(task.options.once && !isFirst ? onceBarrier(task) : task);
     }
-    const tasks = renderTasks(own, {
+    const tasks = renderTasks(rest.isSelfContained || after ? own : withLateRemovals(own), {
       host,
       inventory: options.inventory,
       extra: planned.views.extra.vars,

@@ -1,3 +1,4 @@
+import { isInHandler } from '../../../model/flow/handler-block.ts';
 import type { Task } from '../../../model/task.ts';
 import { didYouMean, isSlip } from '../../../util/text/nearest.ts';
 import { areTagsSelected } from './tags.ts';
@@ -42,7 +43,7 @@ export class TagBook {
       const { tags } = task.options;
       if (tags) this.add(tags);
       // Tags don't apply to handlers: a pending handler must always run.
-      if (task.type === 'handler') return true;
+      if (task.type === 'handler' || (task.blocks && isInHandler(task))) return true;
       return tags ? areTagsSelected([...inherited, ...tags], this.#only, this.#skip) : isUntaggedSelected;
     };
   }

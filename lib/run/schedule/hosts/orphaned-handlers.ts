@@ -2,19 +2,14 @@
 
 import type { Notices } from '../../../host/batches.ts';
 import { isHandlerTask, notifierId } from '../../../model/handler.ts';
-import {
-  handlersCommand,
-  type Marker,
-  Markers,
-  namesOf,
-  readMarkers,
-} from '../../../model/handler-marker.ts';
+import { handlersCommand, type Marker, namesOf, readMarkers } from '../../../model/handler-marker.ts';
 import { playbookNote } from '../../../model/handler-notes.ts';
 import type { FailedTurns } from '../../../model/handler-turns.ts';
 import { inMarkerFolders } from '../../../model/host-state.ts';
 import type { Listener } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
+import { groupBy } from '../../../util/group-by.ts';
 import { lines, sh } from '../../../util/sh.ts';
 
 const reportMarkers = sh`(${inMarkerFolders(sh`for marker in "$folder"/*@2.*; do
@@ -52,6 +47,12 @@ export class OrphanedHandlers {
   /** Compares the markers of a host with the tasks and handlers of a step that has run. */
   addStep(step: Readonly<Record<'host' | 'play' | 'role', string>>, tasks: readonly Task[]): void {
     this.#played.add(step.host);
+    if (this.#pending.size === 0) return;
+    for (const [host, own] of groupBy(tasks, ({ options }) => options.on ?? step.host))
+      this.#compare({ ...step, host }, own);
+  }
+
+  #compare(step: Readonly<Record<'host' | 'play' | 'role', string>>, tasks: readonly Task[]): void {
     for (const marker of this.#pending.get(step.host)?.values() ?? []) {
       const { role, name } = namesOf(marker);
       const hasNotified = (task: Task) =>
@@ -59,10 +60,7 @@ export class OrphanedHandlers {
       marker.notifier ??= tasks.find(hasNotified)?.title;
       marker.hasHandler ||= tasks
         .filter(isHandlerTask)
-        .some(
-          (task) =>
-            marker.path.includes(`/${new Markers(step.role, task.title).prefix}`) && task.owns(marker),
-        );
+        .some((task) => marker.path.includes(`/${task.markerPrefix.split('@')[0]}@`) && task.owns(marker));
     }
   }
 

@@ -31,7 +31,7 @@ export async function stepRecords(
   return new StepRecords({
     ...declared,
     // Ansible's roles and playbooks have no task list whose end could be tested.
-    guardsLogins: tasks.length > 0 && isFatal('lock-out', options.strict),
+    guardsLogins: tasks.some(({ type }) => type === 'pruned' || isFatal('lock-out', options.strict)),
     tasks,
     author,
     playbook,

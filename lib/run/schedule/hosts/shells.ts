@@ -62,7 +62,8 @@ export class Shells {
   /** Translates the `become` option of a host's task into `as`, if the task's user differs from the play's user. */
   withUser(name: string, task: Task): Task {
     const { on = name, as, become } = task.options;
-    if (become === undefined || as !== undefined) return task;
+    // A handler runs as the user who has its markers.
+    if (become === undefined || as !== undefined || task.type === 'handler') return task;
     const host = this.#host(on);
     if (become === (this.#become(host) !== undefined)) return task;
     const user = become
@@ -145,7 +146,7 @@ export class Shells {
   }
 
   /** Where a host's task runs, and as whom. */
-  targetOf(name: string, { options: { on = name, as } }: Task): Target {
+  targetOf(name: string, { options: { on = name, as } }: Pick<Task, 'options'>): Target {
     const host = this.#host(on);
     return { host, user: as ?? this.#become(host)?.user ?? this.#running.connections.route(host).user };
   }

@@ -1,0 +1,64 @@
+import { checkShape } from '../../model/arguments/check.ts';
+import type { ObjectShape } from '../../model/arguments/shape.ts';
+import { defineTask } from '../../model/define-task.ts';
+import type { PrunedBlock } from '../../model/flow/pruning.ts';
+import { isUnmade } from '../../model/flow/renewal.ts';
+import { asHandler } from '../../model/flow/task-handler.ts';
+import type { TaskList } from '../../model/flow/task-list.ts';
+import { flatTasks } from '../../model/flow/task-list.ts';
+import type { Handler, Task, TaskHandler } from '../../model/task.ts';
+import { sh } from '../../util/sh.ts';
+import { sha256Of } from '../../util/sha256.ts';
+import { validateName } from '../support/names.ts';
+import { requireRemovable } from './items.ts';
+import { StepPruner } from './pruner.ts';
+import type { Records } from './records.ts';
+import { recordsFact } from './records.ts';
+
+/** A list of tasks whose resources are removed when they leave the list. */
+export interface Pruned {
+  /** Identifies the block on each host, in all playbooks. */
+  readonly name: string;
+  readonly tasks: TaskList;
+  /** Also remove what existed before the block listed it. */
+  readonly adopt?: boolean | undefined;
+  /** Handlers that a removal needs after the last task that notified them has left. Only a handler with `tasks` must be listed. */
+  readonly handlers?: readonly (Handler | TaskHandler)[] | undefined;
+}
+
+const SHAPE: ObjectShape = {
+  fields: { name: ['string'], tasks: ['unknown'], adopt: ['boolean'], handlers: [{ items: ['object'] }] },
+  required: ['name', 'tasks'],
+};
+
+const end = defineTask<{ readonly name: string; readonly list: string }, Records>({
+  name: 'pruned',
+  title: ({ name }) => `pruned ${name}`,
+  validate: ({ name }) => validateName('pruned block', name, /^\w[\w.-]{0,99}$/),
+  resources: ({ name, list }) => [{ kind: 'pruned block', id: name, state: `the list ${list}` }],
+  fact: recordsFact,
+  undo: () => ({}),
+  diff: () => [],
+  apply: () => sh`:`,
+});
+
+/**
+ * Runs its tasks, and then removes the resources that it has created in earlier runs and no longer lists:
+ * `pruned({ name: 'team', tasks: people.map((name) => user({ name })) })`.
+ * @throws PlayError `input` for a task whose resource can't be removed
+ */
+export function pruned(given: Pruned): readonly Task[] {
+  const { value, warnings } = checkShape(given, SHAPE, { subject: 'pruned' });
+  const { name, adopt = false, handlers = [] } = value;
+  const tasks = flatTasks(value.tasks);
+  for (const task of tasks) if (!isUnmade(task)) requireRemovable(task, name);
+  const block: PrunedBlock = {
+    name,
+    adopt,
+    handlers: handlers.map(asHandler),
+    open: (context) => new StepPruner(context),
+  };
+  const part = { block: Symbol('pruned'), part: 'tasks', pruned: block } as const;
+  const last = { ...end({ name, list: sha256Of(tasks.map(({ title }) => title).join(), 8) }), warnings };
+  return [...tasks, last].map((task) => ({ ...task, blocks: [part, ...(task.blocks ?? [])] }));
+}

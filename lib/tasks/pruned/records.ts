@@ -1,0 +1,152 @@
+// Each block has a directory with two files for each resource: `ID` has a line of JSON, and `ID.created` exists if the block has
+// created the resource. The directory is outside /var/lib/ts-play, so that `undo` restores the records with the resources.
+
+import { defineTask } from '../../model/define-task.ts';
+import type { Fact } from '../../model/fact.ts';
+import { handlerTasks } from '../../model/flow/task-handler.ts';
+import { notified } from '../../model/handler.ts';
+import type { Handler, Task } from '../../model/task.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
+import { withoutSecrets } from '../../util/secrets/redact.ts';
+import { Secret } from '../../util/secrets/secret.ts';
+import { lines, Script, sh } from '../../util/sh.ts';
+import { sha256Of } from '../../util/sha256.ts';
+import { fetchedResource } from '../support/path-resource.ts';
+import type { Item } from './items.ts';
+
+export const FORMAT = 1;
+export const CREATED = '.created';
+
+/** The record of one resource. */
+export interface PrunedRecord extends Omit<Item, 'isCreated'> {
+  readonly version: number;
+  /** The inventory name. One machine may have several. */
+  readonly host: string;
+  /** Its position in the list. */
+  readonly order: number;
+  readonly as?: string | undefined;
+  /** A handler with tasks has no script. */
+  readonly handlers: readonly (Pick<Handler, 'name' | 'oneAtATime' | 'timeLimit'> & {
+    readonly script?: string;
+  })[];
+  readonly hasSecrets: boolean;
+  /** For a follow-up task of `withResult`: the name of the first task's resource, or an empty string. */
+  readonly source?: string | undefined;
+}
+
+/** The content of files, by their path within the directory of all blocks. Undefined stands for a removal. */
+export type RecordFiles = ReadonlyMap<string, string | undefined>;
+
+export interface Records {
+  readonly directory: string;
+  readonly files: RecordFiles;
+}
+
+/** Hosts may share a home, so its directory names the machine. */
+const setDirectory = sh`records=/var/lib/ts-play-pruned
+[ -O /var/lib ] || {
+  { read -r machine </etc/machine-id || read -r machine </proc/sys/kernel/hostname || machine=; } 2>/dev/null
+  records=$HOME/.local/state/ts-play/pruned-$machine
+}`;
+
+export function recordsFact(): Fact<Records> {
+  return {
+    name: 'records of pruned blocks',
+    isPrivate: true,
+    script: sh`${setDirectory}
+echo "$records"
+[ ! -e "$records" ] || { cd "$records" && { grep -ra '' . || [ $? = 1 ]; }; }`,
+    parse({ code, stdout, stderr }) {
+      const [directory = ''] = stdout.split('\n');
+      if (code !== 0) throw new Error(`can't read the records in ${directory}: ${stderr}`);
+      const rows = [...stdout.matchAll(/^\.\/([\w.-]+\/\w+(?:\.created)?):([^\n]*)/gm)];
+      return { directory, files: new Map(rows.map(([, file = '', text]) => [file, text] as const).sort()) };
+    },
+  };
+}
+
+/** @throws Error for a damaged record, or a record of a later format */
+export function parseRecords({ directory, files }: Records): ReadonlyMap<string, PrunedRecord> {
+  const records = new Map<string, PrunedRecord>();
+  for (const [file, text] of files) {
+    if (text === undefined || file.endsWith(CREATED)) continue;
+    const record: PrunedRecord | undefined = orUndefined(() => JSON.parse(text));
+    if (record?.version !== FORMAT)
+      throw new Error(
+        `${directory}/${file} is damaged or from a newer ts-play: upgrade ts-play, or delete the file to keep its resource`,
+      );
+    records.set(file, record);
+  }
+  return records;
+}
+
+export function recordFile(block: string, { host, names }: PrunedRecord): string {
+  return `${block}/${sha256Of(`${host}\n${names[0]}`, 16)}`;
+}
+
+/** Writes before it removes, so that an interruption loses no resource. */
+export function writeRecords(files: RecordFiles): Script {
+  const writes = [...files].map(
+    ([file, text]) =>
+      text !== undefined &&
+      sh`printf '%s\n' ${JSON.parse(text).hasSecrets ? new Secret(text) : text} | put "$records"/${file}`,
+  );
+  const removals = [...files].map(([file, text]) => text === undefined && sh`rm -f -- "$records"/${file}`);
+  return sh`(
+umask 077
+${setDirectory}
+put() { mkdir -p -- "\${1%/*}" && cat >"$1.new" && mv -- "$1.new" "$1"; }
+${lines(...writes, ...removals)}
+)`;
+}
+
+export const updateRecordsTask = ({ directory, files }: Records): Task =>
+  defineTask<object, Records>({
+    name: 'pruned records',
+    title: () => 'update the records of pruned',
+    logStyle: { isAuxiliary: true },
+    undo: () => ({ files: [...files.keys()].map((file) => fetchedResource(`${directory}/${file}`, 'file')) }),
+    fact: recordsFact,
+    diff: (now) =>
+      [...files].some(([file, text]) => now.files.get(file) !== text) ? [{ what: 'records' }] : [],
+    apply: () => writeRecords(files),
+  })({});
+
+export function recordOf(
+  task: Task,
+  { names, label, type, want }: Item,
+  place: Pick<PrunedRecord, 'host' | 'order' | 'source'>,
+): PrunedRecord {
+  let hasSecrets = want['secret'] === true;
+  const open = (value: string | Script | Secret) => {
+    const text = typeof value === 'string' ? value : value.reveal();
+    hasSecrets ||= value instanceof Script ? value.secrets.length > 0 : typeof value === 'object';
+    hasSecrets ||= withoutSecrets(text) !== text && (type === 'line' || value instanceof Script);
+    return text;
+  };
+  const handlers = notified(task).map((handler) => {
+    // The script for a rollback does not start a unit that is gone.
+    const { name, oneAtATime, timeLimit, script, afterUndo = script } = handler;
+    return {
+      name,
+      ...(oneAtATime && { oneAtATime }),
+      ...(timeLimit && { timeLimit }),
+      ...(!handlerTasks(handler) && { script: open(afterUndo) }),
+    };
+  });
+  const args = Object.entries(want).map(([key, value]) => [
+    key,
+    typeof value === 'string' || value instanceof Script || value instanceof Secret ? open(value) : value,
+  ]);
+  return {
+    version: FORMAT,
+    ...place,
+    names,
+    label,
+    type,
+    want: Object.fromEntries(args),
+    as: task.options.as,
+    handlers,
+    hasSecrets,
+  };
+}

@@ -1,0 +1,47 @@
+import { parentsOf } from '../../model/resources/resource.ts';
+import { wishesOf } from '../../model/resources/wishes.ts';
+import type { Task } from '../../model/task.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { hashName, itemsOf } from './items.ts';
+
+interface Use {
+  readonly task: Task;
+  /** `manages`, `needs` or `removes`. */
+  readonly how: string;
+  /** The names of the task's own item. */
+  readonly names: readonly string[];
+}
+
+/** By the hash of a resource's name, the tasks that concern it. A task needs the directories above its file, and a file that it edits. */
+export function usesOf(tasks: readonly Task[]): ReadonlyMap<string, readonly Use[]> {
+  const uses = tasks
+    .filter(({ options }) => options.on === undefined)
+    .flatMap((task) => {
+      const items = itemsOf(task);
+      const wishes = wishesOf(task);
+      const paths = [
+        ...wishes.flatMap(({ kind, id, state }) => (kind === 'file' && state['exists'] !== false ? id : [])),
+        ...(items ?? []).flatMap(({ type, want }) => (type === 'path' ? String(want['path']) : [])),
+      ];
+      return [
+        ...(items ?? []).flatMap(({ names }) => names.map((name) => ({ name, names, how: 'manages' }))),
+        ...wishes.map(({ name, state }) => ({
+          name: hashName(name),
+          names: [],
+          how: state['exists'] === false ? 'removes' : 'needs',
+        })),
+        ...paths
+          .flatMap(parentsOf)
+          .map((path) => ({ name: hashName(`file ${path}`), names: [], how: 'needs' })),
+        // A unit that is still listed keeps the properties that its task no longer sets.
+        ...wishes.flatMap(({ kind, name }) =>
+          (kind === 'service' ? ['running', 'enabled'] : []).map((what) => ({
+            name: hashName(`${name} ${what}`),
+            names: [],
+            how: 'needs',
+          })),
+        ),
+      ].map((use) => ({ ...use, task }));
+    });
+  return groupBy(uses, ({ name }) => name);
+}
