@@ -3,8 +3,9 @@ import { Script } from '../util/sh.ts';
 import { callerFile } from '../util/stack.ts';
 import type { Fact, Reply } from './fact.ts';
 import { HIDDEN_OUTPUT } from './secret-output.ts';
+import { excerptOf } from './script-failure.ts';
 
-/** How many lines of standard error a message quotes. */
+/** How many final lines of standard error a message quotes. */
 const SHOWN_LINES = 3;
 
 /** The exit codes with which a shell reports a program that it can't execute or find. */
@@ -50,7 +51,7 @@ function parseFailed<T>(...[fact, reply, onFailure, reader]: Parameters<typeof p
     const subject = reader === 'guard' ? `the ${fact.name}` : `the script of the fact "${fact.name}"`;
     const output = fact.isPrivate
       ? HIDDEN_OUTPUT
-      : reply.stderr.trim().split('\n').slice(-SHOWN_LINES).join('\n');
+      : excerptOf(reply.stderr, SHOWN_LINES);
     const how = reply.code === 0 ? 'printed only an error, with' : 'failed with';
     if (rule) onFailure(`${subject} ${how} exit code ${reply.code}${output && ` (${output})`}`, rule);
   }

@@ -9,13 +9,14 @@ import { COLUMNS, fold, widthOf } from './text/fold.ts';
 import { FEW_HOSTS, hostList } from './text/host-list.ts';
 import type { Paint } from './text/paint.ts';
 import { clean, duration, oneLine, plural, shorten } from './text/text.ts';
+import { excerptOf } from '../model/script-failure.ts';
 
 export { recapTable };
 
 /** Characters for a line of an error that is repeated in the recap; the full error was printed before. */
 const MAX_ERROR = 200;
-/** Lines from the start and from the end of its reason. */
-const [FIRST_LINES, LAST_LINES] = [3, 7];
+/** Lines from the end of its reason. */
+const WHY_LINES = 7;
 /** Characters for the names of its hosts. */
 const MAX_NAMES = 300;
 
@@ -97,13 +98,11 @@ function causeLines({ firstErrors, paint, columns = COLUMNS, verbosity = 0 }: Re
   });
 }
 
-/** A program names the cause first or last. The indentation stays, because a caret may point into the previous line. */
+/** The indentation stays, because a caret may point into the previous line. */
 function whyLines(why = ''): string[] {
-  const lines = clean(why)
+  const lines = excerptOf(clean(why), WHY_LINES)
     .split('\n')
     .filter((line) => line.trim() !== '');
-  const omitted = lines.length - FIRST_LINES - LAST_LINES;
-  if (omitted > 1) lines.splice(FIRST_LINES, omitted, '…');
   return lines.map(
     (line, index) => `    ${index === 0 ? 'why: ' : '     '}${shorten(line.trimEnd(), MAX_ERROR)}`,
   );

@@ -2,12 +2,11 @@ import { undoName } from '../model/play.ts';
 import type { RunEvent } from '../model/results/events.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { TaskEvent } from '../report/state.ts';
-import { UNKNOWN_RESULT } from '../run/converge/continuation.ts';
 import type { Proposal, RunOptions } from '../run/options.ts';
 import { withinLimit } from '../run/prepare/hosts-of.ts';
 import { execute } from '../run/run.ts';
 import { inputError, PlayError, type Trouble } from '../util/errors.ts';
-import { otherCause, withInputs } from './cause.ts';
+import { otherCause, withInputs, refuseUncompared } from './cause.ts';
 import {
   type Difference,
   differenceOf,
@@ -89,16 +88,8 @@ export function runOfPlan(
             : NEXT,
         },
     );
-    // The plan has no hash of follow-up tasks that it could not list.
-    for (const [host, tasks] of isEdited && options.strict === 3 ? remaining : []) {
-      const why = tasks.find(({ reason }) => reason === UNKNOWN_RESULT)?.task;
-      const what = 'a variable has changed since the plan was made';
-      if (why && !refused.has(host))
-        refused.set(
-          host,
-          new PlayError({ kind: 'failed', what, why: `it may affect the ${why}`, next: NEXT }),
-        );
-    }
+    if (isEdited) refuseUncompared(refused, planned, now.filter((event) => event.type === 'task' && !finished.has(event.host)), options.strict === 3);
+    refuseDependants(refused, now);
     const isDone = refused.size === 0 && predicted.size === 0;
     if (!isDone && !options.signal?.aborted)
       return execute(playbook, {
@@ -165,7 +156,6 @@ function refusals(
     const { kind, code, what, why, next } = event.error;
     refused.set(event.host, new PlayError({ kind, code, what, why, next }));
   }
-  refuseDependants(refused, now);
   return refused;
 }
 

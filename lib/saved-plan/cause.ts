@@ -4,11 +4,13 @@ import type { RunEvent } from '../model/results/events.ts';
 import type { Task } from '../model/task.ts';
 import type { RunOptions } from '../run/options.ts';
 import { INPUTS, keyedHash, UNASSESSED } from '../run/predict/basis.ts';
-import type { Trouble } from '../util/errors.ts';
+import { type Trouble, PlayError } from '../util/errors.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import type { Difference } from './compare.ts';
 import { isSameTask } from './compare.ts';
 import { wantOf } from './versions/want.ts';
+import { groupBy } from '../util/group-by.ts';
+import { UNKNOWN_RESULT } from '../run/converge/continuation.ts';
 
 const NEW_PLAN = 'make a new plan';
 
@@ -51,14 +53,30 @@ export function otherCause(
       .join(),
   );
   const isComparable =
-    was !== '' && was.slice(0, 4) === is.slice(0, 4) && task.changes[0]?.what !== 'pending';
+    was !== '' && was.slice(0, 4) === is.slice(0, 4);
   if (isComparable ? was === is : !hasOtherVariables) return undefined;
   const input = hasOtherVariables
     ? 'a variable'
     : 'a variable, secret, source file or fact that the task uses';
   return {
     what: `${input} has changed since the plan was made`,
-    why: isComparable ? `"${task.task}" has other arguments or content` : why,
+    why: isComparable ? `${why}\nthe task has other arguments or content` : why,
     next: `restore it, or ${NEW_PLAN}`,
   };
+}
+
+/**
+ * After a variable has changed, adds the hosts whose tasks may differ without another prediction: a rescue that the plan shows, and
+ * in strict mode the follow-up tasks that it could not list.
+ */
+export function refuseUncompared(refused: Map<string, PlayError>, planned: readonly RunEvent[], now: readonly RunEvent[], isStrict: boolean): void {
+  const current = groupBy(now.filter((event) => event.type === 'task'), ({ host }) => host);
+  for (const task of planned) {
+    if (task.type !== 'task' || refused.has(task.host)) continue;
+    const same = current.get(task.host)?.filter((each) => isSameTask(each, task)) ?? [];
+    const isEdited = task.preview && task.status !== 'would change' && same.every(({ inputs }) => inputs !== task.inputs);
+    if (!current.has(task.host) || !(isEdited || (isStrict && task.reason === UNKNOWN_RESULT))) continue;
+    const what = 'a variable has changed since the plan was made';
+    refused.set(task.host, new PlayError({ kind: 'failed', what, why: `it may affect: ${task.task}`, next: NEW_PLAN }));
+  }
 }

@@ -88,6 +88,26 @@ export default t.definePlaybook({ plays: [{ name: 'p', ${play}, tasks: ({ name, 
     assert.match(await run('apply', 'plan.json'), /^2 .*the host is not as it was/);
   });
 
+  const ECHO = `t.action({ title: 'echo', run: sh\`echo \${vars.value}\` })`;
+  const ACT = "t.action({ title: 'act', run: sh`:` })";
+  for (const [kind, tasks] of Object.entries({
+    'a rescue': `t.block({ tasks: [${ACT}], rescue: [${ECHO}] })`,
+    'a follow-up task': `t.withResult(${ACT}, () => [${ECHO}])`,
+  }))
+    it(`refuses a changed variable that only ${kind} uses`, async () => {
+      write(tasks, undefined, { strict: 3 });
+      await plan();
+      hosts('', 2);
+      assert.match(await run('apply', 'plan.json'), /^2 .*a variable has changed/);
+      hosts();
+      assert.match(await run('apply', 'plan.json'), /^0 /);
+    });
+
+  it('keeps the first line of a long error in the recap', async () => {
+    write("t.action({ title: 'a', run: sh`echo zz-cause >&2; seq 30 >&2; false` })");
+    assert.match(await run('site.mjs'), /RECAP.*why: zz-cause 1 2 … .*30/);
+  });
+
   const VALID = `validate: (file) => sh\`grep -q good \${file} && test -e "$(dirname \${file})/included" || { echo zz-bad; false; }\``;
   for (const [title, tasks, expected] of [
     [
@@ -132,8 +152,9 @@ export default t.definePlaybook({ plays: [{ name: 'p', ${play}, tasks: ({ name, 
 
   it('masks an escaped credential, and at level 3 does not write it for all users', async () => {
     const task = `t.file({ path: at('role.sql'), content: 'PASSWORD ' + t.secret("Zk4'madeup-77q").reveal().replace("'", "''") })`;
-    write(task, undefined, { strict: 3 });
+    write(`${ACT}, ${task}`, undefined, { strict: 3 });
     assert.match(await run('site.mjs'), /^2 .*all users can read/);
+    assert.match(await plan(), /^2 .*all users can read/);
     assert.equal(existsSync(place.path('role.sql')), false);
     write(task);
     assert.match(await run('site.mjs', '--diff'), /^0 .*all users can read.*\+PASSWORD \*\*\* /);

@@ -19,21 +19,20 @@ const SCRIPT_TYPES = ['command', 'action', 'handler'];
 /**
  * The arguments and scripts that neither the title nor the diff shows.
  * @param assessment missing if check mode could not assess the task
- * @param isOnlyScripts for a self-contained role, whose own task types describe their changes
  */
 export function taskPreview(
   task: Task,
   diff: string,
-  assessment?: Assessment,
-  isOnlyScripts = false,
+  assessment: Assessment | undefined,
+  { isSelfContained, user }: { readonly isSelfContained?: boolean | undefined; readonly user: string | undefined },
 ): string {
-  // Only an Ansible module knows which of its arguments are secret.
+  // Only an Ansible module knows which of its arguments are secret. The task types of a self-contained role describe their changes.
   if (
     task.call ||
     task.say ||
     tasksOfHandler(task) ||
     ['result', 'pruned records'].includes(task.type) ||
-    (isOnlyScripts && !SCRIPT_TYPES.includes(task.type))
+    (isSelfContained && !SCRIPT_TYPES.includes(task.type))
   )
     return '';
   const { ...fields }: Record<string, unknown> = argumentsOf(task);
@@ -44,7 +43,7 @@ export function taskPreview(
   if (typeof validate === 'function') fields['validate'] = validate(sh`FILE`);
   const script = isHandlerTask(task) ? task.handler.script : assessment && applyOf(assessment)?.script;
   if (script && !fields['run'] && (isHandlerTask(task) || isOwn(script))) fields['script'] = script;
-  const { as, env, once } = task.options;
+  const { as = SCRIPT_TYPES.includes(task.type) ? user : undefined, env, once } = task.options;
   if (SCRIPT_TYPES.includes(task.type)) fields['env'] = { ...env, ...Object(fields['env']) };
   const { within, login } = task.confirmed?.of ?? {};
   const confirmed = within && `rolled back unless ${login?.user ?? 'the run'} can log in within ${within} s`;

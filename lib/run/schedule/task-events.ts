@@ -24,6 +24,7 @@ export function taskEvents(
   running: Running,
   canBecome: () => boolean,
   stage?: Pick<Stage, 'selected' | 'isSelfContained'>,
+  userOf?: () => string | undefined,
 ): Progress {
   const { emit, ids, options } = running;
   const newRef = (): TaskRef => ({ id: `${of.play}/${++ids.last}`, ...of, task: shownTitle(task) });
@@ -67,7 +68,7 @@ export function taskEvents(
         diffScripts &&
         stage?.selected(task) &&
         mayRun() &&
-        taskPreview(task, result.diff ?? '', predicted, stage.isSelfContained);
+        taskPreview(task, result.diff ?? '', predicted, { ...stage, user: userOf?.() });
       emit({
         type: 'task',
         ...ref(),

@@ -1,5 +1,4 @@
 // Finds a credential in a text after code has escaped or cut it, so that none of its known spellings matches.
-import { escapeRegex } from '../text/glob.ts';
 
 /** The shortest part that counts. It must have mixed characters, unless it is long and not part of a longer name. */
 const [SHORTEST, LONG] = [8, 12];
@@ -12,7 +11,7 @@ export class Fragments {
   readonly #rests = new Map<string, string[]>();
   /** The first two characters of these parts. Most positions of a text need only this test. */
   readonly #starts = new Uint8Array(0x4000);
-  /** For each credential, the converted forms of it and of its parts. */
+  /** For each credential with special characters, the escaped forms of it and of its parts. */
   readonly #escaped: RegExp[] = [];
   readonly #known = new Set<string>();
 
@@ -21,9 +20,12 @@ export class Fragments {
       /:\/\/[^\s:/@]*:([^\s@]+)@/.exec(given)?.[1] ?? given.replace(/^[A-Za-z_]{4,}=(?=.{8})/, '');
     if (value.length < 6 || value.length > 256 || this.#known.has(value) || NO_CREDENTIAL.test(value)) return;
     this.#known.add(value);
-    for (let at = 0; at <= value.length - SHORTEST; at += 1) {
-      const part = value.slice(at, at + SHORTEST);
-      this.#rests.set(part, [...(this.#rests.get(part) ?? []), value.slice(at)]);
+    const hex = Buffer.from(value).toString('hex');
+    const rests = [hex, hex.toUpperCase(), ...(WORDS.test(value) ? [] : [value.toUpperCase(), value.toLowerCase()])];
+    for (let at = 0; at <= value.length - SHORTEST; at += 1) rests.push(value.slice(at));
+    for (const rest of rests) {
+      const part = rest.slice(0, SHORTEST);
+      this.#rests.set(part, [...(this.#rests.get(part) ?? []), rest]);
       this.#starts[((part.charCodeAt(0) << 7) ^ part.charCodeAt(1)) & 0x3fff] = 1;
     }
     const forms = [value];
@@ -32,9 +34,7 @@ export class Fragments {
     const patterns = forms
       .filter((form) => /\W/.test(form) && /(?:\w\W*){4}/.test(form) && (form === value || !WORDS.test(form)))
       .map(escapedPattern);
-    const hex = Buffer.from(value).toString('hex');
-    const cases = WORDS.test(value) ? [] : [value.toUpperCase(), value.toLowerCase()].map(escapeRegex);
-    this.#escaped.push(new RegExp([...patterns, hex, hex.toUpperCase(), ...cases].join('|'), 'g'));
+    if (patterns.length > 0) this.#escaped.push(new RegExp(patterns.join('|'), 'g'));
   }
 
   /** The text with `***` for each converted credential and each long part. */

@@ -15,6 +15,7 @@ import {
   PlayError,
   parseInventory,
   playSteps,
+  pruned,
   type RunOptions,
   run,
   secret,
@@ -229,6 +230,26 @@ describe('the next attempt of a run on Temporal', function () {
     const tasks: Play['tasks'] = ({ name }) =>
       withResult(log('token', { once: true }), ({ stdout }) => [log(`${stdout}-${name}`)], { shared: true });
     await assertLikeLocal(() => ({ plays: [logging('p', { tasks })] }), 'token token-a token-b');
+  });
+
+  it("finishes a handler's tasks, wherever the first worker has left them", async () => {
+    const notify = { name: `safe ${process.pid}`, tasks: [log('drain', { on: 'b' }), log('restart'), log('resume', { on: 'b' })] };
+    const make = () => ({ plays: [logging('p', { hosts: 'a' }, { notify })] });
+    for (const changes of [1, 2, 3]) {
+      const { ending, log } = await handedOver(make, changes);
+      assert.match(`${ending} ${log}`, /^0 p-a (?:drain (?:restart )?)?drain restart resume$/);
+    }
+  });
+
+  it('finishes the removals of a pruned block', async () => {
+    const name = `spec-${process.pid}`;
+    const listing = (names: readonly string[]) => () => ({
+      plays: [logging('p', { hosts: 'a', tasks: [...pruned({ name, tasks: names.map((each) => file({ path: place.path(each), content: '' })) }), log('end')] })],
+    });
+    for (const names of [['x', 'y'], []]) {
+      assert.equal((await handedOver(listing(names), 1)).ending, 0);
+      assert.deepEqual(['x', 'y'].filter((each) => existsSync(place.path(each))), names);
+    }
   });
 
   it('does not stop at a gate that had held before the changes of the run', async () => {
