@@ -2,8 +2,8 @@
 import { Script } from '../util/sh.ts';
 import { callerFile } from '../util/stack.ts';
 import type { Fact, Reply } from './fact.ts';
-import { HIDDEN_OUTPUT } from './secret-output.ts';
 import { excerptOf } from './script-failure.ts';
+import { HIDDEN_OUTPUT } from './secret-output.ts';
 
 /** How many final lines of standard error a message quotes. */
 const SHOWN_LINES = 3;
@@ -49,9 +49,7 @@ function parseFailed<T>(...[fact, reply, onFailure, reader]: Parameters<typeof p
     // If `parse` has thrown, the failure of the script is the likely cause.
     const rule = brokenRule(fact, reply, isRead || value === watched, reader);
     const subject = reader === 'guard' ? `the ${fact.name}` : `the script of the fact "${fact.name}"`;
-    const output = fact.isPrivate
-      ? HIDDEN_OUTPUT
-      : excerptOf(reply.stderr, SHOWN_LINES);
+    const output = fact.isPrivate ? HIDDEN_OUTPUT : excerptOf(reply.stderr, SHOWN_LINES);
     const how = reply.code === 0 ? 'printed only an error, with' : 'failed with';
     if (rule) onFailure(`${subject} ${how} exit code ${reply.code}${output && ` (${output})`}`, rule);
   }

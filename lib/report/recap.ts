@@ -1,5 +1,6 @@
 import type { HostRecap, TaskRef } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
+import { excerptOf } from '../model/script-failure.ts';
 import { groupBy } from '../util/group-by.ts';
 import { RARE, recapTable } from './recap-table.ts';
 import { countTroubled, type FirstError, type RecapEvent } from './state.ts';
@@ -9,7 +10,6 @@ import { COLUMNS, fold, widthOf } from './text/fold.ts';
 import { FEW_HOSTS, hostList } from './text/host-list.ts';
 import type { Paint } from './text/paint.ts';
 import { clean, duration, oneLine, plural, shorten } from './text/text.ts';
-import { excerptOf } from '../model/script-failure.ts';
 
 export { recapTable };
 

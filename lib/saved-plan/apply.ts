@@ -6,7 +6,7 @@ import type { Proposal, RunOptions } from '../run/options.ts';
 import { withinLimit } from '../run/prepare/hosts-of.ts';
 import { execute } from '../run/run.ts';
 import { inputError, PlayError, type Trouble } from '../util/errors.ts';
-import { otherCause, withInputs, refuseUncompared } from './cause.ts';
+import { otherCause, refuseUncompared, withInputs } from './cause.ts';
 import {
   type Difference,
   differenceOf,
@@ -88,7 +88,13 @@ export function runOfPlan(
             : NEXT,
         },
     );
-    if (isEdited) refuseUncompared(refused, planned, now.filter((event) => event.type === 'task' && !finished.has(event.host)), options.strict === 3);
+    if (isEdited)
+      refuseUncompared(
+        refused,
+        planned,
+        now.filter((event) => event.type === 'task' && !finished.has(event.host)),
+        options.strict === 3,
+      );
     refuseDependants(refused, now);
     const isDone = refused.size === 0 && predicted.size === 0;
     if (!isDone && !options.signal?.aborted)

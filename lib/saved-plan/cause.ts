@@ -2,15 +2,15 @@
 
 import type { RunEvent } from '../model/results/events.ts';
 import type { Task } from '../model/task.ts';
+import { UNKNOWN_RESULT } from '../run/converge/continuation.ts';
 import type { RunOptions } from '../run/options.ts';
 import { INPUTS, keyedHash, UNASSESSED } from '../run/predict/basis.ts';
-import { type Trouble, PlayError } from '../util/errors.ts';
+import { PlayError, type Trouble } from '../util/errors.ts';
+import { groupBy } from '../util/group-by.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import type { Difference } from './compare.ts';
 import { isSameTask } from './compare.ts';
 import { wantOf } from './versions/want.ts';
-import { groupBy } from '../util/group-by.ts';
-import { UNKNOWN_RESULT } from '../run/converge/continuation.ts';
 
 const NEW_PLAN = 'make a new plan';
 
@@ -52,8 +52,7 @@ export function otherCause(
       )
       .join(),
   );
-  const isComparable =
-    was !== '' && was.slice(0, 4) === is.slice(0, 4);
+  const isComparable = was !== '' && was.slice(0, 4) === is.slice(0, 4);
   if (isComparable ? was === is : !hasOtherVariables) return undefined;
   const input = hasOtherVariables
     ? 'a variable'
@@ -69,14 +68,26 @@ export function otherCause(
  * After a variable has changed, adds the hosts whose tasks may differ without another prediction: a rescue that the plan shows, and
  * in strict mode the follow-up tasks that it could not list.
  */
-export function refuseUncompared(refused: Map<string, PlayError>, planned: readonly RunEvent[], now: readonly RunEvent[], isStrict: boolean): void {
-  const current = groupBy(now.filter((event) => event.type === 'task'), ({ host }) => host);
+export function refuseUncompared(
+  refused: Map<string, PlayError>,
+  planned: readonly RunEvent[],
+  now: readonly RunEvent[],
+  isStrict: boolean,
+): void {
+  const current = groupBy(
+    now.filter((event) => event.type === 'task'),
+    ({ host }) => host,
+  );
   for (const task of planned) {
     if (task.type !== 'task' || refused.has(task.host)) continue;
     const same = current.get(task.host)?.filter((each) => isSameTask(each, task)) ?? [];
-    const isEdited = task.preview && task.status !== 'would change' && same.every(({ inputs }) => inputs !== task.inputs);
+    const isEdited =
+      task.preview && task.status !== 'would change' && same.every(({ inputs }) => inputs !== task.inputs);
     if (!current.has(task.host) || !(isEdited || (isStrict && task.reason === UNKNOWN_RESULT))) continue;
     const what = 'a variable has changed since the plan was made';
-    refused.set(task.host, new PlayError({ kind: 'failed', what, why: `it may affect: ${task.task}`, next: NEW_PLAN }));
+    refused.set(
+      task.host,
+      new PlayError({ kind: 'failed', what, why: `it may affect: ${task.task}`, next: NEW_PLAN }),
+    );
   }
 }

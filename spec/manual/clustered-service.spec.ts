@@ -69,6 +69,9 @@ describe("the manual's playbooks for a clustered service", () => {
   it('undo drains a host of tasks.ts, and refuses without the handler', async () => {
     process.env['TS_PLAY_UNDO'] = place.path('records');
     await run(0, 'tasks.ts');
+    place.write({ 'app2.broken': '' });
+    await run(2, 'tasks.ts', '-e', 'workers=7', '--limit', 'app2');
+    rmSync(place.path('app2.broken'));
     await run(0, 'tasks.ts', '-e', 'workers=7', '--limit', 'app2');
     renameSync(place.path('tasks.ts'), place.path('moved'));
     assert.equal(await run(2, 'undo', '--yes'), '');

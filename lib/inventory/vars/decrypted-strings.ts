@@ -51,7 +51,8 @@ function register(origin: Origin, value: string | number): void {
     if (origin.isCredential && value >= 100_000) recordPlainValue(String(value), origin);
   } else if (!isTemplate(value) && (origin.isCredential || (isDistinctive(value) && !value.includes('\n'))))
     announce(value);
-  if (origin.isCredential && !origin.isUncertain && typeof value === 'string' && !isTemplate(value)) runRedactor().learnCredential?.(value);
+  if (origin.isCredential && !origin.isUncertain && typeof value === 'string' && !isTemplate(value))
+    runRedactor().learnCredential?.(value);
 }
 
 /** The variable of a loaded encrypted file that has this value. */

@@ -22,6 +22,7 @@ export interface PruneContext {
   readonly host: string;
   /** The play's user. */
   readonly user: string | undefined;
+  readonly loginUser: string;
   /** In check mode: the predicted changes of the host's records in this run, by file. */
   readonly predicted: Map<string, string | undefined> | undefined;
   isInInventory(host: string): boolean;

@@ -230,6 +230,8 @@ export type RunEvent =
       readonly auxiliary?: boolean | undefined;
       /** The title states the whole change. Text output omits `changes`. */
       readonly selfExplanatory?: boolean | undefined;
+      /** For a change: the task is a handler with tasks, or one of these tasks. */
+      readonly inHandler?: boolean | undefined;
       /** The task has the option `once`. */
       readonly once?: boolean | undefined;
       /** For a change in a playbook that has a play with `always`: an opaque id of the managed state. Empty for a handler. */

@@ -24,7 +24,10 @@ export function taskPreview(
   task: Task,
   diff: string,
   assessment: Assessment | undefined,
-  { isSelfContained, user }: { readonly isSelfContained?: boolean | undefined; readonly user: string | undefined },
+  {
+    isSelfContained,
+    user,
+  }: { readonly isSelfContained?: boolean | undefined; readonly user: string | undefined },
 ): string {
   // Only an Ansible module knows which of its arguments are secret. The task types of a self-contained role describe their changes.
   if (

@@ -164,7 +164,14 @@ export async function runHostStep(
     onInsert: announce,
     ...(!stage.isSelfContained && { onSuccess: historyOf(host, batch, warn, stage) }),
     progressOf(task) {
-      const events = taskEvents(task, shown, running, () => shells.canBecome(host), stage, () => shells.targetOf(host.name, task).user);
+      const events = taskEvents(
+        task,
+        shown,
+        running,
+        () => shells.canBecome(host),
+        stage,
+        () => shells.targetOf(host.name, task).user,
+      );
       const done: typeof events.done = (outcome) => {
         if (outcome.status === 'failed') {
           hasFailed = true;

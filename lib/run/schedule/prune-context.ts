@@ -24,6 +24,7 @@ export function pruneContext(
   return {
     host: name,
     user: shells.targetOf(name, { options: {} }).user,
+    loginUser: running.connections.route(host).user,
     predicted: options.check
       ? getOrInsert(predictions, running.pendingChanges(name), () => new Map())
       : undefined,

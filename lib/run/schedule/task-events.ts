@@ -1,6 +1,7 @@
 import { isRescue } from '../../model/flow/block.ts';
+import { isInHandler } from '../../model/flow/handler-block.ts';
 import { isOnceBarrier } from '../../model/flow/once.ts';
-import { isHandlerTask } from '../../model/handler.ts';
+import { isHandlerTask, tasksOfHandler } from '../../model/handler.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import { maskedDiff } from '../../util/secrets/masked-diff.ts';
@@ -36,6 +37,20 @@ export function taskEvents(
     return current;
   };
   let predicted: Assessment | undefined;
+  const forReview = ({ status, dependsOn }: TaskOutcome, diff = '') => {
+    const { diffScripts = options.strict === 3, drift, basis } = options;
+    // A command that reports no change is skipped in check mode, and a rescue runs only after a failure.
+    const mayRun =
+      status === 'skipped'
+        ? predicted || (isRescue(task) && !drift)
+        : status !== 'ok' || (dependsOn && (!task.resources?.length || isHandlerTask(task)));
+    const preview =
+      diffScripts &&
+      mayRun &&
+      stage?.selected(task) &&
+      taskPreview(task, diff, predicted, { ...stage, user: userOf?.() });
+    return { ...(preview && { preview }), ...(basis && { inputs: Reflect.get(options, INPUTS)?.(task) }) };
+  };
   return {
     predicted(assessment) {
       predicted = assessment;
@@ -55,28 +70,15 @@ export function taskEvents(
       const isAdvised = error && (task.options.as ?? task.options.on) === undefined && canBecome();
       const shown = isAdvised ? { ...outcome, error: adviseBecome(error) } : outcome;
       const result = taskResult(shown, diffOf(task, outcome, running), options.check);
-      const { check, diff, diffScripts = options.strict === 3 } = options;
-      // A command that reports no change is skipped in check mode, and a rescue runs only after a failure.
-      const mayRun = () =>
-        outcome.status === 'skipped'
-          ? predicted || (isRescue(task) && !options.drift)
-          : outcome.status !== 'ok' ||
-            (outcome.dependsOn && (!task.resources?.length || isHandlerTask(task)));
-      const preview =
-        check &&
-        diff &&
-        diffScripts &&
-        stage?.selected(task) &&
-        mayRun() &&
-        taskPreview(task, result.diff ?? '', predicted, { ...stage, user: userOf?.() });
       emit({
         type: 'task',
         ...ref(),
         ...result,
-        ...(preview && { preview }),
-        ...(options.basis && { inputs: Reflect.get(options, INPUTS)?.(task) }),
+        ...(options.check && options.diff && forReview(outcome, result.diff)),
         ...(task.options.once && { once: true }),
         ...(result.status === 'changed' && stateIdOf(task, of.host, running)),
+        ...(result.status === 'changed' &&
+          (isInHandler(task) || tasksOfHandler(task)) && { inHandler: true }),
         ...(task.isAuxiliary && !error && { auxiliary: true }),
         ...(task.isSelfExplanatory && { selfExplanatory: true }),
       });

@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
+import { isHandlerTask } from '../../model/handler.ts';
 import type { Basis } from '../../model/results/events.ts';
 import { isPlainObject } from '../../model/slips/unknown-keys.ts';
 import { localSources } from '../../model/validate-task.ts';
@@ -10,7 +11,6 @@ import { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
 import { sha256Of } from '../../util/sha256.ts';
 import { authorsOf } from './authors.ts';
-import { isHandlerTask } from '../../model/handler.ts';
 
 /** The content of a larger source is never part of a script. It counts as an upload. In bytes. */
 const MOST_READ = 4 * 1024 ** 2;
@@ -89,7 +89,11 @@ export function wantOf(
     return basename(path);
   }
 
-  const args = plain(isUnknown ? [[task.given?.()].flat()[0], task.options.env, ...(isHandlerTask(task) ? [task.handler.script] : [])] : assessment.want);
+  const args = plain(
+    isUnknown
+      ? [[task.given?.()].flat()[0], task.options.env, ...(isHandlerTask(task) ? [task.handler.script] : [])]
+      : assessment.want,
+  );
   const theirs = apply ? authorsOf(apply.script).theirs : [];
   const code = [...new Set(theirs.map((script) => hashOf(asWritten(script))))].sort();
   // A handler has only its script.

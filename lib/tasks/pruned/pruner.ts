@@ -130,14 +130,11 @@ export class StepPruner implements Pruner {
       if (moved && !files.get(moved)) set(moved, JSON.stringify({ ...record, host }));
       if (isOwned(record))
         for (const heir of [moved || [], heirs.map(([other]) => other)].flat()) set(heir + CREATED, 'true');
+      const isTaken = manager || heirs.length > 0 || record.names.some((name) => managed.has(name));
+      if (!isTaken && isOwned(record)) removed.push(record);
+      else if (!isTaken && uses.length === 0 && (await this.#reportKept(record, block.name))) continue;
       set(file + CREATED);
       set(file);
-      if (manager || heirs.length > 0 || record.names.some((name) => managed.has(name))) continue;
-      if (isOwned(record)) removed.push(record);
-      else if (uses.length === 0 && record.label)
-        warn(
-          `pruned "${block.name}" keeps ${record.label}, which it has not created: remove it with a task, or list it again with adopt: true`,
-        );
     }
     return this.#tasksFor(removed, all.flatMap(knownHandlers));
   }
@@ -155,9 +152,29 @@ export class StepPruner implements Pruner {
       : [updateRecordsTask({ directory: this.#directory, files: this.#updates })];
   }
 
+  /** Names a resource that the block has not created. @returns whether it still gives access, so that later runs must name it too */
+  async #reportKept(record: PrunedRecord, block: string): Promise<boolean> {
+    const { type, want, label } = record;
+    const isAccess = type === 'user' || type === 'key' || String(want['path']).startsWith('/etc/sudoers');
+    if (isAccess) {
+      const { probe, assess } = removalTask({ ...record, handlers: [] }, [], true);
+      const reply = await this.#context.query({ ...probe, name: label, parse: (whole) => whole });
+      if (assess(reply, []).changes.length === 0) return false;
+    }
+    const advice = isAccess
+      ? 'set adopt: true to remove it, or move its task outside the block to keep it'
+      : 'remove it with a task of its own';
+    if (label) this.#context.warn(`pruned "${block}" keeps ${label}, which it has not created: ${advice}`);
+    return isAccess;
+  }
+
   /** An interrupted run may already have removed the user that a removal needs. */
   async #tasksFor(records: readonly PrunedRecord[], handlers: readonly Handler[]): Promise<readonly Task[]> {
-    const { query, predicted } = this.#context;
+    const { query, predicted, loginUser } = this.#context;
+    if (records.some(({ type, want }) => type === 'user' && want['name'] === loginUser))
+      throw new Error(
+        `nothing is removed, because the run logs in as ${loginUser}, who has left the list: log in as another user, or move the tasks of ${loginUser} outside the block`,
+      );
     const userOf = ({ as, type, want }: PrunedRecord) =>
       String((type === 'service' && want['user']) || as || 'root');
     const script = sh`for name in ${[...new Set(records.map(userOf))]}; do id "$name" >/dev/null 2>&1 || echo "$name"; done`;

@@ -1,5 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
-import { sh } from '../../util/sh.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { unitFiles } from '../services/unit.ts';
 import { pathResource, pathWishes } from '../support/path-resource.ts';
 import { willExist } from '../support/pending.ts';
 
@@ -50,8 +51,18 @@ else echo absent; fi`,
     found.type === 'absent' || obstacle(found, want)
       ? []
       : [{ what: found.type, from: 'present', to: 'absent' }],
-  apply: ({ path, kind }) => (kind === 'directory' ? sh`rmdir -- ${path}` : sh`rm -f -- ${path}`),
+  apply: ({ path, kind }) =>
+    kind === 'directory' ? sh`rmdir -- ${path}` : lines(stopUnit(path), sh`rm -f -- ${path}`),
 });
+
+/** A unit that loses its only file would keep running, as the job of a timer may. */
+function stopUnit(path: string): Script | false {
+  const name = /^\/etc\/systemd\/system\/([^/@]+\.(?:service|timer|socket|path))$/.exec(path)?.[1];
+  if (name === undefined) return false;
+  return sh`other=
+for file in ${unitFiles({ name }).filter((file) => file !== path)}; do [ ! -e "$file" ] || other=$file; done
+[ -n "$other" ] || [ -L ${path} ] || ! systemctl show -p ActiveState -- ${name} | grep -q =activ || systemctl stop -- ${name}`;
+}
 
 function typeOf({ kind }: PathRemoval): string {
   return kind === 'link' || kind === 'directory' ? kind : 'file';

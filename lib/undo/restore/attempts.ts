@@ -31,8 +31,9 @@ export function idsOf(places: readonly RecordPlace[]): readonly string[] {
   return [...new Set(places.map(({ id }) => id))].reverse();
 }
 
+/** The tasks of a handler only finish the change that has notified it. */
 export function hasChangedTask({ events }: RecordedRun): boolean {
-  return events.some(({ event }) => event.type === 'task' && event.status === 'changed');
+  return events.some(({ event }) => event.type === 'task' && event.status === 'changed' && !event.inHandler);
 }
 
 /**

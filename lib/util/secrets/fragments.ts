@@ -21,7 +21,11 @@ export class Fragments {
     if (value.length < 6 || value.length > 256 || this.#known.has(value) || NO_CREDENTIAL.test(value)) return;
     this.#known.add(value);
     const hex = Buffer.from(value).toString('hex');
-    const rests = [hex, hex.toUpperCase(), ...(WORDS.test(value) ? [] : [value.toUpperCase(), value.toLowerCase()])];
+    const rests = [
+      hex,
+      hex.toUpperCase(),
+      ...(WORDS.test(value) ? [] : [value.toUpperCase(), value.toLowerCase()]),
+    ];
     for (let at = 0; at <= value.length - SHORTEST; at += 1) rests.push(value.slice(at));
     for (const rest of rests) {
       const part = rest.slice(0, SHORTEST);

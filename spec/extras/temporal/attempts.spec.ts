@@ -233,7 +233,10 @@ describe('the next attempt of a run on Temporal', function () {
   });
 
   it("finishes a handler's tasks, wherever the first worker has left them", async () => {
-    const notify = { name: `safe ${process.pid}`, tasks: [log('drain', { on: 'b' }), log('restart'), log('resume', { on: 'b' })] };
+    const notify = {
+      name: `safe ${process.pid}`,
+      tasks: [log('drain', { on: 'b' }), log('restart'), log('resume', { on: 'b' })],
+    };
     const make = () => ({ plays: [logging('p', { hosts: 'a' }, { notify })] });
     for (const changes of [1, 2, 3]) {
       const { ending, log } = await handedOver(make, changes);
@@ -244,11 +247,22 @@ describe('the next attempt of a run on Temporal', function () {
   it('finishes the removals of a pruned block', async () => {
     const name = `spec-${process.pid}`;
     const listing = (names: readonly string[]) => () => ({
-      plays: [logging('p', { hosts: 'a', tasks: [...pruned({ name, tasks: names.map((each) => file({ path: place.path(each), content: '' })) }), log('end')] })],
+      plays: [
+        logging('p', {
+          hosts: 'a',
+          tasks: [
+            ...pruned({ name, tasks: names.map((each) => file({ path: place.path(each), content: '' })) }),
+            log('end'),
+          ],
+        }),
+      ],
     });
     for (const names of [['x', 'y'], []]) {
       assert.equal((await handedOver(listing(names), 1)).ending, 0);
-      assert.deepEqual(['x', 'y'].filter((each) => existsSync(place.path(each))), names);
+      assert.deepEqual(
+        ['x', 'y'].filter((each) => existsSync(place.path(each))),
+        names,
+      );
     }
   });
 

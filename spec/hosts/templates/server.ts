@@ -64,6 +64,10 @@ systemd-run python3 -m http.server -d /srv 8080`,
       const left =
         'id dev.one 2>/dev/null; grep -rl dev.one /etc/sudoers.d; wc -l </home/dev.one/.ssh/authorized_keys';
       assert.equal(await on(HOST, `set +e; ${left}`), '0');
+      await workstation.ok("sed 's/{ dev.one\\(.*\\) }/{ dev.two\\1, dev.one\\1 }/' -i team.yml");
+      await workstation.tsPlay('site.ts -e @team.yml');
+      assert.equal(await on(HOST, 'stat -c %U /home/dev.*'), 'dev.one\ndev.two');
+      await workstation.tsPlay('site.ts');
     });
 
     itExcludesTheClusterFromUpdates(HOST);

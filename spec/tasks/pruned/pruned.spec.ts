@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { userInfo } from 'node:os';
 import {
   action,
   block,
@@ -17,6 +18,7 @@ import {
   type Task,
   type TaskList,
   textBlock,
+  user,
   withResult,
 } from '../../../lib/index.ts';
 import { eachWorld } from '../../undo/world.ts';
@@ -66,6 +68,15 @@ describe('pruned', () => {
     assert.equal(ls(), 'conf d d/data db l old');
     assert.equal(world().sh('cat conf'), 'port=3');
     assert.equal(said.match(/ keeps /g)?.length, 5);
+  });
+
+  it('names an account that it has not created, and never removes the login user', async () => {
+    await world().change(list([user({ name: userInfo().username })]));
+    assert.match((await world().change(list([]), { check: true })).said, /keeps user .* adopt: true/);
+    assert.match(
+      (await world().play(list([], { adopt: true }), { check: true })).said,
+      /nothing is removed, because the run logs in as/,
+    );
   });
 
   it('removes what it has adopted', async () => {

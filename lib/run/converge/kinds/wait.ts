@@ -4,7 +4,7 @@ import { attempts } from '../../../util/attempts.ts';
 import { assess, assessAnswer } from '../assess.ts';
 import { failed } from '../failures.ts';
 import { describeChange, OK, unknown } from '../outcome.ts';
-import { runDeferredHandlers, handlersBefore } from '../pending-handlers.ts';
+import { handlersBefore, runDeferredHandlers } from '../pending-handlers.ts';
 import type { HostStep, Runner } from '../step.ts';
 
 const RUN_ROLE =
@@ -16,9 +16,12 @@ export const wait: Runner<'wait'> = {
     const found = await assess(entry, step);
     const { wouldNotify, mayNotify } = step.prediction;
     // A dry run lists these handlers at the end of the step.
-    const due = handlersBefore(entry, step.list).flatMap(({ task: { title } }) => (wouldNotify.has(title) || mayNotify.has(title) ? title : []));
+    const due = handlersBefore(entry, step.list).flatMap(({ task: { title } }) =>
+      wouldNotify.has(title) || mayNotify.has(title) ? title : [],
+    );
     const order = due.length > 0 ? `; handlers that run before it: ${due.join(', ')}` : '';
-    if (found.changes.length > 0) return unknown(`it would wait for: ${found.changes.map(describeChange).join('; ')}${order}`);
+    if (found.changes.length > 0)
+      return unknown(`it would wait for: ${found.changes.map(describeChange).join('; ')}${order}`);
     return step.prediction.unchanged(entry.task, found);
   },
 
