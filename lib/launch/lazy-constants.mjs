@@ -59,7 +59,8 @@ export function withLazyConstants(code, isLazy) {
   for (const module of modules.values()) module.statements = module.statements.filter((each) => !defer(each));
   for (const edit of wrapperEdits(modules, references, print)) edits.set(edit.start, edit);
   const definitions = functions.map(([name, node]) => `function ${name}$init(){return ${print(node)}}`);
-  return `${withoutVariables(print({ start: 0, end: code.length }), unused)}\n${definitions.join('')}\n`;
+  const rewritten = print({ start: 0, end: code.length }).replace(/\bvar init_\w+=0;/g, '');
+  return `${withoutVariables(rewritten, unused)}\n${definitions.join('')}\n`;
 }
 
 /** Removes declarations that have no initializer. @param {string} code @param {ReadonlySet<string>} names */

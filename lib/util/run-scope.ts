@@ -34,7 +34,7 @@ export function isCommandLine(): boolean {
 /** Returns a function that calls `make` once in each run: for caches of what may change between runs, such as files. */
 export function perRun<T>(make: () => T): () => T {
   const get = (): T => {
-    const scope = currentScope();
+    const scope = scopes.storage.getStore() ?? scopes.ofProcess ?? outside;
     if (!scope.has(get)) scope.set(get, make());
     return scope.get(get) as T;
   };

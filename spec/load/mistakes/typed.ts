@@ -71,7 +71,7 @@ export const TYPED: readonly Mistake[] = [
   ["link({ src: '/a', path: '/b' })", '"src" in task link', 'write to'],
   ["link({ to: '/a', dest: '/b' })", '"dest" in task link', 'write path'],
   ["user({ name: 'a', groups: 'sudo' })", 'groups must be a list', 'brackets'],
-  ["user({ name: 'a', password: 'x' })", '"password"', 'passwordHash'],
+  ["user({ name: 'a', password_hash: 'x' })", '"password_hash"', 'passwordHash'],
   ["download({ source: 'a', to: '/a' })", 'where the file is', '{ url:'],
   ["download({ source: { url: 'a' }, dest: '/a' })", '"dest" in task download', 'write to'],
   ["cron({ name: 'a', job: 'a', schedule: '@daily' })", '"job"', 'write run'],
