@@ -62,7 +62,7 @@ describe('completion', () => {
 
   it('suggests options, also the parameters of the playbook', async () => {
     assert.deepEqual(await complete('--sy'), ['--syntax-check']);
-    assert.deepEqual(await complete('site.ts --d'), ['--diff', '--dry-run']);
+    assert.deepEqual(await complete('site.ts --d'), ['--diff', '--diff-scripts', '--dry-run']);
     assert.deepEqual(await complete('lab up --im'), ['--image']);
   });
 

@@ -9,6 +9,7 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { forChanges } from '../support/programs.ts';
 import { accountProgram } from './account.ts';
+import { withReservedIds } from './former-users.ts';
 
 /** The task manages a Unix group. */
 export interface GroupWant {
@@ -114,5 +115,6 @@ function apply(
   if (state === 'absent') return sh`groupdel ${name}`;
   const number = gid === undefined ? [] : ['-g', gid];
   if (now.gid !== undefined) return sh`groupmod ${number} ${name}`;
-  return sh`groupadd ${[...(system ? ['-r'] : []), ...number, name]}`;
+  const add = sh`groupadd ${[...(system ? ['-r'] : []), ...number, name]}`;
+  return system || gid !== undefined ? add : sh`${withReservedIds('groupadd', name)}${add}`;
 }

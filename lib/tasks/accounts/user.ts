@@ -1,5 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
-import { addition, newPath } from '../../model/new-path.ts';
+import { newPath } from '../../model/new-path.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
 import { unmarked } from '../../model/results/warning.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
@@ -12,7 +12,7 @@ import { hostPath } from '../support/paths.ts';
 import { forChanges } from '../support/programs.ts';
 import { accountProgram, makeHome, passwordProblem, setPassword, validatePasswordHash } from './account.ts';
 import { expiryOf, expiryOption, expiryWarnings } from './expiry.ts';
-import { withReservedUids } from './former-users.ts';
+import { withReservedIds } from './former-users.ts';
 import { groupsOf, userFact } from './user-fact.ts';
 import { removeUser } from './user-removal.ts';
 import { userAfter, userResource } from './user-resource.ts';
@@ -135,7 +135,7 @@ function apply(want: UserWant, changes: readonly Change[], { account }: UserStat
   // Without a home directory, `userdel -r` removes the user and fails.
   if (want.state === 'absent') return removeUser(want, want.removeHome && account?.hasHome ? ['-r'] : []);
   const password = setPassword(want);
-  const reserved = want.uid === undefined && !want.system ? addition(withReservedUids(name)) : sh``;
+  const reserved = want.uid === undefined && !want.system ? withReservedIds('useradd', name) : sh``;
   if (!account) return lines(sh`${reserved}${create(want)}`, password);
   const flags: Readonly<Record<string, string>> = {
     uid: '-u',

@@ -106,7 +106,7 @@ export function itemsOf(task: Task): readonly Item[] | undefined {
       );
     case 'line': {
       const { line = '', match, backrefs, validate } = want as unknown as LineWant;
-      const names = [...(match ? [part] : []), `line ${hostPath(String(path))} ${reveal(line)}`];
+      const names = [`line ${hostPath(String(path))} ${reveal(line)}`, ...(match ? [part] : [])];
       const isAdded = (found: Assessment) =>
         !rowsIn(found).some((row) => row === reveal(line) || pattern(match)?.test(row));
       return backrefs

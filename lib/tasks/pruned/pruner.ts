@@ -119,8 +119,7 @@ export class StepPruner implements Pruner {
     for (const [file, record] of left) {
       const uses = record.names.flatMap((name) => byName.get(name) ?? []);
       const heirs = [...records].filter(
-        ([other, { names }]) =>
-          files.get(other) && other !== file && names.some((name) => record.names.includes(name)),
+        ([other, { names }]) => files.get(other) && other !== file && names[0] === record.names[0],
       );
       const manager = uses.find(({ how }) => how === 'manages');
       if (!manager && uses.some(({ how }) => how === 'needs')) continue;
@@ -164,7 +163,10 @@ export class StepPruner implements Pruner {
     const advice = isAccess
       ? 'set adopt: true to remove it, or move its task outside the block to keep it'
       : 'remove it with a task of its own';
-    if (label) this.#context.warn(`pruned "${block}" keeps ${label}, which it has not created: ${advice}`);
+    if (label)
+      this.#context.warn(
+        `pruned "${block}" keeps ${label}${type === 'user' ? ' with its groups' : ''}, which it has not created: ${advice}`,
+      );
     return isAccess;
   }
 

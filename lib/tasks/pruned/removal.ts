@@ -3,7 +3,7 @@ import type { Handler, Task } from '../../model/task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
 import { authorizedKey } from '../accounts/authorized-key.ts';
-import { reserveUid } from '../accounts/former-users.ts';
+import { reserveIds } from '../accounts/former-users.ts';
 import { group } from '../accounts/group.ts';
 import { user } from '../accounts/user.ts';
 import { cron } from '../cron/cron.ts';
@@ -51,5 +51,5 @@ export function removalTask(record: PrunedRecord, known: readonly Handler[], isC
   const make = { path: removePath, key: authorizedKey, user, group, line, textBlock, cron, service }[type];
   // Each function checks its arguments.
   const task = make(want as never, options);
-  return type === 'user' ? { ...task, prelude: () => reserveUid(String(stored['name'])) } : task;
+  return type === 'user' ? { ...task, prelude: () => reserveIds(String(stored['name'])) } : task;
 }

@@ -34,8 +34,8 @@ export function usesOf(tasks: readonly Task[]): ReadonlyMap<string, readonly Use
           .flatMap(parentsOf)
           .map((path) => ({ name: hashName(`file ${path}`), names: [], how: 'needs' })),
         // A unit that is still listed keeps the properties that its task no longer sets.
-        ...wishes.flatMap(({ kind, name }) =>
-          (kind === 'service' ? ['running', 'enabled'] : []).map((what) => ({
+        ...wishes.flatMap(({ kind, name, state }) =>
+          (kind === 'service' && state['running'] !== false ? ['running', 'enabled'] : []).map((what) => ({
             name: hashName(`${name} ${what}`),
             names: [],
             how: 'needs',

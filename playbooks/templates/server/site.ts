@@ -64,6 +64,7 @@ const baseline = definePlay({
     // A person who leaves the list loses the account, the keys and the sudo rule. The home directory stays.
     pruned({
       name: 'team',
+      adopt: true, // Also for a listed person whose account existed before.
       tasks: Object.entries(vars.team).map(([name, key]) => [
         user({ name, shell: '/bin/bash', force: true }),
         authorizedKey({ user: name, key, exclusive: true }),

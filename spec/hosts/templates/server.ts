@@ -56,6 +56,7 @@ systemd-run python3 -m http.server -d /srv 8080`,
     });
 
     it('removes the access of a person who leaves the team', async () => {
+      await on(HOST, 'groupadd shifts-the-gids');
       await workstation.ok(`echo "team: { dev.one: [$(cat ~/.ssh/id_ed25519.pub)] }" >team.yml`);
       await workstation.tsPlay('site.ts -e @team.yml');
       assert.equal(await on(HOST, 'runuser -u dev.one -- sudo -n whoami'), 'root');
@@ -65,8 +66,9 @@ systemd-run python3 -m http.server -d /srv 8080`,
         'id dev.one 2>/dev/null; grep -rl dev.one /etc/sudoers.d; wc -l </home/dev.one/.ssh/authorized_keys';
       assert.equal(await on(HOST, `set +e; ${left}`), '0');
       await workstation.ok("sed 's/{ dev.one\\(.*\\) }/{ dev.two\\1, dev.one\\1 }/' -i team.yml");
-      await workstation.tsPlay('site.ts -e @team.yml');
-      assert.equal(await on(HOST, 'stat -c %U /home/dev.*'), 'dev.one\ndev.two');
+      // useradd warns that the home of the returning person exists.
+      assert.equal((await workstation.shell('ts-play site.ts -e @team.yml')).code, 0);
+      assert.equal(await on(HOST, 'stat -c %U:%G /home/dev.*'), 'dev.one:dev.one\ndev.two:dev.two');
       await workstation.tsPlay('site.ts');
     });
 

@@ -79,6 +79,16 @@ describe('pruned', () => {
     );
   });
 
+  it('removes a line whose old value undo has restored', async () => {
+    world().sh('echo own >conf');
+    for (const n of [1, 2])
+      await world().change(list([line({ path: at('conf'), match: '^k=', line: `k=${n}` })]));
+    await world().undo();
+    assert.equal(world().sh('cat conf'), 'own\nk=1');
+    await world().change(list([]));
+    assert.equal(world().sh('cat conf'), 'own');
+  });
+
   it('removes what it has adopted', async () => {
     world().sh('printf old >old');
     await world().change(list([write('old')], { adopt: true }));
