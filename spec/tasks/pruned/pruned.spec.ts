@@ -12,6 +12,7 @@ import {
   file,
   line,
   link,
+  parseInventory,
   pruned,
   secret,
   sh,
@@ -87,6 +88,23 @@ describe('pruned', () => {
     assert.equal(world().sh('cat conf'), 'own\nk=1');
     await world().change(list([]));
     assert.equal(world().sh('cat conf'), 'own');
+  });
+
+  it('keeps a directory for as long as a later task needs it', async () => {
+    await world().change(list([directory({ path: at('d') })]));
+    await world().change([...list([]), write('d/a')]);
+    assert.equal(ls(), 'd d/a');
+    world().sh('rm d/a');
+    await world().change(list([]));
+    assert.equal(ls(), '');
+  });
+
+  it('keeps the resources of another host on the same machine, until that host leaves the inventory', async () => {
+    const inventory = parseInventory('all: { hosts: { one: {}, two: {} } }', 'hosts.yml');
+    for (const limit of ['one', 'two']) await world().change(list([write(limit)]), { inventory, limit });
+    assert.equal(ls(), 'one two');
+    await world().change(list([]));
+    assert.equal(ls(), '');
   });
 
   it('removes what it has adopted', async () => {
