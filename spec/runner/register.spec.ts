@@ -1,0 +1,12 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { packageRoot } from '../../lib/util/package.ts';
+
+describe('npx mocha FILE', () => {
+  it('runs specs with and without a top-level await', () => {
+    const args = ['spec/util/fragments.spec.ts', 'spec/runner/durations.spec.ts', '--reporter=json'];
+    const output = execFileSync('node_modules/.bin/mocha', args, { cwd: packageRoot, encoding: 'utf8' });
+    const passes: { file: string }[] = JSON.parse(output).passes;
+    assert.equal(new Set(passes.map(({ file }) => file)).size, 2);
+  });
+});
