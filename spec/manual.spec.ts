@@ -21,7 +21,7 @@ const anchorsOf = (page: string) =>
   );
 
 describe('the manual', () => {
-  const pages = [...markdownIn('.'), ...manualPages(), ...markdownIn('roles', true)];
+  const pages = [...markdownIn('.'), ...markdownIn('spec'), ...manualPages(), ...markdownIn('roles', true)];
   const links = pages.flatMap((page) =>
     [...prose(page).matchAll(/\]\(([\w./-]*)(?:#([\w-]+))?\)/g)].map(([, path, anchor]) => ({
       page,
@@ -65,7 +65,7 @@ describe('the manual', () => {
 
   it('has each page in the table of the README', () => {
     assert.deepEqual(
-      manualPages().filter((page) => !read('README.md').includes(`](${page}) |`)),
+      manualPages().filter((page) => !read('README.md').split('## Manual')[1]?.includes(`](${page})`)),
       [],
     );
   });

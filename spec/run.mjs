@@ -1,6 +1,6 @@
 // @ts-check
 // `npm test`: sets up the clone, runs the chosen parts, and prints a table of times. The last line has the totals.
-// CONTRIBUTING.md lists the parts, and tiers.mjs assigns each test to a tier.
+// spec/README.md lists the parts, and tiers.mjs assigns each test to a tier.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { whyNoLab } from '../lib/launch/lab-probe.mjs';

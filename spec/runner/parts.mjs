@@ -40,7 +40,7 @@ export function partsOf(words) {
   const unknown = words.filter((word) => !known.has(word) && !isOption(word));
   if (unknown.length > 0)
     throw new Error(
-      `there is no part ${unknown.join(', ')}\ngive the path of a .spec.ts file, or: ${[...known].join(', ')}\nCONTRIBUTING.md explains the tiers quick, ci and full, and the other parts`,
+      `there is no part ${unknown.join(', ')}\ngive the path of a .spec.ts file, or: ${[...known].join(', ')}\nspec/README.md explains the tiers quick, ci and full, and the other parts`,
     );
   return parts;
 }

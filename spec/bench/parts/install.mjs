@@ -55,7 +55,7 @@ async function repositoryAt(revision, temp) {
 /** The arguments of `npx` in the README of the revision. @param {string} revision @param {string} url */
 async function readmeArguments(revision, url) {
   const readme = (await git('show', `${revision}:README.md`)).replaceAll('\\\n', '');
-  const [, line] = /^npx (.*--package=URL .*)/m.exec(readme) ?? [];
+  const [, line] = /^npx (.*--package=URL .*init cluster.*)/m.exec(readme) ?? [];
   if (line === undefined) throw new Error(`the README of ${revision} has no command with --package=URL`);
   // The example hosts do not exist, so init must not contact them.
   return ['--yes', ...line.split(/ +/).map((word) => word.replace('URL', url)), '--no-host-keys'];
