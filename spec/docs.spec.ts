@@ -9,7 +9,7 @@ import { run } from '../lib/job/run.ts';
 import { loadPlaybook } from '../lib/load/load-playbook.ts';
 import { typeCheck } from '../lib/load/type-check.ts';
 import { packageRoot } from '../lib/util/package.ts';
-import { shipped } from '../roles/program.ts';
+import { shipped } from '../roles/program/main.ts';
 import { Workplace } from './cli/command.ts';
 import { MAIN_ROLES, manual, manualPages } from './support/manual.ts';
 import { follow } from './support/walkthrough.ts';

@@ -7,7 +7,7 @@ import { loadPlaybook } from '../lib/load/load-playbook.ts';
 import { defaultCacheDir } from '../lib/run/options.ts';
 import { makePlaybook } from '../lib/run/prepare/make.ts';
 import { packageRoot } from '../lib/util/package.ts';
-import { shipped } from '../roles/program.ts';
+import { shipped } from '../roles/program/main.ts';
 import { Tree } from './inventory/tree.ts';
 
 describe('scaling with a generated inventory', () => {

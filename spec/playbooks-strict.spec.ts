@@ -8,7 +8,7 @@ import { loadPlaybook } from '../lib/load/load-playbook.ts';
 import { defaultCacheDir } from '../lib/run/options.ts';
 import { makePlaybook } from '../lib/run/prepare/make.ts';
 import { PARTIAL_CLUSTER } from '../roles/domain/self-contained-steps.ts';
-import { shipped } from '../roles/program.ts';
+import { shipped } from '../roles/program/main.ts';
 
 const INVENTORY = Object.entries({ brokers: 'abc', proxies: 'ab', green: 'efg', spares: 'd' })
   .map(([group, hosts]) => `[${group}]\n${[...hosts].join('\n')}\n`)

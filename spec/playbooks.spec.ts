@@ -12,7 +12,7 @@ import { type PlannedPlay, plan } from '../lib/run/prepare/plan.ts';
 import { packageRoot } from '../lib/util/package.ts';
 import { oneCluster } from '../roles/domain/rabbitmq/gates/one-cluster.ts';
 import { keepalivedSettings } from '../roles/domain/settings/keepalived.ts';
-import { shipped } from '../roles/program.ts';
+import { shipped } from '../roles/program/main.ts';
 
 describe('the shipped playbooks that build a cluster', () => {
   let folder = '';

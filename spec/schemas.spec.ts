@@ -3,7 +3,7 @@ import { Ajv } from 'ajv';
 import { valueSchema } from '../lib/cli/schema/value-schema.ts';
 import { inventorySchema } from '../lib/inventory/yaml/schema.ts';
 import type { VarsSchema } from '../lib/model/vars/schema.ts';
-import { shippedModules } from '../roles/index.ts';
+import { shippedModules } from '../roles/program/shipped.ts';
 
 /** A role has variables, and an operation parameters. */
 interface Exported {

@@ -21,7 +21,7 @@ const SUPPORT = 'docs/reference/support.md';
 const SHAPES = 'lib/tasks/support/argument-shapes.ts';
 const OPTION_SHAPES = 'lib/model/arguments/option-shapes.ts';
 
-put('roles/index.ts', tidy('roles/index.ts', roleIndex(root)));
+put('roles/program/shipped.ts', tidy('roles/program/shipped.ts', roleIndex(root)));
 put(SHAPES, tidy(SHAPES, argumentShapes(root)));
 put(OPTION_SHAPES, tidy(OPTION_SHAPES, optionShapes(root)));
 putTable('docs/reference/tasks.md', 'tasks', taskReference(root));

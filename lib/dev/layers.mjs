@@ -99,7 +99,8 @@ function objection(file, target) {
     return allowed.includes(layerOf(target) ?? target) ? undefined : 'not in the table of lib/dev/layers.mjs';
   }
   const role = roleOf(file);
-  if (role === undefined || role === 'deprecated' || target === 'lib/index.ts') return undefined;
+  if (role === undefined || role === 'program' || role === 'deprecated' || target === 'lib/index.ts')
+    return undefined;
   if (role === 'domain') return domainObjection(file, target);
   return [role, 'domain', 'deprecated', 'operations/support'].includes(roleOf(target) ?? '')
     ? undefined

@@ -49,11 +49,11 @@ function moduleOf({ name, path }) {
   return path.startsWith('roles/operations/') ? `ts-play/operations/${name}` : `ts-play/roles/${name}`;
 }
 
-/** The source of roles/index.ts. */
+/** The source of roles/program/shipped.ts. */
 export function roleIndex(root) {
   const shipped = shippedFolders(root);
   const imports = shipped.map(
-    ({ name, path }) => `import * as ${camel(name)} from './${path.slice('roles/'.length)}/index.ts';`,
+    ({ name, path }) => `import * as ${camel(name)} from '../${path.slice('roles/'.length)}/index.ts';`,
   );
   const entries = shipped.map((folder) => `  '${moduleOf(folder)}': ${camel(folder.name)},`);
   return `${imports.join('\n')}

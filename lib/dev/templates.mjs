@@ -197,7 +197,7 @@ import { parseInventory } from '../../lib/inventory/load.ts';
 import { makePlaybook } from '../../lib/run/prepare/make.ts';
 import { defaultCacheDir } from '../../lib/run/options.ts';
 import { run } from '../../lib/job/run.ts';
-import { shipped } from '../../roles/program.ts';
+import { shipped } from '../../roles/program/main.ts';
 
 describe('playbooks/${name}.ts', function () {
   this.timeout(60_000);

@@ -26,7 +26,7 @@ const ESM_ONLY = ['listr2', 'p-queue'];
 const LAZY_MODULES = /^dist\/(?!lib\/(cli\/process|extras\/temporal)\/)/;
 
 /**
- * Writes `dist/bundle` of the checkout at `root`: the programs in `roles/programs.json` and the exports of
+ * Writes `dist/bundle` of the checkout at `root`: the programs in `roles/program/programs.json` and the exports of
  * package.json. The program `cli` is the command line.
  */
 export async function bundle(root, { sourcemap = true } = {}) {
@@ -40,7 +40,7 @@ export async function bundle(root, { sourcemap = true } = {}) {
     metafile: true,
     logLevel: 'error',
   };
-  const { cli, ...programs } = readJson(root, 'roles/programs.json');
+  const { cli, ...programs } = readJson(root, 'roles/program/programs.json');
   const built = await Promise.all([
     commandLine(compiled(root, cli), common),
     library(root, programs, common),
@@ -95,11 +95,14 @@ function withSharedModuleKey(code) {
 const lazyShipped = {
   name: 'lazy-shipped',
   setup: ({ onLoad }) =>
-    onLoad({ filter: /\/dist\/roles\/(index|optional|deprecated\/modules)\.js$/ }, ({ path }) => ({
-      contents: readFileSync(path, 'utf8')
-        .replace(/^import \* as (\w+) from (.+);$/gm, 'const $1 = () => require($2);')
-        .replace(/^ +('.+'): (\w+),$/gm, 'get $1() { return $2(); },'),
-    })),
+    onLoad(
+      { filter: /\/dist\/roles\/(program\/shipped|program\/optional|deprecated\/modules)\.js$/ },
+      ({ path }) => ({
+        contents: readFileSync(path, 'utf8')
+          .replace(/^import \* as (\w+) from (.+);$/gm, 'const $1 = () => require($2);')
+          .replace(/^ +('.+'): (\w+),$/gm, 'get $1() { return $2(); },'),
+      }),
+    ),
 };
 
 /**

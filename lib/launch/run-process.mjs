@@ -3,7 +3,7 @@
 import { start } from './start.mjs';
 
 // A worker that is not bundled starts the same code, so that the coverage counts it.
-const unbundled = new URL('../../dist/roles/program.js', import.meta.url).href;
+const unbundled = new URL('../../dist/roles/program/main.js', import.meta.url).href;
 /** @type {(args: string[]) => Promise<number>} */
 const main = process.argv[2] === 'unbundled' ? (await import(unbundled)).main : start;
 process.exit(await main(['worker']));

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { addCommands } from '../../lib/cli/commands.ts';
 import type { CommandContext } from '../../lib/cli/context.ts';
-import { shipped } from '../../roles/program.ts';
+import { shipped } from '../../roles/program/main.ts';
 import type { Workplace } from './command.ts';
 
 /**

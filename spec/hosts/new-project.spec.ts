@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { clusterTemplate } from '../../roles/cluster-template.ts';
+import { clusterTemplate } from '../../roles/program/cluster-template.ts';
 import { ADMIN_CURL } from './support/cluster.ts';
 import { lab, on, play, troubles } from './support/lab.ts';
 import { assertUnchanged, succeeded } from './support/outcomes.ts';

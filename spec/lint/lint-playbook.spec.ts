@@ -6,7 +6,7 @@ import { lintPlaybook } from '../../lib/lint/lint-playbook.ts';
 import { loadPlaybook } from '../../lib/load/load-playbook.ts';
 import { defaultCacheDir } from '../../lib/run/options.ts';
 import { packageRoot } from '../../lib/util/package.ts';
-import { shipped } from '../../roles/program.ts';
+import { shipped } from '../../roles/program/main.ts';
 import { brief, lintPlays } from './support.ts';
 
 const INVENTORY = `all:

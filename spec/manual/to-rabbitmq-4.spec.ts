@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { stringify } from 'yaml';
-import { clusterTemplate } from '../../roles/cluster-template.ts';
+import { clusterTemplate } from '../../roles/program/cluster-template.ts';
 import { Workplace } from '../cli/command.ts';
 import { manual } from '../support/manual.ts';
 import { commandsOf } from './to-rabbitmq-4.ts';

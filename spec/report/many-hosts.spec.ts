@@ -14,7 +14,7 @@ import {
   plainReporter,
   type Reporter,
   type ReporterOptions,
-} from '../../roles/reporters.ts';
+} from '../../roles/program/reporters.ts';
 import { FakeTerminal } from '../support/fake-terminal.ts';
 import { NO_TASKS } from '../support/recorded-events.ts';
 

@@ -3,7 +3,14 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'nod
 import { setTimeout } from 'node:timers/promises';
 import { debug, encryptVault, type RunEvent, run, secret } from '../../lib/index.ts';
 import type { Executor } from '../../lib/job/check-request.ts';
-import { applyPlan, loadPlaybook, resumeRun, runRequest, savePlan, undoRun } from '../../roles/project.ts';
+import {
+  applyPlan,
+  loadPlaybook,
+  resumeRun,
+  runRequest,
+  savePlan,
+  undoRun,
+} from '../../roles/program/project.ts';
 import { Workplace } from '../cli/command.ts';
 
 describe('a project in another directory, run by the library', () => {

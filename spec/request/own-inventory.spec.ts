@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { runOnTemporal } from '../../lib/extras/temporal/api.ts';
 import { defineInventory, loadInventory, moveHost, parseInventory, Secret, secret } from '../../lib/index.ts';
-import { applyPlan, type RunRequest, resumeRun, runRequest, savePlan } from '../../roles/project.ts';
+import { applyPlan, type RunRequest, resumeRun, runRequest, savePlan } from '../../roles/program/project.ts';
 import { Workplace } from '../cli/command.ts';
 
 describe('an inventory from data', () => {

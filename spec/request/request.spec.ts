@@ -15,7 +15,7 @@ import {
   resumeRun,
   runRequest,
   savePlan,
-} from '../../roles/project.ts';
+} from '../../roles/program/project.ts';
 import { Workplace } from '../cli/command.ts';
 
 describe('a request', () => {

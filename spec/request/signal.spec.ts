@@ -14,7 +14,7 @@ import {
   run,
   sh,
 } from '../../lib/index.ts';
-import { type RequestContext, type RunRequest, runRequest } from '../../roles/project.ts';
+import { type RequestContext, type RunRequest, runRequest } from '../../roles/program/project.ts';
 import { Workplace } from '../cli/command.ts';
 
 describe('the signal of a run', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { verdictOf } from '../../roles/demo-failover.ts';
+import { verdictOf } from '../../roles/program/demo-failover.ts';
 
 describe("the verdict on the demo's failover", () => {
   const figures = { outages: [{ from: 1000, to: 2200 }], confirmed: 250 };

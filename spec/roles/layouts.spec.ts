@@ -4,8 +4,8 @@ import { type PlayError, parseInventory, prepare } from '../../lib/index.ts';
 import { loadPlaybook } from '../../lib/load/load-playbook.ts';
 import { defaultCacheDir } from '../../lib/run/options.ts';
 import { packageRoot } from '../../lib/util/package.ts';
-import { clusterTemplate } from '../../roles/cluster-template.ts';
-import { shipped } from '../../roles/program.ts';
+import { clusterTemplate } from '../../roles/program/cluster-template.ts';
+import { shipped } from '../../roles/program/main.ts';
 
 const HOSTS = '{ vars: { rabbit_admin_password: a-long-password }, hosts: { a: , b: , c: } }';
 

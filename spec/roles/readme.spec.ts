@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { nameOfStep, type Operation, type Role, type VarsSchema } from '../../lib/index.ts';
-import { shippedModules } from '../../roles/index.ts';
+import { shippedModules } from '../../roles/program/shipped.ts';
 import { MAIN_ROLES, manual } from '../support/manual.ts';
 import { varsTable } from '../support/vars-table.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { shippedModules } from '../../roles/index.ts';
+import { shippedModules } from '../../roles/program/shipped.ts';
 
 const root = process.cwd();
 

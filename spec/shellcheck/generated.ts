@@ -15,7 +15,7 @@ import {
 } from '../../lib/index.ts';
 import { layOut } from '../../lib/testing/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
-import { shippedModules } from '../../roles/index.ts';
+import { shippedModules } from '../../roles/program/shipped.ts';
 import { manual } from '../support/manual.ts';
 import type { Code } from './shellcheck.ts';
 

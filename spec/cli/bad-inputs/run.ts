@@ -2,7 +2,7 @@
 // Usage: node run.js JOBS.json RESULTS.json
 import { existsSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import { main } from '../../../lib/cli/main.ts';
-import { shipped } from '../../../roles/program.ts';
+import { shipped } from '../../../roles/program/main.ts';
 
 /** A command line and the folder that it runs in. */
 export interface Job {

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { quote } from '../../../lib/util/sh.ts';
-import { clusterTemplate } from '../../../roles/cluster-template.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
 import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';
+import { clusterTemplate } from '../../../roles/program/cluster-template.ts';
 import { Workplace } from '../command.ts';
 
 describe('ts-play init --template rabbitmq', () => {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunRequest } from '../../../lib/model/results/run-request.ts';
-import { type RequestResult, runRequest } from '../../../roles/project.ts';
-import { runOnTemporal } from '../../../roles/temporal.ts';
+import { type RequestResult, runRequest } from '../../../roles/program/project.ts';
+import { runOnTemporal } from '../../../roles/program/temporal.ts';
 import { randomOf } from './support/cases.ts';
 import { localHosts, type Program, useFleet, workInProject } from './support/fleet.ts';
 

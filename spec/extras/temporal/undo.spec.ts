@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readRun, undoRun } from '../../../roles/project.ts';
-import { attachRun, runOnTemporal, startOnTemporal } from '../../../roles/temporal.ts';
+import { readRun, undoRun } from '../../../roles/program/project.ts';
+import { attachRun, runOnTemporal, startOnTemporal } from '../../../roles/program/temporal.ts';
 import { useFleet, workInProject } from './support/fleet.ts';
 import { freePort, until } from './support/server.ts';
 

@@ -4,7 +4,7 @@ import { digestOfEnvironment } from '../../../lib/extras/temporal/environment-di
 import { fingerprintOver } from '../../../lib/extras/temporal/fingerprint.ts';
 import { watchEnvironment } from '../../../lib/extras/temporal/worker/environment-reads.ts';
 import { VariableCheck } from '../../../lib/extras/temporal/worker/variables.ts';
-import { runRequest } from '../../../roles/project.ts';
+import { runRequest } from '../../../roles/program/project.ts';
 import { Workplace } from '../../cli/command.ts';
 
 /** The value of VERSION, and the key for hashes. */

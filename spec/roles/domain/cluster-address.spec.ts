@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { parseInventory } from '../../../lib/inventory/load.ts';
-import { clusterTemplate } from '../../../roles/cluster-template.ts';
 import { ownClusterAddress } from '../../../roles/domain/cluster-address/gate.ts';
 import { withClusterAddresses } from '../../../roles/domain/cluster-address/resolve.ts';
 import { keepalivedNeeds } from '../../../roles/domain/firewall/proxies.ts';
@@ -11,6 +10,7 @@ import { routesOf } from '../../../roles/domain/routes/links.ts';
 import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
 import { warnOfOtherInterface, warnOfOtherNetwork } from '../../../roles/keepalived-build/other-network.ts';
 import { askSites } from '../../../roles/keepalived-build/site.ts';
+import { clusterTemplate } from '../../../roles/program/cluster-template.ts';
 import { recordAddresses } from '../../../roles/rabbit-join/addresses.ts';
 import { keepalivedHosts } from '../proxy-scene.ts';
 import { assertMatches, type Facts, first, reply, scene, titlesOf, UNREACHABLE } from '../scene.ts';

@@ -21,7 +21,7 @@ import { Handoffs, handoffContext } from '../../../lib/run/prepare/steps/handoff
 import { packageRoot } from '../../../lib/util/package.ts';
 import { RESET } from '../../../roles/domain/keepalived/connections.ts';
 import { CONFIG as KEEPALIVED } from '../../../roles/keepalived-build/paths.ts';
-import { shipped } from '../../../roles/program.ts';
+import { shipped } from '../../../roles/program/main.ts';
 import { madeUpKey } from '../domain/rabbitmq/install/keys.ts';
 import { Machine, said } from './machine.ts';
 import { Metadata } from './metadata.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Playbook, PlayError, type VarsSchema } from '../../../lib/index.ts';
-import { shippedModules } from '../../../roles/index.ts';
+import { shippedModules } from '../../../roles/program/shipped.ts';
 import { type Circumstance, circumstances, isHandsOff } from './circumstances.ts';
 import { differences, endState } from './end-state.ts';
 import { loadSite, Site, type Values } from './site.ts';

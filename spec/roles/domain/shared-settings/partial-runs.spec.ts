@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Playbook, PlayError, type VarsSchema } from '../../../../lib/index.ts';
-import { shippedModules } from '../../../../roles/index.ts';
+import { shippedModules } from '../../../../roles/program/shipped.ts';
 import { type Circumstance, circumstances, isHandsOff } from '../../rabbit-leftovers/circumstances.ts';
 import { loadSite, type Values } from '../../rabbit-leftovers/site.ts';
 import { candidates } from '../../rabbit-leftovers/values.ts';

@@ -3,13 +3,13 @@
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { stringify } from 'yaml';
-import type { Answers, TemplateContent, TemplateMaker } from '../lib/cli/shipped.ts';
-import { CURRENT } from './domain/build/current.ts';
-import { isReserved, isVip, subnetOf } from './domain/keepalived/addresses.ts';
-import { NEWEST_KNOWN, NEWEST_TESTED } from './domain/rabbitmq/capabilities.ts';
-import { knownSeries } from './domain/rabbitmq/rules/upgrade-path.ts';
-import { FAST } from './domain/settings/failover.ts';
-import { joinSettings } from './domain/settings/rabbitmq/join.ts';
+import type { Answers, TemplateContent, TemplateMaker } from '../../lib/cli/shipped.ts';
+import { CURRENT } from '../domain/build/current.ts';
+import { isReserved, isVip, subnetOf } from '../domain/keepalived/addresses.ts';
+import { NEWEST_KNOWN, NEWEST_TESTED } from '../domain/rabbitmq/capabilities.ts';
+import { knownSeries } from '../domain/rabbitmq/rules/upgrade-path.ts';
+import { FAST } from '../domain/settings/failover.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 
 const GROUPS = ['brokers', 'proxies', 'spares'];
 const NAME = /^\w[\w.-]*$/;

@@ -4,15 +4,15 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { DemoLab } from '../lib/cli/shipped.ts';
-import { PlayError, sh } from '../lib/index.ts';
-import { attempts } from '../lib/util/attempts.ts';
-import { haproxySettings } from './domain/settings/haproxy.ts';
-import type { Figures, QueueFigures } from './proof/client/figures.ts';
-import type { ClientEvent, ClientSpec } from './proof/client/spec.ts';
-import { inject, undoFaults } from './proof/fault.ts';
-import { length, seconds } from './proof/ledger/record.ts';
-import { CLIENT, entering } from './proof/site.ts';
+import type { DemoLab } from '../../lib/cli/shipped.ts';
+import { PlayError, sh } from '../../lib/index.ts';
+import { attempts } from '../../lib/util/attempts.ts';
+import { haproxySettings } from '../domain/settings/haproxy.ts';
+import type { Figures, QueueFigures } from '../proof/client/figures.ts';
+import type { ClientEvent, ClientSpec } from '../proof/client/spec.ts';
+import { inject, undoFaults } from '../proof/fault.ts';
+import { length, seconds } from '../proof/ledger/record.ts';
+import { CLIENT, entering } from '../proof/site.ts';
 
 /** Messages per second. */
 const RATE = 50;

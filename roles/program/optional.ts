@@ -1,4 +1,4 @@
-import * as ansible from '../lib/extras/ansible/api.ts';
+import * as ansible from '../../lib/extras/ansible/api.ts';
 
 /** The parts above the engine that a playbook can import, by specifier. */
 export const optionalModules: Readonly<Record<string, object>> = {

@@ -1,11 +1,11 @@
 // The program `ts-play`: the command line of the engine, with the roles, linters and the demo that are shipped with it.
 
 import { readFile } from 'node:fs/promises';
-import { main as commandLine } from '../lib/cli/main.ts';
-import type { Shipped } from '../lib/cli/shipped.ts';
+import { main as commandLine } from '../../lib/cli/main.ts';
+import type { Shipped } from '../../lib/cli/shipped.ts';
 import { lazyModules } from './modules.ts';
 
-export { hasRun } from '../lib/cli/main.ts';
+export { hasRun } from '../../lib/cli/main.ts';
 
 /** Everything that is shipped with the engine. Each part is imported on first use, so that the other commands start fast. */
 export const shipped: Shipped = {
@@ -35,7 +35,7 @@ export const shipped: Shipped = {
       option: 'keepalived',
       description: "a host's keepalived.conf; repeat it for each host",
       async lint(files) {
-        const { lintKeepalivedFiles } = await import('./keepalived-build/lint-files.ts');
+        const { lintKeepalivedFiles } = await import('../keepalived-build/lint-files.ts');
         return lintKeepalivedFiles(files, (file) => readFile(file, 'utf8'));
       },
     },
