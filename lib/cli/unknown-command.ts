@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { inputError } from '../util/errors.ts';
-import { isSlip } from '../util/text/nearest.ts';
+import { isCloseTypo } from '../util/text/nearest.ts';
 import { COMMANDS } from './commands.ts';
 
 /** A shorter word, such as `lb`, is more likely a host pattern than a misspelled command. */
@@ -39,7 +39,7 @@ function alternativeTo(word: string, [argument = '', ...options]: readonly strin
 function correctionOf(word: string): string | undefined {
   if (word.length < MIN_TYPO_LENGTH || /[^a-z]/.test(word) || existsSync(word)) return undefined;
   if (COMMANDS.some(({ name }) => name === word)) return undefined;
-  const meant = COMMANDS.find(({ name, hidden }) => !hidden && isSlip(word, name));
+  const meant = COMMANDS.find(({ name, hidden }) => !hidden && isCloseTypo(word, name));
   return meant && `did you mean ts-play ${meant.name}?`;
 }
 

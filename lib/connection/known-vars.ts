@@ -2,7 +2,7 @@ import type { InventoryHost } from '../inventory/inventory.ts';
 import { filePlace, inputError, type PlayError } from '../util/errors.ts';
 import { decryptedValue } from '../util/secrets/decrypted-secret.ts';
 import { Secret } from '../util/secrets/secret.ts';
-import { isSlip } from '../util/text/nearest.ts';
+import { isCloseTypo } from '../util/text/nearest.ts';
 
 /** Names of the supported connection variables. Of several names for the same setting the later one wins, as in Ansible. */
 export const NAMES = {
@@ -154,8 +154,8 @@ function computeVerdict(name: string): Verdict {
   if (unsupported) return { unsupported };
   if (CANDIDATES.has(name)) return undefined;
   const [, prefix = '', rest = ''] = /^([a-z]{5,9})[_-](.+)$/.exec(name.toLowerCase()) ?? [];
-  if (!isSlip(prefix, 'ansible')) return undefined;
-  const close = [...CANDIDATES].find((known) => isSlip(rest, known.slice('ansible_'.length)));
+  if (!isCloseTypo(prefix, 'ansible')) return undefined;
+  const close = [...CANDIDATES].find((known) => isCloseTypo(rest, known.slice('ansible_'.length)));
   // With typos in both parts of the name, the suggestion would be a guess.
   return close !== undefined && (prefix === 'ansible' || close === `ansible_${rest}`)
     ? { meant: close }

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { ownFiles } from '../model/slips/odd-texts.ts';
+import { ownFiles } from '../model/mistakes/odd-texts.ts';
 import type { RunDocument } from '../report/documents.ts';
 import { inputError } from '../util/errors.ts';
 import { runSources } from '../util/run-sources.ts';

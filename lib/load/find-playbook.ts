@@ -37,7 +37,7 @@ function spellingsOf(given: string): readonly string[] {
   return [basename(given), `playbooks/${basename(given)}`];
 }
 
-/** The user's playbook with this name. A slip in its path must not run a shipped playbook on the hosts. */
+/** The user's playbook with this name. A mistake in its path must not run a shipped playbook on the hosts. */
 function namesake(given: string): string | undefined {
   return projectDirectories()
     .flatMap((directory) => spellingsOf(given).map((path) => join(directory, path)))

@@ -2,7 +2,7 @@ import { extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { createJiti, type Jiti } from 'jiti';
 import * as library from '../index.ts';
-import { forModule } from '../model/slips/ansible-names.ts';
+import { forModule } from '../model/mistakes/ansible-names.ts';
 import { inputError, isError, type Place, PlayError, reasonOf } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
 import { isInRun, perRun } from '../util/run-scope.ts';

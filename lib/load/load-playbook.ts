@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { loadYamlPlaceholder } from '../extras/ansible/index.ts';
+import { ownFiles, playbookFiles, sourceWarnings } from '../model/mistakes/odd-texts.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
-import { ownFiles, playbookFiles, sourceWarnings } from '../model/slips/odd-texts.ts';
 import { defaultCacheDir } from '../run/options.ts';
 import type { AnsibleCommand } from '../util/ansible-program.ts';
 import { inputError } from '../util/errors.ts';
@@ -13,7 +13,7 @@ import { withTypes } from './load-code.ts';
 import type { ShippedModules } from './loader.ts';
 import { loader } from './loader.ts';
 import { misspeltVars } from './misspelt-vars.ts';
-import { textSlips } from './source/text-slips.ts';
+import { textMistakes } from './source/text-mistakes.ts';
 
 /** A playbook, and the user's files that it was loaded from. */
 export interface LoadedPlaybook {
@@ -46,7 +46,7 @@ export async function loadPlaybook(
   if (!path.startsWith(join(packageRoot, 'playbooks', '/'))) {
     for (const file of files) ownFiles.add(file);
     playbookFiles.set(exported, files);
-    sourceWarnings.set(exported, textSlips(files));
+    sourceWarnings.set(exported, textMistakes(files));
   }
   return { path, playbook: exported, files };
 }

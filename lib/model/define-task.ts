@@ -8,12 +8,12 @@ import { type FactRule, parseQueried } from './fact-failure.ts';
 import { REMOVAL } from './flow/pruning.ts';
 import { NO_RUN, renewable, renewed, wouldWait } from './flow/renewal.ts';
 import { localPath } from './local-path.ts';
+import { oddTexts } from './mistakes/odd-texts.ts';
 import { askingFor, checkPrograms } from './programs.ts';
 import { claimsOf, withClaims } from './resources/claims.ts';
 import { predicted as predictedOf } from './resources/predicted.ts';
 import { WHOLE_STATE, wholeState, wholeStateId } from './resources/whole-state.ts';
 import { withRules } from './results/warning.ts';
-import { oddTexts } from './slips/odd-texts.ts';
 import type {
   Assessment,
   Change,

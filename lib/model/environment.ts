@@ -6,7 +6,7 @@ import { type Script, sh } from '../util/sh.ts';
 import { ownPlace } from '../util/stack.ts';
 import { checkShape } from './arguments/check.ts';
 import type { ObjectShape } from './arguments/shape.ts';
-import { type CheckContext, isPlainObject, SLIP } from './slips/unknown-keys.ts';
+import { type CheckContext, isPlainObject, MISTAKE } from './mistakes/unknown-keys.ts';
 
 /** Environment variables by name. A variable whose value is `undefined` or `null` is left out. */
 export type Environment = Readonly<Record<string, string | number | boolean | Secret | null | undefined>>;
@@ -33,7 +33,7 @@ export function checkEnvironment(given: unknown, context: CheckContext): Environ
     throw inputError(`'${invalid}' in env of ${context.subject} is not the name of a variable`, {
       where: ownPlace(context.origin ?? currentStack()) ?? {},
       next: 'use only letters, digits and underscores',
-      cause: SLIP,
+      cause: MISTAKE,
     });
   const proxies = Object.entries(env).filter(([name]) => /^(?:HTTPS?|NO)_PROXY$/.test(name));
   return { ...Object.fromEntries(proxies.map(([name, value]) => [name.toLowerCase(), value])), ...env };

@@ -5,6 +5,7 @@ import { didYouMean } from '../util/text/nearest.ts';
 import type { Gate } from './flow/gate.ts';
 import type { HostView } from './host-view.ts';
 import { keysOf } from './keys.ts';
+import { checkKeys } from './mistakes/unknown-keys.ts';
 import { checkAllow } from './results/strict.ts';
 import {
   asRoleUse,
@@ -14,7 +15,6 @@ import {
   type RoleUse,
   type ValidateContext,
 } from './role.ts';
-import { checkKeys } from './slips/unknown-keys.ts';
 import type { Step, WrittenStep } from './step.ts';
 import type { GivenParams, VarsOf, VarsSchema } from './vars/schema.ts';
 import { checkValues } from './vars/values.ts';

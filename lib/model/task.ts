@@ -8,6 +8,7 @@ import type { Fact, Probe, Reply } from './fact.ts';
 import type { ConfirmedPart } from './flow/confirmation.ts';
 import type { Retry } from './flow/retry.ts';
 import type { Keys } from './keys.ts';
+import type { OddTexts } from './mistakes/odd-texts.ts';
 import type { Program } from './programs.ts';
 import type { Claims } from './resources/claims.ts';
 import type { Pending } from './resources/pending.ts';
@@ -15,7 +16,6 @@ import type { Resource, SideEffects } from './resources/resource.ts';
 import type { Undo } from './resources/undo.ts';
 import type { MarkRule } from './results/warning.ts';
 import type { WarningCode } from './results/warning-codes.ts';
-import type { OddTexts } from './slips/odd-texts.ts';
 import type { TaskOrigin } from './task-origin.ts';
 import type { VarsSchema } from './vars/schema.ts';
 import type { StandardSchema } from './vars/standard-schema.ts';
@@ -400,7 +400,7 @@ export interface Task {
   readonly warnings?: readonly string[];
   /** @internal The arguments and the default title, to search them for unset variables. */
   given?(): unknown;
-  /** @internal Its texts that may be slips, such as `[object Object]`. */
+  /** @internal Its texts that may be mistakes, such as `[object Object]`. */
   readonly odd?: OddTexts | undefined;
   /** @internal For a task that needs no host: returns the text to show, or throws. In a rescue, it gets the error that is being handled. */
   say?(rescued?: PlayError): string;

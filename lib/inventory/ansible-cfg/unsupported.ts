@@ -1,5 +1,5 @@
 import { filePlace } from '../../util/errors.ts';
-import { isSlip } from '../../util/text/nearest.ts';
+import { isCloseTypo } from '../../util/text/nearest.ts';
 import type { Written } from './file.ts';
 import { text, truthOf } from './reader.ts';
 
@@ -73,9 +73,9 @@ function adviceFor(key: string, setting: Written, known: ReadonlySet<string>): s
   if (own.endsWith('_become_plugin')) return 'use [privilege_escalation], or the variables ansible_become_*';
   const supported = [...known].map((each) => each.split('.'));
   // Plugins have sections of their own, with names such as `timeout`.
-  if (!supported.some(([section = '']) => isSlip(own.toLowerCase(), section))) return undefined;
+  if (!supported.some(([section = '']) => isCloseTypo(own.toLowerCase(), section))) return undefined;
   const [section, name] =
-    supported.find(([, each]) => each !== undefined && isSlip(setting.name, each)) ?? [];
+    supported.find(([, each]) => each !== undefined && isCloseTypo(setting.name, each)) ?? [];
   return name === undefined || /^(?:scp|sftp)_/.test(setting.name)
     ? undefined
     : `did you mean ${name} in [${section}]?`;

@@ -4,7 +4,7 @@ import { checkYamlLimits } from '../../util/yaml-limits.ts';
 import { combineMistakes } from '../mistakes.ts';
 import { noBreakSpace, refuseCarriageReturns, refuseFence } from '../sources/pasted-text.ts';
 import { jsonTree } from './json-tree.ts';
-import { YAML_OPTIONS, yamlSlips } from './yaml-slips.ts';
+import { YAML_OPTIONS, yamlMistakes } from './yaml-mistakes.ts';
 
 /** A text with its syntax tree. */
 interface Parsed {
@@ -38,7 +38,7 @@ export function parseYaml(text: string, file: string): Pick<Parsed, 'at'> & { re
   if (text.includes('\u00a0')) refuseNoBreakSpace(parsed, file);
   if (isValid) return { root: parsed.doc.contents, at: parsed.at };
   refuseJsonComment(first);
-  throw combineMistakes(yamlSlips(parsed.text, file));
+  throw combineMistakes(yamlMistakes(parsed.text, file));
 }
 
 function parse(text: string, file: string): Parsed {

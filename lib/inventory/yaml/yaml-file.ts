@@ -3,7 +3,7 @@ import { wasEncrypted } from '../../vault/current.ts';
 import type { Entry } from '../entry.ts';
 import type { Value } from '../inventory.ts';
 import { parseYaml } from './yaml-document.ts';
-import { TOO_DEEP } from './yaml-slips.ts';
+import { TOO_DEEP } from './yaml-mistakes.ts';
 import { YamlValues } from './yaml-values.ts';
 
 /** A YAML file as plain JSON values, with the place of each key. */

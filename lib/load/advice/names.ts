@@ -2,7 +2,7 @@
 import * as library from '../../index.ts';
 import { OPTION_SHAPES } from '../../model/arguments/option-shapes.ts';
 import { OPTIONS } from '../../model/arguments/task-arguments.ts';
-import { forKey, forModule } from '../../model/slips/ansible-names.ts';
+import { forKey, forModule } from '../../model/mistakes/ansible-names.ts';
 import { SHAPES } from '../../tasks/support/argument-shapes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { Complaint, Rule } from './advice.ts';

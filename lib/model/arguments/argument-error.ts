@@ -4,7 +4,7 @@ import { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { UnsetValue } from '../../util/unset-value.ts';
-import { SLIP } from '../slips/unknown-keys.ts';
+import { MISTAKE } from '../mistakes/unknown-keys.ts';
 import type { Mismatch } from './convert.ts';
 import { describeShape, type Shape } from './shape.ts';
 
@@ -14,7 +14,7 @@ const MAX_SHOWN_LENGTH = 40;
 /** A value that is wrong on any host. A run reports it before it contacts one. */
 export class ArgumentError extends PlayError {
   constructor(what: string, where: Place | undefined, next: string | undefined) {
-    super({ kind: 'input', what, where, next, cause: SLIP });
+    super({ kind: 'input', what, where, next, cause: MISTAKE });
   }
 }
 

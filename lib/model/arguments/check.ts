@@ -3,7 +3,7 @@ import { currentStack } from '../../util/caller.ts';
 import { filePlace } from '../../util/errors.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { ownPlace } from '../../util/stack.ts';
-import { type CheckContext, checkKeys } from '../slips/unknown-keys.ts';
+import { type CheckContext, checkKeys } from '../mistakes/unknown-keys.ts';
 import { mismatchError } from './argument-error.ts';
 import { convert, noFindings } from './convert.ts';
 import { checkNumericMode } from './numeric-modes.ts';

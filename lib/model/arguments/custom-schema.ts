@@ -4,7 +4,7 @@ import { getOrInsert } from '../../util/get-or-insert.ts';
 import { isMap } from '../../util/kinds.ts';
 import { secretsIn } from '../../util/secrets/secret.ts';
 import { ownPlace } from '../../util/stack.ts';
-import type { CheckContext } from '../slips/unknown-keys.ts';
+import type { CheckContext } from '../mistakes/unknown-keys.ts';
 import type { Schema, VarsSchema } from '../vars/schema.ts';
 import { membersOf } from '../vars/schema-parts.ts';
 import { isStandardSchema, issuesOf, jsonSchemaOf, type StandardSchema } from '../vars/standard-schema.ts';

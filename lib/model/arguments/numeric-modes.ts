@@ -1,5 +1,5 @@
 import { filePlace, inputError, type Place } from '../../util/errors.ts';
-import { SLIP } from '../slips/unknown-keys.ts';
+import { MISTAKE } from '../mistakes/unknown-keys.ts';
 
 /** These numbers are also usable modes when their decimal digits are read as octal. */
 const AMBIGUOUS = [0o770, 0o777];
@@ -21,7 +21,7 @@ export function checkNumericMode(
   const what = `${path} is the number ${value} (0o${octal}), which is read as '${String(value).padStart(4, '0')}'`;
   const next = `write the mode as a string: '${octal.padStart(4, '0')}'`;
   if (isAmbiguous) return [[filePlace(place() ?? {}), what, next].filter(Boolean).join(': ')];
-  throw inputError(what, { where: place(), next, cause: SLIP });
+  throw inputError(what, { where: place(), next, cause: MISTAKE });
 }
 
 /** Whether the owner has every permission that the group and others have. */

@@ -1,7 +1,7 @@
 import { containsPlainValue, hasPlainValues } from '../../util/secrets/plain-values.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
-import { isPlainObject } from '../slips/unknown-keys.ts';
+import { isPlainObject } from '../mistakes/unknown-keys.ts';
 import { redacted } from './argument-error.ts';
 import type { Checked } from './check.ts';
 

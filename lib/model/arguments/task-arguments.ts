@@ -1,7 +1,7 @@
 import { UnsetValue } from '../../util/unset-value.ts';
 import { checkEnvironment } from '../environment.ts';
 import { asHandler } from '../flow/task-handler.ts';
-import { checkKeys, isPlainObject } from '../slips/unknown-keys.ts';
+import { checkKeys, isPlainObject } from '../mistakes/unknown-keys.ts';
 import type { TaskOptions, TaskType, WrittenTaskOptions } from '../task.ts';
 import { type Checked, checkShape } from './check.ts';
 import { checkSchema } from './custom-schema.ts';

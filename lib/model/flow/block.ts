@@ -2,7 +2,7 @@ import { checkShape } from '../arguments/check.ts';
 import { OPTION_SHAPES } from '../arguments/option-shapes.ts';
 import { type ObjectShape, pickFields } from '../arguments/shape.ts';
 import { checkEnvironment, type Environment } from '../environment.ts';
-import { oddTexts } from '../slips/odd-texts.ts';
+import { oddTexts } from '../mistakes/odd-texts.ts';
 import type { BlockPart, Task } from '../task.ts';
 import { removeGuards } from './guards.ts';
 import { flatTasks, type TaskList } from './task-list.ts';

@@ -9,7 +9,7 @@ import { sh } from '../../util/sh.ts';
 import { sha256Of } from '../../util/sha256.ts';
 import { ownPlace } from '../../util/stack.ts';
 import { argumentsOf } from '../arguments/arguments-of.ts';
-import { SLIP } from '../slips/unknown-keys.ts';
+import { MISTAKE } from '../mistakes/unknown-keys.ts';
 import type { Handler, Task, TaskHandler } from '../task.ts';
 import { isUnmade } from './renewal.ts';
 import { flatTasks } from './task-list.ts';
@@ -35,7 +35,7 @@ export function asHandler(given: Handler | TaskHandler): Handler {
   if (problem)
     throw inputError(`the handler "${rest.name}" ${problem}`, {
       where: ownPlace(currentStack()) ?? {},
-      cause: SLIP,
+      cause: MISTAKE,
     });
   // The hash tells handlers with one name apart. The paths of sources differ between checkouts.
   const parts = tasks.map((task) => [

@@ -1,5 +1,5 @@
 import { inputError, PlayError } from '../../util/errors.ts';
-import { SLIP } from '../slips/unknown-keys.ts';
+import { MISTAKE } from '../mistakes/unknown-keys.ts';
 import type { CodedWarn } from './warning.ts';
 import {
   isFatal,
@@ -20,7 +20,7 @@ export interface AllowOption {
 export function strictError(text: string, code: StrictCode): PlayError {
   const { level, declaration } = WARNING_CODES[code];
   const why = `with strict${level === 1 ? '' : ` level ${level}`}, ${code} is an error`;
-  return inputError(text, { why, next: declaration, cause: SLIP });
+  return inputError(text, { why, next: declaration, cause: MISTAKE });
 }
 
 /** The error that replaces a warning about the state of a host. */

@@ -3,7 +3,7 @@ import { watchAbsentReads } from '../../util/absent-reads.ts';
 import { currentStack } from '../../util/caller.ts';
 import { filePlace, type Place } from '../../util/errors.ts';
 import { ownPlace } from '../../util/stack.ts';
-import { isPlainObject } from '../slips/unknown-keys.ts';
+import { isPlainObject } from '../mistakes/unknown-keys.ts';
 import { isFatalRead, ruleOnRead } from './read-rules.ts';
 import type { Schema } from './schema.ts';
 import { partOf, partsOf } from './schema-parts.ts';

@@ -3,7 +3,7 @@
 import { inspect } from 'node:util';
 import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { isHandlerTask, tasksOfHandler } from '../../model/handler.ts';
-import { isPlainObject } from '../../model/slips/unknown-keys.ts';
+import { isPlainObject } from '../../model/mistakes/unknown-keys.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { MASK } from '../../util/secrets/conversions.ts';

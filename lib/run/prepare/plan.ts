@@ -25,10 +25,10 @@ import {
   withinLimit,
   withPlayLogin,
 } from './hosts-of.ts';
+import { checkPlaybookOptions } from './mistakes/playbook-options.ts';
 import { inOrder, type Pace, paceOf } from './pace.ts';
 import { patternErrors } from './pattern-errors.ts';
 import { RunSelection } from './selection.ts';
-import { checkPlaybookOptions } from './slips/playbook-options.ts';
 import { HostViews } from './vars/host-views.ts';
 import { hasLateVars } from './vars/late-vars.ts';
 import { playFiles } from './vars/play-files.ts';

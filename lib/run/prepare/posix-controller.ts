@@ -2,7 +2,7 @@
 
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import { isInProcessTask } from '../../model/in-process.ts';
-import { SLIP } from '../../model/slips/unknown-keys.ts';
+import { MISTAKE } from '../../model/mistakes/unknown-keys.ts';
 import type { Task } from '../../model/task.ts';
 import { inputError } from '../../util/errors.ts';
 import { isLinuxController } from '../../util/linux-controller.ts';
@@ -43,7 +43,7 @@ export function rejectLinuxTasks(
       {
         why: 'on macOS and the BSDs, only command, action, check, until and http run locally, and not within confirmed',
         next: 'use command({ run: sh`…` }), or run the task on a Linux host',
-        cause: SLIP,
+        cause: MISTAKE,
       },
     );
   }

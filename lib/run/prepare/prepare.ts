@@ -5,9 +5,9 @@ import { type ExtraVars, noExtraVars, withExtraVars } from '../../inventory/vars
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { renewed } from '../../model/flow/renewal.ts';
 import { wholeRunOf } from '../../model/foreign.ts';
+import { sourceWarnings } from '../../model/mistakes/odd-texts.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../../model/play.ts';
 import { withCode } from '../../model/results/warning.ts';
-import { sourceWarnings } from '../../model/slips/odd-texts.ts';
 import { watchReads } from '../../model/vars/read-rules.ts';
 import { UnsetSecret } from '../../model/vars/unset-secret.ts';
 import { inputError } from '../../util/errors.ts';
@@ -26,7 +26,7 @@ import { type CheckedInput, checkInput } from './check-input.ts';
 import { readEarlierRuns } from './earlier-runs.ts';
 import { withForeignPlays } from './foreign-playbooks.ts';
 import { makePlaybook } from './make.ts';
-import { checkPlaybookOptions } from './slips/playbook-options.ts';
+import { checkPlaybookOptions } from './mistakes/playbook-options.ts';
 import { type ListedPlay, listPlays } from './steps/listing.ts';
 import type { Purpose } from './steps/preview.ts';
 import { declaredVars } from './vars/file-vars.ts';
@@ -121,7 +121,7 @@ export async function prepareRun(
   await loadUsedSecrets(playbook, options);
   const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, purpose);
   if (!isChecked && (sourceWarnings.has(requested) || playbook.plays.some(hasUserCode))) {
-    const { checkVariables } = await import('./slips/variables.ts');
+    const { checkVariables } = await import('./mistakes/variables.ts');
     checkVariables(requested, checked, warn);
   }
   const types = findTypesFile(options.inventory.playbookFolder);

@@ -2,16 +2,16 @@ import type { InventoryHost } from '../../inventory/inventory.ts';
 import { flatTasks } from '../../model/flow/task-list.ts';
 import { isHandlerTask, notifies } from '../../model/handler.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
+import { notePrinted } from '../../model/mistakes/odd-texts.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import { isFatal, withDeclaration } from '../../model/results/warning-codes.ts';
 import { withSecretStrings } from '../../model/secret-output.ts';
-import { notePrinted } from '../../model/slips/odd-texts.ts';
 import type { Layout } from '../../model/step.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 import { recordPrintedOutput } from '../../util/secrets/printed-output.ts';
 import { isCondition } from '../converge/continuation.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
-import { type StepCall, taskSlips } from '../prepare/slips/task-slips.ts';
+import { type StepCall, taskMistakes } from '../prepare/mistakes/task-mistakes.ts';
 import type { Reading } from '../prepare/steps/stage.ts';
 import {
   emptyResult,
@@ -19,7 +19,7 @@ import {
   resultWarnings,
   unsharedResult,
   watchedResult,
-} from './result-slips.ts';
+} from './result-mistakes.ts';
 
 /** Returns the function that gets the tasks of `withResult` for one host's step. It throws the error of the user's function. */
 export function continuationsOf(
@@ -54,8 +54,8 @@ export function continuationsOf(
       );
     const layout = again as Layout<CheckedVars>;
     const call = { stage, layout, first, hosts: [host], tasks: new Map([[host.name, tasks]]) };
-    const [slip] = (await taskSlips({ ...call, reading: () => reading }, warn)).values();
-    if (slip) throw slip;
+    const [mistake] = (await taskMistakes({ ...call, reading: () => reading }, warn)).values();
+    if (mistake) throw mistake;
     const empty = isWithoutOutput(source, result) && emptyResult(source, reads, tasks);
     if (empty) warn(empty, 'empty-result');
     for (const text of resultWarnings(source, reads, tasks)) warn(text, 'task-result');

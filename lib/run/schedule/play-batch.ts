@@ -8,8 +8,8 @@ import { asPlayError, type PlayError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { defaultCacheDir } from '../options.ts';
 import { ClaimBook } from '../predict/claims.ts';
+import { type StepCall, taskMistakes } from '../prepare/mistakes/task-mistakes.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
-import { type StepCall, taskSlips } from '../prepare/slips/task-slips.ts';
 import { handoffContext } from '../prepare/steps/handoffs.ts';
 import type { Omissions, WhyOmitted } from '../prepare/steps/omissions.ts';
 import type { Reading, Stage } from '../prepare/steps/stage.ts';
@@ -128,7 +128,7 @@ export class PlayBatch {
         );
       });
       const call = { stage, layout, first, tasks, reading, hosts: this.hosts.left, step: { context, reads } };
-      for (const [host, error] of await taskSlips(call, strictly(this.warn, options.strict, stage.use)))
+      for (const [host, error] of await taskMistakes(call, strictly(this.warn, options.strict, stage.use)))
         this.hosts.drop(host, error.at(placeOf(stage)));
       return { stage, tasks, layout, first, awaits };
     } catch (thrown) {

@@ -1,8 +1,8 @@
 import type { Fact, Reply } from '../../model/fact.ts';
 import { parseQueried } from '../../model/fact-failure.ts';
+import { notePrinted } from '../../model/mistakes/odd-texts.ts';
 import { type AllowOption, strictFailure } from '../../model/results/strict.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
-import { notePrinted } from '../../model/slips/odd-texts.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { unanswered } from '../converge/failures.ts';

@@ -1,4 +1,4 @@
-import { isPlainObject } from '../../model/slips/unknown-keys.ts';
+import { isPlainObject } from '../../model/mistakes/unknown-keys.ts';
 import { hashOf } from '../../run/predict/basis.ts';
 
 /** The search ends after so many forms of one state, or so many characters of their texts. */

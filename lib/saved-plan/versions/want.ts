@@ -1,8 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { isHandlerTask } from '../../model/handler.ts';
+import { isPlainObject } from '../../model/mistakes/unknown-keys.ts';
 import type { Basis } from '../../model/results/events.ts';
-import { isPlainObject } from '../../model/slips/unknown-keys.ts';
 import { localSources } from '../../model/validate-task.ts';
 import { applyOf, hashOf, keyedHash, type PredictedChange, UNASSESSED } from '../../run/predict/basis.ts';
 import { orUndefined } from '../../util/or-undefined.ts';

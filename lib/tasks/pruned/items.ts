@@ -2,9 +2,9 @@
 
 import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { REMOVAL } from '../../model/flow/pruning.ts';
+import { MISTAKE } from '../../model/mistakes/unknown-keys.ts';
 import { nameOf } from '../../model/resources/resource.ts';
 import { isReadOnly } from '../../model/resources/reversible.ts';
-import { SLIP } from '../../model/slips/unknown-keys.ts';
 import type { Assessment, Task, TaskType } from '../../model/task.ts';
 import { currentStack } from '../../util/caller.ts';
 import { inputError } from '../../util/errors.ts';
@@ -46,7 +46,7 @@ export function requireRemovable(task: Task, block: string): void {
     {
       where: ownPlace(currentStack()) ?? {},
       next: 'move the task outside pruned(); a custom task type needs the functions resources and removal',
-      cause: SLIP,
+      cause: MISTAKE,
     },
   );
 }

@@ -36,7 +36,7 @@ function maxEdits(word: string): number {
 }
 
 /** At most one edit; two edits in words of more than six letters, or when two letters are swapped. */
-export function isSlip(word: string, known: string): boolean {
+export function isCloseTypo(word: string, known: string): boolean {
   const edits = distance(word, known);
   if (edits < 2) return true;
   const letters = (text: string) => [...text].sort().join('');

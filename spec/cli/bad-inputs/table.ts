@@ -42,7 +42,7 @@ export const badInputs: Readonly<Record<string, readonly BadInput[]>> = {
     inventory('an item of a list among keys', 'all:\n  hosts:\n    web1:\n    - web2:\n'),
     inventory('a bracket that is not closed', 'all:\n  hosts: { web1: \nweb:\n'),
     inventory('a merge conflict', 'all:\n  hosts:\n<<<<<<< HEAD\n    web1:\n=======\n    web2:\n>>>>>>> b\n'),
-    inventory('two slips', 'all:\n  vars:\n    a:1\n    b: "two\n  hosts:\n    web1:\n'),
+    inventory('two mistakes', 'all:\n  vars:\n    a:1\n    b: "two\n  hosts:\n    web1:\n'),
     inventory('a key twice', 'all:\n  hosts:\n    web1:\n    web2:\n    web1:\n'),
     inventory('hosts as a list', 'all:\n  hosts:\n    - web1\n    - web2\n'),
     inventory('a misspelt section', 'all:\n  hosts:\n    web1:\n  chidlren:\n    web:\n'),

@@ -156,7 +156,7 @@ describe('a definitions file', () => {
     assert.throws(() => decoded(Buffer.from(`\n${text}`, 'latin1')), /line 2 is not valid UTF-8/);
   });
 
-  it('names the usual slips, without quoting the file', () => {
+  it('names the usual mistakes, without quoting the file', () => {
     for (const [text, reason] of [
       ['```json\n{}\n```', /line 1, which has a Markdown code fence/],
       ['{"a": "http://b,]",\n// c\n}', /line 2, which has a comment/],

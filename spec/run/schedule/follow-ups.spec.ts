@@ -7,7 +7,7 @@ import {
   resultWarnings,
   unsharedResult,
   watchedResult,
-} from '../../../lib/run/schedule/result-slips.ts';
+} from '../../../lib/run/schedule/result-mistakes.ts';
 import { Site } from '../site.ts';
 
 describe('the warnings about follow-up tasks', () => {

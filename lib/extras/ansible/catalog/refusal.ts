@@ -1,4 +1,4 @@
-import { forModule } from '../../../model/slips/ansible-names.ts';
+import { forModule } from '../../../model/mistakes/ansible-names.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
 import { nearest } from '../../../util/text/nearest.ts';
 import type { Problem } from './module.ts';

@@ -4,7 +4,7 @@ import { sh } from '../../../util/sh.ts';
 
 export const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => undefined });
 
-/** Stands for an Ansible task in lists, selections and records. Its title is a function, so that Jinja in it is no slip. */
+/** Stands for an Ansible task in lists, selections and records. Its title is a function, so that Jinja in it is no mistake. */
 export const standIn = defineTask<() => string, undefined>({
   name: 'task of an Ansible role',
   title: (title) => title(),

@@ -2,9 +2,9 @@
 import { foreignPlayOf } from '../../../model/foreign.ts';
 import type { Play } from '../../../model/play.ts';
 import { perRun } from '../../../util/run-scope.ts';
+import { EarlierTasks } from '../mistakes/earlier-tasks.ts';
+import { jinjaInValues } from '../mistakes/odd-texts.ts';
 import type { PlannedPlay } from '../plan.ts';
-import { EarlierTasks } from '../slips/earlier-tasks.ts';
-import { jinjaInValues } from '../slips/odd-texts.ts';
 import { taskVars } from '../vars/play-vars.ts';
 import { Conflicts } from './conflicts.ts';
 import { type Staging, stagesOf } from './stage.ts';

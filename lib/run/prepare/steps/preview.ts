@@ -9,7 +9,7 @@ import type { CodedWarn } from '../../../model/results/warning.ts';
 import type { StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import { withSecrets } from '../../../util/secrets/slow-secrets.ts';
-import { layOutEarly, type StepCall } from '../slips/task-slips.ts';
+import { layOutEarly, type StepCall } from '../mistakes/task-mistakes.ts';
 import { Handoffs, handoffContext } from './handoffs.ts';
 import { hasSideEffects, type Stage } from './stage.ts';
 

@@ -2,8 +2,8 @@
 // not called before the run, so its tags are unknown. It gets a further call only if there is evidence of a typo.
 import type { CodedWarn } from '../../../model/results/warning.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
+import { lateChecks } from '../mistakes/task-mistakes.ts';
 import type { PlannedRun } from '../plan.ts';
-import { lateChecks } from '../slips/task-slips.ts';
 import { type Purpose, previewOf } from './preview.ts';
 import type { CheckedStep } from './step-check.ts';
 import type { TagBook } from './tag-book.ts';

@@ -1,15 +1,15 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
+import { isMistakeError } from '../../../model/mistakes/unknown-keys.ts';
 import { strictly } from '../../../model/results/strict.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
-import { isSlipError } from '../../../model/slips/unknown-keys.ts';
 import type { Task } from '../../../model/task.ts';
 import { asInputError, errorsIn, filePlace, PlayError } from '../../../util/errors.ts';
 import type { Mistakes } from '../../../util/mistakes.ts';
 import { isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
-import type { EarlierTasks } from '../slips/earlier-tasks.ts';
-import { taskSlips } from '../slips/task-slips.ts';
+import type { EarlierTasks } from '../mistakes/earlier-tasks.ts';
+import { taskMistakes } from '../mistakes/task-mistakes.ts';
 import type { Conflicts } from './conflicts.ts';
 import { type HostPreview, type Preview, type Purpose, previewOf } from './preview.ts';
 import type { Stage } from './stage.ts';
@@ -55,7 +55,7 @@ export class StepCheck {
       onError: (thrown, own, { needsRun }) =>
         needsRun || this.#fail(thrown, own?.host, own?.isAsync || stage.hasContext),
       onPortion: async (call) => {
-        for (const error of (await taskSlips(call, warn)).values()) this.#report(error, !stage.hasContext);
+        for (const error of (await taskMistakes(call, warn)).values()) this.#report(error, !stage.hasContext);
       },
     });
     if (found.needsRun) earlier.addUnknown(stage);
@@ -91,8 +91,8 @@ export class StepCheck {
     const isCertain = host && !isList && !isUndo && earlier.isCertain(thrown, stage);
     const error = isRefusal
       ? thrown.at({ role: stage.role })
-      : asInputError(thrown, host && !isSlipError(thrown) ? { host: host.name } : {});
-    if (isRefusal || isSlipError(thrown) || isCertain) this.#report(error, !isLate);
+      : asInputError(thrown, host && !isMistakeError(thrown) ? { host: host.name } : {});
+    if (isRefusal || isMistakeError(thrown) || isCertain) this.#report(error, !isLate);
     else if (isUnset) this.#report(error, false);
     // The code may succeed after the earlier tasks. The list reports the errors of a play's own tasks.
     else if (!isList || stage.use) this.#doubt(error, 'unchecked-step');

@@ -1,6 +1,6 @@
 import { isInHandler } from '../../../model/flow/handler-block.ts';
 import type { Task } from '../../../model/task.ts';
-import { didYouMean, isSlip } from '../../../util/text/nearest.ts';
+import { didYouMean, isCloseTypo } from '../../../util/text/nearest.ts';
 import { areTagsSelected } from './tags.ts';
 
 /** Tags with a special meaning. They are valid even if no task has them. */
@@ -89,7 +89,7 @@ export class TagBook {
   typosOf(tags: readonly string[]): readonly string[] {
     const candidates = tags.filter((tag) => !this.#skip.includes(tag));
     return this.#skip.filter(this.#isUnknown).flatMap((tag) => {
-      const intended = candidates.find((known) => isSlip(tag.toLowerCase(), known.toLowerCase()));
+      const intended = candidates.find((known) => isCloseTypo(tag.toLowerCase(), known.toLowerCase()));
       return intended === undefined
         ? []
         : `--skip-tags: "${tag}" matches no task so far, and does not skip the tasks tagged "${intended}"`;

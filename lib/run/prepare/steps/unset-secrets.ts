@@ -1,4 +1,4 @@
-import { nestedValues } from '../../../model/slips/nested-values.ts';
+import { nestedValues } from '../../../model/mistakes/nested-values.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask } from '../../../model/vars/templated-task.ts';
 import { hasUnsetSecrets, UnsetSecret } from '../../../model/vars/unset-secret.ts';

@@ -1,9 +1,9 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { checkEnvironment, type Environment } from '../../../model/environment.ts';
-import { originOf, SLIP } from '../../../model/slips/unknown-keys.ts';
+import { MISTAKE, originOf } from '../../../model/mistakes/unknown-keys.ts';
 import { inputError } from '../../../util/errors.ts';
+import { watchHost } from '../mistakes/watch.ts';
 import type { PlannedPlay } from '../plan.ts';
-import { watchHost } from '../slips/watch.ts';
 import { taskHost, taskVars } from './play-vars.ts';
 
 /**
@@ -27,7 +27,7 @@ export function playEnvironment(
       inputError(`env.${variable} of ${subject} contains ${problem}`, {
         where: { host: host.name },
         next,
-        cause: SLIP,
+        cause: MISTAKE,
       });
     if (unset.size > 0 && value.includes('undefined'))
       throw error('the word "undefined"', `set ${[...unset].join(' or ')} in the inventory or with -e`);

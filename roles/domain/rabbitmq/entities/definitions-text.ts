@@ -19,7 +19,7 @@ export function decoded(bytes: Uint8Array): string {
 }
 
 /** What JSON does not allow, and what to do. Each is searched outside of strings. */
-const SLIPS: readonly (readonly [RegExp, string])[] = [
+const MISTAKES: readonly (readonly [RegExp, string])[] = [
   [/^[ \t]*(?:```|~~~)/m, 'has a Markdown code fence: remove it, and the one that closes it'],
   [/\/[/*]|#/, 'has a comment: remove it'],
   [/,\s*[\]}]/, 'has a comma after the last item: remove it'],
@@ -27,17 +27,18 @@ const SLIPS: readonly (readonly [RegExp, string])[] = [
   [/['\u2018\u2019\u201c\u201d]/, 'has a quote other than ": replace it'],
 ];
 
-/** @throws Error with the line, and with the remedy for a usual slip */
+/** @throws Error with the line, and with the remedy for a usual mistake */
 export function parsedJson(document: string): unknown {
   try {
     return parseExact(document);
   } catch (error) {
     if (document.trim() === '') throw new Error('it is not valid JSON: it is empty');
     const bare = document.replace(/"(?:[^"\\\n]|\\.)*"/g, '""');
-    const [slip] = SLIPS.map(([pattern, text]) => ({ at: bare.search(pattern), text }))
+    const [mistake] = MISTAKES.map(([pattern, text]) => ({ at: bare.search(pattern), text }))
       .filter(({ at }) => at >= 0)
       .sort((a, b) => a.at - b.at);
-    if (slip) throw new Error(`it is not valid JSON in line ${lineOf(bare, slip.at)}, which ${slip.text}`);
+    if (mistake)
+      throw new Error(`it is not valid JSON in line ${lineOf(bare, mistake.at)}, which ${mistake.text}`);
     const [, position] = /at position (\d+)/.exec(messageOf(error)) ?? [];
     throw new Error(
       `it is not valid JSON${position ? ` in line ${lineOf(document, Number(position))}` : ''}`,

@@ -17,7 +17,7 @@ import {
 import { flatTasks } from '../../../lib/model/flow/task-list.ts';
 import type { Play } from '../../../lib/model/play.ts';
 import type { RunOptions } from '../../../lib/run/options.ts';
-import { resultWarnings } from '../../../lib/run/schedule/result-slips.ts';
+import { resultWarnings } from '../../../lib/run/schedule/result-mistakes.ts';
 import { emptyFolder } from '../../support/local-contract.ts';
 
 async function warningsOf(

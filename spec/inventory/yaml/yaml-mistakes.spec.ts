@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { parseInventory } from '../../../lib/inventory/load.ts';
-import { yamlSlips } from '../../../lib/inventory/yaml/yaml-slips.ts';
+import { yamlMistakes } from '../../../lib/inventory/yaml/yaml-mistakes.ts';
 import { formatError, PlayError } from '../../../lib/util/errors.ts';
 import { makeInventory, seeded } from '../generator.ts';
-import { makeSlip, slips } from '../slips.ts';
+import { makeMistake, mistakes } from '../mistakes.ts';
 
 const SEEDS = 20;
 const base = `all:
@@ -16,7 +16,7 @@ const base = `all:
     web2:
 `;
 
-describe('slips in YAML', () => {
+describe('mistakes in YAML', () => {
   const cases: [from: string, to: string, place: string, what: RegExp, next: RegExp][] = [
     ['web1:', 'web1', '6:9', /a colon is missing at the end of the line/, /"name:"/],
     ['a: 1', 'a 1', '3:6', /a colon is missing after the name/, /name: value/],
@@ -44,38 +44,38 @@ describe('slips in YAML', () => {
   ];
   for (const [from, to, place, what, next] of cases) {
     it(`explain ${JSON.stringify(to)}`, () => {
-      const [slip, ...others] = yamlSlips(base.replace(from, to), 'f');
-      assert.ok(slip);
+      const [mistake, ...others] = yamlMistakes(base.replace(from, to), 'f');
+      assert.ok(mistake);
       assert.deepEqual(others, []);
-      assert.match(slip.what, what);
-      assert.match(slip.next ?? '', next);
-      assert.equal(`${slip.where.line}:${slip.where.column}`, place);
+      assert.match(mistake.what, what);
+      assert.match(mistake.next ?? '', next);
+      assert.equal(`${mistake.where.line}:${mistake.where.column}`, place);
     });
   }
 
   it('count the lines that begin with tabs', () => {
-    const [slip, ...others] = yamlSlips(base.replaceAll(/^ {4}/gm, '\t'), 'f');
-    assert.match(slip?.why ?? '', /^5 lines of the file begin with tabs$/);
+    const [mistake, ...others] = yamlMistakes(base.replaceAll(/^ {4}/gm, '\t'), 'f');
+    assert.match(mistake?.why ?? '', /^5 lines of the file begin with tabs$/);
     assert.deepEqual(others, []);
   });
 
   it('are reported once each', () => {
     const text = base.replace('a: 1', 'a:1').replace('port: 22', 'port: "22').replace('web2:', 'web2');
     assert.deepEqual(
-      yamlSlips(text, 'f').map(({ where }) => where.line),
+      yamlMistakes(text, 'f').map(({ where }) => where.line),
       [3, 7, 8],
     );
   });
 
-  for (const slip of Object.keys(slips)) {
-    it(`give one message with advice for ${slip} anywhere`, () => {
+  for (const mistake of Object.keys(mistakes)) {
+    it(`give one message with advice for ${mistake} anywhere`, () => {
       let refused = 0;
       for (let seed = 0; seed < SEEDS; seed += 1) {
         const random = seeded(seed);
-        const made = makeSlip(slip, makeInventory(random).text, random);
+        const made = makeMistake(mistake, makeInventory(random).text, random);
         if (made === undefined) continue;
         const error = errorOf(made.text);
-        // Some slips give another correct text, such as an only child with less indentation.
+        // Some mistakes give another correct text, such as an only child with less indentation.
         if (error === undefined) continue;
         refused += 1;
         const shown = `${formatError(error)}\nline ${made.line} of\n${made.text}`;

@@ -10,7 +10,7 @@ const VERSION = /(?<=[:=] ?)[1-9]\d*\.\d+0(?=\s*[,;}])|(?<=(?:version|release|re
 const HOLE = /(?<!\\)\$\{([A-Za-z_]\w*)(?:[.[][^}]*)?\}/g;
 
 /** Warnings about texts in the user's code that are valid, but not what they look like. */
-export function textSlips(files: readonly string[]): readonly string[] {
+export function textMistakes(files: readonly string[]): readonly string[] {
   return files
     .filter((file) => /\.[cm]?[jt]s$/.test(file))
     .flatMap((file) => {
@@ -21,7 +21,7 @@ export function textSlips(files: readonly string[]): readonly string[] {
       return literals
         .flatMap((literal) => [lostBackslash(literal), holeInString(literal, code), uncalled(literal, code)])
         .concat([...code.matchAll(VERSION)].map(lostZero))
-        .filter((slip) => slip !== undefined)
+        .filter((mistake) => mistake !== undefined)
         .map(
           ([at, text]) =>
             `${filePlace({ file: near.startsWith('..') ? file : near, ...positionOf(source, at) })}: ${text}`,
@@ -29,16 +29,16 @@ export function textSlips(files: readonly string[]): readonly string[] {
     });
 }
 
-type Slip = readonly [at: number, text: string] | undefined;
+type Mistake = readonly [at: number, text: string] | undefined;
 
-function lostZero({ 0: text, index }: RegExpExecArray): Slip {
+function lostZero({ 0: text, index }: RegExpExecArray): Mistake {
   return [
     index,
     `the number ${text} becomes ${Number(text)} in a string: write '${text}' for a version, or ${Number(text)} for a number`,
   ];
 }
 
-function lostBackslash({ at, raw, kind }: Literal): Slip {
+function lostBackslash({ at, raw, kind }: Literal): Mistake {
   const found = kind === 'tagged' ? null : LOST.exec(raw);
   if (found?.[1] === undefined) return undefined;
   const [, pair] = found;
@@ -49,7 +49,7 @@ function lostBackslash({ at, raw, kind }: Literal): Slip {
 }
 
 /** A shell has such holes, too, so the name must be one of the code. */
-function holeInString({ at, raw, kind }: Literal, code: string): Slip {
+function holeInString({ at, raw, kind }: Literal, code: string): Mistake {
   if (kind !== 'string') return undefined;
   const isDeclared = (name: string) =>
     new RegExp(
@@ -64,7 +64,7 @@ function holeInString({ at, raw, kind }: Literal, code: string): Slip {
   ];
 }
 
-function uncalled({ at, raw, kind }: Literal, code: string): Slip {
+function uncalled({ at, raw, kind }: Literal, code: string): Mistake {
   const end = at + raw.length;
   const name = kind === 'template' ? /^\$\{(\w+)\}/.exec(code.slice(end, end + 80))?.[1] : undefined;
   if (name === undefined) return undefined;

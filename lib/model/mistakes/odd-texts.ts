@@ -9,7 +9,7 @@ import { Script } from '../../util/sh.ts';
 export const NO_TEXT = /\[object [A-Z]\w*\]|\[native code\]|\bNaN\b|Invalid Date/g;
 const ODD = new RegExp(`${NO_TEXT.source}|undefined|(?<!/dev/)\\bnull\\b|\\{\\{|\\*{3}`);
 
-/** Texts of a task that may be slips. The stack of `origin` has the call that made the task. */
+/** Texts of a task that may be mistakes. The stack of `origin` has the call that made the task. */
 export interface OddTexts {
   readonly texts: readonly string[];
   readonly origin: Error;

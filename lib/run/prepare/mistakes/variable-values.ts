@@ -4,7 +4,7 @@ import type { Vars } from '../../../inventory/inventory.ts';
 import { getters, settled, templatesOf } from '../../../inventory/vars/evaluation.ts';
 import { numberSource, TRAILING_ZERO } from '../../../inventory/vars/special-numbers.ts';
 import { hasTemplates } from '../../../inventory/vars/templates.ts';
-import { isPlainObject } from '../../../model/slips/unknown-keys.ts';
+import { isPlainObject } from '../../../model/mistakes/unknown-keys.ts';
 import { filePlace, type Place } from '../../../util/errors.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 

@@ -1,7 +1,7 @@
 import { foreignPlayOf } from '../../../model/foreign.ts';
+import { playbookFiles } from '../../../model/mistakes/odd-texts.ts';
 import type { ParametricPlaybook, Playbook } from '../../../model/play.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
-import { playbookFiles } from '../../../model/slips/odd-texts.ts';
 import type { PlannedRun } from '../plan.ts';
 import { playFiles } from '../vars/play-files.ts';
 import { namesInFiles } from '../vars/role-files.ts';

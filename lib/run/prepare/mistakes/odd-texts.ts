@@ -4,9 +4,9 @@ import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { readableVars, withoutTemplates } from '../../../inventory/vars/templates.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
+import { NO_TEXT, ownFiles, printedWords } from '../../../model/mistakes/odd-texts.ts';
+import { MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
 import type { RoleUse } from '../../../model/role.ts';
-import { NO_TEXT, ownFiles, printedWords } from '../../../model/slips/odd-texts.ts';
-import { SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Task } from '../../../model/task.ts';
 import { filePlace, inputError, type PlayError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
@@ -55,7 +55,7 @@ export function judgeTexts(
         remedyFor(word),
       ];
       if (!READS.test(code))
-        return inputError(what, { where: { host: host.name, ...where() }, next, cause: SLIP });
+        return inputError(what, { where: { host: host.name, ...where() }, next, cause: MISTAKE });
       warn(`${filePlace(where())}: ${what}, unless a file has this text: ${next}`);
     }
   }

@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { ArgumentError } from '../../../model/arguments/argument-error.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
+import { MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
-import { SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
@@ -40,7 +40,7 @@ export const lateChecks = perRun(
 );
 
 /** Warns about unknown keys and Jinja in the tasks, once in a run. @returns by host, the error for a value that has become text */
-export async function taskSlips(
+export async function taskMistakes(
   { stage, step, layout, hosts, first, tasks, reading }: StepCall,
   warn: CodedWarn,
 ): Promise<ReadonlyMap<string, PlayError>> {
@@ -106,7 +106,7 @@ function withUserTexts(tasks: StepCall['tasks']): StepCall['tasks'] {
 }
 
 /**
- * The tasks of a host before the run. An undefined value is a slip only if it comes from a variable: an earlier play may still
+ * The tasks of a host before the run. An undefined value is a mistake only if it comes from a variable: an earlier play may still
  * set one of the playbook's own.
  */
 export function layOutEarly(
@@ -141,7 +141,7 @@ export function layOutEarly(
       why: `not set: ${[...unset].join(', ')}`,
       next,
       // With another copy of the library, as under the command line, released playbooks may fall back to a later value.
-      cause: Object.getPrototypeOf(thrown) === UnsetValue.prototype ? SLIP : thrown,
+      cause: Object.getPrototypeOf(thrown) === UnsetValue.prototype ? MISTAKE : thrown,
     });
   }
 }

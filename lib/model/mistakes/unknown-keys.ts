@@ -3,7 +3,7 @@ import { hasPlainPrototype } from '../../util/absent-reads.ts';
 import { currentStack } from '../../util/caller.ts';
 import { filePlace, inputError, type Place, PlayError } from '../../util/errors.ts';
 import { ownPlace } from '../../util/stack.ts';
-import { isSlip } from '../../util/text/nearest.ts';
+import { isCloseTypo } from '../../util/text/nearest.ts';
 import type { Keys } from '../keys.ts';
 import { forKey } from './ansible-names.ts';
 
@@ -18,11 +18,11 @@ export interface CheckContext {
 }
 
 /** The cause of errors about what the compiler would have found, or a schema. No state of a host can mend them. */
-export const SLIP = Symbol.for('ts-play.slip');
+export const MISTAKE = Symbol.for('ts-play.slip');
 
 /** Whether an error is about a misspelt key or an unset variable. */
-export function isSlipError(thrown: unknown): boolean {
-  return thrown instanceof PlayError && thrown.cause === SLIP;
+export function isMistakeError(thrown: unknown): boolean {
+  return thrown instanceof PlayError && thrown.cause === MISTAKE;
 }
 
 /**
@@ -47,7 +47,8 @@ export function checkKeys(
     const where = placeOfKey(key, ownPlace(origin ?? currentStack()) ?? {});
     const advice = expected.advice?.(key);
     const meant = advice ? undefined : [...keys.keys()].find((each) => isMisspelt(key, each, each in value));
-    if (meant !== undefined) throw inputError(what, { where, next: `did you mean "${meant}"?`, cause: SLIP });
+    if (meant !== undefined)
+      throw inputError(what, { where, next: `did you mean "${meant}"?`, cause: MISTAKE });
     const next = advice ?? forKey(key, [...keys.keys()]) ?? 'remove it';
     return [`${what}${where.file ? ` (${filePlace(where)})` : ''} has no effect: ${next}`];
   });
@@ -61,7 +62,7 @@ export function isPlainObject(value: unknown): value is Readonly<Record<string, 
 /** @param hasBoth beside `uid`, `gid` is a word of its own */
 function isMisspelt(key: string, known: string, hasBoth: boolean): boolean {
   const [given, meant] = [key.toLowerCase().replaceAll(/[_-]/g, ''), known.toLowerCase()];
-  if (!isSlip(given, meant)) return false;
+  if (!isCloseTypo(given, meant)) return false;
   return [...given].sort().join() === [...meant].sort().join() || (!hasBoth && given.length > 2);
 }
 

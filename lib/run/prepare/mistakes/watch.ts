@@ -1,5 +1,5 @@
 import type { CheckedVars, HostView, RoleHost } from '../../../model/host-view.ts';
-import { isPlainObject } from '../../../model/slips/unknown-keys.ts';
+import { isPlainObject } from '../../../model/mistakes/unknown-keys.ts';
 import type { StepContext } from '../../../model/step.ts';
 
 /**

@@ -1,9 +1,9 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { writtenVar } from '../../../inventory/vars/templates.ts';
 import { notified } from '../../../model/handler.ts';
-import { nestedStrings } from '../../../model/slips/nested-values.ts';
-import { ownFiles, printedAsterisks } from '../../../model/slips/odd-texts.ts';
-import { isPlainObject, SLIP } from '../../../model/slips/unknown-keys.ts';
+import { nestedStrings } from '../../../model/mistakes/nested-values.ts';
+import { ownFiles, printedAsterisks } from '../../../model/mistakes/odd-texts.ts';
+import { isPlainObject, MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
 import type { Task } from '../../../model/task.ts';
 import { filePlace, inputError, type PlayError } from '../../../util/errors.ts';
 import { runSources } from '../../../util/run-sources.ts';
@@ -35,7 +35,7 @@ export function findMaskedSecret(tasks: readonly Task[], host: InventoryHost): P
     where: { host: host.name, task: task.title, ...places.at(-1) },
     why: `a secret becomes ${MASK} in an ordinary string, as in ${places.map((place) => filePlace(place)).join(' and ')}`,
     next: ADVICE,
-    cause: SLIP,
+    cause: MISTAKE,
   });
 }
 

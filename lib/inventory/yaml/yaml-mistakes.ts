@@ -1,11 +1,11 @@
-// The list of slips is closed. Other mistakes get the parser's message.
+// The list of explained mistakes is closed. Other mistakes get the parser's message.
 import { LineCounter, parseDocument } from 'yaml';
 import { inputError, type PlayError } from '../../util/errors.ts';
 import { lineAt } from '../../util/text/line-at.ts';
 import { type Fix, lineFixes } from './yaml-fixes.ts';
 import { layoutFixes } from './yaml-layout.ts';
 
-/** The most slips that are explained; people correct the first ones first. */
+/** The most mistakes that are explained; people correct the first ones first. */
 const MOST = 10;
 /** In a large file, only so many lines before and after an error are parsed again. */
 const AROUND = 1000;
@@ -30,11 +30,11 @@ interface SyntaxError {
 }
 
 /**
- * The mistakes of a text that isn't YAML, one for each slip. A parser reports a slip where it notices it, in its own terms,
- * and often many times. So the usual slips are tried out: the one whose correction removes the error is its cause. The
+ * The errors of a text that isn't YAML, one for each mistake. A parser reports a mistake where it notices it, in its own terms,
+ * and often many times. So the usual mistakes are tried out: the one whose correction removes the error is its cause. The
  * search continues in the corrected text.
  */
-export function yamlSlips(text: string, file: string): PlayError[] {
+export function yamlMistakes(text: string, file: string): PlayError[] {
   const lines = text.split(/\r?\n/);
   const found: PlayError[] = [];
   while (found.length < MOST) {
@@ -53,7 +53,7 @@ function explained({ index, shown = index, column, what, next }: Fix, file: stri
   return inputError(`not valid YAML: ${what}`, { where: { file, line: shown + 1, column }, next });
 }
 
-/** Slips that concern more than a line. */
+/** Mistakes that concern more than a line. */
 function wholeFile({ code, message, index, column }: SyntaxError, lines: readonly string[], file: string) {
   const where = { file, line: index + 1, column };
   if (/call stack/.test(message)) return inputError(TOO_DEEP, { where });
@@ -79,7 +79,7 @@ function wholeFile({ code, message, index, column }: SyntaxError, lines: readonl
   });
 }
 
-/** The first fix that removes the error; errors after it may be slips of their own. */
+/** The first fix that removes the error; errors after it may be mistakes of their own. */
 function causeOf(error: SyntaxError, lines: readonly string[]): Fix | undefined {
   const { index } = error;
   const from = startOfBlock(lines, index - AROUND);
@@ -88,7 +88,7 @@ function causeOf(error: SyntaxError, lines: readonly string[]): Fix | undefined 
     if (fix.line === lines[fix.index]) return false;
     const next = firstError(lines.with(fix.index, fix.line), from, to);
     if (next === undefined || next.index > index) return true;
-    // An unclosed quote is noticed at the end of the file, and hides all slips after it.
+    // An unclosed quote is noticed at the end of the file, and hides all mistakes after it.
     const isSame = next.index === index && next.column === error.column && next.code === error.code;
     return !isSame && fix.index < index && next.index > fix.index;
   };

@@ -1,28 +1,28 @@
-/** Usual slips in YAML, made at random in a correct text. */
+/** Usual mistakes in YAML, made at random in a correct text. */
 
 import { pick, type Random } from './generator.ts';
 
-/** A text with one slip. */
-export interface Slipped {
-  readonly slip: string;
+/** A text with one mistake. */
+export interface FaultyText {
+  readonly mistake: string;
   readonly text: string;
-  /** The line with the slip, counted from 1. */
+  /** The line with the mistake, counted from 1. */
   readonly line: number;
 }
 
-/** Changes a line; undefined where the slip is not possible. */
-type Slip = (line: string, random: Random) => string | undefined;
+/** Changes a line; undefined where the mistake is not possible. */
+type Mistake = (line: string, random: Random) => string | undefined;
 
 /** A wrong priority is a mistake of its own. */
 const pair = /^(?!\s*ansible_group)(\s*(?:- )?[\w.[\]:-]+): ([^\s{["'].*)$/;
-const inPair = (change: (key: string, value: string) => string): Slip => {
+const inPair = (change: (key: string, value: string) => string): Mistake => {
   return (line) => {
     const [, key, value] = pair.exec(line) ?? [];
     return key === undefined || value === undefined ? undefined : change(key, value);
   };
 };
 
-export const slips: Readonly<Record<string, Slip>> = {
+export const mistakes: Readonly<Record<string, Mistake>> = {
   'a tab': (line) => (/^ {2}/.test(line) ? line.replace(/^ +/, '\t') : undefined),
   'a missing colon after a name': (line) => (/\w:$/.test(line) ? line.slice(0, -1) : undefined),
   'a missing colon before a value': inPair((key, value) => `${key} ${value}`),
@@ -43,14 +43,14 @@ export const slips: Readonly<Record<string, Slip>> = {
   'an escape that does not exist': inPair((key, value) => `${key}: "\\d${value}"`),
 };
 
-/** Makes a slip in a random line in which it is possible; undefined if there is none. */
-export function makeSlip(slip: string, text: string, random: Random): Slipped | undefined {
+/** Makes a mistake in a random line in which it is possible; undefined if there is none. */
+export function makeMistake(mistake: string, text: string, random: Random): FaultyText | undefined {
   const lines = text.split('\n');
   const changed = lines.flatMap((line, index) => {
-    const slipped = slips[slip]?.(line, random);
-    return slipped === undefined ? [] : [{ index, slipped }];
+    const faulty = mistakes[mistake]?.(line, random);
+    return faulty === undefined ? [] : [{ index, faulty }];
   });
   if (changed.length === 0) return undefined;
-  const { index, slipped } = pick(random, changed);
-  return { slip, text: lines.with(index, slipped).join('\n'), line: index + 1 };
+  const { index, faulty } = pick(random, changed);
+  return { mistake, text: lines.with(index, faulty).join('\n'), line: index + 1 };
 }

@@ -3,8 +3,8 @@
 // conversion to text puts `null` where `undefined` was. The same method finds the variables behind `null` and `[object Object]`.
 
 import { notified } from '../../../model/handler.ts';
-import { nestedStrings, nestedValues } from '../../../model/slips/nested-values.ts';
-import { SLIP } from '../../../model/slips/unknown-keys.ts';
+import { nestedStrings, nestedValues } from '../../../model/mistakes/nested-values.ts';
+import { MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
 import type { Task } from '../../../model/task.ts';
 import { currentStack } from '../../../util/caller.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
@@ -133,6 +133,6 @@ function textOf(tasks: readonly Task[]): string {
 }
 
 function textError({ path, trace }: Read, state: string, text: string, next: string): PlayError {
-  const details = { where: ownPlace(trace), why: `the host would get ${text}`, next, cause: SLIP };
+  const details = { where: ownPlace(trace), why: `the host would get ${text}`, next, cause: MISTAKE };
   return inputError(`the variable ${path} ${state}, but a task uses it as text`, details);
 }
