@@ -157,13 +157,12 @@ describe('converge', () => {
       doing: 'HANG' | 'DIE' | 'LOSE' | { code: number; stderr: string; stdout?: string },
     ) => new ThingHost({}, ({ id, code }) => (id === 'apply' && code.includes('put t2') ? doing : undefined));
 
-    it('reports its last lines, and later tasks are skipped', async () => {
+    it('reports its first and last lines, and later tasks are skipped', async () => {
       const stderr = Array.from({ length: 40 }, (_, i) => `line ${i}`).join('\n');
       const { results, summary } = await convergeOn(failingWith({ code: 3, stderr }), things(4));
       assert.deepEqual(summary, ['t1 changed', 't2 failed', 't3 skipped', 't4 skipped']);
       assert.match(results[1]?.error?.what ?? '', /exit code 3/);
-      assert.equal(results[1]?.error?.why?.split('\n').length, 15);
-      assert.match(results[1]?.error?.why ?? '', /line 39$/);
+      assert.equal(results[1]?.error?.why, stderr.split('\n').toSpliced(3, 22, '…').join('\n'));
       assert.equal(results[2]?.reason, 'an earlier task failed');
     });
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type AuthorizedKeyWant, authorizedKey } from '../../../lib/tasks/accounts/authorized-key.ts';
+import { withReservedIds } from '../../../lib/tasks/accounts/former-users.ts';
 import { group } from '../../../lib/tasks/accounts/group.ts';
 import { type UserWant, user } from '../../../lib/tasks/accounts/user.ts';
 import { assessed, decides, entry, scriptOf } from '../../support/decisions.ts';
@@ -123,13 +124,14 @@ describe('what user decides', () => {
     ['creates a missing home', { createHome: true }, host('homeless'), 'home directory absent → present'],
   ]);
 
+  const USERADD = `${withReservedIds('useradd', 'ann').reveal().replaceAll("'", '')}useradd -m -g adm ann`;
   const CHPASSWD = String.raw`printf %s:%s\n ann ! | chpasswd -e`;
   const COMMANDS: readonly (readonly [Partial<UserWant>, string, string | RegExp])[] = [
     [{ state: 'absent' }, host(), /^userdel ann \|\|/],
     [purge, host(), /^userdel -r ann \|\|/],
     [purge, host('homeless'), /^userdel ann \|\|/],
-    [{ group: 'adm' }, 'absent', 'useradd -m -g adm ann'],
-    [{ group: 'adm', passwordHash }, 'absent', `useradd -m -g adm ann\n${CHPASSWD}`],
+    [{ group: 'adm' }, 'absent', USERADD],
+    [{ group: 'adm', passwordHash }, 'absent', `${USERADD}\n${CHPASSWD}`],
     [
       { uid: 6, group: 'adm', home: '/h', shell: '/s', comment: 'A' },
       host(),
