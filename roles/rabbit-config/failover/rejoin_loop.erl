@@ -19,7 +19,8 @@ look() ->
                 andalso spawn(fun() -> rabbit_node_monitor:run_outside_applications(fun rejoin/0, false) end);
         Pause ->
             Ref = monitor(process, Pause),
-            clients:close() =/= [] andalso watchdog_log:add("closing this broker to clients while RabbitMQ pauses it", []),
+            clients:close(),
+            watchdog_log:add("closing this broker to clients while RabbitMQ pauses it", []),
             await_pause(Ref),
             rabbit:is_running() andalso resume(),
             {rabbit_boot_state:get(), element(1, init:get_status())} =:= {stopped, started} andalso start_again()
