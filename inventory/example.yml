@@ -38,6 +38,7 @@ proxies:
     # Only members of the cluster get clients, and connections from before a reload also leave a broker that fails.
     # haproxy_check: member
     # haproxy_reload_failover: true
+    # haproxy_pause_failover: true
     # A proxy downloads these versions from upstream and compiles them. Most others need haproxy_sha256 or keepalived_sha256.
     haproxy_version: 3.2.26
     keepalived_version: 2.3.4

@@ -18,7 +18,7 @@ export function frontLines(vars: HaproxyVars, protocol: Front['protocol'] = 'amq
   const transparent = vars.haproxy_front_transparent ? ' transparent' : '';
   const usual = [`idle ${vars.haproxy_keepalive_idle}`, 'intvl 10s', 'cnt 6'];
   // Brokers drop the connections of a paused proxy. Afterwards, only a probe tells the proxy to close its idle clients.
-  const toBrokers = transparent ? ['idle 3s', 'intvl 3s', 'cnt 40'] : usual;
+  const toBrokers = vars.haproxy_pause_failover ? ['idle 3s', 'intvl 3s', 'cnt 40'] : usual;
   return [
     ...frontsIn(vars)
       .filter((front) => front.protocol === protocol)

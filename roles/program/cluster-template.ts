@@ -150,6 +150,8 @@ proxies:
     haproxy_check: member
     # Connections from before a reload of HAProxy also leave a broker that fails.
     haproxy_reload_failover: true
+    # After a pause of a proxy, as in a snapshot of its VM, idle consumers reconnect at once.
+    haproxy_pause_failover: true
     # HAProxy then drops a silent broker within 3 s, before clients reconnect through the other proxy.
     haproxy_check_inter: 750
     # The versions to compile. They change only when you change them.

@@ -82,6 +82,7 @@ export function haproxyLines(
       ? { haproxy_front_bind: addresses[0] }
       : { haproxy_front_addresses: addresses }),
     haproxy_front_transparent: lines.some((line) => line.endsWith(' transparent')),
+    haproxy_pause_failover: lines.includes('srvtcpka-intvl 3s') || undefined,
     haproxy_private_ports: / transparent\n +bind 127\.0\.0\.1:\d+$/m.test(main),
     haproxy_tls_only: hasTls && !/^bind \S+$/m.test(listen),
     haproxy_proxy_protocol: / send-proxy-v2/.test(listen),

@@ -24,7 +24,11 @@ export function describeProof(...scenarios: readonly string[]): void {
     before(async () => {
       folder = await mkdtemp(join(tmpdir(), 'ts-play-proof-'));
       await clusterLab();
-      const settings = { rabbit_client_failover: true, ha_policy_dead_letter_strategy: 'at-least-once' };
+      const settings = {
+        rabbit_client_failover: true,
+        haproxy_pause_failover: true,
+        ha_policy_dead_letter_strategy: 'at-least-once',
+      };
       succeeded(await play(SITE, ['-e', JSON.stringify(settings)]));
     });
     after(async () => {

@@ -84,8 +84,16 @@ frontend health
 describe("HAProxy's configuration", () => {
   it('has these defaults', () => assert.equal(haproxyConfig(haproxyWith(), brokers), GOLDEN));
 
-  it('probes only the broker side every few seconds for client failover', () => {
-    const text = haproxyConfig(haproxyWith({ haproxy_front_transparent: true }), brokers);
+  it('keeps haproxy_keepalive_idle on both sides with rabbit_client_failover', () => {
+    const vars = haproxyWith({ haproxy_front_transparent: true, haproxy_keepalive_idle: '9s' });
+    assert.deepEqual(haproxyConfig(vars, brokers).match(/\w+-idle .*/g), [
+      'clitcpka-idle 9s',
+      'srvtcpka-idle 9s',
+    ]);
+  });
+
+  it('probes only the broker side every few seconds with haproxy_pause_failover', () => {
+    const text = haproxyConfig(haproxyWith({ haproxy_pause_failover: true }), brokers);
     assert.deepEqual(text.match(/\w+-(?:idle|intvl) .*/g), [
       'clitcpka-idle 60s',
       'clitcpka-intvl 10s',

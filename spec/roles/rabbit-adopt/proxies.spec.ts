@@ -30,6 +30,7 @@ describe('the variables of a HAProxy that ts-play built', () => {
       haproxy_check_inter: 700,
       haproxy_weight: 3,
       haproxy_keepalive_idle: '9s',
+      haproxy_pause_failover: true,
       haproxy_proxy_protocol: true,
       haproxy_timeout_client: '1h',
       haproxy_timeout_server: '2h',

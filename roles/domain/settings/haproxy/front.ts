@@ -18,7 +18,7 @@ export const frontVars = {
   haproxy_front_transparent: {
     type: 'boolean',
     description:
-      "Bind the clients' ports with `transparent`, so that a reset still reaches clients after the host has released the virtual IP, and probe idle broker connections every 3 s. Default: `rabbit_client_failover`",
+      "Bind the clients' ports with `transparent`, so that a reset still reaches clients after the host has released the virtual IP. Default: `rabbit_client_failover`",
   },
   haproxy_front_port: {
     type: 'integer',
@@ -79,6 +79,11 @@ export const frontVars = {
     default: 4096,
     description:
       'Maximum number of AMQP client connections; the stats page and the health check have a separate limit',
+  },
+  haproxy_pause_failover: {
+    type: 'boolean',
+    description:
+      'Probe idle broker connections every 3 s instead of after `haproxy_keepalive_idle`, so that idle consumers reconnect at once after a pause of their proxy. Default: false',
   },
   haproxy_reload_failover: {
     type: 'boolean',

@@ -63,7 +63,7 @@ const haproxy = (files: string): Topics => ({
   ],
   'check of brokers': [
     { haproxy_check: 'connect' },
-    { haproxy_reload_failover: true },
+    { haproxy_reload_failover: true, haproxy_pause_failover: true },
     { haproxy_check_inter: 3000, haproxy_check_rise: 1, haproxy_check_fall: 3, haproxy_check_timeout: '8s' },
     MANAGEMENT_CHECK,
     { ...MANAGEMENT_CHECK, haproxy_check_uri: '/api/health/checks/virtual-hosts' },
