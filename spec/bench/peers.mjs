@@ -1,6 +1,6 @@
 // @ts-check
-// Ansible, its collections and Mitogen from Debian testing. They are unpacked into a Python environment from conda-forge,
-// because they need a newer Python than Debian 12 has. The machine's own Ansible stays unchanged.
+// A released ansible-core from conda-forge. The collections and Mitogen come from Debian testing,
+// and are unpacked into the same Python environment. The machine's own Ansible stays unchanged.
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -8,13 +8,12 @@ import { delimiter, join } from 'node:path';
 import { execute } from './execute.mjs';
 import { root } from './lab.mjs';
 
-const PACKAGES = ['ansible-core', 'ansible', 'ansible-mitogen', 'python3-mitogen'];
-const LIBRARIES = ['python', 'cryptography', 'jinja2', 'packaging', 'pyyaml', 'resolvelib'];
+const PACKAGES = ['ansible', 'ansible-mitogen', 'python3-mitogen'];
 /** Delete this directory to get newer versions. */
 const PREFIX = join(homedir(), '.cache/ts-play-bench/peers');
 const PYTHON = join(PREFIX, 'bin/python3');
 /** Written last, so an interrupted installation is repeated. */
-const VERSIONS = join(PREFIX, 'versions.1.json');
+const VERSIONS = join(PREFIX, 'versions.2.json');
 
 /** @typedef {{ Ansible: string, Mitogen: string } & Record<string, string>} Peers their names with versions */
 
@@ -40,18 +39,14 @@ export async function usePeers({ temp, say }) {
 async function install(folder) {
   await rm(PREFIX, { recursive: true, force: true });
   const create = ['create', '--yes', '--override-channels', '--channel', 'conda-forge', '--prefix', PREFIX];
-  await execute('micromamba', [...create, ...LIBRARIES]).catch((error) => {
+  await execute('micromamba', [...create, 'ansible-core']).catch((error) => {
     throw error.code === 'ENOENT' ? new Error('cannot start micromamba: install it first') : error;
   });
   const files = join(folder, 'files');
   for (const archive of await download(folder)) await execute('dpkg-deb', ['--extract', archive, files]);
 
   const site = await python('import sysconfig; print(sysconfig.get_path("purelib"))');
-  await execute('sh', ['-c', 'mv -- * "$0"', site], { cwd: join(files, 'usr/lib/python3/dist-packages') });
-  for (const name of await readdir(join(files, 'usr/bin'))) {
-    const script = await readFile(join(files, 'usr/bin', name), 'utf8');
-    await writeFile(join(PREFIX, 'bin', name), script.replace(/^#!.*/, `#!${PYTHON}`), { mode: 0o755 });
-  }
+  await execute('cp', ['-a', '.', site], { cwd: join(files, 'usr/lib/python3/dist-packages') });
   // apt would compile these files too. Otherwise, the first measured run would have to.
   await execute(PYTHON, ['-m', 'compileall', '-q', '-x', '/(ansible_collections|ansible_test|pip)/', site]);
 
