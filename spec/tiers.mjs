@@ -23,6 +23,7 @@ export const TIERS = {
   // Checks. The build of every tier checks the types, and `types` repeats that without the compiler's cache.
   'lint, format, floating promises': 'quick',
   'layers and cycles': 'quick',
+  'internal members': 'quick',
   'unused files, exports and packages': 'ci',
   'generated files': 'ci',
   'types of scripts with @ts-check': 'ci',

@@ -112,6 +112,7 @@ const CHECKS = {
   lint: [
     tool('lint, format, floating promises', '@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.'),
     script('layers and cycles', 'lib/dev/layers.mjs'),
+    script('internal members', 'lib/dev/internal-members.mjs'),
     tool('unused files, exports and packages', 'knip/bin/knip.js', '--no-progress', '--no-config-hints'),
     script('generated files', 'lib/dev/generate.mjs', '--check'),
   ],
