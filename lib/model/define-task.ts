@@ -5,6 +5,7 @@ import type { Checked } from './arguments/check.ts';
 import { containsPlainSecrets, recordRevealedSecrets } from './arguments/plain-secrets.ts';
 import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments.ts';
 import { type FactRule, parseQueried } from './fact-failure.ts';
+import { deferralFields } from './flow/deferral.ts';
 import { REMOVAL } from './flow/pruning.ts';
 import { NO_RUN, renewable, renewed, wouldWait } from './flow/renewal.ts';
 import { localPath } from './local-path.ts';
@@ -69,6 +70,7 @@ export function defineTask<Want, State>(
     return renewable(make, [written, givenOptions], {
       type: type.name,
       title: options.title ?? type.title(want),
+      ...(type.label && options.title === undefined && { label: type.label(want) }),
       always: type.always ?? false,
       ...type.logStyle,
       wait: type.wait?.(want),
@@ -93,7 +95,7 @@ export function defineTask<Want, State>(
       resources,
       sideEffects: type.sideEffects && ((changes) => type.sideEffects?.(want, changes)),
       isVerifiable: expects !== undefined,
-      ...(type.deferral && { deferralKey: () => type.deferral?.key(want) }),
+      ...(type.deferral && deferralFields(type.deferral, want)),
       ...(type.removal && { [REMOVAL]: () => type.removal?.(want) }),
       hasUndo: type.undo !== undefined,
       predicts: type.predict !== undefined,

@@ -150,6 +150,8 @@ export interface TaskType<Want, State> {
   download?(want: Want): Download;
   /** The default title of a task, as in `file /etc/motd`. */
   title(want: Want): string;
+  /** Replaces the default title in text output. Saved plans identify a task by its title, so reword a task here. */
+  label?(want: Want): string | undefined;
   /** @internal How text output lists the task. */
   readonly logStyle?: Pick<Task, 'isAuxiliary' | 'isSelfExplanatory'>;
   /** The older form of `resources`, into which it is translated. */
@@ -372,6 +374,8 @@ export interface TaskSources {
 export interface Task {
   readonly type: string;
   readonly title: string;
+  /** Replaces the title in text output. */
+  readonly label?: string | undefined;
   readonly always: boolean;
   /** Set for a task that waits. It is never applied. */
   readonly wait?: Wait | undefined;

@@ -12,7 +12,7 @@ import {
 import { Sink } from './stream/sink.ts';
 import { WaitingLine } from './stream/waiting-line.ts';
 import { AlikeErrors } from './text/alike.ts';
-import { describeError, describeOwnChanges } from './text/describe.ts';
+import { describeError, describeOwnChanges, labelOf } from './text/describe.ts';
 import { ShownDiffs } from './text/diff.ts';
 import { columnsOf } from './text/fold.ts';
 import { FEW_HOSTS, hostList } from './text/host-list.ts';
@@ -113,7 +113,7 @@ function whyUnchecked(event: TaskEvent): string | undefined {
 }
 
 function taskLines(event: TaskEvent, { diff, verbosity }: ReporterOptions, paint: Paint): readonly Line[] {
-  const title = oneLine(event.task);
+  const title = labelOf(event);
   const unchecked = whyUnchecked(event);
   if (unchecked) return [`  ${paint('magenta', title)}: ${oneLine(unchecked)}`];
   const details = diff && shownDiff(event) ? [{ diff: shownDiff(event) }] : [];

@@ -206,7 +206,7 @@ export class Tracker {
 
   #recordError(host: string, error: EventError, ref?: TaskRef): void {
     if (this.firstErrors.has(host)) return;
-    this.firstErrors.set(host, { role: ref?.role, task: ref?.task, error });
+    this.firstErrors.set(host, { role: ref?.role, task: ref?.label ?? ref?.task, error });
   }
 
   #play(name: string, now: number): PlayState {

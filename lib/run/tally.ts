@@ -16,8 +16,8 @@ export class Tally {
         for (const { hosts } of event.plays) hosts.forEach((host) => void this.#of(host));
         break;
       case 'applying': {
-        const { id, play, role, host, task } = event;
-        this.#inProgress.set(id, { id, play, role, host, task });
+        const { id, play, role, host, task, label } = event;
+        this.#inProgress.set(id, { id, play, role, host, task, ...(label && { label }) });
         break;
       }
       case 'applied':

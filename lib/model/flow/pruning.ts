@@ -52,6 +52,11 @@ export function prunedBlockOf({ blocks = [] }: Task): PrunedBlock | undefined {
   return Reflect.get(blocks.findLast((part) => 'pruned' in part) ?? {}, 'pruned');
 }
 
+/** Whether the task is the last one of a `pruned` block, which the removals follow. */
+export function endsPrunedBlock({ type }: Task): boolean {
+  return type === 'pruned';
+}
+
 /** The handlers that a task notifies, or that its block declares for removals. */
 export function knownHandlers(task: Task): readonly Handler[] {
   return [...notified(task), ...(prunedBlockOf(task)?.handlers ?? [])];
@@ -61,7 +66,7 @@ export function knownHandlers(task: Task): readonly Handler[] {
 export function withLateRemovals(tasks: readonly Task[]): readonly Task[] {
   const last = tasks.findLastIndex((task) => task.continuation);
   const ends = tasks.filter(
-    (task, at) => task.type === 'pruned' && at < last && !task.confirmed && !isRescue(task),
+    (task, at) => endsPrunedBlock(task) && at < last && !task.confirmed && !isRescue(task),
   );
   const moved = ends.map((task) => ({ ...task, blocks: task.blocks?.slice(-1) ?? [] }));
   return [...tasks.filter((task) => !ends.includes(task)), ...moved];

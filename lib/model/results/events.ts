@@ -86,6 +86,8 @@ export interface TaskRef {
   readonly step?: string | undefined;
   readonly host: string;
   readonly task: string;
+  /** The text output shows this instead of `task`. Its wording may change in any release. */
+  readonly label?: string | undefined;
 }
 
 /** The progress of an upload, in bytes. */

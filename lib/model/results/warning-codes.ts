@@ -5,6 +5,8 @@ export type Strictness = boolean | 1 | 2 | 3;
 
 interface Warning {
   readonly cause: string;
+  /** A handler may remove the cause, so a task that is checked again after its handlers warns only then. */
+  readonly isAfterHandlers?: true;
 }
 
 /** A warning that stops a strict run. */
@@ -223,7 +225,10 @@ export const WARNING_CODES = {
   'script-quoting': { cause: 'A value in a script may be executed as code or quoted incorrectly.' },
   'secret-as-text': { cause: 'Code converts a secret to a string, which gives `***`.' },
   'source-text': { cause: 'The source of the playbook has a likely mistake in a string.' },
-  'stale-mount': { cause: 'A container of `compose` has an old version of a mounted file.' },
+  'stale-mount': {
+    cause: 'A container of `compose` has an old version of a mounted file.',
+    isAfterHandlers: true,
+  },
   'stale-types': { cause: 'The generated types of the variables are outdated.' },
   task: { cause: 'A task type reports something about the state of the host.' },
   'task-order': { cause: 'A task reverts or contradicts an earlier task.' },
@@ -268,6 +273,11 @@ export function isFatal(
   owner?: { readonly allow?: readonly StrictCode[] | undefined },
 ): boolean {
   return Number(strict ?? false) >= RULES[code].level && !owner?.allow?.includes(code);
+}
+
+/** Whether the warning waits for the pending handlers of its task. */
+export function isAfterHandlers(code: WarningCode): boolean {
+  return 'isAfterHandlers' in WARNING_CODES[code];
 }
 
 /** The code that the event of a rule's warning has. */

@@ -2,7 +2,7 @@ import { counted } from '../../util/counted.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { shownDiff, type TaskEvent, taskError } from '../state.ts';
 import { causesOf, commonText, withoutHost } from '../text/alike.ts';
-import { describeError, describeTask, STATUS_STYLE, statusWord } from '../text/describe.ts';
+import { describeError, describeTask, labelOf, STATUS_STYLE, statusWord } from '../text/describe.ts';
 import { showDiff } from '../text/diff.ts';
 import { hostList } from '../text/host-list.ts';
 import { oneLine } from '../text/text.ts';
@@ -51,7 +51,7 @@ export function linesByTask(
     changeLines.push(paint('dim', `… and ${changes.size - kept.length} more (-v lists all)`));
   const failures = tasks
     .filter(hasError)
-    .map((task) => ({ host: task.host, place: head(task) + oneLine(task.task), error: taskError(task) }));
+    .map((task) => ({ host: task.host, place: head(task) + labelOf(task), error: taskError(task) }));
   const errorLines = causesOf(failures).flatMap(({ hosts, place, error }) => [
     `${place} — ${oneLine(error.what)}`,
     `  on ${named(hosts)}`,

@@ -9,7 +9,7 @@ import {
   type RoleState,
   taskError,
 } from '../state.ts';
-import { describeCounts, describeError } from '../text/describe.ts';
+import { describeCounts, describeError, labelOf } from '../text/describe.ts';
 import type { Paint } from '../text/paint.ts';
 import { duration, elapsed, oneLine, plural, untab } from '../text/text.ts';
 import type { Tracker } from '../track.ts';
@@ -118,7 +118,7 @@ function runningRole(host: HostState, role: RoleState, { now, paint, expected }:
     const { ref, since } = oldest;
     const usual = now - since < LONG_MS ? undefined : expected?.(ref);
     const time = `${elapsed(now - since)}${usual === undefined ? '' : ` of about ${duration(usual)}`}`;
-    return `${withStep(role.role, ref.step)}: ${paint('bold', oneLine(ref.task))} ${paint('dim', time)}`;
+    return `${withStep(role.role, ref.step)}: ${paint('bold', labelOf(ref))} ${paint('dim', time)}`;
   }
   const done = role.planned > 0 ? `${role.tasks.length} of ${plural(role.planned, 'task')} ` : '';
   // After the tasks of a step, the next one may be reading facts already.
@@ -150,7 +150,7 @@ function failureLines(host: HostState, { why }: Detail, paint: Paint): string[] 
 export function failureOf(host: HostState): { readonly place: string; readonly error: EventError } {
   const task = hostTasks(host).find(({ status }) => status === 'failed');
   if (task) {
-    return { place: `${withStep(task.role, task.step)} | ${oneLine(task.task)}`, error: taskError(task) };
+    return { place: `${withStep(task.role, task.step)} | ${labelOf(task)}`, error: taskError(task) };
   }
   const error = host.error ?? { kind: 'failed', what: 'failed' };
   return { place: host.unreachable ? 'unreachable' : 'failed', error };

@@ -58,8 +58,6 @@ function describeChange(change: Change, name: string, { title = '', isDone, isVe
   const [from, to] = [change.from, change.to].map((text) => text && oneLine(text));
   const guard = from === 'not done' ? openGuard(what, to ?? '') : undefined;
   if (guard !== undefined) return `run: ${guard}`;
-  if (from === 'not loaded' && title.startsWith('broker runs with its '))
-    return isDone ? 'restarted' : 'needs a restart';
   const value = (text: string, other?: string) =>
     (isVerbose ? withoutBulk(text) : differingPart(text, other)) || '(empty)';
   const isSubject = isSubjectOf(title, name);

@@ -26,14 +26,19 @@ export function statusWord(status: Status, check: boolean): string {
   return check && status === 'changed' ? 'would change' : status;
 }
 
+/** The name of a task in text output. */
+export function labelOf({ task, label = task }: TaskRef): string {
+  return oneLine(label);
+}
+
 /** `hadoop001 | role | task`. */
-export function describeRef({ host, role, task }: TaskRef): string {
-  return [host, role, oneLine(task)].join(' | ');
+export function describeRef(ref: TaskRef): string {
+  return [ref.host, ref.role, labelOf(ref)].join(' | ');
 }
 
 /** A finished task's title, and then its changes, its error in one line, or the reason. */
 export function describeTask(event: TaskEvent, verbosity = 0): string {
-  let title = oneLine(event.task);
+  let title = labelOf(event);
   const isChange = event.status === 'changed' || event.status === 'would change';
   if (verbosity === 0 && isChange && title.length > MAX_TITLE) title = title.replace(TITLE_ENDS, '$1…$2');
   // Such a title may already end with the host that the task is delegated to.

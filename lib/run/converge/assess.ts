@@ -2,7 +2,7 @@ import type { Answer } from '../../host/look.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import { strictFailure } from '../../model/results/strict.ts';
-import { isStrictCode, withDeclaration } from '../../model/results/warning-codes.ts';
+import { isAfterHandlers, isStrictCode, withDeclaration } from '../../model/results/warning-codes.ts';
 import type { Assessment, Predicted } from '../../model/task.ts';
 import { resourcesBeside } from '../predict/claims.ts';
 import { isCondition } from './continuation.ts';
@@ -18,7 +18,7 @@ export async function assess(entry: Entry, step: HostStep): Promise<Assessment> 
   for (const text of assessment.warnings ?? []) {
     const code = assessment.rules?.get(text) ?? 'task';
     if (code === 'failed-probe') step.warn(withDeclaration(text, code), code);
-    else if (code !== 'stale-mount' || !awaitsHandlers(entry, step)) step.warn(text, code);
+    else if (!awaitsHandlers(entry, step) || !isAfterHandlers(code)) step.warn(text, code);
   }
   for (const each of entry.task.resources ?? [])
     if (each.id.startsWith('/etc/sudoers.d/')) checkSudoersName(each, step);

@@ -1,3 +1,4 @@
+import { endsPrunedBlock } from '../../model/flow/pruning.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { Prediction } from '../predict/prediction.ts';
@@ -110,7 +111,7 @@ async function runEntry(entry: Entry, step: HostStep): Promise<boolean> {
   if (entry.isSelected && !(await runHandlersBefore(entry, step))) return false;
   const own = await runTask(entry, step);
   const outcome =
-    entry.task.type === 'pruned' && own.status === 'ok' ? await insertRemovals(entry, own, step) : own;
+    endsPrunedBlock(entry.task) && own.status === 'ok' ? await insertRemovals(entry, own, step) : own;
   if (!report(entry, outcome, step.list)) return false;
   if (entry.task.type === 'requirement' && outcome.status === 'ok') warnOfEarlyCheck(entry, step);
   const hasSucceeded = outcome.status === 'ok' || outcome.status === 'changed';

@@ -28,7 +28,12 @@ export function taskEvents(
   userOf?: () => string | undefined,
 ): Progress {
   const { emit, ids, options } = running;
-  const newRef = (): TaskRef => ({ id: `${of.play}/${++ids.last}`, ...of, task: shownTitle(task) });
+  const newRef = (): TaskRef => ({
+    id: `${of.play}/${++ids.last}`,
+    ...of,
+    task: shownTitle(task),
+    ...(task.label && { label: shownTitle({ ...task, title: task.label }) }),
+  });
   let current: TaskRef | undefined = isOnceBarrier(task) ? undefined : newRef();
   const ref = (): TaskRef => {
     // A handler that runs again after its result is a new task for reporters, and so is a barrier that fails.

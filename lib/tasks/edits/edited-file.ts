@@ -1,5 +1,6 @@
 import { containsRevealedSecret } from '../../model/arguments/plain-secrets.ts';
 import { defineFact } from '../../model/fact.ts';
+import type { Deferral } from '../../model/flow/deferral.ts';
 import { type MarkRule, unmarked } from '../../model/results/warning.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { currentStack } from '../../util/caller.ts';
@@ -130,6 +131,28 @@ export function editType<Want>(
       `all users can read ${edit.file.path}, which gets a secret: set mode, such as '0640', or '0644' to allow it`,
     ]);
   };
+  const deferral: Deferral<Want, HostText> = {
+    isValidated: (want) => Boolean(editOf(want).file.validate),
+    key(want) {
+      const edit = editOf(want);
+      const { owner, group, mode, validate, backup, backupDirectory } = edit.file;
+      const check = validate?.(sh`"$candidate"`).reveal();
+      if (backup && !validate) return undefined;
+      return JSON.stringify([owner, group, mode, isHidden(edit), check, !backup, backupDirectory]);
+    },
+    after(state, want) {
+      const { entry, text } = state;
+      const edit = editOn(want, state);
+      const { file } = edit;
+      if (!file.validate && (!exists(entry) || attributeChanges(entry, file).length > 0)) return undefined;
+      // Each write to a kernel file has an effect. The size of such a file is not the size of its text.
+      if (!deferred.has(state) && exists(entry) && entry.size !== bytesOf(text).length) return undefined;
+      const base = exists(entry) ? entry : newEntry('file', isHidden(edit) ? 0o600 : 0o644);
+      const next = { entry: withAttributes(base, file), text: edit.edit(text) };
+      deferred.set(next, deferred.get(state) ?? { onHost: state, mode: file.mode });
+      return next;
+    },
+  };
   return {
     ...own,
     validate(want) {
@@ -177,27 +200,7 @@ export function editType<Want>(
     expects: (want) => (state) =>
       expectedText(state.entry, editOn(want, state).file, editFor(want, state).edit(state.text)),
     predict: (now, want, pending) => textAfter(pending, editOf(want).file.path, now),
-    deferral: {
-      key(want) {
-        const edit = editOf(want);
-        const { owner, group, mode, validate, backup, backupDirectory } = edit.file;
-        const check = validate?.(sh`"$candidate"`).reveal();
-        if (backup && !validate) return undefined;
-        return JSON.stringify([owner, group, mode, isHidden(edit), check, !backup, backupDirectory]);
-      },
-      after(state, want) {
-        const { entry, text } = state;
-        const edit = editOn(want, state);
-        const { file } = edit;
-        if (!file.validate && (!exists(entry) || attributeChanges(entry, file).length > 0)) return undefined;
-        // Each write to a kernel file has an effect. The size of such a file is not the size of its text.
-        if (!deferred.has(state) && exists(entry) && entry.size !== bytesOf(text).length) return undefined;
-        const base = exists(entry) ? entry : newEntry('file', isHidden(edit) ? 0o600 : 0o644);
-        const next = { entry: withAttributes(base, file), text: edit.edit(text) };
-        deferred.set(next, deferred.get(state) ?? { onHost: state, mode: file.mode });
-        return next;
-      },
-    },
+    deferral,
     apply: (want, changes, state) => apply(editOn(want, state), changes, state),
   };
 }

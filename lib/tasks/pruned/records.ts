@@ -103,7 +103,7 @@ ${lines(...writes, ...removals)}
 export const updateRecordsTask = ({ directory, files }: Records): Task =>
   defineTask<object, Records>({
     name: 'pruned records',
-    title: () => 'update the records of pruned',
+    title: () => 'update the list of managed resources',
     logStyle: { isAuxiliary: true },
     undo: () => ({ files: [...files.keys()].map((file) => fetchedResource(`${directory}/${file}`, 'file')) }),
     fact: recordsFact,

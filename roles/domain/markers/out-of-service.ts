@@ -72,9 +72,17 @@ function lastLine(text: string): string {
   return trimmed.slice(trimmed.lastIndexOf('\n') + 1).trim();
 }
 
+/** How the log names taking a component out of service, and returning it. A field would change the hashes in saved plans. */
+function labelsOf({ id, title }: Component): readonly [string, string] {
+  if (id.startsWith('server-')) return [`drain ${title}`, `undrain ${title}`];
+  if (id.endsWith('maintenance')) return ['drain the broker', 'undrain the broker'];
+  return [`stop ${title}`, `start ${title}`];
+}
+
 export const takenOutType: TaskType<Component, ServiceState> = {
   name: 'taken-out',
   title: ({ title }) => `take out ${title}`,
+  label: (component) => labelsOf(component)[0],
   logStyle: { isSelfExplanatory: true },
   // The key is not shared with the task that puts it back later, so that the two don't conflict.
   claims: (component) => ({ ...component.claims, [claimOf(component)]: 'yes' }),
@@ -106,6 +114,7 @@ export function isTakenOutBy(pending: readonly Pending[], component: Component):
 export const putBackType: TaskType<Component, ServiceState> = {
   name: 'put-back',
   title: ({ title }) => `put back ${title}`,
+  label: (component) => labelsOf(component)[1],
   logStyle: { isSelfExplanatory: true },
   fact: serviceState,
   diff({ marked }, component, pending: readonly Pending[]): readonly Change[] {

@@ -70,6 +70,7 @@ export const forgottenInCluster = defineTask<
 >({
   name: 'made-in-cluster',
   title: () => 'record of what ts-play made in the cluster',
+  label: () => "update the list of the cluster's managed items",
   logStyle: { isAuxiliary: true },
   fact: () => askBroker,
   diff({ live }, { entries, owner }) {

@@ -152,6 +152,7 @@ interface Forgotten {
 export const forgottenOnHost = defineTask<Forgotten, HostRecord>({
   name: 'made-on-host',
   title: () => 'record of what ts-play made on the host',
+  label: () => "update the list of the host's managed items",
   logStyle: { isAuxiliary: true },
   fact: () => askMade,
   diff({ things: recorded }, { things }) {

@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
 import { defineFact, defineTask, Secret, sh } from '../../../lib/index.ts';
 import type { TaskEvent } from '../../../lib/report/state.ts';
-import { describeChanges, describeUnmasked } from '../../../lib/report/text/changes.ts';
+import { describeUnmasked } from '../../../lib/report/text/changes.ts';
 import { describeTask } from '../../../lib/report/text/describe.ts';
 import { inNewScope } from '../../../lib/util/run-scope.ts';
-import { restarted } from '../../../roles/domain/rabbitmq/tasks/restarted.ts';
-import { reply } from '../../roles/scene.ts';
 import { runHere } from '../../support/local-contract.ts';
 
 /** @param changes each as `what|from|to` */
@@ -22,15 +20,6 @@ const WORDS = 'one two three four five six seven eight nine ten eleven twelve';
 const NEW = '|absent|present';
 
 describe('the line of a changed task', () => {
-  it('says that a broker is restarted', () => {
-    const task = restarted({ what: 'configuration', files: ['/f'] });
-    const { changes } = task.assess(reply('started=1\nchanged=2'), []);
-    const title = `${task.title} (on h)`;
-    assert.equal(describeChanges(changes, { title }), 'needs a restart');
-    assert.equal(describeChanges(changes, { title, isDone: true }), 'restarted');
-    assert.equal(describeChanges(changes, { title: 'other' }), 'configuration: not loaded → loaded');
-  });
-
   for (const [line, ...changes] of [
     ['file /x — added', `file${NEW}`],
     ['template /x — file added', `file${NEW}`],

@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
-import { argumentsOf } from '../../../model/arguments/arguments-of.ts';
 import { exportsOf } from '../../../model/environment.ts';
+import type { DeferrableTask } from '../../../model/flow/deferral.ts';
 import { handlersOf, notifies } from '../../../model/handler.ts';
 import type { Apply, Predicted } from '../../../model/task.ts';
 import type { TaskChange } from '../../../undo/engine.ts';
@@ -97,7 +97,7 @@ function planEdits(first: Edit, step: HostStep): readonly Edit[] {
       const { task } = entry;
       if (!isDeepStrictEqual(editKey(entry), key)) break;
       const assessment = left ? task.assess(reply, [], left) : first.assessment;
-      const refusal = refusalOf({ entry, assessment }, step);
+      const refusal = refusalOf(task, assessment, step);
       if (assessment.changes.length > 0) {
         left = assessment.deferred?.();
         if (!left || !step.isConfirmed(task, assessment.changes)) break;
@@ -113,12 +113,12 @@ function planEdits(first: Edit, step: HostStep): readonly Edit[] {
 }
 
 /** @throws PlayError `failed` if strict mode stops an edit without `validate`, on which the earlier edits do not depend */
-function refusalOf({ entry: { task }, assessment }: Edit, step: HostStep): string | undefined {
+function refusalOf(task: DeferrableTask, assessment: Edit['assessment'], step: HostStep): string | undefined {
   try {
     checkRules(assessment, step);
     return undefined;
   } catch (thrown) {
-    if (!argumentsOf(task)['validate']) throw thrown;
+    if (!task.isValidated?.()) throw thrown;
     const { what, why, next } = asPlayError(thrown, 'failed');
     return [what, why, next].filter(Boolean).join('; ');
   }

@@ -10,7 +10,7 @@ import { inputError, type PlayError } from '../../../util/errors.ts';
 import { reportLateWarnings, warnLater } from '../../../util/late-warnings.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
-import { callerFile, ownPlace } from '../../../util/stack.ts';
+import { ownPlace } from '../../../util/stack.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
 import { hasSideEffects, type Reading, type Stage } from '../steps/stage.ts';
@@ -56,19 +56,16 @@ export async function taskMistakes(
     return ((await own) ?? []).filter(stage.selected);
   };
   const context = step && stage.planned.views.reads > step.reads && step.context;
-  const unset = await findUnsetVars(
-    stage.use?.selfContained ? withUserTexts(selected) : selected,
-    async (onUnset) => {
-      const again =
-        context && stage.hasContext && !hasSideEffects(stage)
-          ? await stage.step(watchContext(context, onUnset)).catch(() => layout)
-          : layout;
-      return async (name) => {
-        const host = hosts.find((each) => each.name === name);
-        return host ? layOutAgain(host, again, onUnset) : [];
-      };
-    },
-  );
+  const unset = await findUnsetVars(selected, async (onUnset) => {
+    const again =
+      context && stage.hasContext && !hasSideEffects(stage)
+        ? await stage.step(watchContext(context, onUnset)).catch(() => layout)
+        : layout;
+    return async (name) => {
+      const host = hosts.find((each) => each.name === name);
+      return host ? layOutAgain(host, again, onUnset) : [];
+    };
+  });
   const found = new Map(unset);
   for (const host of hosts) {
     const masked = findMaskedSecret(selected.get(host.name) ?? [], host);
@@ -93,16 +90,6 @@ export async function taskMistakes(
     for (const text of comparedSecrets(stage, hosts)) warnLater(text, 'compared-secret');
   reportLateWarnings(warn);
   return found;
-}
-
-/**
- * Omits the hosts on which only ts-play's own code has made tasks with odd texts. The shipped roles send Erlang with the atom
- * `undefined`, and a search for its variable would repeat all queries of the step many times.
- */
-function withUserTexts(tasks: StepCall['tasks']): StepCall['tasks'] {
-  const isShipped = (own: readonly Task[]) =>
-    own.some(({ odd }) => odd) && own.every(({ odd }) => !odd || callerFile(odd.origin) === undefined);
-  return new Map([...tasks].filter(([, own]) => !isShipped(own)));
 }
 
 /**

@@ -8,7 +8,7 @@ import { MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
 import type { Task } from '../../../model/task.ts';
 import { currentStack } from '../../../util/caller.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
-import { ownPlace, stackLines } from '../../../util/stack.ts';
+import { callerFile, ownPlace, stackLines } from '../../../util/stack.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { remedyFor } from './odd-texts.ts';
 import type { OnUnset } from './watch.ts';
@@ -33,6 +33,7 @@ export async function findUnsetVars(
 ): Promise<ReadonlyMap<string, PlayError>> {
   const found = new Map<string, PlayError>();
   const suspects = [...all]
+    .filter(([, tasks]) => !isLibraryText(tasks))
     .map(([host, tasks]) => ({ host, text: textOf(tasks) }))
     .filter(({ text }) => text.includes('undefined'));
   if (suspects.length === 0) return found;
@@ -56,6 +57,12 @@ export async function findUnsetVars(
         found.set(host, textError(read, 'is not set', 'the word "undefined"', next).at({ host }));
   }
   return found;
+}
+
+/** Whether ts-play's own code has written all odd texts of the tasks. As in the other checks, such a text is no mistake. */
+function isLibraryText(tasks: readonly Task[]): boolean {
+  const origins = tasks.flatMap(({ odd }) => odd?.origin ?? []);
+  return origins.length > 0 && !origins.some(callerFile);
 }
 
 /**

@@ -49,8 +49,8 @@ export class Omissions {
       const early = new Map<string, ReadonlySet<Task>>();
       for (const [host, all] of hasBegun ? [] : tasks) {
         const own = all.filter((task) => !isHandlerTask(task));
-        const titles = own.map(({ title }) => title);
-        const first = this.#findStart(play, titles);
+        const titles = own.flatMap(({ title, label = title }) => [title, label]);
+        const first = Math.floor(this.#findStart(play, titles) / 2);
         hasBegun ||= first >= 0;
         early.set(host, new Set(first < 0 ? own : own.slice(0, first)));
       }

@@ -66,6 +66,8 @@ export function needsRestart(
 const task = defineTask<RestartedWant, Times>({
   name: 'rabbit-restarted',
   title: ({ what }) => `broker runs with its ${what}`,
+  label: ({ what }) => `restart the broker to load its ${what}`,
+  logStyle: { isSelfExplanatory: true },
   claims: ({ what }) => ({ [`rabbitmq ${what}`]: 'loaded' }),
   fact: ({ files }) => timesOf(files),
   diff: (times, want, pending): readonly Change[] =>

@@ -115,6 +115,8 @@ ${snapshotScript}`,
 const brokerBackType: TaskType<Record<never, never>, Stopped> = {
   name: 'put-back-broker',
   title: () => 'put back the broker',
+  label: () => 'start the broker',
+  logStyle: { isSelfExplanatory: true },
   fact: () => stopped,
   diff: (state) =>
     state.marked
