@@ -105,7 +105,7 @@ function testOf(alert: string, all: Series, isFiring: boolean): object {
   };
 }
 
-describe('the alert rules', function () {
+describe('the alert rules @ci', function () {
   this.timeout('5m');
 
   const PROMTOOL = prometheusProgram('promtool');

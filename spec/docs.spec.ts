@@ -15,7 +15,7 @@ import { MAIN_ROLES, manual, manualPages } from './support/manual.ts';
 import { follow } from './support/walkthrough.ts';
 
 /** Checks that the TypeScript examples in the documentation compile, and that the first playbook works. */
-describe('the examples in the documentation', () => {
+describe('the examples in the documentation @ci', () => {
   let folder: string;
   const place = new Workplace();
   before(() => {

@@ -21,7 +21,7 @@ function runOf(code: number, ...statuses: readonly string[]): Played {
   return playedOf({ code, stdout: events.map((event) => JSON.stringify(event)).join('\n'), stderr: 'cause' });
 }
 
-describe('the assertions of host specs', () => {
+describe('the assertions of host specs @ci', () => {
   it('accept as unchanged only a successful run without a change', () => {
     assertUnchanged(runOf(0, 'ok', 'skipped'));
     assert.throws(() => assertUnchanged(runOf(2, 'failed')), /exit code 2 instead of 0\ncause/);

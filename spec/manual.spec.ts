@@ -20,7 +20,7 @@ const anchorsOf = (page: string) =>
       .replaceAll(' ', '-'),
   );
 
-describe('the manual', () => {
+describe('the manual @ci', () => {
   const pages = [...markdownIn('.'), ...markdownIn('spec'), ...manualPages(), ...markdownIn('roles', true)];
   const links = pages.flatMap((page) =>
     [...prose(page).matchAll(/\]\(([\w./-]*)(?:#([\w-]+))?\)/g)].map(([, path, anchor]) => ({

@@ -16,7 +16,7 @@ interface Ended {
 /**
  * A project of a user: ts-play and roles are installed from their tarballs, and each role has its own copy of ts-play.
  */
-describe('a role from an npm package', () => {
+describe('a role from an npm package @full', () => {
   let project: string;
   /** The folder that the role writes to. The host is this machine. */
   let etc: string;
@@ -103,7 +103,7 @@ describe('a role from an npm package', () => {
   const role = (text: string) =>
     `motd({ motd_text: '${text}', motd_folder: '${etc}', motd_token: 's3cr3t-token' })`;
 
-  it('runs in a playbook in TypeScript, which is type-checked with it, and hides its secrets', async () => {
+  it('runs in a playbook in TypeScript, which is type-checked with it, and hides its secrets @ci', async () => {
     await write(
       'site.ts',
       `import { action, definePlaybook, sh } from 'ts-play';
@@ -128,7 +128,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [${rol
     ['nodenext', 'nodenext'],
     ['esnext', 'bundler'],
   ]) {
-    it(`type-checks in a strict project with ${moduleResolution}`, async () => {
+    it(`type-checks in a strict project with ${moduleResolution}${moduleResolution === 'nodenext' ? ' @ci' : ''}`, async () => {
       const options = {
         target: 'es2023',
         module,

@@ -118,7 +118,7 @@ function journal(random: Random): string {
   return `${lines.join('\n')}\n`;
 }
 
-describe('a parser gives a result or an input error', function () {
+describe('a parser gives a result or an input error @full', function () {
   this.timeout(ROUNDS * 300);
   const place = new Workplace();
   after(() => place.dispose());

@@ -10,7 +10,7 @@ import { packageRoot } from '../lib/util/package.ts';
 import { shipped } from '../roles/program/main.ts';
 import { Tree } from './inventory/tree.ts';
 
-describe('scaling with a generated inventory', () => {
+describe('scaling with a generated inventory @ci', () => {
   let tree: Tree;
   beforeEach(() => {
     tree = new Tree();

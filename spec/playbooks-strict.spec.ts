@@ -25,7 +25,7 @@ const PARAMS: Readonly<Record<string, readonly string[]>> = {
   'scale-out': ['node=d'],
 };
 
-describe('the shipped playbooks with strict', () => {
+describe('the shipped playbooks with strict @ci', () => {
   let folder = '';
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'ts-play-strict-'));

@@ -1,11 +1,10 @@
 // @ts-check
 // `npm test`: sets up the clone, runs the chosen parts, and prints a table of times. The last line has the totals.
-// spec/README.md lists the parts, and tiers.mjs assigns each test to a tier.
+// spec/README.md explains the parts and the tiers.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { whyNoLab } from '../lib/launch/lab-probe.mjs';
 import { prepareClone } from '../lib/launch/setup.mjs';
-import { readDurations, slowerParts, writeDurations } from './runner/durations.mjs';
 import { root } from './runner/files.mjs';
 import { recordLastRun } from './runner/last-runs.mjs';
 import { phasesOf } from './runner/phases.mjs';
@@ -25,10 +24,6 @@ process.once('SIGINT', () => process.exit(130));
 const selection = selectOrExit();
 const { parts, tier } = selection;
 
-// The specs of journals choose a folder. All other runs must not fill the one of the user.
-process.env['TS_PLAY_JOURNAL'] = 'false';
-// Specs without a lab use this machine as their host, which must get no records. Commands for a lab switch them on again.
-process.env['TS_PLAY_UNDO'] = 'false';
 process.env['TS_PLAY_TEST_TIER'] = tier;
 
 const description = spawnSync('git', ['describe', '--always', '--dirty'], { encoding: 'utf8' });
@@ -105,9 +100,6 @@ function finish() {
   notes.push(...(progress?.warnings() ?? []));
   // A run that skipped whole specs, for example without root, is not finished.
   if (hasPassed() && merged.every(({ passed, skipped }) => passed > 0 || skipped === 0)) progress?.clear();
-  if (parts.includes('ci'))
-    notes.push(...slowerParts(merged, readDurations()).map((part) => `SLOWER: ${part}`));
-  if (parts.includes('ci') && parts.includes('record') && hasPassed()) writeDurations(merged);
   if (parts.includes('quick')) notes.push(CLUSTER_HINT);
   console.log(`\n${summary(merged, process.uptime(), notes)}`);
   exit();

@@ -12,7 +12,7 @@ interface Exported {
 }
 
 /** Runs don't check schemas, which saves time, so this spec does. */
-describe('the schemas', () => {
+describe('the schemas @ci', () => {
   const ajv = new Ajv({
     strict: true,
     allowUnionTypes: true,

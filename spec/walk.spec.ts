@@ -8,7 +8,7 @@ import { walkOf } from './hosts/support/walk/stops.ts';
 const INSTALLATION =
   /^[a-z]+_(install|version|source|sha256|(configure_)?flags|extra_packages|root|use_installed|adopt)$/;
 
-describe('the steps of a random walk', () => {
+describe('the steps of a random walk @ci', () => {
   it('can set every variable that configures a proxy', () => {
     const choices = Object.values(topicsByRole('files')).flatMap((topics) => Object.values(topics).flat());
     const names = Object.keys({ ...haproxyVars.properties, ...keepalivedVars.properties });

@@ -7,7 +7,7 @@ import type { HostSession } from '../../lib/host/session.ts';
 import { type Script, sh } from '../../lib/util/sh.ts';
 import { localSession } from './site.ts';
 
-describe('the script of an ad hoc command', () => {
+describe('the script of an ad hoc command @ci', () => {
   let session: HostSession;
   /** For temporary files. The machine's folder has those of other specs too. */
   let folder: string;

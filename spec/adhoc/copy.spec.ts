@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Copy, copyPlaybook } from '../../lib/adhoc/copy.ts';
 
-describe('copy', () => {
+describe('copy @ci', () => {
   let folder: string;
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'ts-play-copy-'));

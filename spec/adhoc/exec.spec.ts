@@ -8,7 +8,7 @@ import { secret } from '../../lib/util/secrets/secret.ts';
 import { sh } from '../../lib/util/sh.ts';
 import { inventoryOf, runWork } from './site.ts';
 
-describe('ad hoc commands', () => {
+describe('ad hoc commands @ci', () => {
   const command = execWork({ title: 'hello', script: sh`hello` });
 
   it('need one round trip for each host', async () => {

@@ -10,7 +10,7 @@ import { parseInventory } from '../../lib/inventory/load.ts';
 import type { HostFacts } from '../../lib/model/vars/fact-types.ts';
 import { runWork } from './site.ts';
 
-describe('saved facts', () => {
+describe('saved facts @ci', () => {
   let folder: string;
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'ts-play-facts-'));

@@ -14,7 +14,7 @@ import { Tree } from '../inventory/tree.ts';
 const BEFORE = '[brokers]\na\n[spares]\nb\n';
 const AFTER = '[brokers]\na\nb\n[spares]\n';
 
-describe('the play that edits the inventory', () => {
+describe('the play that edits the inventory @ci', () => {
   let tree: Tree;
   beforeEach(() => {
     tree = new Tree();

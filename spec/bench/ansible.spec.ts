@@ -6,7 +6,7 @@ interface Bench {
   whatFailed(code: number, stdout: string, stderr: string): string;
 }
 
-describe('the error of a failed Ansible run', () => {
+describe('the error of a failed Ansible run @ci', () => {
   let bench: Bench;
   before(async () => {
     bench = (await import(pathToFileURL(join(process.cwd(), 'spec/bench/ansible.mjs')).href)) as Bench;

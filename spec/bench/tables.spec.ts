@@ -9,7 +9,7 @@ interface Results {
 const rowsOf = (tables: string) =>
   tables.split('\n').flatMap((line) => (/^\| (?!---)/.test(line) ? [line.slice(2, -2).split(' | ')] : []));
 
-describe('the tables of the benchmarks', () => {
+describe('the tables of the benchmarks @ci', () => {
   let results: Results;
   before(async () => {
     results = await import(pathToFileURL('lib/dev/benchmark-results.mjs').href);

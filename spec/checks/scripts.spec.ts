@@ -20,7 +20,7 @@ function checkScripts(files: Readonly<Record<string, string>>) {
   return result;
 }
 
-describe('the checks for scripts', function () {
+describe('the checks for scripts @ci', function () {
   this.timeout('10m');
 
   before(function () {

@@ -19,7 +19,7 @@ const INVENTORY = `all:
 `;
 
 /** The commands as users start them, with this machine as two hosts. */
-describe('ad hoc commands on the command line', () => {
+describe('ad hoc commands on the command line @ci', () => {
   const place = new Workplace({ inProcess: true });
   before(() =>
     place.write({ 'hosts.yml': INVENTORY, motd: 'hello\n', 'fix.sh': '#!/bin/sh\necho "fixed $1"\n' }),

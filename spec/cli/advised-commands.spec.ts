@@ -46,7 +46,7 @@ function commandsIn(text: string) {
   }));
 }
 
-describe('the commands that messages advise, in a project from init', function () {
+describe('the commands that messages advise, in a project from init @full', function () {
   this.timeout(300_000);
   let place: Workplace;
   let messages: string;

@@ -5,7 +5,7 @@ import { newKey } from '../connection/keys.ts';
 import { type SshServer, startSshServer } from '../connection/ssh-server.ts';
 import { Workplace } from './command.ts';
 
-describe('--ask-pass', () => {
+describe('--ask-pass @ci', () => {
   const hostKey = newKey();
   let server: SshServer;
   let place: Workplace;

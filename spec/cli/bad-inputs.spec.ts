@@ -45,7 +45,7 @@ const inputs = Object.entries(badInputs).flatMap(([subject, cases]) =>
   cases.map((input) => ({ ...input, title: `${subject}: ${input.title}` })),
 );
 
-describe('bad input', () => {
+describe('bad input @ci', () => {
   const place = new Workplace();
   const results = new Map<string, Result>();
   // Every host of the inventories is at this address.

@@ -12,7 +12,7 @@ export default definePlaybook({ plays: [
 ] });
 `;
 
-describe('the identity of a change', () => {
+describe('the identity of a change @full', () => {
   const place = new Workplace({ typeCheck: false, inProcess: true });
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
   const set = (given: object) => {
@@ -40,7 +40,7 @@ describe('the identity of a change', () => {
   });
   after(() => place.dispose());
 
-  it('refuses a plan if a text with a secret has changed, here or on the host', async () => {
+  it('refuses a plan if a text with a secret has changed, here or on the host @ci', async () => {
     place.write({ conf: 'old' });
     await plan();
     assert.equal(statSync(place.path('state/hash-key.v1')).mode & 0o777, 0o600);

@@ -11,7 +11,7 @@ export default definePlaybook({
 /** These need a package, a server, Ansible or a lab, and are spawned by the specs of those subjects. */
 const TESTED_ELSEWHERE = ['init', 'worker', 'attach', 'ansible', 'lab', 'demo'];
 
-describe('the spawned program', () => {
+describe('the spawned program @ci', () => {
   const place = new Workplace();
   const undo = process.env['TS_PLAY_UNDO'];
   before(() => {

@@ -25,7 +25,7 @@ export default defineParametricPlaybook({
 /** Where the shells are: installed, or unpacked for the specs (see get-shells.mjs). */
 const SHELL_FOLDERS = ['/usr/bin', '/bin', process.env['TS_PLAY_SHELLS'] ?? []].flat();
 
-describe('wordsOf', () => {
+describe('wordsOf @ci', () => {
   it('splits a command line like a shell, also with an open quotation', () => {
     assert.deepEqual(wordsOf(' ts-play  a\\ b \'c d\'e "f\\"g" '), ['ts-play', 'a b', 'c de', 'f"g', '']);
     assert.deepEqual(wordsOf("ts-play -l 'web:!e"), ['ts-play', '-l', 'web:!e']);
@@ -33,7 +33,7 @@ describe('wordsOf', () => {
   });
 });
 
-describe('completion', () => {
+describe('completion @ci', () => {
   const place = new Workplace();
   before(() => {
     place.write({

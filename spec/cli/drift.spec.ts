@@ -18,7 +18,7 @@ export default definePlaybook({
 });
 `;
 
-describe('ts-play drift', () => {
+describe('ts-play drift @ci', () => {
   const place = new Workplace({ typeCheck: false, inProcess: true });
   before(() => place.write({ 'hosts.yml': INVENTORY, 'site.ts': PLAYBOOK(place.folder) }));
   after(() => place.dispose());

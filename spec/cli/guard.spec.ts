@@ -31,7 +31,7 @@ const parametric = (make: string) =>
 /** A playbook whose line 3 is `line`. */
 const book = (line: string, rest = QUIET) => `${IMPORTS}${line}\n${rest}`;
 
-describe('a playbook that tries to end the process', () => {
+describe('a playbook that tries to end the process @full', () => {
   let place: Workplace;
   beforeEach(() => {
     place = new Workplace({ typeCheck: false });
@@ -60,7 +60,7 @@ describe('a playbook that tries to end the process', () => {
 
   describe('while it is loading', () => {
     const cases: Readonly<Record<string, readonly [string, readonly RegExp[]]>> = {
-      'by process.exit(0)': [
+      'by process.exit(0) @ci': [
         'const code: number = 0; process.exit(code);',
         [/called process\.exit\(0\) while it was being loaded/, place3(33)],
       ],
@@ -178,7 +178,7 @@ describe('a playbook that tries to end the process', () => {
   describe('during a run', () => {
     const asked = "await query(hosts, defineFact({ name: 'f', script: sh`true`, parse: () => 1 }));";
     const steps: Readonly<Record<string, string>> = {
-      'in a tasks function': roleWith(`async ({ hosts, query }) => { ${asked} return () => end(); }`),
+      'in a tasks function @ci': roleWith(`async ({ hosts, query }) => { ${asked} return () => end(); }`),
       'in a step that catches the error': roleWith(
         `async ({ hosts, query }) => { ${asked} try { end(); } catch {} return () => []; }`,
       ),
@@ -239,7 +239,7 @@ describe('a playbook that tries to end the process', () => {
       assert.equal((await played(book('process.exitCode = 0;', FAILING))).code, 2);
     });
 
-    it("can't hide a failure in an exit listener", async () => {
+    it("can't hide a failure in an exit listener @ci", async () => {
       for (const line of [
         "process.on('exit', () => { process.exitCode = 0; });",
         "process.on('exit', () => process.exit(0));",

@@ -5,7 +5,7 @@ import { FORKS } from '../../lib/run/schedule/play-hosts.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { Workplace } from './command.ts';
 
-describe('help', () => {
+describe('help @ci', () => {
   let place: Workplace;
   before(() => {
     place = new Workplace({ typeCheck: false, inProcess: true });

@@ -7,7 +7,7 @@ import { manual } from '../support/manual.ts';
 import { type CommandOutput, Workplace } from './command.ts';
 import { LanguageServer } from './language-server.ts';
 
-describe('a project that ts-play init creates', () => {
+describe('a project that ts-play init creates @full', () => {
   const place = new Workplace();
   const project = place.path('my site');
   const read = (path: string) => readFileSync(join(project, path), 'utf8');
@@ -66,7 +66,7 @@ describe('a project that ts-play init creates', () => {
     assert.match(stdout, /pass 1\b/);
   });
 
-  it('runs on this machine', async () => {
+  it('runs on this machine @ci', async () => {
     const path = place.path('greeting.txt');
     const { code, stdout, stderr } = await run('npx', 'ts-play', 'site.ts', '-e', `greeting_path=${path}`);
     assert.equal(code, 0, stdout + stderr);

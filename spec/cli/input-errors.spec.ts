@@ -50,7 +50,7 @@ const MISTAKES = [
   /ansible_become must be true or false/,
 ];
 
-describe('many mistakes in the input', () => {
+describe('many mistakes in the input @ci', () => {
   const place = new Workplace({ inProcess: true });
   before(() => place.write({ 'site.mjs': SITE, 'hosts.yml': HOSTS }));
   after(() => place.dispose());

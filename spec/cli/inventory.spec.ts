@@ -84,7 +84,7 @@ const SECRETS = `all:
         one: { ansible_password: s3cr3t-login, site_token: s3cr3t-token }
 `;
 
-describe('ts-play inventory', () => {
+describe('ts-play inventory @ci', () => {
   const place = new Workplace({ inProcess: true });
   before(() => place.write({ 'hosts.yml': HOSTS, 'site.ts': PLAYBOOK, 'secrets.yml': SECRETS }));
   after(() => place.dispose());
@@ -200,7 +200,7 @@ describe('ts-play inventory', () => {
   });
 });
 
-describe('the places that set a variable', () => {
+describe('the places that set a variable @ci', () => {
   const at = (file: string, line: number) => ({ file, line, column: 3 });
 
   it('are listed in order of precedence', () => {

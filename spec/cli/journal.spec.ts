@@ -18,7 +18,7 @@ export default definePlaybook({
 const HOSTS =
   'all: { vars: { ansible_connection: local, ansible_become: false }, hosts: { one: , two: { code: 3 } } }\n';
 
-describe('the journals of the command line', () => {
+describe('the journals of the command line @ci', () => {
   const place = new Workplace({ typeCheck: false, inProcess: true });
   const site = ['site.ts', '-i', 'hosts.yml'];
   before(() => place.write({ 'site.ts': SITE, 'hosts.yml': HOSTS }));

@@ -21,7 +21,7 @@ export default definePlaybook({ plays: [
 ] });
 `;
 
-describe('the checks before a run on 5,000 hosts', () => {
+describe('the checks before a run on 5,000 hosts @full', () => {
   const place = new Workplace();
   before(() =>
     place.write({ 'hosts.yml': HOSTS, 'web.mjs': playbook('web'), 'all.mjs': playbook('web,odd') }),

@@ -18,7 +18,7 @@ import { rabbitJoin } from 'ts-play/roles/rabbit-join';
 export default definePlaybook({ plays: [{ name: 'brokers', hosts: 'brokers', roles: [rabbitJoin()] }] });
 `;
 
-describe('ts-play lint', () => {
+describe('ts-play lint @ci', () => {
   const place = new Workplace({ typeCheck: false, inProcess: true });
   before(() =>
     place.write({

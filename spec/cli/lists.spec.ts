@@ -13,7 +13,7 @@ export default definePlaybook({ plays: [
 const HOSTS = `all: { hosts: { here: { ansible_connection: local, folder: "/srv/{{ release }}" },
   there: { ansible_host: "{{ release }}.example.org", folder: x } } }`;
 
-describe('a playbook that needs a variable from -e', () => {
+describe('a playbook that needs a variable from -e @ci', () => {
   const place = new Workplace({ inProcess: true });
   const run = (...args: readonly string[]) => place.run('site.mjs', '-i', 'hosts.yml', ...args);
   before(() => place.write({ 'site.mjs': PLAYBOOK, 'hosts.yml': HOSTS }));

@@ -11,7 +11,7 @@ const IMITATE_MAC = `set -e
 for tool in stat timeout setsid sha256sum flock getent; do mount --bind /bin/false /usr/bin/$tool; done
 mount --bind /bin/bash /bin/sh; mount -t tmpfs none /proc; exec "$@"`;
 
-describe('localhost on an imitated Mac', () => {
+describe('localhost on an imitated Mac @full', () => {
   let place: Workplace;
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
   const unshare = (...command: readonly string[]) =>

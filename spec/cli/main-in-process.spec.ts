@@ -8,7 +8,7 @@ console.error('loaded', data.version);
 export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: () => [debug(${value})] }] });`;
 const ARGS = ['site.ts', '-i', 'here,', '-e', 'ansible_connection=local'];
 
-describe('the command line in the process of a test', () => {
+describe('the command line in the process of a test @ci', () => {
   let place: Workplace;
   beforeEach(() => {
     place = new Workplace({ typeCheck: false, inProcess: true });

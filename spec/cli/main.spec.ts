@@ -84,7 +84,7 @@ export default definePlaybook({ printsReports: true, plays: [{ name: 'p', hosts:
   'unknown.yml': `${INVENTORY.replace('one:', 'one: { mark_cuont: 2 }')}`,
 };
 
-describe('the command line', () => {
+describe('the command line @ci', () => {
   const place = new Workplace({ inProcess: true });
   before(() => place.write(INPUTS));
   after(() => place.dispose());

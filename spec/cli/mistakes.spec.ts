@@ -24,7 +24,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'one', roles: [db()]
   vars.optional !== undefined && Boolean(vars.with_tsl) && [],
 ] }] });`;
 
-describe('a mistake on the command line or in a variable', () => {
+describe('a mistake on the command line or in a variable @ci', () => {
   const place = new Workplace({ inProcess: true });
   const site = ['site.mjs', '-i', 'hosts'];
   const inSubdirectory = (...args: string[]) => {

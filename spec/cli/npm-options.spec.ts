@@ -4,7 +4,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { quote } from '../../lib/util/sh.ts';
 import { Workplace } from './command.ts';
 
-describe('options that npm consumes', () => {
+describe('options that npm consumes @ci', () => {
   const place = new Workplace();
   const { argv, options } = place.commandLine('site.mjs', '-i', 'hosts.ini');
   const play = argv.map(quote).join(' ');

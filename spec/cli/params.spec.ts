@@ -55,7 +55,7 @@ export default definePlaybook({
 });
 `;
 
-describe('parameters as options', () => {
+describe('parameters as options @ci', () => {
   const place = new Workplace({ typeCheck: false, inProcess: true });
   before(() => place.write({ 'hosts.yml': INVENTORY, 'tell.ts': PLAYBOOK, 'plain.ts': PLAIN }));
   after(() => place.dispose());
@@ -185,7 +185,7 @@ describe('parameters as options', () => {
   });
 });
 
-describe('the options that parameters become', () => {
+describe('the options that parameters become @ci', () => {
   const playbook = defineParametricPlaybook({
     name: 'tell',
     params: {

@@ -28,7 +28,7 @@ export default defineParametricPlaybook({
   },
 });`;
 
-describe('a run that another run starts', function () {
+describe('a run that another run starts @ci', function () {
   this.timeout('2m');
   const place = new Workplace({ typeCheck: false });
   after(() => place.dispose());

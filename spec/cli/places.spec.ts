@@ -48,7 +48,7 @@ export default definePlaybook({
 });
 `;
 
-describe("places in the user's files", () => {
+describe("places in the user's files @ci", () => {
   let place: Workplace;
   before(() => {
     place = new Workplace({ typeCheck: false, inProcess: true });

@@ -21,7 +21,7 @@ export default definePlaybook({
 });
 `;
 
-describe('a plan', () => {
+describe('a plan @full', () => {
   const place = new Workplace({ typeCheck: false, inProcess: true });
   const hosts = (names: string, vars = '') =>
     `all:\n  vars: { ansible_connection: local, ansible_become: false, folder: ${place.folder}${vars} }\n  hosts: { ${names} }\n`;
@@ -44,7 +44,7 @@ describe('a plan', () => {
   });
   after(() => place.dispose());
 
-  it('changes nothing, can be shown with its diffs, and is then applied', async () => {
+  it('changes nothing, can be shown with its diffs, and is then applied @ci', async () => {
     const planned = await plan();
     assert.equal(planned.code, 0, planned.stderr);
     assert.equal(read('one.motd'), undefined);
@@ -74,7 +74,7 @@ describe('a plan', () => {
     assert.equal(read('one.log'), 'reload\n');
   });
 
-  it('is not applied to a host whose state has moved, also if the changes have the same names', async () => {
+  it('is not applied to a host whose state has moved, also if the changes have the same names @ci', async () => {
     place.write({ 'one.conf': 'b=1\n', 'two.conf': 'b=1\n' });
     await plan();
     place.write({ 'two.conf': 'b=2\n' });
@@ -173,7 +173,7 @@ describe('a plan', () => {
     );
   });
 
-  it('does not contain secrets: they are given again', async () => {
+  it('does not contain secrets: they are given again @ci', async () => {
     await plan('-e', 'db_password=geheim7');
     assert.doesNotMatch(read('plan.json') ?? '', /geheim7/);
     const refused = await apply();
@@ -184,7 +184,7 @@ describe('a plan', () => {
     assert.equal(read('two.secret'), 'geheim7');
   });
 
-  it('takes encrypted variables and the password file from the options of the plan', async () => {
+  it('takes encrypted variables and the password file from the options of the plan @ci', async () => {
     place.write({ pass: 'pw\n', 'secrets.yml': 'db_password: geheim8\n' });
     const vault = ['--vault-password-file', 'pass'];
     assert.equal((await place.run('vault', 'encrypt', ...vault, 'secrets.yml')).code, 0);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { Workplace } from './command.ts';
 
-describe('a project with varsFiles, env and preTasks', function () {
+describe('a project with varsFiles, env and preTasks @ci', function () {
   this.timeout('5m');
   const place = new Workplace({ inProcess: true });
   const undo = process.env['TS_PLAY_UNDO'];

@@ -15,7 +15,7 @@ const tasks = [action({ title: 'talk', run: sh\`echo $$ >${pidFile}; while sleep
 export default definePlaybook({ plays: [{ name: 'talk', hosts: 'all', tasks }] });
 `;
 
-describe('a program that reads the output and ends', () => {
+describe('a program that reads the output and ends @ci', () => {
   const place = new Workplace({ typeCheck: false });
   before(() =>
     place.write({

@@ -26,7 +26,7 @@ export default definePlaybook({
 });
 `;
 
-describe('the report of a run', () => {
+describe('the report of a run @ci', () => {
   const place = new Workplace({ typeCheck: false, inProcess: true });
   before(() => {
     place.write({

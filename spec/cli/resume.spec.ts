@@ -19,7 +19,7 @@ export default definePlaybook({
 });
 `;
 
-describe('a run that failed', () => {
+describe('a run that failed @ci', () => {
   const place = new Workplace({ typeCheck: false, inProcess: true });
   const site = ['site.ts', '-i', 'hosts.yml'];
   const done = () => {

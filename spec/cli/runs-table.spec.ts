@@ -3,7 +3,7 @@ import { runsTable } from '../../lib/cli/runs/table.ts';
 import type { RunSummary } from '../../lib/journal/list.ts';
 import { EXIT } from '../../lib/model/results/exit-code.ts';
 
-describe('the table of runs', () => {
+describe('the table of runs @ci', () => {
   const NONE = { ok: 0, changed: 0, unknown: 0, failed: 0, unreachable: 0, skipped: 0 };
   const resultOf = (check: boolean, exitCode?: number, counts: object = {}) => {
     const event = { type: 'recap', exitCode, hosts: { a: { ...NONE, ...counts }, b: NONE } };

@@ -34,7 +34,7 @@ function errorsIn(schema: JsonSchema, yaml: string): readonly string[] {
   return [...new Set((validate.errors ?? []).map(({ instancePath }) => instancePath))];
 }
 
-describe('ts-play schema', () => {
+describe('ts-play schema @full', () => {
   const place = new Workplace({ inProcess: true });
   let inventory: JsonSchema;
   let vars: JsonSchema;

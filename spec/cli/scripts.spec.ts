@@ -25,7 +25,7 @@ export default definePlaybook({ plays: [web] });
 `,
 };
 
-describe('the command line', () => {
+describe('the command line @ci', () => {
   let place: Workplace;
   before(() => {
     place = new Workplace({ typeCheck: false, inProcess: true });

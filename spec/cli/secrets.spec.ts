@@ -59,7 +59,7 @@ const ENCODINGS = `export function encodings(secret: string): Record<string, str
 }
 `;
 
-describe('the secrets of a run', () => {
+describe('the secrets of a run @ci', () => {
   const place = new Workplace({ typeCheck: false });
   const env = process.env['LEAKY_SECRET'];
   before(async () => {

@@ -24,7 +24,7 @@ const web = definePlay({
 export default definePlaybook({ plays: [web] });
 `;
 
-describe('--syntax-check', () => {
+describe('--syntax-check @ci', () => {
   const place = new Workplace({ inProcess: true });
   before(() =>
     place.write({

@@ -4,7 +4,7 @@ import { Workplace } from './command.ts';
 
 const HOSTS = 'all: { hosts: { h: { ansible_connection: local } } }';
 
-describe('what the command line shows and records', () => {
+describe('what the command line shows and records @ci', () => {
   let place: Workplace;
   beforeEach(() => {
     place = new Workplace({ inProcess: true });

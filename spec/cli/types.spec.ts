@@ -11,7 +11,7 @@ export default definePlaybook({
 });
 `;
 
-describe('ts-play types, with the role of the manual', function () {
+describe('ts-play types, with the role of the manual @ci', function () {
   this.timeout('5m');
   const place = new Workplace({ inProcess: true });
   after(() => place.dispose());

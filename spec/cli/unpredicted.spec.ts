@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { Workplace } from './command.ts';
 
-describe('tasks after a command with unpredicted effects', () => {
+describe('tasks after a command with unpredicted effects @ci', () => {
   const place = new Workplace({ typeCheck: false, inProcess: true });
   const conf = place.path('conf');
   const site = ['site.mjs', '-i', 'hosts.ini'];
@@ -41,7 +41,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: [
   });
 });
 
-describe('a plan that configures a package before it is installed', () => {
+describe('a plan that configures a package before it is installed @ci', () => {
   const place = new Workplace({ typeCheck: false, inProcess: true });
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
   beforeEach(async () => {
@@ -100,7 +100,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: [
     });
 });
 
-describe('a plan with files in a directory that a command creates', () => {
+describe('a plan with files in a directory that a command creates @ci', () => {
   const place = new Workplace({ typeCheck: false, inProcess: true });
   const read = (name: string) => readFileSync(place.path(`etc/${name}`), 'utf8');
   const hosts = 'one ansible_connection=local port=80 key=k7-example word=first\n';

@@ -3,7 +3,7 @@ import { Ajv } from 'ajv';
 import { valueSchema } from '../../lib/cli/schema/value-schema.ts';
 import type { Schema } from '../../lib/model/vars/schema.ts';
 
-describe("an editor's schema of a variable", () => {
+describe("an editor's schema of a variable @ci", () => {
   const cases: readonly (readonly [schema: object, valid: unknown, invalid: unknown])[] = [
     [{ type: 'integer' }, 1, 1.5],
     [{ type: 'number' }, 1.5, 'x'],

@@ -7,7 +7,7 @@ import { Workplace } from './command.ts';
 
 const PLAIN = 'db_password: hunter2\n';
 
-describe('ts-play vault', () => {
+describe('ts-play vault @ci', () => {
   const place = new Workplace({ typeCheck: false });
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
   const vault = async (...args: string[]) => {

@@ -7,7 +7,7 @@ import { packageRoot } from '../../lib/util/package.ts';
 import { saidIn } from '../undo/world.ts';
 import { Workplace } from './command.ts';
 
-describe('the way of starting a run', () => {
+describe('the way of starting a run @ci', () => {
   let place: Workplace;
   beforeEach(() => {
     place = new Workplace();

@@ -78,12 +78,12 @@ function typesOf(release: string): readonly string[] {
 }
 
 for (const release of releasesSince('53eb2831'))
-  describe(`a plan of the release ${release} with all task types`, function () {
+  describe(`a plan of the release ${release} with all task types ${release === '76c2a492' ? '@ci' : '@full'}`, function () {
     this.timeout(300_000);
     const plan = join(FIXTURES, release, 'stored/types.json');
     const types = typesOf(release);
 
-    it('has a predicted change of every task type', () => {
+    it('has a predicted change of every task type @ci', () => {
       const events: readonly RunEvent[] = JSON.parse(readFileSync(plan, 'utf8'));
       // A task with the status `unknown` would not be compared.
       const planned = events.flatMap((event) =>

@@ -7,7 +7,7 @@ import { FIXTURES } from './site.ts';
 import { newlyRequired, removed, surfaceOf, surfaceText } from './surface.ts';
 import type { Surface } from './types.ts';
 
-describe('the public API', function () {
+describe('the public API @ci', function () {
   this.timeout(300_000);
   let now: Surface;
   const snapshot = (release: string) => readFileSync(join(FIXTURES, release, 'api.txt'), 'utf8');

@@ -15,7 +15,7 @@ import { releasesSince } from './releases.ts';
 import { FIXTURES, Site, succeeded } from './site.ts';
 
 for (const release of releasesSince('dc1be971')) {
-  describe(`a backup of the release ${release}`, () => {
+  describe(`a backup of the release ${release} @ci`, () => {
     it('is found in its directory, and has all definitions', () => {
       const { document } = readBackup(join(FIXTURES, release, 'backups'), undefined);
       const { entities, exclusiveQueues, missingExchanges } = readRestorable(document);
@@ -35,7 +35,7 @@ for (const release of releasesSince('dc1be971')) {
     });
   });
 
-  describe(`a host that the release ${release} has drained`, () => {
+  describe(`a host that the release ${release} has drained @ci`, () => {
     const site = new Site();
 
     beforeEach(() => {
@@ -75,7 +75,7 @@ function erlangOf({ name, value }: Parameter): string {
 }
 
 for (const release of releasesSince('76c2a492'))
-  describe(`a large cluster of the release ${release}`, () => {
+  describe(`a large cluster of the release ${release} @ci`, () => {
     const site = new Site();
     const backup = gunzipSync(readFileSync(join(FIXTURES, release, 'large-backup.json.gz'))).toString();
 

@@ -12,7 +12,7 @@ interface Container {
 }
 
 for (const release of releasesSince('0a0234e4'))
-  describe(`a Compose project of the release ${release}`, function () {
+  describe(`a Compose project of the release ${release} @full`, function () {
     this.timeout(300_000);
     const site = new Site();
     const containers = (): Readonly<Record<string, Container>> =>
@@ -55,7 +55,7 @@ for (const release of releasesSince('0a0234e4'))
       assert.equal(containers()['web']?.Config.Image, 'shop:2');
     });
 
-    it('is rolled back after a failed update', () => {
+    it('is rolled back after a failed update @ci', () => {
       site.restore(release, 'compose-failed');
       assertDeploys('undo --yes', '2');
     });

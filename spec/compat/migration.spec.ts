@@ -15,7 +15,7 @@ function assertWhole(value: unknown, stored: unknown): void {
 }
 
 for (const release of releasesSince('b3a84e82'))
-  describe(`the record of an unfinished migration of the release ${release}`, () => {
+  describe(`the record of an unfinished migration of the release ${release} @ci`, () => {
     const textOf = (name: string) => readFileSync(join(FIXTURES, release, `migrations/${name}.json`), 'utf8');
 
     for (const name of ['preparing', 'holding', 'switching', 'moved', 'in-place']) {

@@ -5,7 +5,7 @@ import { releasesSince } from './releases.ts';
 import { FIXTURES, Site } from './site.ts';
 
 for (const release of releasesSince('b3a84e82'))
-  describe(`a plan of the release ${release} with many task types`, function () {
+  describe(`a plan of the release ${release} with many task types @full`, function () {
     this.timeout(180_000);
     const site = new Site();
 
@@ -15,7 +15,7 @@ for (const release of releasesSince('b3a84e82'))
     });
     after(() => site.dispose());
 
-    it('is applied, with a warning that names the tasks that could not be compared', () => {
+    it(`is applied, with a warning that names the tasks that could not be compared${['b3a84e82', '5f4b7636'].includes(release) ? ' @ci' : ''}`, () => {
       const { code, stdout, stderr } = site.inside('apply more.json');
       assert.equal(code, 0, stdout + stderr);
       const [warning = ''] = /the plan is from .*/.exec(stdout + stderr) ?? [];
@@ -52,7 +52,7 @@ for (const release of releasesSince('b3a84e82'))
       ['a value inside of quotes', 'more.yml', 'my site', 'my shop', /"holes in quotes": the script/],
     ] as const;
     for (const [what, name, from, to, reason] of CHANGES) {
-      it(`is refused after a change of ${what}`, () => {
+      it(`is refused after a change of ${what}${release === 'b3a84e82' && what === 'a secret' ? ' @ci' : ''}`, () => {
         site.edit(name, from, to);
         const { code, stdout, stderr } = site.inside('apply more.json');
         assert.match(stdout + stderr, reason);

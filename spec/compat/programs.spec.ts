@@ -22,7 +22,7 @@ const PLAYBOOKS = [
 ];
 const CHECK = '-i 4ea9c33/lab.yml --syntax-check -e haproxy_install=package -e keepalived_install=package';
 
-describe('code that was written for a release', function () {
+describe('code that was written for a release @full', function () {
   this.timeout(180_000);
   const place = new Workplace();
   const tool = (path: string, ...args: readonly string[]) => {
@@ -43,7 +43,7 @@ describe('code that was written for a release', function () {
   });
   after(() => place.dispose());
 
-  it('passes a strict type check', () => {
+  it('passes a strict type check @ci', () => {
     const compilerOptions = {
       strict: true,
       noUncheckedIndexedAccess: true,
@@ -56,12 +56,12 @@ describe('code that was written for a release', function () {
     assert.equal(tool('typescript/bin/tsc'), '');
   });
 
-  it('the program of subclasses with their own error codes runs', () => {
+  it('the program of subclasses with their own error codes runs @ci', () => {
     assert.equal(tool('jiti/lib/jiti-cli.mjs', 'error-subclasses.ts'), '');
   });
 
   for (const release of RELEASES) {
-    it(`the program of ${release} runs`, () => {
+    it(`the program of ${release} runs @ci`, () => {
       assert.equal(tool('jiti/lib/jiti-cli.mjs', `${release}/program.ts`), 'done\n');
     });
   }

@@ -10,7 +10,7 @@ interface Recorded extends Rendering {
   readonly isExact: boolean;
 }
 
-describe('sh compared with each release', () => {
+describe('sh compared with each release @ci', () => {
   const { renderings } = JSON.parse(readFileSync(RECORD, 'utf8')) as { renderings: readonly Recorded[] };
   const recordOf = ({ template, value }: Case) =>
     renderings.filter((each) => each.template === template && each.value === value);

@@ -6,7 +6,9 @@ import { releasesSince } from './releases.ts';
 import { FIXTURES, HOST_FILES, Site } from './site.ts';
 
 for (const release of releasesSince('53eb2831'))
-  describe(`what the release ${release} has stored`, function () {
+  describe(`what the release ${release} has stored @full`, function () {
+    // This release introduced the formats.
+    const tag = release === '53eb2831' ? ' @ci' : '';
     this.timeout(180_000);
     const site = new Site();
     const output = (line: string) => {
@@ -21,11 +23,11 @@ for (const release of releasesSince('53eb2831'))
     });
     after(() => site.dispose());
 
-    it('a plan is shown with its diffs', () => {
+    it(`a plan is shown with its diffs${tag}`, () => {
       assert.match(output('show plan.json --diff'), /-welcome\n\s*\+hello.*\+port=81.*reload app/s);
     });
 
-    it('a plan is applied, whatever the number of its version', () => {
+    it(`a plan is applied, whatever the number of its version${tag}`, () => {
       site.edit('plan.json', /"program":"[^"]*"/, '"program":"0.0.9"');
       const [warning = ''] = /warning: the plan is from .*/.exec(output('apply plan.json')) ?? [];
       if (release === '53eb2831') assert.match(warning, /app\/new".*token"/);
@@ -81,7 +83,7 @@ for (const release of releasesSince('53eb2831'))
         );
         continue;
       }
-      it(`a plan is refused after a change of ${what}`, () => {
+      it(`a plan is refused after a change of ${what}${what === 'a command' ? tag : ''}`, () => {
         // With the hash of the variables, any changed variable would refuse app/text before the task under test.
         site.write({ 'plan.json': site.read('plan.json').replace(/,"variables":{[^}]*}/, '') });
         // Directly after a release, the current code is still the same build.
@@ -94,20 +96,20 @@ for (const release of releasesSince('53eb2831'))
       });
     }
 
-    it('a journal is listed, shown and reported', () => {
+    it(`a journal is listed, shown and reported${tag}`, () => {
       assert.match(output('runs'), /^ *1 .*steps\.ts/m);
       assert.match(site.inside('show 1 -v').stdout, /first.*second.*ready: No such file/s);
       output('report 1 -o run.html');
       assert.match(site.read('run.html'), /ready: No such file/);
     });
 
-    it('a failed run is resumed without the role that it finished', () => {
+    it(`a failed run is resumed without the role that it finished${tag}`, () => {
       site.write({ 'host/ready': 'second\n' });
       output('resume 1');
       assert.equal(site.read('host/log'), 'second\n');
     });
 
-    it('cached facts are used whole', () => {
+    it(`cached facts are used whole${tag}`, () => {
       const [file] = readdirSync(site.path('cache/facts'));
       const { facts } = JSON.parse(site.read(`cache/facts/${file}`));
       assert.ok(

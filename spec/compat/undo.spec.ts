@@ -5,8 +5,11 @@ import { HOST_FILES, Site, succeeded } from './site.ts';
 
 const SWAPPINESS = 'system/proc/sys/vm/swappiness';
 
+/** The releases that introduced a format of the records. */
+const NEW_FORMATS = ['5f4b7636', 'dc1be971', 'eb4ee7d7'];
+
 for (const release of releasesSince('5f4b7636')) {
-  describe(`undo of a run of the release ${release}`, function () {
+  describe(`undo of a run of the release ${release} ${NEW_FORMATS.includes(release) ? '@ci' : '@full'}`, function () {
     this.timeout(180_000);
     const site = new Site();
     const created = () => readdirSync(site.path('host')).filter((name) => /^(app|current)$/.test(name));
@@ -31,7 +34,7 @@ for (const release of releasesSince('5f4b7636')) {
     it('runs the stored handler', () => assert.equal(site.read('host/log'), 'hello\nwelcome\n'));
   });
 
-  describe(`a pending confirmed timer of the release ${release}`, function () {
+  describe(`a pending confirmed timer of the release ${release} @full`, function () {
     this.timeout(180_000);
     const site = new Site();
     const FOLDER = 'timer=$(echo /var/lib/ts-play/undo/confirm-*)';
@@ -49,7 +52,7 @@ for (const release of releasesSince('5f4b7636')) {
       assert.equal(site.read('host/motd'), 'hello\n');
     });
 
-    it('still reverts after another run has written undo records', () => {
+    it(`still reverts after another run has written undo records${release === '5f4b7636' ? ' @ci' : ''}`, () => {
       succeeded(site.shell(`${START} ts_play copy all text /srv/host/text -i hosts.yml`));
       succeeded(site.shell(BOOT));
       assert.deepEqual([site.read('host/log'), site.read(SWAPPINESS)], ['hello\nwelcome\n', '60\n']);

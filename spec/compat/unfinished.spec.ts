@@ -8,7 +8,7 @@ import { Site, succeeded } from './site.ts';
 const ROLLOUT = 'rollout.mjs -i rollout.yml';
 
 for (const release of releasesSince('76c2a492')) {
-  describe(`a failed rollout of the release ${release}`, function () {
+  describe(`a failed rollout of the release ${release} @full`, function () {
     this.timeout(300_000);
     const site = new Site();
     const log = () => site.read('host/log').trim().split('\n');
@@ -19,7 +19,7 @@ for (const release of releasesSince('76c2a492')) {
     });
     after(() => site.dispose());
 
-    it('has a journal that is shown and reported', () => {
+    it('has a journal that is shown and reported @ci', () => {
       const journal = site.read('state/runs/1.ndjson');
       for (const field of ['always', 'once', 'auxiliary', 'selfExplanatory'])
         assert.ok(journal.includes(`"${field}":true`), field);
@@ -36,7 +36,7 @@ for (const release of releasesSince('76c2a492')) {
       assert.deepEqual(log(), ['migrate for a', 'announce', 'restart a', 'restart b', 'announce']);
     });
 
-    it('holds the handler of the next host until the failed handler has succeeded', () => {
+    it('holds the handler of the next host until the failed handler has succeeded @ci', () => {
       const restarts = () => log().filter((line) => line.startsWith('restart'));
       const line = `${ROLLOUT} -l a,b --role app`;
       site.edit(
@@ -73,7 +73,7 @@ for (const release of releasesSince('76c2a492')) {
     });
   });
 
-  describe(`the Compose records of the release ${release}`, function () {
+  describe(`the Compose records of the release ${release} @full`, function () {
     this.timeout(300_000);
     const site = new Site();
     const deploy = (options: string) => succeeded(site.inside(`build.mjs -i hosts.yml ${options}`));
@@ -82,7 +82,7 @@ for (const release of releasesSince('76c2a492')) {
 
     after(() => site.dispose());
 
-    it('tell with which settings an image was built', () => {
+    it('tell with which settings an image was built @ci', () => {
       const OUTDATED = /was built with other build settings/;
       site.restore(release, 'built');
       assert.match(deploy('-e release=2 --check'), OUTDATED);
@@ -116,7 +116,7 @@ for (const release of releasesSince('76c2a492')) {
       assert.equal(code, 2);
     });
 
-    it('exclude a run that was rolled back from the rollback of its retry', () => {
+    it('exclude a run that was rolled back from the rollback of its retry @ci', () => {
       site.restore(release, 'compose-retried');
       const EARLIER = /undo includes the earlier run/;
       assert.doesNotMatch(succeeded(site.inside('undo --check')), EARLIER);

@@ -48,7 +48,7 @@ async function outcome(playbook: Playbook | ParametricPlaybook, a = '', b = a, v
   return [...tasks.map(({ host, task }) => `${host}=${task}`).sort(), ...warnings].join(' ');
 }
 
-describe('an operation as a role', () => {
+describe('an operation as a role @ci', () => {
   const role = asRole('start_', start);
 
   it('takes the variables of each host from -e, the playbook, the inventory or the default', async () => {
@@ -65,7 +65,7 @@ describe('an operation as a role', () => {
   });
 });
 
-describe('a variable that became a parameter of a playbook', () => {
+describe('a variable that became a parameter of a playbook @ci', () => {
   const playbook = defineParametricPlaybook({
     name: 'start',
     params: start.params,
@@ -87,7 +87,7 @@ describe('a variable that became a parameter of a playbook', () => {
   });
 });
 
-describe('a renamed variable of a role', () => {
+describe('a renamed variable of a role @ci', () => {
   it('can be given in the playbook by its former name, with a warning', async () => {
     const role = defineRole({
       name: 'web',

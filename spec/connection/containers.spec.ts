@@ -18,7 +18,7 @@ plain() { printf %s "$1" | sed 's/[$][$]/$/g'; }
 exec "$@"
 `;
 
-describe('connections to containers', () => {
+describe('connections to containers @ci', () => {
   let folder: string;
   let path: string | undefined;
   before(() => {

@@ -5,7 +5,7 @@ import { parseInventory } from '../../lib/inventory/load.ts';
 import { becomeUser } from '../../lib/run/prepare/become.ts';
 import { manual } from '../support/manual.ts';
 
-describe('the inventories in the documentation', () => {
+describe('the inventories in the documentation @ci', () => {
   const connections = new Connections(builtinConnections);
 
   function hostsIn(...headings: string[]) {

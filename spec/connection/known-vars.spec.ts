@@ -5,7 +5,7 @@ import { parseInventory } from '../../lib/inventory/load.ts';
 import type { PlayError } from '../../lib/util/errors.ts';
 import { checkConnectionVars, host } from './host.ts';
 
-describe('names of connection variables', () => {
+describe('names of connection variables @ci', () => {
   const mistake = (
     vars: Vars,
     judge: (given: ReturnType<typeof host>) => unknown = (each) => checkConnectionVars(each),

@@ -7,7 +7,7 @@ import { connectLocal } from '../../lib/connection/local.ts';
 import { ends } from '../host/processes.ts';
 import { capture, connectionContract, streamingContract } from './contract.ts';
 
-describe('connectLocal', () => {
+describe('connectLocal @ci', () => {
   connectionContract(async () => connectLocal());
   streamingContract(async () => connectLocal());
 

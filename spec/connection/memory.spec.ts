@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { connectMemory, type MemoryAnswer, type MemoryRequest } from '../../lib/testing/memory.ts';
 import { capture, connectionContract } from './contract.ts';
 
-describe('connectMemory', () => {
+describe('connectMemory @ci', () => {
   const children = new Set<ReturnType<typeof spawn>>();
   /** An in-memory host that runs a real shell, so that the contract can be tested. */
   const shell = ({ command, stdin }: MemoryRequest) =>

@@ -11,7 +11,7 @@ import { host, openConnection } from './host.ts';
 import { newKey } from './keys.ts';
 import { type SshServer, startSshServer } from './ssh-server.ts';
 
-describe('openConnection', () => {
+describe('openConnection @ci', () => {
   const hostKey = newKey();
   let server: SshServer;
   let dir: string;

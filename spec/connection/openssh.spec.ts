@@ -18,7 +18,7 @@ import { type Sshd, startSshd, whyNoSshd } from './sshd.ts';
 const PASSWORD = 'it\'s "a" $ecret';
 const reason = existsSync('/usr/bin/ssh') ? undefined : 'ssh is not installed';
 
-describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''}`, () => {
+describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''} @full`, () => {
   const hostKey = newKey();
   const userKey = newKey();
   let dir: string;
@@ -54,7 +54,7 @@ describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''}`, () =>
     after(() => sshd?.close());
 
     const open = () => openConnection(host(varsOf(sshd.port)));
-    connectionContract(open);
+    describe('as a connection @ci', () => connectionContract(open));
     streamingContract(open);
 
     it('logs in with a user certificate', async () => {
@@ -205,7 +205,7 @@ describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''}`, () =>
     });
     after(() => server?.close());
 
-    it('logs in with a password, which is in no argument, environment or file', async () => {
+    it('logs in with a password, which is in no argument, environment or file @ci', async () => {
       const connection = await openConnection(host(varsOf(server.port, { ansible_password: PASSWORD })));
       const search = `grep -ls -D skip 'a. [$]ecret' /proc/[0-9]*/cmdline /proc/[0-9]*/environ ${tmpdir()}/ts-play-*/*`;
       const { stdout } = await capture(connection, `${search}; echo searched`);
@@ -214,7 +214,7 @@ describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''}`, () =>
       assert.equal(shown, 'searched\n');
     });
 
-    it('reports a wrong password', async () => {
+    it('reports a wrong password @ci', async () => {
       const wrong = host(varsOf(server.port, { ansible_password: 'nonsense' }));
       await assert.rejects(openConnection(wrong), { what: 'web1 refused the login' });
     });
@@ -231,14 +231,14 @@ describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''}`, () =>
     });
   });
 
-  it('takes the login user from ssh_config when nothing else sets one', () => {
+  it('takes the login user from ssh_config when nothing else sets one @ci', () => {
     writeFileSync(join(dir, 'config'), 'Host web1\n  User deploy\n');
     const vars = { ansible_connection: 'openssh', ansible_ssh_common_args: `-F ${dir}/config` };
     assert.equal(new Connections(builtinConnections).route(host(vars)).user, 'deploy');
     assert.equal(new Connections(builtinConnections, { user: 'ann' }).route(host(vars)).user, 'ann');
   });
 
-  it('uses the program that the inventory names', async () => {
+  it('uses the program that the inventory names @ci', async () => {
     const vars = { ansible_connection: 'openssh', ansible_user: 'x', ansible_ssh_executable: '/nowhere/ssh' };
     assert.deepEqual(checkConnectionVars(host(vars)), []);
     await assert.rejects(openConnection(host(vars)), {
@@ -246,7 +246,7 @@ describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''}`, () =>
     });
   });
 
-  it('is used instead of ssh for a security key', () => {
+  it('is used instead of ssh for a security key @ci', () => {
     const type = 'sk-ssh-ed25519@openssh.com';
     const body = Buffer.from(`openssh-key-v1\0none${type}`).toString('base64');
     const file = join(dir, 'id_sk');

@@ -38,7 +38,7 @@ function inBox(label: string): Connection {
 const hosts = (vars: string) =>
   parseInventory(`all:\n  vars: { ansible_become: false }\n  hosts:\n    b1: { ${vars} }\n`, 'hosts.yml');
 
-describe('a custom connection', () => {
+describe('a custom connection @ci', () => {
   const place = new Workplace();
   after(() => place.dispose());
 

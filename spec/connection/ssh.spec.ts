@@ -10,7 +10,7 @@ import { loopback } from './ssh/loopback.ts';
 import { type SshServer, startSshServer } from './ssh-server.ts';
 import { type Sshd, startSshd, whyNoSshd } from './sshd.ts';
 
-describe('connectSsh', () => {
+describe('connectSsh @ci', () => {
   const hostKey = newKey();
   const userKey = newKey();
   let dir: string;

@@ -9,7 +9,7 @@ import { checkConnectionVars, host } from './host.ts';
 
 const readVars = (given: InventoryHost) => readSshVars(new VarReader(given));
 
-describe('connection variables', () => {
+describe('connection variables @ci', () => {
   let agent: string | undefined;
   beforeEach(() => {
     agent = process.env['SSH_AUTH_SOCK'];

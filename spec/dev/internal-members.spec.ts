@@ -17,7 +17,7 @@ function lint(code: string) {
   }
 }
 
-describe('the lint for internal members', () => {
+describe('the lint for internal members @ci', () => {
   it('accepts a released member, and a new member without the mark', () => {
     const code = 'export interface Task { /** @internal */ readonly odd?: 1; /** Public. */ other?: 1 }';
     assert.equal(lint(code).status, 0);

@@ -15,7 +15,7 @@ function checked(files: Record<string, string>) {
   return `${result.status} ${result.stderr}`;
 }
 
-describe('the check of layers', () => {
+describe('the check of layers @ci', () => {
   it('accepts what the table allows', () => {
     assert.equal(checked({ 'lib/run/a.ts': "import '../host/b.ts';" }), '0 ');
   });

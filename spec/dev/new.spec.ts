@@ -20,7 +20,7 @@ const COPIED = [
 ];
 
 /** Runs in a copy of this clone, because it writes files. */
-describe('npm run new', function () {
+describe('npm run new @ci', function () {
   this.timeout('10m');
 
   let clone = '';
@@ -49,7 +49,7 @@ describe('npm run new', function () {
     return text;
   }
 
-  it('creates a task type, a role and a playbook whose specs pass', () => {
+  it('creates a task type, a role and a playbook whose specs pass @full', () => {
     ok('lib/dev/new.mjs', 'task', 'sample-line');
     ok('lib/dev/new.mjs', 'playbook', 'sample-book');
     ok('lib/dev/new.mjs', 'role', 'sample-role');

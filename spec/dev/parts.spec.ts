@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { packageRoot } from '../../lib/util/package.ts';
 
-describe('npm test', () => {
+describe('npm test @ci', () => {
   it('rejects a part together with a spec file', () => {
-    const args = ['spec/run.mjs', 'lint', 'spec/runner/table.spec.ts'];
+    const args = ['spec/run.mjs', 'lint', 'spec/runner/host-rows.spec.ts'];
     const { status, stderr } = spawnSync(process.execPath, args, { cwd: packageRoot, encoding: 'utf8' });
     assert.deepEqual([status, stderr], [1, 'lint cannot be combined with spec files: run them separately\n']);
   });

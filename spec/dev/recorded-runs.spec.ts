@@ -7,7 +7,7 @@ const { withRecordedRuns } = await import(join(packageRoot, 'lib/dev/recorded-ru
 const { checksOf } = await import(join(packageRoot, 'spec/runner/checks.mjs'));
 const { chosenHostSpecs, partsOf } = await import(join(packageRoot, 'spec/runner/parts.mjs'));
 
-describe('the support matrix', () => {
+describe('the support matrix @ci', () => {
   const row = (status: string) => `| 4.3 | <!-- runs: one, two -->${status}<!-- /runs --> |`;
   const passed = (version: string) => ({ version, failed: 0 });
 

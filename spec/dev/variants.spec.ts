@@ -19,7 +19,7 @@ function silentConditions(source: string): readonly number[] {
   return found;
 }
 
-describe('a spec that depends on a condition', () => {
+describe('a spec that depends on a condition @ci', () => {
   it('shows that it is left out', () => {
     const folder = join(packageRoot, 'spec');
     const silent = readdirSync(folder, { recursive: true, encoding: 'utf8' })

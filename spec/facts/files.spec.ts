@@ -5,7 +5,7 @@ import { type Fact, type FindOptions, find, stat } from '../../lib/index.ts';
 import { sha256Of } from '../../lib/tasks/files/support/checksum.ts';
 import { inEveryShell } from '../support/sandbox.ts';
 
-inEveryShell('stat and find', (box) => {
+inEveryShell('stat and find @ci', (box) => {
   const path = (name = '') => box().path('data', name);
   const read = async <T>(fact: Fact<T>) => fact.parse(await box().run(fact.script));
   const ODD = "it's: a\nb.log";
@@ -40,7 +40,7 @@ inEveryShell('stat and find', (box) => {
   });
 });
 
-describe('errors of stat and find', () => {
+describe('errors of stat and find @ci', () => {
   it('does not report an unreadable path as missing', () => {
     assert.throws(
       () => stat('/a').parse({ code: 1, stdout: '', stderr: 'stat: Permission denied' }),

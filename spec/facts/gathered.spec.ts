@@ -35,7 +35,7 @@ br-ex 1500 up 52:54:00:12:34:56
 2: br-ex    inet6 fe80::1/64 scope link
 @end`;
 
-describe('facts by the names of Ansible', () => {
+describe('facts by the names of Ansible @ci', () => {
   const facts = () => gatheredFacts().parse({ code: 0, stdout: OUTPUT, stderr: '' }).ansible;
   const expected = {
     domain: 'example.org',

@@ -112,7 +112,7 @@ eth0 1500 down 02:42:ac:11:00:02
 
 const parse = (stdout: string) => hostFacts.parse({ code: 0, stdout, stderr: '' });
 
-describe('the facts of a host', () => {
+describe('the facts of a host @ci', () => {
   it('are read from Debian', () => {
     const facts = parse(DEBIAN);
     assert.deepEqual(facts, {

@@ -3,7 +3,7 @@ import { cpus, release } from 'node:os';
 import { defineRole, file, type Play } from '../../lib/index.ts';
 import { TemplateSite } from './site.ts';
 
-describe('facts in a play', () => {
+describe('facts in a play @ci', () => {
   let site: TemplateSite;
   beforeEach(() => {
     site = new TemplateSite();

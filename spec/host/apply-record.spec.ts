@@ -43,7 +43,7 @@ after(() => {
   for (const log of logs) rmSync(log, { recursive: true, force: true });
 });
 
-inEveryShell('the list of what is under way', (box) => {
+inEveryShell('the list of what is under way @ci', (box) => {
   it('leaves out a shell that is being reaped', async () => {
     box().rebase('/proc');
     for (const [pid, group] of [
@@ -61,7 +61,7 @@ inEveryShell('the list of what is under way', (box) => {
   });
 });
 
-describe('the record of an apply', () => {
+describe('the record of an apply @ci', () => {
   it('can be read back with any content', () => {
     const author = { ...makeAuthor("it's.ts", 'rabbit mq'), run: 'ab12' };
     const { run, ...description } = makeRecord(author, 'write "x"\nthen $(rm) ☃', 'c4a9');
@@ -116,7 +116,7 @@ function killGroup(id: number): void {
 }
 
 for (const shell of shells()) {
-  describe(`an apply under ${shell.name}`, () => {
+  describe(`an apply under ${shell.name} ${shell.name === 'dash' ? '@ci' : '@full'}`, () => {
     let folder: string;
     let children: ChildProcess[];
     beforeEach(() => {

@@ -45,7 +45,7 @@ function mounted(code: string): Connection {
 }
 
 const reason = whyNoMachine();
-describe(`an awkward host${reason ? ` (skipped: ${reason})` : ''}`, () => {
+describe(`an awkward host${reason ? ` (skipped: ${reason})` : ''} @ci`, () => {
   const sessions: HostSession[] = [];
   const machines: Machine[] = [];
   let folder = '';

@@ -94,8 +94,8 @@ inside`,
   ['is only a comment', sh`# nothing`, { code: 0 }],
 ];
 
-for (const shell of shells()) {
-  describe(`a batch under ${shell.name}`, () => {
+for (const shell of shells('@ci')) {
+  describe(`a batch under ${shell.name} @ci`, () => {
     const under = (parts: readonly Part[]) =>
       framesOf([...shell.command, '-c', 'eval "$(cat)"'], batchScript(MARK, parts).reveal());
 
@@ -222,7 +222,7 @@ echo on`;
   });
 }
 
-describe('a batch’s line', () => {
+describe('a batch’s line @ci', () => {
   const line = (parts: readonly Part[], limit = 30) =>
     batchLine(MARK, batchScript(MARK, parts), { limitSeconds: limit }).reveal();
   let folder: string;

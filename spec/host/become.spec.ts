@@ -23,7 +23,7 @@ const METHODS = ['sudo', 'su', 'doas'] as const;
 const SEARCH = sh`grep -ls 'a [$]ecret' /proc/[0-9]*/cmdline /proc/[0-9]*/environ; echo searched`;
 
 const reason = whyNoMachine();
-describe(`becoming another user${reason ? ` (skipped: ${reason})` : ''}`, () => {
+describe(`becoming another user${reason ? ` (skipped: ${reason})` : ''} @ci`, () => {
   const open: HostSession[] = [];
   const machines: Machine[] = [];
   let usual: Machine;
@@ -150,7 +150,7 @@ describe(`becoming another user${reason ? ` (skipped: ${reason})` : ''}`, () => 
   });
 });
 
-describe('messages of other versions', () => {
+describe('messages of other versions @ci', () => {
   const become = { user: 'root', password: secret('x') };
   const cases: readonly (readonly [string, string, RegExp])[] = [
     ['sudo-rs', 'sudo: Authentication failed, try again.', /wrong password/],

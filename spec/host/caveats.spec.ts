@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readCaveats } from '../../lib/host/caveats.ts';
 
-describe('the caveats of a host', () => {
+describe('the caveats of a host @ci', () => {
   it('name what hides other runs, and a missing log', () => {
     assert.deepEqual(readCaveats(''), []);
     assert.match(readCaveats('hidepid\nno-log').join('\n'), /hidepid.*\n\/dev\/shm/);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { MarkedStream } from '../../lib/host/shell/channel-marks.ts';
 
-describe('a stream with marks', () => {
+describe('a stream with marks @ci', () => {
   it('has the same output and exit code, however it is cut into chunks', () => {
     const output = Buffer.from('\0<c0f<<c0ffee\n\xff<', 'latin1');
     const whole = Buffer.concat([

@@ -26,7 +26,7 @@ function replyTo(text: string | Buffer, split?: number): string | undefined {
   return frames.reply('a')?.stdout;
 }
 
-describe('FrameReader', () => {
+describe('FrameReader @ci', () => {
   it('fails a reply of another user whose end is missing', () => {
     const { frames, out, mark } = reader();
     for (const words of ['begin a', 'switch', 'inside']) mark(words);

@@ -15,7 +15,7 @@ import { Redactor } from '../../lib/util/secrets/redact.ts';
 import { quote, type Script, sh } from '../../lib/util/sh.ts';
 import { APPLIES, cuttable, rebasedLocal } from './hosts.ts';
 
-describe('the lease of a run on a host', () => {
+describe('the lease of a run on a host @ci', () => {
   let folder: string;
   let sessions: HostSession[];
   let cases = 0;

@@ -47,7 +47,7 @@ function batchResult(
   return { frames, ending: cut?.ending ?? 'done' };
 }
 
-describe('Look', () => {
+describe('Look @ci', () => {
   it('runs equal probes of the same user once, and answers each of them', () => {
     const look = new Look([plain('a'), plain('b'), plain('a'), plain('a', 'bob')]);
     assert.deepEqual(sent(look), ['0: get a', '1: get b', '2 as bob: get a']);
@@ -128,7 +128,7 @@ describe('Look', () => {
   });
 });
 
-describe('a task with a joint probe', () => {
+describe('a task with a joint probe @ci', () => {
   const together = defineTask({
     ...thingType,
     fact: ({ name }) => thingValue(name, sh`get ${name}`, { probe: manyThings, item: [name] }),

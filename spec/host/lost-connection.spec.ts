@@ -27,7 +27,7 @@ function isOwn(shell: string): boolean {
   }
 }
 
-describe('a lost connection', () => {
+describe('a lost connection @ci', () => {
   let folder: string;
   let session: HostSession;
   let current: ReturnType<typeof cuttable>;

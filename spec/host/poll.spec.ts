@@ -13,7 +13,7 @@ const textOf = (answer: Answer) => (typeof answer === 'object' ? answer.stdout :
 /** The pause is longer than the timeout of a spec. */
 const SLOW = { every: 900, within: 3600 };
 
-describe('polling on the host', () => {
+describe('polling on the host @ci', () => {
   let directory: string;
   let session: HostSession;
   const open = (options: SessionOptions = {}) => {

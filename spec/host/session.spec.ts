@@ -31,7 +31,7 @@ const sha256 = (text: string) => createHash('sha256').update(text).digest('hex')
 const AUTHOR = makeAuthor('spec.ts');
 const quiet = { title: 'spec', onLine: () => {} };
 
-describe('HostSession', () => {
+describe('HostSession @ci', () => {
   describe('speculative probes', () => {
     let folder: string;
     let session: HostSession;

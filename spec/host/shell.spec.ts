@@ -22,7 +22,7 @@ const ofKind = (kind: PlayError['kind'], words: RegExp) => (error: unknown) => {
   return true;
 };
 
-describe('HostShell', () => {
+describe('HostShell @ci', () => {
   let connection: Connection;
   let shell: HostShell;
   let folder: string;

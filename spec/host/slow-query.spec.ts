@@ -10,7 +10,7 @@ import { Redactor } from '../../lib/util/secrets/redact.ts';
 import { sh } from '../../lib/util/sh.ts';
 import { FakeTerminal } from '../support/fake-terminal.ts';
 
-describe('a slow query', () => {
+describe('a slow query @ci', () => {
   afterEach(() => mock.timers.reset());
 
   it('is named in both text outputs from its tenth second until its answer', async () => {

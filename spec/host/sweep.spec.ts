@@ -4,7 +4,7 @@ import { existsSync, lutimesSync, mkdirSync, readdirSync, symlinkSync, writeFile
 import { sweepLogs } from '../../lib/host/lease/apply-log.ts';
 import { inEveryShell } from '../support/sandbox.ts';
 
-inEveryShell('the sweep of old logs', (box) => {
+inEveryShell('the sweep of old logs @ci', (box) => {
   const log = (digit: string) => box().path(`dev/shm/ts-play-log-${digit.repeat(18)}`);
   const age = (path: string) => lutimesSync(path, 0, 0);
   beforeEach(() => {

@@ -23,7 +23,7 @@ import { ends } from './processes.ts';
 const sum = (text: string) => createHash('sha256').update(text).digest('hex');
 
 for (const shell of shells()) {
-  describe(`uploads, under ${shell.name}`, () => {
+  describe(`uploads, under ${shell.name} ${shell.name === 'dash' ? '@ci' : '@full'}`, () => {
     let folder: string;
     let owner: ChildProcess;
     beforeEach(() => {

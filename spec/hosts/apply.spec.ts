@@ -10,7 +10,7 @@ import { assertKilled, succeeded } from './support/outcomes.ts';
 const HOST = 'hadoop001';
 
 /** When a script outlives its run, the next run is refused until the script has ended. */
-describe('applies that outlive their run on a real host', function () {
+describe('applies that outlive their run on a real host @full', function () {
   this.timeout('5m');
 
   let folder: string;

@@ -9,7 +9,7 @@ import { INVENTORY, LAB, lab, type Played, play, SITE } from './support/lab.ts';
  * Each mistake gives one clear error with a place and a next step, and exit code 1 (4 for a host key). Hosts stay
  * unchanged.
  */
-describe('bad input with real hosts', function () {
+describe('bad input with real hosts @full', function () {
   this.timeout('5m');
 
   let folder: string;

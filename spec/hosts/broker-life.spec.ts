@@ -77,7 +77,7 @@ const definitions = {
   queues: [{ vhost: '/', name: 'defined', durable: true, auto_delete: false, arguments: {} }],
 };
 
-describe("a broker's life cycle on real hosts", function () {
+describe("a broker's life cycle on real hosts @full", function () {
   this.timeout('6m');
 
   let folder = '';

@@ -14,7 +14,7 @@ const HOSTS = [...BROKERS, SINGLE];
 const gateReasons = ({ events }: Played) =>
   events.flatMap((event) => (event.type === 'gate' ? event.reasons : [])).join('\n');
 
-describe('a broker from another source than the distribution', function () {
+describe('a broker from another source than the distribution @full', function () {
   this.timeout('8m');
 
   let folder: string;

@@ -3,7 +3,7 @@ import { lab } from './support/lab.ts';
 import { describeLeftovers } from './support/leftovers.ts';
 import { clusterLab } from './support/snapshot.ts';
 
-describe('the chores of a cluster on real hosts', function () {
+describe('the chores of a cluster on real hosts @full', function () {
   this.timeout('15m');
 
   before(clusterLab);

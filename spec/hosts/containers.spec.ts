@@ -32,7 +32,7 @@ podman --runtime runc run --detach --pids-limit -1 --name web1 --network none $l
   },
 };
 
-describe('containers on real hosts', function () {
+describe('containers on real hosts @full', function () {
   this.timeout('5m');
 
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-containers-'));

@@ -15,7 +15,7 @@ async function assertHealthy(): Promise<void> {
 }
 
 // Later specs start from a copy of this cluster, so these tests must leave it as the specs' inventory describes it.
-describe('npm run demo', function () {
+describe('npm run demo @full', function () {
   this.timeout('20m');
   this.bail(true);
 
@@ -28,7 +28,7 @@ describe('npm run demo', function () {
     await lab('down');
   });
 
-  it('boots a lab and builds the cluster', async () => {
+  it('boots a lab and builds the cluster @ci', async () => {
     const { code, stdout, stderr } = await command(['npm', 'run', 'demo', '--', '--name', LAB]);
     assert.equal(code, 0, stdout + stderr);
     assert.equal((await rabbit<ClusterStatus>('hadoop003', 'cluster_status')).running_nodes.length, 3);
@@ -47,7 +47,7 @@ describe('npm run demo', function () {
     );
   });
 
-  it('leaves nothing to change, with one inventory or two', async () => {
+  it('leaves nothing to change, with one inventory or two @ci', async () => {
     for (const more of [[], ['-i', 'inventory/demo.yml']])
       assertUnchanged(succeeded(await play(SITE, more, { inventory: 'inventory/lab.yml' })));
   });

@@ -57,7 +57,7 @@ const gateReasons = ({ events }: Played) =>
 const warnings = ({ events }: Played) =>
   events.flatMap((event) => (event.type === 'warning' ? [event.text] : [])).join('\n');
 
-describe('site.ts on existing brokers', function () {
+describe('site.ts on existing brokers @full', function () {
   this.timeout('15m');
 
   let cookie: string;

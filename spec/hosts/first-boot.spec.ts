@@ -37,7 +37,7 @@ const folderOf = (host: string) =>
 const running = (host: string) =>
   on(host, 'timeout 120 rabbitmqctl -q await_startup && echo runs').catch((error: Error) => error.message);
 
-describe('first boots of brokers', function () {
+describe('first boots of brokers @full', function () {
   this.timeout('20m');
 
   before(async () => {
@@ -113,7 +113,7 @@ systemctl start --no-block rabbitmq-server`,
   });
 });
 
-describe('first runs on hosts that are still booting', function () {
+describe('first runs on hosts that are still booting @full', function () {
   this.timeout('30m');
 
   for (const image of ['bookworm', 'trixie'])

@@ -3,7 +3,7 @@ import { describeProtocols } from './fronts/protocols.ts';
 import { lab } from './support/lab.ts';
 import { clusterLab } from './support/snapshot.ts';
 
-describe('the ports of a cluster besides AMQP', function () {
+describe('the ports of a cluster besides AMQP @full', function () {
   this.timeout('25m');
 
   before(clusterLab);

@@ -47,7 +47,7 @@ const RESTART = 'hadoop001 | tasks | restart parrot';
 const CONF = 'hadoop001 | tasks | file /etc/parrot.conf';
 const SEEN = 'hadoop001 | tasks | file /etc/parrot.seen';
 
-describe('a handler followed by a wait, on a real host', function () {
+describe('a handler followed by a wait, on a real host @ci', function () {
   this.timeout('10m');
 
   let folder: string;

@@ -10,7 +10,7 @@ import { lab, on, troubles } from './support/lab.ts';
 const HOST = 'hadoop001';
 const LARGE = '1234567890123456789';
 
-describe('a single broker with TLS and HTTPS, on a real host', function () {
+describe('a single broker with TLS and HTTPS, on a real host @full', function () {
   this.timeout('10m');
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-https-'));
   const write = (name: string, text: string) => {

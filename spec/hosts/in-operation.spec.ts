@@ -34,7 +34,7 @@ async function vipMovesTo(host: string): Promise<void> {
   await until(vipHolders, (hosts) => hosts.join() === host, 60);
 }
 
-describe('site.ts on a cluster in operation', function () {
+describe('site.ts on a cluster in operation @full', function () {
   this.timeout('25m');
 
   before(() => clusterLab());

@@ -24,7 +24,7 @@ console.log(JSON.stringify({ exitCode: result.exitCode, changed: result.hosts.${
 `;
 const PLAY = ['node_modules/.bin/ts-play', 'mine.ts', '-i', 'hosts.yml'];
 
-describe('an installation outside the checkout', function () {
+describe('an installation outside the checkout @full', function () {
   this.timeout('10m');
 
   let home: string;

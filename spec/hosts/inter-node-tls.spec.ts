@@ -47,7 +47,7 @@ openssl x509 -req -in cert.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days 2 
     writeFileSync(join(folder, name), `${await on('hadoop001', `cat /root/pki/${name}`)}\n`);
 }
 
-describe('TLS between the nodes on real hosts', function () {
+describe('TLS between the nodes on real hosts @full', function () {
   this.timeout('6m');
 
   let folder = '';

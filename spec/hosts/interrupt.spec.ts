@@ -8,7 +8,7 @@ import { INVENTORY, LAB, lab, on, play, troubles, tsPlay } from './support/lab.t
 import { assertKilled, assertUnchanged, changedTasks } from './support/outcomes.ts';
 
 /** Interrupted runs report the tasks that were running, and the next run completes them. */
-describe('a run on real hosts', function () {
+describe('a run on real hosts @ci', function () {
   this.timeout('5m');
 
   let folder: string;

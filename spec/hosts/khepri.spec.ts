@@ -21,7 +21,7 @@ const api = (args: string) =>
 /** By default the first release whose RabbitMQ has no other store. In trixie, RabbitMQ 4.0 has Khepri as an option. */
 const IMAGE = process.env.TS_PLAY_KHEPRI_IMAGE ?? 'forky';
 
-describe('a cluster on Khepri, on real hosts', function () {
+describe('a cluster on Khepri, on real hosts @full', function () {
   this.timeout('10m');
 
   before(async () => {

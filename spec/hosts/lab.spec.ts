@@ -78,7 +78,7 @@ async function firstByte(stream: Duplex): Promise<string> {
   return String(chunk);
 }
 
-describe('the built-in lab', function () {
+describe('the built-in lab @full', function () {
   // The first lab on a machine builds an image.
   this.timeout(600_000);
 

@@ -8,7 +8,7 @@ import { itProtectsTheActiveProxy } from './support/proxy-changes.ts';
 import { completesKilledRestart, gateReasons, run } from './support/rolling.ts';
 import { clusterLab } from './support/snapshot.ts';
 
-describe("a cluster's life cycle on real hosts", function () {
+describe("a cluster's life cycle on real hosts @full", function () {
   this.timeout('15m');
 
   before(clusterLab);

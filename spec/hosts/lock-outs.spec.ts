@@ -73,7 +73,7 @@ async function goesBack(tasks: Parameters<typeof play>[0], shows: string): Promi
   assert.equal(await on(HOST, shows), first);
 }
 
-describe('undo and confirmed on a real host', function () {
+describe('undo and confirmed on a real host @full', function () {
   // The set-up may build an image while other specs load the machine.
   this.timeout('15m');
   before(async () => {
@@ -83,7 +83,7 @@ describe('undo and confirmed on a real host', function () {
   });
   after(() => lab('down'));
 
-  it('take back a service, a job, a key and a kernel setting', () =>
+  it('take back a service, a job, a key and a kernel setting @ci', () =>
     goesBack(
       [
         file(
@@ -133,7 +133,7 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
     await isOpen();
   });
 
-  it('revert a lock-out by sshd', () => locksOut({ tasks: [sshd('AllowUsers nobody')] }));
+  it('revert a lock-out by sshd @ci', () => locksOut({ tasks: [sshd('AllowUsers nobody')] }));
   it('revert a lock-out by a task that restarts sshd', () =>
     locksOut({
       tasks: [
@@ -197,7 +197,7 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
     ],
     'a stopped sshd': [service({ name: 'ssh', state: 'stopped' })],
   }))
-    it(`restore the login at level 3 after ${cause}`, async () => {
+    it(`restore the login at level 3 after ${cause}${cause === 'an account' ? ' @ci' : ''}`, async () => {
       const account = 'grep ^ops: /etc/passwd /etc/shadow; id ops';
       const before = await on(HOST, `usermod -aG users ops; ${account}`);
       const { exitCode, said } = await play(tasks, { strict: 3, undo: cause !== 'keys' });
@@ -206,7 +206,7 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
       await isOpen();
     });
 
-  it('restore the login at level 3 after a configuration of an earlier run, also if only tasks become root', async () => {
+  it('restore the login at level 3 after a configuration of an earlier run, also if only tasks become root @ci', async () => {
     for (const become of [true, false]) {
       const options = { strict: 3, become } as const;
       await on(HOST, 'systemctl reset-failed ssh; systemctl restart ssh; rm -rf /run/ts-play-login.1');
@@ -221,7 +221,7 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
     }
   });
 
-  it('stop at level 3 at a guard whose program sudo does not find', async () => {
+  it('stop at level 3 at a guard whose program sudo does not find @ci', async () => {
     const guarded = (program: string) =>
       play([command({ run: sh`touch /tmp/zz-ran`, unless: sh`sudo -u plain ${program} /tmp/zz-ran` })], {
         strict: 3,
@@ -231,7 +231,7 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
     assert.deepEqual(await guarded('stat'), OK);
   });
 
-  it('warn of a home that sshd rejects', async () => {
+  it('warn of a home that sshd rejects @ci', async () => {
     const warnings = async (owner: string, mode: number) => {
       await on(HOST, `chown ${owner} ~plain; chmod ${mode} ~plain`);
       return (await play([authorizedKey({ user: 'plain', key: KEY })], { check: true })).said;
@@ -241,7 +241,7 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
     assert.deepEqual([await warnings('plain:plain', 775), await warnings('plain:plain', 755)], ['', '']);
   });
 
-  it('fail a restart until the parts that it took down run again', async () => {
+  it('fail a restart until the parts that it took down run again @ci', async () => {
     await on(
       HOST,
       `cd /etc/systemd/system; echo good >/etc/zz-db

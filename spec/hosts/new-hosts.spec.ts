@@ -3,7 +3,7 @@ import { freshLab } from './support/cluster.ts';
 import { lab, site, troubles } from './support/lab.ts';
 import { describeNewHosts, MORE } from './support/new-hosts.ts';
 
-describe('a cluster that loses and gains hosts', function () {
+describe('a cluster that loses and gains hosts @full', function () {
   this.timeout('25m');
 
   before(async () => {

@@ -9,7 +9,7 @@ import { assertUnchanged, succeeded } from './support/outcomes.ts';
 
 const HOST = 'hadoop001';
 
-describe('the inventory of init, on an empty host with RabbitMQ 4', function () {
+describe('the inventory of init, on an empty host with RabbitMQ 4 @full', function () {
   this.timeout('10m');
   this.bail(true);
 

@@ -10,7 +10,7 @@ const [FIRST, RAM_NODE, MISSING] = BROKERS;
 const running = async (host: string) =>
   (await rabbit<ClusterStatus>(host, 'cluster_status')).running_nodes.length;
 
-describe('a cluster after a power failure, with one host missing', function () {
+describe('a cluster after a power failure, with one host missing @full', function () {
   this.timeout('15m');
   this.bail(true);
 

@@ -30,7 +30,7 @@ const NETWORK = '/etc/systemd/network/eth0.network';
 /** Adds or deletes a rule with which a proxy reaches no broker, not even its own. All other traffic continues. */
 const rule = (verb: 'add' | 'del', proxy: string) => on(proxy, `ip rule ${verb} pref 1 dport 5672 prohibit`);
 
-describe('the health of proxies and their brokers on real hosts', function () {
+describe('the health of proxies and their brokers on real hosts @full', function () {
   this.timeout('10m');
 
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-health-'));

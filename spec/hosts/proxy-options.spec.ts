@@ -49,7 +49,7 @@ const COMBINATIONS: Readonly<Record<string, Partial<HaproxyVars>>> = {
   metrics: { haproxy_metrics_port: 8405 },
 };
 
-describe('options of the proxies on real hosts', function () {
+describe('options of the proxies on real hosts @full', function () {
   this.timeout('15m');
 
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-options-'));

@@ -14,7 +14,7 @@ import { IN_LAB, NPM } from './support/project.ts';
 import { codeBlock, commandsBelow, copyLabKeys } from './support/readme.ts';
 
 // scale.spec.ts creates its project from a package, and runs it without root.
-describe("the README's commands, with a local git URL", function () {
+describe("the README's commands, with a local git URL @full", function () {
   this.timeout('15m');
   this.bail(true);
 

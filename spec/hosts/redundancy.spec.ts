@@ -69,7 +69,7 @@ async function assertRedundant(): Promise<void> {
   }
 }
 
-describe('a cluster on RabbitMQ 4.3 that status.ts calls healthy', function () {
+describe('a cluster on RabbitMQ 4.3 that status.ts calls healthy @full', function () {
   this.timeout('20m');
   this.bail(true);
 

@@ -20,7 +20,7 @@ const [FIRST] = BROKERS;
 /** All of the releases below support it. */
 const ERLANG = '26.2.5';
 
-describe('one inventory through four release series of RabbitMQ', function () {
+describe('one inventory through four release series of RabbitMQ @full', function () {
   this.timeout('20m');
   this.bail(true);
 

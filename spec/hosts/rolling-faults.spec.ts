@@ -14,7 +14,7 @@ async function timeDown(host: string): Promise<{ readonly from: number; readonly
   return { from: await time('ActiveExit'), until: await time('ActiveEnter') };
 }
 
-describe('rolling restarts with dead letters, settings and faults on real hosts', function () {
+describe('rolling restarts with dead letters, settings and faults on real hosts @full', function () {
   this.timeout('15m');
 
   before(clusterLab);

@@ -45,7 +45,7 @@ const installed = (host: string, ...names: readonly string[]) =>
 const running = (host: string) =>
   on(host, `rabbitmqctl -q eval 'io:format("~s~n", [rabbit_misc:version()]).' | head -n 1`);
 
-describe('hosts with dnf', function () {
+describe('hosts with dnf @full', function () {
   this.timeout('12m');
 
   let folder: string;

@@ -21,7 +21,7 @@ import { underLoad } from './support/load/load.ts';
 import { assertKilled, assertRejected, assertUnchanged } from './support/outcomes.ts';
 import { UserProject } from './support/project.ts';
 
-describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and scale-in.ts', function () {
+describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and scale-in.ts @full', function () {
   this.timeout('25m');
 
   let project: UserProject;

@@ -14,7 +14,7 @@ Leader = monitor(process, amqqueue:get_pid(Queue)), gm:forget_group(Name),
 [exit(Mirror, {shutdown, dropped}) || Mirror <- amqqueue:get_slave_pids(Queue)],
 receive {'DOWN', Leader, _, _, _} -> ok after 60000 -> timeout end`;
 
-describe('the stopped leader of a mirrored queue', function () {
+describe('the stopped leader of a mirrored queue @full', function () {
   this.timeout('10m');
   before(() => clusterLab());
   after(() => lab('down'));

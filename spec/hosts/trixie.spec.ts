@@ -22,7 +22,7 @@ const QUEUE_TYPE = 'hadoop001 | ha-policy | default queue type quorum on /';
 const MEMBERS = 'hadoop001 | ha-policy | quorum queues and streams have their members';
 const DEFINITION = { 'queue-leader-locator': 'balanced', 'target-group-size': 3, 'delivery-limit': 20 };
 
-describe('site.ts on RabbitMQ 4.0 with the same inventory', function () {
+describe('site.ts on RabbitMQ 4.0 with the same inventory @full', function () {
   this.timeout('25m');
 
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-trixie-'));

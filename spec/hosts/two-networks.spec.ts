@@ -25,7 +25,7 @@ function use(words: string): string {
 }
 
 // readme.spec.ts tests the installation. This project links to the working tree instead.
-describe("the README's commands on servers with a public and a private network", function () {
+describe("the README's commands on servers with a public and a private network @full", function () {
   this.timeout('15m');
   this.bail(true);
 

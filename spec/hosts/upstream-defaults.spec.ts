@@ -10,7 +10,7 @@ import { LAB, lab, on, tsPlay } from './support/lab.ts';
 
 const PROFILE = join(packageRoot, 'spec/hosts/redundancy/profile.yml');
 
-describe("RabbitMQ 4.3 with the defaults of RabbitMQ's own packages", function () {
+describe("RabbitMQ 4.3 with the defaults of RabbitMQ's own packages @full", function () {
   this.timeout('20m');
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-upstream-'));
   const inventory = join(folder, 'inventory.yml');

@@ -29,7 +29,7 @@ async function build(variables: Variables): Promise<void> {
   await siteWith(variables);
 }
 
-describe(`a random walk of ${CHANGES} changes on ${IMAGE}, with the seed ${SEED}`, function () {
+describe(`a random walk of ${CHANGES} changes on ${IMAGE}, with the seed ${SEED} @full`, function () {
   this.timeout(`${25 + 5 * CHANGES}m`);
 
   const stops = [...walkOf(SEED, CHANGES, useCertificates()), ...(RETURNS ? [BACK_TO_START] : [])];

@@ -44,7 +44,7 @@ function expected(name: string, made: MadeInventory): string[] {
   return [...own, ...(group?.children ?? []).flatMap((child) => expected(child, made))];
 }
 
-describe('random inventories', () => {
+describe('random inventories @full', () => {
   before(() => {
     samples = Array.from({ length: SEEDS }, (_, seed) => {
       const made = makeInventory(seeded(seed));

@@ -17,7 +17,7 @@ const CGROUPS = '"$(findmnt -fn -t cgroup2 -o TARGET)"';
 /** A command prefix that first changes the mounts, in a private namespace. */
 const withMounts = (script: string) => `unshare --mount sh -ec '${script}; exec "$@"' sh`;
 
-describe('the check of a machine for the lab', () => {
+describe('the check of a machine for the lab @ci', () => {
   let clone: Workplace;
   before(() => {
     clone = new Workplace();

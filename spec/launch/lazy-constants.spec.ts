@@ -37,7 +37,7 @@ async function logOf(modules: Readonly<Record<string, string>>): Promise<readonl
   return logged;
 }
 
-describe('lazy constants in the bundle', () => {
+describe('lazy constants in the bundle @ci', () => {
   it('evaluates a constant once, on first use', async () => {
     const logged = await logOf({
       values: "export const unused = log('unused'), short = log(0), object = { count: log(1) };",

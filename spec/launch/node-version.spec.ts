@@ -17,7 +17,7 @@ function runOn(node: string, line: string): readonly [number | null, string] {
   return [status, stdout + stderr];
 }
 
-describe('the version of Node.js', () => {
+describe('the version of Node.js @ci', () => {
   const { engines, scripts } = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8'));
   const oldest = String(/\d+\.\d+/.exec(engines.node));
   const REFUSED = [

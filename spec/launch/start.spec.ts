@@ -37,7 +37,7 @@ const LONG_AGO = new Date('2001-01-01T00:00:00Z');
 /** The user `nobody` on most systems. */
 const NOBODY = 65534;
 
-describe('start', () => {
+describe('start @ci', () => {
   let root = '';
   /** The user who starts the program; by default, the user who runs the specs. */
   let user: number | undefined;

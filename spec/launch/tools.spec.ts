@@ -25,7 +25,7 @@ function install(prefix: string): void {
   for (const path of [...LINKED, 'node_modules/indirect/index.js']) write(prefix, path, path);
 }
 
-describe("the contributors' tools", () => {
+describe("the contributors' tools @ci", () => {
   let root: string;
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'ts-play-tools-'));

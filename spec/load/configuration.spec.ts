@@ -15,7 +15,7 @@ const names: readonly string[] = ['web1', 'web2'];
 export default defineInventory(async () => ({ web: { hosts: Object.fromEntries(names.map((name) => [name, { rack: 1 }])) } }));
 `;
 
-describe('the configuration of a project', () => {
+describe('the configuration of a project @ci', () => {
   const place = new Workplace();
   before(() => {
     for (const name of ['playbooks/deep', 'inventory']) mkdirSync(place.path(name), { recursive: true });
@@ -114,7 +114,7 @@ describe('the configuration of a project', () => {
   });
 });
 
-describe('projectSettings', () => {
+describe('projectSettings @ci', () => {
   const place = new Workplace();
   after(() => place.dispose());
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { Workplace } from '../cli/command.ts';
 
-describe('loading TypeScript in a program', () => {
+describe('loading TypeScript in a program @ci', () => {
   it('leaves the fields of Error unchanged', async () => {
     const place = new Workplace();
     try {

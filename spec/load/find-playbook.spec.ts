@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { findPlaybook } from '../../lib/load/find-playbook.ts';
 import { PlayError } from '../../lib/util/errors.ts';
 
-describe('findPlaybook', () => {
+describe('findPlaybook @ci', () => {
   let folder: string;
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'ts-play-find-'));

@@ -8,7 +8,7 @@ import { explained } from '../../lib/load/type-errors.ts';
 import { Tree } from '../inventory/tree.ts';
 import { PRELUDE, TYPED } from './mistakes/typed.ts';
 
-describe('a mistake that the compiler finds', () => {
+describe('a mistake that the compiler finds @ci', () => {
   const first = PRELUDE.split('\n').length + 1;
   const SPREAD =
     "definePlay({ name: 'a', hosts: 'a', tasks: ({ vars }) => [\n  debug(1),\n  vars.a && debug(2),\n] });";
@@ -41,7 +41,7 @@ describe('a mistake that the compiler finds', () => {
   });
 });
 
-describe('a mistake that no compiler finds', () => {
+describe('a mistake that no compiler finds @ci', () => {
   const inventory = parseInventory(
     "all: {hosts: {h: {ansible_connection: local, port: 80, db: {name: a}, users: [{name: a}], none: , js: '[object Date]'}}}",
     'hosts.yml',

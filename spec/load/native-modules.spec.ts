@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { importCode } from '../../lib/load/import-code.ts';
 
-describe('a long-lived process', function () {
+describe('a long-lived process @ci', function () {
   this.timeout(120_000);
   let directory: string;
   const write = (name: string, text: string) => writeFileSync(join(directory, name), text);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { Workplace } from '../cli/command.ts';
 
-describe('--no-type-check', () => {
+describe('--no-type-check @ci', () => {
   let place: Workplace;
   const plays = (content: string): string =>
     `[{ name: 'p', hosts: 'all', tasks: [file({ path: '${place.path('out')}', content: ${content} })] }]`;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { importCode } from '../../lib/load/import-code.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 
-describe("the files of a user's code", () => {
+describe("the files of a user's code @ci", () => {
   it('lack those that ts-play loads meanwhile, which would make a plan look changed', async () => {
     const folder = realpathSync(mkdtempSync(join(tmpdir(), 'ts-play-own-files-')));
     const [main, part] = [join(folder, 'main.ts'), join(folder, 'part.ts')];

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { checkedSettings, settingNames, settingsIn, variableOf } from '../../lib/load/settings.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 
-describe('the settings of a project', () => {
+describe('the settings of a project @ci', () => {
   it('are read from environment variables with their types', () => {
     const env = {
       TS_PLAY_INVENTORY: 'web1,web2',

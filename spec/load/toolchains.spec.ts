@@ -60,7 +60,7 @@ const RUNNERS: Readonly<Record<string, string>> = {
   'node:test': '--import tsx --test src/node-test.ts',
 };
 
-describe('the installed package', function () {
+describe('the installed package @full', function () {
   this.timeout('10m');
   let project: TemporaryProject;
 

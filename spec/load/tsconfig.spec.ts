@@ -24,7 +24,7 @@ const PACKAGE: Files = {
 };
 const FIELDS = 'class A { a = 1; b?: number }\nexport default Object.keys(new A());';
 
-describe("a project's tsconfig.json", () => {
+describe("a project's tsconfig.json @full", () => {
   const { notice } = loader();
   let project: TemporaryProject;
   let notices: string[];
@@ -50,7 +50,7 @@ describe("a project's tsconfig.json", () => {
   const check = (files: Files): Promise<unknown> => load(files, true);
 
   const CHECKED: Readonly<Record<string, readonly [Files, unknown]>> = {
-    'aliases of an extended file, with comments and options that TypeScript 7 has removed': [
+    'aliases of an extended file, with comments and options that TypeScript 7 has removed @ci': [
       {
         ...ALIASED,
         ...tsconfig({ moduleResolution: 'node', target: 'es5' }, { extends: './config/base' }),
@@ -59,7 +59,7 @@ describe("a project's tsconfig.json", () => {
       },
       8080,
     ],
-    'the defaults of TypeScript 5': [
+    'the defaults of TypeScript 5 @ci': [
       {
         'tsconfig.json': {},
         'node_modules/typescript/package.json': { version: '5.9.3' },

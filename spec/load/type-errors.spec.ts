@@ -8,7 +8,7 @@ const NESTED = `play/site.ts(5,10): error TS2322: Type '() => Promise<never[]>' 
   Type 'A' is not assignable to type 'B'.
     Type 'Promise<never[]>' is missing the following properties from type 'readonly Task[]': length, concat.`;
 
-describe('type errors', () => {
+describe('type errors @ci', () => {
   const format = (output: string) => formatError(typeErrors(output, '/cache/errors.txt')).split('\n');
 
   it('shows one error with its text, place and reasons', () => {
@@ -99,7 +99,7 @@ export default definePlaybook({
 });
 `;
 
-describe('the type check', () => {
+describe('the type check @ci', () => {
   const place = new Workplace();
   after(() => place.dispose());
 

@@ -17,7 +17,7 @@ case $1 in
 esac
 `;
 
-describe("the manual's playbooks for a clustered service", () => {
+describe("the manual's playbooks for a clustered service @ci", () => {
   let place: Workplace;
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
 

@@ -8,7 +8,7 @@ import { type Sshd, startSshd, whyNoSshd } from '../connection/sshd.ts';
 import { manual } from '../support/manual.ts';
 import { writeFiles } from '../support/walkthrough.ts';
 
-describe("the manual's CI jobs, with an sshd on loopback", () => {
+describe("the manual's CI jobs, with an sshd on loopback @ci", () => {
   const host = new Workplace();
   // The jobs share only the plan: each has its own checkout and state.
   const runners = { plan: new Workplace({ typeCheck: false }), apply: new Workplace({ typeCheck: false }) };
@@ -78,7 +78,7 @@ describe("the manual's CI jobs, with an sshd on loopback", () => {
     assert.equal(read('shop.conf') + read('shop.password'), 'workers = 16\nproduction-k7x9\n');
   });
 
-  it('reject a secret that has changed since the plan', async () => {
+  it('reject a secret that has changed since the plan @full', async () => {
     host.write({ 'shop.conf': 'old\n' });
     assert.match(runJob('plan', 'staging'), /\+workers = 2/);
     await writeVault(runners.apply, 'staging', 'changed-k7x9');

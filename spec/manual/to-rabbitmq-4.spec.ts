@@ -6,7 +6,7 @@ import { manual } from '../support/manual.ts';
 import { commandsOf } from './to-rabbitmq-4.ts';
 
 // The host spec debian-new-hosts runs the commands of the last two sections on real brokers.
-describe("the manual's way from RabbitMQ 3.10 to 4", () => {
+describe("the manual's way from RabbitMQ 3.10 to 4 @ci", () => {
   const place = new Workplace({ inProcess: true, typeCheck: false });
   after(() => place.dispose());
   const answers = { brokers: 'mq1,mq2,mq3', proxies: 'mq1,mq2', vip: '192.0.2.200/24', install: 'package' };

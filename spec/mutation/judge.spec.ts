@@ -45,7 +45,7 @@ it('imports', async () => assert(!(await import('./late.mjs')).late));
 it('weak', () => { isOn('unasserted'); if (isOn('crash')) process.exit(1); });
 it('waits', function (done) { if (isOn('slow')) this.timeout(1); else if (!isOn('hang')) done(); });`;
 
-describe('the verdict on a mutant', () => {
+describe('the verdict on a mutant @ci', () => {
   const VERDICTS = {
     asserted: 'caught',
     hook: 'caught',

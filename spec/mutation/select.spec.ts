@@ -19,7 +19,7 @@ const { parseSpec, isRelated } = await load<{
   isRelated(spec: object, file: string): boolean;
 }>('related');
 
-describe('the options of npm run mutate', () => {
+describe('the options of npm run mutate @ci', () => {
   it('default to a sample of the whole product', () => {
     assert.deepEqual(parseOptions([], { SEED: '7' }), {
       paths: ['lib', 'roles', 'playbooks'],
@@ -56,7 +56,7 @@ describe('the options of npm run mutate', () => {
   });
 });
 
-describe('the lines to mutate', () => {
+describe('the lines to mutate @ci', () => {
   let cwd = '';
   const git = (...args: string[]) =>
     execFileSync('git', ['-c', 'user.name=x', '-c', 'user.email=x@example.org', ...args], {
@@ -104,7 +104,7 @@ describe('the lines to mutate', () => {
     assert.throws(() => selectLines(cwd, ['lib'], 'nothing'), /git diff failed.*nothing/));
 });
 
-describe('a sample of mutants', () => {
+describe('a sample of mutants @ci', () => {
   const mutants = Array.from({ length: 100 }, (_, line) => ({ file: 'a.ts', line }));
 
   it('depends on the seed, and not on the order of the mutants', () => {
@@ -117,7 +117,7 @@ describe('a sample of mutants', () => {
   });
 });
 
-describe('the related specs of a file', () => {
+describe('the related specs of a file @ci', () => {
   const importer = "import {\n  x,\n} from '../../../lib/run/a/other.ts';";
   for (const [spec, source, expected] of [
     ['spec/run/a/x.spec.ts', '', true],

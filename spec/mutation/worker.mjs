@@ -2,7 +2,7 @@
 // Runs one spec per request. The product is loaded only once, because loading it takes longer than most specs.
 import { pathToFileURL } from 'node:url';
 import Mocha from 'mocha';
-import { tierOf } from '../runner/table.mjs';
+import { tierOf } from '../runner/tiers.mjs';
 
 /** @typedef {{ spec: string, path: string, titles?: readonly string[] | undefined, mutant?: string }} Request */
 /**
@@ -69,7 +69,7 @@ async function run({ spec, path, titles }, report) {
   const second = takeHits();
   report.staticHits = Object.keys(first).filter((id) => first[id] !== second[id]);
   report.sharedHits = Object.keys(second);
-  keepTests(mocha.suite, (title) => titles?.includes(title) ?? tierOf(spec, title) !== 'full');
+  keepTests(mocha.suite, (title) => titles?.includes(title) ?? tierOf(title) !== 'full');
   let testStart = start;
   await new Promise((resolve) =>
     mocha

@@ -26,7 +26,7 @@ const INACTIVE = 50;
 
 const active = kinds.filter((kind) => kind.active);
 
-describe('the same answers as ansible-core', function () {
+describe('the same answers as ansible-core @ci', function () {
   this.timeout(600_000);
 
   const seen = new Set<string>();
@@ -66,7 +66,7 @@ describe('the same answers as ansible-core', function () {
     });
   }
 
-  it('except for deliberate differences, all of which occur', () => {
+  it('except for deliberate differences, all of which occur @full', () => {
     assert.deepEqual(
       deliberate.map(({ title }) => title).filter((title) => !seen.has(title)),
       [],
@@ -108,7 +108,7 @@ function isLike({ aspect, ours, ansible }: Difference): (other: Difference) => b
   return (other) => other.aspect === aspect && sides(other.ours, other.ansible) === sides(ours, ansible);
 }
 
-describe('the comparison with ansible-core', () => {
+describe('the comparison with ansible-core @ci', () => {
   it('has its deliberate differences in docs/reference/ansible-differences.md, with the reasons', () => {
     const page = readFileSync(join(packageRoot, 'docs/reference/ansible-differences.md'), 'utf8');
     const [, table = ''] =

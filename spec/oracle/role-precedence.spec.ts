@@ -32,7 +32,7 @@ const setIn = (place: string) =>
 const readers = (prefix: string) =>
   Object.fromEntries(COMBINATIONS.map((bits) => [`${prefix}${bits}`, `{{ v${bits} | default('unset') }}`]));
 
-describe('the variables of roles, compared with ansible-playbook', function () {
+describe('the variables of roles, compared with ansible-playbook @full', function () {
   this.timeout('10m');
   const tree = new Tree();
   after(() => tree.dispose());

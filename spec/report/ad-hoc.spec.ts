@@ -37,7 +37,7 @@ const recap: RunEvent = {
   hosts: { web1: { ...none, ok: 1 }, web10: { ...none, failed: 1 }, db1: { ...none, unreachable: 1 } },
 };
 
-describe('the output of ad hoc commands', () => {
+describe('the output of ad hoc commands @ci', () => {
   async function shown(
     events: readonly RunEvent[],
     {
@@ -212,7 +212,7 @@ describe('the output of ad hoc commands', () => {
   });
 });
 
-describe('uploads of an ad hoc command', () => {
+describe('uploads of an ad hoc command @ci', () => {
   it('have one bar for all hosts', () => {
     const stream = new PassThrough();
     const waiting = new WaitingLine(stream, () => 0);

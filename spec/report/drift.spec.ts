@@ -32,7 +32,7 @@ async function shown(events: readonly RunEvent[], counts: Partial<HostRecap>, op
   return { stdout: stdout.text, stderr: stderr.text };
 }
 
-describe('the report of drift', () => {
+describe('the report of drift @ci', () => {
   it('lists converged tasks only if it is verbose', async () => {
     const events = [task('motd', { status: 'ok' })];
     assert.equal((await shown(events, { ok: 1 })).stdout, '1 host, no drift, 2.0 s\n');

@@ -14,7 +14,7 @@ function failingStream(code: string): Writable {
   });
 }
 
-describe('json', () => {
+describe('json @ci', () => {
   for (const [name, events] of Object.entries(RECORDINGS)) {
     it(`prints ${name} unchanged, one event per line, the recap last`, async () => {
       const lines = (await draw('json', events)).trimEnd().split('\n');

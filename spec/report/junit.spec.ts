@@ -6,7 +6,7 @@ import { recorded } from '../support/recorded-run.ts';
 
 const ref: TaskRef = { id: '1', play: 'p', role: 'r', host: 'h', task: 't' };
 
-describe('a JUnit report', () => {
+describe('a JUnit report @ci', () => {
   it('has a test case for each task, and counts them', () => {
     const text = junitReport(recorded(...failingRun));
     const cases = text.match(/<testcase /g) ?? [];

@@ -19,7 +19,7 @@ async function dryRun(tasks: readonly Task[], options: Partial<RunOptions> = {},
   return { text: String(stdout.read()), tasks: result.tasks };
 }
 
-describe('the label of a task', () => {
+describe('the label of a task @ci', () => {
   it('replaces the title in the log and in drift, but not in events', async () => {
     const { text, tasks } = await dryRun([takeOut(broker)]);
     assert.match(text, /^would change: a \| tasks \| drain the broker$/m);

@@ -5,7 +5,7 @@ import { plainReporter } from '../../lib/report/plain.ts';
 import { Tracker } from '../../lib/report/track.ts';
 import { FakeTerminal } from '../support/fake-terminal.ts';
 
-describe('long changes', () => {
+describe('long changes @ci', () => {
   it('appear in plain output as soon as they have taken 30 s, and then every 30 s', async () => {
     const stdout = new FakeTerminal();
     let now = 0;

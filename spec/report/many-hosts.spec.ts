@@ -92,7 +92,7 @@ const failed = (why: string) =>
     error: { kind: 'failed', what: 'the change failed with exit code 3', why },
   }) as const;
 
-describe('the views of 100 hosts', () => {
+describe('the views of 100 hosts @ci', () => {
   const events = runOf(100, (index, host) => [
     motd,
     ...(index % 40 === 7 ? [failed(`${host}: table exists`)] : index === 50 ? [failed('disk full')] : []),
@@ -164,7 +164,7 @@ describe('the views of 100 hosts', () => {
   });
 });
 
-describe('a headline', () => {
+describe('a headline @ci', () => {
   it('counts unknown tasks in every view', async () => {
     const events = runOf(1, () => [{ task: 'script', status: 'unknown', reason: 'it runs every time' }]);
     const start = {
@@ -187,7 +187,7 @@ describe('a headline', () => {
   });
 });
 
-describe('the texts of views', () => {
+describe('the texts of views @ci', () => {
   it('are broken between words, whatever their colours and characters', () => {
     assert.equal(fold('  one two three four', 12), '  one two\n      three\n      four');
     const text = `${painter(true)('red', 'x'.repeat(50))} ${'漢'.repeat(30)}\tend`;

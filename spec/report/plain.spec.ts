@@ -26,7 +26,7 @@ function has(lines: readonly string[], line: string): void {
   assert(lines.includes(line), `no line ${JSON.stringify(line)} in\n${lines.join('\n')}`);
 }
 
-describe('plain', () => {
+describe('plain @ci', () => {
   it('lists the auxiliary tasks of a dry run only with -v', async () => {
     const events = checkRun.map((event) => (event.type === 'task' ? { ...event, auxiliary: true } : event));
     const count = async (verbosity: 0 | 1) =>

@@ -14,7 +14,7 @@ function closing(event: RecapEvent, context = plain): string[] {
   return recapText(event, context).split('\n\n').at(-1)?.split('\n') ?? [];
 }
 
-describe('recap', () => {
+describe('recap @ci', () => {
   it('aligns long names and large numbers', () => {
     const hosts = { a: NO_TASKS, 'a-long-host-name': { ...NO_TASKS, ok: 1234567 } };
     const lines = recapTable(hosts, false, painter(false)).split('\n');

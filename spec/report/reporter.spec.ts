@@ -5,7 +5,7 @@ import { draw } from './draw.ts';
 
 const OUTPUTS: readonly Output[] = ['live', 'plain', 'json'];
 
-describe('every reporter', () => {
+describe('every reporter @ci', () => {
   for (const output of OUTPUTS) {
     for (const [name, events] of Object.entries(RECORDINGS)) {
       it(`${output} draws ${name}, also when events are missing`, async () => {

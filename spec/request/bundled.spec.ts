@@ -7,7 +7,7 @@ import { build } from 'esbuild';
 import { packageRoot } from '../../lib/util/package.ts';
 import { Workplace } from '../cli/command.ts';
 
-describe('a program that has bundled ts-play', () => {
+describe('a program that has bundled ts-play @ci', () => {
   it('runs its own playbook, and says what to keep external for one in a file, and in the format esm', async () => {
     const place = new Workplace();
     try {

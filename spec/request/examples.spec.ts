@@ -8,7 +8,7 @@ import { packageRoot } from '../../lib/util/package.ts';
 import { Workplace } from '../cli/command.ts';
 import { manual } from '../support/manual.ts';
 
-describe('the programs in docs/guide/library.md', () => {
+describe('the programs in docs/guide/library.md @full', () => {
   const place = new Workplace();
   const { cwd, env } = place.commandLine().options;
   const options = { cwd, env: { ...env, VAULT_PASSWORD: 'open sesame', PORT: '0' } };
@@ -34,7 +34,7 @@ export default definePlaybook({ plays: [{ name: 'site', hosts: 'all', tasks: ({ 
   });
   after(() => place.dispose());
 
-  it('run a playbook', async () => {
+  it('run a playbook @ci', async () => {
     assert.match((await start('run')).stdout, /^run\n[\s\S]*\ntask\n[\s\S]*\nrecap\n$/);
   });
 
@@ -58,7 +58,7 @@ export default definePlaybook({ plays: [{ name: 'site', hosts: 'all', tasks: ({ 
     assert.equal(read('release'), '1.5');
   });
 
-  it('encrypt a variable, and hide it in the output of a command', async () => {
+  it('encrypt a variable, and hide it in the output of a command @ci', async () => {
     assert.match((await start('token')).stdout, /web1.*it is \*\*\*/);
     assert.match(read('group_vars/all.yml'), /^\$ANSIBLE_VAULT/);
   });

@@ -13,7 +13,7 @@ import {
 } from '../../roles/program/project.ts';
 import { Workplace } from '../cli/command.ts';
 
-describe('a project in another directory, run by the library', () => {
+describe('a project in another directory, run by the library @ci', () => {
   let place: Workplace;
   let cwd: string;
   const read = (name: string) => readFileSync(place.path(name), 'utf8');

@@ -5,7 +5,7 @@ import { defineInventory, loadInventory, moveHost, parseInventory, Secret, secre
 import { applyPlan, type RunRequest, resumeRun, runRequest, savePlan } from '../../roles/program/project.ts';
 import { Workplace } from '../cli/command.ts';
 
-describe('an inventory from data', () => {
+describe('an inventory from data @ci', () => {
   let place: Workplace;
   let request: RunRequest;
   const read = (name: string) => readFileSync(place.path(name), 'utf8');

@@ -18,7 +18,7 @@ import {
 } from '../../roles/program/project.ts';
 import { Workplace } from '../cli/command.ts';
 
-describe('a request', () => {
+describe('a request @ci', () => {
   let place: Workplace;
   let request: RunRequest;
   const read = (name: string) => readFileSync(place.path(name), 'utf8');

@@ -17,7 +17,7 @@ import {
 import { type RequestContext, type RunRequest, runRequest } from '../../roles/program/project.ts';
 import { Workplace } from '../cli/command.ts';
 
-describe('the signal of a run', () => {
+describe('the signal of a run @ci', () => {
   let place: Workplace;
   /** A script whose child outlasts the spec. */
   let slow: string;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { storedArgs } from '../../lib/job/hidden.ts';
 
-describe('the command line in a journal', () => {
+describe('the command line in a journal @ci', () => {
   it('masks variables, but not the paths and names that resume needs', () => {
     const request = {
       playbook: 'shop.ts',

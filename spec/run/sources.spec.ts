@@ -22,7 +22,7 @@ import { sha256Of } from '../../lib/tasks/files/support/checksum.ts';
 import { TemplateSite } from '../facts/site.ts';
 import { Site } from './site.ts';
 
-describe('sources that an earlier task builds', () => {
+describe('sources that an earlier task builds @ci', () => {
   let site: TemplateSite;
   beforeEach(() => {
     site = new TemplateSite();
@@ -186,7 +186,7 @@ describe('sources that an earlier task builds', () => {
   });
 });
 
-describe('an error in the tasks function of a later play', () => {
+describe('an error in the tasks function of a later play @ci', () => {
   const remote = action({ title: 'stop', run: sh`:` });
   const relative = (): readonly Task[] => [file({ path: 'srv/conf', content: '' })];
 

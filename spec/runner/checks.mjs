@@ -5,11 +5,9 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeBundleCoverage } from './coverage.mjs';
-import { takeCpuSeconds } from './cpu-time.mjs';
 import { root } from './files.mjs';
 import { NODE_LINES, nodeLine } from './node-line.mjs';
 import { makeResult } from './results.mjs';
-import { tierOf } from './table.mjs';
 
 /** @import { Result } from './results.mjs' */
 
@@ -19,6 +17,7 @@ const MAX_REASON_LENGTH = 300;
  * @typedef {object} Check
  * @property {string} name
  * @property {() => Promise<Result>} run
+ * @property {import('./tiers.mjs').Tier} [tier] its first tier, by default `ci`
  * @property {boolean} [needsMicromamba]
  * @property {boolean} [needsTarball] it waits for `npm pack`
  * @property {boolean} [isExclusive] it runs specs, so no other check runs beside it
@@ -35,7 +34,6 @@ export function check(name, prepare, variables = {}) {
     console.log(`\n== ${name}`);
     const started = performance.now();
     const [command = '', ...args] = prepare();
-    takeCpuSeconds();
     const env = { ...process.env, ...variables };
     const child = spawn(command, args, { env, stdio: ['inherit', 'inherit', 'pipe'] });
     let errors = '';
@@ -52,7 +50,6 @@ export function check(name, prepare, variables = {}) {
       passed: failures.length === 0 ? 1 : 0,
       failures,
       seconds,
-      cpuSeconds: takeCpuSeconds(),
     });
   };
   return { name, run };
@@ -110,31 +107,40 @@ const CHECKS = {
     ].map((each) => ({ ...each, needsTarball: true })),
   ],
   lint: [
-    tool('lint, format, floating promises', '@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.'),
-    script('layers and cycles', 'lib/dev/layers.mjs'),
-    script('internal members', 'lib/dev/internal-members.mjs'),
+    {
+      ...tool(
+        'lint, format, floating promises',
+        '@biomejs/biome/bin/biome',
+        'check',
+        '--error-on-warnings',
+        '.',
+      ),
+      tier: 'quick',
+    },
+    { ...script('layers and cycles', 'lib/dev/layers.mjs'), tier: 'quick' },
+    { ...script('internal members', 'lib/dev/internal-members.mjs'), tier: 'quick' },
     tool('unused files, exports and packages', 'knip/bin/knip.js', '--no-progress', '--no-config-hints'),
     script('generated files', 'lib/dev/generate.mjs', '--check'),
   ],
   types: [
-    tool('types', TSC, '-p', '.', '--noEmit'),
+    // The build of every tier checks the types. This repeats it without the compiler's cache.
+    { ...tool('types', TSC, '-p', '.', '--noEmit'), tier: 'full' },
     tool('types of scripts with @ts-check', TSC, '-p', 'spec/tsconfig.scripts.json'),
     tool('types of code for browsers', TSC, '-p', 'lib/extras/html-report/client'),
   ],
   scripts: [
     { ...script('Python, shell scripts and workflows', 'spec/checks/scripts.mjs'), needsMicromamba: true },
   ],
-  api: [check('API reference', () => ['npm', 'run', '--silent', 'api'])],
+  api: [{ ...check('API reference', () => ['npm', 'run', '--silent', 'api']), tier: 'full' }],
   'newest-ansible': [
     {
       ...script('the newest Ansible', 'spec/checks/newest-ansible.mjs'),
+      tier: 'full',
       needsMicromamba: true,
       isExclusive: true,
     },
   ],
 };
-
-export const CHECK_NAMES = Object.values(CHECKS).flatMap((checks) => checks.map(({ name }) => name));
 
 /**
  * The checks that the parts select. Other versions of Node.js run the specs of the ci tier that need no hosts.
@@ -150,7 +156,7 @@ export function checksOf(parts, tiers) {
   return [
     ...Object.entries(CHECKS).flatMap(([part, checks]) =>
       checks.filter(
-        ({ name }) => parts.includes(part) || (parts.includes('checks') && tiers.includes(tierOf(name))),
+        ({ tier = 'ci' }) => parts.includes(part) || (parts.includes('checks') && tiers.includes(tier)),
       ),
     ),
     ...versions.map((version) => ({

@@ -7,7 +7,7 @@ import { SmallClone } from './small-clone.ts';
 const CHECKS = 'spec/runner/checks.mjs';
 const { CHECK_NAMES, check } = await import(join(packageRoot, CHECKS));
 
-describe('a check of the runner', () => {
+describe('a check of the runner @ci', () => {
   for (const [title, argv, expected] of [
     ['passes with exit code 0', ['true'], [1, []]],
     ['fails with another exit code', ['false'], [0, ['exit code 1']]],
@@ -20,7 +20,7 @@ describe('a check of the runner', () => {
     });
 });
 
-describe('the check of another Node.js version', () => {
+describe('the check of another Node.js version @ci', () => {
   let clone: SmallClone;
 
   before(() => {

@@ -2,13 +2,16 @@
 // Finds spec files. The runner names each one by the path of its source, relative to the root of the clone.
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const root = join(fileURLToPath(import.meta.url), '../../..');
 
 /** @param {string} source */
 export const compiledPath = (source) => join(root, 'dist', source.replace(/\.ts$/, '.js'));
+
+/** @param {string} path the absolute path of a spec or of its compiled file */
+export const sourcePath = (path) => relative(root, path).replace(/^dist\/(.*)\.js$/, '$1.ts');
 
 /** @param {string} source */
 export const specName = (source) => basename(source, '.spec.ts');

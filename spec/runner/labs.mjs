@@ -3,10 +3,11 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, specName, temporaryDirectory } from './files.mjs';
-import { HOST_ROWS } from './table.mjs';
-import { Worker } from './worker.mjs';
+import { HOST_ROWS } from './host-rows.mjs';
+import { runMocha } from './mocha.mjs';
+import { total } from './results.mjs';
 
-/** @import { Tier } from '../tiers.mjs' */
+/** @import { Tier } from './tiers.mjs' */
 /** @import { Result } from './results.mjs' */
 
 const LOGS = join(root, '.ts-play/tests');
@@ -47,7 +48,7 @@ async function runOnLab(file, tiers, lab, shared) {
   const succeeded = readFileSync(playbookLog, { encoding: 'utf8', flag: 'a+' }).split('\n');
   for (const playbook of HOST_ROWS.find(({ key }) => key === file)?.playbooks ?? [])
     if (!succeeded.includes(playbook))
-      result.failures.push(`no run of ${playbook} succeeded, although spec/tiers.mjs lists it`);
+      result.failures.push(`no run of ${playbook} succeeded, although spec/host-specs.mjs lists it`);
   return result;
 }
 
@@ -61,9 +62,10 @@ async function runOnLab(file, tiers, lab, shared) {
 export async function runHostSpec(file, tiers, env, log) {
   const hostLogs = join(LOGS, `${specName(file)}-hosts`);
   rmSync(hostLogs, { recursive: true, force: true });
-  const worker = new Worker({ ...env, TS_PLAY_TEST_HOST_LOGS: hostLogs }, log);
-  const result = await worker.run(file, tiers);
-  await worker.end();
+  const result = total(
+    file,
+    await runMocha([file], tiers, { ...env, TS_PLAY_TEST_HOST_LOGS: hostLogs }, log),
+  );
   if (result.failures.length === 0) rmSync(hostLogs, { recursive: true, force: true });
   else if (existsSync(hostLogs)) {
     result.note = `the hosts' logs are in ${hostLogs}`;

@@ -1,9 +1,10 @@
 // @ts-check
 // Which parts of the tests the words after `npm test --` select, and at which tier they run.
 import { specName } from './files.mjs';
-import { HOST_ROWS, hasTestsIn, TIER_NAMES } from './table.mjs';
+import { HOST_ROWS } from './host-rows.mjs';
+import { hasTestsIn, TIER_NAMES } from './tiers.mjs';
 
-/** @import { Tier } from '../tiers.mjs' */
+/** @import { Tier } from './tiers.mjs' */
 
 const ALL = ['checks', 'coverage', 'hosts'];
 const FULL = ['full', ...ALL, 'long', 'node', 'record'];

@@ -3,19 +3,19 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { COVERAGE, runChecks } from './checks.mjs';
-import { readDurations } from './durations.mjs';
 import { root } from './files.mjs';
 import { runHostSpec, runOnLabs } from './labs.mjs';
+import { runMocha } from './mocha.mjs';
 import { runQuickTierAsNobody } from './ordinary-user.mjs';
-import { runInPool } from './pool.mjs';
 import { getPrograms } from './programs.mjs';
-import { makeResult } from './results.mjs';
-import { hasTestsIn, tierOf, tiersUpTo, unmatchedFragments } from './table.mjs';
-import { Worker } from './worker.mjs';
+import { hasTestsIn, tiersUpTo } from './tiers.mjs';
 
-/** @import { Tier } from '../tiers.mjs' */
+/** @import { Tier } from './tiers.mjs' */
 /** @import { Result } from './results.mjs' */
 /** @import { Selection } from './selection.mjs' */
+
+/** Results and coverage are saved when Mocha ends, so an interrupted `full` repeats at most this many files. */
+const FILES_PER_CHECKPOINT = 100;
 
 /**
  * @param {Selection} selection
@@ -27,16 +27,14 @@ export function phasesOf({ parts, tier, checks, local, hosts, isSerial }, result
   const resumed = new Set(results.map(({ name }) => name));
   const hasQuickPhase = tier === 'ci' && parts.includes('ci');
   const tiers = tiersUpTo(tier).slice(hasQuickPhase ? 1 : 0);
-  const quickChecks = checks.filter(({ name }) => hasQuickPhase && tierOf(name) === 'quick');
+  const quickChecks = checks.filter((check) => hasQuickPhase && check.tier === 'quick');
   const openChecks = checks.filter((check) => !resumed.has(check.name) && !quickChecks.includes(check));
   const openHosts = hosts.filter((file) => !resumed.has(file));
 
-  /** The slowest files start first, so that all workers end at about the same time. */
-  function runLocal(/** @type {readonly Tier[]} */ chosen, env = {}) {
-    const durations = readDurations();
+  async function runLocal(/** @type {readonly Tier[]} */ chosen, env = {}) {
     const files = local.filter((file) => !resumed.has(file) && hasTestsIn(file, chosen));
-    files.sort((a, b) => (durations[b] ?? 0) - (durations[a] ?? 0));
-    return runInPool(files, chosen, env, record);
+    const size = parts.includes('full') ? FILES_PER_CHECKPOINT : files.length;
+    while (files.length > 0) (await runMocha(files.splice(0, size), chosen, env)).forEach(record);
   }
 
   async function runQuickTier() {
@@ -53,10 +51,6 @@ export function phasesOf({ parts, tier, checks, local, hosts, isSerial }, result
       await runLocal(tiers, { NODE_V8_COVERAGE: join(root, 'coverage/raw') });
       if (!resumed.has(COVERAGE.name)) record(await COVERAGE.run());
     } else await runLocal(tiers);
-    // A worker verifies the row of its file. The row of a directory needs the titles of all files.
-    const matched = results.flatMap((result) => result.matched ?? []);
-    const failures = unmatchedFragments((key) => key.endsWith('/'), matched);
-    if (failures.length > 0) record(makeResult('spec/tiers.mjs', { failures }));
   }
 
   function runWithHosts() {
@@ -66,11 +60,7 @@ export function phasesOf({ parts, tier, checks, local, hosts, isSerial }, result
 
   async function runSerially() {
     if (tier !== 'quick') getPrograms([...local, ...hosts]);
-    if (local.length > 0) {
-      const worker = new Worker({});
-      for (const file of new Set(local)) record(await worker.run(file, tiers));
-      await worker.end();
-    }
+    if (local.length > 0) (await runMocha([...new Set(local)], tiers)).forEach(record);
     for (const file of hosts) record(await runHostSpec(file, tiers));
   }
 

@@ -6,11 +6,6 @@ import { prepareClone } from '../../lib/launch/setup.mjs';
 import { compiledPath, root } from './files.mjs';
 
 await prepareClone({ specs: true });
-process.setSourceMapsEnabled(true);
-// As in `npm test`, this machine gets no journals or undo records, and each process has its own leases.
-process.env['TS_PLAY_JOURNAL'] = 'false';
-process.env['TS_PLAY_UNDO'] = 'false';
-process.env['TS_PLAY_APPLY_NAME'] = `tsp${process.pid}`;
 
 const require = createRequire(import.meta.url);
 require.extensions['.ts'] = (_, file) => require(compiledPath(relative(root, file)));

@@ -9,8 +9,6 @@
  * @property {string[]} failures one line for each failure
  * @property {number} seconds including the set-up
  * @property {number} setupSeconds the time in hooks, such as `before` and `after`
- * @property {number} cpuSeconds including child processes, but not the hosts of a lab
- * @property {{ key: string, text: string }[]} [matched] the title fragments of spec/tiers.mjs that the file has
  * @property {string} [note] shown in the last column of the table
  */
 
@@ -23,7 +21,7 @@ const FAST_SECONDS = 5;
  * @returns {Result}
  */
 export function makeResult(name, fields = {}) {
-  return { name, passed: 0, skipped: 0, failures: [], seconds: 0, setupSeconds: 0, cpuSeconds: 0, ...fields };
+  return { name, passed: 0, skipped: 0, failures: [], seconds: 0, setupSeconds: 0, ...fields };
 }
 
 /**
@@ -32,14 +30,13 @@ export function makeResult(name, fields = {}) {
  * @param {readonly Result[]} results
  * @returns {Result}
  */
-function total(name, results) {
+export function total(name, results) {
   const sum = makeResult(name);
   for (const result of results) {
     sum.passed += result.passed;
     sum.skipped += result.skipped;
     sum.seconds += result.seconds;
     sum.setupSeconds += result.setupSeconds;
-    sum.cpuSeconds += result.cpuSeconds;
     if (result.note) sum.note = result.note;
     sum.failures.push(...result.failures);
   }
@@ -60,11 +57,6 @@ export function mergeByName(results) {
 export function recordSkip(result, title) {
   if (process.env['CI']) result.failures.push(`skipped, which counts as failed in CI: ${title}`);
   else result.skipped += 1;
-}
-
-/** @param {Result} result */
-export function timeLine({ name, seconds, setupSeconds, cpuSeconds }) {
-  return `(${name}: ${seconds.toFixed(1)} s, including ${setupSeconds.toFixed(1)} s of set-up; ${cpuSeconds.toFixed(1)} s of CPU)`;
 }
 
 /**
@@ -96,13 +88,9 @@ function table(results) {
   const line = (name, cells, note = '') =>
     `${name.padEnd(width)}${cells.map((cell) => String(cell).padStart(8)).join('')}  ${note}`.trimEnd();
   return [
-    line(header, ['passed', 'failed', 'time', 'set-up', 'CPU']),
-    ...rows.map(({ name, passed, failures, seconds, setupSeconds, cpuSeconds, note }) =>
-      line(
-        name,
-        [passed, failures.length, minutes(seconds), minutes(setupSeconds), minutes(cpuSeconds)],
-        note,
-      ),
+    line(header, ['passed', 'failed', 'time', 'set-up']),
+    ...rows.map(({ name, passed, failures, seconds, setupSeconds, note }) =>
+      line(name, [passed, failures.length, minutes(seconds), minutes(setupSeconds)], note),
     ),
   ].join('\n');
 }

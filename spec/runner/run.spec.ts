@@ -2,17 +2,13 @@ import assert from 'node:assert/strict';
 import { version } from '../../lib/util/package.ts';
 import { SmallClone } from './small-clone.ts';
 
-const ROWS = {
-  'spec/': 'ci',
-  'spec/hosts/one.spec.ts': 'full',
-  'spec/hosts/two.spec.ts': { tier: 'full', isLong: true },
-};
+const ROWS = { 'spec/hosts/one.spec.ts': {}, 'spec/hosts/two.spec.ts': { isLong: true } };
 
-describe('npm test -- full', () => {
+describe('npm test -- full @full', () => {
   let clone: SmallClone;
 
   function writeSpec(name: string, body = ''): void {
-    clone.writeSpec(`hosts/${name}`, `it('works', function () { ran('${name}'); ${body} });`);
+    clone.writeSpec(`hosts/${name}`, `it('works @full', function () { ran('${name}'); ${body} });`);
   }
 
   function full(...words: readonly string[]) {
@@ -33,7 +29,7 @@ describe('npm test -- full', () => {
     for (const word of ['all', 'hosts', 'e2e', 'rare']) assert.deepEqual(clone.run([word]).ran, ['one']);
   });
 
-  it('repeats specs without hosts only after a change of the source, and names the older results', () => {
+  it('repeats specs without hosts only after a change of the source, and names the older results @ci', () => {
     clone.writeSpec('local', "it('works', () => ran('local'));");
     writeSpec('two', "throw new Error('planted')");
     full();
@@ -52,14 +48,14 @@ describe('npm test -- full', () => {
     ['fails', "throw new Error('planted')"],
     ['ends its process', 'process.exit(0)'],
   ]) {
-    it(`fails if a spec ${how}`, () => {
+    it(`fails if a spec ${how} @ci`, () => {
       writeSpec('two', body);
       const { status, totals } = full();
       assert.deepEqual([status, totals], [1, '1 passed, 1 failed']);
     });
   }
 
-  it("keeps the hosts' logs only for a spec that has failed", () => {
+  it("keeps the hosts' logs only for a spec that has failed @ci", () => {
     const save = `const to = process.env.TS_PLAY_TEST_HOST_LOGS + '/log';
       process.getBuiltinModule('fs').cpSync('package.json', to);`;
     writeSpec('one', save);
@@ -110,7 +106,10 @@ describe('npm test -- full', () => {
     ['has failed', "throw new Error('planted')"],
   ])
     it(`repeats a spec in which one of two tests ${how}`, () => {
-      clone.writeSpec('hosts/one', `it('works', () => ran('one')); it('other', function () { ${body} });`);
+      clone.writeSpec(
+        'hosts/one',
+        `it('works @full', () => ran('one')); it('other @full', function () { ${body} });`,
+      );
       writeSpec('two', "throw new Error('planted')");
       full();
       assert.deepEqual(full().ran, ['one', 'two']);
@@ -142,7 +141,7 @@ describe('npm test -- full', () => {
     assert.match(stderr, /SEED is "abc"/);
   });
 
-  it('fails if a spec is skipped in CI', () => {
+  it('fails if a spec is skipped in CI @ci', () => {
     writeSpec('two', "process.env.CI = 'true'; this.skip()");
     const { status, totals } = full();
     assert.deepEqual([status, totals], [1, '1 passed, 1 failed']);
@@ -159,8 +158,8 @@ describe('npm test -- full', () => {
     assert.deepEqual(full().ran, ['one', 'two']);
   });
 
-  it('fails a spec that does not run a playbook which is listed for it', () => {
-    clone.writeTable({ ...ROWS, 'spec/hosts/one.spec.ts': { tier: 'full', playbooks: ['site.ts'] } });
+  it('fails a spec that does not run a playbook which is listed for it @ci', () => {
+    clone.writeTable({ ...ROWS, 'spec/hosts/one.spec.ts': { playbooks: ['site.ts'] } });
     assert.match(full().stdout, /FAILED: spec\/hosts\/one\.spec\.ts: no run of site\.ts succeeded/);
   });
 });

@@ -1,16 +1,17 @@
 // @ts-check
 // Turns the command line into the checks and spec files of a run.
 import { relative } from 'node:path';
-import { CHECK_NAMES, checksOf } from './checks.mjs';
+import { checksOf } from './checks.mjs';
 import { needsHosts, root, specFiles } from './files.mjs';
+import { tableMistakes } from './host-rows.mjs';
 import { chosenHostSpecs, chosenTier, partsOf } from './parts.mjs';
-import { hasTestsIn, tableMistakes, tiersUpTo } from './table.mjs';
+import { hasTestsIn, tiersUpTo } from './tiers.mjs';
 
 /** @typedef {ReturnType<typeof select>} Selection */
 
 /**
  * @param {readonly string[]} args
- * @throws Error for a mistake in the arguments or in spec/tiers.mjs
+ * @throws Error for a mistake in the arguments or in spec/host-specs.mjs
  */
 export function select(args) {
   const { SEED = '1' } = process.env;
@@ -25,7 +26,7 @@ export function select(args) {
   const parts = partsOf(named.length > 0 ? others : words);
   if (named.length > 0 && others.length > 0)
     throw new Error(`${others.join(', ')} cannot be combined with spec files: run them separately`);
-  const mistakes = named.length > 0 ? [] : tableMistakes([...files, ...CHECK_NAMES]);
+  const mistakes = named.length > 0 ? [] : tableMistakes(files.filter(needsHosts));
   if (mistakes.length > 0) throw new Error(mistakes.join('\n'));
 
   const tier = chosenTier(words);

@@ -1,26 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { buildSync } from 'esbuild';
 import { packageRoot } from '../../lib/util/package.ts';
 
 const NO_CHECKS = `import { makeResult } from './results.mjs';
-export const CHECK_NAMES = [], checksOf = () => [], runChecks = () => {};
+export const checksOf = () => [], runChecks = () => {};
 export const COVERAGE = { name: 'coverage', run: () => makeResult('coverage') };`;
-
-/** Mocha as one file, because an ordinary user may be unable to follow a link to this clone's packages. */
-const MOCHA = buildSync({
-  stdin: { contents: "export { default } from 'mocha';", resolveDir: packageRoot },
-  banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
-  bundle: true,
-  format: 'esm',
-  platform: 'node',
-  write: false,
-  logLevel: 'error',
-})
-  .outputFiles.map(({ text }) => text)
-  .join('');
 
 /** A copy of the runner in a private directory. It has no checks, installs nothing and boots no lab. */
 export class SmallClone {
@@ -32,8 +18,7 @@ export class SmallClone {
         recursive: true,
         filter: (file) => !file.endsWith('.ts'),
       });
-    this.write('node_modules/mocha/package.json', '{ "exports": "./index.mjs" }');
-    this.write('node_modules/mocha/index.mjs', MOCHA);
+    symlinkSync(join(packageRoot, 'node_modules'), join(this.#root, 'node_modules'));
     this.write('spec/runner/checks.mjs', NO_CHECKS);
     this.write('spec/runner/programs.mjs', 'export const getPrograms = () => {};');
     this.write('lib/launch/lab-probe.mjs', 'export const whyNoLab = () => process.env.NO_LAB;');
@@ -50,12 +35,12 @@ export class SmallClone {
   }
 
   writeTable(rows: object): void {
-    this.write('spec/tiers.mjs', `export const TIERS = ${JSON.stringify(rows)};`);
+    this.write('spec/host-specs.mjs', `export const HOST_SPECS = ${JSON.stringify(rows)};`);
   }
 
-  /** Only the compiled file gets the code, so the source stays the same. The code can call `ran(word)`. */
+  /** The source gets only the tags, so it stays the same. The code can call `ran(word)`. */
   writeSpec(name: string, code: string): void {
-    this.write(`spec/${name}.spec.ts`, '');
+    this.write(`spec/${name}.spec.ts`, code.match(/ @\w+/g)?.join('') ?? '');
     this.write(`dist/spec/${name}.spec.js`, `const ran = (word) => console.log('RAN', word);\n${code}`);
   }
 

@@ -1,23 +1,21 @@
 import assert from 'node:assert/strict';
 import { SmallClone } from './small-clone.ts';
 
-const ROWS = {
-  'spec/': { tier: 'ci', full: ['variant'] },
-  'spec/core.spec.ts': { tier: 'quick', ci: ['outer inner'] },
-  'spec/hosts/site.spec.ts': { tier: 'full', ci: ['builds'] },
-};
+const ROWS = { 'spec/hosts/site.spec.ts': {} };
+/** The tag itself would make the quick tier load this file. */
+const QUICK = ['@', 'quick'].join('');
 
-describe('the tiers of npm test', () => {
+describe('the tiers of npm test @ci', () => {
   let clone: SmallClone;
 
   const writeCore = (body: string) =>
     clone.writeSpec(
       'core',
-      `it('is fast', function () { ${body} });
-      describe('outer', () => describe('inner', () => {
+      `it('is fast ${QUICK}', function () { ${body} });
+      describe('outer', () => describe('inner @ci', () => {
         before(() => ran('hook'));
-        it('is slow', () => ran('slow'));
-        it('is a variant', () => ran('variant'));
+        it('is slow for deploy@full', () => ran('slow'));
+        it('is a variant @full', () => ran('variant'));
       }));`,
     );
 
@@ -25,7 +23,10 @@ describe('the tiers of npm test', () => {
     clone = new SmallClone();
     clone.writeTable(ROWS);
     writeCore("ran('fast')");
-    clone.writeSpec('hosts/site', "it('builds', () => ran('site')); it('is killed', () => ran('kill'));");
+    clone.writeSpec(
+      'hosts/site',
+      "describe('site @full', () => { it('builds @ci', () => ran('site')); it('is killed', () => ran('kill')); });",
+    );
   });
   afterEach(() => clone.dispose());
 
@@ -45,6 +46,13 @@ describe('the tiers of npm test', () => {
     writeCore('this.skip()');
     const { status, ran, totals } = clone.run(['ci'], { CI: 'true' });
     assert.deepEqual([status, ran, totals], [1, [], '0 passed, 1 failed']);
+  });
+
+  it('treat a file without tags as quick, and load no file of a later tier', () => {
+    clone.writeSpec('plain', "it('works', () => ran('plain'));");
+    clone.writeSpec('later', "ran('loaded'); it('works @ci', () => {});");
+    const { status, ran } = clone.run([]);
+    assert.deepEqual([status, ran.sort()], [0, ['fast', 'plain']]);
   });
 
   it('run everything in full', () => {
@@ -70,6 +78,7 @@ describe('the tiers of npm test', () => {
     ['cannot be loaded', "throw new Error('planted');"],
     ['ends its worker', "it('exits', () => process.exit(0));"],
     ['has an exclusive test', "it.only('is alone', () => {});"],
+    ['has a tag and a test without a tag', "it('a @ci', () => {}); it('b', () => {});"],
     ['declares no test', "describe('empty', () => {});"],
     [
       'leaves a rejection unhandled',
@@ -84,16 +93,9 @@ describe('the tiers of npm test', () => {
     });
 
   for (const [what, rows, message] of [
-    ['a path that matches nothing', { 'spec/gone/': 'ci' }, /"spec\/gone\/" matches no spec/],
+    ['a path that matches nothing', { 'spec/gone/': {} }, /"spec\/gone\/" matches no spec/],
     ['a host spec without a row', { 'spec/hosts/site.spec.ts': undefined }, /site\.spec\.ts has no row/],
-    ['an unknown property', { 'spec/core.spec.ts': { tier: 'quick', cl: [] } }, /unknown property "cl"/],
-    ['an unknown tier', { 'spec/core.spec.ts': 'fast' }, /has the unknown tier "fast"/],
-    [
-      'an unmatched fragment of a file',
-      { 'spec/core.spec.ts': { tier: 'full', ci: ['gone'] } },
-      /has "gone"/,
-    ],
-    ['an unmatched fragment of a directory', { 'spec/': { tier: 'ci', full: ['gone'] } }, /has "gone"/],
+    ['an unknown property', { 'spec/hosts/site.spec.ts': { cl: [] } }, /unknown property "cl"/],
   ] as const)
     it(`fail for ${what}`, () => {
       clone.writeTable({ ...ROWS, ...rows });

@@ -49,7 +49,7 @@ async function planned(
   return { site, plan, result, failures, done: ['h1', 'h2'].map((name) => site.host(name).done.join('')) };
 }
 
-describe('applying a plan', () => {
+describe('applying a plan @ci', () => {
   it('leaves a host alone if anything that its changes rest on has moved', async () => {
     const tasks = [action({ name: 'a' }), thing({ name: 't', value: 'new' })];
     const { site, result, failures, done } = await planned({ tasks });

@@ -16,7 +16,7 @@ const task = (more: Partial<TaskEvent> = {}): TaskEvent => ({
   ...more,
 });
 
-describe('the comparison of a plan with a new prediction', () => {
+describe('the comparison of a plan with a new prediction @ci', () => {
   it('leaves out the tasks that change nothing', () => {
     const [changed, unknown, failed] = [
       task(),
@@ -74,7 +74,7 @@ describe('the comparison of a plan with a new prediction', () => {
   });
 });
 
-describe('the comparison of a plan with a change that is about to be made', () => {
+describe('the comparison of a plan with a change that is about to be made @ci', () => {
   const content = (after: string) => ({ what: 'content', text: { before: 'old\n', after } });
   const [one, two] = [content('one\n'), content('two\n')];
   const texts = task({

@@ -38,7 +38,7 @@ const GIVEN = {
 };
 const hosts = (word: string) => `all: { hosts: { here: { ansible_connection: local, word: ${word} } } }`;
 
-describe('the plan of a ts-play that spells every script in another way', () => {
+describe('the plan of a ts-play that spells every script in another way @full', () => {
   const place = new Workplace();
   const reset = () => {
     for (const name of ['host', 'files']) {
@@ -82,7 +82,7 @@ describe('the plan of a ts-play that spells every script in another way', () => 
   beforeEach(reset);
   after(() => place.dispose());
 
-  it('is applied, with a warning about the arguments that are functions', async () => {
+  it('is applied, with a warning about the arguments that are functions @ci', async () => {
     const { code, stdout, stderr } = await place.run('apply', 'plan.json');
     assert.equal(code, 0, stdout + stderr);
     assert.match(stdout + stderr, /another version of ts-play, .*: "file \S+checked"\. If/);
@@ -108,7 +108,7 @@ describe('the plan of a ts-play that spells every script in another way', () => 
     ['a secret on the host', { 'host/token': 'old-654321' }, /token": a text with a secret/],
   ] as const;
   for (const [what, files, reason] of CHANGES) {
-    it(`is refused after a change of ${what}`, async function () {
+    it(`is refused after a change of ${what}${['an argument', 'a secret', 'a secret on the host'].includes(what) ? ' @ci' : ''}`, async function () {
       // Only root can become another user without a password.
       if (what === 'the user' && process.getuid?.() !== 0) this.skip();
       place.write(files);
@@ -120,7 +120,7 @@ describe('the plan of a ts-play that spells every script in another way', () => 
   }
 });
 
-describe('the plan of a ts-play that quotes values differently', () => {
+describe('the plan of a ts-play that quotes values differently @full', () => {
   const place = new Workplace();
   let plan = '';
   const apply = async (text: string) => {
@@ -158,7 +158,7 @@ describe('the plan of a ts-play that quotes values differently', () => {
   });
 });
 
-describe('a plan that is older than the shipped playbooks and roles', () => {
+describe('a plan that is older than the shipped playbooks and roles @full', () => {
   const place = new Workplace();
   let plan = '';
   const apply = async (fields: Readonly<Record<string, string>>) => {
@@ -203,7 +203,7 @@ describe('a plan that is older than the shipped playbooks and roles', () => {
   });
 });
 
-describe('the state in the plan of another ts-play', () => {
+describe('the state in the plan of another ts-play @ci', () => {
   const state = { entry: { kind: 'file', label: 'x' }, rules: [{ port: 1, isNew: true }], mounts: [] };
   const isFound = (planned: unknown) => [...stateHashes(state)].includes(hashOf(planned));
 
@@ -214,7 +214,7 @@ describe('the state in the plan of another ts-play', () => {
   });
 });
 
-describe('the plan of a ts-play for which the strings of encrypted files were Secret objects', () => {
+describe('the plan of a ts-play for which the strings of encrypted files were Secret objects @ci', () => {
   const place = new Workplace();
   after(() => place.dispose());
 

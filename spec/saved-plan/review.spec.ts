@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { Workplace } from '../cli/command.ts';
 
-describe('the review of a plan', function () {
+describe('the review of a plan @ci', function () {
   this.timeout(120_000);
   let place: Workplace;
   beforeEach(() => {

@@ -29,7 +29,7 @@ const IN_PARTS = [2105, 2140, 2154, 2170, 2182, 2211, 2215, 2242, 2288];
 const HALVES =
   /^lib\/tasks\/(commands\/script-context|packages\/managers\/(managers|rpm))\.ts:\d+: SC1|^lib\/model\/rename\.ts:\d+: SC2188/;
 
-describe('ShellCheck', function () {
+describe('ShellCheck @full', function () {
   this.timeout('15m');
   before(function () {
     if (hasShellcheck()) return;
@@ -46,7 +46,7 @@ describe('ShellCheck', function () {
       assert.ok(generated.origins.includes(origin), origin);
   });
 
-  it('finds nothing in any template of the product', async () => {
+  it('finds nothing in any template of the product @ci', async () => {
     const templates = allTemplates();
     assert.ok(templates.length > 400);
     const found = await shellcheck(templates, [...DELIBERATE, ...IN_PARTS]);
@@ -68,7 +68,7 @@ describe('ShellCheck', function () {
     assert.match(found, /apply of planted: SC2154 fodler/);
   });
 
-  it('finds a fault in a template, and names its place', async () => {
+  it('finds a fault in a template, and names its place @ci', async () => {
     const templates = templatesIn(
       'a.ts',
       'lines(sh`if true; then`, body, sh`fi`);\nsh`if true; then :`;\nsh`rm $path`;',

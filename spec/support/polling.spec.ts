@@ -3,7 +3,7 @@ import { until, waitAtMost } from './polling.ts';
 
 const never = () => false;
 
-describe('polling in specs', () => {
+describe('polling in specs @ci', () => {
   it('returns the first accepted answer', async () => {
     for (const wait of [until, waitAtMost]) {
       const answers = ['starting', 'up', 'down'];

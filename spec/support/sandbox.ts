@@ -50,7 +50,7 @@ const EXTRAS = ['curl', 'wget'];
 /**
  * The shells for a suite of scripts: dash, bash as a POSIX shell, and BusyBox. One that this machine lacks is a pending spec.
  */
-export function shells(): readonly Shell[] {
+export function shells(tag = '@full'): readonly Shell[] {
   const busybox = process.env['TS_PLAY_BUSYBOX'] ?? which('busybox');
   const all = [
     { name: 'dash', program: which('dash'), args: [] },
@@ -59,10 +59,13 @@ export function shells(): readonly Shell[] {
   ];
   return all.flatMap(({ program, args, ...shell }) => {
     if (program !== undefined) return { ...shell, command: [program, ...args] };
-    it.skip(`the specs under ${shell.name}: it is not installed`);
+    it.skip(`the specs under ${shell.name}: it is not installed ${tag}`);
     return [];
   });
 }
+
+/** Only dash is tested before the full tier. */
+const shellTag = ({ name }: Shell): string => (name === 'dash' ? '' : ' @full');
 
 /** A folder that simulates a host, and a shell with fake programs that record their calls. */
 export class Sandbox {
@@ -251,9 +254,10 @@ export function whats(changes: readonly Change[]): readonly string[] {
 export function inEveryShell(
   title: string,
   body: (box: (() => Sandbox) & Pick<Sandbox, 'canReplaceTools'>) => void,
+  busyboxTag = '@full',
 ): void {
-  for (const shell of shells()) {
-    describe(`${title} under ${shell.name}`, () => {
+  for (const shell of shells(busyboxTag)) {
+    describe(`${title} under ${shell.name}${shell.busybox ? ` ${busyboxTag}` : shellTag(shell)}`, () => {
       let sandbox: Sandbox | undefined;
       beforeEach(() => {
         sandbox = new Sandbox(shell);

@@ -12,7 +12,7 @@ import {
 } from '../../lib/index.ts';
 import { eachWorld } from '../undo/world.ts';
 
-describe('a task that has to guess', () => {
+describe('a task that has to guess @ci', () => {
   const world = eachWorld();
   const password = secret('Zx81-kq77-Tt0p');
   const warnings = async (tasks: readonly Task[], strict: 1 | 2) =>
@@ -104,7 +104,7 @@ describe('a task that has to guess', () => {
     ['it has a series', 'a b', 'app', 'a:2 b:2'],
     ['it has series: false', 'a b', false, 'a:2 b:2 old:1'],
   ] as const)
-    it(`extracts the next archive at level 2 if ${how}`, async () => {
+    it(`extracts the next archive at level 2 if ${how} @full`, async () => {
       await world().change(release(1, 'a b old'));
       assert.equal(await warnings(release(2, files, series), 2), '');
       assert.equal(extracted(), result);

@@ -14,7 +14,7 @@ for each; do case $each in
   *) find "$(realpath -- "$(dirname -- "$each")")/\${each##*/}" $depth >>"\${0%/*}/labelled" ;;
 esac; done`;
 
-describe('with SELinux', () => {
+describe('with SELinux @ci', () => {
   const world = eachWorld();
   const at = (name: string) => world().at(name);
   const connect = async () =>

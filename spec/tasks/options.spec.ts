@@ -20,7 +20,7 @@ import {
 } from '../../lib/index.ts';
 import { type TaskCase, taskContract } from '../../lib/testing/index.ts';
 
-describe('options of task types that need no root', () => {
+describe('options of task types that need no root @ci', () => {
   const root = mkdtempSync(join(tmpdir(), 'ts-play-options-'));
   after(() => rmSync(root, { recursive: true }));
   const [path, other] = [join(root, 'f'), join(root, 'other')];

@@ -53,7 +53,7 @@ const FILES: Readonly<Record<string, string>> = {
   'deep.ini': `h v0=${nested(10_000)}`,
 };
 
-describe('the limits of templates and values', () => {
+describe('the limits of templates and values @full', () => {
   it('give an error with a place, in a heap of 256 MB', function () {
     this.timeout(180_000);
     const place = new Workplace();

@@ -9,7 +9,7 @@ import { packageRoot } from '../../lib/util/package.ts';
 import { manual } from '../support/manual.ts';
 
 /** The examples of specs in docs/guide/testing.md as files in a user's project with ts-play installed. */
-describe('the examples of specs in docs/guide/testing.md', () => {
+describe('the examples of specs in docs/guide/testing.md @full', () => {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-testing-'));
   before(() => {
     mkdirSync(join(folder, 'node_modules'));
@@ -22,7 +22,7 @@ describe('the examples of specs in docs/guide/testing.md', () => {
   const parts = text.split(/^## /m).slice(1);
   for (const part of parts) {
     const [title = ''] = part.split('\n');
-    it(`pass: ${title.toLowerCase()}`, async () => {
+    it(`pass: ${title.toLowerCase()}${title === 'Test a role' ? ' @ci' : ''}`, async () => {
       const [, code = ''] = /^```ts\n([\s\S]*?)^```/m.exec(part) ?? [];
       const file = join(folder, `${title.replaceAll(/\W/g, '-')}.spec.ts`);
       writeFileSync(file, code);

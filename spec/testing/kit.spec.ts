@@ -73,7 +73,7 @@ function flagHost(up = new Set<string>(), raises = true): Connection {
 const inventory = parseInventory('all: { hosts: { h1: , h2: } }', 'hosts.yml');
 const plays = (...tasks: readonly Task[]) => ({ plays: [{ name: 'p', hosts: 'h1', tasks }] });
 
-describe('ts-play/testing', () => {
+describe('ts-play/testing @ci', () => {
   const playbook = plays(flag({ name: 'a' }), flag({ name: 'b' }), waited({ name: 'a' }));
   const fails = { name: 'AssertionError' };
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { defineRole, file } from '../../lib/index.ts';
 import { layOut } from '../../lib/testing/index.ts';
 
-describe('the input of layOut', () => {
+describe('the input of layOut @ci', () => {
   const motd = defineRole({
     name: 'motd',
     defaults: { motd_path: '/etc/motd' },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readBatch } from '../../lib/testing/sent-batch.ts';
 
-describe('a batch that a scripted host receives', () => {
+describe('a batch that a scripted host receives @ci', () => {
   const rest = ` | timeout -k 10 30 sh; printf 'over %s\\n' MARK "$?"`;
 
   it('is read with every way of quoting', () => {

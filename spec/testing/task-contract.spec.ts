@@ -6,7 +6,7 @@ import { connectLocal } from '../../lib/connection/local.ts';
 import { command, defineFact, defineTask, type Script, sh } from '../../lib/index.ts';
 import { type TaskCase, taskContract } from '../../lib/testing/index.ts';
 
-describe('the contract of task types', () => {
+describe('the contract of task types @ci', () => {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-contract-'));
   after(() => rmSync(folder, { recursive: true }));
   const [own, other] = [join(folder, 'own'), join(folder, `other ${'é'.repeat(80)}`)];

@@ -3,7 +3,7 @@ import { directory, file, line, permissions, secret } from '../../lib/index.ts';
 import { leftOut } from '../support/left-out.ts';
 import { eachWorld, IS_ROOT, rewriting } from './world.ts';
 
-describe('undo of permissions', () => {
+describe('undo of permissions @ci', () => {
   const world = eachWorld();
   beforeEach(() => void world().sh('mkdir -m 755 d; echo user=a >d/f; chmod 644 d/f'));
   const chmod = (name: string, mode: string) => permissions({ path: world().at(name), mode });

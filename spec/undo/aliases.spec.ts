@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { definePlaybook, file, parseInventory, sh } from '../../lib/index.ts';
 import { eachWorld, rewriting } from './world.ts';
 
-describe('undo with two inventory names for one machine', () => {
+describe('undo with two inventory names for one machine @ci', () => {
   const world = eachWorld();
   const inventory = parseInventory(
     'all: { vars: { ansible_connection: local }, hosts: { a: , b: } }',

@@ -6,7 +6,7 @@ import { eachWorld, saidIn } from './world.ts';
 
 const KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl leaver';
 
-describe('undo of a run that follows a failed run', () => {
+describe('undo of a run that follows a failed run @ci', () => {
   const world = eachWorld();
   const inventory = { all: { vars: { ansible_connection: 'local' }, hosts: { a: {}, b: {} } } };
   const settings = () => ({ journal: `${world().top}/runs`, undo: world().store });

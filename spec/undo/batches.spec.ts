@@ -4,7 +4,7 @@ import { action, file, PlayError, parseInventory, type RunOptions, sh } from '..
 import { runRequest, undoRun } from '../../lib/request/index.ts';
 import { eachWorld, rewriting } from './world.ts';
 
-describe('undo with serial', () => {
+describe('undo with serial @full', () => {
   const world = eachWorld();
   const inventory = parseInventory(
     'all: { vars: { ansible_connection: local }, hosts: { b: , a: , c: } }',
@@ -47,7 +47,7 @@ describe('undo with serial', () => {
     world().sh('rm log');
   }
 
-  it('asks once, and finishes each batch before the next', async () => {
+  it('asks once, and finishes each batch before the next @ci', async () => {
     await deploy();
     const asked: string[] = [];
     const approve: UndoOptions['approve'] = (all) =>
@@ -75,7 +75,7 @@ describe('undo with serial', () => {
   });
 
   for (const oneAtATime of [undefined, 'app'])
-    it(`begins with a host that is still broken${oneAtATime ? ', not with one that waited for it' : ''}`, async () => {
+    it(`begins with a host that is still broken${oneAtATime ? ', not with one that waited for it' : ''} @ci`, async () => {
       world().sh('mkdir a b c; printf 0 | tee a/f b/f c/f; touch c.broken');
       const tasks = ({ name }: { readonly name: string }) => {
         const script = sh`cd ${world().root}; echo ${name} >>log; [ ! -e ${name}.broken ]`;
@@ -91,7 +91,7 @@ describe('undo with serial', () => {
       assert.deepEqual([exitCode, world().sh('cat log')], [0, 'c\na\nb'], said);
     });
 
-  it('begins with a host that is still broken according to the journal', async () => {
+  it('begins with a host that is still broken according to the journal @ci', async () => {
     const tasks = ({ name }: { readonly name: string }) => [
       file({ path: world().at(name), content: '1' }),
       action({ title: 'test', run: sh`[ ${name} != b ]` }),
@@ -107,7 +107,7 @@ describe('undo with serial', () => {
     );
   });
 
-  it('is not needed in a directory that the hosts share', async () => {
+  it('is not needed in a directory that the hosts share @ci', async () => {
     world().sh('for h in a b c; do for n in 1 2 3 4; do printf 0 >$h$n; done; done');
     const before = world().state();
     const tasks = ({ name }: { readonly name: string }) =>
@@ -129,7 +129,7 @@ describe('undo with serial', () => {
     assert.deepEqual([(await undo({ serial: 1 }, 'c')).exitCode, files()], [4, '111']);
   });
 
-  it('rejects an invalid size', () => {
+  it('rejects an invalid size @ci', () => {
     for (const serial of [0, 1.5])
       assert.throws(() => undoPlaybook('all', { serial }), /serial of undo must be/);
   });

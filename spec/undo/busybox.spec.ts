@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { link, type Task, tree } from '../../lib/index.ts';
 import { eachWorld, itWithBusyBox, withBusyBox } from './world.ts';
 
-describe('undo with BusyBox', () => {
+describe('undo with BusyBox @ci', () => {
   const world = eachWorld();
   const options = { connect: async () => withBusyBox(world()) };
 

@@ -7,7 +7,7 @@ import { runRequest, undoRun } from '../../lib/request/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { eachWorld, rewriting } from './world.ts';
 
-describe('ts-play undo', () => {
+describe('ts-play undo @full', () => {
   const world = eachWorld();
   const inventory = () => join(world().top, 'hosts.yml');
   beforeEach(() => {
@@ -35,7 +35,7 @@ describe('ts-play undo', () => {
     return `${status} ${stdout}${stderr}`;
   }
 
-  it('takes the hosts from the journal, and changes nothing without consent', async () => {
+  it('takes the hosts from the journal, and changes nothing without consent @ci', async () => {
     await write('new');
     assert.match(command(), /^1 [\s\S]*restore .*\/f old content[\s\S]*add --yes/);
     assert.match(command('1', '--check'), /^0 [\s\S]*would change: undo file/);
@@ -69,7 +69,7 @@ describe('ts-play undo', () => {
     assert.equal(world().sh('cat f'), 'old');
   });
 
-  it('ends with the trash and the counts', async () => {
+  it('ends with the trash and the counts @ci', async () => {
     await write('new');
     const [, trash] = /files are in (.*)\nundo: 1 restored, 0 remaining\n$/.exec(command('--yes')) ?? [];
     assert.equal(world().sh(`cat ${trash}/files$PWD/f`), 'new');
@@ -185,7 +185,7 @@ describe('ts-play undo', () => {
     assert.deepEqual([exitCode, world().sh('cat f')], [0, 'old']);
   });
 
-  it('needs no journal', async () => {
+  it('needs no journal @ci', async () => {
     await write('new', { journal: false });
     const changes = { inventory: inventory(), journal: false, undo: world().store } as const;
     assert.equal((await undoRun('0123456789ab', changes)).exitCode, 2);

@@ -20,7 +20,7 @@ import {
 import { counter } from './counter.ts';
 import { eachWorld, rewriting } from './world.ts';
 
-describe('confirmed', () => {
+describe('confirmed @full', () => {
   const world = eachWorld();
   let logins: unknown[] = [];
   beforeEach(() => {
@@ -46,7 +46,7 @@ describe('confirmed', () => {
   const play = (tasks: readonly Task[], more = {}) => world().play(tasks, { connect, ...more });
   const later = () => file({ path: world().at('after'), content: '' });
 
-  it('keeps changes after a new login, leaves no copy, and logs in only once if nothing changes', async () => {
+  it('keeps changes after a new login, leaves no copy, and logs in only once if nothing changes @ci', async () => {
     const tasks = [
       ...confirmed({
         tasks: [door('wide'), file({ path: world().at('d/f'), content: 'hunter-1', secret: true })],
@@ -91,7 +91,7 @@ describe('confirmed', () => {
     assert.equal(world().sh('cat door loaded count; date -r count +%Y'), 'open\n1\n1\n2020');
   });
 
-  it('reverts all, with the handlers, if the new login fails, also with tags', async () => {
+  it('reverts all, with the handlers, if the new login fails, also with tags @ci', async () => {
     world().sh('echo 1 >count');
     const first = world().state();
     const tasks = [
@@ -106,7 +106,7 @@ describe('confirmed', () => {
     assert.deepEqual([world().state(), world().sh('cat ../log')], [first, 'shut\nopen']);
   });
 
-  it('reverts a file that gets a secret in a later task', async () => {
+  it('reverts a file that gets a secret in a later task @ci', async () => {
     const first = world().state();
     const path = world().at('d/f');
     const tasks = [line({ path, line: 'user' }), line({ path, line: secret('hunter-1') }), door('shut')];
@@ -124,7 +124,7 @@ describe('confirmed', () => {
     assert.equal(world().sh('stat -c %a d d/f; cat d/data'), `${first}\nmine`);
   });
 
-  it('reverts at once if a task fails', async () => {
+  it('reverts at once if a task fails @ci', async () => {
     const first = world().state();
     const gone = directory({ path: world().at('d'), state: 'absent', recurse: true });
     const { said } = await play([
@@ -185,7 +185,7 @@ describe('confirmed', () => {
     );
   });
 
-  it('keeps the mode of a file to which a later run has added a secret', async () => {
+  it('keeps the mode of a file to which a later run has added a secret @ci', async () => {
     const path = world().at('d/f');
     await leaveTimer(permissions({ path, mode: '0600' }));
     await play([line({ path, line: secret('hunter-1') })]);

@@ -3,7 +3,7 @@ import { command, file, sh } from '../../lib/index.ts';
 import { resumeRun, runRequest, undoRun } from '../../lib/request/index.ts';
 import { eachWorld } from './world.ts';
 
-describe('a reload command that first runs after a failed run', () => {
+describe('a reload command that first runs after a failed run @ci', () => {
   const world = eachWorld();
   const inventory = { all: { hosts: { here: { ansible_connection: 'local' } } } };
   const settings = () => ({ journal: `${world().top}/runs`, undo: world().store });

@@ -4,7 +4,7 @@ import { asNobody, eachWorld, IS_ROOT, rewriting } from './world.ts';
 
 // Only root can give a file a group that its owner is not in.
 (IS_ROOT ? describe : describe.skip)(
-  "confirmed without root, for a file in another user's group",
+  "confirmed without root, for a file in another user's group @ci",
   function () {
     this.timeout('1m');
     const world = eachWorld();

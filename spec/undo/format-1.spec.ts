@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { fromFormat1 } from '../../lib/undo/restore/format-1.ts';
 
-describe('an undo record of format 1', () => {
+describe('an undo record of format 1 @ci', () => {
   for (const verb of ['restart', 'reload'])
     it(`repeats a task that ${verb}ed a service`, () => {
       const values = [{ key: 'k', name: 'service app' }];

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { file, sh } from '../../lib/index.ts';
 import { eachWorld, itWithBusyBox, type Played, rewriting, withBusyBox } from './world.ts';
 
-describe('many adjacent file tasks', () => {
+describe('many adjacent file tasks @full', () => {
   const world = eachWorld();
   const NAMES = ['a', 'b', "it's *", '-d', 'sub/e', 'sub/f', 'g', 'h', 'i'];
   const tasks = () =>
@@ -22,7 +22,7 @@ describe('many adjacent file tasks', () => {
     ['a link', 'echo old >target; ln -s target g', false],
     ['a hard link', 'echo old >g; ln g other', false],
   ] as const)
-    it(`leave the same as one by one, with ${what}, and go back`, async () => {
+    it(`leave the same as one by one, with ${what}, and go back${what === 'new and old files' ? ' @ci' : ''}`, async () => {
       world().sh(`mkdir sub; ${history}`);
       const first = world().state();
       const played = await world().change(tasks(), { scripts: true });

@@ -38,7 +38,7 @@ function observe(world: World, changes: Partial<Scenario> = {}): Promise<Observa
 const assertReports = (seen: Observation, expected: RegExp) =>
   assert.match(violations(seen).join('\n'), expected);
 
-describe('the judges of a rollback', () => {
+describe('the judges of a rollback @ci', () => {
   let world: World;
   let correct: Observation;
   let state: string;

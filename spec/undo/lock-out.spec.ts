@@ -17,7 +17,7 @@ import {
 } from '../../lib/index.ts';
 import { eachWorld, rewriting } from './world.ts';
 
-describe('the rule lock-out', () => {
+describe('the rule lock-out @full', () => {
   const world = eachWorld();
   let logins = 0;
   beforeEach(() => {
@@ -44,7 +44,7 @@ describe('the rule lock-out', () => {
   );
   const copies = () => world().sh("find ../store -maxdepth 1 -name 'login-*' -printf %f");
 
-  it('restores the login, keeps other changes, and stops before the next batch', async () => {
+  it('restores the login, keeps other changes, and stops before the next batch @ci', async () => {
     const { exitCode, said } = await run(
       [{ serial: 1, tasks: ({ name }) => [keys('bad', name), write(name)] }],
       { inventory },
@@ -53,7 +53,7 @@ describe('the rule lock-out', () => {
     assert.match(said, /were rolled back\nhere refused the login/);
   });
 
-  it('logs in only after a risky change, and leaves no copies', async () => {
+  it('logs in only after a risky change, and leaves no copies @ci', async () => {
     world().sh(
       'cd ..; mkdir -m 700 store; cd store; mkdir login-notes login-1-0123456789ab; touch login-1-0123456789ab/revert',
     );
@@ -99,7 +99,7 @@ describe('the rule lock-out', () => {
       tasks: [write('.ssh/a'), ...confirmed({ login: { port: 2222 }, tasks: [keys('bad')] })],
     }),
   }))
-    it(`lets ${who} close the login, and does not blame a later play`, async () => {
+    it(`lets ${who} close the login, and does not blame a later play${who === 'a play' ? ' @ci' : ''}`, async () => {
       const { exitCode, said } = await run([play(), { tasks: [write('.ssh/b')] }]);
       assert.deepEqual([exitCode, world().sh('cat .ssh/here .ssh/b')], [0, 'bad+'], said);
     });

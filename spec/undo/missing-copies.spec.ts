@@ -15,7 +15,7 @@ import {
 import { makeRemote } from '../support/git-remote.ts';
 import { eachWorld, rewriting } from './world.ts';
 
-describe('undo without the copy of a file', () => {
+describe('undo without the copy of a file @full', () => {
   const world = eachWorld();
   const at = (name: string) => world().at(name);
   /** Lowers the limit for a file to 8 KiB. */
@@ -61,12 +61,12 @@ describe('undo without the copy of a file', () => {
     ],
   ];
   for (const [what, given, tasks] of cases)
-    it(`keeps ${what}`, () => {
+    it(`keeps ${what}${what === 'a moved file' ? ' @ci' : ''}`, () => {
       world().sh(given);
       return keepsAll(tasks());
     });
 
-  it('moves the last copy of a private key to the trash', async () => {
+  it('moves the last copy of a private key to the trash @ci', async () => {
     world().sh(`echo '-----BEGIN PRIVATE KEY-----' >old`);
     await world().change([copy(), action({ title: 'remove', run: sh`rm ${at('old')}` })]);
     await world().undo({ force: true });

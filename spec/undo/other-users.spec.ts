@@ -15,7 +15,7 @@ import { asNobody, eachWorld, IS_ROOT, rewriting, saidIn } from './world.ts';
 
 const SUDO = /sudo -n -H -u nobody -- /;
 
-describe('undo of a run with and without become', () => {
+describe('undo of a run with and without become @ci', () => {
   const world = eachWorld();
   before(function () {
     if (!IS_ROOT) this.skip();

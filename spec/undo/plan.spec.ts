@@ -34,7 +34,7 @@ function summaryOf(plan: Plan): string {
   ].join(' | ');
 }
 
-describe('the plan of a rollback', () => {
+describe('the plan of a rollback @ci', () => {
   const command = (script: string): Edit => ['', '', { repeats: [{ name: 'c', script, isCommand: true }] }];
   const failed = (script: string) => ({
     failureMarkers: new Set([`/store/run/failed-${keyOf(`c\n${script}`)}`]),
@@ -170,7 +170,7 @@ describe('the plan of a rollback', () => {
     });
 });
 
-describe('the result of a rollback', () => {
+describe('the result of a rollback @ci', () => {
   const failure = (plan: Plan) => failureOf(resultOf('h', plan), [plan])?.what;
 
   it('counts only what the host shows as restored', () => {
@@ -204,7 +204,7 @@ describe('the result of a rollback', () => {
   });
 });
 
-describe('the timer of a rollback', () => {
+describe('the timer of a rollback @ci', () => {
   const seconds = (plan: Plan, force = false) => timerSeconds(plan, actionsOf(plan), force);
 
   it('protects logins, confirmed tasks, and restarts with mixed files', () => {
@@ -263,7 +263,7 @@ describe('the timer of a rollback', () => {
   });
 });
 
-describe('an entry of format 1 with several tasks', () => {
+describe('an entry of format 1 with several tasks @ci', () => {
   it('assigns each handler to the paths that may have notified it', () => {
     const lost = ['crontab: it has a secret', 'the handler "s": it has a secret, so run it yourself', 'apt'];
     const { about, lists } = fromFormat1(
@@ -286,7 +286,7 @@ describe('an entry of format 1 with several tasks', () => {
   });
 });
 
-describe('the record of a change', () => {
+describe('the record of a change @ci', () => {
   const changeOf = (task: Task) => ({ ...UNKNOWN, task, apply: { script: sh`:` } }) as RecordedTask;
 
   it('has a login risk only for the login user and for login services', () => {

@@ -10,7 +10,7 @@ import { eachWorld, itWithBusyBox, saidIn } from './world.ts';
 const FIRST = Number(process.env['SEED'] ?? 1);
 const CASES = caseCount('TS_PLAY_UNDO_CASES', 30);
 
-describe('the rollback of a generated playbook', () => {
+describe('the rollback of a generated playbook @full', () => {
   const cases: Case[] = [];
   // This hook also runs after a timeout. It unmounts the small disk, so it must precede the removal of the world.
   afterEach(() => cases.pop()?.dispose());
@@ -19,7 +19,7 @@ describe('the rollback of a generated playbook', () => {
     const { generators, run, trouble, host } = variantOf(seed);
     const scenarios = generators.map(({ name }) => name).join(' and ');
     const test = host === 'BusyBox' ? itWithBusyBox : it;
-    test(`keeps all guarantees with seed ${seed}: ${scenarios}; ${run} run; ${host}; trouble: ${trouble}`, async () => {
+    test(`keeps all guarantees with seed ${seed}: ${scenarios}; ${run} run; ${host}; trouble: ${trouble}${[1, 2, 4].includes(seed) ? ' @ci' : ''}`, async () => {
       const generated = new Case(world(), seed);
       cases.push(generated);
       const observation = await generated.observe();

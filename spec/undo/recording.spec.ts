@@ -10,7 +10,7 @@ import { changeOf, SimulatedStep, writing } from './simulated-step.ts';
 const value = { name: 'unit', read: sh`get`, restore: sh`put` };
 const repeat = { name: 'restart', script: sh`again` };
 
-describe('the footprint of a change', () => {
+describe('the footprint of a change @ci', () => {
   const footprint = (files: readonly object[], want = {}, task = writing('/f')) =>
     footprintOf(
       changeOf(task, {
@@ -75,7 +75,7 @@ describe('the footprint of a change', () => {
   });
 });
 
-describe('the records of a step', () => {
+describe('the records of a step @ci', () => {
   /** The JSON line with this first key that the batch stores on the host. */
   function stored(key: string, { recording }: ReturnType<SimulatedStep['apply']>) {
     const [, json = 'null'] =

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { command, directory, file, git, link, sh, tree } from '../../lib/index.ts';
 import { eachWorld } from './world.ts';
 
-describe('undo and references outside its records', () => {
+describe('undo and references outside its records @full', () => {
   const world = eachWorld();
 
   for (const [force, content] of [
@@ -24,7 +24,7 @@ describe('undo and references outside its records', () => {
     });
 
   for (const [title, directories, force, expected] of [
-    ['keeps a link whose old target was deleted', 'old new', false, [2, 'new']],
+    ['keeps a link whose old target was deleted @ci', 'old new', false, [2, 'new']],
     ['restores such a link with force', 'old new', true, [0, 'old']],
     ['restores a link that was already dangling', 'new', false, [0, 'old']],
   ] as const)

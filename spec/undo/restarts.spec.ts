@@ -3,7 +3,7 @@ import { command, confirmed, file, service, sh } from '../../lib/index.ts';
 import { fakeSystemd } from './service.ts';
 import { eachWorld, rewriting } from './world.ts';
 
-describe('a restart by a task', () => {
+describe('a restart by a task @full', () => {
   const world = eachWorld();
   beforeEach(() => void world().sh('mkdir app; echo old | tee app/conf ../app.loaded app/key token'));
   const options = { connect: async () => rewriting(world(), fakeSystemd(world())) };
@@ -19,7 +19,7 @@ describe('a restart by a task', () => {
   ];
 
   for (const [name, load] of Object.entries(loaders))
-    it(`is repeated when confirmed reverts: ${name}`, async () => {
+    it(`is repeated when confirmed reverts: ${name}${name === 'restarted' ? ' @ci' : ''}`, async () => {
       const failing = file({ path: world().at('missing/f'), content: '' });
       const { said } = await world().play(confirmed({ tasks: [configure(), load(), failing] }), options);
       assert.match(said, /missing.*has reverted the changes: /s);
@@ -27,7 +27,7 @@ describe('a restart by a task', () => {
     });
 
   for (const name of ['restarted', 'reloaded', 'command'] as const)
-    it(`is repeated by undo: ${name}`, async () => {
+    it(`is repeated by undo: ${name}${name === 'restarted' ? ' @ci' : ''}`, async () => {
       await world().plays([configure(), loaders[name]()], options);
       assert.equal(world().sh('cat ../app.loaded'), 'new');
       assert.deepEqual(await undo(), [0, 'old\nold']);

@@ -27,7 +27,7 @@ const [F1, F2] = [fileAt('/f', 1), fileAt('/f', 2)];
 /** The plan for one task, on a host that has not changed since. */
 const after = (...edit: Edit) => planFor([edit], edit[1] ?? '');
 
-describe('the scripts of a rollback', () => {
+describe('the scripts of a rollback @ci', () => {
   const world = eachWorld();
   const run = (...scripts: readonly (Script | false)[]) => world().sh(lines(...scripts).reveal());
 
@@ -175,7 +175,7 @@ describe('the scripts of a rollback', () => {
   });
 });
 
-describe('the answers of a host to undo', () => {
+describe('the answers of a host to undo @ci', () => {
   it('tell the permissions and the free space of the user', () => {
     const parse = (uid: number) =>
       currentFact(after('', '').history).parse(
@@ -242,7 +242,7 @@ describe('the answers of a host to undo', () => {
   });
 });
 
-describe('a rollback', () => {
+describe('a rollback @ci', () => {
   it('tells files without checksums apart by their inode', () => {
     const [old, fresh] = ['c:81a4:0:0:5:100#1#1 /f\n', 'c:81a4:0:0:5:100#1#2 /f\n'];
     const kept = (final: string, now: string) => planFor([[old, final]], now, { hasCopies: false }).kept.size;

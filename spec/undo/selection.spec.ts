@@ -11,7 +11,7 @@ import { type Edit, fileAt, planFor, valueIs } from './records.ts';
 
 const time = (minute: number) => new Date(minute * 60_000).toISOString();
 
-describe('the attempts of a deployment', () => {
+describe('the attempts of a deployment @ci', () => {
   /** A run that starts in the minute of its number, and takes one minute. */
   function journal(
     number: number,
@@ -176,7 +176,7 @@ function fleet(
   return { context, warnings, undo };
 }
 
-describe('the runs that undo selects', () => {
+describe('the runs that undo selects @ci', () => {
   const key: Edit = ['', fileAt('/root/.ssh/k', 1) + fileAt('/g', 1)];
   const firewall: Edit = [valueIs('on'), valueIs('off'), { values: [{ key: 'k', name: 'rules of ufw' }] }];
   const cases: Record<string, readonly [Edit, Records, Attempt['relation'] | undefined, string]> = {
@@ -283,7 +283,7 @@ describe('the runs that undo selects', () => {
   });
 });
 
-describe('the preparation of a rollback', () => {
+describe('the preparation of a rollback @ci', () => {
   it("skips gates only with force, and only the user's own", async () => {
     const undo = (isOwnGuard: boolean, force: boolean) =>
       fleet({ a: [recordsOf(1, NEW, { guard: 'gates', isOwnGuard })] }).undo({ force });

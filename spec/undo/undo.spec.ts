@@ -16,12 +16,12 @@ import {
 import { counter } from './counter.ts';
 import { eachWorld, rewriting } from './world.ts';
 
-describe('undo', () => {
+describe('undo @full', () => {
   const world = eachWorld();
   const write = (name: string, content = 'new\n') => file({ path: world().at(name), content });
   const logging = () => ({ name: 'log', script: sh`cat ${world().at('f')} >>${world().top}/log` });
 
-  it('shows its changes, puts them back in reverse order, runs the handlers, and then finds nothing to do', async () => {
+  it('shows its changes, puts them back in reverse order, runs the handlers, and then finds nothing to do @ci', async () => {
     world().sh('echo old >f; echo 1 >../counter');
     const first = world().state();
     await world().change([
@@ -47,7 +47,7 @@ describe('undo', () => {
     }
   });
 
-  it('refuses what has changed since, and takes back the rest', async () => {
+  it('refuses what has changed since, and takes back the rest @ci', async () => {
     world().sh('echo old | tee f g >/dev/null; echo 1 >../counter');
     await world().change([
       write('f'),
@@ -73,7 +73,7 @@ describe('undo', () => {
     assert.deepEqual([exitCode, world().sh('cat f')], [2, 'mine']);
   });
 
-  it('writes nothing through a directory that has become a link', async () => {
+  it('writes nothing through a directory that has become a link @ci', async () => {
     world().sh('mkdir d other; echo old >d/f');
     await world().change([file({ path: world().at('d/f'), state: 'absent' })]);
     world().sh('rmdir d; ln -s other d');
@@ -91,7 +91,7 @@ describe('undo', () => {
     assert.match((await world().undo({ id: 'abc' })).said, /no records of the run abc\nthey have:/);
   });
 
-  it('refuses a damaged copy, a change that was cut off, and records of a later format', async () => {
+  it('refuses a damaged copy, a change that was cut off, and records of a later format @ci', async () => {
     world().sh('echo old >f');
     await world().change([write('f')]);
     world().sh('echo bad >"$(find ../store -name f)"');
@@ -284,14 +284,14 @@ echo 3 >s/x; echo 44 >s/y; tar -cf ../one.tar -C s .; ln -f s/x s/y; echo 555 >s
   });
 
   describe('records', () => {
-    it('restore a rotated private key', async () => {
+    it('restore a rotated private key @ci', async () => {
       world().sh(`echo '-----BEGIN PRIVATE KEY----- hunter-0' >key; chmod 600 key`);
       const first = world().state();
       await world().change([file({ path: world().at('key'), content: secret('hunter-1') })]);
       assert.deepEqual([(await world().undo()).said, world().state()], ['', first]);
     });
 
-    it('restore a crontab with a secret without printing it', async () => {
+    it('restore a crontab with a secret without printing it @ci', async () => {
       world().sh(`mkdir ../bin; echo TOKEN=hunter-0 >table; cat >../bin/crontab <<END; chmod +x ../bin/crontab
 #!/bin/sh
 case \\$* in *-l) cat $PWD/table ;; *) cat >$PWD/table ;; esac
@@ -304,7 +304,7 @@ END`);
       assert.doesNotMatch(JSON.stringify(events), /hunter/);
     });
 
-    it('are private, cost a run without changes nothing, and can be switched off', async () => {
+    it('are private, cost a run without changes nothing, and can be switched off @ci', async () => {
       await world().change([write('f')], { undo: false });
       const off = await world().change([write('f')], { undo: false });
       assert.equal((await world().change([write('f')])).roundTrips, off.roundTrips);
@@ -355,7 +355,7 @@ touch db/run certificates/run; touch -d '40 days ago' job/done`);
       assert.equal(world().sh('cd ../store; ls db/* certificates/* job/* | wc -l'), '3');
     });
 
-    it('keep no copy for a task with secret: true, which says so', async () => {
+    it('keep no copy for a task with secret: true, which says so @ci', async () => {
       world().sh('echo hunter-0 >f');
       const { said } = await world().change([
         file({ path: world().at('f'), state: 'absent', secret: true }),

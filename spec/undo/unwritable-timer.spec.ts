@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { confirmed, file } from '../../lib/index.ts';
 import { eachWorld, rewriting } from './world.ts';
 
-describe('a rollback timer that does not fit on the disk', () => {
+describe('a rollback timer that does not fit on the disk @ci', () => {
   const world = eachWorld();
   const connect = async () => rewriting(world(), [['>"$run/revert"', '>"$run/revert" >/dev/full']]);
   const play = () =>

@@ -9,7 +9,7 @@ import { changeOf, REFUSED, SILENT, SimulatedStep, writing } from './simulated-s
 const reload = (options = {}) => command({ run: sh`reload`, changedWhen: false }, options);
 const script = (options = {}) => action({ title: 'script', run: sh`:` }, options);
 
-describe('the verdict of confirmed', () => {
+describe('the verdict of confirmed @ci', () => {
   simulateSleep();
   function begin(
     answers: SimulatedStep['answers'],
@@ -168,7 +168,7 @@ describe('the verdict of confirmed', () => {
   });
 });
 
-describe('the guard of a login', () => {
+describe('the guard of a login @ci', () => {
   simulateSleep();
   const guarded = (step = {}, host = {}) =>
     new SimulatedStep({ guardsLogins: true, setting: false, ...step }, host);

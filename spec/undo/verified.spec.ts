@@ -3,7 +3,7 @@ import { file, sh } from '../../lib/index.ts';
 import { counter } from './counter.ts';
 import { eachWorld } from './world.ts';
 
-describe('the result of undo', () => {
+describe('the result of undo @ci', () => {
   const world = eachWorld();
   beforeEach(() => void world().sh('echo old | tee f g'));
 

@@ -4,7 +4,7 @@ import { eachWorld, IS_ROOT } from '../undo/world.ts';
 
 const NOBODY = 65534;
 
-describe('writeBytes', () => {
+describe('writeBytes @ci', () => {
   const world = eachWorld();
 
   it("lets an owner outside the file's group write, and gives the new group no access", function () {

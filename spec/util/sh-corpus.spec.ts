@@ -8,7 +8,7 @@ const IS_FULL = process.env['TS_PLAY_SH_CORPUS'] === 'all';
 const VALUES = IS_FULL ? [SPECIAL, 'Ann Lee', "it's", 'pa$word'] : [SPECIAL];
 const WORD = 'PLACEHOLDER';
 
-describe('sh in deployment scripts', function () {
+describe('sh in deployment scripts @ci', function () {
   this.timeout(300_000);
   const files = { data: VALUES, launchers: VALUES, interpreters: ['Ann Lee'] };
   for (const shell of IS_FULL ? ['dash', 'bash'] : ['dash'])

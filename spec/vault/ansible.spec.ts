@@ -11,7 +11,7 @@ import { openVault } from '../../lib/vault/identities.ts';
 import { seal, type Vault } from '../../lib/vault/vault.ts';
 import { hasAnsibleVault } from './ansible.ts';
 
-describe('ts-play and the real ansible-vault', function () {
+describe('ts-play and the real ansible-vault @ci', function () {
   this.timeout('5m');
 
   let folder: string;

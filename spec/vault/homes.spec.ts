@@ -8,7 +8,7 @@ import type { DeferredSecret } from '../../lib/util/secrets/deferred-secret.ts';
 import { commandSecret, environmentSecret, fileSecret, fromCommand } from '../../lib/vault/homes.ts';
 import { whileExists } from '../support/latch.ts';
 
-describe('the homes of secrets', () => {
+describe('the homes of secrets @ci', () => {
   let folder: string;
   const path = (name: string) => join(folder, name);
   const where = () => ({ file: 'hosts.yml', line: 3, column: 9 });

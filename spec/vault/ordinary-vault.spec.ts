@@ -26,7 +26,7 @@ const vault = { passwords: ['example'] };
 const VARS =
   'db_user: shop\ndb_password: k7-example\npin: 48151623\nstripe: sk-live-4711\nstage: production\nadmin_pass: admin\n';
 
-describe('a vault with words and credentials', () => {
+describe('a vault with words and credentials @ci', () => {
   const world = eachWorld();
   const path = () => world().at('f');
   const mode = () => world().sh('stat -c %a f');
@@ -363,7 +363,7 @@ log('patched:', console.log !== log, 'reveal' in String.prototype);`,
   });
 });
 
-describe('a removed line of a private file', () => {
+describe('a removed line of a private file @ci', () => {
   for (const [path, before, shown] of [
     ['crontab', '*/5 3 * * * /usr/bin/curl -H "Bearer abc" https://a/b', '*/5 3 * * * /usr/bin/curl -H "***'],
     ['/etc/redis.conf', 'requirepass 4711', 'requirepass ***'],
@@ -382,7 +382,7 @@ describe('a removed line of a private file', () => {
     });
 });
 
-describe('the diff of a world-readable file', () => {
+describe('the diff of a world-readable file @ci', () => {
   for (const shown of [
     'requirepass ***',
     '  auth_pass ***',
@@ -421,13 +421,13 @@ describe('the diff of a world-readable file', () => {
   });
 });
 
-describe('secretEnv for Docker', () => {
+describe('secretEnv for Docker @ci', () => {
   const docker = (value: string) => secretEnv({ A: secret(value) }, { format: 'docker' }).reveal();
   it('writes no quotes', () => assert.equal(docker("it's $a"), "A=it's $a\n"));
   it('rejects a line break', () => assert.throws(() => docker('a\nb'), /line break/));
 });
 
-describe('secretEnv for Compose', () => {
+describe('secretEnv for Compose @ci', () => {
   it('escapes what Compose would interpret', () =>
     assert.equal(
       secretEnv({ A: secret('$a`"\n\\') }, { format: 'compose' }).reveal(),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { Workplace } from '../cli/command.ts';
 
-describe("the manual's recipe for a generated password", function () {
+describe("the manual's recipe for a generated password @ci", function () {
   this.timeout(120_000);
   const place = new Workplace({ inProcess: true });
   after(() => place.dispose());

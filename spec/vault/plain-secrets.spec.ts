@@ -29,7 +29,7 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: ({ vars: { password }
   action({ title: 'script', run: sh\`: \${'p=' + password}\` }),
 ] }] };`;
 
-describe('a plan with secrets that are ordinary strings', () => {
+describe('a plan with secrets that are ordinary strings @ci', () => {
   const place = new Workplace();
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
   const bases = (name: string) =>
@@ -67,7 +67,7 @@ describe('a plan with secrets that are ordinary strings', () => {
   });
 });
 
-describe('a file that gets a secret as an ordinary string', () => {
+describe('a file that gets a secret as an ordinary string @ci', () => {
   const world = eachWorld();
   const path = () => world().at('f');
   const modeAndText = () => world().sh('stat -c %a f; cat f');

@@ -14,7 +14,7 @@ const FIRST_SEED = Number(process.env['SEED'] ?? 1);
 const LIBRARY = new URL('../../lib/index.js', import.meta.url).href;
 const vault = { passwords: ['example'] };
 
-describe('an encrypted file of variables', () => {
+describe('an encrypted file of variables @ci', () => {
   let place: Workplace;
   beforeEach(() => {
     place = new Workplace();

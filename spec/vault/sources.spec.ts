@@ -9,7 +9,7 @@ import { readPem } from '../../roles/domain/certificates/pem.ts';
 import { TemplateSite } from '../facts/site.ts';
 import { seededBytes } from '../support/seeded-bytes.ts';
 
-describe('encrypted files on the controller', () => {
+describe('encrypted files on the controller @ci', () => {
   let site: TemplateSite;
   beforeEach(() => {
     site = new TemplateSite();

@@ -27,7 +27,7 @@ function refusal(act: () => unknown): PlayError {
   throw new Error('no error');
 }
 
-describe('Vault', () => {
+describe('Vault @ci', () => {
   it('decrypts what it has encrypted, of any length', () => {
     for (const length of [0, 1, 15, 16, 17, 31, 1000]) {
       const plain = Buffer.alloc(length, 'é');
@@ -112,7 +112,7 @@ describe('Vault', () => {
   });
 });
 
-describe('openVault', () => {
+describe('openVault @ci', () => {
   let folder: string;
   const path = (name: string) => join(folder, name);
   const write = (name: string, text: string, mode = 0o600) => writeFileSync(path(name), text, { mode });

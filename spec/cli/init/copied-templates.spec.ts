@@ -5,7 +5,7 @@ import { projectFiles } from '../../../lib/cli/init/files.ts';
 import { decrypt } from '../../../lib/vault/cipher.ts';
 import { parseEnvelope } from '../../../lib/vault/envelope.ts';
 
-describe('the templates that ts-play init copies', () => {
+describe('the templates that ts-play init copies @ci', () => {
   function create(name: string) {
     const files = projectFiles(name, 'file:ts-play.tgz', COPIED_TEMPLATES[name]?.() ?? assert.fail(name));
     const read = (path: string) => files[path] ?? assert.fail(`${path} is missing`);

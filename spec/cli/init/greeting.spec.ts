@@ -7,7 +7,7 @@ import { packageRoot } from '../../../lib/util/package.ts';
 import { manual } from '../../support/manual.ts';
 import { Workplace } from '../command.ts';
 
-describe('the role of ts-play init', () => {
+describe('the role of ts-play init @full', () => {
   it('is the one that the manual teaches', () => {
     const files = Object.entries(greetingProject(true).files).filter(([path]) =>
       /^roles.*(?<!\.spec\.ts)$/.test(path),
@@ -17,7 +17,7 @@ describe('the role of ts-play init', () => {
   });
 });
 
-describe('the project of ts-play init on a machine that can’t be a host', () => {
+describe('the project of ts-play init on a machine that can’t be a host @full', () => {
   const place = new Workplace();
   after(() => place.dispose());
 

@@ -10,7 +10,7 @@ import { newKey } from '../../connection/keys.ts';
 import { type SshServer, startSshServer } from '../../connection/ssh-server.ts';
 import { Workplace } from '../command.ts';
 
-describe('the host keys that ts-play init offers', () => {
+describe('the host keys that ts-play init offers @ci', () => {
   const place = new Workplace();
   const [key, jumpKey] = [newKey(), newKey()];
   const file = place.path('known_hosts');

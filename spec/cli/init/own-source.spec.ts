@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ownSource } from '../../../lib/cli/init/own-source.ts';
 
-describe('the dependency of a new project on ts-play', () => {
+describe('the dependency of a new project on ts-play @ci', () => {
   const home = mkdtempSync(join(tmpdir(), 'ts-play-source-'));
   const root = join(home, 'tools/node_modules/ts-play');
   before(() => {

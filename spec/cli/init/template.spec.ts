@@ -11,7 +11,7 @@ import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';
 import { clusterTemplate } from '../../../roles/program/cluster-template.ts';
 import { Workplace } from '../command.ts';
 
-describe('ts-play init --template rabbitmq', () => {
+describe('ts-play init --template rabbitmq @full', () => {
   const place = new Workplace();
   after(() => place.dispose());
 
@@ -21,7 +21,7 @@ describe('ts-play init --template rabbitmq', () => {
     return output;
   }
 
-  it('names all missing and wrong values without a terminal, and writes nothing', async () => {
+  it('names all missing and wrong values without a terminal, and writes nothing @ci', async () => {
     const { code, stderr } = await place.run('init', '--template', 'rabbitmq', '--vip', '192.0.2');
     assert.equal(code, 1);
     assert.match(stderr, /--brokers is missing.*--proxies is missing.*"192\.0\.2" is not an IPv4.*3 errors/s);
@@ -56,7 +56,7 @@ describe('ts-play init --template rabbitmq', () => {
     });
   }
 
-  it('asks for missing values on a terminal, and again after a wrong one', async () => {
+  it('asks for missing values on a terminal, and again after a wrong one @ci', async () => {
     const { argv, options } = place.commandLine(
       'init',
       '--template',
@@ -121,7 +121,7 @@ describe('ts-play init --template rabbitmq', () => {
     assert.ok(String(vars?.['keepalived_version']) in KEEPALIVED.sums);
   });
 
-  it('keeps the passwords in a vault, whose key is private', async () => {
+  it('keeps the passwords in a vault, whose key is private @ci', async () => {
     assert.match(
       (await ok('vault', 'view', 'group_vars/all/vault.yml')).stdout,
       /^rabbit_admin_password: "\w{32}"$/m,

@@ -19,7 +19,7 @@ const ENGINE = `Pool.close (${packageRoot}/dist/bundle/cli.cjs:10:20)`;
 const NODE = 'Timeout._onTimeout (node:internal/timers:581:17)';
 const current = { file: '/play/site.ts', loading: false };
 
-describe("the place of an error in the user's files", () => {
+describe("the place of an error in the user's files @ci", () => {
   it('is the innermost one outside of Node.js, packages and ts-play', () => {
     const error = errorFrom(
       NODE,
@@ -61,7 +61,7 @@ describe("the place of an error in the user's files", () => {
   });
 });
 
-describe('an uncaught error', () => {
+describe('an uncaught error @ci', () => {
   const of = (thrown: unknown, rest: Partial<Parameters<typeof uncaught>[1]> = {}) =>
     uncaught(thrown, { promise: false, current, contact: true, ...rest });
 
@@ -116,7 +116,7 @@ describe('an uncaught error', () => {
   });
 });
 
-describe('a call of process.exit', () => {
+describe('a call of process.exit @ci', () => {
   it('is reported with its code, and with the file if the line is unknown', () => {
     const at = (code: unknown, loading: boolean) =>
       exitCalled(code, errorFrom(NODE), { ...current, loading });

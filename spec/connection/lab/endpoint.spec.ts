@@ -3,7 +3,7 @@ import { notUp } from '../../../lib/connection/lab/endpoint.ts';
 import { labPaths } from '../../../lib/connection/lab/paths.ts';
 import { formatStatus } from '../../../lib/extras/lab/status.ts';
 
-describe('lab endpoint', () => {
+describe('lab endpoint @ci', () => {
   it('shows the next command when the lab is not up', () => {
     assert.equal(notUp('lab', 'unreachable').message, 'lab lab is not up: type ts-play lab up');
     assert.equal(notUp('mine', 'input').message, 'lab mine is not up: type ts-play lab up --name mine');

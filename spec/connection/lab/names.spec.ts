@@ -10,7 +10,7 @@ import {
   parseHostCount,
 } from '../../../lib/connection/lab/names.ts';
 
-describe('lab names', () => {
+describe('lab names @ci', () => {
   it('number hosts and give them addresses', () => {
     assert.deepEqual(hostNames(3), ['hadoop001', 'hadoop002', 'hadoop003']);
     assert.equal(hostAddress('hadoop001'), '192.0.2.11');

@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { readLine } from '../../../lib/connection/lab/read-line.ts';
 
-describe('readLine', () => {
+describe('readLine @ci', () => {
   it('reads a line that is buffered in several chunks, and leaves the remaining data', async () => {
     const stream = new PassThrough();
     for (const chunk of ['a', 'b', 'c', 'd', 'e\nre', 'st']) stream.write(chunk);

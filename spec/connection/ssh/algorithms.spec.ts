@@ -12,7 +12,7 @@ import { type Sshd, startSshd, whyNoSshd } from '../sshd.ts';
 const reason = whyNoSshd();
 const POST_QUANTUM = 'sntrup761x25519-sha512@openssh.com';
 
-describe(`the algorithms of an SSH connection${reason ? ` (skipped: ${reason})` : ''}`, function () {
+describe(`the algorithms of an SSH connection${reason ? ` (skipped: ${reason})` : ''} @ci`, function () {
   this.timeout(120_000);
   const [hostKey, userKey] = [newKey(), newKey('rsa')];
   let directory: string;
@@ -61,7 +61,7 @@ describe(`the algorithms of an SSH connection${reason ? ` (skipped: ${reason})` 
     it(`obeys ${JSON.stringify(client)}`, () => assert.rejects(hello([server], [client]), { code }));
 });
 
-describe('the retry settings of a host', () => {
+describe('the retry settings of a host @ci', () => {
   const waitOf = (vars: Parameters<typeof host>[0]) =>
     new Connections(builtinConnections).route(host(vars)).loginWait?.();
 

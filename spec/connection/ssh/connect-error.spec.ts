@@ -12,7 +12,7 @@ import { newKey } from '../keys.ts';
 import { type SshServer, startSshServer } from '../ssh-server.ts';
 import { loopback } from './loopback.ts';
 
-describe('connecting to a host with a problem', () => {
+describe('connecting to a host with a problem @ci', () => {
   const hostKey = newKey();
   let server: SshServer;
   let dir: string;

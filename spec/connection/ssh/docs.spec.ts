@@ -9,7 +9,7 @@ import { VarReader } from '../../../lib/connection/var-reader.ts';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { manual } from '../../support/manual.ts';
 
-describe('the examples of SSH in the manual', () => {
+describe('the examples of SSH in the manual @ci', () => {
   const text = manual('guide/connections.md', 'SSH');
   const example = (language: string) => {
     const [, code] = new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\``, 'm').exec(text) ?? [];

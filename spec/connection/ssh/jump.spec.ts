@@ -10,7 +10,7 @@ import { host, openConnection } from '../host.ts';
 import { newKey } from '../keys.ts';
 import { type SshServer, startSshServer } from '../ssh-server.ts';
 
-describe('jump hosts', () => {
+describe('jump hosts @ci', () => {
   const hostKey = newKey();
   let dir: string;
   let target: SshServer;

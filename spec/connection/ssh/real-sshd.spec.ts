@@ -15,7 +15,7 @@ import { type Sshd, startSshd, whyNoSshd } from '../sshd.ts';
 const reason = whyNoSshd();
 
 /** What is tested with OpenSSH's own server: everything is on loopback. */
-describe(`OpenSSH's server${reason ? ` (skipped: ${reason})` : ''}`, () => {
+describe(`OpenSSH's server${reason ? ` (skipped: ${reason})` : ''} @ci`, () => {
   const hostKey = newKey();
   const userKey = newKey();
   let dir: string;

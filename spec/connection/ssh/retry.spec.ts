@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers/promises';
 import { withRetries } from '../../../lib/connection/ssh/retry.ts';
 
-describe('withRetries', () => {
+describe('withRetries @ci', () => {
   const failing = (times: number) => {
     let tries = 0;
     return async () => {

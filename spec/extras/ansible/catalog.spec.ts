@@ -36,7 +36,7 @@ function errorOf(work: () => unknown): PlayError {
   return assert.fail('nothing was refused');
 }
 
-describe("the catalog of Ansible's modules", function () {
+describe("the catalog of Ansible's modules @ci", function () {
   this.timeout('5m');
   let project: AnsibleProject;
   let database: Module;

@@ -24,7 +24,7 @@ class InventoryModule(BaseInventoryPlugin):
         inventory.set_variable('cloud1', 'labels', {'name': wrap_var('{{ 6 * 7 }}')})
 `;
 
-describe('inventory plugins', function () {
+describe('inventory plugins @ci', function () {
   this.timeout('5m');
   let project: AnsibleProject;
   const load = (...sources: readonly InventorySource[]) =>

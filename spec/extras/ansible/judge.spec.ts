@@ -18,7 +18,7 @@ const casesIn = (folder: string): readonly (readonly [module: string, args: Reco
   ['lineinfile', { path: `${folder}/none`, line: 'a' }],
 ];
 
-describe('modules, beside ansible-playbook', function () {
+describe('modules, beside ansible-playbook @full', function () {
   this.timeout('5m');
   let project: AnsibleProject;
   before(function () {

@@ -12,7 +12,7 @@ import { ModuleWorld } from './module-world.ts';
 
 const inventory = parseInventory('all: {hosts: {here: {ansible_connection: local}}}', 'hosts.yml');
 
-describe("a handover between Ansible's modules", function () {
+describe("a handover between Ansible's modules @ci", function () {
   this.timeout('10m');
   let world: ModuleWorld;
   before(function () {

@@ -10,7 +10,7 @@ import { ModuleWorld } from './module-world.ts';
 
 const TELLS = `result = {'python': os.environ.get('WRAPPER', sys.executable), 'folder': os.getcwd(), 'stdout': 'a\\rb\\r\\n'}`;
 
-describe('the host of a module', function () {
+describe('the host of a module @ci', function () {
   this.timeout('10m');
   let world: ModuleWorld;
   /** A Python that tells its name. */

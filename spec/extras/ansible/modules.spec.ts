@@ -21,7 +21,7 @@ import { COLLECTION } from './project.ts';
 const CHANGES = { result: { changed: true } };
 const FAILS = { code: "module.fail_json(msg='no way\\nout', stderr='disk full')" };
 
-describe('ansibleModule', function () {
+describe('ansibleModule @full', function () {
   this.timeout('10m');
   let world: ModuleWorld;
   const act: ModuleWorld['act'] = (...given) => world.act(...given);
@@ -38,7 +38,7 @@ describe('ansibleModule', function () {
   after(() => world?.remove());
 
   describe('in a run', () => {
-    it('changes a file once, and shows the diff', async () => {
+    it('changes a file once, and shows the diff @ci', async () => {
       const first = await world.play(() => [lineIn('a', 'key=1')], { diff: true });
       assert.equal(statuses(first), 'changed', first.said);
       assert.match(JSON.stringify(first.events), /\\n\+key=1/);
@@ -178,7 +178,7 @@ describe('ansibleModule', function () {
         assert.deepEqual(sizes, [2, 1, 1]);
       }));
 
-    it('has no URL in its title, which may have a password', () =>
+    it('has no URL in its title, which may have a password @ci', () =>
       world.within(() => assert.equal(act('git+https://ann:sesame@example.org/app').title, 'act')));
 
     it('does not wait for a daemon that a module has started', async () => {
@@ -197,7 +197,7 @@ describe('ansibleModule', function () {
       assert.equal(statuses(played), 'failed, skipped');
     });
 
-    it('keeps a secret out of events and of the output of the host', async () => {
+    it('keeps a secret out of events and of the output of the host @ci', async () => {
       world.host.sh('echo key=old-one >a');
       const code = `result = {'echo': '<' + value['deep'][0] + '>', 'seen': open('/proc/self/cmdline').read() + str(os.environ), 'quiet': module.no_log}`;
       const word = 'swordfish "é"';
@@ -242,7 +242,7 @@ describe('ansibleModule', function () {
   });
 
   describe('in check mode', () => {
-    it('predicts without a change, and says what it does not know', async () => {
+    it('predicts without a change, and says what it does not know @ci', async () => {
       const tasks = () => [
         act('a'),
         lineIn('a', 'key=1'),
@@ -348,7 +348,7 @@ AnsibleModule({}).fail_json(msg=A + close.B + old.C)
     });
   });
 
-  it('refuses what it could not pass on', () =>
+  it('refuses what it could not pass on @ci', () =>
     world.within(() => {
       const refused: readonly (readonly [() => unknown, RegExp])[] = [
         [() => act('a', { value: [undefined] }), /value\.0/],

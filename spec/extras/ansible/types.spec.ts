@@ -31,7 +31,7 @@ ${[
   .join('\n')}
 `;
 
-describe('ts-play ansible', function () {
+describe('ts-play ansible @ci', function () {
   this.timeout('5m');
   let project: AnsibleProject;
   const ansible = (...args: readonly string[]) =>

@@ -14,7 +14,7 @@ const reason = whyNoBrowser();
 const HOSTILE = '</script><img src=x onerror="document.title=1"><script>document.title=2</script>';
 
 /** Opens pages in a real Chromium and uses them with mouse and keyboard. */
-describe(`the page in a browser${reason ? ` (skipped: ${reason})` : ''}`, () => {
+describe(`the page in a browser${reason ? ` (skipped: ${reason})` : ''} @ci`, () => {
   const writePage = (path: string, run: RecordedRun) => writeFileSync(path, htmlPage(run));
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-page-'));
   const large = pathToFileURL(join(folder, 'large.html')).href;

@@ -37,7 +37,7 @@ function textOf(page: string): string {
     .replaceAll(/\s+/g, ' ');
 }
 
-describe('the page of a run', () => {
+describe('the page of a run @ci', () => {
   it('shows the result first', () => {
     const results = [convergedRun, firstRun, checkRun, failingRun, unreachableRun, interruptedRun].map(
       (events) => /<p class="result (.*?)">(.*?)</.exec(pageOf(recorded(...events)))?.slice(1),
@@ -126,7 +126,7 @@ describe('the page of a run', () => {
   });
 });
 
-describe('the record of a run', () => {
+describe('the record of a run @ci', () => {
   const ref: TaskRef = { id: '1', play: 'p', role: 'r', host: 'h', task: 't' };
 
   it('has the times of tasks from the beginning of the run', () => {

@@ -43,7 +43,7 @@ function shown(by: Grouping, ...open: readonly string[]): readonly string[] {
   return rows.map((row) => `${row.level} ${'group' in row ? row.group.label : row.label}`);
 }
 
-describe('the view of a page', () => {
+describe('the view of a page @ci', () => {
   const found = (text: string, ...statuses: readonly PageStatus[]) =>
     selected(ITEMS, { text, statuses: new Set(statuses) }).map((each) => ITEMS.indexOf(each));
 

@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { forwardPorts, parseForwarding } from '../../../lib/extras/lab/network/forward.ts';
 
-describe('lab forward', () => {
+describe('lab forward @ci', () => {
   let servers: Server[] = [];
   let said: string[] = [];
   const addressOf = (server?: Server) => server?.address() as AddressInfo;

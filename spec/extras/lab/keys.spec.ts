@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import ssh2 from 'ssh2';
 import { knownHostsLine, newKey, sshConfig } from '../../../lib/extras/lab/keys.ts';
 
-describe('lab keys', () => {
+describe('lab keys @ci', () => {
   it('are new ed25519 keys that OpenSSH and ssh2 can read', () => {
     const [one, other] = [newKey('one'), newKey('other')];
     assert.match(one.private, /^-----BEGIN OPENSSH PRIVATE KEY-----/);

@@ -9,7 +9,7 @@ import { askRelay, relayDelay } from '../../../lib/connection/lab/relay-client.t
 import { createRelay } from '../../../lib/extras/lab/network/relay-server.ts';
 import { seededBytes } from '../../support/seeded-bytes.ts';
 
-describe('lab relay', () => {
+describe('lab relay @ci', () => {
   let folder: string;
   let path: string;
   let relay: Server;

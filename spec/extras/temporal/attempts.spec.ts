@@ -32,7 +32,7 @@ const inventory = parseInventory(
 );
 const LEFT = /leaves the rest to another one/;
 
-describe('the next attempt of a run on Temporal', function () {
+describe('the next attempt of a run on Temporal @full', function () {
   this.timeout(240_000);
   let place: Workplace;
   const key = process.env['TS_PLAY_HASH_KEY'];
@@ -100,7 +100,7 @@ describe('the next attempt of a run on Temporal', function () {
     return { plays: [{ name: 'ask', hosts: 'a', tasks: remember }, use] };
   }
 
-  it('calls the function of withResult with the first result', async () => {
+  it('calls the function of withResult with the first result @ci', async () => {
     await assertLikeLocal(() => asking(), 'ask then-ask0 use-ask0 use-ask0');
     const script = sh`echo no | tee -a ${place.path('log')}; exit 3`;
     const failing = () => command({ run: script, creates: place.path('none') }, { ignoreFailure: true });
@@ -111,7 +111,7 @@ describe('the next attempt of a run on Temporal', function () {
     ['has a secret', () => sh`echo ask; echo ${secret('k7-of-the-shop')} >&2`],
     ['is encrypted for another worker', () => sh`echo ask`],
   ] as const)
-    it(`fails all hosts, but cleans up, if the result ${title}`, async () => {
+    it(`fails all hosts, but cleans up, if the result ${title} @ci`, async () => {
       const make = (isFirst: boolean) => {
         if (!isFirst && title.includes('another')) process.env['TS_PLAY_HASH_KEY'] = 'of another worker';
         const { plays } = asking(() => action({ title: 'ask', run: script() }));
@@ -211,7 +211,7 @@ describe('the next attempt of a run on Temporal', function () {
     assert.deepEqual([there.ending, there.log], [0, 'migrate-a end-a end-b']);
   });
 
-  it('remembers a task with once of an earlier batch, if its host is gone', async () => {
+  it('remembers a task with once of an earlier batch, if its host is gone @ci', async () => {
     const tasks: Play['tasks'] = ({ name }) => [
       log(`begin-${name}`),
       log('migrate', { once: true }),

@@ -11,13 +11,13 @@ function isStored(share: number): Promise<boolean> {
   return attempt.save();
 }
 
-describe('a checkpoint of 200 kB', () => {
+describe('a checkpoint of 200 kB @ci', () => {
   it('is stored if few parts run together', async () => assert.equal(await isStored(10), true));
   it("is rejected if as many as run together would exceed Temporal's 8 MB", async () =>
     assert.equal(await isStored(50), false));
 });
 
-describe('many hosts of one attempt', () => {
+describe('many hosts of one attempt @ci', () => {
   it('share their calls to the worker, but never reuse an earlier answer', async () => {
     const calls: string[] = [];
     const answer = (name: string) => async () => calls.push(name) <= 2;

@@ -5,7 +5,7 @@ import type { Heartbeats } from '../../../lib/extras/temporal/worker/heartbeats.
 const DECLINED = { is: 'otherCode', failure: { exitCode: 1 } } as const;
 const RUNNING = [{ state: 2, lastStartedTime: { seconds: 0 } }];
 
-describe('a run that a worker keeps declining', () => {
+describe('a run that a worker keeps declining @ci', () => {
   const { now } = Date;
   afterEach(() => {
     Date.now = now;

@@ -5,7 +5,7 @@ import { Delegates, releaseEarlier, synchronize } from '../../../lib/extras/temp
 import { HostSession } from '../../../lib/host/session.ts';
 import { Redactor } from '../../../lib/util/secrets/redact.ts';
 
-describe('the mutex of a host to which slices delegate tasks', () => {
+describe('the mutex of a host to which slices delegate tasks @ci', () => {
   const run = randomUUID();
   let session: HostSession;
   before(() => {

@@ -24,7 +24,7 @@ function attemptAfter(left: Partial<Checkpoint>, isAway = false) {
   return { sent, attempt: new Attempt(info, worker as unknown as Services) };
 }
 
-describe('output that a run on Temporal drops', () => {
+describe('output that a run on Temporal drops @ci', () => {
   /** The last attempt gives up before it needs a playbook. */
   async function givenUp(isSent: boolean, isAway = false) {
     const { sent, attempt } = attemptAfter({ attempts: 25, isSent }, isAway);

@@ -60,7 +60,7 @@ function stateOf(pid: number | string | undefined): string | undefined {
   }
 }
 
-describe('a run through workers, with faults', function () {
+describe('a run through workers, with faults @full', function () {
   this.timeout(600_000);
   const fleet = useFleet();
   let worker: Program;
@@ -112,7 +112,7 @@ describe('a run through workers, with faults', function () {
     for (const host of HOSTS) assert.deepEqual(results(client, host), ALL_CHANGED);
   });
 
-  it('continues on another worker after one is killed, and gets the result of a running action from the host', async () => {
+  it('continues on another worker after one is killed, and gets the result of a running action from the host @ci', async () => {
     const [client, lost] = [await begun('work.ts', '-e', 'second=action', ...TIMEOUT.short), name];
     worker.child.kill('SIGKILL');
     await nextWorker();

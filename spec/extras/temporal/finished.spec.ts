@@ -44,7 +44,7 @@ async function attempted(
   return { stored, sent, shown };
 }
 
-describe('the next attempt of a part on Temporal', () => {
+describe('the next attempt of a part on Temporal @ci', () => {
   const first: Checkpoint = { version: 1, outcomes: {}, signals: 0, bytes: 0 };
 
   it('checks only the task that was running, and reports the changes of the lost worker', async () => {

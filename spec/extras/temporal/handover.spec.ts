@@ -67,7 +67,7 @@ function caseOf(seed: number) {
   return { playbook: below(2) ? 'locked.mjs' : 'sliced.mjs', plays };
 }
 
-describe('a run whose worker is stopped at each boundary of its tasks', function () {
+describe('a run whose worker is stopped at each boundary of its tasks @full', function () {
   this.timeout(1_800_000);
   const fleet = useFleet();
   workInProject(fleet);

@@ -22,7 +22,7 @@ const workflow = (name: string, timeoutType?: number) => ({
   },
 });
 
-describe('the heartbeats of an attempt on Temporal', () => {
+describe('the heartbeats of an attempt on Temporal @ci', () => {
   let beats: Heartbeats;
   afterEach(() => beats?.end());
   const stops = () => Object.entries(beats.stops).flatMap(([how, { signal }]) => (signal.aborted ? how : []));

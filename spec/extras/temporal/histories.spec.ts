@@ -25,7 +25,7 @@ const RUNS = [
 ];
 
 for (const [release, file] of RUNS)
-  describe(`the ${file} of ${release} on Temporal`, function () {
+  describe(`the ${file} of ${release} on Temporal ${release === 'b3a84e82' || (release === '76c2a492' && file === 'histories-strict') ? '@ci' : '@full'}`, function () {
     /** From `node spec/compat/record-histories.mjs COMMIT`. */
     const TEXT = readFileSync(join(packageRoot, 'spec/compat/fixtures', release, `${file}.json`), 'utf8');
     this.timeout(300_000);

@@ -4,7 +4,7 @@ import { definePlaybook, file, parseInventory } from '../../../lib/index.ts';
 import { selectHosts } from '../../../lib/inventory/patterns/patterns.ts';
 import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
 
-describe("a host that a worker's inventory lacks", () => {
+describe("a host that a worker's inventory lacks @ci", () => {
   const playbook = definePlaybook({
     plays: [{ name: 'web', hosts: 'web', tasks: [file({ path: '/srv/pool', content: '' })] }],
   });

@@ -18,7 +18,7 @@ const atTop = (value: string) => `const name = String(${value}); export default 
 const inMake = (value: string) =>
   `export default { params: { properties: {} }, async make() { await 0; return { name: String(${value}), plays: [] }; } };`;
 
-describe('the inputs of a playbook on Temporal', () => {
+describe('the inputs of a playbook on Temporal @ci', () => {
   let place: Workplace;
   let count = 0;
   before(() => {

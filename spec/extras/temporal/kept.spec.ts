@@ -91,7 +91,7 @@ for (const [task, script] of JSON.parse(process.argv[3])) {
 console.log(JSON.stringify(results));
 `;
 
-describe('the project in the process of a run', () => {
+describe('the project in the process of a run @ci', () => {
   for (const git of ['.git', 'elsewhere'])
     it(`does not take a pull during a task on the worker for the work of that task, with git in ${git}`, () => {
       const [place, copies] = [new Workplace(), new Workplace()];

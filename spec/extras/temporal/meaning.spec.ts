@@ -17,7 +17,7 @@ const SHORT_HISTORIES = ['--dynamic-config-value', 'limit.historyCount.suggestCo
 /** The warnings about limited parallelism, which a local run does not have, and the warning that depends on the hosts' speed. */
 const LIMIT = /unsliced|hosts at a time|other hosts still change/;
 
-describe('a run through workers', function () {
+describe('a run through workers @full', function () {
   this.timeout(600_000);
   const fleet = useFleet(...SHORT_HISTORIES);
   workInProject(fleet);

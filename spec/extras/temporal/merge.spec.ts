@@ -29,7 +29,7 @@ function shown(chunks: readonly (readonly [number, number, ...RunEvent[]])[], ke
   return lines;
 }
 
-describe('the events of a part on Temporal', () => {
+describe('the events of a part on Temporal @ci', () => {
   it('count once if their signal arrives twice', () => {
     const chunk = [1, 1, ended('a', 'changed')] as const;
     assert.deepEqual(shown([chunk, chunk, [1, 2, ended('a', 'ok')]]), ['a changed', 'a ok']);

@@ -55,7 +55,7 @@ async function leftBy(task: Task, end: Status | Error): Promise<Outcomes> {
   return outcomes;
 }
 
-describe('tasks that run at most once on Temporal', () => {
+describe('tasks that run at most once on Temporal @ci', () => {
   const lost = new Error('lost');
 
   for (const [title, task, end, given, log] of [

@@ -7,7 +7,7 @@ import { Outbox } from '../../../lib/extras/temporal/worker/outbox.ts';
 import type { Services } from '../../../lib/extras/temporal/worker/process/messages.ts';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
 
-describe('the undo records of a lost worker', () => {
+describe('the undo records of a lost worker @ci', () => {
   const { privateKey } = generateKeyPairSync('x25519');
   const change = (host: string): RunEvent => ({
     type: 'applying',

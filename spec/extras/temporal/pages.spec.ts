@@ -3,7 +3,7 @@ import { Pages, toPages } from '../../../lib/extras/temporal/pages.ts';
 import { MOST_PAYLOAD } from '../../../lib/extras/temporal/protocol.ts';
 import { compactHosts, expandHosts } from '../../../lib/extras/temporal/ranges.ts';
 
-describe('the list of 100,000 hosts on Temporal', () => {
+describe('the list of 100,000 hosts on Temporal @ci', () => {
   const hosts = Array.from({ length: 100_000 }, (_, at) => `host${at}.eu.example.org`);
   const outline = { ticket: 't', hosts, queues: [], zones: [], plays: [], forks: 1, isCheck: false };
 

@@ -11,7 +11,7 @@ import { packageRoot } from '../../../lib/util/package.ts';
 import { inNewScope } from '../../../lib/util/run-scope.ts';
 import { Workplace } from '../../cli/command.ts';
 
-describe('the project of a worker', () => {
+describe('the project of a worker @ci', () => {
   const before = process.cwd();
   let place: Workplace;
   const inside = (name: string) => join(realpathSync(place.path('.')), name);

@@ -7,7 +7,7 @@ import { attempted } from './support/attempts.ts';
 
 const inventory = parseInventory('all: {hosts: {a: {ansible_connection: local}}}', 'hosts.yml');
 
-describe('an action whose result a worker could not store', function () {
+describe('an action whose result a worker could not store @ci', function () {
   this.timeout(120_000);
   let place: Workplace;
   beforeEach(() => {

@@ -45,7 +45,7 @@ function inMemory(failure?: Closing['failure']) {
   return { relays, mail, leaving, stopped: stopped.signal, open };
 }
 
-describe('a connection through a relay', () => {
+describe('a connection through a relay @ci', () => {
   let zone = inMemory();
   after(() => zone.relays.close());
   const restart = (failure?: Closing['failure']) => {

@@ -5,7 +5,7 @@ import { seededBytes } from '../../support/seeded-bytes.ts';
 import { type Program, useFleet } from './support/fleet.ts';
 import { until } from './support/server.ts';
 
-describe('a run across two zones', function () {
+describe('a run across two zones @full', function () {
   this.timeout(900_000);
   const fleet = useFleet('--dynamic-config-value', 'limit.historyCount.suggestContinueAsNew=100');
   const startWest = (name: string) => fleet().worker(name, ['--queue', 'west']);

@@ -3,7 +3,7 @@ import { readFileSync, statSync, truncateSync } from 'node:fs';
 import { Snapshot } from '../../../lib/extras/temporal/worker/kept/snapshot.ts';
 import { Workplace } from '../../cli/command.ts';
 
-describe('the stored snapshot of a run on Temporal', () => {
+describe('the stored snapshot of a run on Temporal @ci', () => {
   const state = process.env['TS_PLAY_STATE'];
   let place: Workplace;
   before(() => {

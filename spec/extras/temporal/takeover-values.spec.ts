@@ -5,7 +5,7 @@ import { localHosts, type Program, useFleet } from './support/fleet.ts';
 import { ownWorker } from './support/own-worker.ts';
 import { until } from './support/server.ts';
 
-describe('a value that only a callback uses, on Temporal', function () {
+describe('a value that only a callback uses, on Temporal @full', function () {
   this.timeout(600_000);
   const fleet = useFleet();
   const workers: Program[] = [];

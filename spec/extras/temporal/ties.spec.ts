@@ -56,7 +56,7 @@ const notify = (more = {}) => ({ name: 'h', script: sh`:`, ...more });
 const twoSteps = (more: Partial<Play> = {}) => ({ roles: [plain()], ...tasks(), ...more });
 const check = { check: true };
 
-describe('what ties the hosts of a play to one worker', () => {
+describe('what ties the hosts of a play to one worker @ci', () => {
   /** A title, the play, a pattern for the reason, the other findings, and the options of the run. */
   const CASES: readonly (readonly [
     string,

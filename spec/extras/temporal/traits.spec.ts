@@ -63,7 +63,7 @@ function findings(files: readonly string[]): string {
     .join();
 }
 
-describe('the analysis of callbacks for a run on Temporal', () => {
+describe('the analysis of callbacks for a run on Temporal @ci', () => {
   let place: Workplace;
   before(() => {
     place = new Workplace();

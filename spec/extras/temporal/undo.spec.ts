@@ -24,7 +24,7 @@ const box = defineConnection({ names: ['box'], prepare: ({ host }) => ({ user: '
 const tasks = ({ name }) => [file({ path: '${out}/' + name, content: 'new\\n', validate: () => sh\`${validate}\` })];
 export default { connections: [box], plays: [{ name: 'change', hosts: 'all', serial: ${serial}, tasks }] };`;
 
-describe('undo of a run on Temporal', function () {
+describe('undo of a run on Temporal @full', function () {
   this.timeout(600_000);
   const fleet = useFleet();
   before(() => {

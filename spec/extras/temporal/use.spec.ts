@@ -41,7 +41,7 @@ const FILES = {
   'far.yml': localHosts(2, '    far: { ts_play_queue: moon }\n'),
 };
 
-describe('ts-play --temporal', function () {
+describe('ts-play --temporal @full', function () {
   this.timeout(600_000);
   const fleet = useFleet();
   const checkout = () => join(fleet().folder, 'checkout');
@@ -68,7 +68,7 @@ describe('ts-play --temporal', function () {
     assert.deepEqual(fleet().lines('h1'), []);
   }
 
-  it('returns an id with --detach, which gives attach the recap, the exit code, the reports and a journal to resume', async () => {
+  it('returns an id with --detach, which gives attach the recap, the exit code, the reports and a journal to resume @ci', async () => {
     fleet().write({ 'h3.fails': '' }, fleet().out);
     const env = { TS_PLAY_JOURNAL: join(fleet().folder, 'runs') };
     const detached = await fleet().submit(['who.ts', '-i', 'inventory.yml', '--slice', '2', '--detach'], {
@@ -122,7 +122,7 @@ describe('ts-play --temporal', function () {
     );
   });
 
-  it('shows diffs and output to its user, while the history has no secret and no content', async () => {
+  it('shows diffs and output to its user, while the history has no secret and no content @ci', async () => {
     const { code, output, id } = await run(
       'secret.ts',
       '-e',
@@ -154,14 +154,14 @@ describe('ts-play --temporal', function () {
     );
   });
 
-  it('needs the vault password only on the workers', async () => {
+  it('needs the vault password only on the workers @ci', async () => {
     const { code, output } = await run('secret.ts', '-e', '@secrets.yml', '-v');
     assert.equal(code, 2, output);
     assert.deepEqual(fleet().lines('h1.token'), [SECRETS.token]);
     assert.ok(output.includes('h1 | ***') && !output.includes(SECRETS.token), output);
   });
 
-  it('sends no secret of the command line, and no file from outside the project', async () => {
+  it('sends no secret of the command line, and no file from outside the project @ci', async () => {
     fleet().write({ 'who.ts': FILES['who.ts'] }, fleet().folder);
     await Promise.all([
       refused(/secrets are not sent through Temporal/, 'who.ts', '-e', 'db_password=hunter22'),

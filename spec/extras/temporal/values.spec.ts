@@ -26,7 +26,7 @@ const prepared = (play: Partial<Play>, strict = true) =>
 const valuesIn = (play: () => Partial<Play>) => asRun(async () => valuesOf(await prepared(play())));
 const write = (content: string) => file({ path: '/a', content }, { title: 'a' });
 
-describe('the values of a playbook on Temporal', () => {
+describe('the values of a playbook on Temporal @ci', () => {
   const start = process.cwd();
   let places: readonly Workplace[];
   before(() => {

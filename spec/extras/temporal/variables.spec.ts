@@ -10,7 +10,7 @@ import { Workplace } from '../../cli/command.ts';
 /** The value of VERSION, and the key for hashes. */
 type Machine = readonly [version: string | undefined, key?: string];
 
-describe('an environment variable that only a task with facts reads, on Temporal', function () {
+describe('an environment variable that only a task with facts reads, on Temporal @ci', function () {
   this.timeout(120_000);
   const place = new Workplace();
   const original = { ...process.env };
@@ -118,7 +118,7 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: ${tasks} }] };`,
   });
 });
 
-describe('the fingerprint of an empty directory', () => {
+describe('the fingerprint of an empty directory @ci', () => {
   it("equals a missing directory's, because a clone lacks it", async () => {
     const place = new Workplace();
     const hash = async () => (await fingerprintOver([place.path('templates')])).files;

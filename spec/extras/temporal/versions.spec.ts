@@ -42,7 +42,7 @@ export default { plays: [{ name: 'p', hosts: 'h1', roles: [playSteps('bug', [asy
 }])] }] };
 `;
 
-describe('the process and the project of a run on Temporal', function () {
+describe('the process and the project of a run on Temporal @full', function () {
   this.timeout(600_000);
   const fleet = useFleet();
   let worker: Program;

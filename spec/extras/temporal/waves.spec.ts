@@ -54,7 +54,7 @@ async function ended(
   return result;
 }
 
-describe('the waves of a workflow', () => {
+describe('the waves of a workflow @ci', () => {
   const FINE = { failed: [], unfinished: [] };
   const UNSET = { hasReached: false, tie: undefined, isOver: undefined };
   beforeEach(reset);

@@ -26,7 +26,7 @@ const FIRST = Number(process.env.TS_PLAY_CHECK_FIRST ?? 0);
 const MAX_FAILURES = 30;
 const HOSTS = ['hadoop001', 'hadoop002', 'hadoop003'];
 
-describe('check mode on real hosts', function () {
+describe('check mode on real hosts @ci', function () {
   this.timeout('6h');
 
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-check-mode-'));
@@ -70,7 +70,7 @@ describe('check mode on real hosts', function () {
   });
 });
 
-describe("the deviations that check mode can't avoid", () => {
+describe("the deviations that check mode can't avoid @ci", () => {
   it('are in docs/guide/dry-runs.md, with the reasons', () => {
     const page = readFileSync(join(packageRoot, 'docs/guide/dry-runs.md'), 'utf8');
     const [, table = ''] = /\| deviation \| reason \|\n\| --- \| --- \|\n((?:\|.*\n)+)/.exec(page) ?? [];

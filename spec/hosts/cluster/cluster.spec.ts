@@ -18,7 +18,7 @@ import { assertMembers, project, succeeds, useProject } from './project.ts';
 const [FIRST, , LAST] = BROKERS;
 
 // Each playbook runs once here. Other specs have the kills, refusals and variants, and the migrations to RabbitMQ 4.
-describe('a cluster from the inventory of ts-play init', function () {
+describe('a cluster from the inventory of ts-play init @ci', function () {
   this.timeout('15m');
   this.bail(true);
 

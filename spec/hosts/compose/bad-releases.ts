@@ -23,8 +23,9 @@ const release = (tag: string, more = {}) =>
   project({ app: { image: `localhost:5000/shop:${tag}`, ports: ['8081:80'], healthcheck, ...more } });
 const crash = (code: string) => ({ image, command: ['sh', '-c', `echo last words; ${code}`] });
 
-export function badReleaseTests(): void {
-  it('rolls back a bad release after a mistyped tag', async () => {
+/** @param tag the tier of the first test */
+export function badReleaseTests(tag: string): void {
+  it(`rolls back a bad release after a mistyped tag${tag}`, async () => {
     await changesOf(release('1'));
     assert.deepEqual([(await play(release('typo'))).impact, await page(8081)], ['none', 'one']);
     const { said, impact } = await play(release('bad'));

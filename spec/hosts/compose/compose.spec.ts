@@ -14,7 +14,7 @@ import { HERE, HOST, ids, LOGIN, page, push, registry, removeProject, SECRETS, s
 import { shapeTests } from './shapes.ts';
 import { taskTests } from './task.ts';
 
-describe('Docker Compose on a new host', function () {
+describe('Docker Compose on a new host @full', function () {
   this.timeout('10m');
 
   const cwd = mkdtempSync(join(tmpdir(), 'ts-play-compose-'));
@@ -160,7 +160,7 @@ systemctl start containerd docker`,
         before(() => install(version === 'the newest', store === 'containerd'));
         afterEach(removeProject);
         taskTests();
-        badReleaseTests();
+        badReleaseTests(version === "Debian's" && store === 'classic' ? ' @ci' : '');
         fileTests();
         shapeTests();
       });

@@ -76,7 +76,7 @@ function blockersIn(vhost: string, { events }: Played): string {
     .join('\n');
 }
 
-describe('applications in a migration', function () {
+describe('applications in a migration @full', function () {
   this.timeout('30m');
 
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-applications-'));

@@ -63,7 +63,7 @@ function described(): string {
   return stringify({ all: { ...all, children } });
 }
 
-describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
+describe('blue-green.ts from RabbitMQ 3.10 to 4.x @full', function () {
   this.timeout('30m');
   this.bail(true);
 
@@ -150,7 +150,7 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
     await assertProxiesUse(BLUE);
   });
 
-  it('goes back after a failure before the switch, and then continues killed runs', async () => {
+  it('goes back after a failure before the switch, and then continues killed runs @ci', async () => {
     await buildEstate(OLD, 'estate');
     await migrates(SCALE, async () => {
       // The messages have moved when one proxy refuses its new configuration.
@@ -174,7 +174,7 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
     }).then(({ reordered }) => assert.deepEqual(reordered, []));
   });
 
-  it('routes as the old cluster did, also what is published to the exchange of a moved message', async () => {
+  it('routes as the old cluster did, also what is published to the exchange of a moved message @ci', async () => {
     assert.deepEqual(await useEstate(NEW, 'estate'), await untouchedEstate(OLD));
     await removeEstate(NEW, 'estate');
   });
@@ -186,7 +186,7 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
     assert.match(refused.stderr, /returning to the old cluster requires a new migration/);
   });
 
-  it('leaves quorum queues with their policies, and nothing to do for itself and for site.ts', async () => {
+  it('leaves quorum queues with their policies, and nothing to do for itself and for site.ts @ci', async () => {
     assert.equal(await queuesOfType(NEW, 'classic'), '0');
     assert.notEqual(await queuesOfType(OLD, 'classic'), '0');
     const queues = await on(NEW, 'rabbitmqctl -q list_queues name effective_policy_definition');

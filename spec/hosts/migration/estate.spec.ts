@@ -153,7 +153,7 @@ function migrationTests(): void {
   it('differ only as the report of migrate-queues.ts says', () => compare(NEW, 'migrate-queues'));
 }
 
-describe('one broker with RabbitMQ 3.10 and one with 4.x', function () {
+describe('one broker with RabbitMQ 3.10 and one with 4.x @full', function () {
   this.timeout('60m');
 
   before(async () => {

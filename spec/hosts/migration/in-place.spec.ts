@@ -45,7 +45,7 @@ function assertOthersWorked({ traffic }: Ledger): void {
   }
 }
 
-describe('migrate-queues.ts on real brokers', function () {
+describe('migrate-queues.ts on real brokers @full', function () {
   this.timeout('30m');
   this.bail(true);
 
@@ -99,7 +99,7 @@ describe('migrate-queues.ts on real brokers', function () {
     await lab('down');
   });
 
-  it('changes nothing while a blocker is not accepted', async () => {
+  it('changes nothing while a blocker is not accepted @ci', async () => {
     await inBroker(
       FIRST,
       'rabbit_amqqueue:declare(rabbit_misc:r(<<"/">>, queue, <<"urgent">>), true, false, [{<<"x-max-priority">>, long, 5}], none, <<"spec">>), ok.',
@@ -129,7 +129,7 @@ describe('migrate-queues.ts on real brokers', function () {
   const kill = { playbook: 'migrate-queues', inventory, args, hosts: BROKERS };
 
   for (let round = 1; round <= RUNS; round += 1) {
-    it(`continues after killed runs, and loses no message (run ${round} of ${RUNS})`, async () => {
+    it(`continues after killed runs, and loses no message (run ${round} of ${RUNS}) @ci`, async () => {
       await createVhosts(FIRST, SCALE, round > 1);
       let result = '';
       const ledger = await underWorkload(WORKLOAD, async () => {
@@ -159,7 +159,7 @@ describe('migrate-queues.ts on real brokers', function () {
     });
   }
 
-  it('leaves nothing to do for itself and for site.ts', async () => {
+  it('leaves nothing to do for itself and for site.ts @ci', async () => {
     assertUnchanged(await succeeds('migrate-queues'));
     const again = await succeeds('site');
     // Further rounds have deleted what the inventory declares.
@@ -217,7 +217,7 @@ describe('migrate-queues.ts on real brokers', function () {
 
   // A suite, because those above run after all single tests.
   describe('afterwards', () => {
-    it('lets upgrade-rolling.ts reach 4.x while clients work', async () => {
+    it('lets upgrade-rolling.ts reach 4.x while clients work @ci', async () => {
       await describeCluster(NEW);
       await upgradeWithClients();
       assert.deepEqual(await brokerVersions(BROKERS), [NEW, NEW, NEW]);

@@ -12,7 +12,7 @@ const [OLD, NEW] = ['hadoop001', 'hadoop002'];
 /** status.ts would otherwise report that this small cluster has no redundancy. */
 const SINGLE_HOST = ['-e', JSON.stringify({ rabbit_status_accept: ['cluster', 'queues', 'address'] })];
 
-describe('from Debian 12 to 13 on new hosts', function () {
+describe('from Debian 12 to 13 on new hosts @full', function () {
   this.timeout('20m');
   this.bail(true);
   const { setGroups, run, succeeds } = packagedProject();

@@ -33,7 +33,7 @@ function runbookCommands(): readonly string[] {
   return [...section.matchAll(/^ts-play exec brokers -b -- '(.*)'$/gm)].map(([, script = '']) => script);
 }
 
-describe('from Debian 12 to 13 on the same hosts', function () {
+describe('from Debian 12 to 13 on the same hosts @full', function () {
   this.timeout('20m');
   this.bail(true);
   const { directory, inventory, setGroups, run, succeeds } = packagedProject();

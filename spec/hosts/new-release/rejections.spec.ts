@@ -30,7 +30,7 @@ async function ask<T>(host: string, fact: Fact<T | undefined>): Promise<T> {
 
 const usageOf = (host: string) => ask(host, askUsage.certain());
 
-describe('the table of rejected features, on RabbitMQ 3.10 and 4.3', function () {
+describe('the table of rejected features, on RabbitMQ 3.10 and 4.3 @full', function () {
   this.timeout('15m');
   const { directory, setGroups, succeeds } = packagedProject();
 

@@ -5,7 +5,7 @@ import { describeFirewall } from './firewall.ts';
 
 const HOST = 'hadoop001';
 
-describe('ufw and firewalld on a real host', function () {
+describe('ufw and firewalld on a real host @full', function () {
   this.timeout('5m');
   before(async () => {
     await lab('down');

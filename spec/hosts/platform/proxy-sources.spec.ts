@@ -44,7 +44,7 @@ function archivesOf(name: keyof typeof TESTED): readonly Archive[] {
   return found;
 }
 
-describe('proxies from the sources of other versions, on an awkward host', function () {
+describe('proxies from the sources of other versions, on an awkward host @full', function () {
   this.timeout('20m');
   const pem = join(folder, 'front.pem');
   before(async () => {

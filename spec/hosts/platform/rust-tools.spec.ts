@@ -24,7 +24,7 @@ rm /usr/local/bin/cp /usr/local/bin/mv /usr/local/bin/rm
 echo 'plain ALL=(ALL) ALL' >/etc/sudoers.d/plain
 echo plain:right | chpasswd`;
 
-describe('a host with uutils and sudo-rs', function () {
+describe('a host with uutils and sudo-rs @full', function () {
   this.timeout('20m');
   before(async () => {
     const profile = join(folder, 'rust.profile.yml');

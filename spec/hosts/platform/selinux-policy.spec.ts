@@ -23,7 +23,7 @@ const compiled: TaskCase = {
   ],
 };
 
-describe('SELinux settings, in a policy that no kernel loads', function () {
+describe('SELinux settings, in a policy that no kernel loads @full', function () {
   this.timeout('10m');
   before(async () => {
     await lab('down');

@@ -43,7 +43,7 @@ async function installUfw(): Promise<void> {
   }
 }
 
-describe('brokers from a tarball, started by hand, behind firewalls', function () {
+describe('brokers from a tarball, started by hand, behind firewalls @full', function () {
   this.timeout('10m');
   const run = (name: string, vars: object = {}) =>
     play(`${packageRoot}/playbooks/${name}.ts`, ['-e', JSON.stringify(vars)], {

@@ -134,7 +134,7 @@ for (const [version, image, own, cutOff] of [
   ['3.10', 'bookworm', ON_MNESIA, 'paused'],
   ['4.3', 'forky', ON_KHEPRI, 'disconnected'],
 ] as const)
-  describe(`the states of a broker on RabbitMQ ${version}`, function () {
+  describe(`the states of a broker on RabbitMQ ${version} @full`, function () {
     this.timeout('15m');
     this.bail(true);
 

@@ -76,7 +76,7 @@ export function command(argv: readonly string[], options: Options = {}): Promise
   });
 }
 
-/** Tells the runner which playbook a successful command has run, for its comparison with spec/tiers.mjs. */
+/** Tells the runner which playbook a successful command has run, for its comparison with spec/host-specs.mjs. */
 function logPlaybook(argv: readonly string[]): void {
   const log = process.env.TS_PLAY_TEST_PLAYBOOK_LOG;
   const playbook = argv.find((word) => word.endsWith('.ts'));

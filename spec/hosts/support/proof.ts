@@ -14,7 +14,7 @@ const PROVE = join(packageRoot, 'playbooks', 'prove.ts');
 
 /** Adds a short proof: the control and these scenarios, which must include `kill-haproxy`. */
 export function describeProof(...scenarios: readonly string[]): void {
-  describe(`prove.ts on real hosts with ${scenarios.join(', ')}`, function () {
+  describe(`prove.ts on real hosts with ${scenarios.join(', ')} @full`, function () {
     this.timeout('10m');
 
     let folder: string;

@@ -101,7 +101,7 @@ chmod 755 rabbitmqctl /usr/local/bin/erl_call`;
     assert.ok(rounds > 5, `${rounds} rounds`);
   });
 
-  it('are nowhere when they replace the old passwords', async () => {
+  it('are nowhere when they replace the old passwords @full', async () => {
     const { code, text, found, rounds } = await searched();
     assert.equal(code, 0, text.slice(-5000));
     assert.deepEqual(leaks(text, ALL), []);

@@ -42,7 +42,7 @@ const WRITERS = {
 /** Each starts from `real`, and ends with a file that `real` and `path` both lead to. */
 const HISTORIES = {
   'a set-user-id bit': sh`mv real f; ln -s f real; chmod 4750 f`,
-  'an ACL and an extended attribute': sh`mv real f; ln -s f real; ${withAcl(path)}`,
+  'an ACL and an extended attribute @ci': sh`mv real f; ln -s f real; ${withAcl(path)}`,
   'a symbolic link': sh`ln -s real f`,
   'a hard link': sh`ln real f`,
   'a bind mount': sh`touch f; mount --bind real f`,
@@ -106,7 +106,7 @@ ${withAcl(`${app}/f`)}; mount --bind real app/old/data`,
     changes: [`content ${path}*`],
   },
   {
-    title: 'archive keeps owner, mode and ACL of its directory',
+    title: 'archive keeps owner, mode and ACL of its directory @ci',
     given: sh`${oldRelease}; chown games:mail ${app}; ${withAcl(app)}`,
     tasks: archive(unpack),
     shows: [sh`ls ${app}`, 'new'],

@@ -51,7 +51,7 @@ export function describeLogins(): void {
     beforeEach(() => on(HOST, `install -m 666 /dev/null ${LOG}`));
     afterEach(() => on(HOST, `rm ${LOG}; userdel -rf zzdeploy; groupdel zzgroup; true`));
 
-    it('creates a user as root, and continues as that user', async () => {
+    it('creates a user as root, and continues as that user @ci', async () => {
       const plays = [{ remoteUser: 'root', tasks: [logUser, createUser] }, { tasks: [logUser] }];
       assert.equal(await logOf(plays, { user: 'zzdeploy' }), 'root\nzzdeploy');
     });

@@ -121,7 +121,7 @@ echo deb [trusted=yes] ${SERVER}/next ./ >>/etc/apt/sources.list.d/zz.list; apt-
     changes: ['package zza'],
   },
   {
-    title: 'packages downgrades, and keeps the hold',
+    title: 'packages downgrades, and keeps the hold @ci',
     given: sh`${TOOLS}; deb zza 2.0-1; dpkg -i r/*; deb zza 1.0-1; offer; apt-mark hold zza`,
     tasks: packages({ names: 'zza', version: '1.0' }),
     shows: [sh`dpkg-query -W zza; apt-mark showhold`, 'zza\t1.0-1\nzza'],
@@ -165,7 +165,7 @@ echo deb [trusted=yes] ${SERVER}/next ./ >>/etc/apt/sources.list.d/zz.list; apt-
     ] as const
   ).map(
     ([how, field, names, priorities]): TaskCase => ({
-      title: `packageRepository replaces a pin for a shared server ${how}`,
+      title: `packageRepository replaces a pin for a shared server ${how}${how === 'by its release' ? ' @ci' : ''}`,
       // The host has no gpg to sign with.
       given: sh`${TOOLS}; deb zza 1; deb zzb 1; publish vendor ${field}; deb zza 2; deb zzb 2; offer 'NotAutomatic: yes'
 echo 'Acquire::AllowInsecureRepositories "true";' >/etc/apt/apt.conf.d/zz
@@ -181,7 +181,7 @@ printf 'Package: *\nPin: origin "127.0.0.1"\nPin-Priority: 500\n' >/etc/apt/pref
     }),
   ),
   {
-    title: 'packageFiles downgrades',
+    title: 'packageFiles downgrades @ci',
     given: sh`${TOOLS}; deb zzb 2; dpkg -i r/*`,
     tasks: fromFile,
     shows: installed('zzb 1'),
@@ -221,7 +221,7 @@ printf 'Package: zzb-x\nPin: version 7\nPin-Priority: 1001\n' >/etc/apt/preferen
     changes: ['package zz*'],
   },
   {
-    title: 'packageAutoremove names what it removes, and keeps what is needed or held',
+    title: 'packageAutoremove names what it removes, and keeps what is needed or held @ci',
     given: sh`${TOOLS}; deb zza 1; deb zzb 1; deb zzc 1 'Depends: zzb'; deb zzd 1; dpkg -i r/*; apt-mark auto zza zzb zzd; apt-mark hold zzd`,
     tasks: packageAutoremove({ purge: true }),
     reports: /^package zza: 1 → absent$/,

@@ -88,7 +88,7 @@ export const services: readonly TaskCase[] = [
     shows: [sh`systemctl is-active zz || :`, 'inactive'],
   },
   {
-    title: 'restart notices a service that dies',
+    title: 'restart notices a service that dies @ci',
     ...changed('', 'sleep 0.05; exit 1', restart('zz')),
     fails: /zz\.service/,
   },

@@ -24,7 +24,7 @@ const FILES = ['passwd', 'shadow', 'group', 'gshadow', 'subuid', 'subgid'].map(
 export const system: readonly TaskCase[] = [
   ...['/etc/sysctl.conf', '/etc/sysctl.d/99-zz.conf'].map(
     (path): TaskCase => ({
-      title: `sysctl wins against ${path}`,
+      title: `sysctl wins against ${path}${path === '/etc/sysctl.conf' ? ' @ci' : ''}`,
       given: sh`echo '-net/ipv4/tcp_fin_timeout=50' >${path}`,
       tasks: sysctl({ name, value: 20 }),
       shows: [
@@ -61,7 +61,7 @@ export const system: readonly TaskCase[] = [
     changes: [`content ${shared}`],
   },
   {
-    title: 'alternative selects a choice with a new priority, and keeps its slaves',
+    title: 'alternative selects a choice with a new priority, and keeps its slaves @ci',
     given: sh`cd ${ROOT}; touch a 'a man' b; update-alternatives --install ${ROOT}/link zz ${ROOT}/b 60
 update-alternatives --install ${ROOT}/link zz ${ROOT}/a 10 --slave ${ROOT}/man zzman ${ROOT}/'a man'`,
     tasks: alternative({ name: 'zz', path: `${ROOT}/a`, priority: 20 }),
@@ -77,7 +77,7 @@ update-alternatives --install ${ROOT}/link zz ${ROOT}/a 10 --slave ${ROOT}/man z
   { title: 'reboot does nothing without a reason', tasks: reboot(), reports: /^$/ },
   ...Object.entries({ creates: groups, changes: account }).map(
     ([verb, given]): TaskCase => ({
-      title: `user ${verb} an account with all properties`,
+      title: `user ${verb} an account with all properties${verb === 'creates' ? ' @ci' : ''}`,
       given,
       tasks: user({
         name: 'zzu',
@@ -185,7 +185,7 @@ stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
     refused: /share is a mount point/,
   },
   {
-    title: 'group keeps its members with a new gid',
+    title: 'group keeps its members with a new gid @ci',
     given: sh`${account}; usermod -G zzmore zzu`,
     tasks: group({ name: 'zzmore', gid: 4711 }),
     shows: [sh`getent group zzmore`, 'zzmore:x:4711:zzu'],
@@ -193,7 +193,7 @@ stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
   },
   ...Object.entries({ 'a new': groups, 'an existing': sh`${account}; echo zzu:other | chpasswd` }).map(
     ([kind, given]): TaskCase => ({
-      title: `user sets the plain password of ${kind} account`,
+      title: `user sets the plain password of ${kind} account${kind === 'an existing' ? ' @ci' : ''}`,
       given,
       tasks: user({ name: 'zzu', group: 'zzold', createHome: false, password: PASSWORD }),
       shows: [sh`printf '%s\0' ${PASSWORD} | unix_chkpwd zzu nonull && echo accepted`, 'accepted'],

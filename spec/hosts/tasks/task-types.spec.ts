@@ -22,7 +22,7 @@ import { openHost, PREPARE, RESET, ROOT, withAcl } from './world.ts';
 const HOST = 'hadoop001';
 const open = () => openHost(HOST);
 
-describe('task types on a host with a history', function () {
+describe('task types on a host with a history @full', function () {
   this.timeout('15m');
   before(async () => {
     await lab('down');
@@ -57,7 +57,7 @@ describe('task types on a host with a history', function () {
     for (const { title, check } of taskContract(cases, options)) it(title, check);
   }
 
-  it('fail the contract if they change an ACL, an owner or a group', async () => {
+  it('fail the contract if they change an ACL, an owner or a group @ci', async () => {
     const tasks = action({ title: 'more', run: sh`${withAcl(ROOT)}; chown games ${ROOT}; groupadd zzextra` });
     const [only] = taskContract([{ title: '', tasks }], { open, watch: [ROOT], reset: RESET });
     await assert.rejects(async () => only?.check(), {

@@ -43,13 +43,13 @@ export function describePatch(workstation: Workstation): void {
       assert.deepEqual(await versions(), ['1', '1']);
     });
 
-    it('upgrades and reboots the reachable hosts', async () => {
+    it('upgrades and reboots the reachable hosts @ci', async () => {
       assert.deepEqual(tasksWith('failed', await workstation.tsPlay('site.ts', UNREACHABLE)), []);
       assert.deepEqual(await versions(), ['2', '2']);
       assert.deepEqual(await haveRebooted(), ['yes', 'yes']);
     });
 
-    it('changes nothing in a rerun', async () => {
+    it('changes nothing in a rerun @ci', async () => {
       await workstation.assertConverged(`--limit '!${DOWN}'`);
       assert.deepEqual(await haveRebooted(), ['no', 'no']);
     });

@@ -43,7 +43,7 @@ systemd-run python3 -m http.server -d /srv 8080`,
       await on(HOST, '! id sysadmin && test ! -e /usr/sbin/ufw');
     });
 
-    it('sets up the administrator, sshd, the firewall and unattended upgrades', async () => {
+    it('sets up the administrator, sshd, the firewall and unattended upgrades @ci', async () => {
       await workstation.tsPlay('site.ts');
       await assertAdminAccess();
       assert.match(await on(HOST, 'sshd -T'), /^x11forwarding no$/m);
@@ -55,7 +55,7 @@ systemd-run python3 -m http.server -d /srv 8080`,
       await workstation.assertConverged();
     });
 
-    it('removes the access of a person who leaves the team', async () => {
+    it('removes the access of a person who leaves the team @ci', async () => {
       await on(HOST, 'groupadd shifts-the-gids');
       await workstation.ok(`echo "team: { dev.one: [$(cat ~/.ssh/id_ed25519.pub)] }" >team.yml`);
       await workstation.tsPlay('site.ts -e @team.yml');

@@ -5,7 +5,8 @@ import { describeServer } from './server.ts';
 import { describeWebapp } from './webapp.ts';
 import { Workstation } from './workstation.ts';
 
-describe('the projects of ts-play init --template, from the packed package', function () {
+// Each template has tests with the tag @ci.
+describe('the projects of ts-play init --template, from the packed package @full', function () {
   this.timeout('10m');
 
   const workstation = new Workstation();

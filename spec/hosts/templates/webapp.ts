@@ -54,7 +54,7 @@ export function describeWebapp(workstation: Workstation): void {
 
     before(() => workstation.init('webapp', INVENTORY));
 
-    it('changes nothing in a dry run on fresh hosts', async () => {
+    it('changes nothing in a dry run on fresh hosts @ci', async () => {
       const played = await workstation.tsPlay('site.ts --check --diff');
       assert.ok(tasksWith('changed', played).includes('web2 | tasks | user shop'));
       assert.doesNotMatch(played.stdout, /PRIVATE KEY/);
@@ -63,7 +63,7 @@ export function describeWebapp(workstation: Workstation): void {
       await on(BALANCER, 'test ! -e /etc/postgresql && test ! -e /etc/nginx');
     });
 
-    it('serves the migrated database over TLS, and keeps the secrets private', async () => {
+    it('serves the migrated database over TLS, and keeps the secrets private @ci', async () => {
       await followSection('Deploy', [0]);
       assert.equal(await on(BALANCER, REQUEST), 'We sell tea');
       assert.equal(await on(BALANCER, 'stat -c %a /etc/nginx/shop.key'), '600');
@@ -72,7 +72,7 @@ export function describeWebapp(workstation: Workstation): void {
       await workstation.ok(`grep -rl -e ${password} -e 'PRIVATE KEY' . ~/.local/state`, 1);
     });
 
-    it('changes nothing in a rerun, and predicts every task', async () => {
+    it('changes nothing in a rerun, and predicts every task @ci', async () => {
       const processes = await onWebHosts(MAIN_PID);
       await workstation.assertConverged();
       assert.deepEqual(await onWebHosts(MAIN_PID), processes);
@@ -88,26 +88,26 @@ export function describeWebapp(workstation: Workstation): void {
       );
     });
 
-    it('deploys a second release through plan and apply, and migrates once', async () => {
+    it('deploys a second release through plan and apply, and migrates once @ci', async () => {
       await withoutOutage(() => followSection('Review and deploy a new release', [0, 0, 0, 0]));
       assert.deepEqual(await onWebHosts('curl -sS localhost:3000'), Array(2).fill('We offer coffee, tea'));
     });
 
-    it('rolls a broken release back on the first host, and stops', async () => {
+    it('rolls a broken release back on the first host, and stops @ci', async () => {
       const state = () => Promise.all([runningReleases(), on('hadoop002', MAIN_PID)]);
       const before = await state();
       await withoutOutage(() => followSection('Deploy a broken release', [0, 2], /"rollout" stops/));
       assert.deepEqual(await state(), before);
     });
 
-    it('returns to the first release with undo', async () => {
+    it('returns to the first release with undo @ci', async () => {
       await followSection('Undo a deployment', [0, 0], /can't roll back "(build|migrate) |ignores serial/);
       const script = 'curl -s --retry 5 --retry-connrefused localhost:3000; ls /srv/shop/releases | wc -l';
       assert.deepEqual(await onWebHosts(script), Array(2).fill('We sell coffee, tea\n1'));
       assert.equal(await on(BALANCER, REQUEST), 'We sell coffee, tea');
     });
 
-    it('prunes old releases, but never the active release', async () => {
+    it('prunes old releases, but never the active release @ci', async () => {
       await onWebHosts(
         'cd /srv/shop/releases; touch -d @0 *; for n in 1 2 3 4; do mkdir v$n; touch -d @$n v$n; done',
       );

@@ -20,7 +20,7 @@ dpkg-query -W
 systemctl show -p Id,ActiveState,UnitFileState shop nginx postgresql
 readlink /proc/$(systemctl show -p MainPID --value shop)/cwd || true`;
 
-describe('the templates webapp and patch, on two zones and locally', function () {
+describe('the templates webapp and patch, on two zones and locally @full', function () {
   this.timeout('15m');
 
   const workstation = new Workstation();

@@ -8,14 +8,14 @@ import { PATH_CASES, WITHOUT_CASES } from './paths.ts';
 import { describeSite } from './site.ts';
 import { describeTaskTypes } from './task-types.ts';
 
-describe('the cases for SELinux', () => {
+describe('the cases for SELinux @full', () => {
   it('leave out no task type', () => {
     const known = [...Object.keys(PATH_CASES), ...Object.values(WITHOUT_CASES).join(' ').split(' ')];
     assert.deepEqual(known.sort(), Object.keys(exported).sort());
   });
 });
 
-describe('a virtual machine with SELinux', function () {
+describe('a virtual machine with SELinux @full', function () {
   this.timeout('1h');
   let machine: Awaited<ReturnType<typeof boot>>;
   before(async () => {

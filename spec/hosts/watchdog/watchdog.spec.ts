@@ -33,7 +33,7 @@ for (const [version, image, isKhepri] of [
   ['4.3', 'forky', true],
   ['3.10', 'bookworm', false],
 ] as const)
-  describe(`the watchdog on RabbitMQ ${version}`, function () {
+  describe(`the watchdog on RabbitMQ ${version} @full`, function () {
     this.timeout('15m');
     before(() => build(image));
     after(remove);

@@ -55,7 +55,7 @@ function forAll(claim: string, types: RegExp, check: (argument: Argument) => voi
   });
 }
 
-describe('every argument and option of every task type', function () {
+describe('every argument and option of every task type @ci', function () {
   this.timeout(300_000);
 
   it('is in the manual, from which these tests take their cases', () => {

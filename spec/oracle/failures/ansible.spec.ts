@@ -42,7 +42,7 @@ function playOf(play: Scenario['plays'][number]): object {
   };
 }
 
-describe('failure handling in ansible-playbook', function () {
+describe('failure handling in ansible-playbook @full', function () {
   this.timeout(120_000);
   let cwd = '';
   before(() => {

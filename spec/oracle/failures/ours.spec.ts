@@ -25,7 +25,7 @@ function tasksOf(host: string, items: readonly Item[] = []): readonly Task[] {
   });
 }
 
-describe('failure handling at strict level 2', () => {
+describe('failure handling at strict level 2 @ci', () => {
   for (const [title, { plays, result }] of Object.entries(SCENARIOS))
     it(`runs the expected tasks if ${title}`, async () => {
       const ran = new Map<string, string>();

@@ -28,7 +28,7 @@ function until(events: readonly RunEvent[], last: (event: RunEvent) => boolean):
   return events.slice(0, events.findLastIndex(last) + 1);
 }
 
-describe('the live frame', () => {
+describe('the live frame @ci', () => {
   it('shows what is running, for how long, and the last lines it printed', () => {
     const events = until(firstRun, ({ type }) => type === 'output');
     assert.deepEqual(frameLines(events, 28), [

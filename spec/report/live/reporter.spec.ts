@@ -22,7 +22,7 @@ async function drawn(terminal: FakeTerminal, what: RegExp): Promise<void> {
   assert.match(terminal.text, what);
 }
 
-describe('live', () => {
+describe('live @ci', () => {
   for (const [name, events] of Object.entries(RECORDINGS)) {
     it(`restores the cursor after ${name}, also when events are missing`, async () => {
       for (let length = 1; length <= events.length; length += 1) {

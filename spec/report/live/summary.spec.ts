@@ -12,7 +12,7 @@ function summaryLines(events: readonly RunEvent[], verbosity: 0 | 1 = 0): string
   return summary({ tracker, paint: painter(false), now: 0 }, { verbosity, diff: false }).split('\n');
 }
 
-describe('the summary that live leaves on the terminal', () => {
+describe('the summary that live leaves on the terminal @ci', () => {
   it('is one line per host when nothing changed', () => {
     assert.deepEqual(summaryLines(convergedRun).slice(0, 5), [
       '✔ RabbitMQ cluster (0.0 s)',

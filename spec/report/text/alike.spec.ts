@@ -9,7 +9,7 @@ import { FakeTerminal } from '../../support/fake-terminal.ts';
 import { NO_TASKS } from '../../support/recorded-events.ts';
 import { draw } from '../draw.ts';
 
-describe('the errors of many hosts', () => {
+describe('the errors of many hosts @ci', () => {
   const hosts = Array.from({ length: 50 }, (_, index) => `h${index}`);
   const runWith = (event: (host: string, index: number) => RunEvent): readonly RunEvent[] => [
     { type: 'run', playbook: 'site', check: false, plays: [{ play: 'p', hosts }] },

@@ -19,7 +19,7 @@ function eventOf(task: string, ...changes: readonly string[]): TaskEvent {
 const WORDS = 'one two three four five six seven eight nine ten eleven twelve';
 const NEW = '|absent|present';
 
-describe('the line of a changed task', () => {
+describe('the line of a changed task @ci', () => {
   for (const [line, ...changes] of [
     ['file /x — added', `file${NEW}`],
     ['template /x — file added', `file${NEW}`],

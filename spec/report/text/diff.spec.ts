@@ -7,7 +7,7 @@ function numbered(count: number, word: string): string {
   return Array.from({ length: count }, (_, i) => `${word} ${i}\n`).join('');
 }
 
-describe('unifiedDiff', () => {
+describe('unifiedDiff @ci', () => {
   it('does not escape a non-ASCII path', () => {
     const diff = unifiedDiff({ before: 'a\n', after: 'b\n', path: '/srv/café' });
     assert.equal(diff, '--- /srv/café\tnow\n+++ /srv/café\twanted\n@@ -1,1 +1,1 @@\n-a\n+b');
@@ -62,7 +62,7 @@ describe('unifiedDiff', () => {
   });
 });
 
-describe('showDiff', () => {
+describe('showDiff @ci', () => {
   it('makes carriage returns visible and control characters harmless', () => {
     assert.equal(showDiff('-a\r\n+a\u001b[2J\u0007', painter(false)), '-a␍\n+a');
   });

@@ -3,7 +3,7 @@ import { describeError } from '../../../lib/report/text/describe.ts';
 import { painter } from '../../../lib/report/text/paint.ts';
 import { clean, duration, elapsed, oneLine, outputLine, shorten } from '../../../lib/report/text/text.ts';
 
-describe('text', () => {
+describe('text @ci', () => {
   it('formats durations', () => {
     const formatted = [0, 812, 9_949, 9_951, 59_400, 59_600, 187_000, 3_720_000].map(duration);
     assert.deepEqual(formatted, [

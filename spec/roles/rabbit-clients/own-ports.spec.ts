@@ -15,7 +15,7 @@ code:load_binary(visits, "", Code),
 io:put_chars(Address), halt().`,
   );
 
-describe("the client check of a broker's management port", () => {
+describe("the client check of a broker's management port @ci", () => {
   for (const [options, address] of [
     ['[{port, 15672}]', '127.0.0.1'],
     ['[{ip, "0.0.0.0"}]', '127.0.0.1'],

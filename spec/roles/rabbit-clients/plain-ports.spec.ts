@@ -5,7 +5,7 @@ import { erl } from '../domain/rabbitmq/erlang/erl.ts';
 
 const SOURCES = join(packageRoot, 'roles/domain/client-test/');
 
-describe("the client check of a proxy's plain port", () => {
+describe("the client check of a proxy's plain port @ci", () => {
   it('sends the password unless the login needs TLS', () => {
     const output = erl(
       '-eval',

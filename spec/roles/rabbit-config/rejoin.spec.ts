@@ -37,7 +37,7 @@ async function loopOf(
   return /broker runs (\w+) the watchdog/.exec(titles['b']?.join() ?? '')?.[1];
 }
 
-describe('the rejoin loop', () => {
+describe('the rejoin loop @ci', () => {
   const handling = (value: string) => ({ rabbit_config_partition_handling: value });
   const operators = `other=pause_minority ${CONF}`;
   const installed = 'ours=pause_minority\nrejoin=yes';

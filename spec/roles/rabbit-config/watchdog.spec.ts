@@ -20,7 +20,7 @@ function assertResults(id: string, cases: Readonly<Record<string, string>>): voi
 
 const LISTEN = '{ok, L} = gen_tcp:listen(0, [{ip, loopback}, {active, false}]), {ok, Number} = inet:port(L)';
 
-describe('the watchdog', () => {
+describe('the watchdog @ci', () => {
   it('chooses its jobs from the options, the version and the metadata store', () => {
     const cases = {
       'true, true, all, [3, 8], mnesia': '[rejoin,paused,stopped_leaders,silent_peers]',

@@ -17,7 +17,7 @@ const SHOP = {
   rabbit_entities_queues: [{ name: 'in', vhost: 'shop' }],
 };
 
-describe('the role rabbit-leftovers', () => {
+describe('the role rabbit-leftovers @ci', () => {
   let playbook: Playbook;
   before(async () => {
     playbook = await loadSite();

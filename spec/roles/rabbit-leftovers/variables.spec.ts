@@ -30,7 +30,7 @@ interface Stop {
   readonly fresh: ReadonlyMap<string, string> | undefined;
 }
 
-describe('the path to an inventory does not matter', () => {
+describe('the path to an inventory does not matter @full', () => {
   let playbook: Playbook;
   let folder = '';
   let known: readonly Circumstance[];
@@ -51,7 +51,7 @@ describe('the path to an inventory does not matter', () => {
   });
   after(() => rmSync(folder, { recursive: true }));
 
-  it('has the variables of all roles in site.ts', () => {
+  it('has the variables of all roles in site.ts @ci', () => {
     const schemas = playbook.plays.flatMap((play) => play.roles ?? []).map(({ schema }) => schema);
     const outside = roles.filter(({ vars }) => !schemas.includes(vars)).map(({ name }) => name);
     assert.deepEqual(outside, [], 'add these roles to site.ts, or to READING in this spec');
@@ -76,7 +76,7 @@ describe('the path to an inventory does not matter', () => {
   }
 
   for (const [name, property] of variables)
-    it(`for ${name}`, async () => {
+    it(`for ${name}${name.startsWith('erlang_cookie') ? ' @ci' : ''}`, async () => {
       const own = known.filter(({ of }) => of.test(name));
       const beside: Values = Object.assign({}, ...own.map((each) => each.beside));
       const given = own.findLast((each) => each.values)?.values ?? candidates(property);

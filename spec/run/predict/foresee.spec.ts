@@ -10,7 +10,7 @@ import { action, command, directory, file, line, user } from '../../../lib/tasks
 import { secret } from '../../../lib/util/secrets/secret.ts';
 import { sh } from '../../../lib/util/sh.ts';
 
-describe('check mode', () => {
+describe('check mode @quick', () => {
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'ts-play-foresee-'));
@@ -51,7 +51,7 @@ describe('check mode', () => {
     assert.match((await checked(file({ path, content: '', owner: 'nobody' })))[0] ?? '', /^would change/);
   });
 
-  it('names the task that creates the user of `as`', async function () {
+  it('names the task that creates the user of `as` @ci', async function () {
     if (process.getuid?.() !== 0) this.skip();
     const name = 'nobody-at-all';
     const results = await checked(

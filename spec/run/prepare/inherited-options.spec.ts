@@ -18,7 +18,7 @@ import {
 import { withInheritedOptions } from '../../../lib/run/prepare/steps/inherited-options.ts';
 import { localPlays } from '../local-play.ts';
 
-describe('options of plays and blocks', () => {
+describe('options of plays and blocks @quick', () => {
   const { play, log, append, path } = localPlays();
 
   it('also exports NO_PROXY in lower case', async () => {
@@ -89,7 +89,7 @@ describe('options of plays and blocks', () => {
     ]);
   });
 
-  it('sends downloads and git through a proxy', async () => {
+  it('sends downloads and git through a proxy @ci', async () => {
     const urls: string[] = [];
     const proxy = createServer(({ url = '' }, response) => {
       urls.push(url);

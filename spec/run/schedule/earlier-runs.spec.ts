@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { Workplace } from '../../cli/command.ts';
 
-describe('a command that follows an earlier run', function () {
+describe('a command that follows an earlier run @ci', function () {
   this.timeout(120_000);
   let place: Workplace;
   beforeEach(() => {

@@ -17,7 +17,7 @@ import type { Play } from '../../../lib/model/play.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
 import { Workplace } from '../../cli/command.ts';
 
-describe('the run after a handler with oneAtATime has failed on the second host', function () {
+describe('the run after a handler with oneAtATime has failed on the second host @full', function () {
   this.timeout(120_000);
   const inventory = parseInventory('all: { hosts: { a: , b: } }', 'hosts.yml');
   let place: Workplace;
@@ -61,23 +61,23 @@ describe('the run after a handler with oneAtATime has failed on the second host'
     place.dispose();
   });
 
-  it('restarts that host first, and the other one only after it has succeeded', async () => {
+  it('restarts that host first, and the other one only after it has succeeded @ci', async () => {
     assert.equal(await restarts(set('bad')), 'b 2');
     assert.equal(await restarts(set('good'), { forks: 1 }), 'ba 0');
     assert.equal(await restarts(set('very good'), { forks: 1 }), 'ab 0');
   });
 
-  it('begins the batches with that host at level 3', async () => {
+  it('begins the batches with that host at level 3 @ci', async () => {
     assert.equal(await restarts({ ...set('bad'), serial: 1 }, { strict: 3 }), 'b 2');
     assert.equal(await restarts({ ...set('good'), serial: 1 }, { strict: 3 }), 'ba 0');
   });
 
-  it('holds the other host if that host fails before its handler', async () => {
+  it('holds the other host if that host fails before its handler @ci', async () => {
     assert.equal(await restarts({ tasks: ({ name }) => [setting(name, 'bad'), isUp(name)] }), ' 2');
     assert.equal(await restarts({ ...set('bad'), preTasks: ({ name }) => [isUp(name)] }), ' 2');
   });
 
-  it('holds the other host if that host is unreachable, unless it is excluded', async () => {
+  it('holds the other host if that host is unreachable, unless it is excluded @ci', async () => {
     assert.equal(await restarts(set('good'), {}, 'b'), ' 4');
     assert.equal(await restarts(set('good'), { limit: 'a' }, 'b'), 'a 0');
   });

@@ -15,7 +15,7 @@ import { makeMachine, PASSWORD, whyNoMachine } from '../../host/machine.ts';
 const NO_PASSWORD = 'ann ALL=(ALL) NOPASSWD: ALL';
 const WITH_PASSWORD = 'ann ALL=(ALL) ALL';
 
-describe("a command of Ansible's with become", function () {
+describe("a command of Ansible's with become @ci", function () {
   this.timeout(120_000);
   let folder: string;
   let close: () => Promise<void>;

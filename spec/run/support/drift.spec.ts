@@ -17,7 +17,7 @@ import { eachWorld } from '../../undo/world.ts';
 import { names, Site } from '../site.ts';
 import { thing } from '../things.ts';
 
-describe('the last line of drift', () => {
+describe('the last line of drift @ci', () => {
   const world = eachWorld();
   const missing = () => file({ path: world().at('missing'), content: '' });
   const unreadable = (ignoreFailure: boolean) =>

@@ -13,7 +13,7 @@ const REJECTIONS: Partial<Record<keyof Support, RegExp>> = {
 
 const keysOf = <T extends object>(record: T) => Object.keys(record) as (keyof T)[];
 
-describe('the support table', function () {
+describe('the support table @full', function () {
   this.timeout('5m');
   let world: ModuleWorld;
   before(() => {
@@ -40,7 +40,7 @@ describe('the support table', function () {
   for (const kind of keysOf(SUPPORT))
     for (const feature of keysOf(EXPERIMENTS)) {
       const cell = SUPPORT[kind][feature];
-      it(`is right about ${kind} and ${feature}: ${cell}`, async function () {
+      it(`is right about ${kind} and ${feature}: ${cell}${kind === 'state' ? ' @ci' : ''}`, async function () {
         if (['call', 'role'].includes(kind) && missingAnsible()) this.skip();
         const observed = new Set<string>();
         for (const sample of SAMPLES[kind]) observed.add(await observe(feature, sample));

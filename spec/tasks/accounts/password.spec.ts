@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { user } from '../../../lib/index.ts';
 
-describe('the password of a user', () => {
+describe('the password of a user @ci', () => {
   const PASSWORD = "it's: $ä";
   const hashOf = (salt: string) =>
     String(execFileSync('perl', ['-e', 'print crypt($ARGV[0], $ARGV[1])', PASSWORD, salt]));

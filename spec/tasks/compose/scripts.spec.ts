@@ -38,7 +38,7 @@ case "$*" in
     echo "/shop-web-1 web hash-$image id-$image $image running $health 0 2020-01-01T00:00:00Z 0 - [\\"$top/root\\",null,null]" ;;
 esac`;
 
-describe('the scripts of compose', function () {
+describe('the scripts of compose @ci', function () {
   this.timeout('3m');
   const world = eachWorld();
   const read = (name: string) => readFileSync(`${world().top}/${name}`, 'utf8').trim();

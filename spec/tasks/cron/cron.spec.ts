@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { cron, secret, sh } from '../../../lib/index.ts';
 import { emptyFolder, meetContract, runHere, textCases } from '../../support/local-contract.ts';
 
-describe('cron', () => {
+describe('cron @ci', () => {
   const root = emptyFolder();
   const file = `${root}/jobs`;
   const job = { name: 'a', schedule: '*/5 1-3 * jan mon,7', run: 'work' };

@@ -21,7 +21,7 @@ import { applyOnce, converge, HOSTILE, inEveryShell, look, Sandbox, whats } from
 const reply = (stdout: string) => ({ code: 0, stdout, stderr: '' });
 const asRoot = process.getuid?.() === 0;
 
-describe('file', () => {
+describe('file @quick', () => {
   const motd = file({ path: '/etc/motd', content: 'hello\n', mode: '0644', owner: 'root' });
   const sum = sha256Of('hello\n');
 
@@ -146,224 +146,228 @@ describe('file', () => {
   });
 });
 
-inEveryShell('file', (box) => {
-  it('creates, changes and keeps a file', async () => {
-    const path = box().path('motd');
-    const task = file({ path, content: 'hello\n' });
-    assert.deepEqual(whats((await converge(box(), task)).changes), ['file']);
-    assert.equal(readFileSync(path, 'utf8'), 'hello\n');
-    assert.equal(statSync(path).mode & 0o7777, 0o644);
-    assert.deepEqual((await converge(box(), task)).changes, []);
-    chmodSync(path, 0o750);
-    const { changes } = await converge(box(), file({ path, content: 'bye' }));
-    assert.deepEqual(changes, [
-      { what: 'content', text: { before: 'hello\n', after: 'bye', path, isPrivate: true } },
-    ]);
-    assert.equal(statSync(path).mode & 0o7777, 0o750, 'the mode has changed');
-    assert.deepEqual(readdirSync(box().root), ['.sandbox', 'motd']);
-  });
+inEveryShell(
+  'file @quick',
+  (box) => {
+    it('creates, changes and keeps a file', async () => {
+      const path = box().path('motd');
+      const task = file({ path, content: 'hello\n' });
+      assert.deepEqual(whats((await converge(box(), task)).changes), ['file']);
+      assert.equal(readFileSync(path, 'utf8'), 'hello\n');
+      assert.equal(statSync(path).mode & 0o7777, 0o644);
+      assert.deepEqual((await converge(box(), task)).changes, []);
+      chmodSync(path, 0o750);
+      const { changes } = await converge(box(), file({ path, content: 'bye' }));
+      assert.deepEqual(changes, [
+        { what: 'content', text: { before: 'hello\n', after: 'bye', path, isPrivate: true } },
+      ]);
+      assert.equal(statSync(path).mode & 0o7777, 0o750, 'the mode has changed');
+      assert.deepEqual(readdirSync(box().root), ['.sandbox', 'motd']);
+    });
 
-  it('accepts any name and any content', async () => {
-    for (const [i, value] of [...HOSTILE, '', 'nul\0byte\\0101', '\r\n', '\n\n', '\ufeffbom'].entries()) {
-      const name = value.replaceAll(/[/\0]/g, '') || 'empty';
-      mkdirSync(box().path(`${i} ${name}`));
-      const path = box().path(`${i} ${name}`, name);
-      await converge(box(), file({ path, content: i % 2 ? value : secret(value) }));
-      assert.equal(readFileSync(path, 'utf8'), value);
-      await converge(box(), file({ path, state: 'absent' }));
-      assert.equal(existsSync(path), false);
-    }
-    assert.equal(existsSync(box().path('pwned')), false);
-  });
-
-  it('shows the old text, with any line ending', async () => {
-    const path = box().path('f');
-    for (const before of ['a\n', 'a', 'a\n\n', '']) {
-      writeFileSync(path, before);
-      const { changes } = await look(box(), file({ path, content: 'after' }));
-      assert.equal(changes[0]?.text?.before, before);
-    }
-    writeFileSync(path, Buffer.from([0xff, 0xfe, 0]));
-    const { changes } = await look(box(), file({ path, content: 'after' }));
-    assert.deepEqual(changes, [{ what: 'content' }]);
-  });
-
-  it('installs an uploaded file', async () => {
-    const from = box().path('from');
-    writeFileSync(from, Buffer.alloc(40_000, 255));
-    const path = box().path('to');
-    await converge(box(), file({ path, source: from, mode: '0600' }));
-    assert.deepEqual(readFileSync(path), Buffer.alloc(40_000, 255));
-  });
-
-  it('does not change the file if `validate` fails', async () => {
-    const path = box().path('conf');
-    writeFileSync(path, 'good\n');
-    const check = (candidate: ReturnType<typeof sh>) => sh`grep -q good ${candidate}
-echo after`;
-    const { reply } = await applyOnce(box(), file({ path, content: 'bad\n', validate: check }));
-    assert.notEqual(reply?.code, 0);
-    assert.match(reply?.stderr ?? '', /failed its check: the file was not changed/);
-    assert.equal(readFileSync(path, 'utf8'), 'good\n');
-    assert.deepEqual(readdirSync(box().root), ['.sandbox', 'conf']);
-    await converge(box(), file({ path, content: 'good, too\n', validate: check }));
-    assert.equal(readFileSync(path, 'utf8'), 'good, too\n');
-  });
-
-  it('never makes a secret readable, not even the temporary file', async () => {
-    box().standIn('chmod', `ls -l @ROOT@/.k* >@ROOT@/seen; exec @ROOT@/.sandbox/tools/chmod "$@"`);
-    await converge(box(), file({ path: box().path('k'), content: secret('x'), mode: '0640' }));
-    assert.match(readFileSync(box().path('seen'), 'utf8'), /^-rw------- /);
-    assert.equal(statSync(box().path('k')).mode & 0o7777, 0o640);
-  });
-
-  it('gives a new secret file to its owner alone', async () => {
-    await converge(box(), file({ path: box().path('k'), content: secret('x') }));
-    assert.equal(statSync(box().path('k')).mode & 0o7777, 0o600);
-  });
-
-  it('keeps a backup with the old permissions', async () => {
-    const path = box().path('k');
-    writeFileSync(path, 'old', { mode: 0o600 });
-    await converge(box(), file({ path, content: 'new', backup: true }));
-    const [copy = ''] = readdirSync(box().root).filter((name) => /^k\.\d{8}-\d{6}~$/.test(name));
-    assert.equal(readFileSync(box().path(copy), 'utf8'), 'old');
-    assert.equal(statSync(box().path(copy)).mode & 0o7777, 0o600);
-  });
-
-  it("keeps with backup 'foreign' only what others wrote or changed", async () => {
-    box().rebase('/var/lib/ts-play');
-    const path = box().path('k');
-    const copies = () =>
-      readdirSync(box().root)
-        .filter((name) => /^k\.\d{8}-\d{6}~$/.test(name))
-        .map((name) => readFileSync(box().path(name), 'utf8'));
-    const write = (content: string) => converge(box(), file({ path, content, backup: 'foreign' }));
-    await write('first');
-    await write('second');
-    assert.deepEqual(copies(), []);
-    writeFileSync(path, 'by hand');
-    await write('third');
-    assert.deepEqual(copies(), ['by hand']);
-    await write('fourth');
-    assert.deepEqual(copies(), ['by hand']);
-  });
-
-  it("keeps with backup 'foreign' a copy of what others wrote, but none of its own, when it removes a file", async () => {
-    box().rebase('/var/lib/ts-play');
-    const absent = (name: string) =>
-      converge(box(), file({ path: box().path(name), state: 'absent', backup: 'foreign' }));
-    await converge(box(), file({ path: box().path('ours'), content: 'x', backup: 'foreign' }));
-    writeFileSync(box().path('theirs'), 'by hand');
-    await absent('ours');
-    await absent('theirs');
-    assert.match(readdirSync(box().root).sort().join(), /^(?!.*ours).*theirs\.\d{8}-\d{6}~/);
-  });
-
-  it('writes to the target of a symbolic link, even if it is missing; absent removes the link', async () => {
-    mkdirSync(box().path('real dir'));
-    symlinkSync(box().path('real dir', 'target'), box().path('link'));
-    const path = box().path('link');
-    await converge(box(), file({ path, content: 'one' }));
-    await converge(box(), file({ path, content: 'two' }));
-    assert.equal(readFileSync(box().path('real dir', 'target'), 'utf8'), 'two');
-    assert.equal(readlinkSync(path), box().path('real dir', 'target'));
-    await converge(box(), file({ path, state: 'absent' }));
-    assert.equal(lstatSync(path, { throwIfNoEntry: false }), undefined);
-    assert.ok(existsSync(box().path('real dir', 'target')));
-  });
-
-  it("fails if the target of a link can't be created", async () => {
-    const path = box().path('link');
-    for (const to of [box().path('no/such/dir'), path]) {
-      symlinkSync(to, path);
-      const problem = await applyOnce(box(), file({ path, content: 'x' })).then(
-        ({ reply: result }) => (result?.code === 0 ? 'none' : result?.stderr),
-        String,
-      );
-      assert.match(problem ?? '', /dangling symbolic link|doesn't exist/);
-      await converge(box(), file({ path, state: 'absent' }));
-    }
-  });
-
-  it('refuses directories', async () => {
-    mkdirSync(box().path('d'));
-    await assert.rejects(look(box(), file({ path: box().path('d'), content: '' })), /is a directory/);
-    await assert.rejects(look(box(), file({ path: box().path('d'), state: 'absent' })), /is a directory/);
-    await assert.rejects(look(box(), file({ path: box().path('no/f'), content: '' })), /doesn't exist/);
-    assert.deepEqual((await look(box(), file({ path: box().path('no/f'), state: 'absent' }))).changes, []);
-  });
-
-  it('is never partial, and converges after a crash at any step', async () => {
-    const path = box().path('f');
-    for (const step of ['mktemp', 'sha256sum', 'chmod', 'sync', 'mv'] as const) {
-      for (const when of ['before', 'after'] as const) {
-        writeFileSync(path, 'old');
-        const task = file({ path, content: 'new\n', mode: '0640' });
-        const { apply } = await look(box(), task);
-        box().crashAt(step, when);
-        const { code } = await box().run(apply().script, { setE: true });
-        box().remove(step);
-        assert.notEqual(code, 0, `${step} ${when}`);
-        assert.match(readFileSync(path, 'utf8'), /^(old|new\n)$/);
-        await converge(box(), task);
-        await converge(box(), file({ path, content: 'newer' }));
-        assert.deepEqual(readdirSync(box().root), ['.sandbox', 'f'], `${step} ${when}`);
+    it('accepts any name and any content', async () => {
+      for (const [i, value] of [...HOSTILE, '', 'nul\0byte\\0101', '\r\n', '\n\n', '\ufeffbom'].entries()) {
+        const name = value.replaceAll(/[/\0]/g, '') || 'empty';
+        mkdirSync(box().path(`${i} ${name}`));
+        const path = box().path(`${i} ${name}`, name);
+        await converge(box(), file({ path, content: i % 2 ? value : secret(value) }));
+        assert.equal(readFileSync(path, 'utf8'), value);
+        await converge(box(), file({ path, state: 'absent' }));
+        assert.equal(existsSync(path), false);
       }
-    }
-  });
+      assert.equal(existsSync(box().path('pwned')), false);
+    });
 
-  it('fails if the content was not written completely', async () => {
-    const task = file({ path: box().path('f'), content: 'x' });
-    const { apply } = await look(box(), task);
-    box().standIn('sha256sum', 'echo 0000  -');
-    const { code, stderr } = await box().run(apply().script, { setE: true });
-    assert.equal(code, 1);
-    assert.match(stderr, /was not written completely/);
-    assert.deepEqual(readdirSync(box().root), ['.sandbox']);
-  });
+    it('shows the old text, with any line ending', async () => {
+      const path = box().path('f');
+      for (const before of ['a\n', 'a', 'a\n\n', '']) {
+        writeFileSync(path, before);
+        const { changes } = await look(box(), file({ path, content: 'after' }));
+        assert.equal(changes[0]?.text?.before, before);
+      }
+      writeFileSync(path, Buffer.from([0xff, 0xfe, 0]));
+      const { changes } = await look(box(), file({ path, content: 'after' }));
+      assert.deepEqual(changes, [{ what: 'content' }]);
+    });
 
-  it('keeps the SELinux label, and sets that of a new file', async () => {
-    for (const name of ['selinuxenabled', 'chcon', 'restorecon']) box().standIn(name);
-    const path = box().path('f');
-    await converge(box(), file({ path, content: 'x' }));
-    assert.deepEqual(
-      box()
+    it('installs an uploaded file', async () => {
+      const from = box().path('from');
+      writeFileSync(from, Buffer.alloc(40_000, 255));
+      const path = box().path('to');
+      await converge(box(), file({ path, source: from, mode: '0600' }));
+      assert.deepEqual(readFileSync(path), Buffer.alloc(40_000, 255));
+    });
+
+    it('does not change the file if `validate` fails', async () => {
+      const path = box().path('conf');
+      writeFileSync(path, 'good\n');
+      const check = (candidate: ReturnType<typeof sh>) => sh`grep -q good ${candidate}
+echo after`;
+      const { reply } = await applyOnce(box(), file({ path, content: 'bad\n', validate: check }));
+      assert.notEqual(reply?.code, 0);
+      assert.match(reply?.stderr ?? '', /failed its check: the file was not changed/);
+      assert.equal(readFileSync(path, 'utf8'), 'good\n');
+      assert.deepEqual(readdirSync(box().root), ['.sandbox', 'conf']);
+      await converge(box(), file({ path, content: 'good, too\n', validate: check }));
+      assert.equal(readFileSync(path, 'utf8'), 'good, too\n');
+    });
+
+    it('never makes a secret readable, not even the temporary file', async () => {
+      box().standIn('chmod', `ls -l @ROOT@/.k* >@ROOT@/seen; exec @ROOT@/.sandbox/tools/chmod "$@"`);
+      await converge(box(), file({ path: box().path('k'), content: secret('x'), mode: '0640' }));
+      assert.match(readFileSync(box().path('seen'), 'utf8'), /^-rw------- /);
+      assert.equal(statSync(box().path('k')).mode & 0o7777, 0o640);
+    });
+
+    it('gives a new secret file to its owner alone', async () => {
+      await converge(box(), file({ path: box().path('k'), content: secret('x') }));
+      assert.equal(statSync(box().path('k')).mode & 0o7777, 0o600);
+    });
+
+    it('keeps a backup with the old permissions', async () => {
+      const path = box().path('k');
+      writeFileSync(path, 'old', { mode: 0o600 });
+      await converge(box(), file({ path, content: 'new', backup: true }));
+      const [copy = ''] = readdirSync(box().root).filter((name) => /^k\.\d{8}-\d{6}~$/.test(name));
+      assert.equal(readFileSync(box().path(copy), 'utf8'), 'old');
+      assert.equal(statSync(box().path(copy)).mode & 0o7777, 0o600);
+    });
+
+    it("keeps with backup 'foreign' only what others wrote or changed", async () => {
+      box().rebase('/var/lib/ts-play');
+      const path = box().path('k');
+      const copies = () =>
+        readdirSync(box().root)
+          .filter((name) => /^k\.\d{8}-\d{6}~$/.test(name))
+          .map((name) => readFileSync(box().path(name), 'utf8'));
+      const write = (content: string) => converge(box(), file({ path, content, backup: 'foreign' }));
+      await write('first');
+      await write('second');
+      assert.deepEqual(copies(), []);
+      writeFileSync(path, 'by hand');
+      await write('third');
+      assert.deepEqual(copies(), ['by hand']);
+      await write('fourth');
+      assert.deepEqual(copies(), ['by hand']);
+    });
+
+    it("keeps with backup 'foreign' a copy of what others wrote, but none of its own, when it removes a file", async () => {
+      box().rebase('/var/lib/ts-play');
+      const absent = (name: string) =>
+        converge(box(), file({ path: box().path(name), state: 'absent', backup: 'foreign' }));
+      await converge(box(), file({ path: box().path('ours'), content: 'x', backup: 'foreign' }));
+      writeFileSync(box().path('theirs'), 'by hand');
+      await absent('ours');
+      await absent('theirs');
+      assert.match(readdirSync(box().root).sort().join(), /^(?!.*ours).*theirs\.\d{8}-\d{6}~/);
+    });
+
+    it('writes to the target of a symbolic link, even if it is missing; absent removes the link', async () => {
+      mkdirSync(box().path('real dir'));
+      symlinkSync(box().path('real dir', 'target'), box().path('link'));
+      const path = box().path('link');
+      await converge(box(), file({ path, content: 'one' }));
+      await converge(box(), file({ path, content: 'two' }));
+      assert.equal(readFileSync(box().path('real dir', 'target'), 'utf8'), 'two');
+      assert.equal(readlinkSync(path), box().path('real dir', 'target'));
+      await converge(box(), file({ path, state: 'absent' }));
+      assert.equal(lstatSync(path, { throwIfNoEntry: false }), undefined);
+      assert.ok(existsSync(box().path('real dir', 'target')));
+    });
+
+    it("fails if the target of a link can't be created", async () => {
+      const path = box().path('link');
+      for (const to of [box().path('no/such/dir'), path]) {
+        symlinkSync(to, path);
+        const problem = await applyOnce(box(), file({ path, content: 'x' })).then(
+          ({ reply: result }) => (result?.code === 0 ? 'none' : result?.stderr),
+          String,
+        );
+        assert.match(problem ?? '', /dangling symbolic link|doesn't exist/);
+        await converge(box(), file({ path, state: 'absent' }));
+      }
+    });
+
+    it('refuses directories', async () => {
+      mkdirSync(box().path('d'));
+      await assert.rejects(look(box(), file({ path: box().path('d'), content: '' })), /is a directory/);
+      await assert.rejects(look(box(), file({ path: box().path('d'), state: 'absent' })), /is a directory/);
+      await assert.rejects(look(box(), file({ path: box().path('no/f'), content: '' })), /doesn't exist/);
+      assert.deepEqual((await look(box(), file({ path: box().path('no/f'), state: 'absent' }))).changes, []);
+    });
+
+    it('is never partial, and converges after a crash at any step', async () => {
+      const path = box().path('f');
+      for (const step of ['mktemp', 'sha256sum', 'chmod', 'sync', 'mv'] as const) {
+        for (const when of ['before', 'after'] as const) {
+          writeFileSync(path, 'old');
+          const task = file({ path, content: 'new\n', mode: '0640' });
+          const { apply } = await look(box(), task);
+          box().crashAt(step, when);
+          const { code } = await box().run(apply().script, { setE: true });
+          box().remove(step);
+          assert.notEqual(code, 0, `${step} ${when}`);
+          assert.match(readFileSync(path, 'utf8'), /^(old|new\n)$/);
+          await converge(box(), task);
+          await converge(box(), file({ path, content: 'newer' }));
+          assert.deepEqual(readdirSync(box().root), ['.sandbox', 'f'], `${step} ${when}`);
+        }
+      }
+    });
+
+    it('fails if the content was not written completely', async () => {
+      const task = file({ path: box().path('f'), content: 'x' });
+      const { apply } = await look(box(), task);
+      box().standIn('sha256sum', 'echo 0000  -');
+      const { code, stderr } = await box().run(apply().script, { setE: true });
+      assert.equal(code, 1);
+      assert.match(stderr, /was not written completely/);
+      assert.deepEqual(readdirSync(box().root), ['.sandbox']);
+    });
+
+    it('keeps the SELinux label, and sets that of a new file', async () => {
+      for (const name of ['selinuxenabled', 'chcon', 'restorecon']) box().standIn(name);
+      const path = box().path('f');
+      await converge(box(), file({ path, content: 'x' }));
+      assert.deepEqual(
+        box()
+          .calls()
+          .filter(([name]) => name !== 'selinuxenabled'),
+        [['restorecon', path]],
+      );
+      await converge(box(), file({ path, content: 'y' }));
+      const [label = []] = box()
         .calls()
-        .filter(([name]) => name !== 'selinuxenabled'),
-      [['restorecon', path]],
-    );
-    await converge(box(), file({ path, content: 'y' }));
-    const [label = []] = box()
-      .calls()
-      .filter(([name]) => name !== 'selinuxenabled');
-    assert.deepEqual(label.slice(0, 2), ['chcon', `--reference=${path}`]);
-  });
+        .filter(([name]) => name !== 'selinuxenabled');
+      assert.deepEqual(label.slice(0, 2), ['chcon', `--reference=${path}`]);
+    });
 
-  it('sets owner and group', async function () {
-    if (!asRoot) this.skip();
-    const path = box().path('f');
-    await converge(box(), file({ path, content: 'x', owner: '65534', group: '12' }));
-    assert.deepEqual([statSync(path).uid, statSync(path).gid], [65534, 12]);
-    await converge(box(), file({ path, content: 'y' }));
-    assert.deepEqual([statSync(path).uid, statSync(path).gid], [65534, 12]);
-    await converge(box(), file({ path, content: 'y', group: '0', mode: '4755' }));
-    assert.equal(statSync(path).mode & 0o7777, 0o4755);
-  });
+    it('sets owner and group @ci', async function () {
+      if (!asRoot) this.skip();
+      const path = box().path('f');
+      await converge(box(), file({ path, content: 'x', owner: '65534', group: '12' }));
+      assert.deepEqual([statSync(path).uid, statSync(path).gid], [65534, 12]);
+      await converge(box(), file({ path, content: 'y' }));
+      assert.deepEqual([statSync(path).uid, statSync(path).gid], [65534, 12]);
+      await converge(box(), file({ path, content: 'y', group: '0', mode: '4755' }));
+      assert.equal(statSync(path).mode & 0o7777, 0o4755);
+    });
 
-  it('starts two programs to read a file, and none if it is missing', async () => {
-    const task = file({ path: box().path('f'), content: 'x' });
-    writeFileSync(box().path('f'), 'x');
-    box().recordTools();
-    const asked = async () => {
-      await look(box(), task);
-      return box()
-        .calls()
-        .map(([name]) => name)
-        .filter((name) => name !== 'cat');
-    };
-    assert.deepEqual(await asked(), ['stat', 'sha256sum']);
-    rmSync(box().path('f'));
-    assert.deepEqual(await asked(), []);
-  });
-});
+    it('starts two programs to read a file, and none if it is missing', async () => {
+      const task = file({ path: box().path('f'), content: 'x' });
+      writeFileSync(box().path('f'), 'x');
+      box().recordTools();
+      const asked = async () => {
+        await look(box(), task);
+        return box()
+          .calls()
+          .map(([name]) => name)
+          .filter((name) => name !== 'cat');
+      };
+      assert.deepEqual(await asked(), ['stat', 'sha256sum']);
+      rmSync(box().path('f'));
+      assert.deepEqual(await asked(), []);
+    });
+  },
+  '@ci',
+);

@@ -5,7 +5,7 @@ import { type GitWant, git, lines, type Script, sh } from '../../../lib/index.ts
 import { FIRST_COMMIT, makeRemote } from '../../support/git-remote.ts';
 import { emptyFolder, meetContract, runHere, statuses } from '../../support/local-contract.ts';
 
-describe('git', () => {
+describe('git @full', () => {
   const root = emptyFolder();
   const [remote, path] = [`${root}/remote`, `${root}/my app`];
   const repo = `file://${remote}`;
@@ -14,8 +14,8 @@ describe('git', () => {
 
   /** The result is the text of the file, the branch and the number of commits; or an error. */
   const cases: readonly (readonly [string, Script, Partial<GitWant>, string | RegExp])[] = [
-    ['clones the default branch', sh`:`, {}, '2 main 2'],
-    ['clones only an annotated tag (ansible#7340, #21316)', sh`:`, { ref: 'v1', depth: 1 }, '1 HEAD 1'],
+    ['clones the default branch @ci', sh`:`, {}, '2 main 2'],
+    ['clones only an annotated tag (ansible#7340, #21316) @ci', sh`:`, { ref: 'v1', depth: 1 }, '1 HEAD 1'],
     ['clones only a commit', sh`mkdir ${path}`, { ref: FIRST_COMMIT, depth: 1 }, '1 HEAD 1'],
     [
       'finds a short commit from a shallow clone',
@@ -167,7 +167,7 @@ git -C ${path}/sub config protocol.file.allow always; cd ${path}; ${work}`,
       ['a commit in a submodule', 'sub/f', sh`cd sub; commit own`, /local commits in sub/],
     ];
     for (const [kind, name, work, reason] of kinds)
-      it(`keeps ${kind}, also in a second run`, async () => {
+      it(`keeps ${kind}, also in a second run${kind === 'an ignored file' ? ' @ci' : ''}`, async () => {
         cloneThenAdvance(work);
         for (const _ of [1, 2]) {
           const [task] = (await runHere([git({ repo, path })])).tasks;

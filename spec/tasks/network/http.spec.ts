@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import { download, type HttpWant, http, httpFact, secret, waitForPort } from '../../../lib/index.ts';
 import { emptyFolder, statuses } from '../../support/local-contract.ts';
 
-describe('http and waitForPort', () => {
+describe('http and waitForPort @ci', () => {
   let seen: string[];
   let tokens: string[];
   let port: number;

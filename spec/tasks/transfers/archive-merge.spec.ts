@@ -12,7 +12,7 @@ import {
 import { isSharedDirectory } from '../../../lib/tasks/transfers/archive/want.ts';
 import { eachWorld, IS_ROOT, itWithBusyBox, rewriting, withBusyBox } from '../../undo/world.ts';
 
-describe('the members of an archive', () => {
+describe('the members of an archive @full', () => {
   const world = eachWorld();
   const pack = (name: string, files: string, want: Partial<ArchiveWant> = {}): Task => {
     world().sh(
@@ -31,7 +31,7 @@ describe('the members of an archive', () => {
   };
   const read = (names: string): string => world().sh(`cd opt; cat ${names} | xargs`).trim();
 
-  it('are merged by default only in shared directories', () => {
+  it('are merged by default only in shared directories @ci', () => {
     const shared = [
       '/opt/',
       '/usr/local',
@@ -45,7 +45,7 @@ describe('the members of an archive', () => {
     assert.deepEqual([...shared, ...dedicated].filter(isSharedDirectory), shared);
   });
 
-  it('share a directory with the members of another archive', async () => {
+  it('share a directory with the members of another archive @ci', async () => {
     const tasks = [
       directory({ path: world().at('opt') }),
       pack('go', 'bin/go LICENSE'),
@@ -56,7 +56,7 @@ describe('the members of an archive', () => {
     assert.equal(read('bin/go bin/jq'), 'go jq');
   });
 
-  it('are upgraded, rolled back and downgraded without touching other files', async () => {
+  it('are upgraded, rolled back and downgraded without touching other files @ci', async () => {
     world().sh('mkdir -p opt/bin; echo other >opt/bin/other');
     const [v1, v2] = [pack('v1', 'bin/go'), pack('v2', 'bin/go bin/fmt')];
     await world().change([v1]);
@@ -77,7 +77,7 @@ describe('the members of an archive', () => {
 
   for (const shell of ['sh', 'BusyBox'])
     (shell === 'sh' ? it : itWithBusyBox)(
-      `are removed if only the previous archive had them, unless they were modified (${shell})`,
+      `are removed if only the previous archive had them, unless they were modified (${shell})${shell === 'sh' ? ' @ci' : ''}`,
       async () => {
         const options = shell === 'sh' ? {} : { connect: async () => withBusyBox(world()) };
         world().sh('mkdir -p ../v1; ln -s old ../v1/link');

@@ -42,7 +42,7 @@ const sha256 = 'ab'.repeat(32);
 const reply = (stdout: string) => ({ code: 0, stdout, stderr: '' });
 const DIRECTORY = '4096:41ed:0:0:root:root';
 
-describe('archive', () => {
+describe('archive @ci', () => {
   const want = { source: { url: 'https://example.org/app.tar.gz?x' }, sha256, to: '/opt/app' } as const;
 
   it('compares the stamp', () => {
@@ -98,8 +98,8 @@ describe('archive', () => {
   });
 });
 
-inEveryShell('archive', (box) => {
-  it('unpacks, replaces the whole directory, and keeps links and modes', async () => {
+inEveryShell('archive @full', (box) => {
+  it('unpacks, replaces the whole directory, and keeps links and modes @ci', async () => {
     const to = box().path('opt', 'app');
     for (const version of ['1', '2']) {
       const packed = pack(version);
@@ -113,7 +113,7 @@ inEveryShell('archive', (box) => {
     assert.equal(statSync(to).mode & 0o7777, 0o700);
   });
 
-  it('keeps set-id bits only for the owner and the group that the archive names', async () => {
+  it('keeps set-id bits only for the owner and the group that the archive names @ci', async () => {
     const tree = mkdtempSync(join(folder, 'set-id-'));
     writeFileSync(join(tree, 'run'), '');
     chmodSync(join(tree, 'run'), 0o6755);
@@ -135,7 +135,7 @@ inEveryShell('archive', (box) => {
     assert.equal(statSync(join(to, 'run')).mode & 0o7777, 0o755);
   });
 
-  it('needs force for files that were written, changed or moved there, whatever their time', async () => {
+  it('needs force for files that were written, changed or moved there, whatever their time @ci', async () => {
     const to = box().path('app');
     const [one, two] = [pack('1'), pack('2')];
     const future = new Date('2100-01-01');
@@ -274,7 +274,7 @@ inEveryShell('archive', (box) => {
   });
 });
 
-describe('archive from a URL', () => {
+describe('archive from a URL @full', () => {
   let server: Server;
   let base: string;
   const packed = pack('3');
@@ -288,9 +288,9 @@ describe('archive from a URL', () => {
   });
   after(() => server.close());
 
-  inEveryShell('downloaded on the host', (box) => {
+  inEveryShell('downloaded on the host @full', (box) => {
     for (const tool of ['curl', 'wget']) {
-      it(`with ${tool}`, async function () {
+      it(`with ${tool}${tool === 'curl' ? ' @ci' : ''}`, async function () {
         if (!box().allow(tool)) this.skip();
         const to = box().path('app');
         await converge(

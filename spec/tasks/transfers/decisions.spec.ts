@@ -7,7 +7,7 @@ import type { SourceEntry } from '../../../lib/tasks/transfers/tree/source.ts';
 import type { TreeWant } from '../../../lib/tasks/transfers/tree/want.ts';
 import { decides, entry } from '../../support/decisions.ts';
 
-describe('what archive decides', () => {
+describe('what archive decides @ci', () => {
   const [sha256, old] = ['a'.repeat(64), 'b'.repeat(64)];
   const folder = entry('directory', 0o755);
   const [FIRST, NEXT] = ['archive absent → aaaaaaaaaaaa', 'archive bbbbbbbbbbbb → aaaaaaaaaaaa'];
@@ -50,7 +50,7 @@ describe('what archive decides', () => {
   );
 });
 
-describe('what tree decides', () => {
+describe('what tree decides @ci', () => {
   /** `a/` is a directory, `a@` a link, and `a=text` a file. */
   const entries = (words: string): readonly SourceEntry[] => [
     { name: '.', type: 'directory', size: 0, mode: 0o755 },

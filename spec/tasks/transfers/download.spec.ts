@@ -5,7 +5,7 @@ import { archive } from '../../../lib/tasks/transfers/archive.ts';
 import { download } from '../../../lib/tasks/transfers/download.ts';
 import { applyOnce, converge, inEveryShell, look } from '../../support/sandbox.ts';
 
-describe('download and archive', () => {
+describe('download and archive @ci', () => {
   it('refuse arguments that would have no effect, or would leave the directory', () => {
     const [source, to] = [{ onHost: '/a.tar' }, '/opt/a'];
     assert.throws(() => download({ source, to, insecure: true }), /are for a URL/);
@@ -15,7 +15,7 @@ describe('download and archive', () => {
   });
 });
 
-inEveryShell('download', (box) => {
+inEveryShell('download @ci', (box) => {
   it('copies a file from the controller, and replaces another one', async () => {
     const [path, to] = [box().path('source'), box().path('new folder/file')];
     for (const text of ['one', 'two']) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { fetchFile, file, sh } from '../../../lib/index.ts';
 import { emptyFolder, meetContract, runHere, statuses } from '../../support/local-contract.ts';
 
-describe('fetchFile', () => {
+describe('fetchFile @ci', () => {
   const root = emptyFolder();
   const [path, to] = [`${root}/f`, `${root}/saved/f`];
   const tasks = fetchFile({ path, to });

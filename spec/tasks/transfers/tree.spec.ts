@@ -22,7 +22,7 @@ import { ClaimBook } from '../../../lib/run/predict/claims.ts';
 import { excluder } from '../../../lib/tasks/transfers/tree/exclude.ts';
 import { type TaskCase, taskContract } from '../../../lib/testing/index.ts';
 
-describe('tree', () => {
+describe('tree @ci', () => {
   const root = mkdtempSync(join(tmpdir(), 'ts-play-tree-'));
   const [source, host, path] = [`${root}/source`, `${root}/host`, `${root}/host/www`];
   const shell = (code: string) => execFileSync('sh', ['-ec', code], { cwd: root, encoding: 'utf8' });

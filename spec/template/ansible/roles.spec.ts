@@ -17,7 +17,7 @@ function compared(folder: string): ReturnType<typeof compare> {
   return compare(execFileSync(PYTHON, args, { env, stdio: 'pipe', encoding: 'utf8', maxBuffer: 2 ** 29 }));
 }
 
-describe('template files, compared with Ansible', function () {
+describe('template files, compared with Ansible @ci', function () {
   this.timeout('30m');
   before(function () {
     const reason = missingAnsible();

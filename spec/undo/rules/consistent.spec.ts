@@ -28,7 +28,7 @@ const valueAt = (name: string, at: number): Difference => ({
   obstacle: undefined,
 });
 
-describe('a change that cannot be restored', () => {
+describe('a change that cannot be restored @ci', () => {
   it('keeps the other changes of its task', () => {
     const key = changed('/key');
     assert.deepEqual(
@@ -88,7 +88,7 @@ describe('a change that cannot be restored', () => {
   });
 });
 
-describe('incomplete rollback records', () => {
+describe('incomplete rollback records @ci', () => {
   const candidates = [
     { ...created('/new'), tasks: [taskAt(3)] },
     changedAt('/notifies', 3, 'reload'),
@@ -110,7 +110,7 @@ describe('incomplete rollback records', () => {
   });
 });
 
-describe('a link in a rollback', () => {
+describe('a link in a rollback @ci', () => {
   const link = changed('/app/current', { original: linkTo('releases/v1'), now: linkTo('releases/v2') });
 
   it('stays if its old target cannot be restored', () => {
@@ -148,7 +148,7 @@ describe('a link in a rollback', () => {
   });
 });
 
-describe('fetched Git objects in a rollback', () => {
+describe('fetched Git objects in a rollback @ci', () => {
   it('stay if a later ref of their repository stays', () => {
     const ref = changed('/a/.git/refs/heads/main');
     const current = { laterRefs: [ref.path] };

@@ -11,7 +11,7 @@ import {
 } from '../../../lib/undo/restore/rules/feasible.ts';
 import { changed, created, DIRECTORY, excludedBy, FILE, linkTo, removed } from './draft.ts';
 
-describe('the disk space for a rollback', () => {
+describe('the disk space for a rollback @ci', () => {
   const FILE_SPACE = 10 + OVERHEAD;
   /** The trash is on the root file system, and /data is another file system. Free space is given as a number of files. */
   function excluded(root: number, data: number, ...candidates: readonly PathDifference[]) {
@@ -64,7 +64,7 @@ describe('the disk space for a rollback', () => {
   });
 });
 
-describe('a directory in a rollback', () => {
+describe('a directory in a rollback @ci', () => {
   it('is removed only together with all its contents', () => {
     const current = { children: new Map([['/d', ['/d/a']]]) };
     const excluded = (...others: readonly PathDifference[]) =>
@@ -93,7 +93,7 @@ describe('a directory in a rollback', () => {
   });
 });
 
-describe('the permissions for a rollback', () => {
+describe('the permissions for a rollback @ci', () => {
   const [OTHER_OWNER, OTHER_GROUP] = [
     { ...FILE, uid: '7' },
     { ...FILE, gid: '7' },
@@ -160,7 +160,7 @@ describe('the permissions for a rollback', () => {
   });
 });
 
-describe('reserve', () => {
+describe('reserve @ci', () => {
   it('does not block a rollback on a disk whose free space is unknown', () => {
     assert.equal(reserve(new Map(), undefined, 1), true);
   });

@@ -10,7 +10,7 @@ const fileWith = (mode: number, overrides: Partial<Node> = {}): Node => ({
   ...overrides,
 });
 
-describe('the old attributes of a file that was edited after the run', () => {
+describe('the old attributes of a file that was edited after the run @ci', () => {
   const edited = (mode: number) => fileWith(mode, { stamp: '20 2' });
   function isExcluded(overrides: Partial<PathDifference>, laterFiles = new Map<string, number>()): boolean {
     const tasks = [taskAt(0), { ...taskAt(1), list: ['a/other', 'a/file'] }];
@@ -41,7 +41,7 @@ describe('the old attributes of a file that was edited after the run', () => {
   });
 });
 
-describe('the old mode of a directory that the run made private', () => {
+describe('the old mode of a directory that the run made private @ci', () => {
   const directory = changed('/d', {
     isReplaced: false,
     original: { ...DIRECTORY, mode: '41c9' },
@@ -71,7 +71,7 @@ describe('the old mode of a directory that the run made private', () => {
   });
 });
 
-describe('a backup that the run created', () => {
+describe('a backup that the run created @ci', () => {
   it('stays if its file cannot be restored', () => {
     const backups = [
       created('/a.20260101-120000~'),

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { certificateProblem, parseCertificate } from '../../../../lib/connection/ssh/auth/certificate.ts';
 import { newKey, type SpecKey } from '../../keys.ts';
 
-describe('host certificates', () => {
+describe('host certificates @ci', () => {
   let dir: string;
   const authority = newKey();
   before(async () => {

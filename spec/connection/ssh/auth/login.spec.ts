@@ -17,7 +17,7 @@ import { loopback } from '../loopback.ts';
 /** The uid of the user `nobody` on most systems. */
 const NOBODY = 65534;
 
-describe('login', () => {
+describe('login @ci', () => {
   const hostKey = newKey();
   const [good, bad, third] = [newKey(), newKey(), newKey()];
   const rsa = newKey('rsa');

@@ -11,7 +11,7 @@ import { newKey } from '../../keys.ts';
 import { type SshServer, startSshServer } from '../../ssh-server.ts';
 import { startAgent } from '../agent-server.ts';
 
-describe('the passphrase of a key', () => {
+describe('the passphrase of a key @ci', () => {
   const hostKey = newKey();
   const locked = newKey('ed25519', 'open sesame');
   let dir: string;

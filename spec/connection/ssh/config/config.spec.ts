@@ -11,7 +11,7 @@ import type { PlayError } from '../../../../lib/util/errors.ts';
 
 const none: SshOptions = { ignored: [] };
 
-describe('ssh_config', () => {
+describe('ssh_config @ci', () => {
   let dir: string;
   let file: string;
   before(async () => {

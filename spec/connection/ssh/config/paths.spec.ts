@@ -5,7 +5,7 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expandPath, expandTokens } from '../../../../lib/connection/ssh/config/paths.ts';
 
-describe('paths in ssh_config', () => {
+describe('paths in ssh_config @ci', () => {
   const tokens = { name: 'web1', address: 'web1', port: 2222, user: 'deploy' };
 
   it('have the values of OpenSSH’s tokens', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { parseSshArgs } from '../../../../lib/connection/ssh/config/ssh-args.ts';
 
-describe('parseSshArgs', () => {
+describe('parseSshArgs @ci', () => {
   it('reads the supported options in every syntax', () => {
     const text = [
       '-o StrictHostKeyChecking=accept-new',

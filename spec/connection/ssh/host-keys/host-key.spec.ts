@@ -10,7 +10,7 @@ import { newKey } from '../../keys.ts';
 import { type SshServer, startSshServer } from '../../ssh-server.ts';
 import { loopback } from '../loopback.ts';
 
-describe('host keys', () => {
+describe('host keys @ci', () => {
   const ed25519 = newKey();
   const rsa = newKey('rsa');
   const other = newKey();

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { rememberHostKey } from '../../../../lib/connection/ssh/host-keys/known-hosts-append.ts';
 import { newKey } from '../../keys.ts';
 
-describe('rememberHostKey', () => {
+describe('rememberHostKey @ci', () => {
   let dir: string;
   const host = { address: '127.0.0.1', port: 2222 };
   beforeEach(async () => {

@@ -23,7 +23,7 @@ const HASHED = [
 
 const blob = (line: string) => Buffer.from(line.split(' ')[1] ?? '', 'base64');
 
-describe('known hosts', () => {
+describe('known hosts @ci', () => {
   let dir: string;
   before(async () => {
     dir = await mkdtemp(join(tmpdir(), 'ts-play-known-'));

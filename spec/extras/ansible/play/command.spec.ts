@@ -18,7 +18,7 @@ const sealed = (password: string, text: string) =>
 const play = (...tasks: readonly string[]) =>
   `- hosts: one\n  tasks:\n${tasks.map((task) => `    - ${task}\n`).join('')}`;
 
-describe('the command line with a YAML playbook', function () {
+describe('the command line with a YAML playbook @full', function () {
   this.timeout(600_000);
   let project: AnsibleProject;
   before(function () {
@@ -66,7 +66,7 @@ describe('the command line with a YAML playbook', function () {
     assert.deepEqual([code, /^hello ann$/m.test(stdout)], [2, true], stdout + stderr);
   });
 
-  it('takes its result and counts from Ansible, and names changed loop items', async () => {
+  it('takes its result and counts from Ansible, and names changed loop items @ci', async () => {
     project.write({
       'included.yml': '- { debug: {}, loop: [kept, removed], changed_when: "item == \'removed\'" }',
       'site.yml': `- hosts: all
@@ -86,7 +86,7 @@ describe('the command line with a YAML playbook', function () {
     assert.match(stdout, /"changes":\[\{"what":"item removed"\}\]/);
   });
 
-  it("masks Ansible's output and log, and decrypts only the files that the run needs", async () => {
+  it("masks Ansible's output and log, and decrypts only the files that the run needs @ci", async () => {
     project.write({
       'ansible.cfg': `${CONFIG}log_path = audit\n`,
       'host_vars/one.yml': sealed('pw', 'token: sesame'),
@@ -100,7 +100,7 @@ describe('the command line with a YAML playbook', function () {
       assert.match(text, /TASK \[show\] \*{9,99}\n.*"a \*\*\* b".*ok=1 /s);
   });
 
-  it('masks a secret that the YAML result format would fold or quote', async () => {
+  it('masks a secret that the YAML result format would fold or quote @ci', async () => {
     project.write({
       'ansible.cfg': `${CONFIG}log_path = audit\ncallback_result_format = yaml\n`,
       'host_vars/one.yml': sealed('pw', "token: the horse's battery staple"),
@@ -112,7 +112,7 @@ describe('the command line with a YAML playbook', function () {
     for (const text of [output, read('audit')]) assert.match(text, /key: \*\*\*'$/m);
   });
 
-  it('masks no count of the recap, and keeps the JSON of a callback valid', async () => {
+  it('masks no count of the recap, and keeps the JSON of a callback valid @ci', async () => {
     project.write({
       password: 'pw',
       'host_vars/one.yml': sealed('pw', 'workers: 10\ntoken: sesame'),
@@ -168,7 +168,7 @@ class CallbackModule(CallbackBase):
     assert.deepEqual([read('reads'), read('seen')], ['read\n', 'stable\n']);
   });
 
-  it('prompts on a terminal, and masks private answers', async () => {
+  it('prompts on a terminal, and masks private answers @ci', async () => {
     project.write({
       'site.yml': `${play('{ ansible.builtin.pause: { prompt: Colour }, register: asked }', 'raw: echo {{ word }} {{ asked.user_input }} >seen', 'debug: var=word')}  vars_prompt: [{ name: word, prompt: Word }]`,
     });
@@ -208,7 +208,7 @@ class CallbackModule(CallbackBase):
     assert.match((await project.run('site.yml', '--syntax-check')).stdout, /inventory: hosts\n/);
   });
 
-  it('gives callbacks the usual width, and masks a warning before Ansible wraps it', async () => {
+  it('gives callbacks the usual width, and masks a warning before Ansible wraps it @ci', async () => {
     project.write({
       'callback_plugins/width.py':
         "from ansible.plugins.callback import CallbackBase\nclass CallbackModule(CallbackBase):\n  def v2_playbook_on_stats(self, stats): self._display.warning('word ' * 12 + 'correct horse battery ' + str(self._display.columns))",

@@ -8,7 +8,7 @@ function knowing(...secrets: readonly string[]): Redactor {
   return redactor;
 }
 
-describe("masking Ansible's output", () => {
+describe("masking Ansible's output @ci", () => {
   it('keeps the names and counts of a recap, and masks its other text', () => {
     const masked = maskText('prod1 : ok=10 pin=77', knowing('prod', 'ok', '10', '77'), ['ok', '10']);
     assert.equal(masked, '***1 : ok=10 pin=***');

@@ -19,7 +19,7 @@ function message(status: ResultMessage['status'], result: Result, action = 'thin
   return { ...TASK, status, result, action };
 }
 
-describe('a result of Ansible', () => {
+describe('a result of Ansible @ci', () => {
   it('is a failure if the host is unreachable', () => {
     assert.equal(outcomeOf(message('unreachable', {}), RUN).status, 'failed');
   });

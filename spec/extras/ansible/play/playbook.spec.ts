@@ -20,7 +20,7 @@ import { ansiblePlaybook, ansibleRole as role } from 'ts-play/ansible';
 export default t.definePlaybook({ plays: [${plays}] });`;
 const say = (text: string) => `{ debug: { msg: "${text}" } }`;
 
-describe('plays that Ansible runs', function () {
+describe('plays that Ansible runs @full', function () {
   this.timeout(600_000);
   let project: AnsibleProject;
   before(function () {
@@ -109,7 +109,7 @@ describe('plays that Ansible runs', function () {
       );
     });
 
-    it('shows no encrypted value in its output, journal, reports or cache', async () => {
+    it('shows no encrypted value in its output, journal, reports or cache @ci', async () => {
       const inline = `inline: !vault |\n${sealed('sesame: inline').replaceAll(/^/gm, '  ')}`;
       project.write({
         password: 'pw',
@@ -143,7 +143,7 @@ describe('plays that Ansible runs', function () {
       );
     });
 
-    it('hides the values of an encrypted file of assignments', async () => {
+    it('hides the values of an encrypted file of assignments @ci', async () => {
       project.write({
         password: 'pw',
         'app.env': sealed('A=sesame1\nexport B="sesame 2" # note\nC=sesame3 # note\n[db]\nd.e = sesame4\r\n'),
@@ -153,7 +153,7 @@ describe('plays that Ansible runs', function () {
       assert.deepEqual(said, ['***,***,***,***'], output);
     });
 
-    it('hides a password that ends in a colon, and numbers in their canonical form', async () => {
+    it('hides a password that ends in a colon, and numbers in their canonical form @ci', async () => {
       project.write({
         password: 'pw',
         word: sealed('sesame:'),
@@ -223,7 +223,7 @@ describe('plays that Ansible runs', function () {
   });
 
   describe('ansiblePlaybook', () => {
-    it('shares failed hosts with typed plays, and facts with later Ansible tasks', async () => {
+    it('shares failed hosts with typed plays, and facts with later Ansible tasks @ci', async () => {
       project.write({
         'db.yml': `- hosts: all
   tasks:

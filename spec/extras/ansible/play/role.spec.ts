@@ -60,7 +60,7 @@ const ROLES = {
   broken: '- { name: odd, shop.other.thing: {} }\n',
 };
 
-describe('a role of Ansible', function () {
+describe('a role of Ansible @full', function () {
   this.timeout(600_000);
   let project: AnsibleProject;
   let events: RunEvent[];
@@ -158,7 +158,7 @@ describe('a role of Ansible', function () {
     );
   });
 
-  it('gets secrets, vault passwords and files, and shows no secret', async () => {
+  it('gets secrets, vault passwords and files, and shows no secret @ci', async () => {
     const password = '{{ "sesame\'s" }}';
     const large = seededBytes(700_000);
     const locked = formatEnvelope(encrypt(Buffer.from('p\\w é'), Buffer.from('locked: "!"'), undefined));
@@ -176,7 +176,7 @@ describe('a role of Ansible', function () {
     for (const text of [/\*\*\*!/, /no_log hides/, /NO_SUCH_VARIABLE/]) assert.match(shown, text);
   });
 
-  it('gets the values of secrets through vars[name], and shows none', async () => {
+  it('gets the values of secrets through vars[name], and shows none @ci', async () => {
     process.env['TS_PLAY_SPEC_SECRET'] = 'sesame-2';
     const vars = { known: secret('sesame-1'), db: { users: [environmentSecret('TS_PLAY_SPEC_SECRET')] } };
     await play(() => [{ roles: [role('indirect', { vars })] }]).finally(
@@ -344,7 +344,7 @@ for i in $(seq 600); do [ -s log ] || exec "$@"; sleep 0.1; done`,
   });
 });
 
-describe('ansibleRole', () => {
+describe('ansibleRole @ci', () => {
   it('refuses what is no name, no option or no data', () => {
     const cycle: Record<string, unknown> = {};
     cycle['self'] = cycle;

@@ -13,7 +13,7 @@ import { missingAnsible } from '../../../oracle/ansible.ts';
 import { until } from '../../../support/polling.ts';
 import { AnsibleProject } from '../project.ts';
 
-describe('a YAML playbook on an SSH host', function () {
+describe('a YAML playbook on an SSH host @full', function () {
   this.timeout(600_000);
   let project: AnsibleProject;
   let events: RunEvent[];
@@ -51,7 +51,7 @@ describe('a YAML playbook on an SSH host', function () {
     return host;
   }
 
-  it('gives raw and script a terminal, unless ansible_ssh_use_tty is false', async () => {
+  it('gives raw and script a terminal, unless ansible_ssh_use_tty is false @ci', async () => {
     const probe = 'echo out; echo err >&2; [ ! -t 0 ] || echo tty';
     project.write({ 'probe.sh': `#!/bin/sh\n${probe}` });
     const tasks = [

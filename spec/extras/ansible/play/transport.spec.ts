@@ -4,7 +4,7 @@ import { Transport } from '../../../../lib/extras/ansible/play/transport.ts';
 import type { ForeignJob } from '../../../../lib/model/foreign.ts';
 import { PlayError } from '../../../../lib/util/errors.ts';
 
-describe("an error in the transport of Ansible's commands", () => {
+describe("an error in the transport of Ansible's commands @ci", () => {
   function failWith(what: string) {
     const job: Pick<ForeignJob, 'host'> = {
       host() {

@@ -6,7 +6,7 @@ import { missingAnsible } from '../../../oracle/ansible.ts';
 import { AnsibleProject } from '../project.ts';
 import { OWN_PROJECT } from './own-role.ts';
 
-describe('roles of Ansible on the command line', function () {
+describe('roles of Ansible on the command line @full', function () {
   this.timeout(600_000);
   let project: AnsibleProject;
   before(function () {

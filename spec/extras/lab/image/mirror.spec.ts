@@ -6,7 +6,7 @@ import {
   parseMirror,
 } from '../../../../lib/extras/lab/image/mirror.ts';
 
-describe('lab mirror', () => {
+describe('lab mirror @ci', () => {
   it("is the machine's own", () => {
     const targets = [
       'http://mirror.test/debian/ bookworm main Debian',

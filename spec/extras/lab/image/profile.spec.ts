@@ -10,7 +10,7 @@ import {
   readProfile,
 } from '../../../../lib/extras/lab/image/profile.ts';
 
-describe('lab profile', () => {
+describe('lab profile @ci', () => {
   it('is a file of lists, each of which may be missing', () => {
     const text = 'packages: [nginx]\noffered:\n  - jq\n  - g++\nremoved:\n';
     assert.deepEqual(parseProfile(text, 'p.yml'), { ...bare, packages: ['nginx'], offered: ['jq', 'g++'] });

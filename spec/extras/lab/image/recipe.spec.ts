@@ -5,7 +5,7 @@ import { bare, type Profile, readProfile } from '../../../../lib/extras/lab/imag
 import { imageRecipe, recipeKey } from '../../../../lib/extras/lab/image/recipe.ts';
 import { packageRoot } from '../../../../lib/util/package.ts';
 
-describe('lab recipe', () => {
+describe('lab recipe @ci', () => {
   let flagship: Profile = bare;
   before(async () => {
     flagship = await readProfile(join(packageRoot, 'inventory/lab.profile.yml'));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { isArchiveOf, parseSums, stableName } from '../../../../lib/extras/lab/image/sources.ts';
 
-describe('lab sources', () => {
+describe('lab sources @ci', () => {
   it('get names with program and version', () => {
     assert.equal(stableName('haproxy_2.6.12.orig.tar.gz'), 'haproxy-2.6.12.tar.gz');
     assert.equal(stableName('keepalived_2.2.7.orig.tar.xz'), 'keepalived-2.2.7.tar.xz');

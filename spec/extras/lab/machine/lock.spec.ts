@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withLock } from '../../../../lib/extras/lab/machine/lock.ts';
 
-describe('lab lock', () => {
+describe('lab lock @ci', () => {
   let folder: string;
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'ts-play-lock-'));

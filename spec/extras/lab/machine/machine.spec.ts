@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { parseHierarchy } from '../../../../lib/extras/lab/machine/cgroup.ts';
 import { missingPackages } from '../../../../lib/extras/lab/machine/machine.ts';
 
-describe('lab machine', () => {
+describe('lab machine @ci', () => {
   it('needs no package when all programs exist', () => {
     assert.deepEqual(
       missingPackages(() => true, true),

@@ -12,7 +12,7 @@ import {
   until,
 } from '../../../../lib/extras/lab/machine/process.ts';
 
-describe('lab processes', () => {
+describe('lab processes @ci', () => {
   let child: ChildProcess;
   let pid: number;
   beforeEach(async () => {

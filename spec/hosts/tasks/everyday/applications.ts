@@ -44,7 +44,7 @@ export const resetApplications = sh`systemctl stop zzserver || :`;
 
 export const applications: readonly TaskCase[] = [
   {
-    title: 'git logs in with a password, also for a submodule, and does not store it',
+    title: 'git logs in with a password, also for a submodule, and does not store it @ci',
     given: sh`${makeRemote(`${ROOT}/part`)}; git update-server-info; ${makeRemote(repo)}
 git -c protocol.file.allow=always submodule -q add ${ROOT}/part; git config -f .gitmodules submodule.part.url ../../part/.git
 git commit -qam part; git update-server-info; ${serve()}`,
@@ -75,7 +75,7 @@ ssh-keygen -qt ed25519 -N '' -f ${key}; cp ${key}.pub ${ROOT}/.ssh/authorized_ke
       http({ ...request, insecure: true }),
     ],
   },
-  { title: 'http checks the certificate', given: serveTls, tasks: http(request), refused: /self-signed/ },
+  { title: 'http checks the certificate @ci', given: serveTls, tasks: http(request), refused: /self-signed/ },
   {
     title: 'download and archive accept a certificate only with ca or insecure',
     given: sh`${newCertificate}; tar -C ${ROOT} -cf ${ROOT}/a.tar cert; ${serve('open')}`,
@@ -109,7 +109,7 @@ git clone -qb v1 . ${path}; git -C ${path} config gpg.ssh.allowedSignersFile ${R
     changes: [`content ${path}/*`],
   })),
   {
-    title: 'fetchFile copies a file that has no size',
+    title: 'fetchFile copies a file that has no size @ci',
     tasks: fetchFile({ path: '/proc/sys/kernel/hostname', to: `${folder}/hostname` }),
     reports: /^copy: absent/,
   },
@@ -147,7 +147,7 @@ python3 -c 'import sys, zipfile; zipfile.ZipFile(sys.argv[1], "a").writestr("zzm
     shows: [sh`cat ${VENV}/lib/python3*/site-packages/zzmore.py`, 'new'],
   },
   {
-    title: 'pip installs a file once, and removes a package',
+    title: 'pip installs a file once, and removes a package @ci',
     given: withApp('1.0'),
     tasks: [
       inVenv({ names: [`${WHEELS}/zzmore-1.0-py3-none-any.whl`] }),

@@ -33,13 +33,13 @@ ln -sf /usr/share/zoneinfo/Etc/UTC /etc/localtime; echo Etc/UTC >/etc/timezone`;
 
 export const settings: readonly TaskCase[] = [
   {
-    title: 'hostname sets both names',
+    title: 'hostname sets both names @ci',
     tasks: hostname({ name: 'zz.example.org' }),
     shows: [sh`uname -n; hostnamectl --static`, 'zz.example.org\nzz.example.org'],
     changes: ['content /etc/hostname'],
   },
   {
-    title: 'timezone replaces a copied zone',
+    title: 'timezone replaces a copied zone @ci',
     given: sh`cp --remove-destination /usr/share/zoneinfo/Europe/Paris /etc/localtime`,
     tasks: timezone({ name: 'Asia/Tokyo' }),
     shows: [
@@ -65,13 +65,13 @@ timeout 60 sh -c 'until [ -s ran ] && [ -s ran2 ]; do sleep 0.1; done'; cat ran 
     changes: ['* zzu', '* /etc/cron.d/zz', 'content /etc/*', `content ${home}*`],
   },
   {
-    title: "cron takes over Ansible's job without root",
+    title: "cron takes over Ansible's job without root @ci",
     given: sh`${account}; printf '#Ansible: a\n@daily old\n@daily other\n' | crontab -u zzu -`,
     tasks: cron({ ...job, run: 'new' }, { as: 'zzu' }),
     shows: [sh`crontab -u zzu -l`, '#Ansible: a\n@reboot new\n@daily other'],
   },
   {
-    title: 'authorizedKey mends a file that only root can read',
+    title: 'authorizedKey mends a file that only root can read @ci',
     given: sh`${account}; umask 077; mkdir ${home}/.ssh; echo ${publicKey(1)} >${keys}`,
     tasks: key,
     shows: [askSshd, '1'],
@@ -92,7 +92,7 @@ timeout 60 sh -c 'until [ -s ran ] && [ -s ran2 ]; do sleep 0.1; done'; cat ran 
   },
   { title: 'authorizedKey needs the user', tasks: key, refused: /no user zzu/ },
   {
-    title: 'mount writes a line that works',
+    title: 'mount writes a line that works @ci',
     given: sh`mkdir ${ROOT}/'a b'; echo x >${ROOT}/'a b/f'`,
     tasks: mount({ path, source: `${ROOT}/a b`, type: 'none', options: 'bind,ro' }),
     shows: [sh`umount ${path}; mount -a; cat ${path}/f; [ ! -w ${path} ]`, 'x'],
@@ -124,7 +124,7 @@ timeout 60 sh -c 'until [ -s ran ] && [ -s ran2 ]; do sleep 0.1; done'; cat ran 
     fails: /fstab was not changed/,
   },
   {
-    title: 'textBlock, iniSetting and replace keep owner and ACL',
+    title: 'textBlock, iniSetting and replace keep owner and ACL @ci',
     given: sh`echo '[s]' >${path}; chown games ${path}; ${withAcl(path)}`,
     tasks: [
       iniSetting({ path, section: 's', key: 'k', value: 1 }),

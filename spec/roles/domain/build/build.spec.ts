@@ -46,7 +46,7 @@ function installed(box: Sandbox, recipe: Recipe) {
 
 const leftovers = (box: Sandbox) => readdirSync(box.path('usr/app/tool'));
 
-inEveryShell('a build', (box) => {
+inEveryShell('a build @ci', (box) => {
   it('compiles once and keeps the archive with its sum', async () => {
     const recipe = prepared(box());
     const done = await converge(box(), tasks(recipe));

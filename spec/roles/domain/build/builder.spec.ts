@@ -3,7 +3,7 @@ import { chooseBuilder } from '../../../../roles/domain/build/builder.ts';
 
 const fresh = (name: string) => ({ name, artifact: false, installed: false });
 
-describe('the host that builds', () => {
+describe('the host that builds @ci', () => {
   it('is the first one when no host has the build', () => {
     assert.deepEqual(chooseBuilder([fresh('a'), fresh('b')]), { host: 'a', how: 'compile' });
   });

@@ -7,7 +7,7 @@ import { cachePath, keep, lookUp } from '../../../../roles/domain/build/cache.ts
 
 const print = '0123456789ab';
 
-describe("the controller's build cache", () => {
+describe("the controller's build cache @ci", () => {
   let folder = '';
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'ts-play-cache-'));

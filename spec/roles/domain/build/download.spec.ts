@@ -10,7 +10,7 @@ import { toolRecipe } from './recipes.ts';
 const sum = (text: string) => createHash('sha256').update(text).digest('hex');
 const factFor = (url: string) => trialFact(toolRecipe({ source: { url }, sha256: sum('/source') }), url);
 
-inEveryShell('the trial of a download', (box) => {
+inEveryShell('the trial of a download @ci', (box) => {
   const server = createServer(({ url }, response) =>
     response.writeHead(url === '/gone' ? 404 : 200).end(url),
   );
@@ -48,7 +48,7 @@ inEveryShell('the trial of a download', (box) => {
   });
 });
 
-describe('the result of the trial of a download', () => {
+describe('the result of the trial of a download @ci', () => {
   const url = 'https://[::1]/source';
   const upstream = trialFact(toolRecipe({ source: { url, isUpstream: true } }), url);
   const troubleOf = (stderr: string, received = '', fact = factFor(url)) =>

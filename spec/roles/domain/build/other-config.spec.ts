@@ -19,7 +19,7 @@ const KEEPALIVED = {
   files: ['/etc/keepalived/keepalived.conf'],
 } as const;
 
-inEveryShell('the configuration files of a running service', (box) => {
+inEveryShell('the configuration files of a running service @ci', (box) => {
   const runs = async (service: typeof HAPROXY | typeof KEEPALIVED, command: string) => {
     mkdirSync(box().path('proc/7'), { recursive: true });
     writeFileSync(box().path('proc/7/cmdline'), `${command.split(' ').join('\0')}\0`);
@@ -69,7 +69,7 @@ inEveryShell('the configuration files of a running service', (box) => {
   });
 });
 
-describe('the gate for an HAProxy that reads other files', () => {
+describe('the gate for an HAProxy that reads other files @ci', () => {
   const reasons = (vars: object) => {
     const next = [knownHost('a', { vars: vars as never })];
     const query = async (hosts: typeof next) =>

@@ -4,7 +4,7 @@ import { parsePlatform, platformLabel, platformProbe } from '../../../../roles/d
 import { inEveryShell } from '../../../support/sandbox.ts';
 import { bookworm } from './recipes.ts';
 
-describe('a platform', () => {
+describe('a platform @ci', () => {
   it('is parsed from a line', () => {
     assert.deepEqual(parsePlatform('platform|debian|12|x86_64|glibc 2.36'), bookworm);
     assert.equal(platformLabel(bookworm), 'debian-12-x86_64-glibc-2.36');
@@ -28,7 +28,7 @@ describe('a platform', () => {
   });
 });
 
-inEveryShell('the platform script', (box) => {
+inEveryShell('the platform script @ci', (box) => {
   it('prints a line that can be parsed', async () => {
     box().rebase('/etc/os-release');
     box().standIn('uname', 'echo x86_64');
@@ -41,7 +41,7 @@ inEveryShell('the platform script', (box) => {
   });
 });
 
-describe('the packages of a platform', () => {
+describe('the packages of a platform @ci', () => {
   it('are listed for compiling and for running', () => {
     assert.deepEqual(needs(bookworm, ['openssl', 'pcre2']), {
       build: ['gcc', 'make', 'libc6-dev', 'pkg-config', 'libssl-dev', 'libpcre2-dev'],

@@ -10,7 +10,7 @@ const program = { root: '/usr/app', name: 'tool' };
 const titles = (tasks: readonly Task[]) => tasks.map(({ title }) => title);
 const nothing: Reply = { code: 0, stdout: '', stderr: '' };
 
-describe('a build that is installed already', () => {
+describe('a build that is installed already @ci', () => {
   const tasks = (folder: string) => installedTasks({ ...program, folder }, FOLDERS, {});
 
   it('is linked by its folder or its version', () => {
@@ -33,7 +33,7 @@ describe('a build that is installed already', () => {
   });
 });
 
-describe('the origin of a program', () => {
+describe('the origin of a program @ci', () => {
   /** The titles of the tasks for one host with the origin `wanted`, and the facts that were read. */
   async function laidOut(wanted: ProgramOrigin) {
     const host: RoleHost<null> = { ...knownHost('a'), vars: null };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { currentOf, fingerprint, folderName } from '../../../../roles/domain/build/recipe.ts';
 import { bookworm, toolRecipe } from './recipes.ts';
 
-describe('the fingerprint of a build', () => {
+describe('the fingerprint of a build @ci', () => {
   const print = fingerprint(toolRecipe(), bookworm);
 
   it('is twelve hex digits and stays the same', () => {

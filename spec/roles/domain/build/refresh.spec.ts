@@ -24,7 +24,7 @@ async function verbs(box: Sandbox, handler = reloadOlder(origin)): Promise<reado
   return box.calls().flatMap((call) => call.filter((word) => /reload|restart/.test(word)));
 }
 
-inEveryShell('a service after a change', (box) => {
+inEveryShell('a service after a change @ci', (box) => {
   it('is reloaded when it was started before the change', async () => {
     host(box(), -60);
     assert.deepEqual(await verbs(box()), ['try-reload-or-restart']);

@@ -103,7 +103,7 @@ class FakePlay {
 
 const titles = (tasks: readonly Task[]) => tasks.map(({ title }) => title);
 
-describe('a shared build', () => {
+describe('a shared build @ci', () => {
   let play = new FakePlay({});
   afterEach(() => rmSync(play.cacheDir, { recursive: true, force: true }));
 

@@ -10,7 +10,7 @@ import { KEEPALIVED } from '../../../../roles/keepalived-build/upstream.ts';
 const validate = (text: string, sha256: string, context = {}) =>
   validateSource({ name: 'x', source: sourceOf(text), sha256 }, context);
 
-describe('a source', () => {
+describe('a source @ci', () => {
   let folder = '';
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'ts-play-source-'));

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hasWeakSignature } from '../../../../roles/domain/certificates/signature.ts';
 
-describe('the signature of a certificate from openssl', () => {
+describe('the signature of a certificate from openssl @ci', () => {
   let directory: string;
 
   before(() => {

@@ -21,7 +21,7 @@ function changes(stdout: string, want: Partial<ServerStateWant> = {}) {
   return task(want).assess({ code: 0, stdout, stderr: '' }, []).changes;
 }
 
-describe('the state of a server in HAProxy', () => {
+describe('the state of a server in HAProxy @quick', () => {
   it('is the administrative state, whatever its health', () => {
     assert.deepEqual(changes(state(8)), []);
     assert.deepEqual(changes(state(8 | 2)), []);
@@ -63,7 +63,7 @@ describe('the state of a server in HAProxy', () => {
   });
 });
 
-inEveryShell('the runtime socket', (box) => {
+inEveryShell('the runtime socket @quick', (box) => {
   let server: Server | undefined;
   afterEach(() => server?.close());
 
@@ -86,7 +86,7 @@ inEveryShell('the runtime socket', (box) => {
   }
 
   for (const tool of ['perl', 'python3']) {
-    it(`can be used with ${tool}`, async function () {
+    it(`can be used with ${tool}${tool === 'python3' ? ' @ci' : ''}`, async function () {
       // Skip a stand-in that needs more than itself.
       if (!box().allow(tool) || (await box().run(sh`${tool} -e 0 || ${tool} -c 0`)).code !== 0) this.skip();
       const received = await listening(box(), state(8));

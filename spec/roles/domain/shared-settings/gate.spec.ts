@@ -7,7 +7,7 @@ import { BASE, checkedBy } from './inventories.ts';
 import { Preflight } from './preflight.ts';
 import { BROKERS, type Options, transitionsOf } from './world.ts';
 
-describe('shared settings', () => {
+describe('shared settings @ci', () => {
   let playbook: Playbook;
   before(async () => {
     playbook = await loadSite();

@@ -39,7 +39,7 @@ async function rejectionWithFourMembers(hosts: string[], stopped: string[]) {
   return preflight.rejection();
 }
 
-describe('a partial run and the MQTT plugin', () => {
+describe('a partial run and the MQTT plugin @ci', () => {
   for (const to of [ENABLED, { haproxy_mqtt_port: 1884 }])
     for (const host of ['one', 'three'])
       it(`is rejected if ${Object.keys(to)} enables it only on the broker ${host}`, async () => {

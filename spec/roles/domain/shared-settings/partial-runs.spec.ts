@@ -41,7 +41,7 @@ const COMBINED: Readonly<Record<string, readonly Values[]>> = {
   ],
 };
 
-describe('a partial run is rejected exactly if it would break the cluster', () => {
+describe('a partial run is rejected exactly if it would break the cluster @full', () => {
   let playbook: Playbook;
   let directory = '';
   let known: readonly Circumstance[];
@@ -95,13 +95,13 @@ describe('a partial run is rejected exactly if it would break the cluster', () =
     return rejected;
   }
 
-  it('begins with a cluster in which the judge finds no fault', async () => {
+  it('begins with a cluster in which the judge finds no fault @ci', async () => {
     const [transition] = await transitionsOf(playbook, [BASE, BASE]);
     assert.deepEqual(transition && faultsOf(transition.before), []);
   });
 
   for (const [name, property] of variables)
-    it(`for ${name}`, async () => {
+    it(`for ${name}${name.startsWith('erlang_cookie') ? ' @ci' : ''}`, async () => {
       const own = known.filter(({ of }) => of.test(name));
       const beside: Values = Object.assign({}, ...own.map((each) => each.beside));
       const values = own.findLast((each) => each.values)?.values ?? candidates(property);

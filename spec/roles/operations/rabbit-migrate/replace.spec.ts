@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { packageRoot } from '../../../../lib/util/package.ts';
 
-describe('the replacement of a classic queue', () => {
+describe('the replacement of a classic queue @ci', () => {
   /** @returns how two tries end, and `if_unused` and `if_empty` of each deletion */
   const replaced = (queue: 'empty' | 'full') =>
     execFileSync(

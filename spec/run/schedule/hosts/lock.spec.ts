@@ -15,7 +15,7 @@ import { Latch, whileExists } from '../../../support/latch.ts';
 
 const inventory = parseInventory('all: {children: {web: {hosts: {h1: , h2: , h3: }}}}', 'hosts.yml');
 
-describe('the lock of a playbook', () => {
+describe('the lock of a playbook @ci', () => {
   let folder: string;
   let log: string;
   let cases = 0;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { variableOf } from '../../../../../roles/domain/rabbitmq/erlang/program.ts';
 import { withStubs } from './stubbed.ts';
 
-describe('a broker whose application is stopped', () => {
+describe('a broker whose application is stopped @ci', () => {
   const stubs = (pause: string) =>
     `({rabbit, _}, []) -> false; ({erlang, whereis}, [rabbit_outside_app_process]) -> ${pause}; ({rabbit_nodes, list_members}, []) -> [a, b]; ({erlang, set_cookie}, _) -> true`;
 

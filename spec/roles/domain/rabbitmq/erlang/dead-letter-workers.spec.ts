@@ -26,7 +26,7 @@ lists:foldl(fun(_, State) -> Dead_letter_workers@step(State) end, {${before}, []
   return withStubs(['dead_letter_workers:step'], stubs, body);
 }
 
-describe('a dead-letter worker', () => {
+describe('a dead-letter worker @ci', () => {
   const restarts = {
     'its messages are rejected after the loss of a broker': {},
     'it does not answer after the loss of a broker': { worker: 'exit(timeout)' },

@@ -18,7 +18,7 @@ ${body}`,
 
 const OLD = `put('ts-play-made', [{<<"format">>, 1}, {Things, Entries(1, 1000)}])`;
 
-describe("the cluster's ownership record", () => {
+describe("the cluster's ownership record @ci", () => {
   it('keeps the shape of earlier releases while it is small', () =>
     assert.equal(
       run(`Made@change(1, [<<"b">>, <<"a">>], [], Things), get('ts-play-made')`),

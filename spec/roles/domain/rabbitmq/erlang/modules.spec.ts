@@ -20,7 +20,7 @@ const sources = (extension: string) =>
         [join(packageRoot, 'roles', file), readFileSync(join(packageRoot, 'roles', file), 'utf8')] as const,
     );
 
-describe('the Erlang of the roles', function () {
+describe('the Erlang of the roles @ci', function () {
   this.timeout(300_000);
   let folder: string;
   let link: Link;

@@ -14,7 +14,7 @@ function actions({ state = 'stopped', other = 'z', connected = 'peer', mnesia = 
   return withStubs(['paused:step'], stubs, 'put(done, []), Paused@step([]), get(done)');
 }
 
-describe('a broker that pause_minority has stopped', () => {
+describe('a broker that pause_minority has stopped @ci', () => {
   it('starts again if the other end of a cut link has stopped too', () =>
     assert.equal(actions({}), '[suspend_process,start,exit]'));
 

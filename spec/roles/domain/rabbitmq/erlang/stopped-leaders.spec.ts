@@ -25,7 +25,7 @@ catch lists:foldl(fun(_, State) -> Stopped_leaders@step(State) end, ${state}, li
   return Number(withStubs(['stopped_leaders:step'], stubs, body));
 }
 
-describe('the leader of a mirrored queue', () => {
+describe('the leader of a mirrored queue @ci', () => {
   const stopped = {
     'it has stopped with its mirrors': {},
     'its mirrors have started after it stopped': { mirrors: 'live' },

@@ -24,7 +24,7 @@ lists:foldl(fun({Own, OfB}, State) -> put(node(), Own), put(b, OfB), Stranded@st
 get(done)`,
   );
 
-describe('the exclusive queues of a lost node', () => {
+describe('the exclusive queues of a lost node @ci', () => {
   it('are deleted after ten rounds, and their connections are closed once if the node returns', () =>
     assert.equal(doneAfter('{10, [b], []}, {2, [b, c], [c]}'), '[of_c,closed]'));
 
@@ -35,7 +35,7 @@ describe('the exclusive queues of a lost node', () => {
     ));
 });
 
-describe("a broker that cannot reach Khepri's leader", () => {
+describe("a broker that cannot reach Khepri's leader @ci", () => {
   it('has a peer delete the exclusive queues of its closed connections, unless they were declared again', () => {
     const stubs = `({rabbit_amqqueue, list}, _) -> [closed, open, redeclared, shared];
 ({amqqueue, get_exclusive_owner}, [Queue]) -> maps:get(Queue, #{open => self(), shared => none}, get(ended));

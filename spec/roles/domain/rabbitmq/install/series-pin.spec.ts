@@ -22,7 +22,7 @@ const erlang = (version: string) => [
 ];
 const INSTALLED = [broker('3.10.8-1'), ...erlang('1:25.2.3-1'), entry('libc', '1', 'Priority: required')];
 
-describe('the series pin, with a real apt in a temporary directory', () => {
+describe('the series pin, with a real apt in a temporary directory @ci', () => {
   if (!existsSync('/usr/bin/apt-get')) return leftOut('the series pin', 'install apt');
   let root = '';
   const shell = (script: string) =>

@@ -23,7 +23,7 @@ get_pid(Queue) -> {Queue, node()}.`,
 const quorum = (name: string, ...versions: readonly (number | 'undefined')[]) =>
   `{<<"${name}">>, rabbit_quorum_queue, [${versions}]}`;
 
-describe('the wait for quorum queues before feature flags are enabled', function () {
+describe('the wait for quorum queues before feature flags are enabled @ci', function () {
   this.timeout(120_000);
   let folder: string;
   before(() => {

@@ -1,0 +1,48 @@
+// @ts-check
+// The environment and the root hooks of all specs. With `--parallel`, Mocha runs the hooks for each file.
+import { pathToFileURL } from 'node:url';
+import { HOST_SPECS } from '../host-specs.mjs';
+import { compiledPath, needsHosts, sourcePath } from './files.mjs';
+import { hasTestsIn, tierOf } from './tiers.mjs';
+
+process.setSourceMapsEnabled(true);
+// The specs of journals choose a directory. All other runs must not fill the user's journal.
+process.env['TS_PLAY_JOURNAL'] = 'false';
+// Specs without a lab use this machine as their host, which must get no records. Commands for a lab switch them on again.
+process.env['TS_PLAY_UNDO'] = 'false';
+// Workers and separate test runs change this machine side by side, so each process has its own leases.
+process.env['TS_PLAY_APPLY_NAME'] = `tsp${process.pid}`;
+
+/** The rejections that nothing has handled so far. @type {Map<Promise<unknown>, unknown>} */
+const rejections = new Map();
+process.on('rejectionHandled', (promise) => rejections.delete(promise));
+
+/** @param {Mocha.Test} test */
+function verify(test) {
+  const [file, tier] = [sourcePath(test.file ?? ''), tierOf(test.fullTitle())];
+  // A spec on real hosts may abandon the clients of a host that it has stopped.
+  if (rejections.size > 0 && !needsHosts(file))
+    throw new Error(`unhandled rejection: ${[...rejections.values()].join('; ')}`);
+  if (!test.pending && !hasTestsIn(file, [tier]) && !HOST_SPECS[file]?.isLong)
+    throw new Error(
+      `the tier ${tier} would omit "${test.fullTitle()}": end its outermost title in ${file} with @quick, @ci or @full`,
+    );
+}
+
+/** @type {Mocha.RootHookObject} */
+export const mochaHooks = {
+  beforeAll() {
+    // Programs that specs start run the bundle, which would count as a whole. The library needs the variable to exist.
+    if (process.env['NODE_V8_COVERAGE']) process.env['NODE_V8_COVERAGE'] = '';
+    // Mocha would also fail for a rejection that is handled later.
+    process.removeAllListeners('unhandledRejection');
+    process.on('unhandledRejection', (reason, promise) => rejections.set(promise, reason));
+    rejections.clear();
+  },
+  /** @this {Mocha.Context} */
+  async afterAll() {
+    const { resetProcess } = await import(pathToFileURL(compiledPath('spec/support/reset-process.ts')).href);
+    await resetProcess();
+    this.test?.parent?.eachTest(verify);
+  },
+};
