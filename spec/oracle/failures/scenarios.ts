@@ -26,7 +26,7 @@ export interface Scenario {
   readonly plays: readonly (Options & { readonly hosts: string; readonly tasks: readonly Item[] })[];
   /** The scripts that h1, h2 and h3 have run, and the exit code. */
   readonly result: string;
-  /** Ansible's result, if it differs. docs/reference/failures.md explains each difference. */
+  /** Ansible's result, if it differs. docs/reference/ansible-differences.md explains why. */
   readonly ansible?: string;
 }
 
