@@ -28,8 +28,8 @@ async function reboot(host: string): Promise<void> {
 
 /** The shell commands that the runbook's procedure runs on the brokers. */
 function runbookCommands(): readonly string[] {
-  const runbook = readFileSync(join(packageRoot, 'docs/rabbitmq/upgrades.md'), 'utf8');
-  const [section = ''] = /^### On the same hosts\n.*?^```$/ms.exec(runbook) ?? [];
+  const runbook = readFileSync(join(packageRoot, 'docs/rabbitmq/to-rabbitmq-4.md'), 'utf8');
+  const [section = ''] = /^## Rebuild the same hosts\n.*?^```$/ms.exec(runbook) ?? [];
   return [...section.matchAll(/^ts-play exec brokers -b -- '(.*)'$/gm)].map(([, script = '']) => script);
 }
 

@@ -34,7 +34,7 @@ export function deadEndWarnings(versions: readonly string[]): readonly string[] 
 
 /** What to do if no rolling upgrade leads to a version. */
 export const NEW_RELEASE =
-  'move to a new cluster with blue-green.ts, or rebuild this cluster in a maintenance window (see "Upgrade the operating system" in docs/rabbitmq/upgrades.md)';
+  'move to a new cluster with blue-green.ts, or rebuild this cluster in a maintenance window (see docs/rabbitmq/to-rabbitmq-4.md)';
 
 /**
  * Why a running cluster can't be upgraded directly, with the versions to install first; undefined if it can.
