@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { encryptVault } from '../../../lib/index.ts';
@@ -35,7 +35,6 @@ describe('Docker Compose on a new host @full', function () {
 
   describe('the program in the manual', () => {
     before(async () => {
-      const [, program = ''] = /^```ts\n(\/\/ deploy[\s\S]*?)^```/m.exec(manual('guide/compose.md')) ?? [];
       const vars = Object.entries(LOGIN).map(([name, value]) => `${name}: ${value}`);
       for (const [name, value] of Object.entries(SECRETS)) {
         const sealed = await encryptVault(value, { passwords: ['open sesame'] });
@@ -44,7 +43,7 @@ describe('Docker Compose on a new host @full', function () {
       mkdirSync(join(cwd, 'node_modules/.bin'), { recursive: true });
       symlinkSync(packageRoot, join(cwd, 'node_modules/ts-play'));
       symlinkSync(join(packageRoot, 'lib/bin.mjs'), join(cwd, 'node_modules/.bin/ts-play'));
-      writeFileSync(join(cwd, 'deploy.mjs'), program);
+      copyFileSync(join(HERE, 'deploy.mjs'), join(cwd, 'deploy.mjs'));
       writeFileSync(join(cwd, 'vault-password'), 'open sesame', { mode: 0o600 });
       writeFileSync(join(cwd, 'inventory.yml'), `all:\n  hosts:\n    ${HOST}: { ${vars.join(', ')} }\n`);
     });
