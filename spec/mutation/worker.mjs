@@ -59,7 +59,7 @@ process.on('disconnect', () => process.exit());
  * @param {Request} request
  * @param {Report} report is filled in
  */
-async function run({ spec, path, titles }, report) {
+async function run({ path, titles }, report) {
   // Only the first load evaluates the imported modules, so its additional hits are static.
   if (!loaded.has(path)) await load(path);
   loaded.add(path);
