@@ -53,7 +53,7 @@ export class AnswerCache {
   }
 
   /**
-   * Call it when a change has begun. The result stores the replies of the probes that followed the change in its batch. They
+   * Call it when a change has begun. The result stores the replies of the probes that followed the change in its payload. They
    * are valid only if the end of this change is the next event that invalidates answers, and they never count as fresh.
    */
   afterChange(): (replies: ReadonlyMap<string, Reply>) => void {

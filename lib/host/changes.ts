@@ -4,8 +4,6 @@ import type { Reply } from '../model/fact.ts';
 import { attempts } from '../util/attempts.ts';
 import type { PlayError } from '../util/errors.ts';
 import { sh } from '../util/sh.ts';
-import type { Part } from './batch.ts';
-import type { BatchOptions, HostBatches } from './batches.ts';
 import { readCaveats } from './caveats.ts';
 import { isLog } from './lease/apply-log.ts';
 import { type ApplyRecord, readUnderway, type Underway } from './lease/apply-record.ts';
@@ -19,7 +17,9 @@ import {
 } from './lease/busy.ts';
 import { CAVEATS, IDENTITY, REFUSED } from './lease/guard.ts';
 import { withReceipt } from './lease/receipt.ts';
-import type { BatchResult } from './shell/shell.ts';
+import type { Part } from './payload.ts';
+import type { HostPayloads, PayloadOptions } from './payloads.ts';
+import type { PayloadResult } from './shell/shell.ts';
 
 /** How long one script waits on the host for other runs, in seconds. It is repeated until they have ended. */
 const WAIT_SECONDS = 30;
@@ -64,7 +64,7 @@ export interface ChangesOptions {
   readonly beforeChange?: (() => Promise<void>) | undefined;
 }
 
-interface WaitOptions extends BatchOptions {
+interface WaitOptions extends PayloadOptions {
   /** Until when to wait for other runs without `--wait`, as a value of `performance.now()`. */
   readonly waitsUntil?: number | undefined;
 }
@@ -88,36 +88,36 @@ export class Waited extends Error {
   }
 }
 
-/** The batches of a host that change something. Only one run at a time may send them. */
+/** The payloads of a host that change something. Only one run at a time may send them. */
 export class HostChanges {
-  readonly #batches: HostBatches;
+  readonly #payloads: HostPayloads;
   readonly #options: ChangesOptions;
 
-  constructor(batches: HostBatches, options: ChangesOptions) {
-    this.#batches = batches;
+  constructor(payloads: HostPayloads, options: ChangesOptions) {
+    this.#payloads = payloads;
     this.#options = options;
   }
 
-  /** See {@link HostBatches.failed}. */
+  /** See {@link HostPayloads.failed}. */
   failed(what: string, why: string): PlayError {
-    return this.#batches.failed(what, why);
+    return this.#payloads.failed(what, why);
   }
 
   /** @throws PlayError `failed` when another run is changing the host, {@link Waited} when it has ended meanwhile */
-  async make(parts: readonly Part[], limitSeconds: number, options: ChangeOptions): Promise<BatchResult> {
+  async make(parts: readonly Part[], limitSeconds: number, options: ChangeOptions): Promise<PayloadResult> {
     const { beforeChange } = this.#options;
-    if (beforeChange && !this.#batches.isLeased)
+    if (beforeChange && !this.#payloads.isLeased)
       await this.#make([], LOOK_SECONDS, { ...options, restartSeconds: undefined });
     if (beforeChange) await beforeChange();
     return this.#make(parts, limitSeconds, options);
   }
 
-  async #make(parts: readonly Part[], limitSeconds: number, options: ChangeOptions): Promise<BatchResult> {
+  async #make(parts: readonly Part[], limitSeconds: number, options: ChangeOptions): Promise<PayloadResult> {
     const { host, shared, onWait } = this.#options;
     const made = [...shared.followed].find((each) => isSame(each, options));
     if (made && shared.followed.delete(made)) throw new Waited(made.reply);
     shared.followed.clear();
-    const result = await this.#batches.run(parts, limitSeconds, options);
+    const result = await this.#payloads.run(parts, limitSeconds, options);
     const refused = result.frames.reply(REFUSED);
     if (refused === undefined) {
       shared.hasChanged = true;
@@ -128,21 +128,21 @@ export class HostChanges {
       return result;
     }
     // Its lease would block the other run.
-    await this.#batches.release();
+    await this.#payloads.release();
     const found = readUnderway(refused.stdout);
     const reply = await this.#join(found, options);
     if (reply !== undefined || (await this.outlast(found, options))) throw new Waited(reply);
     throw stillUnderway(host, found, shared.hasChanged);
   }
 
-  /** Runs a batch that restarts the host, and waits until the host accepts commands again. @returns the reply of a failure */
+  /** Runs a payload that restarts the host, and waits until the host accepts commands again. @returns the reply of a failure */
   async restart(
     parts: readonly Part[],
     seconds: number,
     options: ChangeOptions,
-  ): Promise<BatchResult | undefined> {
+  ): Promise<PayloadResult | undefined> {
     const until = performance.now() + seconds * 1000;
-    const { boot } = this.#batches;
+    const { boot } = this.#payloads;
     try {
       const result = await this.make(parts, seconds, { ...options, restartSeconds: seconds });
       // A script that a signal has ended was stopped by the shutdown. The probes of other tasks may have any exit code.
@@ -150,12 +150,12 @@ export class HostChanges {
     } catch (thrown) {
       if (!isLoss(thrown)) throw thrown;
     }
-    if (this.#batches.boot !== boot) return undefined;
+    if (this.#payloads.boot !== boot) return undefined;
     const within = (until - performance.now()) / 1000;
     for await (const _ of attempts({ within, pause: RESTART_SECONDS, pausesFirst: true })) {
       const left = Math.max(1, Math.ceil((until - performance.now()) / 1000));
-      await this.#batches.run([], LOOK_SECONDS, { restartSeconds: left });
-      if (this.#batches.boot !== boot) return undefined;
+      await this.#payloads.run([], LOOK_SECONDS, { restartSeconds: left });
+      if (this.#payloads.boot !== boot) return undefined;
     }
     throw this.failed(`the host did not restart within ${seconds} s`, 'it has not shut down');
   }
@@ -183,32 +183,34 @@ export class HostChanges {
         : CLOSING_SECONDS;
     for (;;) {
       const part = { id: 'wait', script: waitScript(found, seconds) };
-      const { frames } = await this.#batches.run([part], 2 * seconds, { signal });
+      const { frames } = await this.#payloads.run([part], 2 * seconds, { signal });
       if (frames.reply(part.id)?.code === 0) return sleep(Math.random() * JITTER_MS, true);
       if (secondsLeft() <= 0) return false;
     }
   }
 
   /** Reads the output of another run's apply up to its end. If that run is dead, an equal change of this one gets its reply. */
-  async follow(other: Underway, options: BatchOptions): Promise<void> {
+  async follow(other: Underway, options: PayloadOptions): Promise<void> {
     const followed = await this.#read(other, options);
     if (other.isAbandoned && followed) this.#options.shared.followed.add(followed);
   }
 
   /** Reads the result of a change that an earlier process of this run has sent. @returns undefined if the host does not have it */
-  async collect(receipt: string, options: BatchOptions): Promise<Reply | undefined> {
+  async collect(receipt: string, options: PayloadOptions): Promise<Reply | undefined> {
     const part = { id: 'receipt', script: withReceipt(receipt, sh`echo "$log $mark"`) };
-    const found = (await this.#batches.run([part], LOOK_SECONDS)).frames.reply(part.id)?.stdout ?? '';
+    const found = (await this.#payloads.run([part], LOOK_SECONDS)).frames.reply(part.id)?.stdout ?? '';
     // If several logs have the receipt, the last try is unknown.
     const [, log = '', mark = ''] = /^(\S+) (\w+)$/.exec(found) ?? [];
-    return isLog(log) ? (await this.#batches.join({ log, mark }, options))?.frames.reply('apply') : undefined;
+    return isLog(log)
+      ? (await this.#payloads.join({ log, mark }, options))?.frames.reply('apply')
+      : undefined;
   }
 
   /** With `--follow`, shows the output of another run's apply. @returns its reply, if it makes the same change */
   async #join(found: readonly Underway[], options: ChangeOptions): Promise<Reply | undefined> {
     if (this.#options.patience !== 'follow') return undefined;
     let reply: Reply | undefined;
-    // Its output must not pass for that of this run's own batch.
+    // Its output must not pass for that of this run's own payload.
     const onLine: ChangeOptions['onLine'] = (id, ...line) => options.onLine?.(`${id}.other`, ...line);
     for (const each of found) {
       const followed = await this.#read(each, { ...options, onLine });
@@ -219,7 +221,7 @@ export class HostChanges {
 
   async #read(
     other: Underway,
-    options: BatchOptions & Partial<Pick<ChangeOptions, 'identify'>>,
+    options: PayloadOptions & Partial<Pick<ChangeOptions, 'identify'>>,
   ): Promise<Followed | undefined> {
     const { log = '', mark = '', run, task } = other;
     const { onWait } = this.#options;
@@ -227,7 +229,7 @@ export class HostChanges {
     onWait(`following ${describeUnderway(other)}`);
     let isSameChange = false;
     let isFirstHidden = true;
-    const onLine: BatchOptions['onLine'] = (id, stream, line) => {
+    const onLine: PayloadOptions['onLine'] = (id, stream, line) => {
       // This run would get the output of an identical change from its own script, too.
       if (id === IDENTITY) isSameChange ||= line === options.identify?.(run);
       if (other.isPublic || (isSameChange && id === 'apply')) options.onLine?.(id, stream, line);
@@ -236,7 +238,7 @@ export class HostChanges {
         onWait(`the output of "${task}" is not shown, because it may contain that run's secrets`);
       }
     };
-    const { frames } = (await this.#batches.join({ log, mark }, { ...options, onLine })) ?? {};
+    const { frames } = (await this.#payloads.join({ log, mark }, { ...options, onLine })) ?? {};
     const reply = frames?.reply('apply');
     const change = frames?.reply(IDENTITY)?.stdout;
     if (change !== undefined) return reply && { run, task, change, reply };

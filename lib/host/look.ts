@@ -1,6 +1,6 @@
 import type { Probe, Reply } from '../model/fact.ts';
-import type { Part } from './batch.ts';
-import type { BatchResult } from './shell/shell.ts';
+import type { Part } from './payload.ts';
+import type { PayloadResult } from './shell/shell.ts';
 
 /** Why a script did not finish: its time limit, or the end of its shell. */
 export type Cut = 'timeout' | 'died';
@@ -8,14 +8,14 @@ export type Cut = 'timeout' | 'died';
 /** The answer to a probe; `undefined` when the script did not run. */
 export type Answer = Reply | Cut | undefined;
 
-/** A script of the batch, which answers one or more probes. */
+/** A script of the payload, which answers one or more probes. */
 interface ProbeScript {
   readonly part: Part;
   readonly keys: readonly string[];
   read(reply: Reply): readonly (Reply | undefined)[];
 }
 
-/** The probes of one batch. Equal probes run once, and joint probes of the same kind share one script. */
+/** The probes of one payload. Equal probes run once, and joint probes of the same kind share one script. */
 export class Look {
   readonly #keys: readonly string[];
   readonly #unknown = new Map<string, Probe>();
@@ -48,8 +48,8 @@ export class Look {
     return this.#scripts.map(({ part }) => part);
   }
 
-  /** Reads the result of the batch. @returns the new replies by key */
-  read(result: BatchResult): ReadonlyMap<string, Reply> {
+  /** Reads the result of the payload. @returns the new replies by key */
+  read(result: PayloadResult): ReadonlyMap<string, Reply> {
     const replies = new Map<string, Reply>();
     for (const { part, keys, read } of this.#scripts) {
       const reply = result.frames.reply(part.id);
@@ -69,12 +69,12 @@ export class Look {
   }
 }
 
-/** Why the batch did not finish. */
-export function cutIn({ ending }: BatchResult): Cut {
+/** Why the payload did not finish. */
+export function cutIn({ ending }: PayloadResult): Cut {
   return ending === 'died' ? 'died' : 'timeout';
 }
 
-function unanswered(result: BatchResult, id: string): Answer {
+function unanswered(result: PayloadResult, id: string): Answer {
   return id === result.frames.running ? cutIn(result) : undefined;
 }
 

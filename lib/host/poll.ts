@@ -1,8 +1,8 @@
 import { PassThrough } from 'node:stream';
 import type { Probe } from '../model/fact.ts';
 import { onAbort } from '../util/abort.ts';
-import type { HostBatches, OnScript } from './batches.ts';
 import { type Answer, cutIn } from './look.ts';
+import type { HostPayloads, OnScript } from './payloads.ts';
 import { FIRST_ATTEMPT, Repetition } from './shell/repetition.ts';
 
 /** When a host repeats a probe. Times are in seconds. */
@@ -16,29 +16,29 @@ export interface PollOptions {
 }
 
 /**
- * Repeats a probe on the host in one batch, and yields each answer as it arrives. It yields at least one answer. It ends early when
- * another batch needs the shell, because that batch may bring about the awaited state.
+ * Repeats a probe on the host in one payload, and yields each answer as it arrives. It yields at least one answer. It ends early when
+ * another payload needs the shell, because that payload may bring about the awaited state.
  */
 export async function* poll(
   {
-    batches,
+    batches: payloads,
     lookSeconds,
     onScript,
-  }: { batches: HostBatches; lookSeconds: number; onScript: OnScript | undefined },
+  }: { batches: HostPayloads; lookSeconds: number; onScript: OnScript | undefined },
   { script, as, isPrivate }: Probe,
   { every, within, signal }: PollOptions,
 ): AsyncGenerator<Answer> {
-  // The batch's time limit must still end a probe that hangs.
+  // The payload's time limit must still end a probe that hangs.
   const seconds = Math.min(within, lookSeconds);
   const answers = new PassThrough({ objectMode: true });
   const repetition = new Repetition(every, seconds, (answer) => answers.write({ answer }));
   const stop = () => repetition.stop();
-  const sent = batches
+  const sent = payloads
     .inTurn(async () => {
-      const releases = [onAbort([signal], stop), batches.onWaiting(stop)];
+      const releases = [onAbort([signal], stop), payloads.onWaiting(stop)];
       try {
         const part = { id: FIRST_ATTEMPT, script, as, repetition, isPrivate: true };
-        const result = await batches.send([part], Math.ceil(seconds + lookSeconds));
+        const result = await payloads.send([part], Math.ceil(seconds + lookSeconds));
         if (result.ending !== 'done') answers.write({ answer: cutIn(result) });
         else if (!repetition.hasAnswered) answers.write({ answer: result.frames.reply(FIRST_ATTEMPT) });
       } finally {

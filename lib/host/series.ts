@@ -1,6 +1,6 @@
 import type { Reply } from '../model/fact.ts';
 import { type Script, sh } from '../util/sh.ts';
-import type { Part } from './batch.ts';
+import type { Part } from './payload.ts';
 import type { FrameReader, OnLine } from './shell/frame.ts';
 
 /** What a reply is about: a task's probe before its change, the change, or the probe after it. */
@@ -29,9 +29,9 @@ export interface Member {
 }
 
 /**
- * Changes of several tasks in one batch. The host probes each task before and after its change, and ends the batch at the first
+ * Changes of several tasks in one payload. The host probes each task before and after its change, and ends the payload at the first
  * answer that is not the expected one. So it does what it would do with one round trip for each. The first change and the last
- * probe are those of any batch.
+ * probe are those of any payload.
  */
 export class Series {
   /** The parts after the first change. */
@@ -61,7 +61,7 @@ export class Series {
     }));
   }
 
-  /** After the batch: passes on the reply of the last change, or of what has prevented it. */
+  /** After the payload: passes on the reply of the last change, or of what has prevented it. */
   end(): void {
     for (const { index } of this.#members) {
       const before = this.#frames?.reply(`before.${index}`);

@@ -4,13 +4,13 @@ import type { Apply } from '../model/task.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
 import type { Epoch } from './answer-cache.ts';
-import type { Notices, OnScript, Renew } from './batches.ts';
 import type { BecomeUser } from './become/become-user.ts';
 import type { Shared } from './changes.ts';
 import type { Author } from './lease/apply-record.ts';
 import type { Patience } from './lease/busy.ts';
 import type { Receipt } from './lease/receipt.ts';
 import type { Answer, Cut } from './look.ts';
+import type { Notices, OnScript, Renew } from './payloads.ts';
 import type { Series } from './series.ts';
 
 export interface Applied {
@@ -31,20 +31,20 @@ export interface ApplyOptions {
   readonly timeLimit?: number | undefined;
   /** A script that runs as the play's user directly before the apply. The apply only runs if it succeeds. */
   readonly before?: Script | undefined;
-  /** The changes that follow this one in its batch. */
+  /** The changes that follow this one in its payload. */
   readonly series?: Pick<Series, 'parts' | 'changeCount'> & {
     /** Takes a line of output; `raw` still has its secrets. @returns false if `onLine` must get it */
     take(id: string, stream: 'stdout' | 'stderr', line: string, raw: string): boolean;
   };
   readonly recording?: Recording | undefined;
   readonly receipt?: Receipt | undefined;
-  /** A script that runs as the task's user when the batch ends, also after a failure. `onNotice` gets the lines that it prints. */
+  /** A script that runs as the task's user when the payload ends, also after a failure. `onNotice` gets the lines that it prints. */
   readonly atExit?: { readonly script: Script; onNotice(line: string): void } | undefined;
   readonly onTransfer?: (transfer: Transfer) => void;
   readonly onLine: (stream: 'stdout' | 'stderr', line: string) => void;
 }
 
-/** The scripts that record the changes of a batch. They run as the play's user, and can't fail it. */
+/** The scripts that record the changes of a payload. They run as the play's user, and can't fail it. */
 export interface Recording {
   readonly before: Script;
   readonly after: Script | undefined;
@@ -93,7 +93,7 @@ export interface SessionOptions {
   readonly onScript?: OnScript | undefined;
   readonly notices?: Notices | undefined;
   readonly renew?: Renew | undefined;
-  /** Makes all sessions of the host log in again before their next batch. */
+  /** Makes all sessions of the host log in again before their next payload. */
   readonly resetConnection?: (() => void) | undefined;
   /** For how long `renew` tries. The host keeps the run's lease meanwhile. */
   readonly reconnectSeconds?: number;

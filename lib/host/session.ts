@@ -7,14 +7,14 @@ import type { Listener } from '../model/results/events.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import { AnswerCache, type CacheView } from './answer-cache.ts';
-import { type Part, SERIES_SECONDS } from './batch.ts';
-import { HostBatches } from './batches.ts';
 import { type ChangeOptions, HostChanges, newShared, Waited } from './changes.ts';
 import { type Held, HostCommands } from './commands.ts';
 import { keepLog } from './lease/apply-log.ts';
 import { type Author, makeAuthor, makeRecord, type Underway } from './lease/apply-record.ts';
 import { type Receipt, unknownOutcome, withReceipt } from './lease/receipt.ts';
 import { type Answer, type Cut, cutIn, Look } from './look.ts';
+import { type Part, SERIES_SECONDS } from './payload.ts';
+import { HostPayloads } from './payloads.ts';
 import { type PollOptions, poll } from './poll.ts';
 import type { Applied, ApplyOptions, ExecOptions, RelayOptions, SessionOptions } from './session-options.ts';
 import type { OnLine } from './shell/frame.ts';
@@ -48,7 +48,7 @@ export class HostSession {
   readonly lookSeconds: number;
   readonly #connection: Connection;
   readonly #commands: HostCommands;
-  readonly #batches: HostBatches;
+  readonly #payloads: HostPayloads;
   readonly #changes: HostChanges;
   readonly #redactor: Redactor;
   readonly #author: Author;
@@ -97,7 +97,7 @@ export class HostSession {
     const user = typeof become === 'string' ? { user: become } : become;
     if (user?.password !== undefined) redactor.add(user.password);
     this.#commands = new HostCommands(connection, user, signal);
-    this.#batches = new HostBatches({
+    this.#payloads = new HostPayloads({
       host: name,
       connection,
       redactor,
@@ -113,7 +113,7 @@ export class HostSession {
       follows: patience === 'follow',
       author,
     });
-    this.#changes = new HostChanges(this.#batches, { host: name, patience, onWait, shared, beforeChange });
+    this.#changes = new HostChanges(this.#payloads, { host: name, patience, onWait, shared, beforeChange });
     this.#renew = renew;
     this.#onScript = onScript;
     this.#onSlowQuery = onSlowQuery;
@@ -121,18 +121,18 @@ export class HostSession {
   }
 
   /**
-   * Opens the host's shell, so that the first batch costs only one round trip, like all others.
+   * Opens the host's shell, so that the first payload costs only one round trip, like all others.
    * @throws PlayError `unreachable` when the host accepts the connection but starts no command, `aborted` when interrupted.
-   * A shell that ends at once is no error here: the first batch reports why.
+   * A shell that ends at once is no error here: the first payload reports why.
    */
   open(): Promise<void> {
     this.#openingCommands = this.#commands.count;
-    return this.#batches.open(this.lookSeconds);
+    return this.#payloads.open(this.lookSeconds);
   }
 
-  /** How many commands and batches were sent after the request for the shell. */
+  /** How many commands and payloads were sent after the request for the shell. */
   get roundTrips(): number {
-    return this.#batches.count + this.#commands.count - this.#openingCommands;
+    return this.#payloads.count + this.#commands.count - this.#openingCommands;
   }
 
   /** Counter of changes on this host; it increases when a change begins and when it ends. */
@@ -141,7 +141,7 @@ export class HostSession {
   }
 
   /**
-   * Runs all probes in one batch. Equal scripts run only once. An answer since the run's last change on any host is
+   * Runs all probes in one payload. Equal scripts run only once. An answer since the run's last change on any host is
    * reused. Callers that ask for the same at the same time share one answer.
    * @param options `fresh`: only an answer to a look that begins after this call counts; `seconds`: the time limit of the look;
    * `isSpeculative`: the answers may not be needed, and the time limit is short
@@ -155,8 +155,8 @@ export class HostSession {
     if (known.isCached) return known.answers;
     const request = { probes, seconds, fresh, isSpeculative };
     this.#waiting.add(request);
-    const answers = this.#batches.inTurn(async () => {
-      // Another batch may have brought the answers in the meantime.
+    const answers = this.#payloads.inTurn(async () => {
+      // Another payload may have brought the answers in the meantime.
       let left = new Look(probes, cached);
       try {
         if (left.isCached) return left.answers;
@@ -171,14 +171,14 @@ export class HostSession {
       // The probes of the others come last. If one of them exceeds the time limit, its caller runs it again.
       const others = [...this.#waiting].filter((other) => other.seconds === seconds);
       const look = new Look([...probes, ...others.flatMap((other) => other.probes)], cached);
-      await store(async () => look.read(await this.#batches.send(look.parts, seconds)));
+      await store(async () => look.read(await this.#payloads.send(look.parts, seconds)));
       return look.answers.slice(0, probes.length);
     });
     return isSpeculative ? answers : reportIfSlow(answers, probes, this.name, this.#onSlowQuery);
   }
 
   /**
-   * Sends the waiting speculative probes in one batch with the ordinary probes, which run first. The batch has the short time
+   * Sends the waiting speculative probes in one payload with the ordinary probes, which run first. The payload has the short time
    * limit, so that no speculative probe delays the run. Each caller asks again for the answers that it lacks then.
    */
   async #speculate({ cached, store }: CacheView): Promise<void> {
@@ -190,13 +190,13 @@ export class HostSession {
     if (first === undefined || new Look(needed, cached).isCached) return;
     for (const request of speculative) request.isSpeculative = false;
     const look = new Look([...needed, ...speculative.flatMap(({ probes }) => probes)], cached);
-    await store(async () => look.read(await this.#batches.send(look.parts, first.seconds)));
+    await store(async () => look.read(await this.#payloads.send(look.parts, first.seconds)));
   }
 
   /** See {@link poll}. */
   poll(probe: Probe, options: PollOptions): AsyncIterable<Answer> {
     return poll(
-      { batches: this.#batches, lookSeconds: this.lookSeconds, onScript: this.#onScript },
+      { batches: this.#payloads, lookSeconds: this.lookSeconds, onScript: this.#onScript },
       probe,
       options,
     );
@@ -208,7 +208,7 @@ export class HostSession {
   }
 
   /**
-   * Applies a change and then runs the probes, in one batch; when the apply fails, the probes don't run. Uploads for the
+   * Applies a change and then runs the probes, in one payload; when the apply fails, the probes don't run. Uploads for the
    * apply take additional round trips.
    * @throws PlayError `failed`, before anything is changed, when an apply of another run is running on the host
    */
@@ -286,7 +286,7 @@ export class HostSession {
       if (folder?.removal.every(({ id }) => result.frames.reply(id))) folder = undefined;
       if (apply.resetsConnection) {
         this.#resetConnection();
-        await this.#batches.run([], this.lookSeconds);
+        await this.#payloads.run([], this.lookSeconds);
         // The probes ran with the old login.
         return { reply, answers: [] };
       }
@@ -311,7 +311,7 @@ export class HostSession {
     // Of an apply's output only the end is kept, so that a command may print endlessly.
     const part = { id: 'exec', script: lines(sh`set +eu`, script), apply: true };
     try {
-      const result = await this.#batches.run([part], timeLimit, {
+      const result = await this.#payloads.run([part], timeLimit, {
         onLine: (id, stream, line) => {
           if (id === part.id) onLine(stream, this.#redactor.clean(line));
         },
@@ -332,7 +332,7 @@ export class HostSession {
     try {
       const result = await (isChange
         ? this.#changes.make(parts, RELAY_SECONDS, { record, identify: () => '', signal, waitsUntil })
-        : this.#batches.run(parts, RELAY_SECONDS, { signal }));
+        : this.#payloads.run(parts, RELAY_SECONDS, { signal }));
       return result.frames.reply('relay') ?? cutIn(result);
     } catch (thrown) {
       if (thrown instanceof Waited) return await this.relay(options);
@@ -353,7 +353,7 @@ export class HostSession {
       try {
         for (const upload of delivery.uploads) {
           const { code, stderr } = await this.#commands.upload(upload, folder.path, onTransfer);
-          if (code !== 0) throw this.#batches.failed(`can't upload ${upload.from}`, stderr);
+          if (code !== 0) throw this.#payloads.failed(`can't upload ${upload.from}`, stderr);
         }
         return folder;
       } catch (thrown) {
@@ -376,9 +376,9 @@ export class HostSession {
     this.#answers.outdate();
   }
 
-  /** Makes the next batch open a new shell, which takes over the lease. */
+  /** Makes the next payload open a new shell, which takes over the lease. */
   expire(): void {
-    this.#batches.expire();
+    this.#payloads.expire();
     this.outdate();
   }
 
@@ -406,7 +406,7 @@ export class HostSession {
   /** Copies a file from the host to `to` on the controller, atomically. @returns its SHA-256 */
   async download(path: string, to: string): Promise<string> {
     const { code, stderr, sha256 } = await this.#commands.download(path, to);
-    if (code !== 0) throw this.#batches.failed(`can't read ${path}`, stderr);
+    if (code !== 0) throw this.#payloads.failed(`can't read ${path}`, stderr);
     return sha256;
   }
 
@@ -415,9 +415,9 @@ export class HostSession {
     const receipt = this.#lastReceipt;
     if (receipt && !(await receipt.isStored())) {
       const script = withReceipt(receipt.id, keepLog(this.#author.run));
-      await this.#batches.run([{ id: 'keep', script }], this.lookSeconds).catch(() => {});
+      await this.#payloads.run([{ id: 'keep', script }], this.lookSeconds).catch(() => {});
     }
-    return this.#batches.close();
+    return this.#payloads.close();
   }
 
   async close(): Promise<void> {

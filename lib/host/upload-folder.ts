@@ -3,8 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { type Upload, uploadedPath } from '../model/task.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
-import type { Part } from './batch.ts';
 import type { ChangeOptions, HostChanges } from './changes.ts';
+import type { Part } from './payload.ts';
 import { claimScript, offerScript, pathIn, sweepScript, takeScript } from './uploads.ts';
 
 /** Time limit for the removal of files, in seconds; it may run after an interrupt. */

@@ -26,5 +26,5 @@ export {
 } from './memory.ts';
 export { routeTo } from './route.ts';
 export { recorded, type ScriptAnswer, ScriptedHost } from './scripted-host.ts';
-export type { SentBatch, SentPart } from './sent-batch.ts';
+export type { SentBatch, SentPart } from './sent-payload.ts';
 export { type TaskCase, type TaskContractOptions, taskContract } from './task-contract.ts';

@@ -27,7 +27,7 @@ export interface MemoryConnection extends Connection {
 /**
  * A mock connection that passes commands to your function. The function gets each command with its whole stdin, and
  * returns the answer. If it throws, the command fails with that error (`unreachable` unless it is a PlayError). The
- * engine sends batches of scripts to an open shell: to answer those, use {@link ScriptedHost}.
+ * engine sends payloads of scripts to an open shell: to answer those, use {@link ScriptedHost}.
  *
  * @example connectMemory(({ command }) => ({ code: command === 'true' ? 0 : 127 }))
  */

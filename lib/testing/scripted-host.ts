@@ -2,15 +2,15 @@ import { Readable } from 'node:stream';
 import type { CommandOptions, Connection, Exit } from '../connection/connection.ts';
 import { unmarked } from '../host/shell/channel-marks.ts';
 import { PlayError } from '../util/errors.ts';
-import { readBatch, type SentBatch, type SentPart } from './sent-batch.ts';
+import { readPayload, type SentBatch, type SentPart } from './sent-payload.ts';
 
 /** The answer of a {@link ScriptedHost} to one script: stdout, a whole reply, or a fault. */
 export type ScriptAnswer =
   | string
   | { readonly code: number; readonly stdout?: string; readonly stderr?: string }
-  /** The batch exceeds its time limit here. */
+  /** The payload exceeds its time limit here. */
   | 'HANG'
-  /** The batch's shell is killed here. */
+  /** The payload's shell is killed here. */
   | 'DIE'
   /** The connection breaks here. */
   | 'LOSE'
@@ -39,30 +39,30 @@ export function recorded(
 const DESCRIPTION = / -s '.*'$/;
 
 /**
- * A mock host, for which your function supplies each script's result. It reads the engine's batches like a real shell,
+ * A mock host, for which your function supplies each script's result. It reads the engine's payloads like a real shell,
  * so `run` accepts it as a connection. It executes nothing.
  */
 export class ScriptedHost implements Connection {
-  /** Every received batch, in order. */
+  /** Every received payload, in order. */
   readonly batches: SentBatch[] = [];
   /** Every command line, such as the one that opens the shell, without the description of the run. */
   readonly commands: string[] = [];
   /** Whether the engine has closed the connection. */
   closed = false;
-  readonly #answer: (part: SentPart, batch: SentBatch) => ScriptAnswer | Promise<ScriptAnswer>;
+  readonly #answer: (part: SentPart, payload: SentBatch) => ScriptAnswer | Promise<ScriptAnswer>;
 
-  constructor(answer: (part: SentPart, batch: SentBatch) => ScriptAnswer | Promise<ScriptAnswer>) {
+  constructor(answer: (part: SentPart, payload: SentBatch) => ScriptAnswer | Promise<ScriptAnswer>) {
     this.#answer = answer;
   }
 
-  /** Ids and scripts of one batch, for example `0:probe a`. */
-  sent(batch: number): readonly string[] {
-    return this.batches[batch]?.parts.map(({ id, code }) => `${id}:${code}`) ?? [];
+  /** Ids and scripts of one payload, for example `0:probe a`. */
+  sent(payload: number): readonly string[] {
+    return this.batches[payload]?.parts.map(({ id, code }) => `${id}:${code}`) ?? [];
   }
 
   /** The scripts that were sent as applies. */
   get applied(): readonly string[] {
-    const parts = this.batches.flatMap((batch) => batch.parts);
+    const parts = this.batches.flatMap((payload) => payload.parts);
     return parts.filter(({ id }) => id === 'apply').map(({ code }) => code.replace(/^set -eu\n/, ''));
   }
 
@@ -72,7 +72,7 @@ export class ScriptedHost implements Connection {
     options.onOpen?.();
     if (marks !== '') for (const print of [options.onStdout, options.onStderr]) print?.(Buffer.from(marks));
     const [stdin] = options.stdin ?? [];
-    // Only the open shell reads batches.
+    // Only the open shell reads payloads.
     if (!(stdin instanceof Readable) || plain.includes('/bin/sh -c ')) return { code: 0, signal: undefined };
     return new Promise<Exit>((resolve, reject) => {
       options.signal?.addEventListener('abort', () => reject(options.signal?.reason), { once: true });
@@ -81,9 +81,9 @@ export class ScriptedHost implements Connection {
         const line = chunk.toString();
         // The last line of a session removes its files.
         if (line.startsWith('for log in ')) return;
-        const batch = readBatch(line);
-        this.batches.push(batch);
-        this.#play(batch, options).catch(reject);
+        const payload = readPayload(line);
+        this.batches.push(payload);
+        this.#play(payload, options).catch(reject);
       });
     });
   }
@@ -92,16 +92,16 @@ export class ScriptedHost implements Connection {
     this.closed = true;
   }
 
-  async #play(batch: SentBatch, { onStdout, onStderr }: CommandOptions): Promise<void> {
+  async #play(payload: SentBatch, { onStdout, onStderr }: CommandOptions): Promise<void> {
     const mark = (words: string) => {
-      onStdout?.(Buffer.from(`\n${batch.mark} ${words}\n`));
-      onStderr?.(Buffer.from(`\n${batch.mark} ${words}\n`));
+      onStdout?.(Buffer.from(`\n${payload.mark} ${words}\n`));
+      onStderr?.(Buffer.from(`\n${payload.mark} ${words}\n`));
     };
     mark('group 4711');
     let exit = 0;
-    for (const part of batch.parts) {
+    for (const part of payload.parts) {
       mark(`begin ${part.id}`);
-      const answer = await this.#answer(part, batch);
+      const answer = await this.#answer(part, payload);
       if (answer === 'LOSE') throw new PlayError({ kind: 'unreachable', what: 'connection lost' });
       if (answer === 'STALL') return;
       if (answer === 'HANG' || answer === 'DIE') {

@@ -3,7 +3,7 @@ import { few } from '../domain/few.ts';
 import { entriesIn, madeEntity } from '../domain/ownership/in-cluster.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
 import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
-import { batched } from '../domain/rabbitmq/entities/combined.ts';
+import { combinedIfMany } from '../domain/rabbitmq/entities/combined.ts';
 import { hasDefinitionsFile, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import { askEntities, type Entity } from '../domain/rabbitmq/entities/entity.ts';
 import { definedPolicy } from '../domain/rabbitmq/entities/parameter.ts';
@@ -134,9 +134,9 @@ function tasksFor(
   const types = typed.length > 0 ? withoutFixedType(typed, host).map(quorumByDefault) : [];
   const held = askEntities(types);
   return [
-    ...batched(`policies ${name}`, policies),
-    ...batched('policies for dead letters', companions.map(entityOf)),
-    ...batched('default queue types', types),
+    ...combinedIfMany(`policies ${name}`, policies),
+    ...combinedIfMany('policies for dead letters', companions.map(entityOf)),
+    ...combinedIfMany('default queue types', types),
   ].map((entity) => madeEntity(host, entity, held));
 }
 

@@ -1,5 +1,5 @@
 import type { RoleHost } from '../../lib/index.ts';
-import { batched, combined } from '../domain/rabbitmq/entities/combined.ts';
+import { combined, combinedIfMany } from '../domain/rabbitmq/entities/combined.ts';
 import { definitions, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
 import {
@@ -34,7 +34,7 @@ export function wantedVhosts(own: Vars): readonly Entity[] {
     const found = readDefinitions(path).filter(({ vhost: name }) => name !== undefined && !named.has(name));
     return found.length === 0 ? [] : [combined(`virtual hosts of ${path}`, found.map(onlyCreated))];
   });
-  return [...inBatches(vhostKinds(own)), ...ofFiles];
+  return [...combineKinds(vhostKinds(own)), ...ofFiles];
 }
 
 /** A virtual host that is left as it is if it exists: ha-policy may manage its default queue type. */
@@ -51,9 +51,9 @@ function onlyCreated(entity: Entity): Entity {
 
 /** All entities of one host, ordered so that each comes after those it needs. */
 export function wantedEntities(own: Vars, { isTaken }: Circumstances = {}): readonly Entity[] {
-  const first = inBatches(kindsOf(own));
+  const first = combineKinds(kindsOf(own));
   // RabbitMQ 4.3 accepts them only for exchanges that exist.
-  const last = inBatches(topicKinds(own));
+  const last = combineKinds(topicKinds(own));
   const isManaged = (thing: string) =>
     isTaken?.(thing) || [...first, ...last].some(({ claims }) => thing in claims);
   const files = own.rabbit_entities_definitions.map((path) =>
@@ -76,8 +76,8 @@ export function hasEntities({
   return Object.values(lists).some((list) => list.length > 0);
 }
 
-function inBatches(kinds: Kinds): readonly Entity[] {
-  return Object.entries(kinds).flatMap(([kind, entities]) => batched(kind, entities));
+function combineKinds(kinds: Kinds): readonly Entity[] {
+  return Object.entries(kinds).flatMap(([kind, entities]) => combinedIfMany(kind, entities));
 }
 
 function kindsOf(own: Vars): Kinds {
@@ -116,5 +116,5 @@ export function administrators(
     )
     .filter((name) => !permitted.some(({ vhost: on }) => on === name))
     .map((name) => permission({ user: named, vhost: name, configure: '.*', write: '.*', read: '.*' }));
-  return batched(`permissions of ${named}`, permissions);
+  return combinedIfMany(`permissions of ${named}`, permissions);
 }

@@ -4,7 +4,7 @@ import { entriesIn, forgottenInCluster } from '../domain/ownership/in-cluster.ts
 import { listedBy } from '../domain/ownership/listed.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
 import { type Cluster, clusterOf, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
-import { batched } from '../domain/rabbitmq/entities/combined.ts';
+import { combinedIfMany } from '../domain/rabbitmq/entities/combined.ts';
 import { askEntities, type Entity, entityTask } from '../domain/rabbitmq/entities/entity.ts';
 import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
@@ -113,7 +113,7 @@ function inOrder(going: readonly Leftover[]): readonly Entity[] {
     going.flatMap(({ thing, removal }) => (matches(thing.what) ? removal : []));
   return [
     ...Object.entries(ORDER).flatMap(([kind, plural]) =>
-      batched(
+      combinedIfMany(
         `${plural} absent`,
         of((what) => what === kind),
       ),

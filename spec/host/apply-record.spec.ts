@@ -12,7 +12,6 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { batchLine, batchScript } from '../../lib/host/batch.ts';
 import { newLog } from '../../lib/host/lease/apply-log.ts';
 import {
   type ApplyRecord,
@@ -25,6 +24,7 @@ import {
 } from '../../lib/host/lease/apply-record.ts';
 import { stillUnderway } from '../../lib/host/lease/busy.ts';
 import { REFUSED } from '../../lib/host/lease/guard.ts';
+import { payloadLine, payloadScript } from '../../lib/host/payload.ts';
 import { FrameReader } from '../../lib/host/shell/frame.ts';
 import { formatError } from '../../lib/util/errors.ts';
 import { type Script, sh } from '../../lib/util/sh.ts';
@@ -133,7 +133,7 @@ for (const shell of shells()) {
 
     const file = (name: string) => join(folder, name);
     const words = shell.command.join(' ');
-    /** A shell that reads batches, like the one that a session keeps open on a host. */
+    /** A shell that reads payloads, like the one that a session keeps open on a host. */
     function start(line: string) {
       const [program = '', ...args] = shell.command;
       const child = spawn(program, args, {
@@ -150,8 +150,8 @@ for (const shell of shells()) {
     }
     function apply(script: Script, record: ApplyRecord, limit = 60) {
       const parts = [{ id: 'apply', script, apply: true }];
-      const batch = batchScript(MARK, parts, { record, isFirst: true });
-      const line = batchLine(MARK, batch, { limitSeconds: limit, record, log: logOf(), isFirst: true });
+      const payload = payloadScript(MARK, parts, { record, isFirst: true });
+      const line = payloadLine(MARK, payload, { limitSeconds: limit, record, log: logOf(), isFirst: true });
       return start(line.reveal().replaceAll('/bin/sh', words));
     }
     async function ask(): Promise<string> {
@@ -173,7 +173,7 @@ for (const shell of shells()) {
       }
     }
     /**
-     * The batch's process group. It may arrive after the script has begun, and `kill(0)` would end the specs
+     * The payload's process group. It may arrive after the script has begun, and `kill(0)` would end the specs
      * themselves.
      */
     async function groupOf(frames: FrameReader): Promise<number> {
@@ -308,8 +308,8 @@ i=0; while [ $i -lt 2000 ]; do echo "line $i"; i=$((i + 1)); done; printf last; 
     it('of another user is visible too', async function () {
       if (process.getuid?.() !== 0) return this.skip();
       const parts = [{ id: 'apply', script: sh`sleep 20`, apply: true }];
-      const batch = batchScript(MARK, parts, { record: one, isFirst: true });
-      const line = batchLine(MARK, batch, {
+      const payload = payloadScript(MARK, parts, { record: one, isFirst: true });
+      const line = payloadLine(MARK, payload, {
         limitSeconds: 60,
         record: one,
         log: logOf(),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Look } from '../../lib/host/look.ts';
 import { FrameReader } from '../../lib/host/shell/frame.ts';
-import type { BatchResult } from '../../lib/host/shell/shell.ts';
+import type { PayloadResult } from '../../lib/host/shell/shell.ts';
 import { defineTask } from '../../lib/model/define-task.ts';
 import type { JointProbe, Probe, Reply } from '../../lib/model/fact.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
@@ -28,11 +28,11 @@ const sent = ({ parts }: Look) =>
   parts.map(({ id, as, script }) => `${id}${as ? ` as ${as}` : ''}: ${script}`.replaceAll('\n', '; '));
 const reply = (stdout: string): Reply => ({ code: 0, stdout, stderr: '' });
 
-/** The result of a batch: scripts that ended, by id, and one that did not finish. */
-function batchResult(
+/** The result of a payload: scripts that ended, by id, and one that did not finish. */
+function payloadResult(
   answers: Readonly<Record<string, string>>,
   cut?: { readonly id: string; readonly ending: 'late' | 'died' },
-): BatchResult {
+): PayloadResult {
   const frames = new FrameReader('mark', () => {});
   const mark = (words: string) => {
     for (const stream of ['stdout', 'stderr'] as const) frames.push(stream, Buffer.from(`\nmark ${words}\n`));
@@ -51,7 +51,7 @@ describe('Look @ci', () => {
   it('runs equal probes of the same user once, and answers each of them', () => {
     const look = new Look([plain('a'), plain('b'), plain('a'), plain('a', 'bob')]);
     assert.deepEqual(sent(look), ['0: get a', '1: get b', '2 as bob: get a']);
-    look.read(batchResult({ '0': 'A', '1': 'B', '2': 'bobs' }));
+    look.read(payloadResult({ '0': 'A', '1': 'B', '2': 'bobs' }));
     assert.deepEqual(look.answers, ['A', 'B', 'A', 'bobs'].map(reply));
   });
 
@@ -63,7 +63,7 @@ describe('Look @ci', () => {
   it('runs no probe with a cached answer', () => {
     const known = new Map<string, Reply>();
     const first = new Look([plain('a'), joint('b'), joint('c')], (key) => known.get(key));
-    for (const [key, answer] of first.read(batchResult({ '0': 'A', '1': 'B\nC' }))) known.set(key, answer);
+    for (const [key, answer] of first.read(payloadResult({ '0': 'A', '1': 'B\nC' }))) known.set(key, answer);
     assert.equal(known.size, 3);
 
     const again = new Look([joint('c'), plain('a'), plain('b')], (key) => known.get(key));
@@ -72,7 +72,7 @@ describe('Look @ci', () => {
 
     const more = new Look([joint('d'), joint('c'), joint('e')], (key) => known.get(key));
     assert.deepEqual(sent(more), ['0: : all; get d; get e']);
-    more.read(batchResult({ '0': 'D\nE' }));
+    more.read(payloadResult({ '0': 'D\nE' }));
     assert.deepEqual(more.answers, ['D', 'C', 'E'].map(reply));
 
     const others = new Look([joint('b', 'bob')], (key) => known.get(key));
@@ -96,7 +96,7 @@ describe('Look @ci', () => {
       '2 as bob: : all; get b; get e',
       '3: : all; get d; get f',
     ]);
-    look.read(batchResult({ '0': 'A\nC', '1': 'X', '2': 'B\nE', '3': 'D\nF' }));
+    look.read(payloadResult({ '0': 'A\nC', '1': 'X', '2': 'B\nE', '3': 'D\nF' }));
     assert.deepEqual(look.answers, ['A', 'X', 'B', 'C', 'D', 'E', 'F', 'A'].map(reply));
   });
 
@@ -104,13 +104,13 @@ describe('Look @ci', () => {
     const look = new Look([joint('a'), joint('b', 'bob'), joint('a')]);
     assert.deepEqual(sent(look), ['0: get a', '1 as bob: get b']);
     // The answer to a single probe is not split, so it may contain anything.
-    look.read(batchResult({ '0': 'A\nand more', '1': 'B' }));
+    look.read(payloadResult({ '0': 'A\nand more', '1': 'B' }));
     assert.deepEqual(look.answers, ['A\nand more', 'B', 'A\nand more'].map(reply));
   });
 
   it('answers none of the joint probes when the joint answer is invalid', () => {
     const look = new Look([joint('a'), joint('b'), plain('x')]);
-    const replies = look.read(batchResult({ '0': 'only one', '1': 'X' }));
+    const replies = look.read(payloadResult({ '0': 'only one', '1': 'X' }));
     assert.deepEqual(look.answers, [undefined, undefined, reply('X')]);
     assert.deepEqual([...replies.values()], [reply('X')], 'an invalid answer is not cached');
   });
@@ -121,7 +121,7 @@ describe('Look @ci', () => {
       ['died', 'died'],
     ] as const) {
       const look = new Look([plain('x'), joint('a'), joint('b'), plain('z')]);
-      const replies = look.read(batchResult({ '0': 'X' }, { id: '1', ending }));
+      const replies = look.read(payloadResult({ '0': 'X' }, { id: '1', ending }));
       assert.deepEqual(look.answers, [reply('X'), answer, answer, undefined]);
       assert.equal(replies.size, 1);
     }

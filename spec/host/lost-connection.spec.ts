@@ -18,7 +18,7 @@ const logs = () =>
     (name) => name.startsWith('ts-play-log-') && isOwn(`/dev/shm/${name}/shell`),
   );
 
-/** A log without this file belongs to a batch that was given up: it stays for a while. */
+/** A log without this file belongs to a payload that was given up: it stays for a while. */
 function isOwn(shell: string): boolean {
   try {
     return readFileSync(shell, 'utf8').split(/\s+/).includes(String(process.pid));

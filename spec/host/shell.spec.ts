@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../../lib/connection/connection.ts';
 import { connectLocal } from '../../lib/connection/local.ts';
-import type { Part } from '../../lib/host/batch.ts';
+import type { Part } from '../../lib/host/payload.ts';
 import { HostShell } from '../../lib/host/shell/shell.ts';
 import { connectMemory } from '../../lib/testing/memory.ts';
 import { ScriptedHost } from '../../lib/testing/scripted-host.ts';

@@ -8,7 +8,7 @@ import type { Step } from '../../lib/model/step.ts';
 import type { RunOptions } from '../../lib/run/options.ts';
 import type { RunResult } from '../../lib/run/run.ts';
 import type { ScriptAnswer } from '../../lib/testing/scripted-host.ts';
-import type { SentPart } from '../../lib/testing/sent-batch.ts';
+import type { SentPart } from '../../lib/testing/sent-payload.ts';
 import { PlayError } from '../../lib/util/errors.ts';
 import { ThingHost } from './things.ts';
 

@@ -10,7 +10,7 @@ import { Turns } from '../../lib/run/converge/turns.ts';
 import { PendingChanges } from '../../lib/run/predict/pending-changes.ts';
 import type { ScriptAnswer } from '../../lib/testing/scripted-host.ts';
 import { ScriptedHost } from '../../lib/testing/scripted-host.ts';
-import type { SentPart } from '../../lib/testing/sent-batch.ts';
+import type { SentPart } from '../../lib/testing/sent-payload.ts';
 import { Redactor } from '../../lib/util/secrets/redact.ts';
 import { type Script, sh } from '../../lib/util/sh.ts';
 

@@ -7,7 +7,7 @@ export function callAs(user: string, code: Script, password: Secret | undefined)
 }
 
 /**
- * Defines the shell function `as USER CODE [PASSWORD]`; it needs the functions `mark` and `here` of a batch. The other user's
+ * Defines the shell function `as USER CODE [PASSWORD]`; it needs the functions `mark` and `here` of a payload. The other user's
  * shell marks where its output begins and ends, because sudo and PAM print on the same streams.
  *
  * sudo gets the password only if it refuses without one. It is checked first, because sudo would read the code as further

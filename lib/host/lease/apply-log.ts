@@ -5,7 +5,7 @@ import { defineBoot } from '../boot.ts';
 import { defineAlive, defineChain } from './apply-record.ts';
 
 /**
- * For how many minutes the log of an ended shell is kept: its run may be connecting again, or a batch that was given up may
+ * For how many minutes the log of an ended shell is kept: its run may be connecting again, or a payload that was given up may
  * still arrive from a slow network.
  */
 const KEPT_MINUTES = 60;
@@ -28,7 +28,7 @@ export function isLog(path: string): boolean {
 /**
  * Makes a shell run the code and all later commands with a relay for its output: each stream goes through a `tee` that
  * continues to read when the connection is lost, so that no script fails because of a closed pipe. The relay belongs to
- * the shell, not to the batch, because a process that a script leaves running may keep its streams open forever.
+ * the shell, not to the payload, because a process that a script leaves running may keep its streams open forever.
  * The `tee` also writes the log. If the log exists before, its run has given up this shell: see {@link followScript}.
  *
  * The subshell that runs the commands is the run's lease on the host. The log's file `shell` has its chain of processes: when
@@ -60,34 +60,34 @@ ${code}/bin/sh; linger $?; } 2>&1 1>&3 3>&- | ${relay(sh`"$err"`)} 1>&2 3>&-; } 
 }
 
 /**
- * The beginning of a batch: claims it for the shell that runs it. A run that has lost its connection claims the batch in the
- * same way before it sends it again. Only one of them can, so no batch runs twice.
+ * The beginning of a payload: claims it for the shell that runs it. A run that has lost its connection claims the payload in the
+ * same way before it sends it again. Only one of them can, so no payload runs twice.
  */
-export function claimBatch(log: string, mark: string): Script {
+export function claimPayload(log: string, mark: string): Script {
   return sh`${defineOwn}
 ! own ${log} || (set -C; : >${`${log}/${mark}`}) 2>/dev/null || exit 0`;
 }
 
-/** Marks a batch as over. */
-export function endBatch(log: string, mark: string): Script {
+/** Marks a payload as over. */
+export function endPayload(log: string, mark: string): Script {
   return sh`${defineOwn}
 ! own ${log} || true 2>/dev/null >${`${log}/${mark}.over`}`;
 }
 
-/** A batch that changes something, as it can be found on its host. */
+/** A payload that changes something, as it can be found on its host. */
 export interface Logged {
   /** The log of its shell. */
   readonly log: string;
   readonly mark: string;
   /** How many bytes of each stream were read. */
   readonly received: { stdout: number; stderr: number };
-  /** The host's boot when the batch was sent: after a restart, the batch is gone. */
+  /** The host's boot when the payload was sent: after a restart, the payload is gone. */
   readonly boot: string | undefined;
-  /** For the batch of another run: the id of the run that reads it. */
+  /** For the payload of another run: the id of the run that reads it. */
   readonly follower?: string;
 }
 
-/** Prints the rest of a log on both streams, up to the end of the batch. If the batch has not begun, it never will. */
+/** Prints the rest of a log on both streams, up to the end of the payload. If the payload has not begun, it never will. */
 export function followScript({ log, mark, received, boot, follower }: Logged): Script {
   const claim = sh`if mkdir -m 700 "$log" 2>/dev/null || { own "$log" && (set -C; : >"$log"/${mark}) 2>/dev/null; }; then exit ${FOLLOW.notBegun}; fi`;
   return sh`${lines(defineBoot(), defineOwn, defineAlive)}
@@ -154,7 +154,7 @@ export function removeLogs(logs: readonly string[]): Script {
   );
 }
 
-/** The same for logs with a batch that was given up. Its claim stays: it prevents that the batch runs if it arrives later. */
+/** The same for logs with a payload that was given up. Its claim stays: it prevents that the payload runs if it arrives later. */
 export function emptyLogs(logs: readonly string[]): Script {
   return inLogs(logs, sh`rm -f -- "$log/out" "$log/err" "$log/shell" "$log/held"`);
 }

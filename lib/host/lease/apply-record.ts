@@ -44,7 +44,7 @@ export interface ApplyRecord extends Author {
 /** What another run has on a host: an apply that is running, or, without a task, its lease. */
 export interface Underway extends Author, Pick<ApplyRecord, 'isPublic'> {
   readonly task?: string | undefined;
-  /** Where the host keeps what it prints, and the mark of its batch there. */
+  /** Where the host keeps what it prints, and the mark of its payload there. */
   readonly log?: string | undefined;
   readonly mark?: string | undefined;
   /** The process id of its shell, and the process group of all its processes. */

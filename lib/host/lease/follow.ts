@@ -6,24 +6,24 @@ import type { BecomeUser } from '../become/become-user.ts';
 import type { FrameReader } from '../shell/frame.ts';
 import { FOLLOW, followScript, type Logged } from './apply-log.ts';
 
-/** A batch that changes something, and what is needed to find it again after the connection was lost. */
+/** A payload that changes something, and what is needed to find it again after the connection was lost. */
 export interface Trace extends Logged {
   readonly frames: FrameReader;
 }
 
 /**
- * How a followed batch ended. `gone`: that can't be known, because something killed its shell or removed its log. `cut`: its
+ * How a followed payload ended. `gone`: that can't be known, because something killed its shell or removed its log. `cut`: its
  * log had no room for its end.
  */
 export type Followed = 'over' | 'not begun' | 'restarted' | 'gone' | 'cut';
 
-/** How often the log of a batch that is over is read again: its last lines may be on their way. */
+/** How often the log of a payload that is over is read again: its last lines may be on their way. */
 const MAX_READS = 20;
 /** The time between two reads. */
 const PAUSE_SECONDS = 0.1;
 
 /**
- * Reads the rest of a batch's output over a new connection, up to its end.
+ * Reads the rest of a payload's output over a new connection, up to its end.
  * @throws PlayError `unreachable` if this connection is lost, too; the signal's reason when it aborts
  */
 export async function follow(

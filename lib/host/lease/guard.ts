@@ -5,16 +5,16 @@ import { sweepScript } from '../uploads.ts';
 import { keepLog, sweepLogs } from './apply-log.ts';
 import { type ApplyRecord, defineAlive, defineUnderway } from './apply-record.ts';
 
-/** The id of the reply of a batch that was refused: it lists what other runs have on the host. */
+/** The id of the reply of a payload that was refused: it lists what other runs have on the host. */
 export const REFUSED = 'refused';
 /** The id of the reply with the host's caveats. */
 export const CAVEATS = 'caveats';
 /** The id of the reply with the identity of the change, for runs that follow it. */
 export const IDENTITY = 'identity';
-/** The exit code of a refused batch: `EX_TEMPFAIL`. */
+/** The exit code of a refused payload: `EX_TEMPFAIL`. */
 const REFUSED_CODE = 75;
 
-/** Writes the identity of a batch's change into its log. */
+/** Writes the identity of a payload's change into its log. */
 export function nameChange({ change }: ApplyRecord): Script {
   return sh`mark begin ${IDENTITY}; echo ${change}; mark end ${IDENTITY} 0`;
 }

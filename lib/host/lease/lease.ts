@@ -6,7 +6,7 @@ import { lines, sh } from '../../util/sh.ts';
 import { runScript } from '../become/become.ts';
 import type { BecomeUser } from '../become/become-user.ts';
 import type { FrameReader } from '../shell/frame.ts';
-import { type BatchResult, HostShell, type ShellOptions } from '../shell/shell.ts';
+import { HostShell, type PayloadResult, type ShellOptions } from '../shell/shell.ts';
 import { emptyLogs, endConnection, removeLogs } from './apply-log.ts';
 import { type ApplyRecord, type Author, makeRecord } from './apply-record.ts';
 import { REFUSED } from './guard.ts';
@@ -43,13 +43,13 @@ export class Lease {
   /** A shell with a full log or an expired login. It keeps the lease until the next one has it. */
   #previous: HostShell | undefined;
   #expired: HostShell | undefined;
-  /** The logs that are still on the host, and those of them with a batch that was given up. */
+  /** The logs that are still on the host, and those of them with a payload that was given up. */
   readonly #logs = new Set<string>();
   readonly #givenUp = new Set<string>();
   /** The logs of shells whose connection was lost, which the host may not know yet. */
   readonly #lost = new Set<string>();
 
-  /** @param onIdleLoss called if the connection is lost and no batch notices it; it must connect again and send one */
+  /** @param onIdleLoss called if the connection is lost and no payload notices it; it must connect again and send one */
   constructor(options: LeaseOptions, onIdleLoss: (lost: PlayError) => Promise<unknown>) {
     this.#options = options;
     this.#onIdleLoss = onIdleLoss;
@@ -59,7 +59,7 @@ export class Lease {
     return this.#held !== undefined;
   }
 
-  /** The shell for the next batch. */
+  /** The shell for the next payload. */
   shell(isForChange = false): HostShell {
     const { connection, become, author, isPosixOnly } = this.#options;
     const last = this.#shell;
@@ -68,18 +68,18 @@ export class Lease {
     else if (last?.alive) last.close();
     this.drop();
     this.#shell = new HostShell(connection, become, author, isPosixOnly);
-    // The next batch reports a host that stays away.
+    // The next payload reports a host that stays away.
     this.#watch(this.#shell).catch(() => {});
     return this.#shell;
   }
 
-  /** Makes the next batch open a new shell, which takes over the lease. */
+  /** Makes the next payload open a new shell, which takes over the lease. */
   expire(): void {
     this.#expired = this.#shell;
   }
 
-  /** Runs a batch. A change takes the lease, if its shell does not have it. */
-  async run(shell: HostShell, ...[parts, options]: Parameters<HostShell['run']>): Promise<BatchResult> {
+  /** Runs a payload. A change takes the lease, if its shell does not have it. */
+  async run(shell: HostShell, ...[parts, options]: Parameters<HostShell['run']>): Promise<PayloadResult> {
     if (options.record === undefined) return shell.run(parts, options);
     try {
       const result = await shell.run(parts, { ...options, record: this.#withTerms(options.record) });
@@ -93,7 +93,7 @@ export class Lease {
 
   /**
    * Gives a new shell the lease of the last one. If another run was faster, the next change reports it.
-   * @returns the host's boot, which a shell reports only in its first batch
+   * @returns the host's boot, which a shell reports only in its first payload
    */
   async retake(signal: ShellOptions['signal']): Promise<string | undefined> {
     const shell = this.shell();
@@ -116,7 +116,7 @@ export class Lease {
     this.#shell = undefined;
   }
 
-  /** For a log with a batch that has not begun, and must not if it arrives later. */
+  /** For a log with a payload that has not begun, and must not if it arrives later. */
   giveUp(log: string): void {
     this.#logs.delete(log);
     this.#givenUp.add(log);

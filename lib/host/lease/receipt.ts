@@ -17,7 +17,7 @@ export function writeReceipt(id: string, log: string, mark: string): Script {
   return sh`! own ${log} || echo ${mark} 2>/dev/null >${`${log}/receipt.${id}`}`;
 }
 
-/** Runs code for each `$log` of this user that has the receipt. `$mark` is the mark of the batch. */
+/** Runs code for each `$log` of this user that has the receipt. `$mark` is the mark of the payload. */
 export function withReceipt(id: string, code: Script): Script {
   return sh`${defineOwn}
 for file in ${LOGS}*/receipt.${id}; do

@@ -3,7 +3,7 @@ import { type Script, sh } from '../../util/sh.ts';
 import { runScript } from '../become/become.ts';
 import type { BecomeUser } from '../become/become-user.ts';
 
-/** Seconds between SIGTERM and SIGKILL for an interrupted batch. */
+/** Seconds between SIGTERM and SIGKILL for an interrupted payload. */
 export const GRACE_SECONDS = 3;
 
 /** Ends a process group on the host, through a command of its own. Does not fail if the host can't be reached. */

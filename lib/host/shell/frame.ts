@@ -1,7 +1,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { Reply } from '../../model/fact.ts';
 
-/** The id of one script within a batch. */
+/** The id of one script within a payload. */
 export type FrameId = string;
 
 /** Called with each line of output of a script. */
@@ -14,7 +14,7 @@ export function isRefusal(reply: Reply): boolean {
   return refusals.has(reply);
 }
 
-/** Splits a batch's stdout and stderr at its marker lines into the output of each script. */
+/** Splits a payload's stdout and stderr at its marker lines into the output of each script. */
 export class FrameReader {
   readonly #mark: string;
   readonly #onLine: OnLine;
@@ -72,27 +72,27 @@ export class FrameReader {
     return this.#kept;
   }
 
-  /** True once the batch has ended on both streams. */
+  /** True once the payload has ended on both streams. */
   get over(): boolean {
     return this.#streams.stdout.over && this.#streams.stderr.over;
   }
 
-  /** The exit code of the batch; 124 or 137 when its time limit ended it. */
+  /** The exit code of the payload; 124 or 137 when its time limit ended it. */
   get exit(): number | undefined {
     return this.#exit;
   }
 
-  /** The process group of the batch, to end it from outside. */
+  /** The process group of the payload, to end it from outside. */
   get group(): number | undefined {
     return this.#group;
   }
 
-  /** Identifies the host's boot, in the first batch of a shell; see {@link defineBoot}. */
+  /** Identifies the host's boot, in the first payload of a shell; see {@link defineBoot}. */
   get boot(): string | undefined {
     return this.#boot;
   }
 
-  /** What the host lacks, if it has refused the batch for that reason. */
+  /** What the host lacks, if it has refused the payload for that reason. */
   get lacks(): readonly string[] | undefined {
     return this.#lacks;
   }
@@ -118,7 +118,7 @@ export class FrameReader {
     return reply;
   }
 
-  /** Output outside of all scripts: messages of the host when the batch could not start. */
+  /** Output outside of all scripts: messages of the host when the payload could not start. */
   get outside(): string {
     const { stdout, stderr } = this.#streams;
     return [...(stderr.texts.get('') ?? []), stderr.rest, ...(stdout.texts.get('') ?? []), stdout.rest]

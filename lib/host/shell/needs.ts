@@ -13,9 +13,9 @@ const REMEDIES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Ends a batch before its first script if the host lacks something: a script would take "not found" for an answer, such as
- * "this user does not exist". Only `stat` is started for this. It needs the function `mark` of a batch.
- * @param isFirst whether to check what all batches need; `getent` is checked where a script uses it
+ * Ends a payload before its first script if the host lacks something: a script would take "not found" for an answer, such as
+ * "this user does not exist". Only `stat` is started for this. It needs the function `mark` of a payload.
+ * @param isFirst whether to check what all payloads need; `getent` is checked where a script uses it
  */
 export function checkNeeds(scripts: readonly Script[], isFirst: boolean): Script | false {
   const usesGetent = scripts.some((script) => needsGetent(script.reveal()));

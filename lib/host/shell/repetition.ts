@@ -4,11 +4,11 @@ import type { FrameReader } from './frame.ts';
 
 /** The id of a repeated part. Later attempts count up from it. */
 export const FIRST_ATTEMPT = '0';
-/** A batch keeps all its output, so the loop ends after this many bytes. */
+/** A payload keeps all its output, so the loop ends after this many bytes. */
 const MAX_KEPT = 1024 * 1024;
 
 /**
- * A loop on the host that repeats one script of a batch. During each pause it reads the shell's stdin, and ends at an empty line or
+ * A loop on the host that repeats one script of a payload. During each pause it reads the shell's stdin, and ends at an empty line or
  * when the connection closes. If the loop has already ended, the shell ignores the empty line.
  */
 export class Repetition {
@@ -27,7 +27,7 @@ export class Repetition {
     this.#onReply = onReply;
   }
 
-  /** Passes the shell's stdin to a batch's line. The braces make the shell read the whole line before the loop can. */
+  /** Passes the shell's stdin to a payload's line. The braces make the shell read the whole line before the loop can. */
   static withStdin(line: Script): Script {
     return sh`{ ${line}
 } 7<&0
@@ -45,7 +45,7 @@ while frame "pause.$1" timeout ${this.#every} /bin/sh -c 'read -r line <&7'; [ "
 done`;
   }
 
-  /** Call it when a script of the batch begins. @param sendStop writes an empty line to the shell */
+  /** Call it when a script of the payload begins. @param sendStop writes an empty line to the shell */
   onBegin(id: string, frames: FrameReader, sendStop: () => void): void {
     if (!id.startsWith('pause.')) return;
     this.hasAnswered = true;

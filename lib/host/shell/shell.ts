@@ -5,26 +5,26 @@ import { PlayError } from '../../util/errors.ts';
 import { randomHex } from '../../util/random-hex.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import type { Script } from '../../util/sh.ts';
-import { batchLine, batchScript, type Part } from '../batch.ts';
 import { runAs } from '../become/become.ts';
 import type { BecomeUser } from '../become/become-user.ts';
 import { type Logged, newLog } from '../lease/apply-log.ts';
 import { type ApplyRecord, type Author, leaseShell } from '../lease/apply-record.ts';
+import { type Part, payloadLine, payloadScript } from '../payload.ts';
 import { shellEnded } from './channel.ts';
 import { endGroup, GRACE_SECONDS } from './end-group.ts';
 import { FrameReader, type OnLine } from './frame.ts';
-import { posixBatchLine } from './posix-batch.ts';
+import { posixPayloadLine } from './posix-payload.ts';
 import { Repetition } from './repetition.ts';
 
-/** The most bytes of output of one batch; more means that a script prints endlessly. */
+/** The most bytes of output of one payload; more means that a script prints endlessly. */
 export const MAX_OUTPUT = 64 * 1024 * 1024;
 /** The same for a command of another program, which may print a whole file. A string can't be much longer. */
 const MAX_RELAYED = 400 * 1024 * 1024;
 
 /**
- * The result of a batch: `done`, `late` when its time limit ended it, `died` when something killed its shell.
+ * The result of a payload: `done`, `late` when its time limit ended it, `died` when something killed its shell.
  */
-export interface BatchResult {
+export interface PayloadResult {
   readonly frames: FrameReader;
   readonly ending: 'done' | 'late' | 'died';
 }
@@ -33,21 +33,21 @@ export interface ShellOptions {
   readonly limitSeconds: number;
   readonly onLine: OnLine;
   readonly signal?: AbortSignal | undefined;
-  /** For a batch that changes something: its description for other runs. */
+  /** For a payload that changes something: its description for other runs. */
   readonly record?: ApplyRecord | undefined;
   /** What sudo may ask for, if a script runs as another user. */
   readonly password?: Secret | undefined;
 }
 
-/** A batch that changes something. It can be found on the host after the connection was lost. */
+/** A payload that changes something. It can be found on the host after the connection was lost. */
 export interface Sent extends Omit<Logged, 'boot'> {
   readonly frames: FrameReader;
   /** When it was sent, in the time of `performance.now()`. */
   readonly sent: number;
 }
 
-/** How a batch ended. @param limitSeconds its time limit. @param started when it was sent, in the time of `performance.now()` */
-export function resultOf(frames: FrameReader, limitSeconds: number, started: number): BatchResult {
+/** How a payload ended. @param limitSeconds its time limit. @param started when it was sent, in the time of `performance.now()` */
+export function resultOf(frames: FrameReader, limitSeconds: number, started: number): PayloadResult {
   if (frames.exit === 0) return { frames, ending: 'done' };
   // GNU's `timeout` exits with 124. Otherwise the code is that of the signal, which another process may also have sent.
   const isSignalled = frames.exit === 137 || frames.exit === 143;
@@ -61,11 +61,11 @@ export function interrupted(signal: AbortSignal): PlayError {
 }
 
 /**
- * One `/bin/sh` on a host, kept open on one channel. It reads batches from stdin, so that a batch costs one round trip;
+ * One `/bin/sh` on a host, kept open on one channel. It reads payloads from stdin, so that a payload costs one round trip;
  * a new channel would cost three.
  */
 export class HostShell {
-  /** Resolves when batches can be sent, and also when the shell has ended before; the next batch then reports why. */
+  /** Resolves when payloads can be sent, and also when the shell has ended before; the next payload then reports why. */
   readonly opened: Promise<void>;
   readonly #connection: Connection;
   readonly #become: BecomeUser | undefined;
@@ -77,10 +77,10 @@ export class HostShell {
   #maxOutput = MAX_OUTPUT;
   #outside = '';
   readonly #log = newLog();
-  /** Whether a batch has changed something. Since then the host keeps the shell's output, and the run has a lease. */
+  /** Whether a payload has changed something. Since then the host keeps the shell's output, and the run has a lease. */
   #hasChanged = false;
   #isNew = true;
-  /** Whether the host is known to have what all batches need. */
+  /** Whether the host is known to have what all payloads need. */
   #isSupported = false;
   #received = { stdout: 0, stderr: 0 };
   #trace: Sent | undefined;
@@ -153,20 +153,20 @@ export class HostShell {
     return this.#end?.error;
   }
 
-  /** The last batch that changes something, if its end was not received. */
+  /** The last payload that changes something, if its end was not received. */
   get trace(): Sent | undefined {
     return this.#trace?.frames.over ? undefined : this.#trace;
   }
 
   /**
-   * Runs one batch; batches of one shell never overlap.
+   * Runs one payload; payloads of one shell never overlap.
    * @throws PlayError `unreachable` when the connection is lost, `failed` when the shell can't run it,
    * `aborted` when interrupted, after the host's processes were ended.
    */
   async run(
     parts: readonly Part[],
     { limitSeconds, onLine, signal, record: change, password }: ShellOptions,
-  ): Promise<BatchResult> {
+  ): Promise<PayloadResult> {
     const record = this.#isPosixOnly ? undefined : change;
     if (signal?.aborted) throw interrupted(signal);
     const mark = randomHex(9);
@@ -197,10 +197,10 @@ export class HostShell {
       // An ad hoc command runs anyway: it may install what is missing.
       const needs = parts[0]?.id === 'exec' ? undefined : this.#isSupported ? 'own' : 'all';
       const users = [...new Set(parts.flatMap(({ as }) => as ?? []))];
-      const batch = () => batchScript(mark, parts, { record, isFirst, isNew, needs, password, log });
+      const payload = () => payloadScript(mark, parts, { record, isFirst, isNew, needs, password, log });
       const line = this.#isPosixOnly
-        ? posixBatchLine(mark, parts, password)
-        : batchLine(mark, batch(), { limitSeconds, record, log, isFirst, needs, users, password });
+        ? posixPayloadLine(mark, parts, password)
+        : payloadLine(mark, payload(), { limitSeconds, record, log, isFirst, needs, users, password });
       this.#stdin.write((repetition ? Repetition.withStdin(line) : line).reveal());
       // The `timeout` on the host ends first; this deadline is for a host that doesn't answer any more.
       const deadline = started + (limitSeconds + (this.#isPosixOnly ? 0 : 30)) * 1000;
@@ -243,7 +243,7 @@ export class HostShell {
     this.#closed.abort(new PlayError({ kind: 'aborted', what: 'the shell was closed' }));
   }
 
-  /** Waits for the begin or end of the batch, too much output, the end of the shell or an interrupt, at most `ms` milliseconds. */
+  /** Waits for the begin or end of the payload, too much output, the end of the shell or an interrupt, at most `ms` milliseconds. */
   #nextEvent(ms: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, Math.max(10, ms));
@@ -259,7 +259,7 @@ export class HostShell {
       const until = Date.now() + seconds * 1000;
       while (!done() && this.alive && Date.now() < until) await this.#nextEvent(until - Date.now());
     };
-    // Wait for a batch that was just sent: it would otherwise run without supervision.
+    // Wait for a payload that was just sent: it would otherwise run without supervision.
     await wait(() => frames.group !== undefined || frames.over, GRACE_SECONDS);
     if (frames.group !== undefined && this.alive) {
       await endGroup(this.#connection, this.#become, frames.group);

@@ -1,6 +1,6 @@
 import type { Answer } from '../../host/look.ts';
 import type { Applied, ApplyOptions } from '../../host/session-options.ts';
-import { seriesCandidates } from './batch/members.ts';
+import { seriesCandidates } from './groups/members.ts';
 import type { ConvergeOptions } from './options.ts';
 import type { Entry, TaskList } from './task-list.ts';
 
@@ -28,8 +28,8 @@ export class Answers {
 
   /** A valid answer for a task. If there is none, it is read now, together with the answers for the next tasks. */
   async of(entry: Entry): Promise<Answer> {
-    const fromBatch = entry.batch && (await entry.batch.probed(entry));
-    if (fromBatch) return fromBatch;
+    const fromGroup = entry.group && (await entry.group.probed(entry));
+    if (fromGroup) return fromGroup;
     if (this.#known.has(entry) && !this.isStale(entry)) return this.known(entry);
     this.#unprobed = Math.max(0, this.#unprobed - this.#probeCount);
     const isDeferred = this.#hosts.isLoginDeferred?.();

@@ -49,7 +49,7 @@ async function runPart(cursor: Cursor, path: readonly BlockPart[]): Promise<bool
 }
 
 function mayStart(entry: Entry, halt: Halt, isCleanup: boolean, opensBlock: boolean): boolean {
-  halt.isExempt = isCleanup || entry.batch !== undefined || Boolean(entry.assessments?.length);
+  halt.isExempt = isCleanup || entry.group !== undefined || Boolean(entry.assessments?.length);
   // A host that has only these tasks left may have finished.
   const mayBeIdle = !entry.isSelected || ['handler', 'flush', 'confirm'].includes(entry.kind.name);
   return (mayBeIdle && !opensBlock) || halt.mayStart(false);

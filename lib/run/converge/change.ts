@@ -7,8 +7,8 @@ import type { Apply, Assessment } from '../../model/task.ts';
 import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
 import { assess, checkRules, reassess } from './assess.ts';
-import { sendChange } from './batch/changes.ts';
 import { checkReversible, checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
+import { sendChange } from './groups/changes.ts';
 import { describeChange, NOT_CONFIRMED, OK, type Outcome, skipped } from './outcome.ts';
 import { notifyHandlers } from './pending-handlers.ts';
 import type { HostStep } from './step.ts';
@@ -72,7 +72,7 @@ function guardErrors(entry: Entry, { answers }: HostStep): readonly string[] {
 function dependsOnProbe(entry: Entry, step: HostStep): boolean {
   // A plain script has no state. Where progress is stored before each change, taking turns would cost one write for each host.
   if (step.around && isRepeatable(entry.task)) return false;
-  return !entry.batch?.hasReached(entry) && !entry.assessments?.length;
+  return !entry.group?.hasReached(entry) && !entry.assessments?.length;
 }
 
 async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Assessment): Promise<Outcome> {

@@ -41,7 +41,7 @@ export function interruptedApply(thrown: unknown, task: Task): unknown {
   ).at({ task: task.title });
 }
 
-/** Adds the later calls of an interrupted batch to its error. */
+/** Adds the later calls of an interrupted task group to its error. */
 export function withLaterCalls(thrown: unknown, later: readonly Task[]): unknown {
   if (!(thrown instanceof PlayError) || later.length === 0) return thrown;
   // Other errors, such as a busy host, come before the script begins.

@@ -61,7 +61,7 @@ async function runReader(entry: Entry, step: HostStep, sources: HostSources, wor
 
 /** Also updates the following tasks, so that they can share round trips. */
 function refreshFrom(entry: Entry, { list, answers }: HostStep, sources: HostSources): void {
-  if (entry.batch || !sources.refresh(entry.task)) return;
+  if (entry.group || !sources.refresh(entry.task)) return;
   answers.forget(entry);
   for (const next of list.adjacent(entry.index + 1)) {
     if (sources.context.writeOf(next.task)) return;

@@ -4,11 +4,11 @@ import { byHandlerOrder, notifies } from '../../model/handler.ts';
 import { type Kind, kindOf } from '../../model/kinds/kind.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
-import type { Member } from './batch/batch.ts';
+import type { Member } from './groups/task-group.ts';
 import type { ConvergeOptions } from './options.ts';
 import type { TaskOutcome } from './outcome.ts';
 
-const MAX_BATCH_TASKS = 100;
+const MAX_GROUP_TASKS = 100;
 
 /** A task in a host's list, with everything that its step knows about it. */
 export interface Entry<Name extends Kind['name'] = Kind['name']> extends Member {
@@ -87,10 +87,10 @@ export class TaskList {
     return this.#options.sources?.isOutdated(task) === true;
   }
 
-  /** The tasks from this index on that may share a batch: they will run one after the other, in the same part of a block. */
+  /** The tasks from this index on that may form a group: they will run one after the other, in the same part of a block. */
   *adjacent(from: number): Generator<Entry> {
     const blocks = this.#entries[from]?.task.blocks ?? [];
-    for (let index = from, count = 0; count < MAX_BATCH_TASKS; index += 1) {
+    for (let index = from, count = 0; count < MAX_GROUP_TASKS; index += 1) {
       const entry = this.#entries[index];
       if (entry === undefined || !isDeepStrictEqual(entry.task.blocks ?? [], blocks)) return;
       if (!this.willRun(entry)) continue;

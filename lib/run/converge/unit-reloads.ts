@@ -13,7 +13,7 @@ const UNIT_PATH =
 const FAILED = 'reload failed: ';
 
 /**
- * Reloads systemd at the end of a batch that changes unit files. The host does that by itself, so the reload also happens if a
+ * Reloads systemd at the end of a payload that changes unit files. The host does that by itself, so the reload also happens if a
  * later task fails or the controller is lost. A self-contained role chooses the time of its reloads.
  */
 export function unitReload(entries: readonly Entry[], step: HostStep): ApplyOptions['atExit'] {

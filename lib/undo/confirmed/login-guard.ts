@@ -40,7 +40,7 @@ export class LoginGuard {
     this.#timer = { id: randomId(), run: step.author.run, within: 0, store: customStore(step.setting) };
   }
 
-  /** Adds the records for a rollback to a batch. If the host can't write them, the batch still runs. */
+  /** Adds the records for a rollback to a payload. If the host can't write them, the payload still runs. */
   around(tasks: readonly RecordedTask[], phase: string, recording?: Recording): Recording | undefined {
     const before = this.#tasks.length > 0 ? this.#needsSudo : undefined;
     this.#tasks.push(...tasks);

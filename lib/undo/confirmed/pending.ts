@@ -1,5 +1,5 @@
 // Tells each run about timers of earlier runs, which could overwrite its changes.
-import type { Notices } from '../../host/batches.ts';
+import type { Notices } from '../../host/payloads.ts';
 import { quote, sh } from '../../util/sh.ts';
 import { STORE, setMachine, USER_STORE } from '../store/location.ts';
 

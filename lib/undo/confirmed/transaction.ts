@@ -60,7 +60,7 @@ export class Transaction {
     return this.#deadline !== undefined;
   }
 
-  /** Adds the timer's records to the options of a batch. @throws Error for a change that can't be rolled back */
+  /** Adds the timer's records to the options of a payload. @throws Error for a change that can't be rolled back */
   around(entry: Entry, { before, recording, ...options }: ApplyOptions): ApplyOptions {
     for (const { task } of entry.tasks.filter(({ isComplete }) => !isComplete)) {
       if (!isUnreported(task))

@@ -12,7 +12,7 @@ export interface EntryHandler extends Omit<StoredHandler, 'script'> {
   readonly script: Script;
 }
 
-/** What one batch of changes touches. The records for undo and the timer of `confirmed` are both written from it. */
+/** What one payload of changes touches. The records for undo and the timer of `confirmed` are both written from it. */
 export interface Entry {
   /** Letters and digits; unique in its run. */
   readonly name: string;

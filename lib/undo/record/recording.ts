@@ -17,7 +17,7 @@ const CAUSES: Readonly<Record<string, string>> = {
     'the records are too large, the disk is nearly full, or the user has no private directory for them',
 };
 
-/** The scripts that record the changes of a batch for `ts-play undo`. */
+/** The scripts that record the changes of a payload for `ts-play undo`. */
 export function recordingOf(entry: Entry, step: RecordedStep, host: string): Recording {
   const [run, store] = [runOf(step), customStore(step.setting)];
   return {

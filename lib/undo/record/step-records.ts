@@ -57,7 +57,7 @@ export class StepRecords {
     };
   }
 
-  /** The options of a batch with these changes, and with their records. */
+  /** The options of a payload with these changes, and with their records. */
   around(changes: readonly TaskChange[], options: ApplyOptions): ApplyOptions {
     const on = changes[0]?.task.options.on;
     const host = this.#step.host(on);

@@ -1,6 +1,6 @@
 // The records of a user are in one private directory on the host, the store:
 //   RUN/run               a line of JSON: StoredRun
-//   RUN/index             the names of the entries, oldest first; an entry is one batch of changes
+//   RUN/index             the names of the entries, oldest first; an entry is one payload of changes
 //   RUN/ENTRY.about       a line of JSON: About
 //   RUN/ENTRY.list        the physical paths, each after its Scope; a line `#` ends the paths of a task
 //   RUN/ENTRY.before      a snapshot before the changes, and ENTRY.after a snapshot afterwards

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { ansibleModule, type ModuleResult } from '../../../lib/extras/ansible/api.ts';
 import { block, confirmed, file, parseInventory, secret, sh, withResult } from '../../../lib/index.ts';
-import { callsFrom } from '../../../lib/run/converge/batch/members.ts';
+import { callsFrom } from '../../../lib/run/converge/groups/members.ts';
 import type { Entry } from '../../../lib/run/converge/task-list.ts';
 import { missingAnsible } from '../../oracle/ansible.ts';
 import { listOf } from '../../run/things.ts';

@@ -4,7 +4,7 @@ import { check } from '../../../lib/tasks/commands/check.ts';
 import { flushHandlers } from '../../../lib/tasks/commands/flush-handlers.ts';
 import { until } from '../../../lib/tasks/commands/until.ts';
 import type { ScriptAnswer } from '../../../lib/testing/scripted-host.ts';
-import type { SentPart } from '../../../lib/testing/sent-batch.ts';
+import type { SentPart } from '../../../lib/testing/sent-payload.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { othersFirst } from '../../support/latch.ts';
 import { names, role, Site } from '../site.ts';

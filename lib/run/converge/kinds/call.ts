@@ -6,9 +6,6 @@ import type { Change, Task } from '../../../model/task.ts';
 import type { TaskChange } from '../../../undo/engine.ts';
 import { reasonOf } from '../../../util/errors.ts';
 import { lines, sh } from '../../../util/sh.ts';
-import { Batch, type Member } from '../batch/batch.ts';
-import { checkCalls, sendCalls } from '../batch/calls.ts';
-import { type Calls, callsFrom } from '../batch/members.ts';
 import {
   checkReversible,
   checkUntil,
@@ -17,6 +14,9 @@ import {
   unansweredCall,
   withLaterCalls,
 } from '../failures.ts';
+import { checkCalls, sendCalls } from '../groups/calls.ts';
+import { type Calls, callsFrom } from '../groups/members.ts';
+import { type Member, TaskGroup } from '../groups/task-group.ts';
 import { NOT_CONFIRMED, OK, skipped } from '../outcome.ts';
 import { notifyHandlers } from '../pending-handlers.ts';
 import type { HostStep, Runner } from '../step.ts';
@@ -40,7 +40,7 @@ export const call: Runner<'call'> = {
   async apply(entry, step) {
     const { task } = entry;
     checkReversible(task);
-    if (entry.batch === undefined && !isAllowed(task, step)) {
+    if (entry.group === undefined && !isAllowed(task, step)) {
       // The plan has no change for it, so it must not run. If it would make one now, `confirm` rejects it.
       const now = step.isPlanned && (await check(entry, step, (later) => !isAllowed(later, step)));
       if (now && now.changes.length === 0 && now.skipped === undefined) return OK;
@@ -67,50 +67,50 @@ async function execute(entry: CallEntry, step: HostStep): Promise<Result> {
   entry.progress.applying();
   step.onApply?.(entry.task, sentOf(entry).apply);
   let result: Result | undefined;
-  while (result === undefined) result = await receive(entry, entry.batch ?? (await start(entry, step)), step);
+  while (result === undefined) result = await receive(entry, entry.group ?? (await start(entry, step)), step);
   return accept(entry, result, step);
 }
 
-async function start(first: CallEntry, step: HostStep): Promise<Batch> {
-  // After a lost connection, a change can be followed only if an earlier batch has seen the host's boot.
+async function start(first: CallEntry, step: HostStep): Promise<TaskGroup> {
+  // After a lost connection, a change can be followed only if an earlier task group has seen the host's boot.
   if (step.changes(first.task.options.on) === 0) await step.answers.of(first);
   // An executor must know of each call that it begins, so there each has its own round trip.
   const calls: Calls = step.around ? [first] : callsFrom(first, step.list, (task) => isAllowed(task, step));
-  return new Batch(calls, (batch) => sendCalls(calls, batch, step));
+  return new TaskGroup(calls, (group) => sendCalls(calls, group, step));
 }
 
-/** Undefined if the batch has ended in good order before this call. */
-async function receive(entry: CallEntry, batch: Batch, step: HostStep): Promise<Result | undefined> {
-  const later = batch.members.filter(({ index }) => index > entry.index).map(({ task }) => task);
+/** Undefined if the task group has ended in good order before this call. */
+async function receive(entry: CallEntry, group: TaskGroup, step: HostStep): Promise<Result | undefined> {
+  const later = group.members.filter(({ index }) => index > entry.index).map(({ task }) => task);
   let result: Result | undefined;
-  entry.batch = undefined;
+  entry.group = undefined;
   try {
-    const answer = await batch.take(entry).catch((thrown: unknown) => {
+    const answer = await group.take(entry).catch((thrown: unknown) => {
       throw withLaterCalls(interruptedApply(thrown, entry.task), later);
     });
     if (answer === undefined) {
-      const { reply } = await batch.ended;
-      const isOrderly = entry !== batch.members[0] && typeof reply === 'object' && reply.code === 0;
+      const { reply } = await group.ended;
+      const isOrderly = entry !== group.members[0] && typeof reply === 'object' && reply.code === 0;
       if (!isOrderly) throw unansweredCall(reply, entry.task);
     }
     result = answer && entry.kind.call.read(answer.stdout, false);
-    if (result?.failure ? result.isUnstarted : !result?.changes.length) batch.applied.delete(entry);
+    if (result?.failure ? result.isUnstarted : !result?.changes.length) group.applied.delete(entry);
     return result;
   } finally {
-    if (batch.applied.has(entry)) notifyHandlers(entry.task, step.list);
-    if (result === undefined || result.failure || later.length === 0) await settle(entry, batch, step);
+    if (group.applied.has(entry)) notifyHandlers(entry.task, step.list);
+    if (result === undefined || result.failure || later.length === 0) await settle(entry, group, step);
   }
 }
 
 /** Withdraws the handlers of the calls that have changed nothing, and records the other calls for undo. */
-async function settle(entry: CallEntry, batch: Batch, step: HostStep): Promise<void> {
-  // If it is unknown how far the batch has come, its other calls must fail, and not be sent again.
-  if (!(await batch.ended.catch(() => false))) return;
-  batch.release();
-  const idle = batch.members.filter((each) => !batch.applied.has(each) && notified(each.task).length > 0);
+async function settle(entry: CallEntry, group: TaskGroup, step: HostStep): Promise<void> {
+  // If it is unknown how far the task group has come, its other calls must fail, and not be sent again.
+  if (!(await group.ended.catch(() => false))) return;
+  group.release();
+  const idle = group.members.filter((each) => !group.applied.has(each) && notified(each.task).length > 0);
   const script = lines(sh`:`, ...idle.map(({ task }) => step.markers.withdraw(task)));
   const plain: ApplyOptions = { title: entry.task.title, apply: { script }, onLine() {} };
-  const changed = [...batch.applied].map(sentOf);
+  const changed = [...group.applied].map(sentOf);
   if (changed.length > 0) step.recorder ??= await step.records?.();
   const options = (changed.length > 0 && step.recorder?.around(changed, plain)) || plain;
   if (idle.length === 0 && options.recording === undefined) return;

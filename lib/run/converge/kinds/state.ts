@@ -9,11 +9,11 @@ export const state: Runner<'state'> = {
     try {
       return await applyChange(entry, step, verify);
     } catch (thrown) {
-      const { batch, index, task } = entry;
-      batch?.release();
-      const hasEnded = await batch?.ended.catch(() => false);
-      // The host stops a batch at a failure, unless its own verification was too weak.
-      if (hasEnded && batch?.members.some((later) => later.index > index && batch.hasReached(later)))
+      const { group, index, task } = entry;
+      group?.release();
+      const hasEnded = await group?.ended.catch(() => false);
+      // The host stops a task group at a failure, unless its own verification was too weak.
+      if (hasEnded && group?.members.some((later) => later.index > index && group.hasReached(later)))
         step.warn(
           `later tasks have run: the function expects of the type ${task.type} accepts a wrong state`,
           'wrong-expectation',

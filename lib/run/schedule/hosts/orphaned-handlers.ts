@@ -1,6 +1,6 @@
 // A pending handler runs only if the playbook still has a handler with its name and role.
 
-import type { Notices } from '../../../host/batches.ts';
+import type { Notices } from '../../../host/payloads.ts';
 import { isHandlerTask, notifierId } from '../../../model/handler.ts';
 import { handlersCommand, type Marker, namesOf, readMarkers } from '../../../model/handler-marker.ts';
 import { playbookNote } from '../../../model/handler-notes.ts';

@@ -3,10 +3,10 @@ import type { LoginWait } from '../../../connection/definition.ts';
 import { RENEW_SECONDS, RenewableConnection } from '../../../connection/renewable.ts';
 import { localConnection } from '../../../connection/types/local.ts';
 import type { Epoch } from '../../../host/answer-cache.ts';
-import type { OnScript } from '../../../host/batches.ts';
 import type { BecomeUser } from '../../../host/become/become-user.ts';
 import { newShared, type Shared } from '../../../host/changes.ts';
 import type { Author } from '../../../host/lease/apply-record.ts';
+import type { OnScript } from '../../../host/payloads.ts';
 import { HostSession } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { FailedTurns } from '../../../model/handler-turns.ts';
@@ -133,7 +133,7 @@ export class Pool {
     return this.#deferred.has(host);
   }
 
-  /** Makes each session of a host log in again before its next batch. Leases and locks stay held. */
+  /** Makes each session of a host log in again before its next payload. Leases and locks stay held. */
   reset(host: string): void {
     for (const connection of this.#logins.get(host) ?? []) connection.expire();
     for (const session of this.#opened.get(host) ?? []) session.expire();

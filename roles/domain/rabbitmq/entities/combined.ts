@@ -33,14 +33,14 @@ const MAX_SINGLE = 10;
  * Entities of one kind: few as they are, many as one, because each task that changes something takes a round trip.
  * @param kind in the plural, as in `queues`
  */
-export function batched(kind: string, entities: readonly Entity[]): readonly Entity[] {
+export function combinedIfMany(kind: string, entities: readonly Entity[]): readonly Entity[] {
   if (entities.length <= MAX_SINGLE) return entities;
-  const byKind = batchesOf(entities);
+  const byKind = combinedByKind(entities);
   byKind[kind] ??= combined(`${entities.length} ${kind}`, entities);
   return [byKind[kind]];
 }
 
-const batchesOf = memoize<readonly Entity[], Record<string, Entity>>(() => ({}));
+const combinedByKind = memoize<readonly Entity[], Record<string, Entity>>(() => ({}));
 
 /** Merges all imports into one. The broker imports the parts in the right order. */
 function together(edits: readonly MetadataEdit[]): readonly MetadataEdit[] {

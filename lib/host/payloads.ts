@@ -6,29 +6,29 @@ import { PlayError } from '../util/errors.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
-import type { Part } from './batch.ts';
 import { runScript } from './become/become.ts';
 import { type Logged, leaveLog } from './lease/apply-log.ts';
 import type { ApplyRecord } from './lease/apply-record.ts';
 import { follow } from './lease/follow.ts';
 import { Lease, type LeaseOptions } from './lease/lease.ts';
+import type { Part } from './payload.ts';
 import { endGroup } from './shell/end-group.ts';
 import { FrameReader, type OnLine } from './shell/frame.ts';
 import { unsupported } from './shell/needs.ts';
 import {
-  type BatchResult,
   type HostShell,
   interrupted,
+  type PayloadResult,
   resultOf,
   type Sent,
   type ShellOptions,
 } from './shell/shell.ts';
 
-/** For how many seconds beyond its time limit the result of a batch is awaited after a lost connection. */
+/** For how many seconds beyond its time limit the result of a payload is awaited after a lost connection. */
 const FOLLOW_SECONDS = 300;
-/** Time limit of a batch without scripts, in seconds. */
+/** Time limit of a payload without scripts, in seconds. */
 const EMPTY_SECONDS = 30;
-/** How often the connection may be lost during one batch. */
+/** How often the connection may be lost during one payload. */
 const MAX_LOSSES = 100;
 
 /** Called with each script that ran and its reply; `undefined` when the script did not finish. */
@@ -40,14 +40,14 @@ export type OnScript = (part: Pick<Part, 'script' | 'as'>, reply: Reply | undefi
  */
 export type Renew = (lost: PlayError, seconds?: number) => Promise<void>;
 
-/** A read-only script for the first batch of a session. It reports with `mark notice TEXT`, and runs without a subshell. */
+/** A read-only script for the first payload of a session. It reports with `mark notice TEXT`, and runs without a subshell. */
 export interface Notices {
   readonly script: Script;
   onNotice(text: string): void;
 }
 
-/** What the batches of one host have in common. */
-export interface BatchesOptions extends LeaseOptions {
+/** What the payloads of one host have in common. */
+export interface PayloadsOptions extends LeaseOptions {
   /** The name of the host, for errors. */
   readonly host: string;
   readonly redactor: Redactor;
@@ -59,27 +59,27 @@ export interface BatchesOptions extends LeaseOptions {
   readonly renew?: Renew | undefined;
 }
 
-export interface BatchOptions {
+export interface PayloadOptions {
   /** Called with each line of output of the part `id`. */
   readonly onLine?: OnLine;
   /** Default: the signal of the session. */
   readonly signal?: AbortSignal | undefined;
-  /** For a batch that changes something: its description for other runs. */
+  /** For a payload that changes something: its description for other runs. */
   readonly record?: ApplyRecord | undefined;
   /** While the host restarts as planned: how long it may be unreachable, in seconds. */
   readonly restartSeconds?: number | undefined;
 }
 
-/** Sends batches to the open shell of one host, one after the other. */
-export class HostBatches {
-  readonly #options: BatchesOptions;
+/** Sends payloads to the open shell of one host, one after the other. */
+export class HostPayloads {
+  readonly #options: PayloadsOptions;
   readonly #turns = new PQueue({ concurrency: 1 });
   readonly #lease: Lease;
   #count = 0;
-  /** The host's boot, known since its first batch. Before that, connecting again does not remove the cause of an error. */
+  /** The host's boot, known since its first payload. Before that, connecting again does not remove the cause of an error. */
   #boot: string | undefined;
 
-  constructor(options: BatchesOptions) {
+  constructor(options: PayloadsOptions) {
     this.#options = options;
     this.#lease = new Lease(options, async (lost) => {
       await options.renew?.(lost);
@@ -87,7 +87,7 @@ export class HostBatches {
     });
   }
 
-  /** How many batches were sent so far. */
+  /** How many payloads were sent so far. */
   get count(): number {
     return this.#count;
   }
@@ -119,7 +119,7 @@ export class HostBatches {
     return this.#boot;
   }
 
-  /** Waits until no batch is running, then does some work. Other batches wait for its end. */
+  /** Waits until no payload is running, then does some work. Other payloads wait for its end. */
   inTurn<T>(work: () => Promise<T>): Promise<T> {
     return this.#turns.add(work);
   }
@@ -131,17 +131,17 @@ export class HostBatches {
     return () => this.#turns.off('add', listener);
   }
 
-  /** Sends a batch in its turn. */
-  run(parts: readonly Part[], limitSeconds: number, options?: BatchOptions): Promise<BatchResult> {
+  /** Sends a payload in its turn. */
+  run(parts: readonly Part[], limitSeconds: number, options?: PayloadOptions): Promise<PayloadResult> {
     return this.inTurn(() => this.send(parts, limitSeconds, options));
   }
 
-  /** Sends a batch at once. Call it only in {@link HostBatches.inTurn}. */
+  /** Sends a payload at once. Call it only in {@link HostPayloads.inTurn}. */
   async send(
     parts: readonly Part[],
     limitSeconds: number,
-    { onLine = () => {}, signal = this.#options.signal, record, restartSeconds }: BatchOptions = {},
-  ): Promise<BatchResult> {
+    { onLine = () => {}, signal = this.#options.signal, record, restartSeconds }: PayloadOptions = {},
+  ): Promise<PayloadResult> {
     const { redactor, sudoPassword, onScript } = this.#options;
     for (const { script } of parts) redactor.add(...script.secrets);
     const password = parts.some(({ as }) => as !== undefined) ? sudoPassword() : undefined;
@@ -157,7 +157,7 @@ export class HostBatches {
     this.#boot = frames.boot ?? this.#boot ?? '';
     for (const part of parts) if (!part.aside && !part.isPrivate) onScript?.(part, frames.reply(part.id));
     if (frames.lacks) throw this.failed(...unsupported(frames.lacks));
-    // When a script killed the batch, the error belongs to that script. The others have answered or will run again.
+    // When a script killed the payload, the error belongs to that script. The others have answered or will run again.
     if (ending === 'died' && frames.running === undefined) {
       const next =
         frames.exit === 127
@@ -169,14 +169,14 @@ export class HostBatches {
   }
 
   /**
-   * Runs a batch to its end, also if the connection is lost meanwhile: a batch that only reads is sent again, and one that
+   * Runs a payload to its end, also if the connection is lost meanwhile: a payload that only reads is sent again, and one that
    * changes something is followed, because it continues on the host.
    */
   async #complete(
     parts: readonly Part[],
     options: ShellOptions,
     restartSeconds: number | undefined,
-  ): Promise<BatchResult> {
+  ): Promise<PayloadResult> {
     const { renew } = this.#options;
     const lease = this.#lease;
     const isChange = options.record !== undefined;
@@ -208,7 +208,7 @@ export class HostBatches {
   }
 
   /**
-   * Waits for the end of a batch whose connection was lost.
+   * Waits for the end of a payload whose connection was lost.
    * @returns false if it has not begun, and never will
    * @throws PlayError if its end can't be known
    */
@@ -248,11 +248,11 @@ export class HostBatches {
    */
   async join(
     { log, mark }: Pick<Logged, 'log' | 'mark'>,
-    { onLine = () => {}, signal = this.#options.signal }: BatchOptions,
-  ): Promise<BatchResult | undefined> {
+    { onLine = () => {}, signal = this.#options.signal }: PayloadOptions,
+  ): Promise<PayloadResult | undefined> {
     const { connection, become, renew, author } = this.#options;
     for (let losses = 0; ; losses += 1) {
-      // Everything before the batch in the log belongs to no script.
+      // Everything before the payload in the log belongs to no script.
       const frames = new FrameReader(mark, onLine, ['', 'apply']);
       const trace = { log, mark, frames, received: { stdout: 0, stderr: 0 }, boot: this.#boot };
       try {

@@ -1,12 +1,12 @@
-// The script for a batch of calls. `lib/model/call.ts` describes its output.
-import { SERIES_SECONDS } from '../../../host/batch.ts';
+// The script for a group of calls. `lib/model/call.ts` describes its output.
+import { SERIES_SECONDS } from '../../../host/payload.ts';
 import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
 import { lines, type Script } from '../../../util/sh.ts';
 import { TASK_SECONDS, unansweredCall } from '../failures.ts';
 import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
-import type { Batch } from './batch.ts';
 import type { Calls } from './members.ts';
+import type { TaskGroup } from './task-group.ts';
 
 /** The names of the files that the host has asked for. */
 type Needs = readonly string[];
@@ -14,13 +14,13 @@ type Needs = readonly string[];
 /** Runs the calls. If the host lacks files, the script is sent again with them. */
 export async function sendCalls(
   calls: Calls,
-  batch: Batch,
+  group: TaskGroup,
   step: HostStep,
   needs: Needs = [],
 ): Promise<Applied> {
   const [first] = calls;
   const output = reader(calls, ({ index }, stdout) =>
-    batch.put('apply', index, { code: 0, stdout, stderr: '' }),
+    group.put('apply', index, { code: 0, stdout, stderr: '' }),
   );
   const marks = needs.length > 0 ? [] : calls.flatMap(({ task }) => step.markers.before(task) ?? []);
   const options: ApplyOptions = {
@@ -40,7 +40,7 @@ export async function sendCalls(
   const applied = await step.answers.send(first, options, (calls.at(-1) ?? first).index + 1);
   const more = output.end(applied.reply, needs);
   const isDone = more.length === 0 && applied.reply !== 'outdated';
-  return isDone ? applied : sendCalls(calls, batch, step, [...needs, ...more]);
+  return isDone ? applied : sendCalls(calls, group, step, [...needs, ...more]);
 }
 
 /** Asks calls what they would change, without a lease, and sets their `checked`. @returns the first answer */

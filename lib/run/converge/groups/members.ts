@@ -1,4 +1,4 @@
-// Which adjacent tasks may share a batch.
+// Which adjacent tasks may form a group.
 import { parentsOf } from '../../../model/resources/resource.ts';
 import type { Task } from '../../../model/task.ts';
 import type { Entry, TaskList } from '../task-list.ts';
@@ -9,7 +9,7 @@ export function seriesCandidates(list: TaskList, from: number): readonly Entry[]
   const [taken, above] = [new Set<string>(), new Set<string>()];
   for (const entry of list.adjacent(from)) {
     const { task } = entry;
-    if (!canShareBatch(entry)) break;
+    if (!canJoinGroup(entry)) break;
     if (task.sources?.paths.some((path) => taken.has(`file ${path}`) || list.hasOutdatedSources(entry)))
       break;
     const names = (task.resources ?? []).map((resource) => `${resource.kind} ${resource.id}`);
@@ -24,7 +24,7 @@ export function seriesCandidates(list: TaskList, from: number): readonly Entry[]
 }
 
 /** Whether the change of a task may be made before its turn. */
-export function canShareBatch({ task, kind }: Entry): boolean {
+export function canJoinGroup({ task, kind }: Entry): boolean {
   const { on, as = task.probe.as } = task.options;
   if (kind.name !== 'state' || !task.isVerifiable || task.judge || (on ?? as) !== undefined) return false;
   return !runsAlone(task) && !needsResult(task);

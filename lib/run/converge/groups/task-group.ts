@@ -9,28 +9,28 @@ export interface Member {
   index: number;
   readonly task: Task;
   readonly progress: Progress;
-  /** The batch that it shares with other tasks. */
-  batch?: Batch | undefined;
+  /** The task group that it shares with other tasks. */
+  group?: TaskGroup | undefined;
 }
 
 /**
  * Adjacent tasks that share a round trip. The host runs them in order, and may stop after any of them. Each task still takes its
  * own turn in the main loop, where it reads its replies as soon as they arrive.
  */
-export class Batch {
+export class TaskGroup {
   readonly members: readonly Member[];
   readonly ended: Promise<Applied>;
   /** The members that have taken their turn, and may have changed something. */
   readonly applied = new Set<Member>();
   readonly #replies = new Map<string, Reply>();
   /** Output of members whose turn has not come. */
-  readonly #held: Parameters<Batch['print']>[] = [];
+  readonly #held: Parameters<TaskGroup['print']>[] = [];
   #wake = () => {};
 
   /** @param send runs the members' script, and passes its output to `put` and `print` */
-  constructor(members: readonly Member[], send: (batch: Batch) => Promise<Applied>) {
+  constructor(members: readonly Member[], send: (group: TaskGroup) => Promise<Applied>) {
     this.members = members;
-    if (members.length > 1) for (const member of members) member.batch = this;
+    if (members.length > 1) for (const member of members) member.group = this;
     this.ended = send(this);
   }
 
@@ -64,10 +64,10 @@ export class Batch {
 
   /** Lets the remaining members run by themselves. */
   release(): void {
-    for (const member of this.members) member.batch = undefined;
+    for (const member of this.members) member.group = undefined;
   }
 
-  /** Undefined if the batch has ended without this reply. @throws the error of the batch in that case */
+  /** Undefined if the task group has ended without this reply. @throws the error of the task group in that case */
   async #reply(key: string): Promise<Reply | undefined> {
     const arrived = new Promise<void>((resolve) => {
       this.#wake = () => void (this.#replies.has(key) && resolve());

@@ -19,7 +19,7 @@ function wordAt(text: string, start: number): { readonly word: string; readonly 
   return { word, end: at };
 }
 
-/** One script of a batch. */
+/** One script of a payload. */
 export interface SentPart {
   /** A number for a fact; `before` and `apply` for the parts of a change. */
   readonly id: string;
@@ -29,7 +29,7 @@ export interface SentPart {
   readonly code: string;
 }
 
-/** One batch of scripts, as sent to the shell's stdin. */
+/** One payload of scripts, as sent to the shell's stdin. */
 export interface SentBatch {
   /** The marker that frames each answer. */
   readonly mark: string;
@@ -38,22 +38,22 @@ export interface SentBatch {
   readonly parts: readonly SentPart[];
 }
 
-/** Parses the scripts of a batch. @throws Error if the line is not a batch */
-export function readBatch(line: string): SentBatch {
+/** Parses the scripts of a payload. @throws Error if the line is not a payload */
+export function readPayload(line: string): SentBatch {
   // The first change of a shell begins with the relay of its output.
   const head = /^(?:\{ log=[\s\S]*?\n)?(?:\{ )*printf '%s' /.exec(line)?.[0];
   if (head === undefined) throw new Error(`not a batch: ${line.slice(0, 80)}`);
-  const { word: batch, end } = wordAt(line, head.length);
+  const { word: payload, end } = wordAt(line, head.length);
   const rest = line.slice(end);
   const limit = Number(/^ \| (?:\{ set -- )?timeout -k 10 ([\d.]+) /.exec(rest)?.[1]);
   const mark = /over %s\\n' (\S+) "\$\?"/.exec(rest)?.[1];
   if (mark === undefined || Number.isNaN(limit)) throw new Error(`not a batch: ${rest}`);
   // The later changes of a series have a dot in their id. They are left out, so the engine sends each of them again.
-  const parts = [...batch.matchAll(/^frame ([^\s.]+) (?:here|as (\S+)) /gm)].map(
+  const parts = [...payload.matchAll(/^frame ([^\s.]+) (?:here|as (\S+)) /gm)].map(
     (match): SentPart => ({
       id: match[1] ?? '',
       as: match[2],
-      code: wordAt(batch, match.index + match[0].length).word,
+      code: wordAt(payload, match.index + match[0].length).word,
     }),
   );
   return { mark, limit, parts };

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { batchLine, batchScript, type Part } from '../../lib/host/batch.ts';
+import { type Part, payloadLine, payloadScript } from '../../lib/host/payload.ts';
 import { FrameReader } from '../../lib/host/shell/frame.ts';
 import type { Reply } from '../../lib/model/fact.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
@@ -97,7 +97,7 @@ inside`,
 for (const shell of shells('@ci')) {
   describe(`a batch under ${shell.name} @ci`, () => {
     const under = (parts: readonly Part[]) =>
-      framesOf([...shell.command, '-c', 'eval "$(cat)"'], batchScript(MARK, parts).reveal());
+      framesOf([...shell.command, '-c', 'eval "$(cat)"'], payloadScript(MARK, parts).reveal());
 
     it('returns the reply of every script, independent of the others', async () => {
       const neighbour = sh`pwd; umask; echo "$LC_ALL $PATH $#"; printf '%s|' a b; echo "$-" | tr -cd efux`;
@@ -224,7 +224,7 @@ echo on`;
 
 describe('a batch’s line @ci', () => {
   const line = (parts: readonly Part[], limit = 30) =>
-    batchLine(MARK, batchScript(MARK, parts), { limitSeconds: limit }).reveal();
+    payloadLine(MARK, payloadScript(MARK, parts), { limitSeconds: limit }).reveal();
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'ts-play-batch-'));
@@ -310,8 +310,8 @@ cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ >>${seen} 2>/dev/null || :`;
   });
 
   it('shows secrets as ***', () => {
-    const batch = batchScript(MARK, [probe('0', sh`login ${secret("it's")}`)]);
-    assert.doesNotMatch(batchLine(MARK, batch, { limitSeconds: 5 }).toString(), /it.*s'\)|it'/);
-    assert.match(batchLine(MARK, batch, { limitSeconds: 5 }).toString(), /login \*\*\*/);
+    const payload = payloadScript(MARK, [probe('0', sh`login ${secret("it's")}`)]);
+    assert.doesNotMatch(payloadLine(MARK, payload, { limitSeconds: 5 }).toString(), /it.*s'\)|it'/);
+    assert.match(payloadLine(MARK, payload, { limitSeconds: 5 }).toString(), /login \*\*\*/);
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { directory, file, link, permissions, type Task } from '../../../../lib/index.ts';
-import { seriesCandidates } from '../../../../lib/run/converge/batch/members.ts';
+import { seriesCandidates } from '../../../../lib/run/converge/groups/members.ts';
 import { type Entry, TaskList } from '../../../../lib/run/converge/task-list.ts';
 
 function seriesLength(...tasks: readonly Task[]): number {

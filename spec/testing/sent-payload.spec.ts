@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { readBatch } from '../../lib/testing/sent-batch.ts';
+import { readPayload } from '../../lib/testing/sent-payload.ts';
 
 describe('a batch that a scripted host receives @ci', () => {
   const rest = ` | timeout -k 10 30 sh; printf 'over %s\\n' MARK "$?"`;
 
   it('is read with every way of quoting', () => {
-    const batch = `printf '%s' 'frame 0 here id;\nframe 1 as app '\\''a b'\\''\\c\n'${rest}`;
-    assert.deepEqual(readBatch(batch), {
+    const payload = `printf '%s' 'frame 0 here id;\nframe 1 as app '\\''a b'\\''\\c\n'${rest}`;
+    assert.deepEqual(readPayload(payload), {
       mark: 'MARK',
       limit: 30,
       parts: [
@@ -17,8 +17,8 @@ describe('a batch that a scripted host receives @ci', () => {
   });
 
   it('is refused if it is something else', () => {
-    assert.throws(() => readBatch('uptime'), /^Error: not a batch: uptime$/);
-    assert.throws(() => readBatch("printf '%s' x"), /not a batch/);
-    assert.throws(() => readBatch("printf '%s' 'x"), /unclosed quote: 'x/);
+    assert.throws(() => readPayload('uptime'), /^Error: not a batch: uptime$/);
+    assert.throws(() => readPayload("printf '%s' x"), /not a batch/);
+    assert.throws(() => readPayload("printf '%s' 'x"), /unclosed quote: 'x/);
   });
 });

@@ -15,7 +15,7 @@ import { checkRules } from '../assess.ts';
 import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
 import { unitReload } from '../unit-reloads.ts';
-import { canShareBatch } from './members.ts';
+import { canJoinGroup } from './members.ts';
 
 interface Edit extends Pick<TaskChange, 'assessment'> {
   readonly entry: Entry;
@@ -62,7 +62,7 @@ async function writeEdits(
     atExit: unitReload(changing, step),
     onLine: (...line) => entry.progress.line(...line),
   };
-  // A record has one state of each path before and after its batch, so it is the record of one task with all handlers.
+  // A record has one state of each path before and after its payload, so it is the record of one task with all handlers.
   const notify = handlersOf(step.list.tasks).filter(({ name }) => tasks.some((task) => notifies(task, name)));
   const task = { ...entry.task, options: { ...entry.task.options, notify } };
   const options = step.recorder?.around([{ task, assessment: first.assessment, apply }], plain) ?? plain;
@@ -127,7 +127,7 @@ function refusalOf(task: DeferrableTask, assessment: Edit['assessment'], step: H
 /** Equal for the tasks that can share a write. */
 export function editKey(entry: Entry): readonly unknown[] | undefined {
   const { deferralKey, prelude, probe, options, confirmed } = entry.task;
-  const key = prelude || !canShareBatch(entry) ? undefined : deferralKey?.();
+  const key = prelude || !canJoinGroup(entry) ? undefined : deferralKey?.();
   if (key === undefined) return undefined;
   return [
     key,

@@ -1,4 +1,4 @@
-// The scripts for a batch of changes.
+// The scripts for a group of changes.
 
 import { type Member, Series } from '../../../host/series.ts';
 import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
@@ -9,11 +9,11 @@ import { checkRules } from '../assess.ts';
 import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
 import { unitReload } from '../unit-reloads.ts';
-import { Batch } from './batch.ts';
 import { sendEdits } from './edits.ts';
 import { seriesCandidates } from './members.ts';
+import { TaskGroup } from './task-group.ts';
 
-/** The characters of scripts at which a batch ends. */
+/** The characters of scripts at which a task group ends. */
 const MAX_SIZE = 4_000_000;
 /** The most tasks without a change between two changes. In a look, their probes would share one script. */
 const MAX_GAP = 10;
@@ -25,19 +25,19 @@ interface Planned extends Member {
   readonly sent?: TaskChange;
 }
 
-/** Makes a task's change, if possible in a batch with the next ones, unless an earlier task's batch has started it. */
+/** Makes a task's change, if possible in a task group with the next ones, unless an earlier task's group has started it. */
 export async function sendChange(entry: Entry, sent: TaskChange, step: HostStep): Promise<Applied['reply']> {
   if (sent.apply.staged && step.recorder) return sendStaged(entry, sent, sent.apply.staged, step);
   if (entry.assessments?.shift()) return { code: 0, stdout: '', stderr: '' };
-  const started = entry.batch?.hasReached(entry) ? entry.batch : undefined;
+  const started = entry.group?.hasReached(entry) ? entry.group : undefined;
   // No await may precede the start: another host with the same task on this delegate must find its probe outdated.
   const edited = started ? undefined : sendEdits({ entry, assessment: sent.assessment }, step);
   if (edited) return edited;
-  const batch = started ?? startBatch(entry, sent, step);
-  const reply = await batch.take(entry);
+  const group = started ?? startGroup(entry, sent, step);
+  const reply = await group.take(entry);
   if (reply) return reply;
-  const ended = await batch.ended;
-  return entry === batch.members[0] ? ended.reply : (ended.cut ?? 'died');
+  const ended = await group.ended;
+  return entry === group.members[0] ? ended.reply : (ended.cut ?? 'died');
 }
 
 /** Runs the first script, and then makes the change that its output describes. */
@@ -75,7 +75,7 @@ async function sendStaged(
   );
 }
 
-function startBatch(entry: Entry, sent: TaskChange, step: HostStep): Batch {
+function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
   const { task, progress, index } = entry;
   const all = planSeries(entry, step);
   const joint = step.hasJointFailed ? undefined : jointMembers(all);
@@ -95,14 +95,14 @@ function startBatch(entry: Entry, sent: TaskChange, step: HostStep): Batch {
   };
   const options = step.recorder?.around([sent, ...later.flatMap((each) => each.sent ?? [])], plain) ?? plain;
   const entries = [entry, ...later.map((each) => each.entry)];
-  return new Batch(entries, async (batch) => {
+  return new TaskGroup(entries, async (group) => {
     const last = later.at(-1)?.entry;
     if (last === undefined) return step.answers.send(entry, options, task.always ? index + 1 : index);
-    const series = joint ? jointScript(joint, batch) : new Series(members, batch);
+    const series = joint ? jointScript(joint, group) : new Series(members, group);
     const unverified = joint ? entries.slice(0, -1) : [];
     const applied = await step.answers.send(entry, { ...options, series }, last.index, unverified);
     if (series instanceof Series) series.end();
-    else step.hasJointFailed = !batch.hasReached(last);
+    else step.hasJointFailed = !group.hasReached(last);
     return applied;
   });
 }
@@ -155,11 +155,11 @@ function jointMembers(members: readonly Planned[]): readonly Planned[] | undefin
 
 /**
  * One script for all changes but the first. It stops at a change that it can't make, and leaves the rest to their own scripts,
- * which tell why. The probes after the batch verify each change.
+ * which tell why. The probes after the task group verify each change.
  */
 function jointScript(
   [first, ...rest]: readonly Planned[],
-  batch: Batch,
+  group: TaskGroup,
 ): NonNullable<ApplyOptions['series']> {
   const script = rest[0]?.sent?.apply.joint?.script(
     rest.map(({ sent }) => sent?.apply.joint?.item),
@@ -175,8 +175,8 @@ function jointScript(
     take(id, stream, _, raw) {
       const made = id === part.id && stream === 'stdout' && /^\d+$/.test(raw) && rest[Number(raw)];
       if (made) {
-        batch.put('found', made.index, { code: 0, stdout: made.found, stderr: '' });
-        batch.put('apply', made.index, { code: 0, stdout: '', stderr: '' });
+        group.put('found', made.index, { code: 0, stdout: made.found, stderr: '' });
+        group.put('apply', made.index, { code: 0, stdout: '', stderr: '' });
       }
       return id === part.id;
     },

@@ -2,7 +2,7 @@ import type { Secret } from '../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import { callAs, defineAs, defineSudoOnTerminal } from './become/as-user.ts';
 import { defineBoot } from './boot.ts';
-import { claimBatch, endBatch, relayed } from './lease/apply-log.ts';
+import { claimPayload, endPayload, relayed } from './lease/apply-log.ts';
 import { type ApplyRecord, markShell, recordedShell } from './lease/apply-record.ts';
 import { guard, nameChange } from './lease/guard.ts';
 import { writeReceipt } from './lease/receipt.ts';
@@ -11,16 +11,16 @@ import { checkNeeds } from './shell/needs.ts';
 import type { Repetition } from './shell/repetition.ts';
 import { END_AS_USER, limited } from './shell/time-limit.ts';
 
-/** One script of a batch, and the user to run it as, if that differs from the batch's user. */
+/** One script of a payload, and the user to run it as, if that differs from the payload's user. */
 export interface Part {
   readonly id: string;
   readonly script: Script;
   readonly as?: string | undefined;
-  /** True for an apply: it runs with `set -eu`, and when it fails, the rest of the batch is skipped. */
+  /** True for an apply: it runs with `set -eu`, and when it fails, the rest of the payload is skipped. */
   readonly apply?: boolean;
-  /** A pattern of `case`: if the output is another, or the batch is older than {@link SERIES_SECONDS}, its rest is skipped. */
+  /** A pattern of `case`: if the output is another, or the payload is older than {@link SERIES_SECONDS}, its rest is skipped. */
   readonly mustPrint?: Script;
-  /** For a script without a reply, whose failure changes nothing. `exit` runs when the batch ends, also after a failure, and its lines become notices. `notices` may call `mark`. */
+  /** For a script without a reply, whose failure changes nothing. `exit` runs when the payload ends, also after a failure, and its lines become notices. `notices` may call `mark`. */
   readonly aside?: 'now' | 'exit' | 'notices';
   /** Its script and its output may have secrets that the run does not know, so no listener gets them. */
   readonly isPrivate?: boolean;
@@ -30,18 +30,18 @@ export interface Part {
   readonly hasTerminal?: boolean | undefined;
   /** Called when all output of the earlier parts has arrived. */
   readonly onBegin?: (frames: FrameReader) => void;
-  /** Repeats the script. It must be the only part of its batch. */
+  /** Repeats the script. It must be the only part of its payload. */
   readonly repetition?: Repetition;
 }
 
-/** For how many seconds a batch begins further changes. So each of them has its whole time limit. */
+/** For how many seconds a payload begins further changes. So each of them has its whole time limit. */
 export const SERIES_SECONDS = 30;
 
 /** Defines `with_host_settings COMMAND`. It must precede the prelude, which replaces these settings. */
 const saveHostSettings = sh`host_path=$PATH; host_umask=$(umask)
 with_host_settings() { PATH=$host_path; umask "$host_umask"; "$@"; }`;
 
-/** Defines `answer ID CODE`: it is like `frame`, sets `$answer` to the output, and fails if the batch must end. */
+/** Defines `answer ID CODE`: it is like `frame`, sets `$answer` to the output, and fails if the payload must end. */
 const defineAnswer = sh`clock() { { read -r clock </proc/uptime; } 2>/dev/null || clock=0; clock=\${clock%%.*}; }
 clock; begun=$clock
 answer() {
@@ -50,19 +50,19 @@ answer() {
 }`;
 
 /**
- * Combines the scripts of a batch into one. Each runs in a subshell of its own with an empty stdin, between lines with
+ * Combines the scripts of a payload into one. Each runs in a subshell of its own with an empty stdin, between lines with
  * `mark` on both streams. A script that exits, has a syntax error, prints no final newline or changes the directory
  * does not affect the others.
  */
-export function batchScript(
+export function payloadScript(
   mark: string,
   parts: readonly Part[],
-  { record, isFirst, isNew, needs, password, log }: BatchScriptOptions = {},
+  { record, isFirst, isNew, needs, password, log }: PayloadScriptOptions = {},
 ): Script {
   const hasHostSettings = parts.some((part) => part.hasHostSettings);
   return lines(
     hasHostSettings && saveHostSettings,
-    log !== undefined && claimBatch(log, mark),
+    log !== undefined && claimPayload(log, mark),
     prelude(mark),
     parts.some(({ as }) => as !== undefined) && defineAs(mark, hasHostSettings),
     parts.some(({ hasTerminal }) => hasTerminal) && defineSudoOnTerminal,
@@ -81,46 +81,46 @@ export function batchScript(
   );
 }
 
-export interface BatchScriptOptions {
-  /** For a batch that changes something: its description. */
+export interface PayloadScriptOptions {
+  /** For a payload that changes something: its description. */
   readonly record?: ApplyRecord | undefined;
   /** For the first change of a shell: it is refused while another run is changing the host. */
   readonly isFirst?: boolean;
-  /** For the first batch of a shell: it reports the host's boot. */
+  /** For the first payload of a shell: it reports the host's boot. */
   readonly isNew?: boolean;
-  /** Which needs are checked: those of all batches, or only those of its own scripts. */
+  /** Which needs are checked: those of all payloads, or only those of its own scripts. */
   readonly needs?: 'all' | 'own' | undefined;
-  /** What sudo may ask for when a script runs as another user than the batch. */
+  /** What sudo may ask for when a script runs as another user than the payload. */
   readonly password?: Secret | undefined;
-  /** The log of its shell, for a batch that must not run twice. */
+  /** The log of its shell, for a payload that must not run twice. */
   readonly log?: string | undefined;
 }
 
-export interface LineOptions extends Pick<BatchScriptOptions, 'needs' | 'password'> {
+export interface LineOptions extends Pick<PayloadScriptOptions, 'needs' | 'password'> {
   /** The other users that its scripts run as. */
   readonly users?: readonly string[];
   readonly limitSeconds: number;
   readonly record?: ApplyRecord | undefined;
   /** The log of its shell. */
   readonly log?: string | undefined;
-  /** Adds a relay with this log between the shell's output and its reader, for this batch and all later ones. */
+  /** Adds a relay with this log between the shell's output and its reader, for this payload and all later ones. */
   readonly isFirst?: boolean;
 }
 
 /**
- * The line that makes a shell that reads commands from stdin run a batch. The batch is one quoted word: when the
+ * The line that makes a shell that reads commands from stdin run a payload. The payload is one quoted word: when the
  * connection breaks in the middle, the quote stays open, and the shell runs nothing.
  */
-export function batchLine(
+export function payloadLine(
   mark: string,
-  batch: Script,
+  payload: Script,
   { limitSeconds, record, log, isFirst, needs, users = [], password }: LineOptions,
 ): Script {
   const shell = record ? recordedShell(record, mark, log, isFirst) : sh`/bin/sh -c 'eval "$(cat)"'`;
   const end =
     log === undefined
       ? sh``
-      : sh`${endBatch(log, mark)}
+      : sh`${endPayload(log, mark)}
 `;
   // Only root may signal the processes of others.
   const endOthers =
@@ -131,7 +131,7 @@ export function batchLine(
       ...users.map((user) => sh`[ "$(id -u)" = 0 ] || ${callAs(user, END_AS_USER, password)} &`),
     );
   const ifMissing = needs !== 'own' && lines(prelude(mark), checkNeeds([], true));
-  const line = sh`printf '%s' ${batch.quoted()} | ${limited(limitSeconds, shell, endOthers, ifMissing)}
+  const line = sh`printf '%s' ${payload.quoted()} | ${limited(limitSeconds, shell, endOthers, ifMissing)}
 printf '\n%s over %s\n' ${mark} "$?"; printf '\n%s over\n' ${mark} >&2
 ${end}`;
   return isFirst && log !== undefined ? relayed(line, log, record?.terms?.graceSeconds) : line;
@@ -155,7 +155,7 @@ at_exit="\${at_exit-}"${` exit_${id};`}; trap 'eval "$at_exit"' EXIT`;
   return apply ? sh`frame ${id} ${run}; [ "$code" = 0 ] || exit 0` : sh`frame ${id} ${run}`;
 }
 
-/** Sets the environment of a batch, and defines its functions. */
+/** Sets the environment of a payload, and defines its functions. */
 function prelude(mark: string): Script {
   return sh`unset CDPATH ENV; export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 umask 022; cd /
