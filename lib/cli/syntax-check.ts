@@ -25,7 +25,7 @@ export function syntaxLines(
   const unchecked = steps.filter(({ unknown }) => unknown);
   // Users cannot change these steps.
   const shipped = unchecked.filter(
-    ({ stage, needsRun }) => needsRun && isLibrary({ file: stage.use?.source?.place.file ?? '' }),
+    ({ plannedStep, needsRun }) => needsRun && isLibrary({ file: plannedStep.use?.source?.place.file ?? '' }),
   );
   return [
     `no errors in ${playbookName}; no host was contacted`,
@@ -34,7 +34,7 @@ export function syntaxLines(
     ...plays.flatMap(({ name, hosts }) => [
       `  play ${name}: variables and connection settings of ${plural(hosts.length, 'host')}`,
       ...unchecked
-        .filter((step) => !shipped.includes(step) && step.stage.planned.hosts === hosts)
+        .filter((step) => !shipped.includes(step) && step.plannedStep.planned.hosts === hosts)
         .map((step) => withoutSecrets(`    not fully checked: ${stepLabel(step)}: ${step.unknown}`)),
     ]),
     ...(shipped.length > 0

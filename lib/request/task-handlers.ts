@@ -7,8 +7,8 @@ import { handlerTasks } from '../model/flow/task-handler.ts';
 import type { Task } from '../model/task.ts';
 import { isTemplatedTask } from '../model/vars/templated-task.ts';
 import { prepareRun } from '../run/prepare/prepare.ts';
+import { plannedStepsOf } from '../run/prepare/steps/planned-step.ts';
 import { previewOf } from '../run/prepare/steps/preview.ts';
-import { stagesOf } from '../run/prepare/steps/stage.ts';
 import { playEnvironment } from '../run/prepare/vars/play-environment.ts';
 import type { Procedures } from '../undo/restore/procedures.ts';
 import { getOrInsert } from '../util/get-or-insert.ts';
@@ -28,8 +28,8 @@ export async function findTaskHandlers(
     true,
   );
   const found = new Map<string, { script: string; isCertain: boolean; tasks: readonly Task[] }[]>();
-  for (const stage of plays.flatMap((play) => stagesOf(play, { options })))
-    await previewOf(stage, stage.planned.hosts, 'check', {
+  for (const plannedStep of plays.flatMap((play) => plannedStepsOf(play, { options })))
+    await previewOf(plannedStep, plannedStep.planned.hosts, 'check', {
       onHost({ host, tasks: all = [], missing }, { needsRun }) {
         for (const task of all)
           for (const handler of knownHandlers(task)) {
@@ -39,7 +39,7 @@ export async function findTaskHandlers(
             getOrInsert(found, `${task.options.on ?? host.name}\n${handler.name}`, () => []).push({
               script: handler.script.reveal(),
               isCertain: !missing && !needsRun,
-              tasks: block({ tasks, env: playEnvironment(stage.planned, host) }),
+              tasks: block({ tasks, env: playEnvironment(plannedStep.planned, host) }),
             });
           }
       },

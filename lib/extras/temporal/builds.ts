@@ -2,8 +2,8 @@
 import { resolve } from 'node:path';
 import type { Task } from '../../model/task.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
+import { plannedStepsOf } from '../../run/prepare/steps/planned-step.ts';
 import { previewOf } from '../../run/prepare/steps/preview.ts';
-import { stagesOf } from '../../run/prepare/steps/stage.ts';
 import { runSources } from '../../util/run-sources.ts';
 
 /** The selected tasks that may write sources on the worker. Only the first host of each step is inspected. */
@@ -11,13 +11,20 @@ export async function buildsOf({ plays, options }: PreparedRun): Promise<readonl
   const builds: Task[] = [];
   if (runSources().size === 0) return builds;
   // A drift check omits actions, but the output of their earlier runs is still on the worker.
-  for (const stage of plays.flatMap((play) => stagesOf(play, { options: { ...options, drift: false } }))) {
-    await previewOf(stage, stage.planned.hosts.filter(stage.includes).slice(0, 1), 'files', {
-      onHost({ host, tasks = [] }) {
-        const isLocal = (task: Task) => task.download || (task.options.on ?? host.name) === 'localhost';
-        builds.push(...tasks.filter(isLocal).filter(stage.selected));
+  for (const plannedStep of plays.flatMap((play) =>
+    plannedStepsOf(play, { options: { ...options, drift: false } }),
+  )) {
+    await previewOf(
+      plannedStep,
+      plannedStep.planned.hosts.filter(plannedStep.includes).slice(0, 1),
+      'files',
+      {
+        onHost({ host, tasks = [] }) {
+          const isLocal = (task: Task) => task.download || (task.options.on ?? host.name) === 'localhost';
+          builds.push(...tasks.filter(isLocal).filter(plannedStep.selected));
+        },
       },
-    });
+    );
   }
   return builds;
 }

@@ -6,8 +6,8 @@ import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { RoleUse } from '../../model/role.ts';
 import type { Task } from '../../model/task.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
+import { type PlannedStep, plannedStepsOf } from '../../run/prepare/steps/planned-step.ts';
 import { type HostPreview, previewOf } from '../../run/prepare/steps/preview.ts';
-import { type Stage, stagesOf } from '../../run/prepare/steps/stage.ts';
 import { undoPlay } from '../../run/schedule/roll-work.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
@@ -45,16 +45,19 @@ export async function valuesOf({ plays, playbook, options: given }: PreparedRun)
   const values = new Map<string, readonly Value[]>();
   for (const [at, planned] of plays.entries()) {
     const all = planned.play.undo ? [planned, undoPlay(planned, planned.hosts)] : [planned];
-    for (const [step, stage] of all.flatMap((each) => stagesOf(each, { options })).entries())
-      for (const [host, list] of await stepValues(stage, MAX_HOSTS))
+    for (const [step, plannedStep] of all.flatMap((each) => plannedStepsOf(each, { options })).entries())
+      for (const [host, list] of await stepValues(plannedStep, MAX_HOSTS))
         values.set(`${at} ${step} ${host}`, list);
   }
   return values.set('plays', ofPlays);
 }
 
 /** Whether a step computes new values at each call, so that each slice would get other tasks. */
-export async function isRecomputed(stage: Stage): Promise<boolean> {
-  return firstDifference(packValues(await stepValues(stage, 1)), await stepValues(stage, 1)) !== undefined;
+export async function isRecomputed(plannedStep: PlannedStep): Promise<boolean> {
+  return (
+    firstDifference(packValues(await stepValues(plannedStep, 1)), await stepValues(plannedStep, 1)) !==
+    undefined
+  );
 }
 
 /** The digests alone, for Temporal's history. */
@@ -82,21 +85,21 @@ export function isCompared(use: RoleUse | undefined): boolean {
   return !use?.allow?.includes('temporal-values');
 }
 
-async function stepValues(stage: Stage, count: number): Promise<Values> {
+async function stepValues(plannedStep: PlannedStep, count: number): Promise<Values> {
   const values = new Map<string, readonly Value[]>();
   // The tasks of a self-contained role depend only on its variables and its hosts.
-  if (stage.isSelfContained || !isCompared(stage.use)) return values;
+  if (plannedStep.isSelfContained || !isCompared(plannedStep.use)) return values;
   const evaluate = (host: InventoryHost, tasks: readonly Task[] | undefined) =>
     tasks
-      ?.filter((task) => stage.selected(task) && !task.say)
+      ?.filter((task) => plannedStep.selected(task) && !task.say)
       .map((task) => ({ name: `the task "${task.title}" on ${host.name}`, digests: digestsOfTask(task) }));
-  const included = stage.planned.hosts.filter(stage.includes);
+  const included = plannedStep.planned.hosts.filter(plannedStep.includes);
   const onePerGroups = [...groupBy(included, ({ groups }) => groups.join()).values()].flatMap(
     ([host]) => host ?? [],
   );
   const hosts = [...new Set([...onePerGroups, ...included])].slice(0, count);
   const previews: (HostPreview & { readonly first: readonly Value[] | undefined })[] = [];
-  await previewOf(stage, hosts, 'values', {
+  await previewOf(plannedStep, hosts, 'values', {
     onHost: (own) => previews.push({ ...own, first: evaluate(own.host, own.tasks) }),
   });
   // A value that changes between two calls for one host is not one value in a local run either. The clock must advance to show it.

@@ -12,7 +12,7 @@ import { recordPrintedOutput } from '../../util/secrets/printed-output.ts';
 import { isCondition } from '../converge/continuation.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
 import { type StepCall, taskMistakes } from '../prepare/mistakes/task-mistakes.ts';
-import type { Reading } from '../prepare/steps/stage.ts';
+import type { Reading } from '../prepare/steps/planned-step.ts';
 import {
   emptyResult,
   isWithoutOutput,
@@ -23,13 +23,13 @@ import {
 
 /** Returns the function that gets the tasks of `withResult` for one host's step. It throws the error of the user's function. */
 export function continuationsOf(
-  step: Pick<StepCall, 'stage' | 'layout' | 'first'>,
+  step: Pick<StepCall, 'plannedStep' | 'layout' | 'first'>,
   host: InventoryHost,
   ofStep: Reading,
   warn: CodedWarn,
   withUser: (task: Task) => Task,
 ): NonNullable<ConvergeOptions['after']> {
-  const { stage, first } = step;
+  const { plannedStep, first } = step;
   /** For each added task, the function that has returned it. */
   const layouts = new Map<Task, Layout<CheckedVars>>();
   return async (source, result, all) => {
@@ -43,7 +43,7 @@ export function continuationsOf(
       source.options.on || isWithoutOutput(source, result) ? watchedResult(passed, reads) : passed;
     const reading = { ...ofStep, after: { source, tasks: all } };
     const next = (task: Task | undefined) => task?.continuation?.(given) as readonly Task[];
-    const tasks = (await stage.layOutReading(host, () => next(source), first, reading)).map(withUser);
+    const tasks = (await plannedStep.layOutReading(host, () => next(source), first, reading)).map(withUser);
     // The search for unset variables calls the function with another view of the host, which only the outer function takes.
     const outer = layouts.get(source) ?? step.layout;
     const again: unknown = async (view: Parameters<typeof outer>[0]) =>
@@ -53,7 +53,7 @@ export function continuationsOf(
           : flatTasks(await outer(view)).find((each) => each.continuation && each.title === source.title),
       );
     const layout = again as Layout<CheckedVars>;
-    const call = { stage, layout, first, hosts: [host], tasks: new Map([[host.name, tasks]]) };
+    const call = { plannedStep, layout, first, hosts: [host], tasks: new Map([[host.name, tasks]]) };
     const [mistake] = (await taskMistakes({ ...call, reading: () => reading }, warn)).values();
     if (mistake) throw mistake;
     const empty = isWithoutOutput(source, result) && emptyResult(source, reads, tasks);
@@ -61,8 +61,8 @@ export function continuationsOf(
     for (const text of resultWarnings(source, reads, tasks)) warn(text, 'task-result');
     const unshared = unsharedResult(source, tasks);
     const code = 'unshared-result';
-    if (unshared && stage.planned.hosts.filter(stage.includes).length > 1)
-      warn(isFatal(code, stage.options.strict) ? unshared : withDeclaration(unshared, code), code);
+    if (unshared && plannedStep.planned.hosts.filter(plannedStep.includes).length > 1)
+      warn(isFatal(code, plannedStep.options.strict) ? unshared : withDeclaration(unshared, code), code);
     for (const task of tasks) layouts.set(task, layout);
     return tasks;
   };

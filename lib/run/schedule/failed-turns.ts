@@ -12,15 +12,15 @@ import type { EarlierTurns, TurnRule } from '../converge/turns.ts';
 import { failedFirst, keepsOrder } from '../prepare/earlier-runs.ts';
 import { paceOf } from '../prepare/pace.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
-import type { Stage } from '../prepare/steps/stage.ts';
+import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import { isAllowed } from './halt.ts';
-import { type LaidOutStage, PlayBatch } from './play-batch.ts';
+import { type LaidOutStep, PlayBatch } from './play-batch.ts';
 import type { Running } from './running.ts';
 import { warnOnce } from './strict-context.ts';
 
 /** The hosts that must start before the others, because the others may wait for them. */
-export async function leadingHosts(all: readonly LaidOutStage[], batch: PlayBatch): Promise<string[]> {
+export async function leadingHosts(all: readonly LaidOutStep[], batch: PlayBatch): Promise<string[]> {
   const { pool, options } = batch.running;
   const takesTurn = (task: Task) => isHandlerTask(task) && task.options.oneAtATime !== undefined;
   if (!options.check && all.some(({ tasks }) => [...tasks.values()].flat().some(takesTurn)))
@@ -35,7 +35,9 @@ export async function leadingHosts(all: readonly LaidOutStage[], batch: PlayBatc
 /** The play, with the hosts on which such a handler has failed in its first batches. A saved plan keeps its order. */
 export async function withFailedTurnsFirst(planned: PlannedPlay, running: Running): Promise<PlannedPlay> {
   const { options, pool, steps, removed } = running;
-  const hasTurns = steps.some(({ stage, hasTurns }) => hasTurns && stage.planned.hosts === planned.hosts);
+  const hasTurns = steps.some(
+    ({ plannedStep, hasTurns }) => hasTurns && plannedStep.planned.hosts === planned.hosts,
+  );
   const isFixed = options.check || options.refuse || keepsOrder(planned.play);
   if (!hasTurns || isFixed || !isFatal('failed-host-later', options.strict)) return planned;
   const batch = new PlayBatch(
@@ -52,15 +54,15 @@ export async function withFailedTurnsFirst(planned: PlannedPlay, running: Runnin
 }
 
 /** What a failure in this run means for the tasks of a step that have the same lock. */
-export function turnRule(stage: Stage, running: Running): TurnRule {
-  const { planned, options } = stage;
+export function turnRule(plannedStep: PlannedStep, running: Running): TurnRule {
+  const { planned, options } = plannedStep;
   return {
     scope: planned.play.always || !running.plays.includes(planned) ? planned.name : '',
-    isFatal: () => isFatal('failed-turn', options.strict) && !isAllowed('failed-turn', stage),
+    isFatal: () => isFatal('failed-turn', options.strict) && !isAllowed('failed-turn', plannedStep),
     raise(task, { title, host }) {
       const cause = `"${title}" failed on ${host} with the same oneAtATime`;
       if (this.isFatal()) throw strictFailure(`not started, because ${cause}`, 'failed-turn');
-      if (!isAllowed('failed-turn', stage))
+      if (!isAllowed('failed-turn', plannedStep))
         warnOnce(
           running,
           `"${task.title}" starts although ${cause}: set strict: 3 to stop it`,

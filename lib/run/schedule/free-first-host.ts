@@ -4,21 +4,21 @@ import { isOnceBarrier } from '../../model/flow/once.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import type { Shells } from './hosts/shells.ts';
 import { stepKey } from './once-records.ts';
-import type { LaidOutStage, PlayBatch } from './play-batch.ts';
+import type { LaidOutStep, PlayBatch } from './play-batch.ts';
 
 /** The step, with the tasks with `once` given to the first host that has reached it. @param earlier the steps before it */
 export async function withFirstHost(
   host: InventoryHost,
-  laid: LaidOutStage,
-  earlier: readonly LaidOutStage[],
+  laid: LaidOutStep,
+  earlier: readonly LaidOutStep[],
   { batch, shells, builds }: { batch: PlayBatch; shells: Shells; builds: StepBuilds },
-): Promise<LaidOutStage> {
-  const { stage, layout, tasks } = laid;
+): Promise<LaidOutStep> {
+  const { plannedStep, layout, tasks } = laid;
   const { once, plays, options } = batch.running;
   const barrier = tasks.get(host.name)?.findIndex(isOnceBarrier) ?? -1;
   if (barrier < 0 || laid.first === undefined || options.startAtTask !== undefined) return laid;
-  const key = stepKey(stage, plays);
-  for (const { name } of batch.hosts.left.filter(stage.includes)) {
+  const key = stepKey(plannedStep, plays);
+  for (const { name } of batch.hosts.left.filter(plannedStep.includes)) {
     if (name === host.name || key in once.hosts) break;
     // That host may be waiting for a task that this host has before its barrier.
     const mayDeadlock = barrier > 0 && earlier.some((each) => each.tasks.get(name)?.some(({ wait }) => wait));
@@ -28,7 +28,7 @@ export async function withFirstHost(
   once.hosts[key] ??= host.name;
   const first = once.hosts[key];
   if (first !== host.name) return { ...laid, first };
-  const own = await stage.layOutReading(host, layout, first, batch.reading(host, shells, stage));
+  const own = await plannedStep.layOutReading(host, layout, first, batch.reading(host, shells, plannedStep));
   return {
     ...laid,
     first,

@@ -1,21 +1,21 @@
 // With `anyErrorsFatal`, the failure of one host stops the other hosts of its batch.
 import { isFatal, type StrictCode } from '../../model/results/warning-codes.ts';
 import type { Halt } from '../converge/options.ts';
-import type { Stage } from '../prepare/steps/stage.ts';
+import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import type { PlayBatch } from './play-batch.ts';
 import { warnOnce } from './strict-context.ts';
 
 const RULE = 'change-after-failure';
 
 /** Whether the step's play or role has declared that a rule does not apply. */
-export function isAllowed(code: StrictCode, { planned, use }: Stage): boolean {
+export function isAllowed(code: StrictCode, { planned, use }: PlannedStep): boolean {
   return [...(planned.play.allow ?? []), ...(use?.allow ?? [])].includes(code);
 }
 
 /** Whether the step must not start. A role that allows it may still depend on a step that has stopped. */
-export function isHalted(batch: PlayBatch, stage: Stage | undefined): boolean {
-  if (!stage?.planned.play.anyErrorsFatal || !isFatal(RULE, stage.options.strict)) return false;
-  return batch.unfinished.size > 0 || (!isAllowed(RULE, stage) && failedHost(batch) !== undefined);
+export function isHalted(batch: PlayBatch, plannedStep: PlannedStep | undefined): boolean {
+  if (!plannedStep?.planned.play.anyErrorsFatal || !isFatal(RULE, plannedStep.options.strict)) return false;
+  return batch.unfinished.size > 0 || (!isAllowed(RULE, plannedStep) && failedHost(batch) !== undefined);
 }
 
 /** As for the end of the run, a host that was never reached does not count. Check mode reads all hosts. */
@@ -25,14 +25,14 @@ function failedHost({ failing, hosts, ignored, running }: PlayBatch): string | u
 }
 
 /** Stops one host's step. Undefined if its play lets the hosts finish. */
-export function haltOf(host: string, stage: Stage, batch: PlayBatch): Halt | undefined {
-  if (!stage.planned.play.anyErrorsFatal || isAllowed(RULE, stage)) return undefined;
+export function haltOf(host: string, plannedStep: PlannedStep, batch: PlayBatch): Halt | undefined {
+  if (!plannedStep.planned.play.anyErrorsFatal || isAllowed(RULE, plannedStep)) return undefined;
   const halt: Halt = {
     mayStart(isChange) {
       const other = failedHost(batch) ?? host;
       if (other === host || halt.isExempt) return true;
       const reason = `${other} has failed, and the play has anyErrorsFatal`;
-      if (isFatal(RULE, stage.options.strict)) halt.reason = reason;
+      if (isFatal(RULE, plannedStep.options.strict)) halt.reason = reason;
       else if (isChange)
         warnOnce(batch.running, `${reason}, but other hosts still change: set strict: 3 to stop them`, RULE);
       return halt.reason === undefined;

@@ -18,7 +18,7 @@ import { NOT_CONFIRMED } from '../converge/outcome.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
 import { TaskHistory } from '../predict/task-history.ts';
 import { FINISHED } from '../prepare/steps/omissions.ts';
-import type { Stage } from '../prepare/steps/stage.ts';
+import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import { HostSources } from '../sources/host-sources.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import { writeOf } from '../sources/writes.ts';
@@ -27,7 +27,7 @@ import { earlierTurns, turnRule } from './failed-turns.ts';
 import { haltOf } from './halt.ts';
 import type { Shells } from './hosts/shells.ts';
 import { onceTasks } from './once-tasks.ts';
-import { type LaidOutStage, type PlayBatch, placeOf } from './play-batch.ts';
+import { type LaidOutStep, type PlayBatch, placeOf } from './play-batch.ts';
 import { pruneContext } from './prune-context.ts';
 import { shownTitle, taskEvents } from './task-events.ts';
 import { originOf } from './task-origin.ts';
@@ -35,18 +35,18 @@ import { originOf } from './task-origin.ts';
 /** Runs the tasks of one step on one host. @returns false if the host failed */
 export async function runHostStep(
   host: InventoryHost,
-  laid: LaidOutStage,
+  laid: LaidOutStep,
   shells: Shells,
   batch: PlayBatch,
   builds: StepBuilds,
 ): Promise<boolean> {
-  const { stage, whyOmitted } = laid;
+  const { plannedStep, whyOmitted } = laid;
   const { planned: play, running, made } = batch;
   const tasks = laid.tasks.get(host.name) ?? [];
   const { options, emit } = running;
   const { confirm, basisOf } = options;
-  const of = { play: play.name, role: stage.role, host: host.name };
-  const isSelected = (task: Task) => stage.selected(task) && whyOmitted(host.name, task) === undefined;
+  const of = { play: play.name, role: plannedStep.role, host: host.name };
+  const isSelected = (task: Task) => plannedStep.selected(task) && whyOmitted(host.name, task) === undefined;
   const selected: Task[] = [];
   /** Tasks that follow from a change. They don't recur on a converged host, so they conflict with no other task. */
   const transient = new Set<Task>();
@@ -54,7 +54,7 @@ export async function runHostStep(
   const select = (more: readonly Task[]) => {
     for (const task of more)
       if (task.blocks) {
-        pruner ??= prunedBlockOf(task)?.open(pruneContext(host, stage, batch, shells));
+        pruner ??= prunedBlockOf(task)?.open(pruneContext(host, plannedStep, batch, shells));
         pruner?.add(task);
       }
     once.add(more);
@@ -62,7 +62,7 @@ export async function runHostStep(
     selected.push(...added);
     const wishing = added.filter((task) => !isRescue(task) && !transient.has(task));
     for (const [name, own] of groupBy(wishing, (task) => task.options.on ?? host.name))
-      batch.claimsOf(name, stage).add(own);
+      batch.claimsOf(name, plannedStep).add(own);
   };
   const sources = sourcesOf(host, laid, batch, builds);
   const once = onceTasks(host.name, laid, batch, sources);
@@ -70,17 +70,18 @@ export async function runHostStep(
   select(tasks);
   const isInProcess = isInProcessPlay(play.play) && tasks.every(isInProcessTask);
   let shell = isInProcess ? noShell : await shells.forTasks(host.name, selected);
-  const shown = { ...of, ...placeOf(stage) };
+  const shown = { ...of, ...placeOf(plannedStep) };
   const announce = (more: readonly Task[]) =>
     emit({ type: 'role', ...shown, tasks: more.flatMap((task) => (isOnceBarrier(task) ? [] : task.title)) });
   const warn = strictly(
     (text, code) => emit({ type: 'warning', code, host: host.name, text }),
     options.strict,
-    stage.use,
+    plannedStep.use,
   );
   announce(tasks);
   const finished = tasks.filter(
-    (task) => [FINISHED, PERFORMED_ONCE].includes(whyOmitted(host.name, task) ?? '') && stage.selected(task),
+    (task) =>
+      [FINISHED, PERFORMED_ONCE].includes(whyOmitted(host.name, task) ?? '') && plannedStep.selected(task),
   );
   if (finished.length > 0) await made.compare(of, finished);
   const basis: BasisOf = (assessment, task) => {
@@ -88,7 +89,7 @@ export async function runHostStep(
     const own = basisOfChange(assessment, target, options.hashKey);
     return basisOf?.({ ...of, host, task, assessment, user: target.user, basis: own }) ?? own;
   };
-  const tasksAfter = continuationsOf(laid, host, batch.reading(host, shells, stage), warn, (task) =>
+  const tasksAfter = continuationsOf(laid, host, batch.reading(host, shells, plannedStep), warn, (task) =>
     shells.withUser(host.name, task),
   );
   const proposal = (task: Task, changes: readonly Change[]) => ({
@@ -99,13 +100,13 @@ export async function runHostStep(
     isRescue: isRescue(task),
     follows: followedTitles(task, selected),
   });
-  const branch = [running.branch, ...(stage.use?.branches ?? []).map((part) => part.branch)].join();
+  const branch = [running.branch, ...(plannedStep.use?.branches ?? []).map((part) => part.branch)].join();
   const around = running.around?.({ ...of, branch }, selected);
-  const halt = haltOf(host.name, stage, batch);
+  const halt = haltOf(host.name, plannedStep, batch);
   let hasFailed = false;
   const ok = await converge(tasks, {
     shell: (on) => shell(on),
-    records: () => shells.records(host.name, tasks, (on) => shell(on), selected, stage.use),
+    records: () => shells.records(host.name, tasks, (on) => shell(on), selected, plannedStep.use),
     playbook: options.playbookName ?? running.playbook.name,
     host: host.name,
     isLoginDeferred: () => running.pool.isDeferred(host.name),
@@ -114,7 +115,7 @@ export async function runHostStep(
     turns: running.turns,
     sources,
     pendingChanges: (on) => running.pendingChanges(on ?? host.name),
-    isSelfContained: stage.isSelfContained ?? false,
+    isSelfContained: plannedStep.isSelfContained ?? false,
     selected: isSelected,
     whyOmitted: (task) => whyOmitted(host.name, task),
     basis: options.basis ? basis : undefined,
@@ -142,11 +143,11 @@ export async function runHostStep(
         variable: (name) => decryptedValue(play.views.scope(target, play.play).vars[name]),
       };
     },
-    originOf: (task, all) => originOf(task, all, host.name, stage, running),
+    originOf: (task, all) => originOf(task, all, host.name, plannedStep, running),
     around,
     once,
     earlierTurns: earlierTurns(batch, builds),
-    turnRule: turnRule(stage, running),
+    turnRule: turnRule(plannedStep, running),
     halt,
     pruner: () => pruner,
     async after(task, own, known) {
@@ -162,14 +163,14 @@ export async function runHostStep(
       return more;
     },
     onInsert: announce,
-    ...(!stage.isSelfContained && { onSuccess: historyOf(host, batch, warn, stage) }),
+    ...(!plannedStep.isSelfContained && { onSuccess: historyOf(host, batch, warn, plannedStep) }),
     progressOf(task) {
       const events = taskEvents(
         task,
         shown,
         running,
         () => shells.canBecome(host),
-        stage,
+        plannedStep,
         () => shells.targetOf(host.name, task).user,
       );
       const done: typeof events.done = (outcome) => {
@@ -186,7 +187,7 @@ export async function runHostStep(
       return { ...events, done };
     },
     warn,
-    isFatal: (code) => isFatal(code, options.strict, stage.use),
+    isFatal: (code) => isFatal(code, options.strict, plannedStep.use),
     signal: options.signal,
   });
   once.end(ok);
@@ -196,13 +197,13 @@ export async function runHostStep(
     batch.unfinished.add(host.name);
     return true;
   }
-  if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...made.summary(of) });
+  if (plannedStep.last || !ok) emit({ type: 'role-end', ...of, ok, ...made.summary(of) });
   return ok;
 }
 
 function sourcesOf(
   host: InventoryHost,
-  { first = '' }: LaidOutStage,
+  { first = '' }: LaidOutStep,
   { running }: PlayBatch,
   builds: StepBuilds,
 ): HostSources {
@@ -223,7 +224,7 @@ function historyOf(
   host: InventoryHost,
   { running, planned }: PlayBatch,
   warn: CodedWarn,
-  { hasContext }: Stage,
+  { hasContext }: PlannedStep,
 ): (task: Task, changes: readonly Change[]) => void {
   const history = getOrInsert(running.histories, host.name, () => new TaskHistory());
   const play = running.playbook.plays.indexOf(planned.play);

@@ -1,6 +1,6 @@
 import type { ScriptResult } from '../../model/task.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
-import type { Stage } from '../prepare/steps/stage.ts';
+import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 
 /** The part of the records that an executor stores. */
 export interface StoredOnce {
@@ -22,6 +22,6 @@ export function onceRecords(stored: StoredOnce = { hosts: {}, results: {} }): On
 }
 
 /** Identifies a step in all processes of a run. */
-export function stepKey({ planned, owner, index }: Stage, plays: readonly PlannedPlay[]): string {
+export function stepKey({ planned, owner, index }: PlannedStep, plays: readonly PlannedPlay[]): string {
   return [plays.indexOf(planned), planned.roles.findIndex(({ vars }) => vars === owner), index].join();
 }

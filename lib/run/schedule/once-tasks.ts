@@ -22,16 +22,16 @@ import { isDoneOnce } from '../prepare/steps/done-once.ts';
 import { FINISHED } from '../prepare/steps/omissions.ts';
 import type { HostSources } from '../sources/host-sources.ts';
 import { stepKey } from './once-records.ts';
-import type { LaidOutStage, PlayBatch } from './play-batch.ts';
+import type { LaidOutStep, PlayBatch } from './play-batch.ts';
 import { strictWarn } from './strict-context.ts';
 
 /** The tasks with `once` in one host's step. The first host records their results, and the others wait for them at barriers. */
-export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, sources: HostSources) {
-  const { stage, tasks, first, whyOmitted } = laid;
+export function onceTasks(host: string, laid: LaidOutStep, batch: PlayBatch, sources: HostSources) {
+  const { plannedStep, tasks, first, whyOmitted } = laid;
   const { running, options, planned } = batch;
   const { hosts, results, shared } = running.once;
   /** The key of the step's own result, which applies to the tasks that the first host has not run. */
-  const step = stepKey(stage, running.plays);
+  const step = stepKey(plannedStep, running.plays);
   const taskKeys = new OnceKeys(step);
   /** By their keys: the tasks whose result includes their follow-up tasks, which have not finished yet. */
   const open = new Map<readonly string[], Task>();
@@ -49,7 +49,7 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
   function add(more: readonly Task[]): void {
     taskKeys.add(more);
     for (const task of more) {
-      if (!isSharedOnce(behindBarrier(task)) || !stage.selected(task)) continue;
+      if (!isSharedOnce(behindBarrier(task)) || !plannedStep.selected(task)) continue;
       if (![FINISHED_ONCE, PERFORMED_ONCE].includes(whyOmitted(host, task) ?? '')) continue;
       const result = earlierRuns(running.options).results?.get(storedKey(taskKeys.next(task)));
       if (!result)
@@ -61,7 +61,7 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
 
   /** The playbook may be edited between runs, so the key has names instead of a line of code. */
   function storedKey(keys: readonly string[] = []): string {
-    return [planned.name, stage.role, keys[1]].join();
+    return [planned.name, plannedStep.role, keys[1]].join();
   }
 
   /** Runs any task of the step. @param work gets the outcome of a barrier */
@@ -80,7 +80,7 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
 
   /** @throws PlayError if an earlier run may have made the change of this task with `once` */
   function beforeChange(task: Task): void {
-    if (isDoneOnce(task, stage)) {
+    if (isDoneOnce(task, plannedStep)) {
       const text = `"${task.title}" runs only once, and has succeeded in the run that is resumed`;
       if (isFatal('repeated-once', running.options.strict)) throw strictFailure(text, 'repeated-once');
       batch.warn(withDeclaration(`${text}: it runs again`, 'repeated-once'), 'repeated-once');
@@ -91,7 +91,7 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
     const rest = new Set(
       ordered
         .slice(ordered.findIndex(({ name }) => name === host))
-        .filter(stage.includes)
+        .filter(plannedStep.includes)
         .map(({ name }) => name),
     );
     const usual = inOrder(allHosts, play).find(({ name }) => rest.has(name))?.name ?? host;
@@ -164,9 +164,9 @@ export function onceTasks(host: string, laid: LaidOutStage, batch: PlayBatch, so
     const text = isAbsent
       ? 'runs only once, but the first host has not run it: give every host the task, or move it to a play for the hosts that need it'
       : 'runs only once, and has not succeeded on the first host';
-    if (isFatal('failed-once', running.options.strict, stage.use))
+    if (isFatal('failed-once', running.options.strict, plannedStep.use))
       return { status: 'failed', changes: [], error: strictFailure(`this task ${text}`, 'failed-once') };
-    const warn = strictWarn(running, stage.use);
+    const warn = strictWarn(running, plannedStep.use);
     warn(`"${title}" ${text}; without strict, the other hosts continue`, 'failed-once');
     return OK;
   }

@@ -12,7 +12,7 @@ import { type StepCall, taskMistakes } from '../prepare/mistakes/task-mistakes.t
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { handoffContext } from '../prepare/steps/handoffs.ts';
 import type { Omissions, WhyOmitted } from '../prepare/steps/omissions.ts';
-import type { Reading, Stage } from '../prepare/steps/stage.ts';
+import type { PlannedStep, Reading } from '../prepare/steps/planned-step.ts';
 import { type StepMode, type StepView, stepContext } from '../prepare/steps/step-context.ts';
 import { workOf } from '../prepare/work.ts';
 import { PlayFacts } from './hosts/play-facts.ts';
@@ -31,16 +31,16 @@ import { completeQuery, strictWarn, withLostHosts } from './strict-context.ts';
 const AD_HOC_FORKS = 100;
 
 /** A step, and the tasks that it returned for each host. */
-export interface LaidOutStage extends LaidOut {
+export interface LaidOutStep extends LaidOut {
   readonly whyOmitted: WhyOmitted;
 }
 
-interface LaidOut extends Pick<StepCall, 'stage' | 'tasks' | 'layout' | 'first'> {
+interface LaidOut extends Pick<StepCall, 'plannedStep' | 'tasks' | 'layout' | 'first'> {
   /** Whether tasks are missing, because their function is async and the hosts were not to be read. */
   readonly awaits: boolean;
 }
 
-export function placeOf({ role, name }: Stage): { readonly role: string; readonly step?: string } {
+export function placeOf({ role, name }: PlannedStep): { readonly role: string; readonly step?: string } {
   return name === undefined ? { role } : { role, step: name };
 }
 
@@ -48,7 +48,7 @@ interface BatchOptions {
   /** True for all batches but the first. */
   readonly later?: boolean;
   /** For a slice of a batch: whether it has the first host of a step, which runs the tasks with `once`. */
-  readonly hasFirst?: (stage: Stage) => boolean;
+  readonly hasFirst?: (plannedStep: PlannedStep) => boolean;
   /** For a slice that is not told how the tasks with `once` have ended in other slices. */
   readonly lacksOnceResults?: boolean;
   /** How many hosts may fail. If there are more, no further step starts. */
@@ -96,77 +96,90 @@ export class PlayBatch {
   }
 
   /** The tasks of each host. Without any if the step failed. */
-  async layOut(stage: Stage, shells: Shells, mayRead = true): Promise<LaidOut> {
+  async layOut(plannedStep: PlannedStep, shells: Shells, mayRead = true): Promise<LaidOut> {
     const { options } = this.running;
     const tasks = new Map<string, readonly Task[]>();
     let awaits = false;
     try {
       const unread = new Map<string, PlayError>();
-      const mode = this.mode(placeOf(stage), shells, unread, stage.use);
-      const warn = strictWarn(this.running, stage.use);
+      const mode = this.mode(placeOf(plannedStep), shells, unread, plannedStep.use);
+      const warn = strictWarn(this.running, plannedStep.use);
       // Without strict, the error of each lost host is enough.
-      const lost = options.strict && stage.hasContext ? this.#lostHosts(stage) : [];
+      const lost = options.strict && plannedStep.hasContext ? this.#lostHosts(plannedStep) : [];
       const own: StepMode = {
         ...mode,
         query: completeQuery(mode.query, unread, warn),
-        differing: (host, some) => differingTasks(mode, host, some.filter(stage.selected)),
+        differing: (host, some) => differingTasks(mode, host, some.filter(plannedStep.selected)),
       };
-      const context = stepContext(...withLostHosts(this.view(stage), own, lost, warn));
+      const context = stepContext(...withLostHosts(this.view(plannedStep), own, lost, warn));
       const { reads } = this.planned.views;
-      const layout = await orAborted(this.facts.step(stage, context, warn), options.signal);
+      const layout = await orAborted(this.facts.step(plannedStep, context, warn), options.signal);
       // Read it only once: if this host fails meanwhile, no other host may get its tasks with `once`.
-      const first = this.first(stage);
-      const reading = (host: InventoryHost) => this.reading(host, shells, stage);
+      const first = this.first(plannedStep);
+      const reading = (host: InventoryHost) => this.reading(host, shells, plannedStep);
       await this.hosts.onAll(async (host) => {
         const all = await (mayRead
-          ? stage.layOutReading(host, layout, first, reading(host))
-          : this.facts.settle(() => stage.layOut(host, layout, first), warn));
+          ? plannedStep.layOutReading(host, layout, first, reading(host))
+          : this.facts.settle(() => plannedStep.layOut(host, layout, first), warn));
         awaits ||= all === undefined;
         tasks.set(
           host.name,
           (all ?? []).map((task) => shells.withUser(host.name, task)),
         );
       });
-      const call = { stage, layout, first, tasks, reading, hosts: this.hosts.left, step: { context, reads } };
-      for (const [host, error] of await taskMistakes(call, strictly(this.warn, options.strict, stage.use)))
-        this.hosts.drop(host, error.at(placeOf(stage)));
-      return { stage, tasks, layout, first, awaits };
+      const call = {
+        plannedStep,
+        layout,
+        first,
+        tasks,
+        reading,
+        hosts: this.hosts.left,
+        step: { context, reads },
+      };
+      for (const [host, error] of await taskMistakes(
+        call,
+        strictly(this.warn, options.strict, plannedStep.use),
+      ))
+        this.hosts.drop(host, error.at(placeOf(plannedStep)));
+      return { plannedStep, tasks, layout, first, awaits };
     } catch (thrown) {
-      const error = asPlayError(thrown, 'failed', placeOf(stage));
+      const error = asPlayError(thrown, 'failed', placeOf(plannedStep));
       if (error.kind === 'aborted' || options.signal?.aborted) throw error;
       this.hosts.dropAll(error);
-      return { stage, tasks, layout: () => [], first: undefined, awaits: false };
+      return { plannedStep, tasks, layout: () => [], first: undefined, awaits: false };
     }
   }
 
-  #lostHosts(stage: Stage): readonly string[] {
+  #lostHosts(plannedStep: PlannedStep): readonly string[] {
     const lost = new Set([...(this.running.removed ?? []), ...this.hosts.failed]);
     return this.planned.hosts.flatMap((host) =>
-      lost.has(host.name) && stage.includes(host) ? host.name : [],
+      lost.has(host.name) && plannedStep.includes(host) ? host.name : [],
     );
   }
 
-  reading({ name }: InventoryHost, shells: Shells, stage: Stage): Reading {
+  reading({ name }: InventoryHost, shells: Shells, plannedStep: PlannedStep): Reading {
     const { signal } = this.running.options;
     return {
-      settle: (code) => orAborted(this.facts.settle(code, strictWarn(this.running, stage.use)), signal),
+      settle: (code) => orAborted(this.facts.settle(code, strictWarn(this.running, plannedStep.use)), signal),
       // Meanwhile a play in another branch may have set its own facts.
       query: (fact) =>
-        readFact(shells, name, fact, this.running, stage.use).finally(() => this.facts.gather([])),
+        readFact(shells, name, fact, this.running, plannedStep.use).finally(() => this.facts.gather([])),
     };
   }
 
   /** The host that runs the tasks with `once`, unless another batch or slice has that host. */
-  first(stage: Stage): string | undefined {
+  first(plannedStep: PlannedStep): string | undefined {
     const { later, hasFirst } = this.options;
     const { once, plays } = this.running;
-    const holder = later ? once.hosts[stepKey(stage, plays)] : undefined;
+    const holder = later ? once.hosts[stepKey(plannedStep, plays)] : undefined;
     // After a handover, the record may name a host of this batch.
     const isTaken = holder !== undefined && !this.hosts.has(holder) && !this.hosts.failed.includes(holder);
-    return isTaken || hasFirst?.(stage) === false ? undefined : this.hosts.left.find(stage.includes)?.name;
+    return isTaken || hasFirst?.(plannedStep) === false
+      ? undefined
+      : this.hosts.left.find(plannedStep.includes)?.name;
   }
 
-  view(stage: Stage): StepView {
+  view(plannedStep: PlannedStep): StepView {
     const { options } = this.running;
     return {
       check: options.check ?? false,
@@ -175,11 +188,13 @@ export class PlayBatch {
       cacheDir: options.cacheDir ?? defaultCacheDir(),
       hosts: () =>
         this.hosts.left
-          .filter(stage.includes)
-          .map((host) => this.planned.views.counting(this.planned.views.withVars(host, stage.vars(host)))),
+          .filter(plannedStep.includes)
+          .map((host) =>
+            this.planned.views.counting(this.planned.views.withVars(host, plannedStep.vars(host))),
+          ),
       playHosts: this.planned.allHosts,
       pending: (name) => this.running.pendingChanges(name).pending,
-      group: (name) => this.planned.views.group(name, strictWarn(this.running, stage.use)),
+      group: (name) => this.planned.views.group(name, strictWarn(this.running, plannedStep.use)),
     };
   }
 
@@ -213,7 +228,7 @@ export class PlayBatch {
   }
 
   /** `preTasks` have their own claims: they often set a temporary state that later tasks end, such as a stopped service. */
-  claimsOf(host: string, { role }: Stage): ClaimBook {
+  claimsOf(host: string, { role }: PlannedStep): ClaimBook {
     return getOrInsert(this.#claims, `${role === 'preTasks'} ${host}`, () => new ClaimBook());
   }
 }

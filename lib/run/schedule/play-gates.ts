@@ -6,7 +6,7 @@ import type { PlayError } from '../../util/errors.ts';
 import { defaultCacheDir } from '../options.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { handoffContext } from '../prepare/steps/handoffs.ts';
-import { stagesOf } from '../prepare/steps/stage.ts';
+import { plannedStepsOf } from '../prepare/steps/planned-step.ts';
 import { taskCache } from '../prepare/steps/task-cache.ts';
 import { checkGates } from './gates.ts';
 import { PlayBatch } from './play-batch.ts';
@@ -90,7 +90,7 @@ export async function preflight(plays: readonly PlannedPlay[], running: Running)
       running.lookedAhead.set(planned.play, running.pool.epoch);
       const [holds] = await Promise.all([
         checkPlayGates(planned, own, 'preflight', planned.hosts, true, plays.slice(0, at)),
-        readAhead(stagesOf(planned, own), new PlayBatch(planned, planned.batches[0] ?? [], own)),
+        readAhead(plannedStepsOf(planned, own), new PlayBatch(planned, planned.batches[0] ?? [], own)),
       ]);
       return holds;
     }),

@@ -5,7 +5,13 @@ import type { Task } from '../../model/task.ts';
 import { allEnded } from '../../util/all-ended.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { expectedFacts } from '../prepare/steps/check-steps.ts';
-import { hasSideEffects, joined, type Reading, type Stage, stagesOf } from '../prepare/steps/stage.ts';
+import {
+  hasSideEffects,
+  joined,
+  type PlannedStep,
+  plannedStepsOf,
+  type Reading,
+} from '../prepare/steps/planned-step.ts';
 import { workOf } from '../prepare/work.ts';
 import { StepBuilds } from '../sources/step-builds.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
@@ -17,7 +23,7 @@ import { runHostStep } from './host-step.ts';
 import { canDefer, logInOrDefer } from './hosts/deferred-login.ts';
 import type { Shells } from './hosts/shells.ts';
 import { type AheadStep, type Ask, lookAhead } from './look-ahead.ts';
-import type { LaidOutStage, PlayBatch } from './play-batch.ts';
+import type { LaidOutStep, PlayBatch } from './play-batch.ts';
 import type { BatchResult } from './roll.ts';
 
 /** The time limit of the look-ahead in seconds. It must not delay a run, for example while a service is starting. */
@@ -47,15 +53,16 @@ export async function runSteps(batch: PlayBatch): Promise<void> {
   if (!options.steps?.[0]) judgeUnreachable(batch);
   const isConnected = (name: string) => hosts.has(name) && !running.pool.isDeferred(name);
   await batch.facts.gather([...(expectedFacts().get(play) ?? [])].filter(isConnected));
-  const all = stagesOf(planned, {
+  const all = plannedStepsOf(planned, {
     ...running,
     failedHosts: () => [...(running.removed ?? []), ...hosts.failed],
   });
   const [from = 0, to] = options.steps ?? [];
-  for (const stage of all.slice(0, from)) await recall(stage, batch);
-  const stages = all.slice(from, to);
-  if (options.later || running.lookedAhead.get(play) !== running.pool.epoch) await readAhead(stages, batch);
-  const sections = sectionsOf(stages, ({ use }) => use?.branches, running.options);
+  for (const plannedStep of all.slice(0, from)) await recall(plannedStep, batch);
+  const plannedSteps = all.slice(from, to);
+  if (options.later || running.lookedAhead.get(play) !== running.pool.epoch)
+    await readAhead(plannedSteps, batch);
+  const sections = sectionsOf(plannedSteps, ({ use }) => use?.branches, running.options);
   await runSections(sections, shells, batch);
 }
 
@@ -92,19 +99,21 @@ function judgeUnreachable({ planned: { name, play }, hosts, ignored, running }: 
 /** The selected tasks of each step, for the hosts as they are now. None of them runs. */
 export async function selectedTasks(batch: PlayBatch): Promise<readonly Task[][]> {
   const tasks: Task[][] = [];
-  for (const stage of stagesOf(batch.planned, batch.running))
-    tasks.push([...(await batch.layOut(stage, batch.shells)).tasks.values()].flat().filter(stage.selected));
+  for (const plannedStep of plannedStepsOf(batch.planned, batch.running))
+    tasks.push(
+      [...(await batch.layOut(plannedStep, batch.shells)).tasks.values()].flat().filter(plannedStep.selected),
+    );
   return tasks;
 }
 
 /** Reads what the steps will need, in as few round trips as possible. Hosts that can't be reached are skipped. */
-export async function readAhead(stages: readonly Stage[], batch: PlayBatch): Promise<void> {
+export async function readAhead(plannedSteps: readonly PlannedStep[], batch: PlayBatch): Promise<void> {
   const { planned, running, hosts, shells } = batch;
   // A single step has no other steps to share round trips with.
-  if (stages.length < 2 || isInProcessPlay(planned.play)) return;
-  const steps = stages
-    .filter((stage) => !stage.use?.foreign && !hasSideEffects(stage))
-    .map((stage) => aheadStep(stage, batch));
+  if (plannedSteps.length < 2 || isInProcessPlay(planned.play)) return;
+  const steps = plannedSteps
+    .filter((plannedStep) => !plannedStep.use?.foreign && !hasSideEffects(plannedStep))
+    .map((plannedStep) => aheadStep(plannedStep, batch));
   const options = { seconds: AHEAD_SECONDS, isSpeculative: true };
   const ask: Ask = async (name, probes) =>
     running.pool.isDeferred(name)
@@ -113,50 +122,60 @@ export async function readAhead(stages: readonly Stage[], batch: PlayBatch): Pro
   await lookAhead(steps, ask, running.handoffs);
 }
 
-function aheadStep(stage: Stage, batch: PlayBatch): AheadStep {
+function aheadStep(plannedStep: PlannedStep, batch: PlayBatch): AheadStep {
   const probes: AheadStep['probes'] = (layout, query) => {
-    const first = batch.first(stage);
+    const first = batch.first(plannedStep);
     const probesOf = async (host: InventoryHost) => {
       const reading: Reading = { query: (fact) => query(host.name, fact), settle: async (code) => code() };
-      return (await stage.layOutReading(host, layout, first, reading))
+      return (await plannedStep.layOutReading(host, layout, first, reading))
         .filter(
           (task) =>
-            stage.selected(task) && (task.options.on ?? task.options.become) === undefined && !isRescue(task),
+            plannedStep.selected(task) &&
+            (task.options.on ?? task.options.become) === undefined &&
+            !isRescue(task),
         )
         .map(({ probe }) => probe);
     };
     return new Map(batch.hosts.left.map((host) => [host.name, probesOf(host)]));
   };
-  return { step: stage.step, view: batch.view(stage), probes };
+  return { step: plannedStep.step, view: batch.view(plannedStep), probes };
 }
 
-async function runSections(all: readonly Section<Stage>[], shells: Shells, batch: PlayBatch): Promise<void> {
-  const runBranch = ({ key, sections }: BranchOf<Stage>) =>
+async function runSections(
+  all: readonly Section<PlannedStep>[],
+  shells: Shells,
+  batch: PlayBatch,
+): Promise<void> {
+  const runBranch = ({ key, sections }: BranchOf<PlannedStep>) =>
     runSections(sections, shells.forBranch(key), batch);
   for (const section of all) {
     if ('branches' in section) await allEnded(section.branches.map(runBranch));
     else
-      for (const stages of joined(section.items, batch.planned.play.strategy))
-        await runTogether(stages, shells, batch);
+      for (const plannedSteps of joined(section.items, batch.planned.play.strategy))
+        await runTogether(plannedSteps, shells, batch);
   }
 }
 
 /** Runs steps between which hosts don't wait for each other. A step that reads its hosts must still wait for earlier changes. */
-async function runTogether(stages: readonly Stage[], shells: Shells, batch: PlayBatch): Promise<void> {
+async function runTogether(
+  plannedSteps: readonly PlannedStep[],
+  shells: Shells,
+  batch: PlayBatch,
+): Promise<void> {
   const { hosts, unfinished } = batch;
-  const isStopped = (stage?: Stage) => batch.mayFail < 0 || isHalted(batch, stage);
-  if (isStopped(stages[0])) for (const { name } of hosts.left) unfinished.add(name);
-  if (isStopped(stages[0]) || hosts.left.length === 0) return;
-  const laidOut: LaidOutStage[] = [];
-  for (const stage of stages) {
-    const laid = await batch.layOut(stage, shells, laidOut.length === 0);
+  const isStopped = (plannedStep?: PlannedStep) => batch.mayFail < 0 || isHalted(batch, plannedStep);
+  if (isStopped(plannedSteps[0])) for (const { name } of hosts.left) unfinished.add(name);
+  if (isStopped(plannedSteps[0]) || hosts.left.length === 0) return;
+  const laidOut: LaidOutStep[] = [];
+  for (const plannedStep of plannedSteps) {
+    const laid = await batch.layOut(plannedStep, shells, laidOut.length === 0);
     if (laid.awaits) break;
-    laidOut.push({ ...laid, whyOmitted: batch.omits(stage, laid.tasks) });
+    laidOut.push({ ...laid, whyOmitted: batch.omits(plannedStep, laid.tasks) });
   }
   const done =
-    stages[0]?.use?.foreign &&
+    plannedSteps[0]?.use?.foreign &&
     (await (await import('./foreign/run-foreign.ts')).runForeign(laidOut, shells, batch));
-  for (const { use } of stages)
+  for (const { use } of plannedSteps)
     if (use?.foreign) batch.running.controllerWrites.push({ title: use.name, isSpeculative: true });
   const builds = new StepBuilds(batch.running.options.signal);
   const runOn = async (host: InventoryHost) => {
@@ -167,22 +186,25 @@ async function runTogether(stages: readonly Stage[], shells: Shells, batch: Play
           : given;
       // It can also fail in another branch.
       if (!hosts.has(host.name)) return;
-      if (isStopped(laid.stage)) unfinished.add(host.name);
+      if (isStopped(laid.plannedStep)) unfinished.add(host.name);
       else if (!(await runHostStep(host, laid, shells, batch, builds))) hosts.leave(host.name);
     }
   };
   const leading = await leadingHosts(laidOut, batch);
   await hosts.onAll((host) => builds.onHost(host.name, () => runOn(host)), leading);
-  if (laidOut.length < stages.length) await runTogether(stages.slice(laidOut.length), shells, batch);
+  if (laidOut.length < plannedSteps.length)
+    await runTogether(plannedSteps.slice(laidOut.length), shells, batch);
 }
 
 /** Notes what a step has claimed that has run elsewhere. */
-async function recall(stage: Stage, batch: PlayBatch): Promise<void> {
-  const { tasks: all } = await batch.layOut(stage, batch.shells, false);
-  const whyOmitted = batch.omits(stage, all);
+async function recall(plannedStep: PlannedStep, batch: PlayBatch): Promise<void> {
+  const { tasks: all } = await batch.layOut(plannedStep, batch.shells, false);
+  const whyOmitted = batch.omits(plannedStep, all);
   for (const [host, tasks] of all) {
-    const ran = tasks.filter((task) => stage.selected(task) && !isRescue(task) && !whyOmitted(host, task));
+    const ran = tasks.filter(
+      (task) => plannedStep.selected(task) && !isRescue(task) && !whyOmitted(host, task),
+    );
     for (const [name, own] of groupBy(ran, (task) => task.options.on ?? host))
-      batch.claimsOf(name, stage).add(own);
+      batch.claimsOf(name, plannedStep).add(own);
   }
 }

@@ -2,9 +2,9 @@ import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { PruneContext } from '../../model/flow/pruning.ts';
 import type { Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
+import type { PlannedStep } from '../prepare/steps/planned-step.ts';
+import { plannedStepsOf } from '../prepare/steps/planned-step.ts';
 import { previewOf } from '../prepare/steps/preview.ts';
-import type { Stage } from '../prepare/steps/stage.ts';
-import { stagesOf } from '../prepare/steps/stage.ts';
 import { hostsByName, type Shells } from './hosts/shells.ts';
 import type { PlayBatch } from './play-batch.ts';
 
@@ -13,14 +13,14 @@ const predictions = new WeakMap<object, Map<string, string | undefined>>();
 /** What the `pruned` blocks of a step may know about their run. */
 export function pruneContext(
   host: InventoryHost,
-  stage: Stage,
+  plannedStep: PlannedStep,
   batch: PlayBatch,
   shells: Shells,
 ): PruneContext {
   const { running } = batch;
   const { options } = running;
   const { name } = host;
-  const reading = batch.reading(host, shells, stage);
+  const reading = batch.reading(host, shells, plannedStep);
   return {
     host: name,
     user: shells.targetOf(name, { options: {} }).user,
@@ -35,9 +35,13 @@ export function pruneContext(
     async otherTasks() {
       if (options.roles?.length) return undefined;
       const found: Task[] = [];
-      for (const other of running.plays.flatMap((play) => stagesOf(play, { options }))) {
+      for (const other of running.plays.flatMap((play) => plannedStepsOf(play, { options }))) {
         const own = hostsByName(other.planned).get(name);
-        if (!own || other.isSelfContained || (other.owner === stage.owner && other.index === stage.index))
+        if (
+          !own ||
+          other.isSelfContained ||
+          (other.owner === plannedStep.owner && other.index === plannedStep.index)
+        )
           continue;
         await previewOf(other, [own], 'check', {
           onHost: ({ tasks = [] }, { needsRun }) => needsRun && found.push(...tasks),

@@ -11,7 +11,7 @@ import type { Progress } from '../converge/progress.ts';
 import { eventError } from '../emit.ts';
 import { hashOf, INPUTS } from '../predict/basis.ts';
 import { taskPreview } from '../predict/task-preview.ts';
-import type { Stage } from '../prepare/steps/stage.ts';
+import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import { adviseBecome } from './hosts/permission.ts';
 import type { Running } from './running.ts';
 
@@ -24,7 +24,7 @@ export function taskEvents(
   of: Pick<TaskRef, 'play' | 'role' | 'step' | 'host'>,
   running: Running,
   canBecome: () => boolean,
-  stage?: Pick<Stage, 'selected' | 'isSelfContained'>,
+  plannedStep?: Pick<PlannedStep, 'selected' | 'isSelfContained'>,
   userOf?: () => string | undefined,
 ): Progress {
   const { emit, ids, options } = running;
@@ -52,8 +52,8 @@ export function taskEvents(
     const preview =
       diffScripts &&
       mayRun &&
-      stage?.selected(task) &&
-      taskPreview(task, diff, predicted, { ...stage, user: userOf?.() });
+      plannedStep?.selected(task) &&
+      taskPreview(task, diff, predicted, { ...plannedStep, user: userOf?.() });
     return { ...(preview && { preview }), ...(basis && { inputs: Reflect.get(options, INPUTS)?.(task) }) };
   };
   return {

@@ -3,7 +3,7 @@ import { isRescue } from '../../model/flow/block.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
 import type { TaskOrigin } from '../../model/task-origin.ts';
-import type { Stage } from '../prepare/steps/stage.ts';
+import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import type { Running } from './running.ts';
 
 /** Where a task of a host's step stands in the playbook. @param tasks all tasks of the step */
@@ -11,7 +11,7 @@ export function originOf(
   task: Task,
   tasks: readonly Task[],
   host: string,
-  { planned, role, index, use: owner }: Stage,
+  { planned, role, index, use: owner }: PlannedStep,
   { playbook, options }: Running,
 ): TaskOrigin {
   const isAmbiguous =

@@ -185,7 +185,7 @@ describe('a handler with oneAtATime after a failed turn on b', () => {
 describe('a host that reaches a task with once before the first host', () => {
   it('takes over if that host fails, unless waiting for it could deadlock below level 3', async () => {
     const barrier = onceBarrier(set('b'));
-    const stage = { planned: { roles: [] }, includes: () => true, layOutReading: () => [] };
+    const plannedStep = { planned: { roles: [] }, includes: () => true, layOutReading: () => [] };
     for (const [tasks, wait, options, expected] of [
       [[barrier], true, {}, 'b'],
       [[set('a'), barrier], false, {}, 'b'],
@@ -202,7 +202,7 @@ describe('a host that reaches a task with once before the first host', () => {
       const earlier = [{ tasks: new Map() }, { tasks: new Map([['a', [{}, { wait }]]]) }];
       const { first } = await withFirstHost(
         { name: 'b' } as never,
-        { stage, first: 'a', tasks: new Map([['b', tasks]]) } as never,
+        { plannedStep, first: 'a', tasks: new Map([['b', tasks]]) } as never,
         earlier as never,
         { batch, builds: { waitFor() {} } } as never,
       );

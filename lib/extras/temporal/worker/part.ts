@@ -3,8 +3,8 @@ import { closeRunning, openRunning, type RunHooks, runEvent } from '../../../run
 import type { Connect } from '../../../run/options.ts';
 import { HostOutcomes } from '../../../run/outcomes.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
+import { type PlannedStep, plannedStepsOf } from '../../../run/prepare/steps/planned-step.ts';
 import { previewOf } from '../../../run/prepare/steps/preview.ts';
-import { type Stage, stagesOf } from '../../../run/prepare/steps/stage.ts';
 import { withLock } from '../../../run/schedule/hosts/lock.ts';
 import { hostsByName } from '../../../run/schedule/hosts/shells.ts';
 import { PlayBatch } from '../../../run/schedule/play-batch.ts';
@@ -90,8 +90,8 @@ export async function runPart(
   let found: Found = {};
   try {
     // Diffs must mask the files to which other parts write secrets.
-    for (const stage of options.diff ? plays.flatMap((play) => stagesOf(play, running)) : [])
-      await previewOf(stage, among(stage.planned, names), 'files');
+    for (const plannedStep of options.diff ? plays.flatMap((play) => plannedStepsOf(play, running)) : [])
+      await previewOf(plannedStep, among(plannedStep.planned, names), 'files');
     if (options.check && work.kind !== 'survey')
       await predictAgain(plays.slice(0, work.play), drifted, names, running);
     if (work.kind !== 'span') found = await runSlice(work, running, { code: ticket.code ?? {}, owner });
@@ -152,7 +152,7 @@ async function predictAgain(
   const wanted = names.filter((host) => changing.has(host));
   for (const planned of earlier) {
     const hosts = among(planned, wanted);
-    const hasFirst = ({ includes }: Stage) => hosts.find(includes) === planned.hosts.find(includes);
+    const hasFirst = ({ includes }: PlannedStep) => hosts.find(includes) === planned.hosts.find(includes);
     if (hosts.length > 0)
       await runSteps(
         new PlayBatch(planned, hosts, { ...running, emit() {}, around: undefined }, { hasFirst }),

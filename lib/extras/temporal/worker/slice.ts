@@ -2,8 +2,8 @@ import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { behindBarrier } from '../../../model/flow/once.ts';
 import type { AroundTask } from '../../../run/converge/outcome.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
+import { type PlannedStep, plannedStepsOf } from '../../../run/prepare/steps/planned-step.ts';
 import { hasReadActiveHosts } from '../../../run/prepare/steps/run-vars.ts';
-import { type Stage, stagesOf } from '../../../run/prepare/steps/stage.ts';
 import { hostsByName, Shells } from '../../../run/schedule/hosts/shells.ts';
 import { stepKey } from '../../../run/schedule/once-records.ts';
 import { PlayBatch } from '../../../run/schedule/play-batch.ts';
@@ -50,9 +50,9 @@ export async function runSlice(
         hasFirst: () => leads.length > 0,
       }),
     );
-  const led = stagesOf(planned, running).filter((_, at) => kind === 'survey' || leads.includes(at));
-  const hasFirst = (stage: Stage) =>
-    led.some((each) => each.owner === stage.owner && each.index === stage.index);
+  const led = plannedStepsOf(planned, running).filter((_, at) => kind === 'survey' || leads.includes(at));
+  const hasFirst = (plannedStep: PlannedStep) =>
+    led.some((each) => each.owner === plannedStep.owner && each.index === plannedStep.index);
   const batch = new PlayBatch(
     planned,
     hosts,
@@ -75,7 +75,9 @@ export async function runSlice(
   const readsHosts = hasReadActiveHosts(planned) && !work.removed;
   return {
     ...(found.length > 0 && {
-      once: Object.fromEntries(found.map((stage) => [`found ${stepKey(stage, running.plays)}`, true])),
+      once: Object.fromEntries(
+        found.map((plannedStep) => [`found ${stepKey(plannedStep, running.plays)}`, true]),
+      ),
     }),
     tie: tasks.map(tieOf).find(Boolean) ?? (readsHosts ? 'reads ansible_play_hosts and facts' : undefined),
   };

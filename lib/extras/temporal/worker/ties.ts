@@ -11,9 +11,9 @@ import { isFatal } from '../../../model/results/warning-codes.ts';
 import type { Task } from '../../../model/task.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
 import type { PreparedRun } from '../../../run/prepare/prepare.ts';
+import { joined, type PlannedStep, plannedStepsOf } from '../../../run/prepare/steps/planned-step.ts';
 import { type HostPreview, previewOf } from '../../../run/prepare/steps/preview.ts';
 import { hasReadActiveHosts } from '../../../run/prepare/steps/run-vars.ts';
-import { joined, type Stage, stagesOf } from '../../../run/prepare/steps/stage.ts';
 import { TagBook } from '../../../run/prepare/steps/tag-book.ts';
 import { hostsByName } from '../../../run/schedule/hosts/shells.ts';
 import { stepKey } from '../../../run/schedule/once-records.ts';
@@ -77,18 +77,20 @@ export async function tiesOf(
 ): Promise<Ties> {
   const { options } = prepared;
   const { play, roles, hosts, maxFailed } = planned;
-  const stages = stagesOf(planned, { options });
+  const plannedSteps = plannedStepsOf(planned, { options });
   const undo = play.undo && !options.check ? undoPlay(planned, hosts) : undefined;
-  const undoing = undo ? stagesOf(undo, { options: { ...options, roles: [] }, tags: new TagBook() }) : [];
+  const undoing = undo
+    ? plannedStepsOf(undo, { options: { ...options, roles: [] }, tags: new TagBook() })
+    : [];
   const gates = [...(play.gates ?? []), ...roles.flatMap(({ use }) => use.gates ?? [])];
-  const reading = stages.find(({ hasContext }) => hasContext);
-  const groups = joined(stages, play.strategy);
+  const reading = plannedSteps.find(({ hasContext }) => hasContext);
+  const groups = joined(plannedSteps, play.strategy);
   const isHere = hosts.some(isController);
   const reasons = [
     gates.length > 0 && 'has gates',
     reading && `has the role ${reading.role}, whose steps can read other hosts and use handoffs`,
     play.branches?.length && 'runs in parallel with other plays',
-    stages.some(({ use }) => use?.branches?.length) && 'has roles in parallel',
+    plannedSteps.some(({ use }) => use?.branches?.length) && 'has roles in parallel',
     roles.some(({ usesFacts }) => usesFacts) &&
       'has a role whose variables are checked with the facts of all hosts',
     play.anyErrorsFatal &&
@@ -120,32 +122,32 @@ export async function tiesOf(
     // Check mode changes nothing that a later step could rely on, and keeps its predictions in memory.
     barriers: [0, ...(options.check ? ends.slice(-1) : ends)],
   };
-  for (const stage of [...stages, ...undoing].filter(({ hasContext }) => !hasContext)) {
-    const found: Inspection = { ties, stage, prepared, code, mayHaveOnce: false, hasOnce: false };
+  for (const plannedStep of [...plannedSteps, ...undoing].filter(({ hasContext }) => !hasContext)) {
+    const found: Inspection = { ties, plannedStep, prepared, code, mayHaveOnce: false, hasOnce: false };
     const addUnknownStep = () => {
       ties.needsFacts = true;
       found.mayHaveOnce = true;
     };
-    const { needsRun } = await previewOf(stage, hosts, 'slices', {
+    const { needsRun } = await previewOf(plannedStep, hosts, 'slices', {
       onHost: (own) => inspect(found, own),
       onError: (thrown, own) => (own ? addError(ties, thrown) : addUnknownStep()),
     });
     if (needsRun) addUnknownStep();
-    if (stage.use && !ties.why && (await isRecomputed(stage)))
-      ties.why = `has the role ${stage.role}, whose step computes new values at each call`;
+    if (plannedStep.use && !ties.why && (await isRecomputed(plannedStep)))
+      ties.why = `has the role ${plannedStep.role}, whose step computes new values at each call`;
     if (!found.mayHaveOnce && !found.needsFacts) continue;
-    const isUndo = undoing.includes(stage);
-    const step = isUndo ? 0 : stages.indexOf(stage);
+    const isUndo = undoing.includes(plannedStep);
+    const step = isUndo ? 0 : plannedSteps.indexOf(plannedStep);
     // With `strategy: 'free'`, the first host of this step is known only after the earlier steps.
     if (found.hasOnce && !options.check)
       ties.barriers = [...new Set([...ties.barriers, step])].sort((a, b) => a - b);
     ties.once.push({
       step,
-      key: stepKey(stage, prepared.plays),
+      key: stepKey(plannedStep, prepared.plays),
       isSurveyed: !found.mayHaveOnce && !isUndo,
       isUndo,
       isCertain: found.hasOnce && !options.check,
-      included: hosts.filter(stage.includes),
+      included: hosts.filter(plannedStep.includes),
     });
   }
   return { ...ties, needsFailedHosts: hasReadActiveHosts(planned) };
@@ -154,7 +156,7 @@ export async function tiesOf(
 /** The findings for one step. */
 interface Inspection {
   readonly ties: Ties;
-  readonly stage: Stage;
+  readonly plannedStep: PlannedStep;
   readonly prepared: PreparedRun;
   readonly code: CodeTraits;
   mayHaveOnce: boolean;
@@ -163,15 +165,15 @@ interface Inspection {
 }
 
 function inspect(found: Inspection, { host, tasks = [], missing = new Set(), isAsync }: HostPreview): void {
-  const { ties, stage } = found;
+  const { ties, plannedStep } = found;
   if (isAsync) addCallback(found, false);
   ties.needsFacts ||= missing.size > 0;
   found.needsFacts ||= missing.size > 0;
   found.mayHaveOnce ||= tasks.some(({ options }) => options.once);
   for (const name of missing)
-    if (!hostsByName(stage.planned).has(name)) ties.factSources.add(name);
+    if (!hostsByName(plannedStep.planned).has(name)) ties.factSources.add(name);
     else if (name !== host.name) ties.why ??= PEER_FACTS_TIE;
-  for (const task of tasks.filter(stage.selected)) inspectTask(found, host, task);
+  for (const task of tasks.filter(plannedStep.selected)) inspectTask(found, host, task);
 }
 
 function addError(ties: Ties, thrown: unknown): void {

@@ -3,7 +3,7 @@ import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { writtenVar } from '../../../inventory/vars/templates.ts';
 import { isDecrypted } from '../../../util/secrets/decrypted-secret.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
-import type { Stage } from '../steps/stage.ts';
+import type { PlannedStep } from '../steps/planned-step.ts';
 import { sourceOf } from './odd-texts.ts';
 
 const VARIABLE = String.raw`(?:(?:\w+\.)?vars(?:\.|\[['"]))?(\w+)(?:['"]\])?`;
@@ -14,16 +14,19 @@ const COMPARISON = new RegExp(
 );
 
 /** Warns if the code of a step compares a `Secret` variable with a literal. */
-export function comparedSecrets(stage: Stage, hosts: readonly InventoryHost[]): readonly string[] {
-  const { tasks } = stage.planned.play;
-  const file = stage.use?.source?.place.file;
-  const code = file ? sourceOf(file) : !stage.use && typeof tasks === 'function' ? String(tasks) : '';
+export function comparedSecrets(
+  plannedStep: PlannedStep,
+  hosts: readonly InventoryHost[],
+): readonly string[] {
+  const { tasks } = plannedStep.planned.play;
+  const file = plannedStep.use?.source?.place.file;
+  const code = file ? sourceOf(file) : !plannedStep.use && typeof tasks === 'function' ? String(tasks) : '';
   const isSecret = (value: unknown) => value instanceof Secret && !isDecrypted(value);
   return [...code.matchAll(COMPARISON)].flatMap(([, compared, name = compared ?? '']) =>
     hosts.some(
       (host) =>
         isSecret(writtenVar(host.vars, name).value) &&
-        isSecret(factBook().attempt(() => stage.vars(host)[name]).value),
+        isSecret(factBook().attempt(() => plannedStep.vars(host)[name]).value),
     )
       ? `the variable ${name} is a Secret, which never equals a string: compare vars.${name}.reveal() instead`
       : [],

@@ -8,7 +8,7 @@ import { isValidationError } from '../../../model/validate-task.ts';
 import { messageOf, type PlayError } from '../../../util/errors.ts';
 import { warnOfMissingSource, warnOfUnbuiltSource } from '../../sources/missing-source.ts';
 import { type ControllerWrite, canAffect, omittedWrites, writeOf } from '../../sources/writes.ts';
-import type { Stage } from '../steps/stage.ts';
+import type { PlannedStep } from '../steps/planned-step.ts';
 import { hasCallback } from '../steps/task-cache.ts';
 
 /** Follows a playbook's tasks before the run, to tell certain errors from errors that an earlier task may still resolve. */
@@ -29,18 +29,18 @@ export class EarlierTasks {
   }
 
   /** Records a step or a play whose tasks are not known before the run. */
-  addUnknown(stage?: Stage): void {
-    this.#hasUnknownTasks ||= !stage?.isSelfContained;
+  addUnknown(plannedStep?: PlannedStep): void {
+    this.#hasUnknownTasks ||= !plannedStep?.isSelfContained;
   }
 
   /** Records a host's tasks. @returns the errors of the sources that no earlier task can make readable */
-  add(tasks: readonly Task[], host: InventoryHost, stage: Stage): readonly PlayError[] {
+  add(tasks: readonly Task[], host: InventoryHost, plannedStep: PlannedStep): readonly PlayError[] {
     const errors: PlayError[] = [];
-    this.#hasCallbacks ||= Boolean(stage.planned.play.gates?.length);
-    for (const task of tasks.filter(stage.selected)) {
+    this.#hasCallbacks ||= Boolean(plannedStep.planned.play.gates?.length);
+    for (const task of tasks.filter(plannedStep.selected)) {
       // A guard stops the host, and explains why a source is missing.
       if (task.type === 'fail' && !isRescue(task) && !task.options.ignoreFailure) {
-        this.addUnknown(stage);
+        this.addUnknown(plannedStep);
         this.#stopped.add(host.name);
         break;
       }
@@ -52,21 +52,21 @@ export class EarlierTasks {
         const script = builds.at(-1);
         const isDeclared =
           builds.some(({ paths }) => paths) || canAffect({ title: '', paths: this.#created }, sources);
-        const warn = strictly(this.#warn, false, stage.use);
+        const warn = strictly(this.#warn, false, plannedStep.use);
         if (!(script || this.#hasUnknownTasks) || sources.paths.some(existsSync)) errors.push(sources.error);
         else if (isDeclared || this.#stopped.has(host.name)) continue;
         else if (script) warnOfUnbuiltSource(sources.error, script.title, withCode(warn, 'unbuilt-source'));
         else warnOfMissingSource(sources.error, withCode(warn, 'missing-source'));
         continue;
       }
-      const write = writeOf(task, host, stage.options.inventory);
+      const write = writeOf(task, host, plannedStep.options.inventory);
       if (write) this.#writes.push(write);
       if (write && task.type === 'command') {
         const [want] = (task.given?.() ?? []) as readonly { readonly creates?: unknown }[];
         if (typeof want?.creates === 'string') this.#created.push(want.creates);
       }
-      if (task.continuation) this.addUnknown(stage);
-      this.#hasCallbacks ||= !stage.isSelfContained && task.judge !== undefined && hasCallback(task);
+      if (task.continuation) this.addUnknown(plannedStep);
+      this.#hasCallbacks ||= !plannedStep.isSelfContained && task.judge !== undefined && hasCallback(task);
     }
     return errors;
   }
@@ -75,14 +75,14 @@ export class EarlierTasks {
    * Whether no code of the playbook that the run calls before the step can change what the step returns.
    * @param mayReadFiles also counts the files that earlier tasks write on the controller
    */
-  isSettled({ planned: { play } }: Stage, mayReadFiles: boolean): boolean {
+  isSettled({ planned: { play } }: PlannedStep, mayReadFiles: boolean): boolean {
     const hasGates = play.gates?.length || play.roles?.some((use) => use.gates?.length && !use.selfContained);
     const hasWrites = mayReadFiles && this.#writes.length > 0;
     return !(this.#hasUnknownTasks || this.#hasCallbacks || hasGates || hasWrites);
   }
 
   /** Whether a step that has thrown this error before the run would also throw it during the run. */
-  isCertain(thrown: unknown, { use, index, planned: { play } }: Stage): boolean {
+  isCertain(thrown: unknown, { use, index, planned: { play } }: PlannedStep): boolean {
     const isInvalid = isValidationError(thrown);
     if (use && !isInvalid) return false;
     const rejected = isInvalid ? /(?<!\w)'([^']+)'/.exec(messageOf(thrown))?.[1] : undefined;

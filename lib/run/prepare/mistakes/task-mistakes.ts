@@ -13,7 +13,7 @@ import { hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
 import { ownPlace } from '../../../util/stack.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
-import { hasSideEffects, type Reading, type Stage } from '../steps/stage.ts';
+import { hasSideEffects, type PlannedStep, type Reading } from '../steps/planned-step.ts';
 import { comparedSecrets } from './compared-secrets.ts';
 import { findMaskedSecret } from './masked-secrets.ts';
 import { judgeTexts, undefinedWarnings } from './odd-texts.ts';
@@ -22,7 +22,7 @@ import { type OnUnset, watchContext, watchHost } from './watch.ts';
 
 /** A call of a step, and the tasks that it has given, by host. */
 export interface StepCall {
-  readonly stage: Stage;
+  readonly plannedStep: PlannedStep;
   /** The step's context, and the variable reads before its call. The step is called again only if it has read a variable. */
   readonly step?: { readonly context: StepContext<CheckedVars>; readonly reads: number };
   readonly layout: Layout<CheckedVars>;
@@ -36,30 +36,30 @@ export interface StepCall {
 
 /** The checks that could not be completed before the run. They get the tasks of a step, and throw to stop it. */
 export const lateChecks = perRun(
-  (): { tags?(tasks: readonly Task[], stage: Stage, warn: CodedWarn): Promise<void> } => ({}),
+  (): { tags?(tasks: readonly Task[], plannedStep: PlannedStep, warn: CodedWarn): Promise<void> } => ({}),
 );
 
 /** Warns about unknown keys and Jinja in the tasks, once in a run. @returns by host, the error for a value that has become text */
 export async function taskMistakes(
-  { stage, step, layout, hosts, first, tasks, reading }: StepCall,
+  { plannedStep, step, layout, hosts, first, tasks, reading }: StepCall,
   warn: CodedWarn,
 ): Promise<ReadonlyMap<string, PlayError>> {
   for (const text of [...tasks.values()].flat().flatMap(({ warnings = [] }) => warnings))
     warnLater(text, 'arguments');
-  const selected = new Map([...tasks].map(([host, own]) => [host, own.filter(stage.selected)]));
-  if (reading) await lateChecks().tags?.([...tasks.values()].flat(), stage, warn);
+  const selected = new Map([...tasks].map(([host, own]) => [host, own.filter(plannedStep.selected)]));
+  if (reading) await lateChecks().tags?.([...tasks.values()].flat(), plannedStep, warn);
   const layOutAgain = async (host: InventoryHost, again: typeof layout, onUnset: OnUnset) => {
     const watched: typeof layout = (view) => again(watchHost(view, onUnset));
     const own = reading
-      ? stage.layOutReading(host, watched, first, reading(host))
-      : stage.layOut(host, watched, first);
-    return ((await own) ?? []).filter(stage.selected);
+      ? plannedStep.layOutReading(host, watched, first, reading(host))
+      : plannedStep.layOut(host, watched, first);
+    return ((await own) ?? []).filter(plannedStep.selected);
   };
-  const context = step && stage.planned.views.reads > step.reads && step.context;
+  const context = step && plannedStep.planned.views.reads > step.reads && step.context;
   const unset = await findUnsetVars(selected, async (onUnset) => {
     const again =
-      context && stage.hasContext && !hasSideEffects(stage)
-        ? await stage.step(watchContext(context, onUnset)).catch(() => layout)
+      context && plannedStep.hasContext && !hasSideEffects(plannedStep)
+        ? await plannedStep.step(watchContext(context, onUnset)).catch(() => layout)
         : layout;
     return async (name) => {
       const host = hosts.find((each) => each.name === name);
@@ -72,13 +72,13 @@ export async function taskMistakes(
     if (masked) found.set(host.name, masked);
     const odd = selected.get(host.name)?.filter((task) => task.odd) ?? [];
     if (odd.length === 0 || found.has(host.name)) continue;
-    const vars = stage.vars(host);
+    const vars = plannedStep.vars(host);
     for (const text of undefinedWarnings(
       odd,
       host,
       vars,
       !reading,
-      Boolean(context) && hasSideEffects(stage),
+      Boolean(context) && hasSideEffects(plannedStep),
     ))
       warnLater(text, 'undefined-in-text');
     const error =
@@ -87,7 +87,7 @@ export async function taskMistakes(
     if (error) found.set(host.name, error.at({ host: host.name }));
   }
   if (hasDeferredSecrets())
-    for (const text of comparedSecrets(stage, hosts)) warnLater(text, 'compared-secret');
+    for (const text of comparedSecrets(plannedStep, hosts)) warnLater(text, 'compared-secret');
   reportLateWarnings(warn);
   return found;
 }
@@ -97,13 +97,13 @@ export async function taskMistakes(
  * set one of the playbook's own.
  */
 export function layOutEarly(
-  { stage, layout, first }: Pick<StepCall, 'stage' | 'layout' | 'first'>,
+  { plannedStep, layout, first }: Pick<StepCall, 'plannedStep' | 'layout' | 'first'>,
   host: InventoryHost,
 ): readonly Task[] | undefined {
   try {
-    return stage.layOut(host, layout, first);
+    return plannedStep.layOut(host, layout, first);
   } catch (thrown) {
-    if (thrown instanceof ArgumentError) throw thrown.at({ host: host.name, role: stage.role });
+    if (thrown instanceof ArgumentError) throw thrown.at({ host: host.name, role: plannedStep.role });
     if (!(thrown instanceof UnsetValue)) throw thrown;
     const unset = new Set<string>();
     let next: string | undefined;
@@ -114,7 +114,7 @@ export function layOutEarly(
     };
     const watcher = thrown.isNull ? Object.assign(() => undefined, { onNull: fill }) : fill;
     try {
-      stage.layOut(host, (view) => layout(watchHost(view, watcher)), first);
+      plannedStep.layOut(host, (view) => layout(watchHost(view, watcher)), first);
     } catch (again) {
       // If the same call now rejects the placeholder, a variable is the cause. Otherwise the run reports the error.
       const isRejected =

@@ -7,7 +7,7 @@ import { jinjaInValues } from '../mistakes/odd-texts.ts';
 import type { PlannedPlay } from '../plan.ts';
 import { taskVars } from '../vars/play-vars.ts';
 import { Conflicts } from './conflicts.ts';
-import { type Staging, stagesOf } from './stage.ts';
+import { plannedStepsOf, type Staging } from './planned-step.ts';
 import { type CheckedStep, type Pass, StepCheck } from './step-check.ts';
 import { TagBook } from './tag-book.ts';
 
@@ -42,10 +42,11 @@ export async function checkSteps(
     );
     expectedFacts().set(play, expected);
     const pass = { ...given, earlier, hosts, expected, conflicts: new Conflicts() };
-    for (const stage of stagesOf(planned, staging)) steps.push(await new StepCheck(stage, pass).run());
+    for (const plannedStep of plannedStepsOf(planned, staging))
+      steps.push(await new StepCheck(plannedStep, pass).run());
     const undo = play.undo && { ...planned, roles: [], play: { ...play, tasks: play.undo } };
-    for (const stage of undo ? stagesOf(undo, { ...staging, tags: new TagBook() }) : [])
-      steps.push(await new StepCheck(stage, { ...pass, isUndo: true }).run());
+    for (const plannedStep of undo ? plannedStepsOf(undo, { ...staging, tags: new TagBook() }) : [])
+      steps.push(await new StepCheck(plannedStep, { ...pass, isUndo: true }).run());
   }
   return steps;
 }

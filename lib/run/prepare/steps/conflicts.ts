@@ -3,7 +3,7 @@ import { driftSupportOf } from '../../../model/kinds/support.ts';
 import type { Task } from '../../../model/task.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
 import { ClaimBook } from '../../predict/claims.ts';
-import type { Stage } from './stage.ts';
+import type { PlannedStep } from './planned-step.ts';
 
 /** Limits the memory of a play with many hosts. On further hosts, only the run compares the tasks of different steps. */
 const MAX_HOSTS = 1000;
@@ -13,21 +13,29 @@ export class Conflicts {
   readonly #books = { preTasks: new Map<string, ClaimBook>(), others: new Map<string, ClaimBook>() };
 
   /** @param isAlone compares these tasks only with each other @returns the error for a conflict */
-  add(tasks: readonly Task[], host: string, stage: Stage, isAlone = false): PlayError | undefined {
-    const { startAtTask, finished, drift } = stage.options;
+  add(
+    tasks: readonly Task[],
+    host: string,
+    plannedStep: PlannedStep,
+    isAlone = false,
+  ): PlayError | undefined {
+    const { startAtTask, finished, drift } = plannedStep.options;
     // Only the run knows which tasks these options omit.
-    if (startAtTask !== undefined || finished !== undefined || stage.use?.foreign) return undefined;
-    const books = this.#books[stage.role === 'preTasks' ? 'preTasks' : 'others'];
+    if (startAtTask !== undefined || finished !== undefined || plannedStep.use?.foreign) return undefined;
+    const books = this.#books[plannedStep.role === 'preTasks' ? 'preTasks' : 'others'];
     const book = (!isAlone && books.get(host)) || new ClaimBook();
     if (!isAlone && books.size < MAX_HOSTS) books.set(host, book);
     const isCompared = (task: Task) =>
       task.options.on === undefined && !isRescue(task) && !(drift && driftSupportOf(task) === 'counted');
     try {
-      book.add(tasks.filter((task) => stage.selected(task) && isCompared(task)));
+      book.add(tasks.filter((task) => plannedStep.selected(task) && isCompared(task)));
       return undefined;
     } catch (thrown) {
-      const error = asPlayError(thrown, 'input', { host, ...(stage.use && { role: stage.role }) });
-      const what = `in play "${stage.planned.name}", ${error.what}`;
+      const error = asPlayError(thrown, 'input', {
+        host,
+        ...(plannedStep.use && { role: plannedStep.role }),
+      });
+      const what = `in play "${plannedStep.planned.name}", ${error.what}`;
       return new PlayError({ ...error.toTrouble(), kind: 'input', what });
     }
   }

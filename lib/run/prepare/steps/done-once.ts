@@ -4,10 +4,10 @@ import { isSharedOnce } from '../../../model/flow/with-result.ts';
 import { ONCE_HOST } from '../../../model/results/events.ts';
 import { isFatal } from '../../../model/results/warning-codes.ts';
 import type { Task } from '../../../model/task.ts';
-import type { Stage } from './stage.ts';
+import type { PlannedStep } from './planned-step.ts';
 
 /** Whether a resumed run would perform the task a second time. Other tasks decide from the state of their host. */
-export function isDoneOnce(given: Task, { options, planned, role, name, use }: Stage): boolean {
+export function isDoneOnce(given: Task, { options, planned, role, name, use }: PlannedStep): boolean {
   if ([planned.play.allow, use?.allow].flat().includes('repeated-once')) return false;
   const { always, title, options: own } = behindBarrier(given);
   const key = onceRole(role, name, own.on === undefined ? title : `${title} (on ${own.on})`);
@@ -15,7 +15,11 @@ export function isDoneOnce(given: Task, { options, planned, role, name, use }: S
 }
 
 /** Whether the task's result is stored or not needed, no cleanup may have reverted it, and its title identifies it. */
-export function canSkipOnce(task: Task, step: readonly Task[], { planned, role, options }: Stage): boolean {
+export function canSkipOnce(
+  task: Task,
+  step: readonly Task[],
+  { planned, role, options }: PlannedStep,
+): boolean {
   return (
     isFatal('repeated-once', options.strict) &&
     (!behindBarrier(task).continuation || isSharedOnce(behindBarrier(task))) &&

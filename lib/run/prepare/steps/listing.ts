@@ -6,8 +6,8 @@ import { groupAdjacent } from '../../../util/group-adjacent.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
 import type { CheckedInput } from '../check-input.ts';
 import { watchHost } from '../mistakes/watch.ts';
+import type { PlannedStep } from './planned-step.ts';
 import { previewOf } from './preview.ts';
-import type { Stage } from './stage.ts';
 import type { CheckedStep } from './step-check.ts';
 
 /** A play, with what is known of it before a run. */
@@ -39,13 +39,13 @@ export function listPlays({ plays, steps: all }: CheckedInput, warn?: Warn): Pro
       const foreign = foreignPlayOf(play.play);
       const roles = foreign ? [...foreignRoles(foreign)] : [];
       let steps: { readonly name?: string; readonly tasks: readonly (string | null)[] }[] = [];
-      for (const step of all.filter(({ stage }) => stage.planned === play)) {
-        const { stage } = step;
+      for (const step of all.filter(({ plannedStep }) => plannedStep.planned === play)) {
+        const { plannedStep } = step;
         const titles = await titlesOf(step, warn);
-        steps.push({ ...(stage.name && { name: withoutSecrets(stage.name) }), tasks: titles });
-        if (!stage.last) continue;
+        steps.push({ ...(plannedStep.name && { name: withoutSecrets(plannedStep.name) }), tasks: titles });
+        if (!plannedStep.last) continue;
         const tasks = steps.flatMap((each) => each.tasks);
-        roles.push({ name: stage.role, tasks, ...(steps.some(({ name }) => name) && { steps }) });
+        roles.push({ name: plannedStep.role, tasks, ...(steps.some(({ name }) => name) && { steps }) });
         steps = [];
       }
       return { name: play.name, pattern: play.play.hosts, hosts: play.hosts.map(({ name }) => name), roles };
@@ -63,32 +63,32 @@ function foreignRoles({ roles, tasks }: ForeignPlay): ListedPlay['roles'] {
 }
 
 async function titlesOf(step: CheckedStep, warn?: Warn): Promise<readonly (string | null)[]> {
-  const { stage, error } = step;
+  const { plannedStep, error } = step;
   let { titles, hasMore } = step;
-  if (warn && error !== undefined && !stage.use) {
+  if (warn && error !== undefined && !plannedStep.use) {
     const reasons = new Set<string>();
-    const again = await previewOf(withNames(stage, reasons), stage.planned.hosts, 'names');
+    const again = await previewOf(withNames(plannedStep, reasons), plannedStep.planned.hosts, 'names');
     // No variable is the cause.
     if (again.error !== undefined && (reasons.size === 0 || messageOf(again.error) === messageOf(error)))
       throw asInputError(error);
     titles = new Set([...titles, ...again.titles]);
     hasMore = again.hasMore;
-    warn(`the play "${stage.planned.name}" may have other tasks in a run: ${[...reasons].join('; ')}`);
+    warn(`the play "${plannedStep.planned.name}" may have other tasks in a run: ${[...reasons].join('; ')}`);
   }
   return [...new Set([...titles].map((title) => withoutSecrets(title))), ...(hasMore ? [null] : [])];
 }
 
-/** The stage with `{{ NAME }}` for each variable that is not set, and without the hosts whose templates need one. */
-function withNames(stage: Stage, reasons: Set<string>): Stage {
+/** The planned step with `{{ NAME }}` for each variable that is not set, and without the hosts whose templates need one. */
+function withNames(plannedStep: PlannedStep, reasons: Set<string>): PlannedStep {
   const named = (path: string) => {
     reasons.add(`${path} is not set`);
     return `{{ ${path} }}`;
   };
   return {
-    ...stage,
+    ...plannedStep,
     layOut(host, layout, first) {
       try {
-        return stage.layOut(host, (view) => layout(watchHost(view, named)), first);
+        return plannedStep.layOut(host, (view) => layout(watchHost(view, named)), first);
       } catch (thrown) {
         if (!(thrown instanceof PlayError && isTemplateRefusal(thrown))) throw thrown;
         reasons.add(thrown.what);

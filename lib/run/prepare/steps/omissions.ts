@@ -9,7 +9,7 @@ import { didYouMean } from '../../../util/text/nearest.ts';
 import type { OmitOptions, RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
 import { canSkipOnce, isDoneOnce } from './done-once.ts';
-import type { Stage } from './stage.ts';
+import type { PlannedStep } from './planned-step.ts';
 
 /** The reason for tasks that the option `finished` omits. */
 export const FINISHED = 'an earlier run finished the role';
@@ -41,9 +41,11 @@ export class Omissions {
   }
 
   /** Returns a function for one batch of a play. Call it for each step, in order, with the tasks of all hosts. */
-  forBatch(play: PlannedPlay): (stage: Stage, tasks: ReadonlyMap<string, readonly Task[]>) => WhyOmitted {
+  forBatch(
+    play: PlannedPlay,
+  ): (plannedStep: PlannedStep, tasks: ReadonlyMap<string, readonly Task[]>) => WhyOmitted {
     let hasBegun = this.#options.startAtTask === undefined;
-    return (stage, tasks) => {
+    return (plannedStep, tasks) => {
       hasBegun ||= this.#first !== undefined && this.#first !== play;
       // A host without the task to start at runs no task of this step.
       const early = new Map<string, ReadonlySet<Task>>();
@@ -55,20 +57,20 @@ export class Omissions {
         early.set(host, new Set(first < 0 ? own : own.slice(0, first)));
       }
       const done = new Set(
-        [ONCE_HOST, ...tasks.keys()].filter((host) => this.#isFinished(play.name, host, stage)),
+        [ONCE_HOST, ...tasks.keys()].filter((host) => this.#isFinished(play.name, host, plannedStep)),
       );
       return (host, task) => {
         if (isHandlerTask(task) || (task.blocks && isInHandler(task))) return undefined;
         if (early.get(host)?.has(task)) return 'before --start-at-task';
-        if (this.#options.drift && driftSupportOf(task) === 'counted' && stage.selected(task))
+        if (this.#options.drift && driftSupportOf(task) === 'counted' && plannedStep.selected(task))
           return `${NOT_CHECKED}${task.continuation ? 'other tasks depend on its result' : 'it sets a state'}, but drift runs no actions`;
         if (done.has(host)) return FINISHED;
         if (this.#options.finished && behindBarrier(task).options.once) {
           if (done.has(ONCE_HOST)) return FINISHED_ONCE;
-          if (isDoneOnce(task, stage) && canSkipOnce(task, tasks.get(host) ?? [], stage))
+          if (isDoneOnce(task, plannedStep) && canSkipOnce(task, tasks.get(host) ?? [], plannedStep))
             return PERFORMED_ONCE;
         }
-        return this.#options[OMIT]?.(stage.role, task);
+        return this.#options[OMIT]?.(plannedStep.role, task);
       };
     };
   }
@@ -97,7 +99,7 @@ export class Omissions {
     return index;
   }
 
-  #isFinished(play: string, host: string, { role, last }: Stage): boolean {
+  #isFinished(play: string, host: string, { role, last }: PlannedStep): boolean {
     const { finished } = this.#options;
     if (finished === undefined) return false;
     const key = `${play}\n${host}\n${role}`;

@@ -11,7 +11,7 @@ import type { Task } from '../../../model/task.ts';
 import { withSecrets } from '../../../util/secrets/slow-secrets.ts';
 import { layOutEarly, type StepCall } from '../mistakes/task-mistakes.ts';
 import { Handoffs, handoffContext } from './handoffs.ts';
-import { hasSideEffects, type Stage } from './stage.ts';
+import { hasSideEffects, type PlannedStep } from './planned-step.ts';
 
 interface Rule {
   /** When to call a step that takes a context. Projects without `strict` may rely on the order of its side effects. */
@@ -48,7 +48,7 @@ const RUN_STATE = 'the state of a run';
 
 /** What is known of a step without hosts. */
 export interface Preview {
-  readonly stage: Stage;
+  readonly plannedStep: PlannedStep;
   /** Only for lists. Without handlers, which run only after a change. */
   readonly titles: Set<string>;
   /** The `on` of each host's first selected task; an empty list if it has no task. See `isSameForAll`. */
@@ -86,30 +86,34 @@ interface Visitor {
 }
 
 type Failed = Pick<HostPreview, 'host' | 'isAsync'>;
-type Call = Pick<StepCall, 'stage' | 'layout' | 'first'>;
+type Call = Pick<StepCall, 'plannedStep' | 'layout' | 'first'>;
 
 /** Calls a step for these hosts without contacting them, as far as the rule of the purpose permits. */
 export async function previewOf(
-  stage: Stage,
+  plannedStep: PlannedStep,
   all: readonly InventoryHost[],
   purpose: Purpose,
   visitor: Visitor = {},
 ): Promise<Preview> {
   const rule: Rule = RULES[purpose];
-  const found: Preview = { stage, titles: new Set(), firstTargets: new Map() };
+  const found: Preview = { plannedStep, titles: new Set(), firstTargets: new Map() };
   // The step of another program's role is our own code.
-  const isPermitted = { always: true, strict: stage.options.strict || stage.use?.foreign, never: false };
-  if (hasSideEffects(stage) || (stage.hasContext && !isPermitted[rule.withContext]))
+  const isPermitted = {
+    always: true,
+    strict: plannedStep.options.strict || plannedStep.use?.foreign,
+    never: false,
+  };
+  if (hasSideEffects(plannedStep) || (plannedStep.hasContext && !isPermitted[rule.withContext]))
     return { ...found, needsRun: true, hasMore: true, unknown: 'it may have side effects' };
-  const { planned } = stage;
-  const wanted = new Set(stage.isSameForAll ? all.slice(0, 1) : all);
-  const first = all.find(stage.includes)?.name;
-  for (const batch of stage.hasContext ? (rule.isPerHost ? [planned.hosts] : planned.batches) : [all]) {
+  const { planned } = plannedStep;
+  const wanted = new Set(plannedStep.isSameForAll ? all.slice(0, 1) : all);
+  const first = all.find(plannedStep.includes)?.name;
+  for (const batch of plannedStep.hasContext ? (rule.isPerHost ? [planned.hosts] : planned.batches) : [all]) {
     const own = (rule.isPerHost ? all : batch).filter((host) => wanted.has(host));
     const called = own.length > 0 && (await callStep(batch, found, rule, visitor));
     for (let at = 0; called && at < own.length; at += PORTION) {
       if (at > 0) await turn();
-      const call = { ...called, stage, first, hosts: own.slice(at, at + PORTION) };
+      const call = { ...called, plannedStep, first, hosts: own.slice(at, at + PORTION) };
       const tasks = new Map<string, readonly Task[]>();
       for (const host of call.hosts) {
         const ofHost = rule.isPerHost ? { ...call, first: host.name } : call;
@@ -128,15 +132,15 @@ async function callStep(
   rule: Rule,
   visitor: Visitor,
 ): Promise<Pick<StepCall, 'layout' | 'step'> | undefined> {
-  const { stage } = found;
+  const { plannedStep } = found;
   let stop = () => {};
   const stopped = new Promise<void>((resolve) => {
     stop = resolve;
   });
   const context = offlineContext(batch, found, rule.lists ? undefined : stop, visitor);
-  const step = { context, reads: stage.planned.views.reads };
+  const step = { context, reads: plannedStep.planned.views.reads };
   const { reads } = factBook();
-  const called = factBook().attempt(() => stage.step(context)).value;
+  const called = factBook().attempt(() => plannedStep.step(context)).value;
   const limit = rule.waits ? stopped.then(() => turn(undefined)) : turn(undefined);
   const [result] = await Promise.allSettled([Promise.race([called, limit])]);
   if (factBook().reads > reads) needs(found, 'facts');
@@ -145,7 +149,10 @@ async function callStep(
   needs(found, 'to wait');
   // A diff must know all files with secrets.
   const layout =
-    stage.options.diff && rule.validates && !stage.hasContext && (await called?.catch(() => undefined));
+    plannedStep.options.diff &&
+    rule.validates &&
+    !plannedStep.hasContext &&
+    (await called?.catch(() => undefined));
   return layout ? { step, layout } : undefined;
 }
 
@@ -156,11 +163,11 @@ async function visitHost(
   rule: Rule,
   visitor: Visitor,
 ): Promise<readonly Task[]> {
-  const { stage, layout, first } = call;
+  const { plannedStep, layout, first } = call;
   let isAsync = false;
   const attempt = () =>
     factBook().attempt(() => {
-      const tasks = rule.validates ? layOutEarly(call, host) : stage.layOut(host, layout, first);
+      const tasks = rule.validates ? layOutEarly(call, host) : plannedStep.layOut(host, layout, first);
       isAsync = tasks === undefined;
       return tasks;
     });
@@ -168,13 +175,13 @@ async function visitHost(
     const { value, missing } = rule.validates ? await withSecrets(attempt) : attempt();
     const tasks =
       isAsync && !missing && rule.validates && rule.waits ? await awaitedTasks(call, host) : value;
-    const selected = tasks?.filter((task) => stage.selected(task) && !isHandlerTask(task));
+    const selected = tasks?.filter((task) => plannedStep.selected(task) && !isHandlerTask(task));
     if (missing || !tasks) found.unknown ??= 'it needs facts';
     if (tasks?.some((task) => task.continuation))
       found.unknown ??= 'some tasks depend on the result of a task';
     found.hasMore ||= !selected?.every((task) => !task.continuation);
     found.hasOnce ||= selected?.some((task) => task.options.once || isOnceBarrier(task)) === true;
-    if (stage.planned.batches.length > 1)
+    if (plannedStep.planned.batches.length > 1)
       found.hasTurns ||= tasks?.some((task) => isHandlerTask(task) && task.options.oneAtATime) === true;
     if (selected) found.firstTargets.set(host.name, selected[0] ? [selected[0].options.on] : []);
     if (rule.lists) for (const task of selected ?? []) if (!isOnceBarrier(task)) found.titles.add(task.title);
@@ -194,14 +201,14 @@ function fail(thrown: unknown, own: Failed | undefined, found: Preview, { onErro
 
 /** The tasks of an async function; undefined if it asks for a fact. */
 async function awaitedTasks(
-  { stage, layout, first }: Call,
+  { plannedStep, layout, first }: Call,
   host: InventoryHost,
 ): Promise<readonly Task[] | undefined> {
   const { reads } = factBook();
   const [result] = await Promise.allSettled([
     new Promise<readonly Task[] | undefined>((resolve, reject) => {
       const query = () => new Promise<never>(() => resolve(undefined));
-      stage
+      plannedStep
         .layOutReading(host, layout, first, { query, settle: async (code) => code() })
         .then(resolve, reject);
     }),
@@ -223,20 +230,22 @@ function offlineContext(
   stop: (() => void) | undefined,
   { warn }: Visitor,
 ): StepContext<CheckedVars> {
-  const { stage } = found;
+  const { plannedStep } = found;
   const answer = <T>(what: string, guess: () => Promise<T>) => {
     needs(found, what);
     return stop ? new Promise<never>(() => stop()) : guess();
   };
-  const { allHosts, views } = stage.planned;
-  const included = batch.filter(stage.includes);
+  const { allHosts, views } = plannedStep.planned;
+  const included = batch.filter(plannedStep.includes);
   // The step of a play's own tasks asks only whether there is a host.
-  const seen = stage.use ? included : included.slice(0, 1);
+  const seen = plannedStep.use ? included : included.slice(0, 1);
   const context: StepContext<CheckedVars> = {
-    hosts: seen.map((host) => views.counting(views.withVars(host, stage.use ? stage.vars(host) : {}))),
+    hosts: seen.map((host) =>
+      views.counting(views.withVars(host, plannedStep.use ? plannedStep.vars(host) : {})),
+    ),
     playHosts: allHosts,
     check: true,
-    cacheDir: stage.options.cacheDir ?? '',
+    cacheDir: plannedStep.options.cacheDir ?? '',
     pending: () => {
       needs(found, RUN_STATE);
       return [];

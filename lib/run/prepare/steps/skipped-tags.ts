@@ -25,16 +25,17 @@ export async function watchSkippedTags(
   if (purpose !== 'run') return;
   const rejectUnknown = async () => {
     const [all, mistakes] = [[...steps], new Mistakes()];
-    for (const [at, { stage, needsRun, isUndo }] of steps.entries())
-      if (needsRun) all[at] = { ...(await previewOf(stage, stage.planned.hosts, 'check')), isUndo };
+    for (const [at, { plannedStep, needsRun, isUndo }] of steps.entries())
+      if (needsRun)
+        all[at] = { ...(await previewOf(plannedStep, plannedStep.planned.hosts, 'check')), isUndo };
     checkTags(run, all, tags, { mistakes, warn });
     mistakes.refuse();
   };
   // The workers of an executor do not know the tags of other steps.
   let checked = run.options.designOnly || tags.skipTagWarnings.length > 0 ? rejectUnknown() : undefined;
   await checked;
-  lateChecks().tags = async (tasks, stage, warnInStep) => {
-    const own = tasks.filter(stage.selected).flatMap(({ options }) => options.tags ?? []);
+  lateChecks().tags = async (tasks, plannedStep, warnInStep) => {
+    const own = tasks.filter(plannedStep.selected).flatMap(({ options }) => options.tags ?? []);
     tags.add(tasks.flatMap(({ options }) => options.tags ?? []));
     if (tags.typosOf(own).length === 0) return;
     checked ??= rejectUnknown();

@@ -3,8 +3,8 @@ import { noExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import type { Playbook } from '../../../model/play.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { plan } from '../plan.ts';
+import { plannedStepsOf } from './planned-step.ts';
 import { previewOf } from './preview.ts';
-import { stagesOf } from './stage.ts';
 import { TagBook } from './tag-book.ts';
 import { declaredTags } from './unknown-tags.ts';
 
@@ -17,7 +17,7 @@ export async function tagsOf(playbook: Playbook, inventory: Inventory): Promise<
   tags.add(declaredTags(playbook));
   // Suggestions must work while the inventory is incomplete.
   for (const play of orUndefined(() => plan(playbook, inventory, noExtraVars, { designOnly: true })) ?? [])
-    for (const stage of stagesOf(play, { options: { inventory }, tags }))
-      await previewOf(stage, play.hosts, 'names').catch(() => {});
+    for (const plannedStep of plannedStepsOf(play, { options: { inventory }, tags }))
+      await previewOf(plannedStep, play.hosts, 'names').catch(() => {});
   return tags.known;
 }

@@ -11,26 +11,26 @@ import { FINISHED } from '../../prepare/steps/omissions.ts';
 import { playEnvironment } from '../../prepare/vars/play-environment.ts';
 import { playFiles } from '../../prepare/vars/play-files.ts';
 import type { Shells } from '../hosts/shells.ts';
-import type { LaidOutStage, PlayBatch } from '../play-batch.ts';
+import type { LaidOutStep, PlayBatch } from '../play-batch.ts';
 import { ForeignTasks } from './foreign-tasks.ts';
 
 /** Lets another program run adjacent roles. @returns its hosts; the other hosts only report their stand-ins as skipped */
 export async function runForeign(
-  laidOut: readonly LaidOutStage[],
+  laidOut: readonly LaidOutStep[],
   shells: Shells,
   batch: PlayBatch,
 ): Promise<ReadonlySet<string>> {
   const { planned, hosts, running, mayFail } = batch;
   const { signal } = running.options;
   const omissions = (host: string) =>
-    laidOut.flatMap(({ stage, tasks, whyOmitted }) =>
-      (tasks.get(host) ?? []).filter(stage.selected).map((task) => whyOmitted(host, task)),
+    laidOut.flatMap(({ plannedStep, tasks, whyOmitted }) =>
+      (tasks.get(host) ?? []).filter(plannedStep.selected).map((task) => whyOmitted(host, task)),
     );
   const chosen = hosts.left.map(({ name }) => name).filter((host) => omissions(host).includes(undefined));
   const [standIn] = laidOut.flatMap(({ tasks }) => tasks.get(chosen[0] ?? '') ?? []);
   if (standIn === undefined) return new Set();
   const hasStartTask = chosen.flatMap(omissions).some((why) => why !== undefined && why !== FINISHED);
-  const roles = laidOut.map(({ stage }) => stage.role);
+  const roles = laidOut.map(({ plannedStep }) => plannedStep.role);
   const tasks = new ForeignTasks({ planned, roles, standIn, hosts, shells, running });
   const confirmed = await tasks.confirm(chosen, roles.join(', '));
   const removedHosts = [...(running.removed ?? []), ...hosts.failed];
@@ -41,7 +41,7 @@ export async function runForeign(
   };
   const job = { ...tasks.job, leave, hosts: confirmed, removedHosts, mayFail, hasStartTask };
   try {
-    if (confirmed.length > 0) await laidOut[0]?.stage.use?.foreign?.run(withRoles(job, laidOut, batch));
+    if (confirmed.length > 0) await laidOut[0]?.plannedStep.use?.foreign?.run(withRoles(job, laidOut, batch));
   } catch (thrown) {
     const error = asPlayError(thrown, 'failed', { role: roles[0] });
     if (error.kind === 'aborted' || signal?.aborted) throw error;
@@ -56,12 +56,12 @@ export async function runForeign(
 
 function withRoles(
   job: ForeignJob & Pick<RolesJob, 'hosts' | 'mayFail' | 'leave'>,
-  laidOut: readonly LaidOutStage[],
+  laidOut: readonly LaidOutStep[],
   { planned, running, hosts: { forks } }: PlayBatch,
 ): RolesJob {
   const { play } = planned;
   const roles = planned.roles.flatMap(({ use: { foreign, tags } }) => {
-    const laid = laidOut.find(({ stage }) => stage.use?.foreign === foreign);
+    const laid = laidOut.find(({ plannedStep }) => plannedStep.use?.foreign === foreign);
     const skippedHosts = laid ? job.hosts.filter((name) => !laid.tasks.get(name)?.length) : [];
     return foreign ? { foreign, tags: [...(play.tags ?? []), ...tags], skippedHosts } : [];
   });
@@ -73,7 +73,9 @@ function withRoles(
     roles,
     context: foreignContext(running.playbook, { ...running.options, forks }, planned.hosts),
     play: planned.name,
-    selected: laidOut.map(({ stage }) => roles.findIndex(({ foreign }) => foreign === stage.use?.foreign)),
+    selected: laidOut.map(({ plannedStep }) =>
+      roles.findIndex(({ foreign }) => foreign === plannedStep.use?.foreign),
+    ),
     playHosts: planned.hosts.map(({ name }) => name),
     keywords: play,
     varsFiles: playFiles(play)?.files?.vars,

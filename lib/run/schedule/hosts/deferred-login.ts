@@ -2,8 +2,8 @@
 import { isLoss } from '../../../connection/renewable.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
+import { plannedStepsOf } from '../../prepare/steps/planned-step.ts';
 import { type Preview, previewOf } from '../../prepare/steps/preview.ts';
-import { stagesOf } from '../../prepare/steps/stage.ts';
 import type { PlayBatch } from '../play-batch.ts';
 
 const previews = new WeakMap<PlayBatch, Promise<readonly Preview[]>>();
@@ -23,13 +23,13 @@ export async function logInOrDefer(host: InventoryHost, batch: PlayBatch): Promi
 export async function canDefer(host: InventoryHost, batch: PlayBatch): Promise<boolean> {
   const { maxFailed, ignoreUnreachable } = batch.planned.play;
   if (maxFailed !== undefined || ignoreUnreachable) return false;
-  const steps = (await getOrInsert(previews, batch, () => stepsOf(batch))).filter(({ stage }) =>
-    stage.includes(host),
+  const steps = (await getOrInsert(previews, batch, () => stepsOf(batch))).filter(({ plannedStep }) =>
+    plannedStep.includes(host),
   );
-  const [first = host.name] = steps.flatMap(({ stage, firstTargets }) => {
-    const own = stage.isSameForAll ? [...firstTargets.values()][0] : firstTargets.get(host.name);
+  const [first = host.name] = steps.flatMap(({ plannedStep, firstTargets }) => {
+    const own = plannedStep.isSameForAll ? [...firstTargets.values()][0] : firstTargets.get(host.name);
     // A self-contained role decides itself which hosts it needs.
-    return stage.isSelfContained ? undefined : own;
+    return plannedStep.isSelfContained ? undefined : own;
   });
   return first !== host.name && !steps.some(({ hasOnce }) => hasOnce);
 }
@@ -38,14 +38,15 @@ export async function canDefer(host: InventoryHost, batch: PlayBatch): Promise<b
 function stepsOf({ planned, running, hosts }: PlayBatch): Promise<readonly Preview[]> {
   // A play and its `undo` share their hosts.
   const checked = running.steps.filter(
-    ({ stage }) => stage.planned.hosts === planned.hosts && stage.planned.play.tasks === planned.play.tasks,
+    ({ plannedStep }) =>
+      plannedStep.planned.hosts === planned.hosts && plannedStep.planned.play.tasks === planned.play.tasks,
   );
   return Promise.all(
-    stagesOf(planned, running).map((stage, at) => {
+    plannedStepsOf(planned, running).map((plannedStep, at) => {
       const known = checked[at];
-      return known && (stage.hasContext || known.error === undefined)
+      return known && (plannedStep.hasContext || known.error === undefined)
         ? known
-        : previewOf(stage, hosts.left, 'run');
+        : previewOf(plannedStep, hosts.left, 'run');
     }),
   );
 }

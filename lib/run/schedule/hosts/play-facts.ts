@@ -5,7 +5,7 @@ import type { CheckedVars } from '../../../model/host-view.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
 import { withSecrets } from '../../../util/secrets/slow-secrets.ts';
-import type { Stage } from '../../prepare/steps/stage.ts';
+import type { PlannedStep } from '../../prepare/steps/planned-step.ts';
 import type { StepMode } from '../../prepare/steps/step-context.ts';
 
 /** The facts that one batch of a play has read. Each host is asked at most once, and only if its facts are used. */
@@ -56,14 +56,18 @@ export class PlayFacts {
   }
 
   /** The same for a step. It stops at the first missing fact, so then those of all its hosts are read. */
-  async step(stage: Stage, context: StepContext<CheckedVars>, warn: CodedWarn): Promise<Layout<CheckedVars>> {
+  async step(
+    plannedStep: PlannedStep,
+    context: StepContext<CheckedVars>,
+    warn: CodedWarn,
+  ): Promise<Layout<CheckedVars>> {
     const book = factBook();
     for (;;) {
       book.use(this.#known);
       const [refused, known, from] = [book.refused.length, this.#known.size, book.unreadable.length];
       try {
-        stage.validate?.(context);
-        const layout = await stage.step(context);
+        plannedStep.validate?.(context);
+        const layout = await plannedStep.step(context);
         warnAboutUnreadable(book.unreadable.slice(from), warn);
         return layout;
       } catch (thrown) {

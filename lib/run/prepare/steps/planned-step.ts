@@ -44,7 +44,7 @@ export interface Reading extends HostQuery {
 }
 
 /** One step of a role in a play, or the play's own tasks. */
-export interface Stage extends StepTraits {
+export interface PlannedStep extends StepTraits {
   readonly planned: PlannedPlay;
   readonly options: RunOptions;
   readonly role: string;
@@ -71,7 +71,7 @@ export interface Stage extends StepTraits {
     first: string | undefined,
   ): readonly Task[] | undefined;
   /** The same for any function. */
-  layOutReading(...given: [...Parameters<Stage['layOut']>, reading: Reading]): Promise<readonly Task[]>;
+  layOutReading(...given: [...Parameters<PlannedStep['layOut']>, reading: Reading]): Promise<readonly Task[]>;
   /** False for a task that the tags exclude. */
   readonly selected: (task: Task) => boolean;
 }
@@ -86,13 +86,13 @@ export interface Staging {
 }
 
 /** The play's `preTasks`, all steps of its roles, and then its `tasks`. */
-export function stagesOf(planned: PlannedPlay, staging: Staging): readonly Stage[] {
+export function plannedStepsOf(planned: PlannedPlay, staging: Staging): readonly PlannedStep[] {
   const { options, tags = new TagBook(options), secretFiles, failedHosts } = staging;
   const { name: playName, play, roles } = planned;
   const common = { planned, options, secretFiles, failedHosts };
-  const stages = roles.flatMap(({ use, vars, usesFacts }) =>
+  const plannedSteps = roles.flatMap(({ use, vars, usesFacts }) =>
     use.steps.map((step, index) =>
-      stageOf({
+      plannedStepOf({
         role: use.name,
         name: nameOfStep(step),
         isSelfContained: use.selfContained,
@@ -118,13 +118,13 @@ export function stagesOf(planned: PlannedPlay, staging: Staging): readonly Stage
       }),
     ),
   );
-  const own = (role: 'preTasks' | 'tasks', index: number): readonly Stage[] => {
+  const own = (role: 'preTasks' | 'tasks', index: number): readonly PlannedStep[] => {
     const tasks = play[role];
     // With `--role`, the play's own tasks don't run.
     if (tasks === undefined || (options.roles ?? []).length > 0) return [];
     const layout: Layout<CheckedVars> = (host) =>
       typeof tasks === 'function' ? tasks(taskHost(host)) : tasks;
-    const stage = stageOf({
+    const plannedStep = plannedStepOf({
       role,
       ...common,
       owner: planned,
@@ -141,34 +141,38 @@ export function stagesOf(planned: PlannedPlay, staging: Staging): readonly Stage
         !flatTasks(tasks).some(isTemplatedTask),
       selected: tags.selectedBy(play.tags ?? []),
     });
-    return [stage];
+    return [plannedStep];
   };
-  return [...own('preTasks', 0), ...stages, ...own('tasks', 1)];
+  return [...own('preTasks', 0), ...plannedSteps, ...own('tasks', 1)];
 }
 
 /** Groups the steps between which hosts don't wait for each other. */
 export function joined(
-  stages: readonly Stage[],
+  plannedSteps: readonly PlannedStep[],
   strategy: Play['strategy'] = 'linear',
-): readonly (readonly Stage[])[] {
-  const groups: Stage[][] = [];
-  for (const stage of stages) {
+): readonly (readonly PlannedStep[])[] {
+  const groups: PlannedStep[][] = [];
+  for (const plannedStep of plannedSteps) {
     const last = groups.at(-1);
-    const isSameProgram = stage.use?.foreign?.program === last?.[0]?.use?.foreign?.program;
-    if (last && isSameProgram && (stage.use?.foreign || (strategy === 'free' && !stage.hasContext)))
-      last.push(stage);
-    else groups.push([stage]);
+    const isSameProgram = plannedStep.use?.foreign?.program === last?.[0]?.use?.foreign?.program;
+    if (
+      last &&
+      isSameProgram &&
+      (plannedStep.use?.foreign || (strategy === 'free' && !plannedStep.hasContext))
+    )
+      last.push(plannedStep);
+    else groups.push([plannedStep]);
   }
   return groups;
 }
 
-interface Source extends Omit<Stage, 'step' | 'layOut' | 'layOutReading'>, Omit<Staging, 'tags'> {
+interface Source extends Omit<PlannedStep, 'step' | 'layOut' | 'layOutReading'>, Omit<Staging, 'tags'> {
   /** The name for errors. */
   readonly title: string;
   step(context: StepContext<CheckedVars>): unknown;
 }
 
-function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): Stage {
+function plannedStepOf({ title, step, secretFiles, failedHosts, ...rest }: Source): PlannedStep {
   const { planned, options, use } = rest;
   const entries = new WeakMap<Layout<CheckedVars>, CachedStep | undefined>();
   const finish = (host: InventoryHost, given: unknown, isFirst: boolean, after?: Reading['after']) => {
@@ -208,7 +212,7 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
     return env ? list.map((task) => (isHandlerTask(task) ? withSecretEnvironment(task, env) : task)) : list;
   };
   /** The tasks, or for an async function the promise of a function that finishes them. */
-  const build = (...[host, layout, first, reading]: [...Parameters<Stage['layOut']>, Reading?]) => {
+  const build = (...[host, layout, first, reading]: [...Parameters<PlannedStep['layOut']>, Reading?]) => {
     const { after } = reading ?? {};
     const query: HostQuery['query'] = (fact) =>
       reading?.query(probeWithEnvironment(fact, playEnvironment(planned, host))) ?? new Promise(() => {});
@@ -258,6 +262,6 @@ function stageOf({ title, step, secretFiles, failedHosts, ...rest }: Source): St
 }
 
 /** Whether the role declares that this step must be called only in its turn. */
-export function hasSideEffects({ hasContext, use }: Stage): boolean {
+export function hasSideEffects({ hasContext, use }: PlannedStep): boolean {
   return hasContext && use?.allow?.includes('early-error') === true;
 }
