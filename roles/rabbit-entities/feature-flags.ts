@@ -28,7 +28,7 @@ function pendingPlugins(pending: readonly Pending[]): readonly string[] {
   return pending
     .flatMap(({ claims }) => Object.entries(claims))
     .filter(([, value]) => value === 'enabled')
-    .flatMap(([thing]) => /^rabbitmq plugin (.*)$/.exec(thing)?.[1] ?? [])
+    .flatMap(([item]) => /^rabbitmq plugin (.*)$/.exec(item)?.[1] ?? [])
     .filter((name) => !WITHOUT_FLAGS.includes(name));
 }
 

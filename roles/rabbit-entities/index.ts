@@ -79,7 +79,7 @@ function entitiesStep(
     const { query, check, warn } = context;
     const claimed = new Set((await context.received(replication, () => undefined))?.claimed);
     const byJoin = takenByJoin(host);
-    const isTaken = (thing: string) => claimed.has(thing) || byJoin(thing);
+    const isTaken = (item: string) => claimed.has(item) || byJoin(item);
     const mirrored = await withMirroring(context, host, live);
     const isConfirmed = wanted === wantedEntities && isAtLeastOnce(host);
     const own = isConfirmed ? withConfirmedDeadLetters(context, mirrored, live) : mirrored;

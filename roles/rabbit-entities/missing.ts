@@ -32,6 +32,6 @@ export function missing(
   return [...reasons];
 }
 
-function names(things: readonly Named[]): readonly string[] {
-  return things.map(({ name }) => name);
+function names(items: readonly Named[]): readonly string[] {
+  return items.map(({ name }) => name);
 }

@@ -29,15 +29,15 @@ export function validate(
 
 function refuseTwice(entities: readonly Entity[]): void {
   const values = new Map<string, string>();
-  for (const [thing, value] of entities.flatMap(({ claims }) => Object.entries(claims))) {
-    const earlier = values.get(thing);
+  for (const [item, value] of entities.flatMap(({ claims }) => Object.entries(claims))) {
+    const earlier = values.get(item);
     if (earlier !== undefined && earlier !== value) {
       const how = [earlier, value].includes('absent')
         ? 'is listed both as present and as absent'
         : 'is defined twice, with different values';
-      throw new Error(`${thing.replace(/^rabbitmq /, 'the ')} ${how}`);
+      throw new Error(`${item.replace(/^rabbitmq /, 'the ')} ${how}`);
     }
-    values.set(thing, value);
+    values.set(item, value);
   }
 }
 

@@ -54,8 +54,8 @@ export function wantedEntities(own: Vars, { isTaken }: Circumstances = {}): read
   const first = combineKinds(kindsOf(own));
   // RabbitMQ 4.3 accepts them only for exchanges that exist.
   const last = combineKinds(topicKinds(own));
-  const isManaged = (thing: string) =>
-    isTaken?.(thing) || [...first, ...last].some(({ claims }) => thing in claims);
+  const isManaged = (item: string) =>
+    isTaken?.(item) || [...first, ...last].some(({ claims }) => item in claims);
   const files = own.rabbit_entities_definitions.map((path) =>
     definitions(path, entitiesOfFile(path, isManaged)),
   );

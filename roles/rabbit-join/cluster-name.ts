@@ -19,6 +19,6 @@ export const clusterName = defineTask<{ readonly name: string }, Snapshot>({
 
 /** The same, and it records the name of a cluster that had none: such a cluster reports the name of a node. */
 export function recordedName(host: HostView, name: string): Task {
-  const thing = { what: 'global_parameter', name: 'cluster_name' } as const;
-  return madeInCluster(host, clusterName({ name }), thing, ({ from = '@' }) => from.includes('@'));
+  const item = { what: 'global_parameter', name: 'cluster_name' } as const;
+  return madeInCluster(host, clusterName({ name }), item, ({ from = '@' }) => from.includes('@'));
 }

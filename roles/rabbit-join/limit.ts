@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { directory, line, type RoleHost, type StepContext, type Task } from '../../lib/index.ts';
-import { askMade, madeOnHost, ownThings } from '../domain/ownership/on-host.ts';
+import { askMade, madeOnHost, ownItems } from '../domain/ownership/on-host.ts';
 import { removesLeftovers } from '../domain/ownership/recording.ts';
 import { keepingPrevious } from '../domain/rabbitmq/rollback/previous-settings.ts';
 import { LIMIT_LINE, LIMITS, limitAbsent } from '../domain/rabbitmq/tasks/limit-absent.ts';
@@ -26,7 +26,7 @@ export async function limitOf(host: RoleHost<Vars>, { query }: Query): Promise<r
     );
   }
   const record = removesLeftovers(host) ? (await query([host], askMade)).get(host.name) : undefined;
-  return ownThings(host, record).some((thing) => thing.what === what)
+  return ownItems(host, record).some((item) => item.what === what)
     ? keepingPrevious([LIMITS], [limitAbsent()])
     : [];
 }

@@ -3,22 +3,22 @@ import { few } from '../domain/few.ts';
 import { listedDestinations } from '../domain/ownership/listed-entities.ts';
 import { entryOf } from '../domain/ownership/recording.ts';
 import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
-import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
+import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
 
-interface HasThing {
-  readonly thing: Thing;
+interface HasItem {
+  readonly item: ManagedItem;
 }
 
 /** The leftover bindings that route messages to a leftover queue, directly or through other exchanges. Such a queue always stays. */
-export function bindingsToQueues<T extends HasThing>(leftovers: readonly T[]): ReadonlySet<T> {
+export function bindingsToQueues<T extends HasItem>(leftovers: readonly T[]): ReadonlySet<T> {
   const destinations = new Set<string>();
   const incoming = new Map<string, { readonly binding: T; readonly source: string }[]>();
   for (const each of leftovers) {
-    const { thing } = each;
-    if (thing.what === 'queue') destinations.add(claimOf('queue', thing.vhost, thing.name));
-    if (thing.what !== 'binding') continue;
-    const destination = claimOf(thing.destination_type, thing.vhost, thing.destination);
-    const source = claimOf('exchange', thing.vhost, thing.source);
+    const { item } = each;
+    if (item.what === 'queue') destinations.add(claimOf('queue', item.vhost, item.name));
+    if (item.what !== 'binding') continue;
+    const destination = claimOf(item.destination_type, item.vhost, item.destination);
+    const source = claimOf('exchange', item.vhost, item.source);
     incoming.set(destination, [...(incoming.get(destination) ?? []), { binding: each, source }]);
   }
   const kept = new Set<T>();
@@ -32,7 +32,7 @@ export function bindingsToQueues<T extends HasThing>(leftovers: readonly T[]): R
 }
 
 /** Names these bindings in the form that the inventory takes. */
-export function bindingsWarning(bindings: Iterable<HasThing>): string {
+export function bindingsWarning(bindings: Iterable<HasItem>): string {
   return `ts-play created bindings that the inventory no longer lists, and they stay because their queues stay: ${asItems(bindings)}. To delete them, add them to rabbit_entities_bindings_absent; to keep them, to rabbit_entities_bindings`;
 }
 
@@ -42,20 +42,20 @@ export function bindingsWarning(bindings: Iterable<HasThing>): string {
  */
 export function unboundQueuesWarning(
   host: HostView,
-  removed: readonly HasThing[],
-  isDeleted: (thing: Thing) => boolean,
+  removed: readonly HasItem[],
+  isDeleted: (item: ManagedItem) => boolean,
 ): string | undefined {
-  const things = removed.map(({ thing }) => thing);
-  const listed = new Set(listedDestinations(host, things).map(entryOf));
-  const bindings = removed.filter(({ thing }) => {
-    if (thing.what !== 'binding' || thing.destination_type !== 'queue') return false;
-    const queue: Thing = { what: 'queue', vhost: thing.vhost, name: thing.destination };
+  const items = removed.map(({ item }) => item);
+  const listed = new Set(listedDestinations(host, items).map(entryOf));
+  const bindings = removed.filter(({ item }) => {
+    if (item.what !== 'binding' || item.destination_type !== 'queue') return false;
+    const queue: ManagedItem = { what: 'queue', vhost: item.vhost, name: item.destination };
     return !listed.has(entryOf(queue)) && !isDeleted(queue);
   });
   if (bindings.length === 0) return undefined;
   return `queues that are not in the inventory stop receiving messages through these bindings, which the inventory no longer lists: ${asItems(bindings)}. To keep or restore the bindings, add them to rabbit_entities_bindings`;
 }
 
-function asItems(bindings: Iterable<HasThing>): string {
-  return few([...bindings].map(({ thing: { what: _, ...binding } }) => JSON.stringify(binding)));
+function asItems(bindings: Iterable<HasItem>): string {
+  return few([...bindings].map(({ item: { what: _, ...binding } }) => JSON.stringify(binding)));
 }

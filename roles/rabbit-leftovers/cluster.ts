@@ -7,8 +7,8 @@ import { type Cluster, clusterOf, runningMembers } from '../domain/rabbitmq/clus
 import { combinedIfMany } from '../domain/rabbitmq/entities/combined.ts';
 import { askEntities, type Entity, entityTask } from '../domain/rabbitmq/entities/entity.ts';
 import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
+import { MADE_PARAMETER, type ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
 import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
-import { MADE_PARAMETER, type Thing } from '../domain/rabbitmq/entities/thing.ts';
 import { user } from '../domain/rabbitmq/entities/user.ts';
 import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
@@ -22,7 +22,7 @@ import { type Leftover, staying } from './staying.ts';
 type Host = Context['hosts'][number];
 
 /** Entities in the order of their removal, with their plurals. Properties follow one by one, because several share one value. */
-const ORDER: Readonly<Partial<Record<Thing['what'], string>>> = {
+const ORDER: Readonly<Partial<Record<ManagedItem['what'], string>>> = {
   parameter: 'parameters',
   binding: 'bindings',
   exchange: 'exchanges',
@@ -68,8 +68,8 @@ async function removals(
   if (state === undefined) return [];
   const isDeleted = deletedBefore(context, host);
   const present = all.filter(
-    ({ thing, removal }) =>
-      !isDeleted(thing) && removal.differences(state).length + (removal.kept?.(state).length ?? 0) > 0,
+    ({ item, removal }) =>
+      !isDeleted(item) && removal.differences(state).length + (removal.kept?.(state).length ?? 0) > 0,
   );
   const stay = await staying(context, host, present, state);
   const going = present.filter((each) => !stay.has(each));
@@ -84,7 +84,7 @@ async function removals(
     ),
   );
   const owner = ownerOf(host);
-  const forgotten = all.filter((each) => !stay.has(each)).map(({ thing }) => entryOf(thing));
+  const forgotten = all.filter((each) => !stay.has(each)).map(({ item }) => entryOf(item));
   return [
     ...(going.length > 0 ? definitionsFirst(context, runningMembers(cluster, context.hosts)) : []),
     ...inOrder(going).map((entity) => entityTask({ entity, held: () => held }, { timeLimit: 3600 })),
@@ -92,25 +92,25 @@ async function removals(
   ];
 }
 
-function leftoverOf(thing: Thing, { setting }: Host): readonly Leftover[] {
-  if (thing.what !== 'default_queue_type') {
-    const removal = removalOf(thing);
-    return removal ? [{ thing, removal }] : [];
+function leftoverOf(item: ManagedItem, { setting }: Host): readonly Leftover[] {
+  if (item.what !== 'default_queue_type') {
+    const removal = removalOf(item);
+    return removal ? [{ item, removal }] : [];
   }
   const type = setting(configSettings, 'rabbit_config_default_queue_type') ?? 'classic';
-  const entity = vhost({ name: thing.vhost, default_queue_type: type });
+  const entity = vhost({ name: item.vhost, default_queue_type: type });
   const removal: Entity = {
     ...entity,
-    title: `default queue type ${type} on ${thing.vhost}`,
+    title: `default queue type ${type} on ${item.vhost}`,
     claims: {},
     differences: (state) => entity.differences(state).filter(({ what }) => what !== 'virtual host'),
   };
-  return [{ thing, removal }];
+  return [{ item, removal }];
 }
 
 function inOrder(going: readonly Leftover[]): readonly Entity[] {
   const of = (matches: (what: string) => boolean) =>
-    going.flatMap(({ thing, removal }) => (matches(thing.what) ? removal : []));
+    going.flatMap(({ item, removal }) => (matches(item.what) ? removal : []));
   return [
     ...Object.entries(ORDER).flatMap(([kind, plural]) =>
       combinedIfMany(

@@ -1,23 +1,23 @@
 import type { HostView } from '../../lib/index.ts';
 import { absentKinds } from '../domain/rabbitmq/entities/kinds.ts';
+import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
 import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
-import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
 import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import type { Context } from './scope.ts';
 
 /**
- * Returns whether a thing is as good as gone, although check mode has not deleted it yet: a list that ends in `_absent` names it, its
+ * Returns whether an item is as good as gone, although check mode has not deleted it yet: a list that ends in `_absent` names it, its
  * virtual host or its user, or an earlier task would remove it.
  */
-export function deletedBefore({ hosts, pending }: Context, host: HostView): (thing: Thing) => boolean {
+export function deletedBefore({ hosts, pending }: Context, host: HostView): (item: ManagedItem) => boolean {
   const own = varsOf<Vars>(host, entitiesSettings);
   const removers = [...Object.values(absentKinds(own)).flat(), ...hosts.flatMap(({ name }) => pending(name))];
   const absent = new Set(
     removers.flatMap(({ claims }) => Object.keys(claims).filter((key) => claims[key] === 'absent')),
   );
-  return (thing) =>
-    ('vhost' in thing && own.rabbit_entities_vhosts_absent.includes(thing.vhost)) ||
-    ('user' in thing && own.rabbit_entities_users_absent.includes(thing.user)) ||
-    Object.keys(removalOf(thing)?.claims ?? {}).some((claim) => absent.has(claim));
+  return (item) =>
+    ('vhost' in item && own.rabbit_entities_vhosts_absent.includes(item.vhost)) ||
+    ('user' in item && own.rabbit_entities_users_absent.includes(item.user)) ||
+    Object.keys(removalOf(item)?.claims ?? {}).some((claim) => absent.has(claim));
 }

@@ -11,7 +11,7 @@ import {
 } from '../../lib/index.ts';
 import { askProxyServices } from '../domain/former-proxies/fact.ts';
 import { OLD_WORKER_DROP_IN } from '../domain/haproxy/paths.ts';
-import { askMade, forgottenOnHost, type HostThing, owned, ownThings } from '../domain/ownership/on-host.ts';
+import { askMade, forgottenOnHost, type HostItem, owned, ownItems } from '../domain/ownership/on-host.ts';
 import { ownerOf } from '../domain/ownership/recording.ts';
 import { LIMITS, limitAbsent } from '../domain/rabbitmq/tasks/limit-absent.ts';
 import { needsRestart, timesOf } from '../domain/rabbitmq/tasks/restarted.ts';
@@ -37,38 +37,34 @@ export async function onHosts(context: Context): Promise<Layout<Vars> | undefine
   const found = await Promise.all(
     context.hosts.map(async (host) => ({
       host,
-      things: await unlistedOn(host, ownThings(host, records.get(host.name)), context),
+      things: await unlistedOn(host, ownItems(host, records.get(host.name)), context),
     })),
   );
-  if ((stops.size === 0 && found.every(({ things }) => things.length === 0)) || !isWhole(context))
+  if ((stops.size === 0 && found.every(({ things: items }) => items.length === 0)) || !isWhole(context))
     return undefined;
   if (
     !hasCurrentPorts(context) &&
-    found.some(({ things }) => things.some(({ what }) => what === 'firewall rule'))
+    found.some(({ things: items }) => items.some(({ what }) => what === 'firewall rule'))
   )
     context.warn('firewall rules that the inventory no longer needs stay until a full run: ts-play site.ts');
   const tasks = new Map(
     await Promise.all(
-      found.map(async ({ host, things }) => [host.name, await tidy(host, things, context)] as const),
+      found.map(async ({ host, things: items }) => [host.name, await tidy(host, items, context)] as const),
     ),
   );
   return ({ name }) => [stops.get(name) ?? [], tasks.get(name) ?? []].flat();
 }
 
-async function tidy(
-  host: HostView,
-  things: readonly HostThing[],
-  context: Context,
-): Promise<readonly Task[]> {
-  const names = things.flatMap((each) => (each.what === 'plugin' ? each.name : []));
+async function tidy(host: HostView, items: readonly HostItem[], context: Context): Promise<readonly Task[]> {
+  const names = items.flatMap((each) => (each.what === 'plugin' ? each.name : []));
   const wanted = names.length > 0 ? pluginsFor(host, context) : [];
   const inUse = await pluginsInUse(context, host, { names, wanted });
   const removals = await Promise.all(
-    things.map(async (thing) =>
-      thing.what === 'plugin' && inUse.includes(thing.name) ? undefined : removalOf(thing, host, context),
+    items.map(async (item) =>
+      item.what === 'plugin' && inUse.includes(item.name) ? undefined : removalOf(item, host, context),
     ),
   );
-  const going = things.filter((_, at) => removals[at] !== undefined);
+  const going = items.filter((_, at) => removals[at] !== undefined);
   const named = (kind: string) =>
     going.flatMap((each) => (each.what === kind && 'name' in each ? each.name : []));
   const [plugins, settings] = [named('plugin'), named('sysctl')];
@@ -84,34 +80,34 @@ async function tidy(
   ];
 }
 
-/** The tasks for one thing; undefined if it stays. */
+/** The tasks for one item; undefined if it stays. */
 async function removalOf(
-  thing: HostThing,
+  item: HostItem,
   host: HostView,
   context: Context,
 ): Promise<readonly Task[] | undefined> {
-  switch (thing.what) {
+  switch (item.what) {
     case 'plugin':
     case 'sysctl':
       return [];
     case 'file':
-      if (isTlsFile(thing.name) && !(await hasRead(CONF, host, context))) return undefined;
-      if (thing.name === OLD_WORKER_DROP_IN)
-        return [file({ path: thing.name, state: 'absent' }, { notify: daemonReload })];
-      return [file({ path: thing.name, state: 'absent', secret: true })];
+      if (isTlsFile(item.name) && !(await hasRead(CONF, host, context))) return undefined;
+      if (item.name === OLD_WORKER_DROP_IN)
+        return [file({ path: item.name, state: 'absent' }, { notify: daemonReload })];
+      return [file({ path: item.name, state: 'absent', secret: true })];
     case 'limit of open files':
       // The role rabbit-join restarts the broker as long as this is recorded.
       return (await hasRead(LIMITS, host, context)) ? [limitAbsent()] : undefined;
     case 'firewall rule': {
       if (!hasCurrentPorts(context)) return undefined;
-      const { port, from } = thing;
+      const { port, from } = item;
       return [firewall({ ...(port ? { port } : { protocol: 'vrrp' }), from, state: 'absent' })];
     }
     case 'hosts entry':
-      return withoutEntry(thing.name, host, context);
+      return withoutEntry(item.name, host, context);
     case 'user':
     case 'group':
-      return withoutAccount(thing.what, thing.name, host, context);
+      return withoutAccount(item.what, item.name, host, context);
     default:
       return undefined;
   }

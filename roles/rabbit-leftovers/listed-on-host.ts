@@ -7,7 +7,7 @@ import { rulesOf } from '../domain/firewall/rules.ts';
 import { firewallWants, managesFirewall } from '../domain/firewall/step.ts';
 import { OLD_WORKER_FILES } from '../domain/haproxy/paths.ts';
 import { excludesUpdates, isExclusionFile } from '../domain/ownership/automatic-updates.ts';
-import type { HostThing } from '../domain/ownership/on-host.ts';
+import type { HostItem } from '../domain/ownership/on-host.ts';
 import { entryOf } from '../domain/ownership/recording.ts';
 import { pluginsFor } from '../domain/routes/wanted-plugins.ts';
 import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
@@ -23,47 +23,47 @@ export const TLS = '/etc/rabbitmq/tls';
 
 export const isTlsFile = (path: string): boolean => path.startsWith(`${TLS}/`);
 
-/** Those of these things that the variables of the host do not want. What belongs to a role that does not manage the host stays. */
+/** Those of these items that the variables of the host do not want. What belongs to a role that does not manage the host stays. */
 export async function unlistedOn(
   host: HostView,
-  things: readonly HostThing[],
+  items: readonly HostItem[],
   context: Context,
-): Promise<readonly HostThing[]> {
-  const hasRules = things.some(({ what }) => what === 'firewall rule') && managesFirewall(host);
+): Promise<readonly HostItem[]> {
+  const hasRules = items.some(({ what }) => what === 'firewall rule') && managesFirewall(host);
   const rules = hasRules ? await wantedRules(host, context) : undefined;
   const stays = await Promise.all(
-    things.map((thing) => {
-      if (thing.what === 'firewall rule') return rules?.has(entryOf(thing)) !== false;
-      return thing.what === 'file' && isKeepalivedFile(thing.name)
-        ? isKeepalivedFileNeeded(thing.name, host, context)
-        : isListed(thing, host, context);
+    items.map((item) => {
+      if (item.what === 'firewall rule') return rules?.has(entryOf(item)) !== false;
+      return item.what === 'file' && isKeepalivedFile(item.name)
+        ? isKeepalivedFileNeeded(item.name, host, context)
+        : isListed(item, host, context);
     }),
   );
-  return things.filter((_, at) => !stays[at]);
+  return items.filter((_, at) => !stays[at]);
 }
 
-function isListed(thing: HostThing, host: HostView, context: Context): boolean {
+function isListed(item: HostItem, host: HostView, context: Context): boolean {
   const { setting } = host;
   const isBroker = isIn(narrowed(context, 'broker').playHosts, host);
   const isProxy = isIn(narrowed(context, 'proxy').playHosts, host);
   const hasHaproxy = isProxy && managesHaproxy(host);
-  switch (thing.what) {
+  switch (item.what) {
     case 'plugin':
-      return !isBroker || pluginsFor(host, context).includes(thing.name);
+      return !isBroker || pluginsFor(host, context).includes(item.name);
     case 'limit of open files':
       return !isBroker || setting(joinSettings, 'rabbit_nofile') !== undefined;
     case 'hosts entry':
       return !isBroker || setting(joinSettings, 'rabbit_hosts_entries');
     case 'sysctl':
-      return !hasHaproxy || bindsNonlocal(host, thing.name);
+      return !hasHaproxy || bindsNonlocal(host, item.name);
     case 'file':
-      if (isExclusionFile(thing.name)) return excludesUpdates(host);
-      if (thing.name.startsWith('/etc/sysctl.d/')) return !hasHaproxy || bindsNonlocal(host, thing.name);
-      if (OLD_WORKER_FILES.includes(thing.name))
+      if (isExclusionFile(item.name)) return excludesUpdates(host);
+      if (item.name.startsWith('/etc/sysctl.d/')) return !hasHaproxy || bindsNonlocal(host, item.name);
+      if (OLD_WORKER_FILES.includes(item.name))
         return !hasHaproxy || setting(haproxySettings, 'haproxy_reload_failover') === true;
       if (!isBroker) return true;
-      return isTlsFile(thing.name)
-        ? needsFile(host, thing.name)
+      return isTlsFile(item.name)
+        ? needsFile(host, item.name)
         : setting(cookieSettings, 'erlang_cookie_root');
     case 'user':
       return (
@@ -72,10 +72,10 @@ function isListed(thing: HostThing, host: HostView, context: Context): boolean {
         [
           setting(haproxySettings, 'haproxy_user'),
           setting(keepalivedSettings, 'keepalived_script_user'),
-        ].includes(thing.name)
+        ].includes(item.name)
       );
     case 'group':
-      return !hasHaproxy || setting(haproxySettings, 'haproxy_group') === thing.name;
+      return !hasHaproxy || setting(haproxySettings, 'haproxy_group') === item.name;
     default:
       return true;
   }

@@ -1,7 +1,7 @@
 import { defineTask, type HostView, lines } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
 import { noteOnHost } from '../domain/ownership/on-host.ts';
-import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
+import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { askPlugins, disablePlugins, type Plugins } from '../domain/rabbitmq/tasks/plugins.ts';
 import { deletedBefore } from './deleted.ts';
@@ -18,7 +18,7 @@ interface Want {
 /** An exchange or a parameter, such as a shovel, that needs a plugin. */
 interface Dependent {
   readonly plugin: string;
-  readonly thing: Thing & { readonly vhost: string; readonly name: string };
+  readonly item: ManagedItem & { readonly vhost: string; readonly name: string };
 }
 
 const askDependents = brokerReader<[names: Want['names'], wanted: Want['wanted']], readonly Dependent[]>(
@@ -36,12 +36,12 @@ export async function pluginsInUse(
   const all = (await context.query([host], askDependents.certain(names, wanted))).get(host.name) ?? [];
   const isGoing = deletedBefore(context, host);
   return names.filter((name) => {
-    const things = all.flatMap(({ plugin, thing }) => (plugin === name && !isGoing(thing) ? thing : []));
-    if (things.length > 0)
+    const items = all.flatMap(({ plugin, item }) => (plugin === name && !isGoing(item) ? item : []));
+    if (items.length > 0)
       context.warn(
-        `the plugin ${name} stays enabled, although the inventory no longer lists it, for ${few(things.map((each) => `the ${each.what} ${each.name} on ${each.vhost}`))}: delete what needs it, or add it to rabbit_entities_plugins`,
+        `the plugin ${name} stays enabled, although the inventory no longer lists it, for ${few(items.map((each) => `the ${each.what} ${each.name} on ${each.vhost}`))}: delete what needs it, or add it to rabbit_entities_plugins`,
       );
-    return things.length > 0;
+    return items.length > 0;
   });
 }
 

@@ -1,6 +1,6 @@
 import type { HostView } from '../../lib/index.ts';
 import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
-import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
+import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import type { Named } from '../domain/rabbitmq/facts/entities.ts';
 import { deletedBefore } from './deleted.ts';
@@ -19,20 +19,20 @@ const askFeeders = brokerReader<[], readonly Feeder[]>('made:feeders', { name: '
  * them. Without these, the broker would drop such messages.
  * @param going what would be removed otherwise
  */
-export async function usedRoutes<T extends { readonly thing: Thing }>(
+export async function usedRoutes<T extends { readonly item: ManagedItem }>(
   context: Context,
   host: HostView,
   going: readonly T[],
   others: readonly T[],
 ): Promise<readonly T[]> {
   const all = [...going, ...others];
-  if (!all.some(({ thing }) => thing.what === 'exchange')) return [];
+  if (!all.some(({ item }) => item.what === 'exchange')) return [];
   const isDeleted = deletedBefore(context, host);
   const feeders = ((await context.query([host], askFeeders.certain())).get(host.name) ?? []).filter(
     (feeder) => !isDeleted(feeder),
   );
-  const byId = new Map(all.flatMap((each) => (idOf(each.thing) ? [[idOf(each.thing), each] as const] : [])));
-  const leaving = new Set(going.map(({ thing }) => idOf(thing)));
+  const byId = new Map(all.flatMap((each) => (idOf(each.item) ? [[idOf(each.item), each] as const] : [])));
+  const leaving = new Set(going.map(({ item }) => idOf(item)));
   const used = new Set<T>();
   const keep = (vhost: string, name: string) => {
     const exchange = byId.get(claimOf('exchange', vhost, name));
@@ -40,23 +40,18 @@ export async function usedRoutes<T extends { readonly thing: Thing }>(
   };
   for (const feeder of feeders) if (!leaving.has(idOf(feeder))) keep(feeder.vhost, feeder.to);
   // The loop also visits what it adds.
-  for (const { thing } of used) {
-    if (thing.what === 'binding' && thing.destination_type === 'exchange')
-      keep(thing.vhost, thing.destination);
-    if (thing.what !== 'exchange') continue;
-    for (const feeder of feeders) if (idOf(feeder) === idOf(thing)) keep(feeder.vhost, feeder.to);
+  for (const { item } of used) {
+    if (item.what === 'binding' && item.destination_type === 'exchange') keep(item.vhost, item.destination);
+    if (item.what !== 'exchange') continue;
+    for (const feeder of feeders) if (idOf(feeder) === idOf(item)) keep(feeder.vhost, feeder.to);
     for (const each of going)
-      if (
-        each.thing.what === 'binding' &&
-        each.thing.vhost === thing.vhost &&
-        each.thing.source === thing.name
-      )
+      if (each.item.what === 'binding' && each.item.vhost === item.vhost && each.item.source === item.name)
         used.add(each);
   }
   return going.filter((each) => used.has(each));
 }
 
-function idOf(thing: Thing): string | undefined {
-  const isNamed = thing.what === 'queue' || thing.what === 'exchange' || thing.what === 'policy';
-  return isNamed ? claimOf(thing.what, thing.vhost, thing.name) : undefined;
+function idOf(item: ManagedItem): string | undefined {
+  const isNamed = item.what === 'queue' || item.what === 'exchange' || item.what === 'policy';
+  return isNamed ? claimOf(item.what, item.vhost, item.name) : undefined;
 }

@@ -14,7 +14,7 @@ export function isIn(hosts: readonly HostView[], host: HostView): boolean {
   return hosts.some(({ name }) => name === host.name);
 }
 
-/** Whether all hosts have the new configuration. One that failed or was left out may still need the old things. */
+/** Whether all hosts have the new configuration. One that failed or was left out may still need the old items. */
 export function isWhole({ hosts, playHosts, warn }: Context): boolean {
   const missing = playHosts.filter((host) => !isIn(hosts, host)).map(({ name }) => name);
   if (missing.length > 0)

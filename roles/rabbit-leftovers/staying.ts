@@ -3,8 +3,8 @@ import { few } from '../domain/few.ts';
 import { CHECK_USER } from '../domain/haproxy/check-user.ts';
 import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
+import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
 import { askOccupied } from '../domain/rabbitmq/entities/replication.ts';
-import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import type { Entities, Named } from '../domain/rabbitmq/facts/entities.ts';
 import { copyName, policySettings } from '../domain/settings/rabbitmq/policy.ts';
@@ -14,7 +14,7 @@ import type { Context } from './scope.ts';
 
 /** Something that ts-play made and the inventory no longer lists. */
 export interface Leftover {
-  readonly thing: Thing;
+  readonly item: ManagedItem;
   readonly removal: Entity;
 }
 
@@ -52,22 +52,22 @@ export async function staying(
     ),
     mirroringPolicies(context, host, present, state),
   ]);
-  const whole = present.filter(({ thing }) =>
+  const whole = present.filter(({ item }) =>
     // Only HAProxy logs in as the user of its check.
-    thing.what === 'user' ? thing.name !== CHECK_USER : ['vhost', 'queue'].includes(thing.what),
+    item.what === 'user' ? item.name !== CHECK_USER : ['vhost', 'queue'].includes(item.what),
   );
   const kept = new Set([...whole, ...bindings, ...bound, ...mirroring]);
   const going = present.filter((each) => !kept.has(each));
   const named = [...kept, ...(await usedRoutes(context, host, going, bound))];
   for (const [kind, words] of Object.entries(NAMED)) {
-    const things = named.flatMap(({ thing }) => (thing.what === kind && 'name' in thing ? thing : []));
-    if (things.length > 0) context.warn(warningOf(things, words));
+    const managedItems = named.flatMap(({ item }) => (item.what === kind && 'name' in item ? item : []));
+    if (managedItems.length > 0) context.warn(warningOf(managedItems, words));
   }
   if (bindings.size > 0) context.warn(bindingsWarning(bindings));
   const fixed = present.filter((each) => {
-    const { thing } = each;
+    const { item } = each;
     // The type belongs to a virtual host that stays.
-    if (thing.what === 'default_queue_type' && whole.some((other) => isVhost(other.thing, thing.vhost)))
+    if (item.what === 'default_queue_type' && whole.some((other) => isVhost(other.item, item.vhost)))
       return true;
     const reason = obstacle(each, state);
     if (reason !== undefined) context.warn(reason);
@@ -76,25 +76,27 @@ export async function staying(
   return new Set([...named, ...fixed]);
 }
 
-function isVhost(thing: Thing, name: string): boolean {
-  return thing.what === 'vhost' && thing.name === name;
+function isVhost(item: ManagedItem, name: string): boolean {
+  return item.what === 'vhost' && item.name === name;
 }
 
 function warningOf(
-  things: readonly { readonly name: string; readonly vhost?: string }[],
+  managedItems: readonly { readonly name: string; readonly vhost?: string }[],
   [plural, reason, list]: readonly [string, string, string],
 ): string {
-  const items = things.map(({ name, vhost }) => JSON.stringify(vhost === undefined ? name : { name, vhost }));
+  const items = managedItems.map(({ name, vhost }) =>
+    JSON.stringify(vhost === undefined ? name : { name, vhost }),
+  );
   const verb = list === 'queues' ? 'created or bound' : 'created';
   return `ts-play ${verb} ${plural} that the inventory no longer lists, and they stay because ${reason}: ${few(items)}. To delete them, add them to rabbit_entities_${list}_absent; to keep them, to rabbit_entities_${list}`;
 }
 
-function obstacle({ thing, removal }: Leftover, state: Entities): string | undefined {
-  if (thing.what === 'feature_flag')
-    return `the feature flag ${thing.name} stays enabled, because RabbitMQ can't disable one: add it to rabbit_entities_feature_flags again`;
-  if (thing.what !== 'default_queue_type') return undefined;
+function obstacle({ item, removal }: Leftover, state: Entities): string | undefined {
+  if (item.what === 'feature_flag')
+    return `the feature flag ${item.name} stays enabled, because RabbitMQ can't disable one: add it to rabbit_entities_feature_flags again`;
+  if (item.what !== 'default_queue_type') return undefined;
   if (removal.refusal?.(state) === undefined) return removal.kept?.(state)[0];
-  return `the virtual host ${thing.vhost} keeps its default queue type, because RabbitMQ ${state.version} can't change it: set its default_queue_type in rabbit_entities_vhosts again`;
+  return `the virtual host ${item.vhost} keeps its default queue type, because RabbitMQ ${state.version} can't change it: set its default_queue_type in rabbit_entities_vhosts again`;
 }
 
 /** Exchanges that would take more with them than the bindings that go anyway. */
@@ -105,20 +107,17 @@ async function boundExchanges(
   state: Entities,
 ): Promise<readonly Leftover[]> {
   const exchanges = present.flatMap((each) =>
-    each.thing.what === 'exchange' ? { each, vhost: each.thing.vhost, name: each.thing.name } : [],
+    each.item.what === 'exchange' ? { each, vhost: each.item.vhost, name: each.item.name } : [],
   );
   if (exchanges.length === 0) return [];
   const asked = askBindings.certain(exchanges.map(({ vhost, name }) => ({ vhost, name })));
   const counts = (await query([host], asked)).get(host.name);
   const going = new Map<string, number>();
   const count = (key: string) => going.set(key, (going.get(key) ?? 0) + 1);
-  for (const { thing } of present) {
-    if (thing.what !== 'binding') continue;
-    const ends = new Set([
-      thing.source,
-      ...(thing.destination_type === 'exchange' ? [thing.destination] : []),
-    ]);
-    for (const name of ends) count(claimOf('exchange', thing.vhost, name));
+  for (const { item } of present) {
+    if (item.what !== 'binding') continue;
+    const ends = new Set([item.source, ...(item.destination_type === 'exchange' ? [item.destination] : [])]);
+    for (const name of ends) count(claimOf('exchange', item.vhost, name));
   }
   const delaying = state.exchanges.filter(({ type }) => type === 'x-delayed-message');
   return exchanges
@@ -143,9 +142,9 @@ async function mirroringPolicies(
   const policy = (vhost: string, name: string) =>
     policies.find((each) => each.vhost === vhost && each.name === name);
   const last = present.flatMap((each) => {
-    const { thing } = each;
-    if (thing.what !== 'policy') return [];
-    const { vhost, name } = thing;
+    const { item } = each;
+    if (item.what !== 'policy') return [];
+    const { vhost, name } = item;
     if (!('ha-mode' in Object(policy(vhost, name)?.definition))) return [];
     const heir = vhost === mainVhost ? main : copyName(main);
     if (heir === name) return hasNoCopies ? [] : { each, vhost };

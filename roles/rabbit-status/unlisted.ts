@@ -3,7 +3,7 @@ import { few } from '../domain/few.ts';
 import { entriesIn } from '../domain/ownership/in-cluster.ts';
 import { listedBy } from '../domain/ownership/listed.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
-import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
+import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
 import type { Named } from '../domain/rabbitmq/facts/entities.ts';
 import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Problem } from './causes.ts';
@@ -26,11 +26,11 @@ export function deletedPolicies(brokers: readonly HostView[], live: Live | undef
   if (host === undefined || !live?.policies) return [];
   const present = live.policies.map(({ vhost, name }) => entryOf({ what: 'policy', vhost, name }));
   const gone = (entriesIn(live, ownerOf(host)) ?? []).flatMap((entry) => {
-    const thing: Thing = JSON.parse(entry);
-    return thing.what === 'policy' && !present.includes(entry) ? [thing] : [];
+    const item: ManagedItem = JSON.parse(entry);
+    return item.what === 'policy' && !present.includes(entry) ? [item] : [];
   });
   try {
-    return gone.filter((thing) => listedBy(host, live).has(entryOf(thing)));
+    return gone.filter((item) => listedBy(host, live).has(entryOf(item)));
   } catch (error) {
     // unlistedNotes reports it.
     if (!(error instanceof PlayError)) throw error;
@@ -51,7 +51,7 @@ export function deletedPolicyProblems({ deletedPolicies = [] }: Seen): readonly 
 }
 
 function notesOf(live: Live, listed: ReadonlySet<string>): readonly string[] {
-  const unlisted = (thing: Thing, title: string) => (listed.has(entryOf(thing)) ? [] : [title]);
+  const unlisted = (item: ManagedItem, title: string) => (listed.has(entryOf(item)) ? [] : [title]);
   const note = (what: string, variable: string, titles: readonly string[] = []) =>
     titles.length === 0
       ? []

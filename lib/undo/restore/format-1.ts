@@ -23,7 +23,7 @@ export function fromFormat1(
   // A path behind a symbolic link has another name in its task, so it may have notified any handler.
   const notifiedBy = (item: string) =>
     handlers
-      .filter(({ things }) => !things || things.includes(item) || !old.things?.includes(item))
+      .filter(({ things: items }) => !items || items.includes(item) || !old.things?.includes(item))
       .map(({ name }) => name);
   const separate = [
     ...list.map((item) => ({ values: [], handlers: notifiedBy(item.slice(1)) })),

@@ -8,8 +8,8 @@ import {
   type TaskOptions,
 } from '../../../lib/index.ts';
 import { type Entity, entityTask } from '../rabbitmq/entities/entity.ts';
+import type { ManagedItem } from '../rabbitmq/entities/managed-item.ts';
 import { exists } from '../rabbitmq/entities/removal.ts';
-import type { Thing } from '../rabbitmq/entities/thing.ts';
 import { brokerWriter } from '../rabbitmq/erlang/writer.ts';
 import type { Entities } from '../rabbitmq/facts/entities.ts';
 import { askBroker, type Live, type Snapshot } from '../rabbitmq/facts/snapshot.ts';
@@ -25,30 +25,30 @@ const change = brokerWriter<[format: number, added: Entries, dropped: Entries, k
 /** The key of an inventory's entries. Releases without owners read only `things`, and keep the other keys. */
 const keyOf = (owner: string | undefined): string => (owner === undefined ? 'things' : `things of ${owner}`);
 
-function note(host: HostView, things: readonly Thing[]): Script | false {
-  return things.length > 0 && change(FORMAT, things.map(entryOf), [], keyOf(ownerOf(host)));
+function note(host: HostView, items: readonly ManagedItem[]): Script | false {
+  return items.length > 0 && change(FORMAT, items.map(entryOf), [], keyOf(ownerOf(host)));
 }
 
 /** An inventory's entries in the cluster's record; undefined if it has another format. */
 export function entriesIn(live: Live | undefined, owner: string | undefined): Entries | undefined {
-  const { format, [keyOf(owner)]: things = [] }: NonNullable<Live['made']> = live?.made ?? { format: FORMAT };
-  return format === FORMAT && Array.isArray(things) ? things : undefined;
+  const { format, [keyOf(owner)]: items = [] }: NonNullable<Live['made']> = live?.made ?? { format: FORMAT };
+  return format === FORMAT && Array.isArray(items) ? items : undefined;
 }
 
-/** The same task, which records the thing if one of its changes makes it. */
+/** The same task, which records the item if one of its changes makes it. */
 export function madeInCluster(
   host: HostView,
   task: Task,
-  thing: Thing,
+  item: ManagedItem,
   isMade = ({ from }: Change) => from === 'absent',
 ): Task {
   return recording(host, task, ({ changes }) => {
-    const made = changes.some(isMade) ? [thing] : [];
+    const made = changes.some(isMade) ? [item] : [];
     return { made, before: note(host, made) };
   });
 }
 
-/** The task for an entity, which records those of its things that the cluster does not have yet. */
+/** The task for an entity, which records those of its items that the cluster does not have yet. */
 export function madeEntity(
   host: HostView,
   entity: Entity,
@@ -57,7 +57,7 @@ export function madeEntity(
 ): Task {
   return recording(host, entityTask({ entity, held: () => held }, options), ({ state }) => {
     // The state of this task type.
-    const made = entity.things?.().filter((thing) => !exists(thing, state as Entities)) ?? [];
+    const made = entity.things?.().filter((item) => !exists(item, state as Entities)) ?? [];
     // A recorded queue is never deleted. Its entry preserves its bindings when it leaves the inventory, whoever declared it.
     return { made, before: note(host, [...made, ...listedDestinations(host, made)]) };
   });

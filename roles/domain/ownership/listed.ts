@@ -1,24 +1,22 @@
 import type { HostView } from '../../../lib/index.ts';
 import { can } from '../rabbitmq/capabilities.ts';
 import { companionName, isAtLeastOnce } from '../rabbitmq/dead-letters/strategy.ts';
-import type { Thing } from '../rabbitmq/entities/thing.ts';
+import type { ManagedItem } from '../rabbitmq/entities/managed-item.ts';
 import type { Live } from '../rabbitmq/facts/snapshot.ts';
 import { entitiesSettings } from '../settings/rabbitmq/entities.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { copyName, policySettings } from '../settings/rabbitmq/policy.ts';
-import { entityThings } from './listed-entities.ts';
+import { entityItems } from './listed-entities.ts';
 import { entryOf } from './recording.ts';
 
 /** All that the variables of a broker want in its cluster, as entries of the record. */
 export function listedBy(host: HostView, live: Live): ReadonlySet<string> {
-  const ofEntities = entityThings(host);
-  const vhosts = ofEntities.flatMap((thing) => (thing.what === 'vhost' ? thing.name : []));
-  return new Set(
-    [...ofEntities, ...joinThings(host, live), ...policyThings(host, vhosts, live)].map(entryOf),
-  );
+  const ofEntities = entityItems(host);
+  const vhosts = ofEntities.flatMap((item) => (item.what === 'vhost' ? item.name : []));
+  return new Set([...ofEntities, ...joinItems(host, live), ...policyItems(host, vhosts, live)].map(entryOf));
 }
 
-function joinThings({ setting }: HostView, { vhosts }: Live): readonly Thing[] {
+function joinItems({ setting }: HostView, { vhosts }: Live): readonly ManagedItem[] {
   const user = setting(joinSettings, 'rabbit_admin_user');
   const isNamed = setting(joinSettings, 'rabbit_cluster_name') !== undefined;
   return [
@@ -30,7 +28,7 @@ function joinThings({ setting }: HostView, { vhosts }: Live): readonly Thing[] {
 }
 
 /** @param declared the virtual hosts of the inventory */
-function policyThings({ setting }: HostView, declared: readonly string[], live: Live): readonly Thing[] {
+function policyItems({ setting }: HostView, declared: readonly string[], live: Live): readonly ManagedItem[] {
   const [name, main] = [
     setting(policySettings, 'ha_policy_name'),
     setting(policySettings, 'ha_policy_vhost'),

@@ -11,11 +11,11 @@ import {
 } from '../../../lib/index.ts';
 import { entryOf, FORMAT, ownerOf, recording } from './recording.ts';
 
-/** What ts-play made on this host: on each line the format, and then a {@link HostThing} as JSON. */
+/** What ts-play made on this host: on each line the format, and then a {@link HostItem} as JSON. */
 export const HOST_RECORD = '/var/lib/ts-play/made';
 
 /** Something that only one host has. */
-export type HostThing = { readonly owner?: string } & (
+export type HostItem = { readonly owner?: string } & (
   | {
       readonly what: 'plugin' | 'file' | 'sysctl' | 'hosts entry' | 'user' | 'group';
       readonly name: string;
@@ -30,25 +30,25 @@ export type HostThing = { readonly owner?: string } & (
 );
 
 export interface HostRecord {
-  readonly things: readonly HostThing[];
+  readonly things: readonly HostItem[];
   /** It also has lines of another format. */
   readonly hasOthers: boolean;
 }
 
-/** The format of a line with an owner. Releases without owners would remove its thing, so they must not read the line. */
+/** The format of a line with an owner. Releases without owners would remove its item, so they must not read the line. */
 const WITH_OWNER = 2;
 
-const lineOf = (thing: HostThing): string => `${thing.owner ? WITH_OWNER : FORMAT} ${entryOf(thing)}`;
+const lineOf = (item: HostItem): string => `${item.owner ? WITH_OWNER : FORMAT} ${entryOf(item)}`;
 
-/** The same things as entries of the host's inventory. */
-export function owned(host: HostView, things: readonly HostThing[]): readonly HostThing[] {
+/** The same items as entries of the host's inventory. */
+export function owned(host: HostView, items: readonly HostItem[]): readonly HostItem[] {
   const owner = ownerOf(host);
-  return owner === undefined ? things : things.map((thing) => ({ ...thing, owner }));
+  return owner === undefined ? items : items.map((item) => ({ ...item, owner }));
 }
 
-/** The things that the host's inventory has made, without their owner. */
-export function ownThings(host: HostView, record: HostRecord | undefined): readonly HostThing[] {
-  return (record?.things ?? []).flatMap(({ owner, ...thing }) => (owner === ownerOf(host) ? thing : []));
+/** The items that the host's inventory has made, without their owner. */
+export function ownItems(host: HostView, record: HostRecord | undefined): readonly HostItem[] {
+  return (record?.things ?? []).flatMap(({ owner, ...item }) => (owner === ownerOf(host) ? item : []));
 }
 
 /** Starts no program. */
@@ -57,53 +57,53 @@ export const askMade = defineFact<HostRecord>({
   script: sh`if [ -r ${HOST_RECORD} ]; then while IFS= read -r made; do printf 'made=%s\n' "$made"; done <${HOST_RECORD}; fi`,
   parse({ stdout }) {
     const rows = [...new Set(stdout.match(/(?<=^made=).+/gm))];
-    const things = rows.flatMap(thingIn);
-    return { things, hasOthers: things.length < rows.length };
+    const items = rows.flatMap(itemIn);
+    return { things: items, hasOthers: items.length < rows.length };
   },
 });
 
-function thingIn(row: string): readonly HostThing[] {
+function itemIn(row: string): readonly HostItem[] {
   try {
-    const thing: HostThing = JSON.parse(row.slice(row.indexOf('{')));
-    return row.startsWith(`${thing.owner ? WITH_OWNER : FORMAT} {`) ? [thing] : [];
+    const item: HostItem = JSON.parse(row.slice(row.indexOf('{')));
+    return row.startsWith(`${item.owner ? WITH_OWNER : FORMAT} {`) ? [item] : [];
   } catch {
     return [];
   }
 }
 
 /** Adds to the record. */
-export function noteOnHost(things: readonly HostThing[]): Script | false {
+export function noteOnHost(items: readonly HostItem[]): Script | false {
   return (
-    things.length > 0 &&
+    items.length > 0 &&
     sh`mkdir -p ${posix.dirname(HOST_RECORD)}
-printf '%s\n' ${things.map(lineOf)} >>${HOST_RECORD}`
+printf '%s\n' ${items.map(lineOf)} >>${HOST_RECORD}`
   );
 }
 
-function drop(things: readonly HostThing[]): Script | false {
+function drop(items: readonly HostItem[]): Script | false {
   const next = `${HOST_RECORD}.new`;
   return (
-    things.length > 0 &&
+    items.length > 0 &&
     sh`if [ -e ${HOST_RECORD} ]; then
-  grep -vxF ${things.flatMap((thing) => ['-e', lineOf(thing)])} ${HOST_RECORD} >${next} || [ $? = 1 ]
+  grep -vxF ${items.flatMap((item) => ['-e', lineOf(item)])} ${HOST_RECORD} >${next} || [ $? = 1 ]
   mv ${next} ${HOST_RECORD}
 fi`
   );
 }
 
-type ThingsOf = (change: Change) => HostThing | false | undefined;
+type ItemsOf = (change: Change) => HostItem | false | undefined;
 
 /**
  * The same task, which records what it makes.
- * @param made the thing that a change makes, if it does
- * @param removed the same for a thing that it removes
+ * @param made the item that a change makes, if it does
+ * @param removed the same for an item that it removes
  */
-export function madeOnHost(host: HostView, task: Task, made: ThingsOf, removed?: ThingsOf): Task {
+export function madeOnHost(host: HostView, task: Task, made: ItemsOf, removed?: ItemsOf): Task {
   return recording(host, task, ({ changes }) => {
-    const things = changes.flatMap((change) => made(change) || []);
+    const items = changes.flatMap((change) => made(change) || []);
     return {
-      made: things,
-      before: noteOnHost(owned(host, things)),
+      made: items,
+      before: noteOnHost(owned(host, items)),
       after: drop(
         owned(
           host,
@@ -126,7 +126,7 @@ export function createdOnHost(
   files = /^\/etc\/sysctl\.d\//,
 ): readonly Task[] {
   return tasks.map((task) => {
-    const things = Object.keys(task.claims).flatMap((claim): readonly HostThing[] => {
+    const items = Object.keys(task.claims).flatMap((claim): readonly HostItem[] => {
       const [, what, name = ''] = CLAIM.exec(claim) ?? [];
       if (what === 'file') return files.test(name) ? [{ what, name }] : [];
       return what === task.type && (what === 'user' || what === 'group' || what === 'sysctl')
@@ -135,35 +135,35 @@ export function createdOnHost(
     });
     const made = ({ what, from }: Change) =>
       what === 'running value'
-        ? things.find((thing) => thing.what === 'sysctl')
+        ? items.find((item) => item.what === 'sysctl')
         : from === 'absent' &&
-          things.find((thing) => thing.what === (what === 'persisted value' ? 'file' : what));
-    return things.length === 0 ? task : madeOnHost(host, task, made);
+          items.find((item) => item.what === (what === 'persisted value' ? 'file' : what));
+    return items.length === 0 ? task : madeOnHost(host, task, made);
   });
 }
 
 interface Forgotten {
-  readonly things: readonly HostThing[];
+  readonly things: readonly HostItem[];
   /** Runs before, so an interrupted run repeats it. */
   readonly last?: Script;
 }
 
-/** Takes things out of the record of a host. */
+/** Takes items out of the record of a host. */
 export const forgottenOnHost = defineTask<Forgotten, HostRecord>({
   name: 'made-on-host',
   title: () => 'record of what ts-play made on the host',
   label: () => "update the list of the host's managed items",
   logStyle: { isAuxiliary: true },
   fact: () => askMade,
-  diff({ things: recorded }, { things }) {
+  diff({ things: recorded }, { things: items }) {
     const rows = new Set(recorded.map(lineOf));
-    return things
-      .filter((thing) => rows.has(lineOf(thing)))
-      .map(({ owner: _, ...thing }) => ({
-        what: Object.values(thing).reverse().join(' '),
+    return items
+      .filter((item) => rows.has(lineOf(item)))
+      .map(({ owner: _, ...item }) => ({
+        what: Object.values(item).reverse().join(' '),
         from: 'recorded',
         to: 'forgotten',
       }));
   },
-  apply: ({ things, last }) => lines(last ?? false, drop(things)),
+  apply: ({ things: items, last }) => lines(last ?? false, drop(items)),
 });

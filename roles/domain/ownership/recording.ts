@@ -5,12 +5,12 @@ import { extraVarWarnings } from './extra-vars.ts';
 /** The version of both records of what ts-play made: that of a cluster, and that of a host. */
 export const FORMAT = 1;
 
-/** A thing as an entry of a record. Equal things have equal entries. */
-export function entryOf(thing: object): string {
-  // Most things have only strings, and a list of keys is much faster than a replacer function.
-  if (Object.values(thing).every((value) => typeof value !== 'object'))
-    return JSON.stringify(thing, Object.keys(thing).sort());
-  return JSON.stringify(thing, (_, value: unknown) =>
+/** An item as an entry of a record. Equal items have equal entries. */
+export function entryOf(item: object): string {
+  // Most items have only strings, and a list of keys is much faster than a replacer function.
+  if (Object.values(item).every((value) => typeof value !== 'object'))
+    return JSON.stringify(item, Object.keys(item).sort());
+  return JSON.stringify(item, (_, value: unknown) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
       ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
       : value,

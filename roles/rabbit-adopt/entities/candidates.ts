@@ -1,4 +1,5 @@
 import type { Entity } from '../../domain/rabbitmq/entities/entity.ts';
+import { isRecordPart } from '../../domain/rabbitmq/entities/managed-item.ts';
 import {
   definedPolicy,
   globalParameter,
@@ -7,7 +8,6 @@ import {
   vhostLimits,
 } from '../../domain/rabbitmq/entities/parameter.ts';
 import { permission, topicPermission } from '../../domain/rabbitmq/entities/permission.ts';
-import { isRecordPart } from '../../domain/rabbitmq/entities/thing.ts';
 import { binding, exchange, queue } from '../../domain/rabbitmq/entities/topology.ts';
 import { user } from '../../domain/rabbitmq/entities/user.ts';
 import { vhost } from '../../domain/rabbitmq/entities/vhost.ts';

@@ -25,14 +25,14 @@ export function endState({ metadata, machines }: Site): ReadonlyMap<string, stri
     for (const [path, text] of files)
       if (text.replaceAll(/^(#.*|%.*|\[\]\.|\[Service\])$/gm, '').trim() !== '')
         parts.push([`${name}: ${path}`, path.endsWith('.cookie') ? 'the cookie' : text]);
-    for (const [thing, value] of claims)
+    for (const [managedItem, value] of claims)
       if (
         !value.startsWith('directory') &&
-        !NO_CONFIGURATION.test(thing) &&
-        !ACTIONS.includes(thing) &&
-        !DEFAULTS.includes(`${thing}: ${value}`)
+        !NO_CONFIGURATION.test(managedItem) &&
+        !ACTIONS.includes(managedItem) &&
+        !DEFAULTS.includes(`${managedItem}: ${value}`)
       )
-        parts.push([`${name}: ${thing}`, value]);
+        parts.push([`${name}: ${managedItem}`, value]);
     for (const plugin of plugins) parts.push([`${name}: plugin ${plugin}`, 'enabled']);
     for (const rule of rules) parts.push([`${name}: firewall ${rule}`, 'open']);
   }

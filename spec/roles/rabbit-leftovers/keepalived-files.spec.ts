@@ -14,9 +14,9 @@ async function removed(vars: object, facts: Facts = {}, rest: Partial<StepContex
   const hosts = hostsWith<Vars>(leftoversSettings, [vars]);
   const deployed = { 'deployed configuration of Keepalived': 'vrrp_instance proxies {\n interface eth0\n}' };
   const { context } = scene(hosts, { ...deployed, ...facts }, rest);
-  const things = FILES.map((name) => ({ what: 'file', name }) as const);
-  const unlisted = await unlistedOn(first(hosts), things, context);
-  return things.filter((thing) => unlisted.includes(thing)).map(({ name }) => name);
+  const items = FILES.map((name) => ({ what: 'file', name }) as const);
+  const unlisted = await unlistedOn(first(hosts), items, context);
+  return items.filter((item) => unlisted.includes(item)).map(({ name }) => name);
 }
 
 describe('the files of keepalived-build', () => {

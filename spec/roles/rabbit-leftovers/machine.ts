@@ -16,7 +16,7 @@ export const said = (stdout: string): Reply => ({ code: 0, stdout, stderr: '' })
 
 const MEMBERS = ['rabbit@one', 'rabbit@two', 'rabbit@three'];
 const NO_RULES = firewallsFact.parse(said('== ufw\nENABLED=yes\nrunning\n== IPv4\n'));
-/** By task type, the state of a host that lacks the thing. */
+/** By task type, the state of a host that lacks the item. */
 const MISSING: Readonly<Record<string, object>> = {
   file: { entry: { kind: 'absent' } },
   user: { missing: [] },
@@ -24,7 +24,7 @@ const MISSING: Readonly<Record<string, object>> = {
   sysctl: { running: '0' },
 };
 
-/** The script that creates each thing. Only its lines for the record count, which follow from the title. */
+/** The script that creates each item. Only its lines for the record count, which follow from the title. */
 const creating = new Map<string, string>();
 
 /** Planning a firewall takes long, and most runs plan the same. By the rules before, and the task. */
@@ -140,9 +140,9 @@ export class Machine {
 
   #claim(task: Task): void {
     const claims = Object.entries(task.claims);
-    const isNew = claims.some(([thing]) => !this.claims.has(thing));
+    const isNew = claims.some(([item]) => !this.claims.has(item));
     if (isNew) this.#create(task);
-    for (const [thing, value] of claims) this.claims.set(thing, value);
+    for (const [item, value] of claims) this.claims.set(item, value);
   }
 
   #create(task: Task): void {
@@ -154,11 +154,11 @@ export class Machine {
   }
 
   #write(task: Task, { content, source, state }: Readonly<Record<string, unknown>>): void {
-    const [[thing, claim] = ['', '']] = Object.entries(task.claims);
-    const path = thing.replace(/^file /, '');
+    const [[item, claim] = ['', '']] = Object.entries(task.claims);
+    const path = item.replace(/^file /, '');
     if (state === 'absent') {
       this.files.delete(path);
-      this.claims.delete(thing);
+      this.claims.delete(item);
       return;
     }
     if (!this.files.has(path)) this.#create(task);

@@ -110,12 +110,12 @@ export class Metadata {
       else this.put('parameters', { ...operator, vhost, name: own, value });
     }
     if (name === 'made:change') {
-      const things = new Set([
+      const managedItems = new Set([
         ...((this.made?.[String(key)] ?? []) as readonly string[]),
         ...(b as readonly string[]),
       ]);
-      for (const entry of c as readonly string[]) things.delete(entry);
-      this.made = { things: [], ...this.made, format: a, [String(key)]: [...things].sort() };
+      for (const entry of c as readonly string[]) managedItems.delete(entry);
+      this.made = { things: [], ...this.made, format: a, [String(key)]: [...managedItems].sort() };
     }
   }
 

@@ -28,11 +28,11 @@ inEveryShell('the record of what ts-play made on a host', (box) => {
     assert.deepEqual(await recorded(), { things: [], hasOthers: false });
     const names = HOSTILE.filter((name) => !name.includes('\n'));
     for (const name of names) await write(name, 'new');
-    const things = names.map((name) => ({ what: 'file', name: box().path(name) }) as const);
-    assert.deepEqual((await recorded()).things, things);
-    await converge(box(), forgottenOnHost({ things: things.slice(1) }));
-    assert.deepEqual((await recorded()).things, things.slice(0, 1));
-    await converge(box(), forgottenOnHost({ things }));
+    const items = names.map((name) => ({ what: 'file', name: box().path(name) }) as const);
+    assert.deepEqual((await recorded()).things, items);
+    await converge(box(), forgottenOnHost({ things: items.slice(1) }));
+    assert.deepEqual((await recorded()).things, items.slice(0, 1));
+    await converge(box(), forgottenOnHost({ things: items }));
     assert.deepEqual((await recorded()).things, []);
   });
 

@@ -234,8 +234,8 @@ describe('the role rabbit-leftovers @ci', () => {
 
   it('keeps a plugin until nothing needs it', async () => {
     const site = await siteAfter(ONE);
-    const thing = { what: 'parameter', vhost: '/', component: 'shovel', name: 'theirs' };
-    site.dependents = [{ plugin: 'rabbitmq_shovel', thing }];
+    const item = { what: 'parameter', vhost: '/', component: 'shovel', name: 'theirs' };
+    site.dependents = [{ plugin: 'rabbitmq_shovel', item }];
     assert.ok((await site.run({})).machine('one').plugins.has('rabbitmq_shovel'));
     assert.match(site.warnings.join(), /rabbitmq_shovel stays enabled.* the parameter theirs on \//);
     site.dependents = [];

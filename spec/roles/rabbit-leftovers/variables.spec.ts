@@ -26,7 +26,7 @@ const variables = new Map(roles.flatMap(({ vars }) => Object.entries(vars.proper
 interface Stop {
   readonly label: string;
   readonly values: Values;
-  /** Its end state on fresh hosts; undefined if it leaves things as they are. */
+  /** Its end state on fresh hosts; undefined if it leaves items as they are. */
   readonly fresh: ReadonlyMap<string, string> | undefined;
 }
 

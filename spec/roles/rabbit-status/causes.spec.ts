@@ -105,13 +105,13 @@ describe('the causes in the status', () => {
   });
 
   it('include a policy that site.ts has created and someone has deleted', () => {
-    const things = ['ha-all', 'removed-from-the-inventory'].map((name) =>
+    const items = ['ha-all', 'removed-from-the-inventory'].map((name) =>
       entryOf({ what: 'policy', vhost: '/', name }),
     );
     const names = (policies: object[]) =>
       deletedPolicies(
         [known('a', 'a', { ha_policy_name: 'ha-all' })],
-        live('a', { made: { format: 1, things }, policies: policies as [] }),
+        live('a', { made: { format: 1, things: items }, policies: policies as [] }),
       ).map(({ name }) => name);
     assert.deepEqual(names([]), ['ha-all']);
     assert.deepEqual(names([{ vhost: '/', name: 'ha-all' }]), []);

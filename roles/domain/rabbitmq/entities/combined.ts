@@ -17,7 +17,7 @@ export function combined(title: string, entities: readonly Entity[]): Entity {
     title,
     claims: Object.fromEntries(entities.flatMap(({ claims }) => Object.entries(claims))),
     lookups: lookupsOf(entities),
-    things: () => entities.flatMap(({ things }) => things?.() ?? []),
+    things: () => entities.flatMap(({ things: items }) => items?.() ?? []),
     refusal: (state) => refusals(state).join('\n') || undefined,
     kept: (state) => entities.flatMap(({ kept }) => kept?.(state) ?? []),
     differences: (state) => differing(state).flatMap(({ entity, changes }) => changes.map(of(entity))),

@@ -4,9 +4,9 @@ import { messageOf, PlayError, readControllerFile, secret, workingDirectory } fr
 import { combined } from './combined.ts';
 import { decoded, parsedJson } from './definitions-text.ts';
 import { type Entity, leftOut } from './entity.ts';
+import { isRecordPart } from './managed-item.ts';
 import { definedParameter, definedPolicy, exportedParameter } from './parameter.ts';
 import { permission, topicPermission } from './permission.ts';
-import { isRecordPart } from './thing.ts';
 import { binding, exchange, queue } from './topology.ts';
 import { user, type WantedUser } from './user.ts';
 import { vhost } from './vhost.ts';
@@ -136,9 +136,10 @@ export function definedEntities(document: string): readonly Entity[] {
   const entities = new Map<string, Entity>();
   for (const [key, make] of Object.entries(KINDS)) {
     for (const entity of listed(key, sections[key] ?? [], (item) => make(item, version, hasPairs))) {
-      const [thing = entity.title] = Object.keys(entity.claims);
+      const [managedItem = entity.title] = Object.keys(entity.claims);
       // As in the broker, a later item replaces an earlier one, unless that can't be changed.
-      if (!entities.has(thing) || !['queues', 'exchanges'].includes(key)) entities.set(thing, entity);
+      if (!entities.has(managedItem) || !['queues', 'exchanges'].includes(key))
+        entities.set(managedItem, entity);
     }
   }
   return [...entities.values()];

@@ -12,7 +12,7 @@ import {
 import { type Entities, type EntityQuery, readEntities } from '../facts/entities.ts';
 import type { MetadataEdit, Removed } from '../writer/edits.ts';
 import { writer } from '../writer/writer.ts';
-import type { Thing } from './thing.ts';
+import type { ManagedItem } from './managed-item.ts';
 
 export interface WantedUser {
   readonly name: string;
@@ -37,7 +37,7 @@ export interface Entity {
   /** Its properties, if it is a user. */
   user?(): WantedUser;
   /** What it wants to exist, for the record of what ts-play made. */
-  things?(): readonly Thing[];
+  things?(): readonly ManagedItem[];
   /** `pending` as in a task type: the claims of earlier tasks that would change something, in check mode. */
   differences(state: Entities, pending?: readonly Pending[]): readonly Change[];
   /** The edits for exactly these changes. */

@@ -4,7 +4,7 @@ import { isMigrated } from '../facts/migrated.ts';
 import { claimOf } from './claim.ts';
 import { partsThatDiffer, same, shown, withSecrets } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
-import type { Thing } from './thing.ts';
+import type { ManagedItem } from './managed-item.ts';
 
 /** A runtime parameter, such as a shovel or a federation upstream. */
 export function parameter(wanted: Parameter): Entity {
@@ -21,7 +21,7 @@ export function parameter(wanted: Parameter): Entity {
     things() {
       const { vhost, component, name, value } = wanted;
       return component === 'vhost-limits'
-        ? limitThings(vhost, Object(value))
+        ? limitItems(vhost, Object(value))
         : [{ what: 'parameter', vhost, component, name }];
     },
     kept: (state) => (isOutdated(state) ? [outdated(`operator policy ${wanted.name}`, wanted.vhost)] : []),
@@ -118,7 +118,7 @@ export function vhostLimits(vhost: string, limits: Readonly<Record<string, numbe
   return {
     title: `limits of virtual host ${vhost}`,
     claims: { [claimOf('parameter', vhost, 'vhost-limits', 'limits')]: fingerprint(limits) },
-    things: () => limitThings(vhost, limits),
+    things: () => limitItems(vhost, limits),
     differences(state) {
       const current = now(state);
       return Object.entries(limits).flatMap(([limit, value]) =>
@@ -146,7 +146,7 @@ export function limitsOf({ parameters }: Entities, vhost: string): Readonly<Reco
   return { ...Object(found?.value) };
 }
 
-function limitThings(vhost: string, limits: object): readonly Thing[] {
+function limitItems(vhost: string, limits: object): readonly ManagedItem[] {
   return Object.keys(limits).map((name) => ({ what: 'vhost_limit', vhost, name }));
 }
 

@@ -2,22 +2,22 @@ import type { HostView } from '../../../../lib/index.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { claimOf } from './claim.ts';
 
-/** Whether something else manages the thing that a claim names. */
-export type IsTaken = (thing: string) => boolean;
+/** Whether something else manages the item that a claim names. */
+export type IsTaken = (item: string) => boolean;
 
 /** What the role rabbit-join manages: its administrator, guest, and the name of the cluster. */
 export function takenByJoin({ setting }: Pick<HostView, 'setting'>): IsTaken {
   if (setting(joinSettings, 'rabbit_admin_password') === undefined) return () => false;
   const admin = setting(joinSettings, 'rabbit_admin_user');
   const removed = setting(joinSettings, 'rabbit_guest') === 'remove' && admin !== 'guest' ? ['guest'] : [];
-  const things = [admin, ...removed].map((name) => claimOf('user', name));
+  const items = [admin, ...removed].map((name) => claimOf('user', name));
   if (setting(joinSettings, 'rabbit_cluster_name') !== undefined)
-    things.push(claimOf('global parameter', 'cluster_name'));
+    items.push(claimOf('global parameter', 'cluster_name'));
   const beginnings = removed.flatMap((name) => [
     claimOf('permissions', name, ''),
     claimOf('topic permissions', name, ''),
   ]);
   if (setting(joinSettings, 'rabbit_admin_permissions') === 'all')
     beginnings.push(claimOf('permissions', admin, ''));
-  return (thing) => things.includes(thing) || beginnings.some((start) => thing.startsWith(start));
+  return (item) => items.includes(item) || beginnings.some((start) => item.startsWith(start));
 }

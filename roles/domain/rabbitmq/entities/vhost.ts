@@ -4,7 +4,7 @@ import { defaultTypeClaim, type Entities, queueType, type Vhost } from '../facts
 import { claimOf } from './claim.ts';
 import { asWritten, sorted } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
-import type { Thing } from './thing.ts';
+import type { ManagedItem } from './managed-item.ts';
 
 export interface WantedVhost {
   readonly name: string;
@@ -31,7 +31,7 @@ export function vhost(wanted: WantedVhost): Entity {
     ...(wanted.default_queue_type === undefined
       ? {}
       : { lookups: { defaultTypes: [{ vhost: wanted.name, type: wanted.default_queue_type }] } }),
-    things: () => thingsOf(wanted),
+    things: () => itemsOf(wanted),
     refusal: (state) => refusal(state, now(state), wanted),
     kept(state) {
       const held = blockingQueues(state, now(state), wanted);
@@ -59,12 +59,12 @@ export function vhost(wanted: WantedVhost): Entity {
   };
 }
 
-function thingsOf({
+function itemsOf({
   name: on,
   description,
   tags = [],
   default_queue_type: type,
-}: WantedVhost): readonly Thing[] {
+}: WantedVhost): readonly ManagedItem[] {
   return [
     { what: 'vhost', name: on },
     ...tagSet(tags).map((name) => ({ what: 'vhost_tag', vhost: on, name }) as const),

@@ -62,11 +62,11 @@ function kindsOf(view: Live): Kinds {
 }
 
 function named<T>(
-  things: readonly T[] | null,
-  name: (thing: T) => string,
-  rest: (thing: T) => unknown = (thing) => thing,
+  items: readonly T[] | null,
+  name: (item: T) => string,
+  rest: (item: T) => unknown = (item) => item,
 ): ReadonlyMap<string, unknown> | null {
-  return things === null ? null : new Map(things.map((thing) => [name(thing), rest(thing)]));
+  return items === null ? null : new Map(items.map((item) => [name(item), rest(item)]));
 }
 
 function differing(ones: Kinds, others: Kinds): readonly string[] {

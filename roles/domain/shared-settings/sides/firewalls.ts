@@ -3,7 +3,7 @@ import type { HostView } from '../../../../lib/index.ts';
 import { clusterAddresses } from '../../cluster-address/resolve.ts';
 import { managesFirewall } from '../../firewall/step.ts';
 import { serverName } from '../../haproxy/names.ts';
-import { askMade, ownThings } from '../../ownership/on-host.ts';
+import { askMade, ownItems } from '../../ownership/on-host.ts';
 import { HAPROXY_FIREWALL, JOIN, type Part } from '../../role-parts.ts';
 import { type Context, factOf, NOTHING, type Side, type Values } from '../model.ts';
 import { deployedHaproxy } from './haproxy.ts';
@@ -52,8 +52,8 @@ async function recordedRules(
   context: Context,
 ): Promise<readonly { port: number; from: string | undefined }[]> {
   const record = managesFirewall(host) ? await factOf(host, context, askMade) : undefined;
-  return ownThings(host, record).flatMap((thing) =>
-    thing.what === 'firewall rule' ? { port: Number(thing.port), from: thing.from } : [],
+  return ownItems(host, record).flatMap((item) =>
+    item.what === 'firewall rule' ? { port: Number(item.port), from: item.from } : [],
   );
 }
 

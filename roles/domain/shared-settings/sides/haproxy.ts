@@ -4,7 +4,7 @@ import { frontsOf, servicesOf } from '../../haproxy/fronts.ts';
 import { serverName } from '../../haproxy/names.ts';
 import { boundPorts } from '../../haproxy/parse.ts';
 import { serviceLink } from '../../haproxy/services.ts';
-import { askMade, ownThings } from '../../ownership/on-host.ts';
+import { askMade, ownItems } from '../../ownership/on-host.ts';
 import { removesLeftovers } from '../../ownership/recording.ts';
 import { HAPROXY, LEFTOVERS } from '../../role-parts.ts';
 import { haproxySettings, managesHaproxy } from '../../settings/haproxy.ts';
@@ -105,5 +105,5 @@ export const nonlocalBind = writtenSide({
   deployed: () => true,
   wanted: (host, record) =>
     host.setting(haproxySettings, 'haproxy_front_addresses').length > 0 ||
-    !ownThings(host, record).some(({ what }) => what === 'sysctl'),
+    !ownItems(host, record).some(({ what }) => what === 'sysctl'),
 });

@@ -1,7 +1,7 @@
 import type { HostView } from '../../../../lib/index.ts';
 import { SERVICES } from '../../haproxy/names.ts';
 import { type ServiceLink, servicePlugins } from '../../haproxy/services.ts';
-import { askMade, type HostThing, ownThings } from '../../ownership/on-host.ts';
+import { askMade, type HostItem, ownItems } from '../../ownership/on-host.ts';
 import { removesLeftovers } from '../../ownership/recording.ts';
 import { can } from '../../rabbitmq/capabilities.ts';
 import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
@@ -63,7 +63,7 @@ export const pluginPorts: Side<readonly PluginPort[]> = {
       listeners
         .filter(({ protocol }) => protocol === (PROTOCOLS[plugin] ?? plugin))
         .map(({ port, proxyProtocol }) => ({ plugin, port, proxyProtocol }));
-    const switches = switchesOf(host, ownThings(host, record), context);
+    const switches = switchesOf(host, ownItems(host, record), context);
     const portsAfter = (plugin: Plugin, isSelected: (part: Part) => boolean) => {
       const isRunning = running(plugin).length > 0;
       if (!(lastSwitch(switches, plugin, isSelected)?.enables ?? isRunning)) return [];
@@ -103,7 +103,7 @@ export const mqttPlugin: Side<'off' | 'new' | 'on'> = {
 };
 
 /** The parts that enable or disable plugins, in the order of a run. */
-function switchesOf(host: HostView, made: readonly HostThing[], context: Context): readonly PluginSwitch[] {
+function switchesOf(host: HostView, made: readonly HostItem[], context: Context): readonly PluginSwitch[] {
   const wanted = pluginsFor(host, context);
   const recorded = removesLeftovers(host)
     ? made.flatMap((each) => (each.what === 'plugin' ? each.name : []))

@@ -7,7 +7,7 @@ export const MADE_PARAMETER = 'ts-play-made';
 export const isRecordPart = (name: unknown): boolean => String(name).replace(/-\d+$/, '') === MADE_PARAMETER;
 
 /** Something in a cluster that a variable can make: an entity, or a property that an entity need not have. */
-export type Thing =
+export type ManagedItem =
   | Removed
   | { readonly what: 'user_tag'; readonly user: string; readonly name: string }
   | { readonly what: 'vhost_tag' | 'vhost_limit'; readonly vhost: string; readonly name: string }
