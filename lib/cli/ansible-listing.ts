@@ -1,6 +1,6 @@
 import { EXIT } from '../model/results/exit-code.ts';
 import { type Opening, openJob } from '../request/job.ts';
-import { withForeignPlays } from '../run/prepare/foreign-playbooks.ts';
+import { withExternalPlays } from '../run/prepare/external-playbooks.ts';
 import { makePlaybook } from '../run/prepare/make.ts';
 import { ansibleTerminal, ansibleVerbosity } from '../util/ansible-program.ts';
 import type { RunFlags } from './context.ts';
@@ -24,6 +24,6 @@ export async function listWithAnsible(path: string, flags: RunFlags, opening: Op
   ansibleTerminal().current = terminalForAnsible(true);
   ansibleVerbosity().level = flags.verbose ?? 0;
   const { playbook, options } = await makePlaybook(job.playbook, job.options);
-  await withForeignPlays(playbook, options, (text) => writeErr(`warning: ${text}\n`));
+  await withExternalPlays(playbook, options, (text) => writeErr(`warning: ${text}\n`));
   return EXIT.ok;
 }

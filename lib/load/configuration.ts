@@ -7,8 +7,8 @@ import { readYaml } from '../inventory/yaml/yaml-file.ts';
 import type { ProjectConfig } from '../model/config.ts';
 import { inputError } from '../util/errors.ts';
 import { findConfig } from '../util/files/find-config.ts';
-import { isForeign } from '../util/files/foreign.ts';
 import { expandHome } from '../util/files/home.ts';
+import { isUntrusted } from '../util/files/untrusted.ts';
 import { absolutePath } from '../util/working-directory.ts';
 import { loadCode } from './load-code.ts';
 import { checkedSettings, settingsIn } from './settings.ts';
@@ -23,7 +23,7 @@ export async function projectSettings(
 async function fileSettings(start: string): Promise<ProjectConfig> {
   const file = findConfig(absolutePath(start));
   if (file === undefined) return {};
-  refuseForeign(file);
+  refuseUntrusted(file);
   const settings =
     extname(file) === '.json'
       ? await jsonSettings(file)
@@ -39,8 +39,8 @@ async function jsonSettings(file: string): Promise<ProjectConfig> {
 }
 
 /** In a folder such as /tmp, another user could have written the file, and its code would run. */
-function refuseForeign(file: string): void {
-  if (!isForeign(file)) return;
+function refuseUntrusted(file: string): void {
+  if (!isUntrusted(file)) return;
   throw inputError('the configuration file belongs to another user', {
     where: { file },
     why: 'its directory is world-writable, and its code would run with your privileges',

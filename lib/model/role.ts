@@ -5,10 +5,10 @@ import { isMap } from '../util/kinds.ts';
 import { checkShape } from './arguments/check.ts';
 import { OPTION_SHAPES } from './arguments/option-shapes.ts';
 import { pickFields } from './arguments/shape.ts';
+import type { External } from './external.ts';
 import type { BranchPart } from './flow/branch.ts';
 import { GATE_KEYS, type Gate } from './flow/gate.ts';
 import type { OptionalTasks, TaskFunction, TaskList } from './flow/task-list.ts';
-import type { Foreign } from './foreign.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from './host-view.ts';
 import { keysOf } from './keys.ts';
 import { inRoleFolder } from './local-path.ts';
@@ -139,7 +139,7 @@ export interface RoleUse extends RoleRules<CheckedVars>, Omit<RoleSettings<VarsS
   /** @internal @deprecated Has no effect. Use `selfContained`. */
   readonly definedAt?: Pick<Error, 'stack'>;
   /** @internal The program that runs it in place of the engine. */
-  readonly foreign?: Foreign;
+  readonly foreign?: External;
   /** Warnings about unknown keys. */
   readonly warnings?: readonly string[];
   /** The branches that contain the role, outermost first. Set by `parallel`. */

@@ -1,4 +1,4 @@
-import type { ForeignResult } from '../model/foreign.ts';
+import type { ExternalResult } from '../model/external.ts';
 import type { Listener } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { TagBook } from './prepare/steps/tag-book.ts';
@@ -10,18 +10,21 @@ export interface Findings {
   /** Only in a run that looks for drift. */
   readonly hasDrift: boolean;
   /** Set if another program has run the whole playbook. */
-  readonly foreign?: ForeignResult | undefined;
+  readonly foreign?: ExternalResult | undefined;
   readonly tags: TagBook;
   /** Why the task to start at was not found. */
   readonly mistake: string | undefined;
 }
 
 /** Warns about selections that have matched no task. @returns the exit code of the run */
-export function conclude({ exitCode, hasDrift, tags, mistake, foreign }: Findings, emit: Listener): number {
+export function conclude(
+  { exitCode, hasDrift, tags, mistake, foreign: external }: Findings,
+  emit: Listener,
+): number {
   for (const { option, what, next } of tags.hasSeenTasks ? tags.unknownTags : [])
     emit({ type: 'warning', code: 'unknown-tag', text: `${option}: ${what}; ${next}` });
   if (mistake !== undefined) emit({ type: 'warning', code: 'unknown-start-task', text: mistake });
-  if (foreign) return foreign.isSuccess ? (hasDrift ? EXIT.failed : EXIT.ok) : exitCode || EXIT.failed;
+  if (external) return external.isSuccess ? (hasDrift ? EXIT.failed : EXIT.ok) : exitCode || EXIT.failed;
   if (exitCode !== EXIT.ok) return exitCode;
   if (tags.isWithoutMatch || mistake !== undefined) return EXIT.input;
   return hasDrift ? EXIT.failed : EXIT.ok;

@@ -1,4 +1,4 @@
-import { wholeRunOf } from '../model/foreign.ts';
+import { wholeRunOf } from '../model/external.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { Listener } from '../model/results/events.ts';
 import { EXIT, exitCodeOf } from '../model/results/exit-code.ts';
@@ -12,7 +12,7 @@ import { temporaryStates } from './converge/temporary-states.ts';
 import { eventError, redacting } from './emit.ts';
 import { closeRunning, openRunning, runEvent } from './open-running.ts';
 import type { RunOptions } from './options.ts';
-import { withForeignPrograms } from './prepare/foreign-playbooks.ts';
+import { withExternalPrograms } from './prepare/external-playbooks.ts';
 import { type PreparedRun, prepareRun } from './prepare/prepare.ts';
 import { taskCache } from './prepare/steps/task-cache.ts';
 import { type RunResult, resultOf } from './result.ts';
@@ -33,7 +33,7 @@ export async function execute(
   taskCache().enable();
   repeatLateWarnings();
   return resultOf([given.onEvent], given.signal, (listener, signal) =>
-    withForeignPrograms(async () => {
+    withExternalPrograms(async () => {
       const prepared = await unlessAborted(signal, async () => unlocked(await prepareRun(requested, given)));
       if (prepared) return runPrepared(prepared, listener, signal, started);
       const name = given.playbookName ?? requested.name ?? 'playbook';
@@ -81,13 +81,17 @@ async function runPrepared(
   for (const text of temporaryStates().values()) emit({ type: 'warning', code: 'temporary-state', text });
   const stop = stopOf(options.signal);
   if (stop) emit({ type: 'error', error: eventError(stop) });
-  const foreign = wholeRunOf(prepared.playbook)?.result;
-  const found = { foreign, exitCode: tally.exitCode, hasDrift: options.drift === true && tally.hasDrift };
+  const external = wholeRunOf(prepared.playbook)?.result;
+  const found = {
+    foreign: external,
+    exitCode: tally.exitCode,
+    hasDrift: options.drift === true && tally.hasDrift,
+  };
   const exitCode = aborted ? EXIT.aborted : conclude({ ...found, tags, mistake: omissions.mistake }, emit);
   const result = {
     exitCode: stop ? exitCodeOf(stop) : exitCode,
     durationMs: Math.round(performance.now() - started),
-    hosts: tally.recap((host) => pool.roundTrips(host), foreign?.hosts),
+    hosts: tally.recap((host) => pool.roundTrips(host), external?.hosts),
   };
   const interrupted = tally.inProgress;
   emit({ type: 'recap', ...result, ...(aborted || interrupted.length > 0 ? { interrupted } : {}) });

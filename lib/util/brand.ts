@@ -62,7 +62,7 @@ export function isBranded(value: unknown, kind: Kind): boolean {
 }
 
 /** The version of the incompatible copy of ts-play that made the value; undefined for everything else. */
-export function foreignVersion(value: unknown, kind: Kind): string | undefined {
+export function versionOfOtherCopy(value: unknown, kind: Kind): string | undefined {
   const found = brandOf(value, kind);
   return found === undefined || found.contract === CONTRACT ? undefined : String(found.version);
 }

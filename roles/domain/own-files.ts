@@ -9,7 +9,7 @@ import {
 import { withoutPasswords } from './passwords.ts';
 
 /** Options of the `file` task for a file that others may have written: a copy is kept, and diffs have no passwords. */
-export const keepForeign = { backup: 'foreign', shown: withoutPasswords } as const;
+export const keepUnmanaged = { backup: 'foreign', shown: withoutPasswords } as const;
 
 /** The files of a product that a role writes whole. */
 export interface OwnFiles {
@@ -21,7 +21,7 @@ export interface OwnFiles {
   readonly marks?: readonly string[];
   /** Recognises a file of ours that has neither a mark nor a record, by its text and by the role's other files on its host. */
   readonly isOurs?: (path: string, origins: ReadonlyMap<string, FileOrigin>) => boolean;
-  /** How to keep parts of a foreign file, if the role has a way. */
+  /** How to keep parts of an unmanaged file, if the role has a way. */
   readonly keep?: (path: string) => string | undefined;
   /** A file for people, without its secrets. Default: {@link withoutPasswords}. */
   readonly hidden?: (path: string, text: string) => string;
@@ -33,7 +33,7 @@ export interface OwnFiles {
   ): Promise<string | undefined> | string | undefined;
 }
 
-interface Foreign {
+interface Unmanaged {
   readonly path: string;
   readonly text: string | undefined;
   readonly hosts: readonly HostView[];
@@ -45,18 +45,18 @@ export function onlyOwnFiles(own: OwnFiles): Gate {
     name: 'only files of ts-play are replaced',
     at: ['preflight'],
     async check(context) {
-      const found = await foreignFiles(own, context);
+      const found = await unmanagedFiles(own, context);
       return Promise.all(found.map((file) => reasonFor(file, own, context)));
     },
   };
 }
 
-/** The foreign files of all hosts. Hosts with the same file are listed together. */
-async function foreignFiles(
+/** The unmanaged files of all hosts. Hosts with the same file are listed together. */
+async function unmanagedFiles(
   { files, marks, isOurs }: OwnFiles,
   { next, query }: GateContext,
-): Promise<readonly Foreign[]> {
-  const found = new Map<string, Foreign>();
+): Promise<readonly Unmanaged[]> {
+  const found = new Map<string, Unmanaged>();
   const answers = await Promise.all(
     next.map(async (host) => {
       const { written, adopted } = files(host);
@@ -76,7 +76,7 @@ async function foreignFiles(
 }
 
 async function reasonFor(
-  { path, text, hosts }: Foreign,
+  { path, text, hosts }: Unmanaged,
   { variable, keep, hidden = (_, each) => withoutPasswords(each), content }: OwnFiles,
   context: GateContext,
 ): Promise<string> {

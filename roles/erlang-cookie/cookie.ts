@@ -11,7 +11,7 @@ import {
   sh,
 } from '../../lib/index.ts';
 import { brokerWord } from '../domain/rabbitmq/erlang/writer.ts';
-import { type Foreign, privateAccess } from '../domain/rabbitmq/facts/foreign.ts';
+import { privateAccess, type Unpackaged } from '../domain/rabbitmq/facts/unpackaged.ts';
 import { bootOver, defineBootChecks, defineLone } from '../domain/rabbitmq/scripts/boot.ts';
 import {
   BROKER_HOME,
@@ -20,7 +20,7 @@ import {
   setNode,
   underLock,
 } from '../domain/rabbitmq/scripts/commands.ts';
-import { cookieFile, findBroker, refuseForeign } from '../domain/rabbitmq/scripts/process.ts';
+import { cookieFile, findBroker, refuseUnpackaged } from '../domain/rabbitmq/scripts/process.ts';
 import { written } from '../domain/written.ts';
 
 /** The cookie of the broker's account. */
@@ -40,7 +40,7 @@ export interface CookieWant {
   /** Keeps mode and owner of an existing cookie with the right value. */
   readonly keepAccess?: boolean;
   /** The broker that the cookie is for, if it is not in the places of a package. */
-  readonly foreign?: Foreign | undefined;
+  readonly foreign?: Unpackaged | undefined;
 }
 
 export interface CookieState {
@@ -58,8 +58,8 @@ export const WAYS_OUT = `To keep the cookie of the cluster, remove erlang_cookie
 /** Prints the sha256 of the cookie in the file `$f`, in hex. */
 export const hashOfFile: Script = sh`sum=$(tr -d '\n' <"$f" | sha256sum); printf '%s\n' "\${sum%% *}"`;
 
-function pathOf(foreign: Foreign | undefined): string {
-  return foreign ? `${foreign.home}/.erlang.cookie` : COOKIE_FILE;
+function pathOf(unpackaged: Unpackaged | undefined): string {
+  return unpackaged ? `${unpackaged.home}/.erlang.cookie` : COOKIE_FILE;
 }
 
 const cookieFact = defineFact({
@@ -82,8 +82,8 @@ esac`,
 /** The broker's Erlang cookie: value, mode 0400 and owner. Only hashes are compared and shown. */
 export const cookie = defineTask<CookieWant, CookieState>({
   name: 'erlang-cookie',
-  title: ({ foreign }) => `Erlang cookie ${pathOf(foreign)}`,
-  resources: ({ cookie, foreign }) => [written('file', pathOf(foreign), cookie.fingerprint())],
+  title: ({ foreign: unpackaged }) => `Erlang cookie ${pathOf(unpackaged)}`,
+  resources: ({ cookie, foreign: unpackaged }) => [written('file', pathOf(unpackaged), cookie.fingerprint())],
   fact: () => cookieFact,
   diff,
   apply,
@@ -118,9 +118,9 @@ export function valueChange(
     : [{ what: 'cookie', from: short(current), to: isNew ? 'new' : short(sha256) }];
 }
 
-function apply({ cookie: wanted, foreign }: CookieWant, changes: readonly Change[]): Script {
-  const path = pathOf(foreign);
-  const [owner, group] = foreign ? [foreign.user] : [BROKER_USER, BROKER_USER];
+function apply({ cookie: wanted, foreign: unpackaged }: CookieWant, changes: readonly Change[]): Script {
+  const path = pathOf(unpackaged);
+  const [owner, group] = unpackaged ? [unpackaged.user] : [BROKER_USER, BROKER_USER];
   const replaced = changes.some(({ what }) => what === 'cookie');
   if (!replaced)
     return lines(
@@ -137,7 +137,7 @@ function apply({ cookie: wanted, foreign }: CookieWant, changes: readonly Change
     mkdir -p ${PENDING}
     touch ${START_PENDING}
     ${tellNode(wanted)} ;;
-  *) ${foreign ? tellNode(wanted) : sh`:`} ;;
+  *) ${unpackaged ? tellNode(wanted) : sh`:`} ;;
 esac`,
     // SELinux would log that restorecon may not inherit the lock.
     sh`{ ${atomicWrite(path, wanted, { owner, group, mode: '0400' })}
@@ -167,7 +167,7 @@ function tellNode(wanted: Secret): Script {
             exit 1
           fi ;;
         esac
-        ${refuseForeign}
+        ${refuseUnpackaged}
         # The unit's stop command uses the cookie in the file, so the node is stopped before the file changes.
         systemctl stop ${BROKER_SERVICE}
       fi ;;

@@ -1,8 +1,8 @@
 import { defineRole, file, type Secret, step, type Task } from '../../lib/index.ts';
 import { createdOnHost } from '../domain/ownership/on-host.ts';
 import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
-import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
+import { unpackagedExpected } from '../domain/rabbitmq/gates/unpackaged.ts';
 import { canInstall, compatibleVersions, isOffered } from '../domain/rabbitmq/install/gate.ts';
 import { brokerMissing } from '../domain/rabbitmq/install/installed.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
@@ -33,7 +33,7 @@ export const erlangCookie = defineRole({
   },
   lint: lintCookie,
   gates: [
-    foreignExpected,
+    unpackagedExpected,
     keepsData,
     canInstall,
     isOffered,
@@ -59,8 +59,8 @@ export const erlangCookie = defineRole({
       ]);
       return (host) => {
         const { name, vars } = host;
-        const foreign = nodes.get(name)?.foreign;
-        const installs = vars.erlang_install && !foreign;
+        const unpackaged = nodes.get(name)?.foreign;
+        const installs = vars.erlang_install && !unpackaged;
         const packages = installs ? install(host) : [];
         return [
           ...forget(name),
@@ -69,8 +69,8 @@ export const erlangCookie = defineRole({
           ...(installs && missing.get(name)
             ? [earlyCookie(shared), ...withoutStart(host, packages)]
             : packages),
-          cookie({ ...shared, keepAccess: vars.erlang_cookie_access === 'keep', foreign }),
-          ...(vars.erlang_cookie_root && foreign?.home !== '/root'
+          cookie({ ...shared, keepAccess: vars.erlang_cookie_access === 'keep', foreign: unpackaged }),
+          ...(vars.erlang_cookie_root && unpackaged?.home !== '/root'
             ? createdOnHost(host, [rootCookie(shared.cookie)], /^/)
             : []),
         ];

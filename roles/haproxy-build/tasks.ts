@@ -27,7 +27,7 @@ import {
   UNIT_DIR,
   USERS,
 } from '../domain/haproxy/paths.ts';
-import { keepForeign } from '../domain/own-files.ts';
+import { keepUnmanaged } from '../domain/own-files.ts';
 import { passwordProtection } from '../domain/passwords.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { certificateOf } from './certificate.ts';
@@ -111,7 +111,7 @@ export function unitTasks(vars: HaproxyVars): readonly Task[] {
   return [
     directory({ path: UNIT_DIR }, { tags }),
     file(
-      { path: UNIT, content: haproxyUnit(program(vars)), ...PUBLIC, ...keepForeign },
+      { path: UNIT, content: haproxyUnit(program(vars)), ...PUBLIC, ...keepUnmanaged },
       { notify: restart, tags },
     ),
     ...(vars.haproxy_adopt.includes(ADMIN_UNIT)
@@ -137,7 +137,7 @@ export function serviceTasks(
         path: USERS,
         content: haproxyUsers(vars.haproxy_stats_user, vars.haproxy_stats_password),
         ...PRIVATE,
-        ...keepForeign,
+        ...keepUnmanaged,
         validate: (candidate) => checkUsers(haproxy, candidate),
       },
       { notify: reload, tags },
@@ -161,7 +161,7 @@ export function configTask(
       path: CONFIG,
       content: haproxyConfig(vars, backends, position),
       ...PUBLIC,
-      ...keepForeign,
+      ...keepUnmanaged,
       ...protection,
       validate: (candidate) => sh`${protection ? keepLoadedPrivate : keepLoaded}
 ${program(vars)} -c -f ${candidate} -f ${USERS}`,
@@ -178,10 +178,10 @@ function secretTasks(vars: HaproxyVars, backends: readonly HostView[]): readonly
   const validate = (candidate: Script) => checkPem(program(vars), candidate);
   return [
     ...(pem
-      ? [file({ path: PEM, content: pem, ...PRIVATE, ...keepForeign, validate }, { notify: renew, tags })]
+      ? [file({ path: PEM, content: pem, ...PRIVATE, ...keepUnmanaged, validate }, { notify: renew, tags })]
       : []),
     ...(login
-      ? [file({ path: CHECK_LOGIN, content: login, ...PRIVATE, ...keepForeign }, { notify, tags })]
+      ? [file({ path: CHECK_LOGIN, content: login, ...PRIVATE, ...keepUnmanaged }, { notify, tags })]
       : []),
   ];
 }
@@ -189,15 +189,15 @@ function secretTasks(vars: HaproxyVars, backends: readonly HostView[]): readonly
 /** Removes secret files that the configuration no longer uses. Those of others are copied first. */
 function leftoverTasks(vars: HaproxyVars): readonly Task[] {
   return [...(certificateOf(vars) ? [] : [PEM]), ...(checkLogin(vars) ? [] : [CHECK_LOGIN])].map((path) =>
-    file({ path, state: 'absent', ...keepForeign }, { tags }),
+    file({ path, state: 'absent', ...keepUnmanaged }, { tags }),
   );
 }
 
 function profileTask(vars: HaproxyVars): Task {
   return vars.haproxy_install === 'package'
-    ? file({ path: PROFILE, state: 'absent', ...keepForeign }, { tags })
+    ? file({ path: PROFILE, state: 'absent', ...keepUnmanaged }, { tags })
     : file(
-        { path: PROFILE, content: haproxyProfile(vars.haproxy_root), ...PUBLIC, ...keepForeign },
+        { path: PROFILE, content: haproxyProfile(vars.haproxy_root), ...PUBLIC, ...keepUnmanaged },
         { tags },
       );
 }

@@ -11,7 +11,7 @@ import {
 import { ownUnitLoaded } from '../domain/build/own-unit.ts';
 import { type Origin, reloadOlder, restartOlder } from '../domain/build/refresh.ts';
 import { checkScriptTask } from '../domain/keepalived/check-script.ts';
-import { keepForeign } from '../domain/own-files.ts';
+import { keepUnmanaged } from '../domain/own-files.ts';
 import { passwordProtection } from '../domain/passwords.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { keepalivedAuth, keepalivedConfig, type Site } from './config.ts';
@@ -86,7 +86,7 @@ export function unitTasks(vars: KeepalivedVars): readonly Task[] {
   return [
     directory({ path: UNIT_DIR }, { tags }),
     file(
-      { path: UNIT, content: keepalivedUnit(program(vars)), ...ownedByRoot('0644'), ...keepForeign },
+      { path: UNIT, content: keepalivedUnit(program(vars)), ...ownedByRoot('0644'), ...keepUnmanaged },
       { notify: restart, tags },
     ),
     ...(vars.keepalived_adopt.includes(ADMIN_UNIT)
@@ -108,7 +108,7 @@ export function serviceTasks(host: RoleHost<KeepalivedVars>, site: Site): readon
         path: AUTH,
         content: keepalivedAuth(vars.keepalived_auth_pass),
         ...ownedByRoot('0600'),
-        ...keepForeign,
+        ...keepUnmanaged,
       },
       { notify: reload, tags },
     ),
@@ -117,7 +117,7 @@ export function serviceTasks(host: RoleHost<KeepalivedVars>, site: Site): readon
         path: CONFIG,
         content: keepalivedConfig(vars, site),
         ...ownedByRoot('0644'),
-        ...keepForeign,
+        ...keepUnmanaged,
         ...passwordProtection(vars.keepalived_extra_config),
         validate: (candidate) => configTest(program(vars), candidate),
       },

@@ -1,8 +1,8 @@
 import { PlayError } from '../../lib/index.ts';
 import { CHECK_USER } from '../domain/haproxy/check-user.ts';
-import { silentText } from '../domain/rabbitmq/facts/foreign.ts';
 import { type Health, queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
+import { silentText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import { type Cluster, clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { isTooSmall } from '../domain/rabbitmq/rules/queue-members.ts';
@@ -68,9 +68,9 @@ export function sourceOf(seen: Pick<Seen, 'brokers'>) {
   const source = cluster?.hosts.find((host) => isRunningOn(host, seen));
   const live = seen.brokers.get(source ?? '')?.live;
   if (cluster === undefined || source === undefined || !live) {
-    for (const [host, { foreign, live: answer }] of seen.brokers)
-      if (foreign && !answer)
-        throw new PlayError({ kind: 'failed', what: `the broker of ${host} ${silentText(foreign)}` });
+    for (const [host, { foreign: unpackaged, live: answer }] of seen.brokers)
+      if (unpackaged && !answer)
+        throw new PlayError({ kind: 'failed', what: `the broker of ${host} ${silentText(unpackaged)}` });
     throw new PlayError({
       kind: 'failed',
       what: 'no host has a running broker, so there is nothing to read',

@@ -1,6 +1,6 @@
 import { openConnectionVars, readableVars, type Value } from '../../lib/index.ts';
-import { foreignText, privateAccess } from '../domain/rabbitmq/facts/foreign.ts';
 import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { privateAccess, unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import type { Line } from './render.ts';
 import type { Seen } from './seen.ts';
@@ -44,20 +44,22 @@ export function hostVars(host: string, { brokers, installations, software, pins 
   const installation = installations.get(host);
   const { cookieAccess, isEnabled } = installation ?? {};
   const pin = pins?.get(host);
-  const foreign = node?.foreign;
+  const unpackaged = node?.foreign;
   // A plugin that is in the file but does not run would be started by site.ts.
   const active = node && isRunning(node) ? node.live?.applications : undefined;
   const plugins = node?.disk.plugins.filter((name) => active?.includes(name) ?? true) ?? [];
   const isRam = node && (node.live ? node.live.ram.includes(node.node) : isRamOnDisk(node));
   return [
-    ...(!foreign && (!software.has(host) || software.get(host)?.broker?.from === 'package')
+    ...(!unpackaged && (!software.has(host) || software.get(host)?.broker?.from === 'package')
       ? []
       : ['rabbit_install', 'erlang_install'].map((name) => ({
           name,
           value: false,
-          from: foreign ? `the broker ${foreignText(foreign)}` : 'there is no package rabbitmq-server',
+          from: unpackaged
+            ? `the broker ${unpackagedText(unpackaged)}`
+            : 'there is no package rabbitmq-server',
         }))),
-    ...(!foreign && pin?.broker !== undefined && pin.content === ''
+    ...(!unpackaged && pin?.broker !== undefined && pin.content === ''
       ? [
           {
             name: 'rabbit_pin_series',
@@ -66,17 +68,17 @@ export function hostVars(host: string, { brokers, installations, software, pins 
           },
         ]
       : []),
-    ...(cookieAccess === undefined || cookieAccess === privateAccess(cookieAccess, foreign)
+    ...(cookieAccess === undefined || cookieAccess === privateAccess(cookieAccess, unpackaged)
       ? []
       : [{ name: 'erlang_cookie_access', value: 'keep', from: `the Erlang cookie has ${cookieAccess}` }]),
-    ...(node && isRunning(node) && (foreign || node.unit !== 'active' || isEnabled === false)
+    ...(node && isRunning(node) && (unpackaged || node.unit !== 'active' || isEnabled === false)
       ? [{ name: 'rabbit_service', value: 'keep', from: serviceState(node, isEnabled) }]
       : []),
     ...(isRam ? [{ name: 'rabbit_node_type', value: 'ram', from: 'cluster_status' }] : []),
     {
       name: 'rabbit_plugins',
       value: plugins,
-      from: foreign ? 'enabled_plugins' : '/etc/rabbitmq/enabled_plugins',
+      from: unpackaged ? 'enabled_plugins' : '/etc/rabbitmq/enabled_plugins',
     },
   ];
 }
@@ -89,8 +91,8 @@ function isRamOnDisk({ node, disk }: Snapshot): boolean {
   return disk.members.includes(node) && !disk.disc.includes(node);
 }
 
-function serviceState({ unit, foreign }: Snapshot, isEnabled: boolean | undefined): string {
-  if (foreign) return `the broker ${foreignText(foreign)}`;
+function serviceState({ unit, foreign: unpackaged }: Snapshot, isEnabled: boolean | undefined): string {
+  if (unpackaged) return `the broker ${unpackagedText(unpackaged)}`;
   return unit === 'active'
     ? `the service ${BROKER_SERVICE} does not start at boot`
     : `started by hand; the service ${BROKER_SERVICE} is ${unit}${isEnabled === false ? ' and does not start at boot' : ''}`;

@@ -1,4 +1,4 @@
-import { foreignText } from '../domain/rabbitmq/facts/foreign.ts';
+import { unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import type { Front } from './proxies/facts.ts';
 import { withHosts } from './render.ts';
 import type { Seen } from './seen.ts';
@@ -10,9 +10,9 @@ export function versionsOf(
 ): readonly string[] {
   const products = brokers.flatMap((host) => {
     const { broker, erlang, isErlangPackaged = false } = software.get(host) ?? {};
-    const { foreign, live } = nodes.get(host) ?? {};
+    const { foreign: unpackaged, live } = nodes.get(host) ?? {};
     const installed = broker ? `${broker.version} from a ${broker.from}` : 'without a package';
-    const own = foreign && live ? `${live.version} ${foreignText(foreign)}` : installed;
+    const own = unpackaged && live ? `${live.version} ${unpackagedText(unpackaged)}` : installed;
     const beam = erlang ?? 'of an unknown version';
     return software.has(host)
       ? [

@@ -1,5 +1,5 @@
 import { defineFact, directory, file, sh, type Task } from '../../lib/index.ts';
-import { keepForeign } from '../domain/own-files.ts';
+import { keepUnmanaged } from '../domain/own-files.ts';
 import { withoutPasswords } from '../domain/passwords.ts';
 import {
   certificatesReloaded,
@@ -48,7 +48,7 @@ export function configTasks(
             content: interNode ? interNodeOptions(own.rabbit_config_tls_versions) : '[].\n',
             ...OWNED,
             mode: '0640',
-            ...keepForeign,
+            ...keepUnmanaged,
           }),
           ...envTasks(interNode),
         ]

@@ -1,6 +1,6 @@
 import { defineTask, lines } from '../../lib/index.ts';
-import { silentText } from '../domain/rabbitmq/facts/foreign.ts';
 import { askBroker, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { silentText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import { BROKER_HOME, BROKER_SERVICE, underLock } from '../domain/rabbitmq/scripts/commands.ts';
 import { startApplication } from '../domain/rabbitmq/scripts/start-application.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';

@@ -5,8 +5,8 @@ import { openFirewalls } from '../domain/firewall/gate.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
 import { reachesPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { excludeFromUpdates } from '../domain/ownership/automatic-updates.ts';
-import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
+import { unpackagedExpected } from '../domain/rabbitmq/gates/unpackaged.ts';
 import { canInstall, compatibleVersions, isOffered } from '../domain/rabbitmq/install/gate.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { keepsData } from '../domain/rabbitmq/location/index.ts';
@@ -35,7 +35,7 @@ export const rabbitJoin = defineRole({
   validate,
   lint: lintCluster,
   gates: [
-    foreignExpected,
+    unpackagedExpected,
     keepsData,
     canInstall,
     isOffered,

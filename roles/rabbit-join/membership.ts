@@ -33,7 +33,7 @@ export const member = defineTask<MemberWant, Snapshot>({
 function diff(state: Snapshot, want: MemberWant): readonly Change[] {
   const { standing, reason } = classify(state, want.founder, want.harmlessUsers);
   const isFounder = state.node === want.founder.node;
-  if (standing === 'foreign') throw foreign(state, reason);
+  if (standing === 'foreign') throw unpackaged(state, reason);
   if (standing === 'member') return typeChange(state, want);
   if (isFounder || standing === 'half-joined') {
     if (standing !== 'half-joined' && want.nodeType === 'ram') throw withoutDisc(want);
@@ -75,7 +75,7 @@ function refused({ host, founder }: MemberWant, reason: string, has = 'has'): Er
   );
 }
 
-function foreign({ node }: Snapshot, reason: string): Error {
+function unpackaged({ node }: Snapshot, reason: string): Error {
   return new Error(
     `${node} is a member of another cluster (${reason}); to make it leave that cluster, which destroys data that only this node has, run on this host while the other nodes run: rabbitmqctl stop_app && rabbitmqctl reset && rabbitmqctl start_app`,
   );

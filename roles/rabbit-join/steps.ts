@@ -8,8 +8,8 @@ import { recordedPlugins } from '../domain/ownership/plugins.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { unknownSeriesWarnings } from '../domain/rabbitmq/capabilities.ts';
 import { clusterStep, firstHostOr } from '../domain/rabbitmq/cluster-step.ts';
-import { foreignText } from '../domain/rabbitmq/facts/foreign.ts';
 import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import { seriesPin } from '../domain/rabbitmq/install/series-pin.ts';
 import { installation } from '../domain/rabbitmq/install/tasks.ts';
 import { locationTasks } from '../domain/rabbitmq/location/index.ts';
@@ -100,7 +100,7 @@ export const start: Step<Vars> = async (context) => {
     const managesService = vars.rabbit_service !== 'keep';
     if (node?.foreign && (vars.rabbit_install || (runsByHand && managesService)))
       warn(
-        `${name}: the broker ${foreignText(node.foreign)}, so no other is installed or started. To prevent that also while it is stopped, set rabbit_install: false, erlang_install: false and rabbit_service: keep`,
+        `${name}: the broker ${unpackagedText(node.foreign)}, so no other is installed or started. To prevent that also while it is stopped, set rabbit_install: false, erlang_install: false and rabbit_service: keep`,
       );
     const unit = service({ name: BROKER_SERVICE, ...(!isLast && { state: 'started' }), enabled: true });
     return [

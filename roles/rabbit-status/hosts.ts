@@ -1,4 +1,4 @@
-import { privateAccess } from '../domain/rabbitmq/facts/foreign.ts';
+import { privateAccess } from '../domain/rabbitmq/facts/unpackaged.ts';
 import type { Problem } from './causes.ts';
 import type { BrokerHost } from './questions.ts';
 
@@ -7,11 +7,11 @@ export function cookies(hosts: ReadonlyMap<string, BrokerHost>): readonly Proble
   const next = 'run ts-play site.ts --role erlang-cookie';
   const open = [...hosts]
     .filter(
-      ([, { cookieAccess, foreign }]) =>
-        cookieAccess && cookieAccess !== privateAccess(cookieAccess, foreign),
+      ([, { cookieAccess, foreign: unpackaged }]) =>
+        cookieAccess && cookieAccess !== privateAccess(cookieAccess, unpackaged),
     )
-    .map(([host, { cookieAccess = '', foreign }]) => ({
-      text: `the Erlang cookie of ${host} is ${cookieAccess}, not ${privateAccess(cookieAccess, foreign)}`,
+    .map(([host, { cookieAccess = '', foreign: unpackaged }]) => ({
+      text: `the Erlang cookie of ${host} is ${cookieAccess}, not ${privateAccess(cookieAccess, unpackaged)}`,
       next: `${next} -e erlang_cookie_access=private`,
     }));
   const hashes = new Set([...hosts.values()].map(({ cookieHash }) => cookieHash));

@@ -1,6 +1,6 @@
 import { defineFact, type Fact, sh } from '../../lib/index.ts';
 import { fieldsOf } from '../domain/fields.ts';
-import { type Foreign, foreignIn, printForeign } from '../domain/rabbitmq/facts/foreign.ts';
+import { printUnpackaged, type Unpackaged, unpackagedIn } from '../domain/rabbitmq/facts/unpackaged.ts';
 import { WEAK_COOKIE } from '../domain/rabbitmq/rules/weak-cookie.ts';
 import { setNode } from '../domain/rabbitmq/scripts/commands.ts';
 import { setFolders } from '../domain/rabbitmq/scripts/data-folder.ts';
@@ -10,7 +10,7 @@ import { cookieFile } from '../domain/rabbitmq/scripts/process.ts';
 export interface BrokerHost {
   /** systemd's state of the unit, such as `active`. */
   readonly unit: string;
-  readonly foreign?: Foreign;
+  readonly foreign?: Unpackaged;
   /** As in `400 rabbitmq rabbitmq`; undefined without a cookie. */
   readonly cookieAccess: string | undefined;
   /** The first 12 digits of the cookie's SHA-256; undefined without a cookie. */
@@ -31,7 +31,7 @@ export function askBrokerHost(certificate: string | null): Fact<BrokerHost> {
     fresh: true,
     script: sh`echo "clock=$(date +%s%3N)"
 ${setNode}
-${printForeign}
+${printUnpackaged}
 f=${cookieFile}
 echo "unit=$(systemctl show -p ActiveState --value rabbitmq-server 2>/dev/null)"
 if [ -f "$f" ]; then
@@ -49,7 +49,7 @@ fi`,
       const fields = fieldsOf(stdout);
       return {
         unit: fields.get('unit') || 'none',
-        ...foreignIn(stdout),
+        ...unpackagedIn(stdout),
         cookieAccess: fields.get('access'),
         cookieHash: fields.get('hash'),
         isCookieWeak: fields.has('weak'),

@@ -3,7 +3,7 @@ import { Connections } from '../../connection/registry.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isTemplateRefusal } from '../../inventory/vars/evaluation.ts';
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
-import { foreignPlayOf } from '../../model/foreign.ts';
+import { externalPlayOf } from '../../model/external.ts';
 import type { Playbook } from '../../model/play.ts';
 import { errorsIn, filePlace } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
@@ -67,7 +67,7 @@ export async function checkInput(
   const connections = mistakes.attempt(() => connectionsOf(playbook, options));
   if (connections === undefined) throw mistakes.error;
   const hostsOf = ({ hosts, play }: PlannedPlay) =>
-    foreignPlayOf(play)
+    externalPlayOf(play)
       ? hosts.filter((host) => inventory.hosts.has(host.name) && !needsPlayVars(host, connections))
       : hosts;
   const contacted = new Set([...plays.flatMap(hostsOf), ...locked]);
@@ -78,7 +78,7 @@ export async function checkInput(
   const checkBecome = (host: InventoryHost, play: boolean | string | undefined) =>
     ofRun.attempt(() => becomeUser(host, play, { options, connections }));
   for (const { hosts, play } of isChecked ? [] : plays)
-    for (const host of foreignPlayOf(play) ? [] : hosts) checkBecome(host, play.become);
+    for (const host of externalPlayOf(play) ? [] : hosts) checkBecome(host, play.become);
   for (const host of isChecked ? [] : locked) checkBecome(host, true);
   mistakes.refuse();
   if (options.skipTags?.length)

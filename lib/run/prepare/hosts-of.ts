@@ -5,7 +5,7 @@ import { limitHosts, selectHosts, type Warn } from '../../inventory/patterns/pat
 import { parseTerms } from '../../inventory/patterns/terms.ts';
 import { varsOf } from '../../inventory/vars/boolean-words.ts';
 import { bindHost, overlay } from '../../inventory/vars/templates.ts';
-import type { LoginVars } from '../../model/foreign.ts';
+import type { LoginVars } from '../../model/external.ts';
 import type { Lock, Play } from '../../model/play.ts';
 import { asPlayError, filePlace, inputError } from '../../util/errors.ts';
 
@@ -75,13 +75,13 @@ export function namedHost(name: string, inventory: Inventory): InventoryHost {
 }
 
 /** The same for another program, which can add hosts. Such a host has only the defaults of `ansible.cfg`. */
-export function foreignHost(name: string, inventory: Inventory): InventoryHost {
+export function externalHost(name: string, inventory: Inventory): InventoryHost {
   if (inventory.hosts.has(name) || name === CONTROLLER.name) return namedHost(name, inventory);
   return hostWithLogin(name, {}, inventory);
 }
 
 /** Fills an inventory that only another program has read. Its hosts have only their connection variables. */
-export function withForeignHosts(
+export function withExternalHosts(
   inventory: Inventory,
   logins: Readonly<Record<string, LoginVars>>,
 ): Inventory {

@@ -4,7 +4,7 @@ import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { numberWarnings } from '../../inventory/vars/templates.ts';
 import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
-import { foreignPlayOf, wholeRunOf } from '../../model/foreign.ts';
+import { externalPlayOf, wholeRunOf } from '../../model/external.ts';
 import type { CheckedVars, HostView, RoleHost } from '../../model/host-view.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import { checkAllow, strictly } from '../../model/results/strict.ts';
@@ -15,10 +15,10 @@ import { Mistakes } from '../../util/mistakes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { RunOptions, Selection } from '../options.ts';
 import { inEarlierOrder } from './earlier-runs.ts';
-import { checkForeignRoles } from './foreign-roles.ts';
+import { checkExternalRoles } from './external-roles.ts';
 import {
   CONTROLLER,
-  foreignHost,
+  externalHost,
   lockHosts,
   type MatchedHosts,
   playHosts,
@@ -114,16 +114,16 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const matching = patternErrors(playbook, inventory, isSet, mistakes);
   const plays = playbook.plays.flatMap((play, index) => {
     const name = play.name || `play ${index + 1}`;
-    const foreign = foreignPlayOf(play)?.hosts.map((host) => foreignHost(host, inventory));
-    if (foreign) {
-      const none = foreign.length === 0 ? `"${play.hosts}" matches no host` : undefined;
+    const external = externalPlayOf(play)?.hosts.map((host) => externalHost(host, inventory));
+    if (external) {
+      const none = external.length === 0 ? `"${play.hosts}" matches no host` : undefined;
       if (selection.roles?.length) return [];
-      return { name, play, hosts: foreign, ...paceOf(foreign, play), allHosts: [], roles: [], none, views };
+      return { name, play, hosts: external, ...paceOf(external, play), allHosts: [], roles: [], none, views };
     }
     const matched = matching(play.hosts, () =>
       playHosts(name, play.hosts, inventory, withCode(warn, 'host-pattern')),
     );
-    const fixed = inventory.fixedPlayHosts?.[index]?.map((host) => foreignHost(host, inventory));
+    const fixed = inventory.fixedPlayHosts?.[index]?.map((host) => externalHost(host, inventory));
     return (matched && mistakes.attempt(() => planPlay(play, name, matched, views, planning, fixed))) ?? [];
   });
   const { lock, formerParams = [] } = playbook;
@@ -135,7 +135,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
     warn(`${variable} is now the parameter ${param}: replace it with -e ${param}=…`, 'deprecated');
   for (const text of renamedVars(uses, hosts, extra)) warn(text, 'deprecated');
   for (const text of new Set(hosts.flatMap(({ vars }) => numberWarnings(vars))))
-    if (!playbook.plays.every(foreignPlayOf)) warn(text, 'variable-value');
+    if (!playbook.plays.every(externalPlayOf)) warn(text, 'variable-value');
   for (const play of plays) {
     const context = {
       playHosts: play.allHosts,
@@ -144,8 +144,9 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       placeOf: (host: string, variable: string) => views.place(host, variable, 'the playbook'),
     };
     const selected = play.roles.flatMap(({ use, vars }) => (vars.size > 0 ? use : []));
-    for (const text of mistakes.attempt(() => checkForeignRoles(selected, inventory.playbookFolder, isSet)) ??
-      [])
+    for (const text of mistakes.attempt(() =>
+      checkExternalRoles(selected, inventory.playbookFolder, isSet),
+    ) ?? [])
       warn(text, 'ansible');
     for (const { use, vars, usesFacts } of play.roles)
       try {
@@ -156,7 +157,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       }
   }
   // Another program's play can get hosts during the run.
-  const left = plays.filter(({ hosts, play }) => hosts.length > 0 || foreignPlayOf(play));
+  const left = plays.filter(({ hosts, play }) => hosts.length > 0 || externalPlayOf(play));
   if (left.every(({ hosts }) => hosts.length === 0) && mistakes.error === undefined && !wholeRunOf(playbook))
     mistakes.add(nothingToDo(plays, selection));
   // The lock is taken first, when only the login of a host's first play may exist.

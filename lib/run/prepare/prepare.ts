@@ -3,8 +3,8 @@ import type { Vars } from '../../inventory/inventory.ts';
 import { maskLoadedValues } from '../../inventory/vars/decrypted-strings.ts';
 import { type ExtraVars, noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
+import { wholeRunOf } from '../../model/external.ts';
 import { renewed } from '../../model/flow/renewal.ts';
-import { wholeRunOf } from '../../model/foreign.ts';
 import { sourceWarnings } from '../../model/mistakes/odd-texts.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../../model/play.ts';
 import { withCode } from '../../model/results/warning.ts';
@@ -24,7 +24,7 @@ import { checkOptions } from '../check-options.ts';
 import type { Offered, RunOptions } from '../options.ts';
 import { type CheckedInput, checkInput } from './check-input.ts';
 import { readEarlierRuns } from './earlier-runs.ts';
-import { withForeignPlays } from './foreign-playbooks.ts';
+import { withExternalPlays } from './external-playbooks.ts';
 import { makePlaybook } from './make.ts';
 import { checkPlaybookOptions } from './mistakes/playbook-options.ts';
 import { type ListedPlay, listPlays } from './steps/listing.ts';
@@ -103,7 +103,7 @@ export async function prepareRun(
   watchReads(!isList && given.strict);
   const warnings = new Warnings();
   const warn = warnings.add;
-  const { playbook, inventory } = await withForeignPlays(
+  const { playbook, inventory } = await withExternalPlays(
     checkPlaybookOptions(written, withCode(warn, 'arguments'), given.inventory.playbookFolder),
     given,
     withCode(warn, 'ansible'),

@@ -1,4 +1,4 @@
-import { foreignPlayOf } from '../../model/foreign.ts';
+import { externalPlayOf } from '../../model/external.ts';
 import { isInProcessPlay } from '../../model/in-process.ts';
 import { SUPPORT } from '../../model/kinds/support.ts';
 import { inputError } from '../../util/errors.ts';
@@ -26,9 +26,9 @@ export function rejectUnsupported(
       throw inputError(`play "${name}" would change the files of only one worker`, {
         next: `add --no-write, and make the change that it shows in the project; or ${next}`,
       });
-    const foreign = foreignPlayOf(play);
-    if (SUPPORT.role[feature] === 'rejected' && foreign)
-      throw inputError(`${run} can't have the playbook ${foreign.file}, which Ansible runs`, { why, next });
+    const external = externalPlayOf(play);
+    if (SUPPORT.role[feature] === 'rejected' && external)
+      throw inputError(`${run} can't have the playbook ${external.file}, which Ansible runs`, { why, next });
     for (const { use } of roles)
       if (SUPPORT.role[feature] === 'rejected' && use.foreign)
         throw inputError(`${run} can't have the role ${use.name}, which ${use.foreign.program} runs`, {

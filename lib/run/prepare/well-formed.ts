@@ -6,7 +6,7 @@ import type { Playbook } from '../../model/play.ts';
 import { isRoleUse } from '../../model/role.ts';
 import type { Layout } from '../../model/step.ts';
 import type { Task } from '../../model/task.ts';
-import { foreignVersion } from '../../util/brand.ts';
+import { versionOfOtherCopy } from '../../util/brand.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
 import { version } from '../../util/package.ts';
 import { Script } from '../../util/sh.ts';
@@ -81,7 +81,7 @@ function refuseRole(role: unknown, where: string): void {
       next: 'use the return value of a role that defineRole created: roles: [motd()]',
     });
   }
-  const otherVersion = foreignVersion(role, 'role');
+  const otherVersion = versionOfOtherCopy(role, 'role');
   if (otherVersion !== undefined) {
     throw inputError(
       `${where} was made with ts-play ${otherVersion}, which is incompatible with this version, ${version()}`,
@@ -114,7 +114,7 @@ function notTasks(tasks: unknown): string | undefined {
   );
   if (index < 0) return undefined;
   if (Array.isArray(tasks[index])) return `a list whose item ${index + 1} is ${notTasks(tasks[index])}`;
-  const otherVersion = foreignVersion(tasks[index]?.probe?.script, 'script');
+  const otherVersion = versionOfOtherCopy(tasks[index]?.probe?.script, 'script');
   return otherVersion === undefined
     ? `a list whose item ${index + 1} is ${kindOf(tasks[index])}, not a task`
     : `a list whose item ${index + 1} is a task of ts-play ${otherVersion}, which is incompatible with this version, ${version()}`;

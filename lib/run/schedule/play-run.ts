@@ -174,7 +174,7 @@ async function runTogether(
   }
   const done =
     plannedSteps[0]?.use?.foreign &&
-    (await (await import('./foreign/run-foreign.ts')).runForeign(laidOut, shells, batch));
+    (await (await import('./external/run-external.ts')).runExternal(laidOut, shells, batch));
   for (const { use } of plannedSteps)
     if (use?.foreign) batch.running.controllerWrites.push({ title: use.name, isSpeculative: true });
   const builds = new StepBuilds(batch.running.options.signal);

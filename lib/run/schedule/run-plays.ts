@@ -1,5 +1,5 @@
 import { factBook } from '../../inventory/facts/book.ts';
-import { foreignPlayOf } from '../../model/foreign.ts';
+import { externalPlayOf } from '../../model/external.ts';
 import { allEnded } from '../../util/all-ended.ts';
 import { prioritized } from '../prepare/pace.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
@@ -75,8 +75,8 @@ async function runSections(all: readonly Section<PlannedPlay>[], running: Branch
 async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Branch): Promise<void> {
   if (order.isOver && !planned.play.always) return;
   order.waiting.delete(planned);
-  const foreign = foreignPlayOf(planned.play);
-  if (foreign) running.controllerWrites.push({ title: planned.name, isSpeculative: true });
+  const external = externalPlayOf(planned.play);
+  if (external) running.controllerWrites.push({ title: planned.name, isSpeculative: true });
   const inPlay = planned.play.always ? running : { ...running, removed };
   const ordered = planned.batches.length > 1 ? await withFailedTurnsFirst(planned, inPlay) : planned;
   const { check, drift, basis } = running.options;
@@ -84,8 +84,13 @@ async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Bra
   const roll = () =>
     new Roll({ ...prioritized(ordered), readsAll }, rollWork(planned, inPlay, order.reached), removed);
   const later = () => (order.isOver ? [] : [...order.waiting]);
-  const holds = foreign
-    ? await (await import('./foreign/run-foreign-play.ts')).runForeignPlay(foreign, planned, running, removed)
+  const holds = external
+    ? await (await import('./external/run-external-play.ts')).runExternalPlay(
+        external,
+        planned,
+        running,
+        removed,
+      )
     : await roll().run(running.options.strict, later);
   running.options.signal?.throwIfAborted();
   if (holds || order.isOver) return;

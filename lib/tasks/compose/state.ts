@@ -2,13 +2,13 @@
 import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
 import { type Conflict, conflictsOf } from './conflicts.ts';
 import { withoutImpact } from './failure.ts';
-import { foreignContainers, isIgnoringOrphans } from './foreign.ts';
 import { UPTIME } from './health.ts';
 import { changedDefinitions, providedFiles } from './outdated.ts';
 import { probe } from './probe.ts';
 import { type ByName, type Inspected, inspectedOf, labelOf, type Rows, rowsOf, variablesOf } from './rows.ts';
 import { parseServices, type Service, type Traits, traitsOf } from './services.ts';
 import { type Blueprint, blueprintsOf } from './undo/blueprint.ts';
+import { isIgnoringOrphans, unmanagedContainers } from './unmanaged.ts';
 import { unsetVariables } from './variables.ts';
 import type { ComposeWant, Location } from './want.ts';
 
@@ -76,7 +76,7 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
   const all = rows('container')
     .toSorted()
     .map((row) => ({ ...parseContainer(row), origin: parseOrigin(row) }));
-  const foreign = foreignContainers(all, defined, want, variables);
+  const unmanaged = unmanagedContainers(all, defined, want, variables);
   const leftovers = all.filter((each) => isLeftover(each, inspected));
   const running = all
     .filter(({ service, status }) => status === 'running' && service in traits)
@@ -96,7 +96,7 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
     };
   };
   const remarks = [
-    ...(isIgnoringOrphans(variables) ? [] : foreign).map(
+    ...(isIgnoringOrphans(variables) ? [] : unmanaged).map(
       ({ service, origin }) =>
         `service ${service} stays, because it was created from other files (${origin.files.join(', ')}): remove its container, or set COMPOSE_IGNORE_ORPHANS=true in .env`,
     ),
@@ -110,13 +110,13 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
     name,
     services,
     defined,
-    containers: all.filter((each) => !foreign.includes(each)).map(compared),
+    containers: all.filter((each) => !unmanaged.includes(each)).map(compared),
     conflicts: conflictsOf(rows),
     origin: rows('container').map(parseOrigin)[0],
     volumes: rows('volume').toSorted(),
     details: {
       traits,
-      hasForeign: foreign.length > 0,
+      hasForeign: unmanaged.length > 0,
       leftovers: leftovers.map((each) => each.name),
       crashed: restartedServices(running, rows, 1, UPTIME.restarted),
       staleMounts,

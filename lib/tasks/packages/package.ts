@@ -200,10 +200,10 @@ function diff(state: PackageState, want: PackageWant, pending: readonly Pending[
     throw new Error("yum can't remove conflicts: add packages({ names, state: 'absent' }) before it");
   if (state.manager !== 'apt' && want.targetRelease !== undefined)
     throw new Error(`${state.manager} has no target release: use enableRepositories`);
-  const foreign =
+  const unsupported =
     state.manager !== 'dnf' && namesOf(want).find(state.manager === 'apt' ? isDnfName : isCollection);
-  if (foreign)
-    throw new Error(`${state.manager} can't install or remove ${foreign}: name the packages themselves`);
+  if (unsupported)
+    throw new Error(`${state.manager} can't install or remove ${unsupported}: name the packages themselves`);
   const changes: Change[] = [];
   if (want.updateCache && want.state === 'latest' && stale)
     changes.push({ what: 'package lists', from: 'old', to: 'fresh' });

@@ -32,7 +32,7 @@ export function tarArguments({ exclude = [], args = [] }: Unpacking): readonly s
  * The files get the user and the group that unpack them, so a set-id bit that was meant for another one would grant their rights. The
  * bits of a kind stay only if tar lists every member that has one for this user, or this group.
  */
-function clearForeignBits(args: readonly string[]): Script {
+function clearUntrustedBits(args: readonly string[]): Script {
   return sh`set_id() { find "$new" -type f "$@" 2>/dev/null || :; }
 is_own() {
   listed=$(LC_ALL=C tar -t -v \${packed:+"$packed"} -f - ${args} <"$from" | grep -E "^[-h]$1[sS]") &&
@@ -74,7 +74,7 @@ case $(od -A n -t x1 -N 6 <"$from" | tr -d ' \n') in
     from=$file strip=${strip + 1} ;;
 esac
 (cd "$new"; tar -x -o \${packed:+"$packed"} -f - \${strip:+"--strip-components=$strip"} ${args} <"$from")
-${clearForeignBits(args)}
+${clearUntrustedBits(args)}
 if [ -z "$(ls -A -- "$new")" ]; then
   printf '%s: %s was not changed\n' ${cause ? `${cause} nothing of the archive` : 'the archive is empty'} "$path" >&2; exit 1
 fi`;

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import type { TsConfigJson, TsConfigResult } from 'get-tsconfig';
 import { messageOf } from '../errors.ts';
 import { ancestors } from '../files/ancestors.ts';
-import { isForeign } from '../files/foreign.ts';
+import { isUntrusted } from '../files/untrusted.ts';
 import { packageRoot } from '../package.ts';
 import { type Aliases, aliasesOf } from './aliases.ts';
 import { versionDefaults } from './compiler.ts';
@@ -35,7 +35,7 @@ export async function tsconfigFor(given: string): Promise<TsconfigLookup> {
   if (path === undefined) return {};
   try {
     // Its aliases would decide which code runs.
-    if (isForeign(path)) throw new Error('it belongs to another user, and its directory is world-writable');
+    if (isUntrusted(path)) throw new Error('it belongs to another user, and its directory is world-writable');
     return { tsconfig: await read(path, file) };
   } catch (thrown) {
     return { problem: `${path} is not used: ${messageOf(thrown)}` };

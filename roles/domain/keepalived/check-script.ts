@@ -1,5 +1,5 @@
 import { file, type RoleHost, type Task } from '../../../lib/index.ts';
-import { keepForeign } from '../own-files.ts';
+import { keepUnmanaged } from '../own-files.ts';
 import { HEALTH_URI, WITHOUT_BROKER } from '../settings/haproxy/monitor.ts';
 import { haproxySettings } from '../settings/haproxy.ts';
 import type { KeepalivedVars } from '../settings/keepalived.ts';
@@ -11,7 +11,7 @@ export const CHECK = '/etc/keepalived/check_haproxy';
 export function checkScriptTask(host: RoleHost<KeepalivedVars>, rank: number): Task {
   const content = checkScript(checkOf(host, rank));
   return file(
-    { path: CHECK, content, owner: 'root', group: 'root', mode: '0755', ...keepForeign },
+    { path: CHECK, content, owner: 'root', group: 'root', mode: '0755', ...keepUnmanaged },
     { tags: ['config'] },
   );
 }

@@ -3,7 +3,7 @@ import { virtualAddresses } from '../../domain/keepalived/instances.ts';
 import { keepsDeadLetters } from '../../domain/rabbitmq/dead-letters/gate.ts';
 import { brokerWord } from '../../domain/rabbitmq/erlang/writer.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
-import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
+import { restartable } from '../../domain/rabbitmq/gates/unpackaged.ts';
 import { risksOfDrain } from '../../domain/rabbitmq/rules/safety.ts';
 import { sentenceOf } from '../../domain/rabbitmq/states/explain.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';

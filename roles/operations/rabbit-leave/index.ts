@@ -13,7 +13,7 @@ import { serverDrained } from '../../domain/haproxy/tasks/server-drained.ts';
 import { deadLettersHandedOver } from '../../domain/rabbitmq/dead-letters/handover.ts';
 import type { Health } from '../../domain/rabbitmq/facts/health.ts';
 import { isRunning } from '../../domain/rabbitmq/facts/snapshot.ts';
-import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
+import { restartable } from '../../domain/rabbitmq/gates/unpackaged.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { hasMaintenance } from '../../domain/rabbitmq/scripts/maintenance.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';

@@ -28,7 +28,7 @@ export async function onHosts(
     path,
     document,
     refuse(why) {
-      throw foreign(path, why, choice);
+      throw unpackaged(path, why, choice);
     },
   };
 }
@@ -55,12 +55,12 @@ export function onController(
     async refuse(_why, clusterId) {
       const queues = (await query([{ name: acting }], askQueues)).get(acting)?.queues;
       const why = queues ? ownHistory(backup, clusterId, queues) : 'the queues could not be listed';
-      if (why !== undefined) throw foreign(path, why, ', or name another file with --from');
+      if (why !== undefined) throw unpackaged(path, why, ', or name another file with --from');
     },
   };
 }
 
-function foreign(path: string, why: string, choice: string): PlayError {
+function unpackaged(path: string, why: string, choice: string): PlayError {
   return new PlayError({
     kind: 'failed',
     what: `${path} has the definitions of another cluster`,

@@ -13,7 +13,7 @@ import { keepsRetries } from '../../domain/rabbitmq/dead-letters/gate.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
-import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
+import { restartable } from '../../domain/rabbitmq/gates/unpackaged.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';
 import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';

@@ -1,8 +1,8 @@
 import type { Line } from '../render.ts';
 import type { Seen } from '../seen.ts';
 import type { Front } from './facts.ts';
-import { expressHaproxy } from './foreign-haproxy.ts';
 import { serverAddresses } from './haproxy.ts';
+import { expressHaproxy } from './unmanaged-haproxy.ts';
 
 /** The broker that has an address or a name, as a proxy resolves it. */
 export function brokerAt(address: string, proxy: string, seen: Seen): string | undefined {

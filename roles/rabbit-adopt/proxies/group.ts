@@ -6,9 +6,9 @@ import { type Group, groupOf, type Line } from '../render.ts';
 import type { Seen } from '../seen.ts';
 import { brokerAt, clusterAddress } from './addresses.ts';
 import { type Front, isProxy } from './facts.ts';
-import { expressHaproxy } from './foreign-haproxy.ts';
 import { haproxyLines } from './haproxy.ts';
 import { expressKeepalived } from './keepalived.ts';
+import { expressHaproxy } from './unmanaged-haproxy.ts';
 import { installedAs, linesOf } from './values.ts';
 
 /** The inventory's part about HAProxy and Keepalived. */

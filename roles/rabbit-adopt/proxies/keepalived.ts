@@ -2,7 +2,7 @@ import { isVip } from '../../domain/keepalived/addresses.ts';
 import { RESET } from '../../domain/keepalived/connections.ts';
 import { type Instance, readSite } from '../../domain/keepalived/model.ts';
 import { parseKeepalived, type Statement } from '../../domain/keepalived/parse.ts';
-import type { Expressed } from './foreign-haproxy.ts';
+import type { Expressed } from './unmanaged-haproxy.ts';
 
 /** The keywords of each block that variables express, or that ts-play writes too. */
 const KNOWN: Readonly<Record<string, readonly string[]>> = {

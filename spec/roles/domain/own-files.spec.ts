@@ -26,7 +26,7 @@ async function reasons(origins: Readonly<Record<string, FileOrigin>>, adopted: r
 }
 
 describe('the gate for files of others', () => {
-  const foreign = (text: string): FileOrigin => ({ origin: 'foreign', text });
+  const unmanaged = (text: string): FileOrigin => ({ origin: 'foreign', text });
 
   it('accepts files that are missing, ours, or ours with changes, before the run', async () => {
     const { found, at } = await reasons({
@@ -38,8 +38,8 @@ describe('the gate for files of others', () => {
   });
 
   it('refuses a foreign file once for all hosts that have it, with what to type and a diff', async () => {
-    const same = foreign('port = 1\npassword = x7\n');
-    const { found } = await reasons({ a: same, b: same, c: foreign('port = 3\n') });
+    const same = unmanaged('port = 1\npassword = x7\n');
+    const { found } = await reasons({ a: same, b: same, c: unmanaged('port = 3\n') });
     assert.equal(found.length, 2);
     const [sentence = '', ...diff] = (found[0] ?? '').split('\n');
     assert.match(sentence, /^\/etc\/app\.conf on a, b was not written by ts-play/);
@@ -49,7 +49,7 @@ describe('the gate for files of others', () => {
   });
 
   it('does not query a file that was adopted', async () => {
-    const { found, asked } = await reasons({ a: foreign('x') }, [PATH]);
+    const { found, asked } = await reasons({ a: unmanaged('x') }, [PATH]);
     assert.deepEqual([found, asked], [[], []]);
   });
 });

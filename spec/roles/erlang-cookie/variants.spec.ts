@@ -29,7 +29,7 @@ import {
 
 const WEAK = 'ABCDEFGHIJKLMNOPQRST';
 const STRONG = 'Strong-0123456789abcdefgh';
-const FOREIGN = { user: 'mq', home: '/home/mq', tools: '/opt/mq/sbin' };
+const UNPACKAGED = { user: 'mq', home: '/home/mq', tools: '/opt/mq/sbin' };
 const VALUE = 'value of the Erlang cookie';
 const STATE = 'state of the broker';
 const { definition } = erlangCookie;
@@ -44,11 +44,13 @@ function brokers(vars: object = {}, facts: Facts = {}) {
 
 describe('the owner of the Erlang cookie', () => {
   const state = (access: string) => `access=${access}\nsha256=${secret(STRONG).fingerprint()}`;
-  const tasksFor = (vars: object, foreign?: typeof FOREIGN) =>
-    brokers(vars, { [STATE]: (host) => ({ ...running(host), foreign }) }).tasksOf(first(definition.steps));
+  const tasksFor = (vars: object, unpackaged?: typeof UNPACKAGED) =>
+    brokers(vars, { [STATE]: (host) => ({ ...running(host), foreign: unpackaged }) }).tasksOf(
+      first(definition.steps),
+    );
 
   it('is the account of an unmanaged broker, with any group', async () => {
-    const tasks = await tasksFor({}, FOREIGN);
+    const tasks = await tasksFor({}, UNPACKAGED);
     assertMatches(titlesOf(tasks), /cookie \/home\/mq\/.erlang.cookie$/);
     assert.deepEqual(assessed(first(tasks), state('400 mq staff')).changes, []);
     assert.match(scriptOf(first(tasks), state('644 root staff')), /^chown mq \/home\/mq\/.erlang.cookie$/m);
@@ -70,7 +72,7 @@ describe('the owner of the Erlang cookie', () => {
     );
     assert.deepEqual([owner, group, mode], ['root', 'root', '0400']);
     assertMatches(
-      titlesOf(await tasksFor({ erlang_cookie_root: true }, { ...FOREIGN, home: '/root' })),
+      titlesOf(await tasksFor({ erlang_cookie_root: true }, { ...UNPACKAGED, home: '/root' })),
       /^Erlang cookie/,
     );
   });

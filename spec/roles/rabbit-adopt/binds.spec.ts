@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { expressHaproxy } from '../../../roles/rabbit-adopt/proxies/foreign-haproxy.ts';
+import { expressHaproxy } from '../../../roles/rabbit-adopt/proxies/unmanaged-haproxy.ts';
 
 const binds = (targets: readonly string[]) => targets.map((each) => `bind ${each}\n`).join('');
 

@@ -4,9 +4,9 @@ import type { Script } from '../../../lib/index.ts';
 import { haproxyVars } from '../../../roles/domain/settings/haproxy.ts';
 import { keepalivedVars } from '../../../roles/domain/settings/keepalived.ts';
 import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
-import { expressHaproxy } from '../../../roles/rabbit-adopt/proxies/foreign-haproxy.ts';
 import { expressKeepalived } from '../../../roles/rabbit-adopt/proxies/keepalived.ts';
 import { showHaproxy, showKeepalived } from '../../../roles/rabbit-adopt/proxies/shown.ts';
+import { expressHaproxy } from '../../../roles/rabbit-adopt/proxies/unmanaged-haproxy.ts';
 import { linesOf } from '../../../roles/rabbit-adopt/proxies/values.ts';
 import { brokers, haproxyWith } from '../haproxy-build/hosts.ts';
 

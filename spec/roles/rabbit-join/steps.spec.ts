@@ -34,7 +34,7 @@ import {
   UNREACHABLE,
 } from '../scene.ts';
 
-const FOREIGN = { user: 'mq', home: '/home/mq', tools: '/opt/mq/sbin' };
+const UNPACKAGED = { user: 'mq', home: '/home/mq', tools: '/opt/mq/sbin' };
 
 /** The hosts a, b and c run standalone brokers, unless `nodes` says otherwise. */
 function brokers(
@@ -64,7 +64,7 @@ function recordedBy(task: Task, text: string): string {
 describe('the installation of a broker', () => {
   it('is omitted on request, and for a broker that was installed in another way', async () => {
     assert.deepEqual(await brokers({ rabbit_install: false }).tasksOf(install), []);
-    assert.deepEqual(await brokers({}, { a: { ...running('a'), foreign: FOREIGN } }).tasksOf(install), []);
+    assert.deepEqual(await brokers({}, { a: { ...running('a'), foreign: UNPACKAGED } }).tasksOf(install), []);
   });
 
   it('pins the release series unless the inventory sets a version', async () => {
@@ -110,7 +110,7 @@ describe('the installation of a broker', () => {
     [{ rabbit_service: 'keep' }, 'active', false, true],
   ] as const)
     it(`${hasService ? 'enables' : 'leaves'} the ${unit} unit of an unmanaged broker with ${JSON.stringify(vars)}`, async () => {
-      const { tasksOf, warnings } = brokers(vars, { a: { ...running('a'), unit, foreign: FOREIGN } });
+      const { tasksOf, warnings } = brokers(vars, { a: { ...running('a'), unit, foreign: UNPACKAGED } });
       const expected = [
         ...(hasService ? [{ name: 'rabbitmq-server', state: 'started', enabled: true }] : []),
         { predicting: false },

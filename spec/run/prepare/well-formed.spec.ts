@@ -58,9 +58,9 @@ describe('a malformed playbook', () => {
 
   it('is refused for a role or a task of an incompatible version, with both versions', () => {
     const theirs = { contract: 99, version: '9.8.7' };
-    const foreign = { ...good(), [Symbol.for('ts-play.role')]: theirs };
+    const external = { ...good(), [Symbol.for('ts-play.role')]: theirs };
     assert.match(
-      inPlay({ roles: [foreign] }).what,
+      inPlay({ roles: [external] }).what,
       /^roles\[0\] of play "p" was made with ts-play 9\.8\.7, which is incompatible with this version, \d+\.\d+\.\d+$/,
     );
     const task = { probe: { script: { [Symbol.for('ts-play.script')]: theirs } } };

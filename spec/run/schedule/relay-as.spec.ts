@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { BecomeUser } from '../../../lib/host/become/become-user.ts';
 import { HostSession } from '../../../lib/host/session.ts';
 import type { InventoryHost } from '../../../lib/inventory/inventory.ts';
-import { relayAs } from '../../../lib/run/schedule/foreign/relay-as.ts';
+import { relayAs } from '../../../lib/run/schedule/external/relay-as.ts';
 import type { Shells } from '../../../lib/run/schedule/hosts/shells.ts';
 import { Redactor } from '../../../lib/util/secrets/redact.ts';
 import { secret } from '../../../lib/util/secrets/secret.ts';

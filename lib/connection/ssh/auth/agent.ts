@@ -30,21 +30,21 @@ export interface HeldKeys {
   /** Certificates first. */
   readonly keys: readonly AgentKey[];
   /** The types of keys that only OpenSSH's client can use, such as security keys. */
-  readonly foreign: readonly string[];
+  readonly unsupported: readonly string[];
 }
 
 /** The keys of the agent at this socket. Rejects when no agent answers. */
 export async function agentKeys(socket: string): Promise<HeldKeys> {
   const agent = ssh2.createAgent(socket);
   const keys: AgentKey[] = [];
-  const foreign: string[] = [];
+  const unsupported: string[] = [];
   for (const identity of await listIdentities(socket)) {
     const key = agentKey(agent, identity);
-    if (key === undefined) foreign.push(keyType(identity.blob) ?? 'an unknown type');
+    if (key === undefined) unsupported.push(keyType(identity.blob) ?? 'an unknown type');
     else if (key.isCertificate) keys.unshift(key);
     else keys.push(key);
   }
-  return { keys, foreign };
+  return { keys, unsupported };
 }
 
 /** Undefined for a type of key that ssh2 does not support. */

@@ -49,10 +49,10 @@ export interface Login {
 export async function prepareLogin(target: SshTarget): Promise<Login> {
   const problems: string[] = [];
   const { privateKeyFiles, certificateFiles = [], passphrase, passphrases } = target;
-  const [files, certificates, { keys: held, foreign }] = await Promise.all([
+  const [files, certificates, { keys: held, unsupported }] = await Promise.all([
     Promise.all(privateKeyFiles.map((file) => readKeyFile(file, passphrases?.get(file) ?? passphrase))),
     readCertificates(certificateFiles, privateKeyFiles),
-    target.agent ? askAgent(target.agent, problems) : { keys: [], foreign: [] },
+    target.agent ? askAgent(target.agent, problems) : { keys: [], unsupported: [] },
   ]);
   const [tooShort] = [...files, ...held].flatMap(({ publicKey }) => shortKeyError(target, publicKey) ?? []);
   if (tooShort) throw tooShort;
@@ -100,22 +100,22 @@ export async function prepareLogin(target: SshTarget): Promise<Login> {
     hasSentPassword: () => offers.some(({ kind, label }) => kind !== 'publickey' && tried.has(label)),
     lockedKey: () => files.find((file) => file.key === undefined && file.isLocked)?.file,
     needsOpenSsh: () =>
-      foreign.length > 0 || files.some((file) => file.key === undefined && file.isForOpenSsh),
+      unsupported.length > 0 || files.some((file) => file.key === undefined && file.isForOpenSsh),
   };
 }
 
 async function askAgent(socket: string, problems: string[]): Promise<HeldKeys> {
   try {
     const held = await agentKeys(socket);
-    if (held.foreign.length > 0)
+    if (held.unsupported.length > 0)
       problems.push(
-        `the ssh-agent has keys that only OpenSSH's client can use: ${[...new Set(held.foreign)].join(', ')}`,
+        `the ssh-agent has keys that only OpenSSH's client can use: ${[...new Set(held.unsupported)].join(', ')}`,
       );
     else if (held.keys.length === 0) problems.push(`the ssh-agent at ${socket} has no keys`);
     return held;
   } catch (error) {
     problems.push(`the ssh-agent at ${socket} does not answer: ${(error as Error).message}`);
-    return { keys: [], foreign: [] };
+    return { keys: [], unsupported: [] };
   }
 }
 

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import type { ForeignPlaybook } from '../../../model/foreign.ts';
+import type { ExternalPlaybook } from '../../../model/external.ts';
 import type { Play } from '../../../model/play.ts';
 import type { AnsibleCommand } from '../../../util/ansible-program.ts';
 import { callerPlace } from '../../../util/caller.ts';
@@ -32,9 +32,9 @@ export function ansiblePlaybook(path: unknown, ...rest: readonly unknown[]): rea
 
 /** The play that a run replaces with the plays of a playbook. @param command set if the run has no other plays */
 export function placeholderOf(file: string, command?: AnsibleCommand): Play {
-  const foreignPlaybook: ForeignPlaybook = {
+  const externalPlaybook: ExternalPlaybook = {
     open: async (context) => (await import('./run-playbook.ts')).openPlaybook(file, context, command),
   };
-  const placeholder = { name: basename(file), hosts: 'all', foreignPlaybook };
+  const placeholder = { name: basename(file), hosts: 'all', foreignPlaybook: externalPlaybook };
   return placeholder;
 }

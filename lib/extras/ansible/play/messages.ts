@@ -1,5 +1,5 @@
 // What the plugins ask and tell.
-import type { ForeignPlay, LoginVars } from '../../../model/foreign.ts';
+import type { ExternalPlay, LoginVars } from '../../../model/external.ts';
 import type { Place } from '../../../util/errors.ts';
 
 /** A result of Ansible. Nothing in it is certain. */
@@ -60,7 +60,7 @@ export interface CopyMessage extends Target {
 }
 
 /** What Ansible knows of a play before it runs. */
-export interface PlayOutline extends Omit<ForeignPlay, 'run' | 'file' | 'standIn' | 'wholeRun'> {
+export interface PlayOutline extends Omit<ExternalPlay, 'run' | 'file' | 'standIn' | 'wholeRun'> {
   readonly isNameTemplated: boolean;
 }
 

@@ -1,5 +1,5 @@
 // What a result of Ansible means here.
-import type { ForeignJob, ForeignOutcome } from '../../../model/foreign.ts';
+import type { ExternalJob, ExternalOutcome } from '../../../model/external.ts';
 import { NOT_CHECKED } from '../../../model/results/events.ts';
 import type { Change } from '../../../model/task.ts';
 import { PlayError } from '../../../util/errors.ts';
@@ -14,8 +14,8 @@ const NO_MESSAGE =
 
 export function outcomeOf(
   { status, result, action, isReal }: ResultMessage,
-  { check, drift }: Pick<ForeignJob, 'check' | 'drift'>,
-): ForeignOutcome {
+  { check, drift }: Pick<ExternalJob, 'check' | 'drift'>,
+): ExternalOutcome {
   const parts = partsOf(result);
   if (status !== 'ok' && status !== 'skipped')
     return { status: status === 'unreachable' ? 'failed' : status, changes: [], error: failureOf(result) };

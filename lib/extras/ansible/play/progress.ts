@@ -1,4 +1,4 @@
-import type { ForeignJob, ForeignTask } from '../../../model/foreign.ts';
+import type { ExternalJob, ExternalTask } from '../../../model/external.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import type { ResultMessage, TaskMessage } from './messages.ts';
@@ -9,7 +9,7 @@ import type { Recap } from './recap.ts';
 interface Position {
   role: number;
   title: string;
-  readonly open: Map<string, ForeignTask>;
+  readonly open: Map<string, ExternalTask>;
   /** The handlers that were notified since handlers last ran. */
   readonly notified: Set<string>;
   /** The handlers that have run since the host's last ordinary task. */
@@ -22,13 +22,13 @@ const ofRun = perRun(() => ({ hosts: new Set<string>(), hasBegun: false }));
 
 /** Passes Ansible's tasks and results on to the run. */
 export class Progress {
-  readonly #job: ForeignJob;
+  readonly #job: ExternalJob;
   readonly #recap: Recap | undefined;
   readonly #positions = new Map<string, Position>();
   readonly #roleOf: (index: number | null) => number | undefined;
 
   /** @param roleOf converts the index of a role in Ansible's play to its index in the job; undefined for the host's last role */
-  constructor(job: ForeignJob, roleOf: (index: number | null) => number | undefined, recap?: Recap) {
+  constructor(job: ExternalJob, roleOf: (index: number | null) => number | undefined, recap?: Recap) {
     this.#recap = recap;
     this.#job = job;
     this.#roleOf = roleOf;
@@ -44,7 +44,7 @@ export class Progress {
     return this.#positions.get(host)?.title ?? 'a delegated task';
   }
 
-  begin({ host, id, role, title, tags, isHandler }: TaskMessage): ForeignTask {
+  begin({ host, id, role, title, tags, isHandler }: TaskMessage): ExternalTask {
     const at = this.#at(host);
     ofRun().hasBegun ||= ofRun().hosts.has(host);
     at.role = this.#roleOf(role) ?? at.role;

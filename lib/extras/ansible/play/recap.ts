@@ -1,4 +1,4 @@
-import type { ForeignResult } from '../../../model/foreign.ts';
+import type { ExternalResult } from '../../../model/external.ts';
 import type { Status } from '../../../model/results/events.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import type { EndMessage, ResultMessage } from './messages.ts';
@@ -11,7 +11,7 @@ const NO_COUNTS = { ok: 0, changed: 0, failures: 0, ignored: 0, rescued: 0, unre
 /** Converts Ansible's recap to the columns of ts-play, in which `ok` includes neither changed nor ignored tasks. */
 export class Recap {
   /** Set when Ansible has finished. */
-  result?: ForeignResult;
+  result?: ExternalResult;
   readonly #differences = new Map<string, Difference[]>();
 
   /** @param reported the status that ts-play has reported for the result */

@@ -1,4 +1,4 @@
-import type { ForeignJob } from '../../../model/foreign.ts';
+import type { ExternalJob } from '../../../model/external.ts';
 import { onAbort } from '../../../util/abort.ts';
 import { versionWarning } from '../installation.ts';
 import type { PlayMessage } from './messages.ts';
@@ -7,7 +7,7 @@ import type { AnsibleSession, PlayOrder, Stop } from './session.ts';
 import { Transport } from './transport.ts';
 
 interface PlayRun {
-  readonly job: ForeignJob;
+  readonly job: ExternalJob;
   readonly progress: Progress;
   readonly order: PlayOrder;
   /** Gets the hosts that the play matches. @returns those that must not run it */

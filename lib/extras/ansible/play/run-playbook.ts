@@ -1,11 +1,11 @@
 import { relative } from 'node:path';
 import type {
-  ForeignContext,
-  ForeignPlay,
+  ExternalContext,
+  ExternalPlay,
   OpenPlaybook,
   PlayJob,
   PlayResult,
-} from '../../../model/foreign.ts';
+} from '../../../model/external.ts';
 import { type AnsibleCommand, ansibleProgram, ansibleTerminal } from '../../../util/ansible-program.ts';
 import { inputError, PlayError } from '../../../util/errors.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
@@ -22,7 +22,7 @@ import { standIn } from './stand-in.ts';
  */
 export async function openPlaybook(
   path: string,
-  context: ForeignContext,
+  context: ExternalContext,
   command?: AnsibleCommand,
 ): Promise<OpenPlaybook> {
   const file = relative('.', path);
@@ -54,7 +54,7 @@ export async function openPlaybook(
   }
   return {
     plays: outlines.map(
-      (outline, index): ForeignPlay => ({
+      (outline, index): ExternalPlay => ({
         ...outline,
         file,
         standIn: standIn(() => file),

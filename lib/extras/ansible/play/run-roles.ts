@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { asWritten, type Written } from '../../../inventory/vars/as-written.ts';
 import { mergeEnvironments } from '../../../model/environment.ts';
-import type { Foreign, RolesJob } from '../../../model/foreign.ts';
+import type { External, RolesJob } from '../../../model/external.ts';
 import { Progress } from './progress.ts';
 import type { RoleSearch } from './role-outline.ts';
 import { runPlay } from './run-play.ts';
@@ -9,7 +9,7 @@ import { AnsibleSession } from './session.ts';
 import { mapOf, type YamlWriter } from './yaml.ts';
 
 /** One call of `ansibleRole`. */
-export interface AnsibleRole extends Foreign, RoleSearch {
+export interface AnsibleRole extends External, RoleSearch {
   readonly vars: Written;
   readonly varsFiles: readonly string[];
   readonly gatherFacts: boolean | undefined;
@@ -62,7 +62,7 @@ function maxFailPercentage({ mayFail, hosts }: RolesJob, unreachable: number): n
 
 function rolesSetup(job: RolesJob, yaml: YamlWriter): object {
   // The engine joins only roles of one program.
-  const roles = job.roles.map(({ foreign }) => foreign as AnsibleRole);
+  const roles = job.roles.map(({ foreign: external }) => external as AnsibleRole);
   const folders = [...new Set(roles.flatMap((role) => role.folders))];
   const document = mapOf({
     play: playOf(job, roles),

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { stripVTControlCharacters } from 'node:util';
-import type { ForeignContext } from '../../../model/foreign.ts';
+import type { ExternalContext } from '../../../model/external.ts';
 import { type AnsibleCommand, ansibleTerminal } from '../../../util/ansible-program.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';
@@ -39,7 +39,7 @@ type PlayListener = (message: PlayMessage, gone: AbortSignal) => Promise<object>
 export class AnsibleSession {
   /** Resolves when the playbook is loaded, or can't be loaded. */
   readonly loaded: Promise<Stop>;
-  readonly #context: ForeignContext;
+  readonly #context: ExternalContext;
   readonly #yaml = new YamlWriter();
   readonly #closed = new AbortController();
   readonly #exited: Promise<Stop>;
@@ -54,7 +54,7 @@ export class AnsibleSession {
 
   /** @param source the path of a playbook, or a function that returns the data for `python/ts_play_roles.py` */
   constructor(
-    context: ForeignContext,
+    context: ExternalContext,
     source: string | ((yaml: YamlWriter) => object),
     command?: AnsibleCommand,
   ) {

@@ -3,7 +3,7 @@
 import { dirname, join } from 'node:path';
 import { NAMES, rejectedVars } from '../../../connection/known-vars.ts';
 import type { Written } from '../../../inventory/vars/as-written.ts';
-import type { ForeignContext } from '../../../model/foreign.ts';
+import type { ExternalContext } from '../../../model/external.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { type AnsibleCommand, ansibleTerminal, ansibleVerbosity } from '../../../util/ansible-program.ts';
 import { isLinuxController } from '../../../util/linux-controller.ts';
@@ -26,7 +26,7 @@ const LOGIN_SETTINGS = [
 ] as const;
 
 /** The command line. It contains no variables, because other users can read it. */
-export function optionsOf({ options, inventory }: ForeignContext, isPlaybook: boolean): readonly string[] {
+export function optionsOf({ options, inventory }: ExternalContext, isPlaybook: boolean): readonly string[] {
   const { become } = options;
   const all = {
     inventory: inventory.sources,
@@ -52,7 +52,7 @@ export function optionsOf({ options, inventory }: ForeignContext, isPlaybook: bo
 
 /** The data for the hooks in `python/`. */
 export async function setupOf(
-  context: ForeignContext,
+  context: ExternalContext,
   yaml: YamlWriter,
   command: AnsibleCommand | undefined,
 ): Promise<object> {
@@ -99,7 +99,7 @@ export async function setupOf(
 }
 
 /** The inventory, if Ansible can't read its sources. */
-export async function translatedInventory({ inventory }: ForeignContext): Promise<Written> {
+export async function translatedInventory({ inventory }: ExternalContext): Promise<Written> {
   const { hosts, common, groups } = await inventory.translate();
   const varsOf = (name: string): Written => {
     const { vars = [], file = null } = hosts.get(name) ?? {};

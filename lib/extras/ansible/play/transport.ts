@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import type { ExternalJob } from '../../../model/external.ts';
 import type { Reply } from '../../../model/fact.ts';
-import type { ForeignJob } from '../../../model/foreign.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 import type { CopyMessage, ExecMessage, LoginMessage } from './messages.ts';
@@ -16,12 +16,12 @@ const LOCK_WAIT_MS = 300_000;
 
 /** Carries Ansible's commands and files over the run's connections. */
 export class Transport {
-  readonly #job: ForeignJob;
+  readonly #job: ExternalJob;
   readonly #progress: Progress;
   /** The last error of each host. */
   readonly #errors = new Map<string, PlayError>();
 
-  constructor(job: ForeignJob, progress: Progress) {
+  constructor(job: ExternalJob, progress: Progress) {
     this.#job = job;
     this.#progress = progress;
   }

@@ -9,7 +9,7 @@ import { isMap } from '../../../util/kinds.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { withAbsoluteVarsFiles } from '../vars/play-files.ts';
 
-// The additional keys belong to WorkPlay, InProcessPlay, ForeignPlaybook and PlaybookMade.
+// The additional keys belong to WorkPlay, InProcessPlay, ExternalPlaybook and PlaybookMade.
 const PLAY: ObjectShape = {
   fields: {
     ...OPTION_SHAPES.Play.fields,

@@ -1,4 +1,4 @@
-import { foreignPlayOf } from '../../../model/foreign.ts';
+import { externalPlayOf } from '../../../model/external.ts';
 import { playbookFiles } from '../../../model/mistakes/odd-texts.ts';
 import type { ParametricPlaybook, Playbook } from '../../../model/play.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
@@ -27,7 +27,7 @@ export function checkVariables(
   const declared = new Set([...schemas.flatMap(acceptedNames), ...inFiles]);
   const files = playbookFiles.get(requested);
   const scopes = run.plays
-    .filter(({ play }) => !foreignPlayOf(play))
+    .filter(({ play }) => !externalPlayOf(play))
     .flatMap(({ hosts, play, views }) => [
       ...hosts.map(({ vars }) => vars),
       // The files of roles are the same for most hosts.
@@ -45,8 +45,8 @@ export function checkVariables(
   });
   // Ansible's roles and custom connections read variables that the project does not name.
   const isOpen =
-    plays.some(foreignPlayOf) ||
-    uses.some(({ foreign }) => foreign) ||
+    plays.some(externalPlayOf) ||
+    uses.some(({ foreign: external }) => external) ||
     run.playbook.connections ||
     run.options.connections;
   const known = new Set([...declared, ...plays.map(playFiles).flatMap(namesInFiles)]);

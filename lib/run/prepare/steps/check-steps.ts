@@ -1,5 +1,5 @@
 // The one pass over all steps without hosts. A run, the syntax check and the lists begin with it.
-import { foreignPlayOf } from '../../../model/foreign.ts';
+import { externalPlayOf } from '../../../model/external.ts';
 import type { Play } from '../../../model/play.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { EarlierTasks } from '../mistakes/earlier-tasks.ts';
@@ -28,7 +28,7 @@ export async function checkSteps(
   const steps: CheckedStep[] = [];
   for (const planned of plays) {
     const { play } = planned;
-    if (foreignPlayOf(play)) earlier.addUnknown();
+    if (externalPlayOf(play)) earlier.addUnknown();
     const hosts = planned.hosts.filter(
       (host) => play.vars === undefined || mistakes.attempt(() => taskVars(play, host, planned.views)),
     );

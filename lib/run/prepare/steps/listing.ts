@@ -1,6 +1,6 @@
 import type { Warn } from '../../../inventory/patterns/patterns.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
-import { type ForeignPlay, foreignPlayOf } from '../../../model/foreign.ts';
+import { type ExternalPlay, externalPlayOf } from '../../../model/external.ts';
 import { asInputError, messageOf, PlayError } from '../../../util/errors.ts';
 import { groupAdjacent } from '../../../util/group-adjacent.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
@@ -36,8 +36,8 @@ export interface ListedPlay {
 export function listPlays({ plays, steps: all }: CheckedInput, warn?: Warn): Promise<readonly ListedPlay[]> {
   return Promise.all(
     plays.map(async (play) => {
-      const foreign = foreignPlayOf(play.play);
-      const roles = foreign ? [...foreignRoles(foreign)] : [];
+      const external = externalPlayOf(play.play);
+      const roles = external ? [...externalRoles(external)] : [];
       let steps: { readonly name?: string; readonly tasks: readonly (string | null)[] }[] = [];
       for (const step of all.filter(({ plannedStep }) => plannedStep.planned === play)) {
         const { plannedStep } = step;
@@ -54,8 +54,8 @@ export function listPlays({ plays, steps: all }: CheckedInput, warn?: Warn): Pro
 }
 
 /** In the order of the run, so the play's own tasks can appear before and after its roles. */
-function foreignRoles({ roles, tasks }: ForeignPlay): ListedPlay['roles'] {
-  const roleOf = ({ role }: ForeignPlay['tasks'][number]) => roles[role ?? roles.length] ?? 'tasks';
+function externalRoles({ roles, tasks }: ExternalPlay): ListedPlay['roles'] {
+  const roleOf = ({ role }: ExternalPlay['tasks'][number]) => roles[role ?? roles.length] ?? 'tasks';
   return groupAdjacent(tasks, roleOf).map((own) => ({
     name: roleOf(own[0]),
     tasks: own.map(({ title }) => withoutSecrets(title)),

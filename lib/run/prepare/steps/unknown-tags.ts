@@ -1,5 +1,5 @@
+import { externalPlayOf, wholeRunOf } from '../../../model/external.ts';
 import { flatTasks } from '../../../model/flow/task-list.ts';
-import { foreignPlayOf, wholeRunOf } from '../../../model/foreign.ts';
 import type { Play, Playbook } from '../../../model/play.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
 import { inputError } from '../../../util/errors.ts';
@@ -27,7 +27,7 @@ export function checkTags(
     hasAllTags(steps) &&
     (options.roles ?? []).length === 0 &&
     !playbook.plays.some(
-      (play) => foreignPlayOf(play)?.hasIncludes || (!selected.has(play) && canAddTags(play)),
+      (play) => externalPlayOf(play)?.hasIncludes || (!selected.has(play) && canAddTags(play)),
     );
   if (!isComplete) for (const text of tags.skipTagWarnings) warn(text, 'unknown-tag');
   for (const { what, option, next } of isComplete ? tags.unknownTags : [])
@@ -43,7 +43,12 @@ export function hasAllTags(steps: readonly CheckedStep[]): boolean {
 export function declaredTags({ plays }: Playbook): readonly string[] {
   return plays.flatMap((play) => {
     const tasks = [play.preTasks, play.tasks].flatMap((list) => (Array.isArray(list) ? flatTasks(list) : []));
-    const owners = [foreignPlayOf(play), play, ...(play.roles ?? []), ...tasks.map(({ options }) => options)];
+    const owners = [
+      externalPlayOf(play),
+      play,
+      ...(play.roles ?? []),
+      ...tasks.map(({ options }) => options),
+    ];
     return owners.flatMap((owner) => owner?.tags ?? []);
   });
 }

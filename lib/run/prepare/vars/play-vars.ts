@@ -4,7 +4,7 @@ import type { Inventory, InventoryHost, Vars } from '../../../inventory/inventor
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import { overridden } from '../../../inventory/vars/merge.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
-import { foreignPlayOf } from '../../../model/foreign.ts';
+import { externalPlayOf } from '../../../model/external.ts';
 import type { CheckedVars, RoleHost } from '../../../model/host-view.ts';
 import type { ParametricPlaybook, Play, Playbook, TaskHost } from '../../../model/play.ts';
 import type { Layout, Step } from '../../../model/step.ts';
@@ -73,7 +73,8 @@ export function refuseUnknownExtraVars(
   const uses = plays.flatMap(({ roles = [] }) => roles);
   const own = plays.flatMap(({ vars }) => (vars === undefined ? [] : [vars]));
   // Nobody knows the variables of another program's roles and plays.
-  if (own.length === 0 || plays.some(foreignPlayOf) || uses.some(({ foreign }) => foreign)) return;
+  if (own.length === 0 || plays.some(externalPlayOf) || uses.some(({ foreign: external }) => external))
+    return;
   const ofRoles = uses.map(({ schema }) => schema);
   const schemas = [...own, ...ofRoles, ...('params' in requested ? [requested.params] : [])];
   const declared = new Set(schemas.flatMap(acceptedNames));

@@ -7,8 +7,8 @@ import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
 import { DROP_IN } from '../scripts/data-folder.ts';
 import { listPasswords } from '../scripts/password-record.ts';
 import type { BrokerUser, Permission, Policy } from './entities.ts';
-import { type Foreign, foreignIn, printForeign } from './foreign.ts';
 import { nodeNames } from './node-names.ts';
+import { printUnpackaged, type Unpackaged, unpackagedIn } from './unpackaged.ts';
 
 export type { BrokerUser, Permission, Policy };
 
@@ -91,7 +91,7 @@ export interface Snapshot {
   readonly node: string;
   /** systemd's ActiveState of the broker's unit. */
   readonly unit: string;
-  readonly foreign?: Foreign;
+  readonly foreign?: Unpackaged;
   /** The last errors in its log, if its unit has failed or keeps restarting. */
   readonly failing?: string;
   readonly live: Live | undefined;
@@ -127,7 +127,7 @@ done
 unit=\${show##*ActiveState=} unit=\${unit%%[!a-z-]*}
 echo "node=$node"
 echo "unit=$unit"
-${printForeign}
+${printUnpackaged}
 case $unit$show in
   failed* | activating*SubState=auto-restart* | activating*NRestarts=[1-9]*) failing=yes ;;
   activating*) if stuck; then failing=yes; fi ;;
@@ -179,7 +179,7 @@ function snapshotIn(reply: Reply): Snapshot {
   return {
     node,
     unit,
-    ...foreignIn(stdout),
+    ...unpackagedIn(stdout),
     ...(fields.has('failing')
       ? { failing: [...stdout.matchAll(/^said: (.*)$/gm)].map(([, line]) => line).join('\n') }
       : {}),
@@ -219,8 +219,12 @@ export function isRunning({ live }: Snapshot): boolean {
 }
 
 /** Whether the broker's Erlang VM should answer. */
-export function isActive({ unit, foreign, silent }: Pick<Snapshot, 'unit' | 'foreign' | 'silent'>): boolean {
-  return unit === 'active' || foreign !== undefined || silent !== undefined;
+export function isActive({
+  unit,
+  foreign: unpackaged,
+  silent,
+}: Pick<Snapshot, 'unit' | 'foreign' | 'silent'>): boolean {
+  return unit === 'active' || unpackaged !== undefined || silent !== undefined;
 }
 
 /** All members of a node's cluster, itself included, as the node or its disk lists them. */

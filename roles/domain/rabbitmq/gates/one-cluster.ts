@@ -82,7 +82,7 @@ export function refusals(nodes: Nodes, founding: Founding, inRun: readonly strin
   const kept = checked.filter(({ host }) => !founding.givenUp.includes(host));
   const losers = kept.filter(({ standing, known }) => standing === 'data' && !known);
   const forgotten = kept.filter(({ standing, stored }) => standing === 'forgotten' && stored > 0);
-  const foreign = checked.filter(({ standing }) => standing === 'foreign');
+  const unpackaged = checked.filter(({ standing }) => standing === 'foreign');
   const away = founders.holds !== 'nothing' && !isRunning(founderNode) && !inRun.includes(name);
   return [
     ...(losers.length > 0 ? [conflictOf([{ host: name, what: founders.what }, ...losers])] : []),
@@ -93,7 +93,7 @@ export function refusals(nodes: Nodes, founding: Founding, inRun: readonly strin
         )
       : []),
     ...forgotten.flatMap(({ host, stored }) => forgottenWithQueues(host, stored)),
-    ...foreign.map(
+    ...unpackaged.map(
       ({ host, what }) =>
         `${host} is a member of another cluster (${what}): remove it from the group; or make it leave that cluster, which destroys data that only this node has, and run there: rabbitmqctl stop_app && rabbitmqctl reset && rabbitmqctl start_app`,
     ),

@@ -11,7 +11,7 @@ import {
   type Task,
   user,
 } from '../../../../lib/index.ts';
-import { keepForeign, onlyOwnFiles } from '../../own-files.ts';
+import { keepUnmanaged, onlyOwnFiles } from '../../own-files.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { BROKER_HOME, BROKER_SERVICE, BROKER_USER } from '../scripts/commands.ts';
@@ -71,10 +71,10 @@ export function systemTasks(): readonly Task[] {
     directory(CONFIG_FOLDER),
     directory({ path: ROOT }),
     link({ path: PROGRAMS, to: CURRENT }),
-    file({ path: WRAPPER, content: wrapper, mode: '0755', ...keepForeign }),
+    file({ path: WRAPPER, content: wrapper, mode: '0755', ...keepUnmanaged }),
     ...TOOLS.map((tool) => link({ path: `/usr/sbin/${tool}`, to: WRAPPER })),
-    file({ path: '/etc/logrotate.d/rabbitmq-server', content: rotation, mode: '0644', ...keepForeign }),
-    file({ path: UNIT, content: unit, mode: '0644', ...keepForeign }, { notify: daemonReload }),
+    file({ path: '/etc/logrotate.d/rabbitmq-server', content: rotation, mode: '0644', ...keepUnmanaged }),
+    file({ path: UNIT, content: unit, mode: '0644', ...keepUnmanaged }, { notify: daemonReload }),
   ];
 }
 

@@ -48,8 +48,8 @@ export async function locationPlans(
 }
 
 /** Whether the broker's unit must still be made to require its data disk. */
-export function needsMount({ disk, foreign }: Snapshot): boolean {
-  return disk.hasOptionalMount === true && foreign === undefined;
+export function needsMount({ disk, foreign: unpackaged }: Snapshot): boolean {
+  return disk.hasOptionalMount === true && unpackaged === undefined;
 }
 
 /** Undefined if a long name is wanted and the host has none. */

@@ -2,7 +2,7 @@ import { lines, type Script, sh } from '../../../../lib/index.ts';
 import { writer } from '../writer/writer.ts';
 import { BROKER_HOME, BROKER_SERVICE, setNode } from './commands.ts';
 import { defineDiskMembers, defineFindLog, setFolders } from './data-folder.ts';
-import { refuseForeign } from './process.ts';
+import { refuseUnpackaged } from './process.ts';
 
 /** Seconds. A node that doesn't wait for others boots within this time, even on a busy machine. */
 export const BOOT_SECONDS = 240;
@@ -116,7 +116,7 @@ if booting; then
 fi )`;
 
 /** A broker that somebody started without systemd: its service can't stop it, and can't start next to it. */
-const stopByHand = sh`${refuseForeign}
+const stopByHand = sh`${refuseUnpackaged}
 if ! systemctl is-active -q ${BROKER_SERVICE}; then
   ${writer.shutdown()} >/dev/null 2>&1 || :
 fi`;

@@ -11,7 +11,7 @@ const SETTINGS = [
 
 /**
  * Sets `$unit_env` to the environment of the broker's unit, and exports the name of its node: RabbitMQ's tools don't read the unit.
- * For a foreign broker, it is the environment of its process and its rabbitmq-env.conf. Includes {@link findBroker}.
+ * For an unpackaged broker, it is the environment of its process and its rabbitmq-env.conf. Includes {@link findBroker}.
  * Starts no process if the unit has no such settings. Only the first call in a script does something.
  */
 const readUnit: Script = sh`if [ -z "\${unit_read-}" ]; then

@@ -1,7 +1,7 @@
 import { type Script, sh } from '../../../../lib/index.ts';
 import { callOf } from '../erlang/program.ts';
 import { BROKER_HOME, BROKER_SERVICE, setNode } from './commands.ts';
-import { refuseForeign } from './process.ts';
+import { refuseUnpackaged } from './process.ts';
 
 /**
  * Sets `$d` to the data folder of `$node`, and `$flags` to the file with its enabled feature flags. Must follow {@link setNode}.
@@ -68,7 +68,7 @@ done`;
  */
 export const putAside: Script = sh`${setNode}
 ${setFolders}
-${refuseForeign}
+${refuseUnpackaged}
 systemctl stop ${BROKER_SERVICE}
 aside=\${set_MNESIA_BASE:-$broker_prefix${BROKER_HOME}}/put-aside-$(date +%Y%m%d-%H%M%S)
 ${moveAside}`;

@@ -12,7 +12,7 @@ const isBroker: Script = sh`read -r comm <"$proc/comm" && [ "$comm" = beam.smp ]
 
 /**
  * Sets `$broker_user`, `$broker_home`, `$broker_tools`, and `$broker_prefix`, which precedes its /etc and /var. They are those of a
- * package, unless a foreign broker runs: one with another user, home or folder. Only then `$broker_pid` and `$broker_env` are set.
+ * package, unless an unpackaged broker runs: one with another user, home or folder. Only then `$broker_pid` and `$broker_env` are set.
  * Brokers in containers don't count. While the package's unit runs, it starts no process.
  *
  * Defines `as_broker PROGRAM…`, whose locale makes tools read names and passwords as UTF-8. Any user can start a process
@@ -35,7 +35,7 @@ fi`;
 /** The path of the Erlang cookie. Must follow {@link findBroker}. */
 export const cookieFile: Script = sh`"$broker_home/.erlang.cookie"`;
 
-/** A condition: the broker's unit is active, or a foreign broker runs. Must follow {@link findBroker}. */
+/** A condition: the broker's unit is active, or an unpackaged broker runs. Must follow {@link findBroker}. */
 export const isUp: Script = sh`{ [ -n "$broker_pid" ] || systemctl is-active -q ${BROKER_SERVICE}; }`;
 
 /**
@@ -55,7 +55,7 @@ export const isFrozen: Script = sh`{ is_frozen() {
 }; is_frozen; } 2>/dev/null`;
 
 /** Belongs before each stop: the unit would start another broker, without the data of this one. */
-export const refuseForeign: Script = sh`${findBroker}
+export const refuseUnpackaged: Script = sh`${findBroker}
 if [ -n "$broker_pid" ] && ! systemctl is-active -q ${BROKER_SERVICE}; then
   echo "this needs a restart of the broker, which was started by hand: restart it as $broker_user with the tools in $broker_tools, and run this again" >&2
   exit 1

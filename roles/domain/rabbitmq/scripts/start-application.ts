@@ -3,7 +3,7 @@ import { brokerWord } from '../erlang/writer.ts';
 import { writer } from '../writer/writer.ts';
 import { bootOver } from './boot.ts';
 import { BROKER_SERVICE } from './commands.ts';
-import { refuseForeign } from './process.ts';
+import { refuseUnpackaged } from './process.ts';
 
 /** A paused broker resumes as soon as the Erlang VMs of a majority run. */
 const RESUME_SECONDS = 120;
@@ -30,7 +30,7 @@ if is_paused; then
     sleep 1
   done
 elif ! ${writer.startApp()}; then
-  ${refuseForeign}
+  ${refuseUnpackaged}
   echo 'the application does not start in the running VM: restarting the unit' >&2
   systemctl stop ${BROKER_SERVICE}
   ${start}

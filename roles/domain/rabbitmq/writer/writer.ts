@@ -35,8 +35,8 @@ const commandsOf =
  * A package's broker needs the distribution's script: it knows the plugin directories, which RabbitMQ's own script on Debian 13
  * does not. Unlike the distribution's other scripts it runs as root and passes its arguments on unchanged.
  */
-function pluginsTool(verb: string, names: readonly string[], isForeign: boolean): Script {
-  return isForeign
+function pluginsTool(verb: string, names: readonly string[], isUnpackaged: boolean): Script {
+  return isUnpackaged
     ? tool('rabbitmq-plugins', ...argumentsOf(verb, names))
     : sh`LC_ALL=C.UTF-8 /usr/sbin/rabbitmq-plugins ${argumentsOf(verb, names)} 9>&-`;
 }
@@ -108,8 +108,8 @@ export const writer = {
 }`,
 
   /** Also for a broker that is down. */
-  enablePluginsByTool: (names: readonly string[], isForeign: boolean) =>
-    pluginsTool('enable', names, isForeign),
+  enablePluginsByTool: (names: readonly string[], isUnpackaged: boolean) =>
+    pluginsTool('enable', names, isUnpackaged),
   /** Enables exactly these plugins. The tool's `disable` would also disable the plugins that depend on the named ones. */
   setPluginsByTool: (names: readonly string[]) => sh`{ ${findBroker}
 if [ -n "$broker_pid" ]; then ${pluginsTool('set', names, true)}; else ${pluginsTool('set', names, false)}; fi; }`,

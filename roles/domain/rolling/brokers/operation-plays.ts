@@ -9,7 +9,7 @@ import {
 } from '../../../../lib/index.ts';
 import { keepsDeadLetters } from '../../rabbitmq/dead-letters/gate.ts';
 import { healthy, healthyFor, survives } from '../../rabbitmq/gates/cluster.ts';
-import { restartable } from '../../rabbitmq/gates/foreign.ts';
+import { restartable } from '../../rabbitmq/gates/unpackaged.ts';
 import { balanceSteps } from '../../rabbitmq/leaders/steps.ts';
 import { selfContainedSteps } from '../../self-contained-steps.ts';
 import { recoverBroker, recoverForOperation } from './recovery.ts';

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import type { Progress } from '../../../../lib/extras/ansible/play/progress.ts';
 import { Transport } from '../../../../lib/extras/ansible/play/transport.ts';
-import type { ForeignJob } from '../../../../lib/model/foreign.ts';
+import type { ExternalJob } from '../../../../lib/model/external.ts';
 import { PlayError } from '../../../../lib/util/errors.ts';
 
 describe("an error in the transport of Ansible's commands @ci", () => {
   function failWith(what: string) {
-    const job: Pick<ForeignJob, 'host'> = {
+    const job: Pick<ExternalJob, 'host'> = {
       host() {
         throw new PlayError({ kind: 'failed', what });
       },
     };
-    const transport = new Transport(job as ForeignJob, { hasBegun: true } as Progress);
+    const transport = new Transport(job as ExternalJob, { hasBegun: true } as Progress);
     const reply = transport.carry(
       {
         type: 'exec',

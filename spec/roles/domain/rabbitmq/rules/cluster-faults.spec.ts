@@ -90,8 +90,8 @@ describe('the faults of a cluster', () => {
     assert.deepEqual(reasons(rest), [
       'rabbit@c is a member, but it is down and not in the inventory. If it is permanently lost: ts-play forget-node.ts -i INVENTORY --node rabbit@c',
     ]);
-    const foreign = { members: [a, b, c, x] };
-    const guest = { a: running('a', foreign), b: running('b', foreign), c: running('c', foreign) };
+    const unpackaged = { members: [a, b, c, x] };
+    const guest = { a: running('a', unpackaged), b: running('b', unpackaged), c: running('c', unpackaged) };
     assert.deepEqual(reasons(guest), [], 'a running member is no fault');
   });
 

@@ -9,7 +9,7 @@ interface Created {
 }
 
 /** The containers that the task must not remove, although its files do not define their services. */
-export function foreignContainers<T extends Created>(
+export function unmanagedContainers<T extends Created>(
   all: readonly T[],
   defined: readonly string[],
   want: ComposeWant,
@@ -24,10 +24,10 @@ export function foreignContainers<T extends Created>(
     ...all.flatMap(({ service, origin }) => (defined.includes(service) ? origin.path : [])),
   ];
   const own = directories.flatMap((directory) => named.map((file) => posix.resolve(directory, file)));
-  const isForeign = ({ origin }: T) =>
+  const isUnmanaged = ({ origin }: T) =>
     isIgnoringOrphans(variables) ||
     origin.files.some((file) => !own.includes(posix.resolve(origin.path, file)));
-  return all.filter((each) => !defined.includes(each.service) && isForeign(each));
+  return all.filter((each) => !defined.includes(each.service) && isUnmanaged(each));
 }
 
 export function isIgnoringOrphans(variables: ByName<string | null>): boolean {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { RelayOptions } from '../../../../lib/host/session-options.ts';
 import { PlayError, sh } from '../../../../lib/index.ts';
-import { relayAs } from '../../../../lib/run/schedule/foreign/relay-as.ts';
+import { relayAs } from '../../../../lib/run/schedule/external/relay-as.ts';
 import type { Shells } from '../../../../lib/run/schedule/hosts/shells.ts';
 
 describe("the shell for another program's command with become", () => {

@@ -13,11 +13,11 @@ import type { Change, Task } from './task.ts';
 import type { FileChoice } from './vars/role-source.ts';
 
 /** The program of a role. */
-export interface Foreign {
+export interface External {
   /** Its name, for errors. Adjacent roles of one program run in one call. */
   readonly program: string;
   /** Checks all its roles of one play, before any host is contacted. @returns warnings @throws PlayError `input` */
-  check(roles: readonly Foreign[], playbookFolder: string | undefined): readonly string[];
+  check(roles: readonly External[], playbookFolder: string | undefined): readonly string[];
   /** The names of the variables that the role sets. Call it after `check`. */
   variables?(): readonly string[];
   /** Never called on trial. If it throws, all its hosts fail. */
@@ -25,13 +25,13 @@ export interface Foreign {
 }
 
 /** The key `foreignPlaybook` of a placeholder among the plays. The preparation of a run replaces it with the playbook's plays. */
-export interface ForeignPlaybook {
+export interface ExternalPlaybook {
   /** Starts the program, which contacts no host yet. @throws PlayError `input` */
-  open(context: ForeignContext): Promise<OpenPlaybook>;
+  open(context: ExternalContext): Promise<OpenPlaybook>;
 }
 
 export interface OpenPlaybook {
-  readonly plays: readonly ForeignPlay[];
+  readonly plays: readonly ExternalPlay[];
   /** The connection variables of the plays' hosts, if only the program has read the inventory. */
   readonly logins: Readonly<Record<string, LoginVars>> | undefined;
   readonly warnings: readonly string[];
@@ -39,7 +39,7 @@ export interface OpenPlaybook {
 }
 
 /** A play of such a playbook. The program decides about its hosts, batches and failures. */
-export interface ForeignPlay {
+export interface ExternalPlay {
   readonly file: string;
   readonly name: string;
   readonly pattern: string;
@@ -55,12 +55,12 @@ export interface ForeignPlay {
   readonly hasIncludes: boolean;
   readonly standIn: Task;
   /** Set if the run has no other plays. The program then validates the options, and decides the result. */
-  readonly wholeRun?: { result?: ForeignResult } | undefined;
+  readonly wholeRun?: { result?: ExternalResult } | undefined;
   run(job: PlayJob): Promise<PlayResult>;
 }
 
 /** The result of a whole run, according to the program. */
-export interface ForeignResult {
+export interface ExternalResult {
   readonly isSuccess: boolean;
   readonly hosts: ReadonlyMap<string, Omit<HostRecap, 'roundTrips'>>;
 }
@@ -73,8 +73,8 @@ export interface PlayResult {
 }
 
 /** Undefined for a typed play. */
-export function foreignPlayOf(play: object): ForeignPlay | undefined {
-  return (play as { readonly foreignPlay?: ForeignPlay }).foreignPlay;
+export function externalPlayOf(play: object): ExternalPlay | undefined {
+  return (play as { readonly foreignPlay?: ExternalPlay }).foreignPlay;
 }
 
 /** Defined if another program runs the whole playbook. */
@@ -82,12 +82,12 @@ export function wholeRunOf({
   plays: [first],
 }: {
   readonly plays: readonly object[];
-}): ForeignPlay['wholeRun'] {
-  return first && foreignPlayOf(first)?.wholeRun;
+}): ExternalPlay['wholeRun'] {
+  return first && externalPlayOf(first)?.wholeRun;
 }
 
 /** The input of a run. */
-export interface ForeignContext {
+export interface ExternalContext {
   readonly inventory: {
     /** Absolute paths and lists of hosts. Empty if only ts-play can read one of them. */
     readonly sources: readonly string[];
@@ -129,7 +129,7 @@ export interface ForeignContext {
 export type LoginVars = Readonly<Record<string, string | number | boolean | null>>;
 
 /** What the run lends to the program during one play. */
-export interface ForeignJob {
+export interface ExternalJob {
   /** The hosts that have failed earlier. */
   readonly removedHosts: readonly string[];
   /** Whether it must begin at the task of `--start-at-task`. */
@@ -138,12 +138,12 @@ export interface ForeignJob {
   readonly drift: boolean;
   readonly signal: AbortSignal | undefined;
   /** Any host, even if the inventory lacks it. @throws PlayError for an invalid variable */
-  host(name: string, login: LoginVars): ForeignHost;
+  host(name: string, login: LoginVars): ExternalHost;
   resetConnection(host: string): void;
   /** Reports no lost connection to the host until the returned function is called. */
   expectRestart(host: string): () => void;
   /** Reports that a task begins. @param role its index among the roles that run; a play's own tasks come last */
-  begin(task: { host: string; role: number; title: string; tags: readonly string[] }): ForeignTask;
+  begin(task: { host: string; role: number; title: string; tags: readonly string[] }): ExternalTask;
   /** Removes a host from the play for another reason than a task of its own. */
   drop(host: string, error: PlayError): void;
   /** Reports hosts that have not failed, but were stopped because others have. */
@@ -152,18 +152,18 @@ export interface ForeignJob {
   warn(text: string, host?: string): void;
 }
 
-export interface PlayJob extends ForeignJob {
+export interface PlayJob extends ExternalJob {
   /** Reports the hosts that the play matches now. @returns those that may run it */
   start(hosts: readonly string[]): Promise<readonly string[]>;
 }
 
 /** Adjacent roles on the hosts of one batch. */
-export interface RolesJob extends ForeignJob {
-  readonly context: ForeignContext;
+export interface RolesJob extends ExternalJob {
+  readonly context: ExternalContext;
   readonly play: string;
   /** All roles that the program has in the play, with the play's tags, and the hosts that their conditions exclude. */
   readonly roles: readonly {
-    readonly foreign: Foreign;
+    readonly foreign: External;
     readonly tags: readonly string[];
     readonly skippedHosts: readonly string[];
   }[];
@@ -192,7 +192,7 @@ export interface RolesJob extends ForeignJob {
 }
 
 /** A host, over the run's connection. Outside of check mode, commands take its lease. Each function throws a PlayError. */
-export interface ForeignHost {
+export interface ExternalHost {
   /** The user who logs in, if that is known. */
   readonly login: string | undefined;
   /** Retries the run's first login to the host for this long. */
@@ -214,16 +214,16 @@ export interface ForeignHost {
 }
 
 /** A task that has begun on a host. */
-export interface ForeignTask {
+export interface ExternalTask {
   /** Shows a message. */
   show(text: string): void;
   /** A host with a `failed` task leaves the play when the program has ended. */
-  end(outcome: ForeignOutcome): Promise<void>;
+  end(outcome: ExternalOutcome): Promise<void>;
   /** Instead of `end`, if the host is unreachable. */
   lose(error: PlayError): void;
 }
 
-export interface ForeignOutcome {
+export interface ExternalOutcome {
   readonly status: Status;
   readonly changes: readonly Change[];
   readonly error?: PlayError;

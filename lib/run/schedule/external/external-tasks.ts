@@ -1,12 +1,12 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import type { ForeignJob, ForeignTask, LoginVars } from '../../../model/foreign.ts';
+import type { ExternalJob, ExternalTask, LoginVars } from '../../../model/external.ts';
 import type { RecordPlace } from '../../../model/resources/undo.ts';
 import type { Task } from '../../../model/task.ts';
 import { asPlayError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { sh } from '../../../util/sh.ts';
-import { foreignHost } from '../../prepare/hosts-of.ts';
+import { externalHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
 import { Shells } from '../hosts/shells.ts';
 import type { PlayHosts } from '../play-hosts.ts';
@@ -15,7 +15,7 @@ import { taskEvents } from '../task-events.ts';
 import { lentHost, withLoginVars } from './lent-host.ts';
 
 /** Where roles or a play of another program run. */
-interface ForeignPlace {
+interface ExternalPlace {
   readonly planned: PlannedPlay;
   readonly roles: readonly string[];
   /** Any of their stand-ins. */
@@ -37,24 +37,24 @@ interface Trace {
 const warned = perRun(() => new Set<string>());
 
 /** Lends hosts to another program, and turns what it tells of its tasks into events, predictions and records. */
-export class ForeignTasks {
+export class ExternalTasks {
   /** The hosts that were stopped because others failed. */
   readonly halted = new Set<string>();
-  readonly #place: ForeignPlace;
+  readonly #place: ExternalPlace;
   readonly #hosts: Map<string, InventoryHost>;
   /** All logins by host and variables, and the last login of each host. */
   readonly #logins = new Map<string, InventoryHost>();
   readonly #lastLogins = new Map<string, InventoryHost>();
   readonly #traces = new Map<string, Trace>();
 
-  constructor(place: ForeignPlace) {
+  constructor(place: ExternalPlace) {
     this.#place = place;
     this.#hosts = new Map(place.planned.hosts.map((host) => [host.name, host]));
     // The program does not tell of the tasks that it leaves out.
     place.running.tags.acceptSkipTags();
   }
 
-  get job(): Omit<ForeignJob, 'removedHosts' | 'hasStartTask'> {
+  get job(): Omit<ExternalJob, 'removedHosts' | 'hasStartTask'> {
     const { shells, running } = this.#place;
     const { check = false, drift = false, signal } = running.options;
     return {
@@ -106,7 +106,7 @@ export class ForeignTasks {
   }
 
   #host(name: string): InventoryHost {
-    return this.#hosts.get(name) ?? foreignHost(name, this.#place.running.options.inventory);
+    return this.#hosts.get(name) ?? externalHost(name, this.#place.running.options.inventory);
   }
 
   #login(name: string, vars: LoginVars): InventoryHost {
@@ -117,7 +117,7 @@ export class ForeignTasks {
     return host;
   }
 
-  #begin({ host: name, role: at, title, tags }: Parameters<ForeignJob['begin']>[0]): ForeignTask {
+  #begin({ host: name, role: at, title, tags }: Parameters<ExternalJob['begin']>[0]): ExternalTask {
     const { planned, roles, standIn, shells, running } = this.#place;
     const host = this.#host(name);
     const role = roles[at] ?? '';

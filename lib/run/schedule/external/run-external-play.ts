@@ -1,39 +1,39 @@
-import { type ForeignPlay, foreignPlayOf } from '../../../model/foreign.ts';
+import { type ExternalPlay, externalPlayOf } from '../../../model/external.ts';
 import { asPlayError } from '../../../util/errors.ts';
-import { foreignHost } from '../../prepare/hosts-of.ts';
+import { externalHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
 import { Shells } from '../hosts/shells.ts';
 import { PlayHosts } from '../play-hosts.ts';
 import type { Running } from '../running.ts';
-import { ForeignTasks } from './foreign-tasks.ts';
+import { ExternalTasks } from './external-tasks.ts';
 
 /**
  * Lets another program run one play of its playbook.
  * @param removed the hosts that later plays must not use; it is updated
  * @returns whether later plays may start
  */
-export async function runForeignPlay(
-  foreign: ForeignPlay,
+export async function runExternalPlay(
+  external: ExternalPlay,
   planned: PlannedPlay,
   running: Running,
   removed: Set<string>,
 ): Promise<boolean> {
   const { name: play } = planned;
   const { emit, options } = running;
-  const position = running.omissions.position(planned, foreign.startNames);
+  const position = running.omissions.position(planned, external.startNames);
   const place = {
     planned,
     running,
-    roles: [...foreign.roles, 'tasks'],
-    standIn: foreign.standIn,
+    roles: [...external.roles, 'tasks'],
+    standIn: external.standIn,
     shells: new Shells(planned, running),
     hosts: new PlayHosts(play, [], running, 1),
   };
-  const tasks = new ForeignTasks(place);
+  const tasks = new ExternalTasks(place);
   let started: readonly string[] = [];
   const begin = (matched: readonly string[]) => {
     started = matched.filter((name) => !removed.has(name));
-    const hosts = started.map((name) => foreignHost(name, options.inventory));
+    const hosts = started.map((name) => externalHost(name, options.inventory));
     place.hosts = new PlayHosts(play, hosts, running, 1);
     emit({ type: 'play', play, hosts: started });
     return started;
@@ -46,12 +46,12 @@ export async function runForeignPlay(
   };
   const start = async (matched: readonly string[]) =>
     (await tasks.confirm(begin(matched), play).catch(fail)) ?? [];
-  running.tags.merge({ known: foreign.tags, hasSeenTasks: !foreign.hasIncludes });
+  running.tags.merge({ known: external.tags, hasSeenTasks: !external.hasIncludes });
   const isOmitted =
-    (position === 'before' && !foreign.wholeRun) || isFinished(foreign, running, tasks.job.warn);
-  if (isOmitted) begin(foreign.hosts);
+    (position === 'before' && !external.wholeRun) || isFinished(external, running, tasks.job.warn);
+  if (isOmitted) begin(external.hosts);
   const job = { ...tasks.job, start, removedHosts: [...removed], hasStartTask: position === 'at' };
-  const result = isOmitted ? undefined : await foreign.run(job).catch(fail);
+  const result = isOmitted ? undefined : await external.run(job).catch(fail);
   for (const name of started) tasks.finish(name);
   if (result) removed.clear();
   for (const name of [...(result?.failed ?? place.hosts.failed), ...tasks.halted]) removed.add(name);
@@ -66,13 +66,13 @@ export async function runForeignPlay(
 
 /** For `resume`. Later plays may need the facts of earlier ones, so a playbook is skipped only if all its plays have finished. */
 function isFinished(
-  { file }: ForeignPlay,
+  { file }: ExternalPlay,
   { playbook, options: { finished } }: Running,
   warn: (text: string) => void,
 ): boolean {
   if (finished === undefined) return false;
   const plays = playbook.plays.flatMap((play) => {
-    const other = foreignPlayOf(play);
+    const other = externalPlayOf(play);
     return other?.file === file ? { name: play.name, hosts: other.hosts } : [];
   });
   if (!plays.every(({ name, hosts }) => hosts.every((host) => finished(name, host, 'tasks')))) return false;

@@ -1,21 +1,21 @@
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { asWritten, type Written, type WrittenVars } from '../../../inventory/vars/as-written.ts';
-import type { ForeignJob, RolesJob } from '../../../model/foreign.ts';
+import type { ExternalJob, RolesJob } from '../../../model/external.ts';
 import { withSecrets } from '../../../model/vars/values.ts';
 import { asPlayError } from '../../../util/errors.ts';
-import { foreignContext } from '../../prepare/foreign-context.ts';
-import { foreignHost } from '../../prepare/hosts-of.ts';
+import { externalContext } from '../../prepare/external-context.ts';
+import { externalHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
 import { FINISHED } from '../../prepare/steps/omissions.ts';
 import { playEnvironment } from '../../prepare/vars/play-environment.ts';
 import { playFiles } from '../../prepare/vars/play-files.ts';
 import type { Shells } from '../hosts/shells.ts';
 import type { LaidOutStep, PlayBatch } from '../play-batch.ts';
-import { ForeignTasks } from './foreign-tasks.ts';
+import { ExternalTasks } from './external-tasks.ts';
 
 /** Lets another program run adjacent roles. @returns its hosts; the other hosts only report their stand-ins as skipped */
-export async function runForeign(
+export async function runExternal(
   laidOut: readonly LaidOutStep[],
   shells: Shells,
   batch: PlayBatch,
@@ -31,7 +31,7 @@ export async function runForeign(
   if (standIn === undefined) return new Set();
   const hasStartTask = chosen.flatMap(omissions).some((why) => why !== undefined && why !== FINISHED);
   const roles = laidOut.map(({ plannedStep }) => plannedStep.role);
-  const tasks = new ForeignTasks({ planned, roles, standIn, hosts, shells, running });
+  const tasks = new ExternalTasks({ planned, roles, standIn, hosts, shells, running });
   const confirmed = await tasks.confirm(chosen, roles.join(', '));
   const removedHosts = [...(running.removed ?? []), ...hosts.failed];
   const ended: string[] = [];
@@ -55,15 +55,15 @@ export async function runForeign(
 }
 
 function withRoles(
-  job: ForeignJob & Pick<RolesJob, 'hosts' | 'mayFail' | 'leave'>,
+  job: ExternalJob & Pick<RolesJob, 'hosts' | 'mayFail' | 'leave'>,
   laidOut: readonly LaidOutStep[],
   { planned, running, hosts: { forks } }: PlayBatch,
 ): RolesJob {
   const { play } = planned;
-  const roles = planned.roles.flatMap(({ use: { foreign, tags } }) => {
-    const laid = laidOut.find(({ plannedStep }) => plannedStep.use?.foreign === foreign);
+  const roles = planned.roles.flatMap(({ use: { foreign: external, tags } }) => {
+    const laid = laidOut.find(({ plannedStep }) => plannedStep.use?.foreign === external);
     const skippedHosts = laid ? job.hosts.filter((name) => !laid.tasks.get(name)?.length) : [];
-    return foreign ? { foreign, tags: [...(play.tags ?? []), ...tags], skippedHosts } : [];
+    return external ? { foreign: external, tags: [...(play.tags ?? []), ...tags], skippedHosts } : [];
   });
   const defaults = Object.entries(play.vars?.properties ?? {}).flatMap(([name, schema]) =>
     'default' in schema ? [[name, asWritten(withSecrets(schema.default, schema))] as const] : [],
@@ -71,10 +71,10 @@ function withRoles(
   return {
     ...job,
     roles,
-    context: foreignContext(running.playbook, { ...running.options, forks }, planned.hosts),
+    context: externalContext(running.playbook, { ...running.options, forks }, planned.hosts),
     play: planned.name,
     selected: laidOut.map(({ plannedStep }) =>
-      roles.findIndex(({ foreign }) => foreign === plannedStep.use?.foreign),
+      roles.findIndex(({ foreign: external }) => external === plannedStep.use?.foreign),
     ),
     playHosts: planned.hosts.map(({ name }) => name),
     keywords: play,
@@ -84,11 +84,11 @@ function withRoles(
       new Map(
         job.hosts.map((name) => [
           name,
-          playEnvironment(planned, foreignHost(name, running.options.inventory)) ?? {},
+          playEnvironment(planned, externalHost(name, running.options.inventory)) ?? {},
         ]),
       ),
     playDefaults: new Map(defaults),
-    roleDefaults: (name) => roleDefaults(foreignHost(name, running.options.inventory), planned, job.warn),
+    roleDefaults: (name) => roleDefaults(externalHost(name, running.options.inventory), planned, job.warn),
   };
 }
 
@@ -96,10 +96,10 @@ function withRoles(
 function roleDefaults(
   host: InventoryHost,
   { play, views }: PlannedPlay,
-  warn: ForeignJob['warn'],
+  warn: ExternalJob['warn'],
 ): WrittenVars {
   const scope = views.scope(host, {
-    roles: play.roles?.filter(({ foreign, selfContained }) => !foreign && !selfContained) ?? [],
+    roles: play.roles?.filter(({ foreign: external, selfContained }) => !external && !selfContained) ?? [],
   });
   const defaults = new Map<string, Written>();
   for (const name of Object.keys(scope.vars).filter((each) => !Object.hasOwn(host.vars, each))) {

@@ -6,7 +6,7 @@ import { partsOf } from '../../inventory/parts.ts';
 import { type Written, writtenHost, writtenVars } from '../../inventory/vars/as-written.ts';
 import { extraVarPlace, noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { writtenVar } from '../../inventory/vars/templates.ts';
-import type { ForeignContext } from '../../model/foreign.ts';
+import type { ExternalContext } from '../../model/external.ts';
 import type { Playbook } from '../../model/play.ts';
 import { isRegularPath } from '../../util/files/folders.ts';
 import { revealValue } from '../../util/secrets/secret.ts';
@@ -14,11 +14,11 @@ import { currentVault } from '../../vault/current.ts';
 import type { RunOptions } from '../options.ts';
 
 /** The input of a run for another program. @param playHosts may include the implicit `localhost` */
-export function foreignContext(
+export function externalContext(
   playbook: Playbook,
   options: RunOptions,
   playHosts: readonly InventoryHost[] = [],
-): ForeignContext {
+): ExternalContext {
   const { inventory, extraVars: extra = noExtraVars } = options;
   const { ansibleSources = [], folderPaths = [], folders, read } = partsOf(inventory) ?? {};
   const mergesMaps = folders?.hashBehaviour === 'merge';
@@ -50,7 +50,7 @@ export function foreignContext(
 function translate(
   inventory: Inventory,
   isComplete: boolean,
-): Awaited<ReturnType<ForeignContext['inventory']['translate']>> {
+): Awaited<ReturnType<ExternalContext['inventory']['translate']>> {
   const common = new Map<string, Written>();
   const hosts = [...inventory.hosts].map(([name, host]) => {
     const written = writtenHost(host);

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { loginVariable, withConnectionVars } from '../../../connection/host-login.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import type { ForeignHost, LoginVars } from '../../../model/foreign.ts';
+import type { ExternalHost, LoginVars } from '../../../model/external.ts';
 import { uploadedPath } from '../../../model/task.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
 import { sh } from '../../../util/sh.ts';
@@ -37,7 +37,7 @@ export function lentHost(
   host: InventoryHost,
   shells: Shells,
   { connections, options, pool }: Running,
-): ForeignHost {
+): ExternalHost {
   // The program may be waiting for the host to come up.
   pool.allowRetry(host);
   const cut = (how: string) =>

@@ -1,18 +1,18 @@
 import type { Inventory } from '../../inventory/inventory.ts';
-import type { ForeignPlaybook, OpenPlaybook } from '../../model/foreign.ts';
+import type { ExternalPlaybook, OpenPlaybook } from '../../model/external.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import { inputError } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
 import type { RunOptions } from '../options.ts';
-import { withForeignHosts } from './hosts-of.ts';
+import { withExternalHosts } from './hosts-of.ts';
 
-type Placeholder = Play & { readonly foreignPlaybook: ForeignPlaybook };
+type Placeholder = Play & { readonly foreignPlaybook: ExternalPlaybook };
 
 /** The programs that wait to run their playbooks. Undefined if the run is only prepared. */
 const programs = perRun((): { waiting?: OpenPlaybook[] | undefined } => ({}));
 
 /** Keeps the programs that `work` starts until it has ended. */
-export async function withForeignPrograms<T>(work: () => Promise<T>): Promise<T> {
+export async function withExternalPrograms<T>(work: () => Promise<T>): Promise<T> {
   const waiting: OpenPlaybook[] = [];
   programs().waiting = waiting;
   try {
@@ -24,30 +24,36 @@ export async function withForeignPrograms<T>(work: () => Promise<T>): Promise<T>
 }
 
 /** Replaces each placeholder with the plays of its playbook, and adds their hosts to an unread inventory. @throws PlayError `input` */
-export async function withForeignPlays(
+export async function withExternalPlays(
   playbook: Playbook,
   options: RunOptions,
   warn: (text: string) => void,
 ): Promise<{ readonly playbook: Playbook; readonly inventory: Inventory }> {
   let { inventory } = options;
   if (!Array.isArray(playbook.plays) || !playbook.plays.some(isPlaceholder)) return { playbook, inventory };
-  const { foreignContext } = await import('./foreign-context.ts');
+  const { externalContext } = await import('./external-context.ts');
   const names = new Set(playbook.plays.map((play) => play?.name));
-  const expand = async ({ foreignPlaybook, name, hosts, branches = [], ...rest }: Placeholder) => {
+  const expand = async ({
+    foreignPlaybook: externalPlaybook,
+    name,
+    hosts,
+    branches = [],
+    ...rest
+  }: Placeholder) => {
     const [key = hosts === 'all' ? undefined : 'hosts'] = Object.keys(rest);
     if (key) throw inputError(`${key} can't be set on the plays of ${name}`, { next: `set it in ${name}` });
-    const opened = await foreignPlaybook.open(foreignContext(playbook, options));
+    const opened = await externalPlaybook.open(externalContext(playbook, options));
     const { waiting } = programs();
     if (waiting) waiting.push(opened);
     else await opened.close();
-    if (opened.logins) inventory = withForeignHosts(inventory, opened.logins);
+    if (opened.logins) inventory = withExternalHosts(inventory, opened.logins);
     if (options.roles?.length) warn(`--role skips the playbook ${name}; to select its roles, use --tags`);
     for (const text of opened.warnings) warn(text);
-    return opened.plays.map((foreignPlay) => ({
-      name: uniqueName(foreignPlay.name, names),
-      hosts: foreignPlay.pattern,
+    return opened.plays.map((externalPlay) => ({
+      name: uniqueName(externalPlay.name, names),
+      hosts: externalPlay.pattern,
       branches,
-      foreignPlay,
+      foreignPlay: externalPlay,
     }));
   };
   const plays: Play[] = [];

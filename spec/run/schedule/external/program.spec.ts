@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { standIn } from '../../../../lib/extras/ansible/play/stand-in.ts';
 import { defineRole, PlayError, type RunOptions, sh } from '../../../../lib/index.ts';
 import type {
-  ForeignJob,
-  ForeignOutcome,
-  ForeignPlay,
+  ExternalJob,
+  ExternalOutcome,
+  ExternalPlay,
   PlayJob,
   RolesJob,
-} from '../../../../lib/model/foreign.ts';
+} from '../../../../lib/model/external.ts';
 import { asRoleUse } from '../../../../lib/model/role.ts';
 import { eachWorld, rewriting } from '../../../undo/world.ts';
 import { names, role, Site } from '../../site.ts';
@@ -19,7 +19,7 @@ const command = { title: 'module', script: sh`echo module`, signal: new AbortCon
 const tasks = [action({ name: 'later' })];
 let site: Site;
 
-const report = (job: ForeignJob, host: string, role: number, status: ForeignOutcome['status']) =>
+const report = (job: ExternalJob, host: string, role: number, status: ExternalOutcome['status']) =>
   job
     .begin({ host, role, title: 'module', tags: [] })
     .end({ status, changes: [], ...(status === 'failed' && { error: BROKEN }) });
@@ -304,7 +304,7 @@ describe('a play of another program', () => {
   ) {
     site = new Site((host, { code }) => (host === 'h1' && code.includes('do bad') ? { code: 1 } : undefined));
     jobs = [];
-    const foreign: ForeignPlay = {
+    const external: ExternalPlay = {
       file: 'site.yml',
       name: 'other',
       pattern: 'web',
@@ -324,7 +324,7 @@ describe('a play of another program', () => {
     };
     const placeholder = {
       hosts: 'all',
-      foreignPlaybook: { open: async () => ({ plays: [foreign], warnings: [], async close() {} }) },
+      foreignPlaybook: { open: async () => ({ plays: [external], warnings: [], async close() {} }) },
     };
     return site.run([{ tasks: [], ...before }, placeholder, { tasks }], options);
   }

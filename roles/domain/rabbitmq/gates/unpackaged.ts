@@ -1,28 +1,28 @@
 import { defineFact, type Gate, sh } from '../../../../lib/index.ts';
 import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
-import { foreignIn, foreignText, printForeign } from '../facts/foreign.ts';
 import { askBroker } from '../facts/snapshot.ts';
+import { printUnpackaged, unpackagedIn, unpackagedText } from '../facts/unpackaged.ts';
 import { BROKER_SERVICE, BROKER_USER, findBroker } from '../scripts/process.ts';
 
 /** Any user can start a broker. It gets the cookie of the cluster only if the inventory expects one that was started by hand. */
-export const foreignExpected: Gate = {
+export const unpackagedExpected: Gate = {
   name: 'the variables fit the brokers that were started by hand',
   at: ['preflight'],
   async check({ next, query }) {
     const nodes = await query(next, askBroker);
     return next.flatMap((host) => {
-      const { foreign, unit } = nodes.get(host.name) ?? {};
-      if (foreign === undefined) return [];
+      const { foreign: unpackaged, unit } = nodes.get(host.name) ?? {};
+      if (unpackaged === undefined) return [];
       const isTrusted =
-        ['root', BROKER_USER].includes(foreign.user) ||
+        ['root', BROKER_USER].includes(unpackaged.user) ||
         host.setting(joinSettings, 'rabbit_service') === 'keep';
       return [
         ...(isTrusted ? [] : ['if this is the intended broker, set rabbit_service: keep; otherwise stop it']),
         ...(unit === 'active' || host.setting(joinSettings, 'rabbit_nofile') === undefined
           ? []
           : ['remove rabbit_nofile, which is a setting of the service']),
-      ].map((next) => `${host.name}: a broker ${foreignText(foreign)}: ${next}`);
+      ].map((next) => `${host.name}: a broker ${unpackagedText(unpackaged)}: ${next}`);
     });
   },
 };
@@ -30,8 +30,8 @@ export const foreignExpected: Gate = {
 const askWithoutUnit = defineFact({
   name: 'whether the broker was started by hand',
   script: sh`${findBroker}
-systemctl is-active -q ${BROKER_SERVICE} || ${printForeign}`,
-  parse: ({ stdout }) => foreignIn(stdout).foreign,
+systemctl is-active -q ${BROKER_SERVICE} || ${printUnpackaged}`,
+  parse: ({ stdout }) => unpackagedIn(stdout).foreign,
 });
 
 /** For playbooks that stop brokers. @param only the one host whose broker they stop */
@@ -42,10 +42,10 @@ export function restartable(only?: string): Gate {
     at: ['preflight'],
     async check({ next, query }) {
       const found = await query(only === undefined ? next : [{ name: only }], askWithoutUnit);
-      return [...found].flatMap(([host, foreign]) =>
-        foreign
+      return [...found].flatMap(([host, unpackaged]) =>
+        unpackaged
           ? [
-              `${host}: the broker ${foreignText(foreign)}, without the service: use ${foreign.tools}/rabbitmqctl, or start it with a unit ${BROKER_SERVICE}.service`,
+              `${host}: the broker ${unpackagedText(unpackaged)}, without the service: use ${unpackaged.tools}/rabbitmqctl, or start it with a unit ${BROKER_SERVICE}.service`,
             ]
           : [],
       );

@@ -7,16 +7,16 @@ import { namesOf } from './vars/vars.ts';
  * @returns warnings
  * @throws PlayError `input`
  */
-export function checkForeignRoles(
+export function checkExternalRoles(
   uses: readonly RoleUse[],
   playbookFolder: string | undefined,
   isSet: (name: string) => boolean,
 ): readonly string[] {
-  const all = uses.flatMap(({ foreign }) => foreign ?? []);
+  const all = uses.flatMap(({ foreign: external }) => external ?? []);
   const warnings = [...(all[0]?.check(all, playbookFolder) ?? [])];
-  for (const { name, foreign } of uses) {
-    if (foreign === undefined) continue;
-    const variables = [...new Set(foreign.variables?.())];
+  for (const { name, foreign: external } of uses) {
+    if (external === undefined) continue;
+    const variables = [...new Set(external.variables?.())];
     for (const use of uses) {
       const declared = namesOf(use);
       const shared = variables.filter(
@@ -24,7 +24,7 @@ export function checkForeignRoles(
       );
       if (shared.length > 0)
         warnings.push(
-          `the role ${use.name} does not see the values that the ${foreign.program} role ${name} sets for ${shared.join(', ')}; set them in the inventory, or pass them to ${use.name}`,
+          `the role ${use.name} does not see the values that the ${external.program} role ${name} sets for ${shared.join(', ')}; set them in the inventory, or pass them to ${use.name}`,
         );
     }
   }
