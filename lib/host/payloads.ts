@@ -83,7 +83,7 @@ export class HostPayloads {
     this.#options = options;
     this.#lease = new Lease(options, async (lost) => {
       await options.renew?.(lost);
-      await this.inTurn(async () => this.#lease.isHeld && this.send([], EMPTY_SECONDS));
+      await this.exclusively(async () => this.#lease.isHeld && this.send([], EMPTY_SECONDS));
     });
   }
 
@@ -120,7 +120,7 @@ export class HostPayloads {
   }
 
   /** Waits until no payload is running, then does some work. Other payloads wait for its end. */
-  inTurn<T>(work: () => Promise<T>): Promise<T> {
+  exclusively<T>(work: () => Promise<T>): Promise<T> {
     return this.#turns.add(work);
   }
 
@@ -133,10 +133,10 @@ export class HostPayloads {
 
   /** Sends a payload in its turn. */
   run(parts: readonly Part[], limitSeconds: number, options?: PayloadOptions): Promise<PayloadResult> {
-    return this.inTurn(() => this.send(parts, limitSeconds, options));
+    return this.exclusively(() => this.send(parts, limitSeconds, options));
   }
 
-  /** Sends a payload at once. Call it only in {@link HostPayloads.inTurn}. */
+  /** Sends a payload at once. Call it only in {@link HostPayloads.exclusively}. */
   async send(
     parts: readonly Part[],
     limitSeconds: number,

@@ -34,7 +34,7 @@ export async function* poll(
   const repetition = new Repetition(every, seconds, (answer) => answers.write({ answer }));
   const stop = () => repetition.stop();
   const sent = payloads
-    .inTurn(async () => {
+    .exclusively(async () => {
       const releases = [onAbort([signal], stop), payloads.onWaiting(stop)];
       try {
         const part = { id: FIRST_ATTEMPT, script, as, repetition, isPrivate: true };

@@ -155,7 +155,7 @@ export class HostSession {
     if (known.isCached) return known.answers;
     const request = { probes, seconds, fresh, isSpeculative };
     this.#waiting.add(request);
-    const answers = this.#payloads.inTurn(async () => {
+    const answers = this.#payloads.exclusively(async () => {
       // Another payload may have brought the answers in the meantime.
       let left = new Look(probes, cached);
       try {

@@ -49,7 +49,7 @@ export async function haproxyChange(context: StepContext<HaproxyVars>): Promise<
   return {
     isSimultaneous: false,
     ...(hasBroker && { testLogins }),
-    turnOf({ host, tasks }, heldVips) {
+    cycleOf({ host, tasks }, heldVips) {
       const checkPort = keepaliveds.get(host.name)?.checkPort;
       const following = checkFollows(host, checkPort, rankOf(host.name, priorities(context.playHosts)));
       return {

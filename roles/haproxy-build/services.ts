@@ -11,7 +11,7 @@ export function serviceSections(vars: HaproxyVars, backends: readonly HostView[]
   return servicesOf(frontsIn(vars)).flatMap((service) => {
     const link = commonLink(service, backends);
     if (link === undefined) return [];
-    // A client of streams connects again until it has the broker that it wants, so each must have its turn.
+    // A client of streams connects again until it has the broker that it wants, so HAProxy must offer each broker.
     const balance = service === 'stream' ? 'roundrobin' : vars.haproxy_balance;
     const lines = [
       ...frontLines(

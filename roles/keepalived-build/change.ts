@@ -22,7 +22,7 @@ import {
   isDue,
   type ProxyBefore,
   type ProxyChange,
-  type ProxyTurn,
+  type ProxyCycle,
   withoutStart,
 } from '../domain/rolling/proxies/change.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
@@ -70,7 +70,7 @@ export async function keepalivedChange(
   return {
     isSimultaneous,
     vips: virtualAddresses(context.hosts),
-    turnOf(proxy, heldVips) {
+    cycleOf(proxy, heldVips) {
       const [from, to] = [routerIds(before(proxy)), routerIds(after(proxy))];
       // A reload loses an address that moves to another virtual router that is running.
       const needsRestart = heldVips.some(
@@ -81,12 +81,12 @@ export async function keepalivedChange(
       if (heldVips.length > 0)
         for (const text of preferenceWarnings(proxy.host, [...from.values()], [...to.values()]))
           context.warn(text);
-      const turn = turnOf(proxy, needsRestart);
+      const cycle = cycleOf(proxy, needsRestart);
       const waitsAsStandby = isSimultaneous && !proxy.isDrained && (isDue(proxy) || !proxy.isRunning);
-      if (!waitsAsStandby) return turn;
+      if (!waitsAsStandby) return cycle;
       if (mayMove)
-        return { ...turn, drain: [takeOut(maybeWaiting, ALWAYS)], resume: [putBack(started, ALWAYS)] };
-      return heldVips.length === 0 ? { ...turn, ...stoppedMeanwhile(proxy) } : turn;
+        return { ...cycle, drain: [takeOut(maybeWaiting, ALWAYS)], resume: [putBack(started, ALWAYS)] };
+      return heldVips.length === 0 ? { ...cycle, ...stoppedMeanwhile(proxy) } : cycle;
     },
     ...(!isSimultaneous && { observe }),
   };
@@ -118,7 +118,7 @@ function isWriting({ differing }: Before, path: string): boolean {
   return differing.some(({ claims }) => `file ${path}` in claims);
 }
 
-function turnOf({ host, tasks, isDrained }: Before, needsRestart: boolean): ProxyTurn {
+function cycleOf({ host, tasks, isDrained }: Before, needsRestart: boolean): ProxyCycle {
   const restarted = action(
     { title: 'restart keepalived for the new router ids', run: restart('keepalived').script },
     ALWAYS,
@@ -136,7 +136,7 @@ function turnOf({ host, tasks, isDrained }: Before, needsRestart: boolean): Prox
   };
 }
 
-function stoppedMeanwhile({ tasks }: Before): Partial<ProxyTurn> {
+function stoppedMeanwhile({ tasks }: Before): Partial<ProxyCycle> {
   return {
     drain: [takeOut(waiting, ALWAYS)],
     change: withoutStart(tasks),

@@ -30,7 +30,7 @@ export interface Component {
   readonly read?: (text: string) => 'in' | 'out' | 'none';
   /** The claims of other task types that want the same thing to be out of service. */
   readonly claims?: Claims;
-  /** Only in check mode: why it may be in service when its turn comes, although it is not now. */
+  /** Only in check mode: why it may be in service when its cycle comes, although it is not now. */
   readonly mayReturn?: string | undefined;
   /** Keeps it out of service after a reboot. With this script, a component that is already out is marked too. */
   readonly persist?: Script;

@@ -31,11 +31,11 @@ const printRecord = sh`find ${RECORD} -mmin -1440 -exec cat {} + 2>/dev/null || 
 const printBoot = sh`cat /proc/sys/kernel/random/boot_id`;
 
 /**
- * The record that a host has had its turn in a run that has not ended.
+ * The record that a host has had its cycle in a run that has not ended.
  * @param job a word for what the run does, so that another playbook does not continue it
  * @param isBeforeReboot the record counts only from the next boot on
  */
-export function turnRecord(job = '', isBeforeReboot = false): Component {
+export function cycleRecord(job = '', isBeforeReboot = false): Component {
   const line = sh`"1 "${job}" "${isBeforeReboot ? sh`"$(${printBoot})"` : 'done'}`;
   return {
     id: 'rebooted',

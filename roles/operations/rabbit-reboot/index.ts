@@ -13,7 +13,7 @@ import { keepalived } from '../../domain/rolling/brokers/components.ts';
 import { rollOver } from '../../domain/rolling/brokers/operation-plays.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { proxyGates } from '../support/proxy-gates.ts';
-import { haproxy, turnRecord } from './components.ts';
+import { cycleRecord, haproxy } from './components.ts';
 import { params } from './params.ts';
 import { type Job, rebootSteps } from './steps.ts';
 
@@ -79,7 +79,7 @@ export function rebootRolling(
       {
         name: 'records',
         ...all,
-        tasks: [bookkeeping(putBack(turnRecord(), { title: 'remove the record of the turn' }))],
+        tasks: [bookkeeping(putBack(cycleRecord(), { title: 'remove the record of the turn' }))],
       },
     ],
   };

@@ -21,7 +21,7 @@ import { hasSubstitute, isOnlyProxy } from '../../domain/rolling/brokers/proxies
 import { surveyForOperation } from '../../domain/rolling/brokers/survey.ts';
 import { leaveService, type Phases, returnToService } from '../../domain/rolling/sequence.ts';
 import { factOf } from '../../domain/shared-settings/model.ts';
-import { askIsDone, broker, haproxy, turnRecord } from './components.ts';
+import { askIsDone, broker, cycleRecord, haproxy } from './components.ts';
 import { askRebootReasons, askUpdates, systemUpdates } from './needs.ts';
 import type { params } from './params.ts';
 
@@ -32,17 +32,17 @@ export interface Job extends VarsOf<typeof params> {
 }
 
 /** Why a host is drained. */
-interface Turn {
+interface Cycle {
   /** It gets what the run does with every host: the user's tasks, and the reboot of `always`. */
   readonly isAsked: boolean;
   readonly hasUpdates: boolean;
 }
 
-type PlannedTurn = Turn & { readonly phases: Phases };
+type PlannedCycle = Cycle & { readonly phases: Phases };
 
 type Context = StepContext<NoVars>;
 
-const turns = defineHandoff<ReadonlyMap<string, PlannedTurn>>({
+const cycles = defineHandoff<ReadonlyMap<string, PlannedCycle>>({
   name: 'hosts that are drained',
   from: 'the operation rabbit-reboot',
   scope: 'play',
@@ -51,25 +51,25 @@ const turns = defineHandoff<ReadonlyMap<string, PlannedTurn>>({
 /** The steps for one host at a time. A host that needs nothing stays in service. */
 export function rebootSteps(job: Job): readonly Step<NoVars>[] {
   const { proxy_group: proxyGroup } = job;
-  const forDue = (name: string, tasksOf: (context: Context, host: HostView, turn: PlannedTurn) => Tasks) =>
+  const forDue = (name: string, tasksOf: (context: Context, host: HostView, cycle: PlannedCycle) => Tasks) =>
     step<NoVars>(name, async (context) => {
-      const due = await context.received(turns);
+      const due = await context.received(cycles);
       return layoutByHost(context.hosts, (host) => {
-        const turn = due.get(host.name);
-        return turn ? tasksOf(context, host, turn) : [];
+        const cycle = due.get(host.name);
+        return cycle ? tasksOf(context, host, cycle) : [];
       });
     });
   return [
     step('see what the host needs', async (context) => {
-      const due = new Map<string, PlannedTurn>();
+      const due = new Map<string, PlannedCycle>();
       const layout = await layoutByHost(context.hosts, async (host) => {
-        const turn = await turnOf(context, host, job);
-        await noteRestarts(context, turn !== undefined && !isOnlyProxy(host, proxyGroup));
-        if (turn) due.set(host.name, { ...turn, phases: await phasesOf(context, host, proxyGroup) });
+        const cycle = await cycleOf(context, host, job);
+        await noteRestarts(context, cycle !== undefined && !isOnlyProxy(host, proxyGroup));
+        if (cycle) due.set(host.name, { ...cycle, phases: await phasesOf(context, host, proxyGroup) });
         // Check mode has not refreshed the package lists, so the task is unknown.
-        return !turn && job.upgrade && context.check ? [systemUpdates()] : [];
+        return !cycle && job.upgrade && context.check ? [systemUpdates()] : [];
       });
-      context.handOff(turns, due);
+      context.handOff(cycles, due);
       return layout;
     }),
     forDue('take the host out of service', (_context, _host, { phases }) => leaveService(phases)),
@@ -77,7 +77,7 @@ export function rebootSteps(job: Job): readonly Step<NoVars>[] {
       ...(job.upgrade ? [systemUpdates()] : []),
       ...((isAsked && job.tasks?.(host)) || []),
     ]),
-    forDue('reboot the host', (context, host, turn) => rebootTasks(context, host, turn, job)),
+    forDue('reboot the host', (context, host, cycle) => rebootTasks(context, host, cycle, job)),
     forDue('start the services', (_context, host) => [
       ...(host.groups.includes(proxyGroup) ? [putBack(haproxy)] : []),
       ...(isOnlyProxy(host, proxyGroup) ? [] : [putBack(broker, { timeLimit: 900 })]),
@@ -100,7 +100,7 @@ async function phasesOf(context: Context, host: HostView, proxyGroup: string): P
 type Tasks = readonly Task[] | Promise<readonly Task[]>;
 
 /** Undefined for a host that needs nothing. Updates and reasons to reboot are read anew, so only the rest needs a record. */
-async function turnOf(context: Context, host: HostView, job: Job): Promise<Turn | undefined> {
+async function cycleOf(context: Context, host: HostView, job: Job): Promise<Cycle | undefined> {
   const isForAll = job.always || job.tasks !== undefined;
   const isDone = !job.anew && (await factOf(host, context, askIsDone(wordFor(job, host))));
   if (isDone && isForAll)
@@ -111,29 +111,34 @@ async function turnOf(context: Context, host: HostView, job: Job): Promise<Turn 
     const text = updates.map(({ what, to }) => `${what}: ${to}`).join('\n');
     context.report({ title: `updates of ${host.name}, by its present package lists`, text, data: updates });
   }
-  const turn = { isAsked: isForAll && !isDone, hasUpdates: updates.length > 0 };
-  return turn.isAsked || turn.hasUpdates || (await rebootOf(context, host, turn, job)) ? turn : undefined;
+  const cycle = { isAsked: isForAll && !isDone, hasUpdates: updates.length > 0 };
+  return cycle.isAsked || cycle.hasUpdates || (await rebootOf(context, host, cycle, job)) ? cycle : undefined;
 }
 
 /** The task that reboots the host, if it has to now. */
-async function rebootOf(context: Context, host: HostView, turn: Turn, job: Job): Promise<Task | undefined> {
+async function rebootOf(context: Context, host: HostView, cycle: Cycle, job: Job): Promise<Task | undefined> {
   const { always, within, reboot: mayReboot = true } = job;
   if (!mayReboot) return undefined;
-  if (always && turn.isAsked) return reboot({ when: 'always', within });
+  if (always && cycle.isAsked) return reboot({ when: 'always', within });
   // This one fails if the reason is still there afterwards, as when the old kernel has booted again.
   const reasons = await factOf(host, context, askRebootReasons(context.pending(host.name)));
   return reasons?.length ? reboot({ within }) : undefined;
 }
 
-async function rebootTasks(context: Context, host: HostView, turn: Turn, job: Job): Promise<readonly Task[]> {
-  const task = await rebootOf(context, host, turn, job);
+async function rebootTasks(
+  context: Context,
+  host: HostView,
+  cycle: Cycle,
+  job: Job,
+): Promise<readonly Task[]> {
+  const task = await rebootOf(context, host, cycle, job);
   const record = bookkeeping(
-    takeOut(turnRecord(wordFor(job, host), task !== undefined), {
+    takeOut(cycleRecord(wordFor(job, host), task !== undefined), {
       title: 'record the turn of the host',
     }),
   );
   if (task === undefined) {
-    const isOpen = context.check && turn.hasUpdates && job.reboot !== false;
+    const isOpen = context.check && cycle.hasUpdates && job.reboot !== false;
     const unknown = action({ title: 'reboot if the updates need it', run: sh`:`, changedWhen: () => true });
     return isOpen ? [record, unknown] : [record];
   }

@@ -16,7 +16,7 @@ async function planned(facts: Facts = {}, vars: object = {}, check = false) {
   const state = { differing: [], isRunning: true, isUnfinished: false, isDrained: false };
   return {
     ...change,
-    ...change.turnOf({ ...state, host: first(context.hosts), tasks: [debug('', { title: 'write' })] }, []),
+    ...change.cycleOf({ ...state, host: first(context.hosts), tasks: [debug('', { title: 'write' })] }, []),
   };
 }
 

@@ -15,7 +15,7 @@ async function stopsAfter(pending: readonly Pending[]) {
     [proxy],
   );
   return [['192.0.2.200'], []].map((vips) =>
-    (change.turnOf(proxy, vips).drain ?? []).map(({ title }) => title),
+    (change.cycleOf(proxy, vips).drain ?? []).map(({ title }) => title),
   );
 }
 

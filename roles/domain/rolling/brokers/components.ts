@@ -37,7 +37,7 @@ systemctl start keepalived`,
 
 /**
  * The same, but only while it has one of these addresses: there is nothing to hand over otherwise.
- * @param mayMove whether the addresses may move to this host before its turn, in check mode
+ * @param mayMove whether the addresses may move to this host before its cycle, in check mode
  */
 export function keepalivedWith(vips: readonly string[], mayMove = false): Component {
   return {

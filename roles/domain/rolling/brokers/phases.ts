@@ -42,7 +42,7 @@ export interface Components {
 }
 
 /** What differs from one rolling change of a broker to another. */
-interface Turn {
+interface Cycle {
   readonly change?: readonly Task[];
   /** Default: the components of a restart. */
   readonly components?: Partial<Components>;
@@ -62,9 +62,9 @@ interface NewSettings {
 }
 
 /** The phases for a member of a cluster. It stays drained in the proxies that can't use it afterwards. */
-export function brokerPhases(host: HostView, survey: Survey, turn: Turn): Phases {
-  const { change = [], settings } = turn;
-  const components = { ...restartComponents(host, survey, turn), ...turn.components };
+export function brokerPhases(host: HostView, survey: Survey, cycle: Cycle): Phases {
+  const { change = [], settings } = cycle;
+  const components = { ...restartComponents(host, survey, cycle), ...cycle.components };
   const routes = survey.routes.filter(({ broker }) => broker.name === host.name);
   const unused = settings?.isUntried ? [] : routes.filter(({ fault }) => fault !== undefined);
   const [revive, commit] = [putBack(components.maintenance), [components.removeRecord]];
@@ -77,7 +77,7 @@ export function brokerPhases(host: HostView, survey: Survey, turn: Turn): Phases
   ];
   return {
     check: [
-      ...(turn.isJudged
+      ...(cycle.isJudged
         ? []
         : [safeToRestart(host.name, host.setting(configSettings, 'rabbit_config_restart_within'))]),
       ...(survey.context.playHosts.length > 1 ? othersServe(brokerOf(host), [...survey.proxies.keys()]) : []),
@@ -134,7 +134,7 @@ export function proxyPhases(host: HostView, survey: Survey, stopped: Component |
   };
 }
 
-function restartComponents(host: HostView, { proxies }: Survey, { mayMove }: Turn): Components {
+function restartComponents(host: HostView, { proxies }: Survey, { mayMove }: Cycle): Components {
   const vips = virtualAddresses([host]);
   return {
     keepalived:

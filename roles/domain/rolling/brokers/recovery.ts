@@ -54,7 +54,7 @@ export function recoverForOperation(
 
 /**
  * Recovery for the roles of site.ts. A broker with untried settings keeps its record, so that it
- * has the next turn, and gets clients only from the proxies that it serves.
+ * has the next cycle, and gets clients only from the proxies that it serves.
  * @param mayGoBack whether such a broker gets its previous settings if it does not boot, or has an alarm
  */
 export async function recoverForRole<V>(
@@ -91,7 +91,7 @@ export async function recoverForRole<V>(
         rollback: settingsRollback(name, others, recoverBroker(host, proxies)),
       });
     const want = wants.get(name);
-    // With an alarm it would never get its turn. This run may have corrected its files, so it loads them before it is judged.
+    // With an alarm it would never get its cycle. This run may have corrected its files, so it loads them before it is judged.
     if (want && ownAlarms(health.get(name)).length > 0) return [...trial([restarted(want)]), ...parts];
     return [...parts, ...trial(answers.get(name) === 'failing' ? [startedAgain(name)] : [])];
   };

@@ -21,7 +21,7 @@ import { afterProxies, type Wants } from './both-sides.ts';
 import { type Due, dueOf, orderOf } from './order.ts';
 import { brokerPhases, deadLetterRefusal, runOn, standalonePhases } from './phases.ts';
 import { recoverForRole } from './recovery.ts';
-import { type Survey, surveyOf, warnAboutTurns } from './survey.ts';
+import { type Survey, surveyOf, warnAboutCycles } from './survey.ts';
 import { currentAddresses, isLagging } from './switching.ts';
 import { ownAlarms } from './trial.ts';
 
@@ -87,11 +87,11 @@ function stepsFor<V>(
     const brokers = [...due.members, ...due.singles];
     if (brokers.length === 0) return;
     const survey = await surveyOf(context, proxyGroupOf(context), brokers);
-    const [alone, turns] = await Promise.all([
-      standaloneTurns(context, due, survey),
-      memberTurns(context, due, survey),
+    const [alone, cycles] = await Promise.all([
+      standaloneCycles(context, due, survey),
+      memberCycles(context, due, survey),
     ]);
-    const ofFirst = tasksOfFirst(context, turns);
+    const ofFirst = tasksOfFirst(context, cycles);
     return (host) => [...alone(host), ...ofFirst(host)];
   };
   return [
@@ -106,7 +106,7 @@ function restartOf({ wants }: Due, host: string): readonly Task[] {
   return want === undefined ? [] : [restarted(want)];
 }
 
-async function standaloneTurns<V>(context: StepContext<V>, due: Due, survey: Survey): Promise<Layout<V>> {
+async function standaloneCycles<V>(context: StepContext<V>, due: Due, survey: Survey): Promise<Layout<V>> {
   const [refusals, health] = await Promise.all([
     deadLetterRefusal(context, due.singles),
     context.query(due.singles, askHealth),
@@ -114,20 +114,20 @@ async function standaloneTurns<V>(context: StepContext<V>, due: Due, survey: Sur
   return (host) => {
     const { name } = host;
     if (!due.singles.some((each) => each.name === name)) return [];
-    const turn = {
+    const cycle = {
       isUntried: due.untried.has(name),
       hasAlarm: ownAlarms(health.get(name)).length > 0,
     };
     return [
       ...refusals,
       ...restartSequence(restartOf(due, name), (change) =>
-        standalonePhases(host, survey, { ...turn, change }),
+        standalonePhases(host, survey, { ...cycle, change }),
       ),
     ];
   };
 }
 
-async function memberTurns<V>(context: StepContext<V>, due: Due, survey: Survey): Promise<readonly Task[]> {
+async function memberCycles<V>(context: StepContext<V>, due: Due, survey: Survey): Promise<readonly Task[]> {
   const { wants, members, untried, missing } = due;
   if (members.length === 0) return [];
   if (missing.length > 0) {
@@ -139,17 +139,17 @@ async function memberTurns<V>(context: StepContext<V>, due: Due, survey: Survey)
   const lagging = namesOn('proxy', routes.filter(isLagging)).join(', ');
   if (later.length > 0)
     await postpone(context, afterProxies, later, wants, `the HAProxy of ${lagging} has its new settings`);
-  const [refusals] = await Promise.all([deadLetterRefusal(context, members), warnAboutTurns(survey, now)]);
+  const [refusals] = await Promise.all([deadLetterRefusal(context, members), warnAboutCycles(survey, now)]);
   await noteRestarts(context, later.length + refusals.length === 0);
-  const turns = now.flatMap((host, index) => {
+  const cycles = now.flatMap((host, index) => {
     const others = [...now.slice(index + 1), ...later].map(({ name }) => name);
     const settings = { others, isUntried: untried.has(host.name) };
-    const turn = { mayMove: context.check && index > 0, settings };
-    const phasesAround = (change: readonly Task[]) => brokerPhases(host, survey, { ...turn, change });
+    const cycle = { mayMove: context.check && index > 0, settings };
+    const phasesAround = (change: readonly Task[]) => brokerPhases(host, survey, { ...cycle, change });
     return runOn(host.name, restartSequence(restartOf(due, host.name), phasesAround));
   });
   const addresses = namesOn('proxy', routes).flatMap((on) => runOn(on, currentAddresses(routes, on)));
-  return [...refusals, ...addresses, ...turns];
+  return [...refusals, ...addresses, ...cycles];
 }
 
 async function postpone<V>(

@@ -44,7 +44,7 @@ export async function surveyForOperation(
   brokers: readonly HostView[],
 ): Promise<Survey> {
   const survey = await surveyOf(context, proxyGroup, brokers);
-  await warnAboutTurns(survey, brokers);
+  await warnAboutCycles(survey, brokers);
   return withCurrentLinks(survey, ({ fault }) => fault === undefined);
 }
 
@@ -57,7 +57,7 @@ export function withCurrentLinks(survey: Survey, isRequired: (route: Tried) => b
 }
 
 /** Warns about what clients will notice while these brokers are out of service. */
-export async function warnAboutTurns(
+export async function warnAboutCycles(
   { context, proxyGroup, proxies }: Survey,
   brokers: readonly HostView[],
 ): Promise<void> {

@@ -29,7 +29,7 @@ export function isDue<V>({ differing, isUnfinished }: ProxyBefore<V>): boolean {
 }
 
 /** How one proxy changes. `resume` runs after all proxies have changed. */
-export interface ProxyTurn extends Pick<Phases, 'drain' | 'change' | 'verify' | 'resume'> {
+export interface ProxyCycle extends Pick<Phases, 'drain' | 'change' | 'verify' | 'resume'> {
   /** The files and links that a rollback restores. */
   readonly paths: readonly string[];
   /** Makes the service use the restored files, whose paths are in `$restored`. */
@@ -42,7 +42,7 @@ export interface ProxyChange<V> {
   readonly isSimultaneous: boolean;
   /** The virtual IPs afterwards. Default: the ones that are in use now. */
   readonly vips?: readonly string[];
-  turnOf(proxy: ProxyBefore<V>, heldVips: readonly string[]): ProxyTurn;
+  cycleOf(proxy: ProxyBefore<V>, heldVips: readonly string[]): ProxyCycle;
   /** A test of the changed proxies that also needs the other hosts. @throws PlayError `failed` */
   observe?(context: StepContext<V>, changed: readonly HostView[], vips: readonly string[]): Promise<void>;
   /** Logs in through the changed proxies. @param vips the virtual IPs that they hold @throws PlayError `failed` */

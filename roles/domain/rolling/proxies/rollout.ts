@@ -15,7 +15,7 @@ import { askVrrpLines, routerIds } from '../../keepalived/vrrp-lines.ts';
 import type { ServiceName } from '../../markers/proxy-backup.ts';
 import { ALWAYS, failAfterRollback, failing, returnToService, rollingSequence } from '../sequence.ts';
 import { backUp, discardBackup, restoreBackup } from './backup.ts';
-import { isDue, type ProxyBefore, type ProxyChange, type ProxyTurn } from './change.ts';
+import { isDue, type ProxyBefore, type ProxyChange, type ProxyCycle } from './change.ts';
 
 /** A change of one service on all proxies: the tasks of the first step, and the later steps. */
 export interface Rollout<V> extends Record<'changeActive' | 'resume' | 'commit', Step<V>> {
@@ -45,7 +45,7 @@ export async function planRollout<V>(
   const needsCanary = due.length > 1 && (active.length === 0 || active.length === due.length);
   const last = needsCanary && !change.isSimultaneous ? due.slice(1) : active;
   const planned = proxies.map((proxy) => ({
-    ...phasesOf(service, proxy, change.turnOf(proxy, heldBy(proxy)), context.check),
+    ...phasesOf(service, proxy, change.cycleOf(proxy, heldBy(proxy)), context.check),
     name: proxy.host.name,
     isLast: last.includes(proxy),
   }));
@@ -122,11 +122,11 @@ async function heldVips<V>({
 function phasesOf<V>(
   service: ServiceName,
   proxy: ProxyBefore<V>,
-  turn: ProxyTurn,
+  cycle: ProxyCycle,
   check: boolean,
 ): ProxyTasks {
   const { name } = proxy.host;
-  const { paths, activate, drain = [], change = [], verify = [], resume = [] } = turn;
+  const { paths, activate, drain = [], change = [], verify = [], resume = [] } = cycle;
   if (check || !isDue(proxy)) {
     const test = check || proxy.isRunning || proxy.isDrained ? [] : testAfterStart(service, name, verify);
     return { sequence: [...drain, ...change, ...test], resume, rollback: [], commit: [] };

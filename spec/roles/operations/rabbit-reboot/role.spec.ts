@@ -9,7 +9,7 @@ import {
   sh,
 } from '../../../../lib/index.ts';
 import { takeOut } from '../../../../roles/domain/markers/out-of-service.ts';
-import { askIsDone, turnRecord } from '../../../../roles/operations/rabbit-reboot/components.ts';
+import { askIsDone, cycleRecord } from '../../../../roles/operations/rabbit-reboot/components.ts';
 import {
   type RebootRoll,
   rabbitReboot,
@@ -75,7 +75,7 @@ function contextFor(name: string, answers: Answers, rest: Partial<StepContext<No
   );
 }
 
-async function turn(
+async function cycle(
   name: string,
   roll: RebootRoll,
   answers: Answers = {},
@@ -92,11 +92,11 @@ async function turn(
 describe('a rolling reboot', () => {
   it('leaves a host alone that needs nothing', async () => {
     for (const name of Object.keys(GROUPS))
-      assert.deepEqual(await turn(name, { upgrade: true }), { titles: [], warnings: '' });
+      assert.deepEqual(await cycle(name, { upgrade: true }), { titles: [], warnings: '' });
   });
 
   it('drains a host that is broker and proxy before anything else, and puts its broker back before its clients', async () => {
-    const { titles } = await turn('both', { always: true, upgrade: true, tasks: [own] });
+    const { titles } = await cycle('both', { always: true, upgrade: true, tasks: [own] });
     assert.deepEqual(
       titles.filter((title) => !title.includes('HAProxy of proxy')),
       [
@@ -127,7 +127,7 @@ describe('a rolling reboot', () => {
   });
 
   it('touches no broker on a proxy, and stops its Keepalived first although it only stands by', async () => {
-    const { titles } = await turn('proxy', {}, NEEDED);
+    const { titles } = await cycle('proxy', {}, NEEDED);
     assert.deepEqual([titles[0], titles.at(-1)], ['take out keepalived', 'put back keepalived']);
     assert.doesNotMatch(titles.join(), /broker|behind/);
   });
@@ -154,20 +154,20 @@ describe('a rolling reboot', () => {
   const workIn = (titles: readonly string[]) => titles.filter((title) => /^(reboot|up)/.test(title));
   for (const [title, [roll, answers, work]] of Object.entries(CASES))
     it(title, async () => {
-      const { titles } = await turn('broker', roll, answers);
+      const { titles } = await cycle('broker', roll, answers);
       assert.deepEqual(workIn(titles), work);
       assert.equal(titles.includes("take out the broker's clients (maintenance mode)"), work.length > 0);
     });
 
   it('does not claim in check mode to know what updates will need', async () => {
     const predicted = async (answers: Answers) =>
-      workIn((await turn('broker', { upgrade: true }, answers, { check: true })).titles);
+      workIn((await cycle('broker', { upgrade: true }, answers, { check: true })).titles);
     assert.deepEqual(await predicted(HAS_UPDATES), [UPDATES, 'reboot if the updates need it']);
     assert.deepEqual(await predicted({}), [UPDATES]);
   });
 
   it('warns that the only proxy is away', async () => {
-    const { warnings } = await turn(
+    const { warnings } = await cycle(
       'both',
       { always: true },
       {},
@@ -216,7 +216,7 @@ inEveryShell('the record of a turn in a rolling reboot', (box) => {
   const boot = (id: string) => writeFileSync(box().path('proc/sys/kernel/random/boot_id'), `${id}\n`);
   const isDone = async (job: string) => askIsDone(job).parse(await box().run(askIsDone(job).script));
   const record = async (isBeforeReboot: boolean) => {
-    const task = takeOut(turnRecord('job', isBeforeReboot));
+    const task = takeOut(cycleRecord('job', isBeforeReboot));
     await box().run((await look(box(), task)).apply().script, { setE: true });
     assert.deepEqual((await look(box(), task)).changes, []);
   };

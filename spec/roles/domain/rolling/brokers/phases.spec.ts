@@ -31,7 +31,11 @@ function route(proxy: string, overrides: Partial<Tried> = {}): Tried {
 }
 
 /** The phases of host `a`, which has the virtual IP. Hosts `a` and `b` are both brokers and proxies. */
-function phasesOf(overrides: Partial<Survey> = {}, turn: Parameters<typeof brokerPhases>[2] = {}, vars = {}) {
+function phasesOf(
+  overrides: Partial<Survey> = {},
+  cycle: Parameters<typeof brokerPhases>[2] = {},
+  vars = {},
+) {
   const survey: Survey = {
     context: contextOf(),
     proxyGroup: 'proxies',
@@ -44,7 +48,7 @@ function phasesOf(overrides: Partial<Survey> = {}, turn: Parameters<typeof broke
     drained: new Map(),
     ...overrides,
   };
-  return brokerPhases(hostOf('a', vars), survey, turn);
+  return brokerPhases(hostOf('a', vars), survey, cycle);
 }
 
 /** Compares each task, as `HOST: TITLE`, with one pattern. */

@@ -103,7 +103,7 @@ describe('the restart for changed files', () => {
   it('restarts members one after the other, each without virtual IP and clients', async () => {
     const [first, ...others] = await laidOut(1, { members: [a, b, c], outdated: ['b', 'c'] });
     assert.deepEqual(others, [[], []]);
-    const turn = (host: string) => [
+    const cycle = (host: string) => [
       `wait until the cluster can do without this broker | ${host}`,
       `wait until the HAProxy of a can do without ${host} | a`,
       `wait until the HAProxy of b can do without ${host} | b`,
@@ -123,7 +123,7 @@ describe('the restart for changed files', () => {
       `put back keepalived | ${host}`,
       `remove the record of the restart | ${host}`,
     ];
-    assert.deepEqual(titles(first), [...turn('b'), ...turn('c')]);
+    assert.deepEqual(titles(first), [...cycle('b'), ...cycle('c')]);
   });
 
   it('waits while the restart would cost a majority or a mirror, and says why', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ProxyState } from '../../../../../roles/domain/rolling/brokers/proxies.ts';
-import { surveyOf, warnAboutTurns } from '../../../../../roles/domain/rolling/brokers/survey.ts';
+import { surveyOf, warnAboutCycles } from '../../../../../roles/domain/rolling/brokers/survey.ts';
 import { Sides } from './sides.ts';
 
 const VIP = '192.0.2.200';
@@ -11,7 +11,7 @@ async function warningsFor(proxies: Record<string, ProxyState>, vips = [VIP]): P
   const { context, hosts } = new Sides(['a'], () => ({})).run(() => ({ keepalived_vips: vips }));
   const warnings: string[] = [];
   const survey = await surveyOf({ ...context, warn: (text) => warnings.push(text) }, 'proxies', []);
-  await warnAboutTurns({ ...survey, proxies: new Map(Object.entries(proxies)) }, hosts);
+  await warnAboutCycles({ ...survey, proxies: new Map(Object.entries(proxies)) }, hosts);
   return warnings.filter((text) => text.includes('virtual IP'));
 }
 

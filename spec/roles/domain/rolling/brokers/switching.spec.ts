@@ -83,7 +83,7 @@ async function play(sides: Sides, inventory: Inventory, most = Number.POSITIVE_I
 }
 
 describe('a setting that brokers and proxies share', () => {
-  const turn = (host: string) => [`take out ${host}`, `restart ${host}`, `put back ${host}`];
+  const cycle = (host: string) => [`take out ${host}`, `restart ${host}`, `put back ${host}`];
 
   it('reaches one broker, then the proxies, then the other brokers', async () => {
     for (const inventory of [HEADER, PORT, ADDRESS])
@@ -91,8 +91,8 @@ describe('a setting that brokers and proxies share', () => {
         'take out a',
         'restart a',
         'reload, put back a, take out b, take out c',
-        ...turn('b'),
-        ...turn('c'),
+        ...cycle('b'),
+        ...cycle('c'),
       ]);
   });
 
@@ -106,7 +106,7 @@ describe('a setting that brokers and proxies share', () => {
   });
 
   it('reaches all brokers first if they keep the old port', async () => {
-    assert.deepEqual(await play(three(), BOTH_PORTS), [...['a', 'b', 'c'].flatMap(turn), 'reload']);
+    assert.deepEqual(await play(three(), BOTH_PORTS), [...['a', 'b', 'c'].flatMap(cycle), 'reload']);
   });
 
   for (const [what, names, one, other] of [

@@ -113,7 +113,7 @@ async function rolled({
         if (changed.some(({ name }) => name === rejectsLogins))
           throw new PlayError({ kind: 'failed', what: 'no login' });
       },
-      turnOf: ({ tasks }) => ({
+      cycleOf: ({ tasks }) => ({
         paths: [],
         activate: sh`:`,
         change: tasks,
@@ -378,7 +378,7 @@ inEveryShell('the takeover of a service with another PID file', (box) => {
       configure: () => () => [task('write')],
       changeOf: async () => ({
         isSimultaneous: false,
-        turnOf: ({ tasks }) => ({ paths: [], activate: sh`:`, change: tasks }),
+        cycleOf: ({ tasks }) => ({ paths: [], activate: sh`:`, change: tasks }),
       }),
     }).changeStandby({
       ...base,

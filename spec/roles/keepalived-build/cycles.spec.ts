@@ -23,8 +23,8 @@ interface Given extends Partial<ServiceState> {
   readonly facts?: Facts;
 }
 
-/** The turn of proxy a, which gets new variables. Proxy b needs no change. */
-async function turnFor(
+/** The cycle of proxy a, which gets new variables. Proxy b needs no change. */
+async function cycleFor(
   vars: object,
   { from = {}, file = 'keepalived.conf', held = [], facts, ...state }: Given = {},
 ) {
@@ -44,8 +44,8 @@ async function turnFor(
     ...(host.name === 'a' && { differing: [START, writing(file)], ...state }),
   }));
   const change = await keepalivedChange(context, proxies);
-  const other = (isRunning: boolean) => change.turnOf({ ...first(proxies.slice(1)), isRunning }, []);
-  return { ...change, ...change.turnOf(first(proxies), held), other, context, warnings };
+  const other = (isRunning: boolean) => change.cycleOf({ ...first(proxies.slice(1)), isRunning }, []);
+  return { ...change, ...change.cycleOf(first(proxies), held), other, context, warnings };
 }
 
 describe('a change of a running Keepalived', () => {
@@ -53,7 +53,7 @@ describe('a change of a running Keepalived', () => {
   const SLOWER = { keepalived_advert_int: 2 };
 
   it('keeps the standby running if the VRRP settings stay the same', async () => {
-    const { isSimultaneous, drain, change, verify, resume, paths, vips } = await turnFor({
+    const { isSimultaneous, drain, change, verify, resume, paths, vips } = await cycleFor({
       keepalived_check_fall: 5,
     });
     assert.deepEqual([isSimultaneous, drain, vips], [false, undefined, [VIP]]);
@@ -67,26 +67,26 @@ describe('a change of a running Keepalived', () => {
     );
     assert.match(paths.join(), /keepalived.conf.*auth.conf.*check_haproxy.*current/);
     assert.ok(paths.includes('/usr/libexec/keepalived/ts-play-reset-connections'));
-    assert.equal((await turnFor(SLOWER, { file: 'check_haproxy' })).isSimultaneous, false);
+    assert.equal((await cycleFor(SLOWER, { file: 'check_haproxy' })).isSimultaneous, false);
   });
 
   it('stops the standby for new VRRP settings, for a new password and after an interruption', async () => {
-    for (const turn of await Promise.all([
-      turnFor(SLOWER),
-      turnFor({}, { from: SLOWER }),
-      turnFor({}, { file: 'auth.conf' }),
-      turnFor({}, { isUnfinished: true }),
+    for (const cycle of await Promise.all([
+      cycleFor(SLOWER),
+      cycleFor({}, { from: SLOWER }),
+      cycleFor({}, { file: 'auth.conf' }),
+      cycleFor({}, { isUnfinished: true }),
     ])) {
       assert.deepEqual(
-        [turn.drain, turn.change, turn.resume].map((tasks) => titlesOf(tasks)),
+        [cycle.drain, cycle.change, cycle.resume].map((tasks) => titlesOf(tasks)),
         [['take out keepalived'], ['write'], ['put back keepalived', 'start']],
       );
-      assert.deepEqual([turn.isSimultaneous, turn.observe], [true, undefined]);
+      assert.deepEqual([cycle.isSimultaneous, cycle.observe], [true, undefined]);
     }
   });
 
   it('leaves a drained or converged standby alone, and starts a stopped standby last', async () => {
-    const { drain, resume, other } = await turnFor(SLOWER, { isDrained: true });
+    const { drain, resume, other } = await cycleFor(SLOWER, { isDrained: true });
     assert.deepEqual(
       [drain, resume, other(true).drain, other(false).drain?.length],
       [undefined, [], undefined, 1],
@@ -95,15 +95,15 @@ describe('a change of a running Keepalived', () => {
 
   it('warns about an election only on the holder of the virtual IP', async () => {
     const vars = { keepalived_virtual_router_id: 60 };
-    assertMatches((await turnFor(vars, { held: [VIP] })).warnings, /192.0.2.200 unreachable for about 4 s/);
-    assertMatches((await turnFor(vars)).warnings);
-    assertMatches((await turnFor(SLOWER, { held: [VIP] })).warnings);
+    assertMatches((await cycleFor(vars, { held: [VIP] })).warnings, /192.0.2.200 unreachable for about 4 s/);
+    assertMatches((await cycleFor(vars)).warnings);
+    assertMatches((await cycleFor(SLOWER, { held: [VIP] })).warnings);
   });
 
   it('restarts only if a held virtual IP moves to another running virtual router', async () => {
     const hasRestart = async (vars: object) =>
       /restart/.test(
-        titlesOf((await turnFor(vars, { from: second(), held: [VIP, SECOND_VIP] })).change).join(),
+        titlesOf((await cycleFor(vars, { from: second(), held: [VIP, SECOND_VIP] })).change).join(),
       );
     assert.equal(await hasRestart({ keepalived_vips: [VIP, SECOND_VIP] }), true);
     for (const vars of [second(), second({ virtual_router_id: 53 }), {}])
@@ -112,20 +112,20 @@ describe('a change of a running Keepalived', () => {
 
   it('warns if a new virtual router cannot start on its preferred host', async () => {
     const [vars, held] = [second({ prefer: 'b' }), [VIP]];
-    assertMatches((await turnFor(vars, { held })).warnings, /despite prefer: b/);
-    for (const turn of [
-      turnFor(vars),
-      turnFor(vars, { held, from: vars }),
-      turnFor(vars, { held, file: 'auth.conf' }),
-      turnFor({ ...vars, keepalived_preempt: true }, { held }),
-      turnFor(second(), { held }),
+    assertMatches((await cycleFor(vars, { held })).warnings, /despite prefer: b/);
+    for (const cycle of [
+      cycleFor(vars),
+      cycleFor(vars, { held, from: vars }),
+      cycleFor(vars, { held, file: 'auth.conf' }),
+      cycleFor({ ...vars, keepalived_preempt: true }, { held }),
+      cycleFor(second(), { held }),
     ])
-      assertMatches((await turn).warnings);
+      assertMatches((await cycle).warnings);
   });
 
   it('fails if the changed standby takes the virtual IP too, or could not take over', async () => {
     async function observeWith(facts: Facts) {
-      const { observe = assert.fail(), context } = await turnFor({}, { facts });
+      const { observe = assert.fail(), context } = await cycleFor({}, { facts });
       return observe(context, context.hosts, [VIP]);
     }
     await observeWith({});
@@ -141,7 +141,7 @@ describe('the rollback of Keepalived', () => {
   const { verbsOf } = useSystemd();
 
   it('reloads for a file, restarts for a program, and leaves a drained service stopped', async () => {
-    const { activate } = await turnFor({});
+    const { activate } = await cycleFor({});
     for (const [restored, verbs] of [
       ['check_haproxy', ''],
       ['auth.conf', 'reload'],
@@ -157,6 +157,6 @@ ${activate}`),
 ${activate}`),
       'restart',
     );
-    assert.equal(await verbsOf((await turnFor({}, { isDrained: true })).activate), '');
+    assert.equal(await verbsOf((await cycleFor({}, { isDrained: true })).activate), '');
   });
 });
