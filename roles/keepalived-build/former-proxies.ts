@@ -1,5 +1,5 @@
 import type { Gate, Step } from '../../lib/index.ts';
-import { surveyProxies } from '../domain/former-proxies/survey.ts';
+import { readProxyMembership } from '../domain/former-proxies/membership.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 
 /** A proxy that has left the group would not get new VRRP settings, and would then take the virtual IPs too. */
@@ -7,7 +7,7 @@ export const formerProxiesCanStop: Gate = {
   name: 'hosts that have left the group of proxies can be stopped',
   at: ['preflight'],
   async check(context) {
-    const { former } = await surveyProxies(context);
+    const { former } = await readProxyMembership(context);
     return former.length === 0 ? [] : (await import('./retire.ts')).obstacles(context, former);
   },
 };
@@ -18,7 +18,7 @@ export const formerProxiesCanStop: Gate = {
  */
 export function stopFormerProxies(moment: 'before' | 'after'): Step<KeepalivedVars> {
   return async (context) => {
-    const survey = await surveyProxies(context);
+    const survey = await readProxyMembership(context);
     if (survey.former.length + survey.outdated.length === 0) return () => [];
     return (await import('./retire.ts')).retire(context, survey, moment);
   };

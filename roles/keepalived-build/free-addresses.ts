@@ -1,5 +1,5 @@
 import { defineFact, type Fact, type Gate, sh } from '../../lib/index.ts';
-import { surveyProxies } from '../domain/former-proxies/survey.ts';
+import { readProxyMembership } from '../domain/former-proxies/membership.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { addressFact, misplaced } from '../domain/keepalived/vip.ts';
 import { keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
@@ -55,7 +55,7 @@ export const freeAddresses: Gate = {
     // A proxy that does not answer may be the holder.
     if (unheld.length === 0 || seen.size < playHosts.length) return [];
     // This run stops the former proxies.
-    const { former } = await surveyProxies(context);
+    const { former } = await readProxyMembership(context);
     const views = [...(await query([...playHosts, ...former], askNeighbours(unheld))).values()];
     const ours = views.flatMap(({ own }) => own);
     const taken = new Map(views.flatMap(({ answers }) => answers).filter(([, mac]) => !ours.includes(mac)));

@@ -7,7 +7,7 @@ import {
   type Task,
 } from '../../lib/index.ts';
 import { askProxyServices, recordOf } from '../domain/former-proxies/fact.ts';
-import type { Survey } from '../domain/former-proxies/survey.ts';
+import type { ProxyMembership } from '../domain/former-proxies/membership.ts';
 import { proxiesRecorded, proxyStopped } from '../domain/former-proxies/tasks.ts';
 import { askDeployedKeepalived } from '../domain/keepalived/deployed.ts';
 import { keepalivedFaults } from '../domain/keepalived/standby.ts';
@@ -40,7 +40,7 @@ export async function obstacles(
 /** The tasks that stop the former proxies, and finally update the record. */
 export async function retire(
   context: Context,
-  { former, unreachable, deleted, outdated }: Survey,
+  { former, unreachable, deleted, outdated }: ProxyMembership,
   moment: 'before' | 'after',
 ): Promise<Layout<KeepalivedVars>> {
   const stops =

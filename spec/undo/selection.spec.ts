@@ -4,8 +4,8 @@ import { notified } from '../../lib/model/handler.ts';
 import { type Attempt, attemptsOf, hasFailed, type Journal } from '../../lib/undo/restore/attempts.ts';
 import type { UndoOptions, UndoProposal } from '../../lib/undo/restore/options.ts';
 import type { Records } from '../../lib/undo/restore/read.ts';
+import { type Context, loadAccounts, runsToUndo } from '../../lib/undo/restore/recorded-runs.ts';
 import { Rollback } from '../../lib/undo/restore/rollback.ts';
-import { type Context, loadAccounts, runsToUndo } from '../../lib/undo/restore/survey.ts';
 import type { StoredRun } from '../../lib/undo/store/format.ts';
 import { type Edit, fileAt, planFor, valueIs } from './records.ts';
 

@@ -1,7 +1,7 @@
 // The inventory names of one machine share their records, so a rollback can't select only one of these names.
 import { PlayError } from '../../util/errors.ts';
 import type { StoredRun } from '../store/format.ts';
-import type { Account } from './survey.ts';
+import type { Account } from './recorded-runs.ts';
 
 /** @returns warnings, with `force` @throws PlayError `failed` if the rollback would include the changes of an excluded host */
 export function checkExcludedHosts(

@@ -9,8 +9,8 @@ import { perRun } from '../../util/run-scope.ts';
 import type { Attempt } from './attempts.ts';
 import type { UndoOptions } from './options.ts';
 import type { Procedures } from './procedures.ts';
+import type { Context } from './recorded-runs.ts';
 import { Rollback } from './rollback.ts';
-import type { Context } from './survey.ts';
 
 /** The hosts on which a run has changed something as one user. */
 export type Target = Pick<Play, 'hosts' | 'become'>;
@@ -40,7 +40,7 @@ export function undoPlays(
     ...playOf(name, 'undo-records', target, (context) => read(context).then(() => new Map())),
     ...(serial !== undefined && { maxFailed: 0 }),
   });
-  const surveys = targets.map((target, i) =>
+  const readingPlays = targets.map((target, i) =>
     reading(`read records ${i + 1}`, target, (context) => rollback().load(i, context)),
   );
   const plays = targets.flatMap((target, i) => {
@@ -59,7 +59,7 @@ export function undoPlays(
     hostPriorities.set(batches, (host) => rollback().urgency.get(host) ?? 0);
     return [reading(`prepare ${name}`, target, prepare), batches];
   });
-  return { name: 'undo', plays: [...surveys.slice(1), ...plays] };
+  return { name: 'undo', plays: [...readingPlays.slice(1), ...plays] };
 }
 
 function playOf(

@@ -16,7 +16,6 @@ import { type Plan, planOf } from './plan.ts';
 import type { Procedures } from './procedures.ts';
 import { isProcedure, procedureError } from './procedures.ts';
 import { restartsWithMixedFiles, timerSeconds } from './protection.ts';
-import { describeResults, failureOf, resultOf, sumOf, type UndoResult } from './result.ts';
 import {
   type Account,
   type Context,
@@ -24,7 +23,8 @@ import {
   loadAccounts,
   possiblyRetried,
   runsToUndo,
-} from './survey.ts';
+} from './recorded-runs.ts';
+import { describeResults, failureOf, resultOf, sumOf, type UndoResult } from './result.ts';
 import { tasksOf } from './tasks.ts';
 import { withSpaceForTimer } from './timer-space.ts';
 import { urgencyOf } from './urgency.ts';

@@ -4,7 +4,7 @@ import { fileName } from '../../model/handler-marker.ts';
 import { inMarkerFolders } from '../../model/host-state.ts';
 import { sh } from '../../util/sh.ts';
 import type { History } from './history.ts';
-import type { Context } from './survey.ts';
+import type { Context } from './recorded-runs.ts';
 
 /** 3 if a handler of the run has failed on the host; 1 if one is only pending, as on a host that waited for another; otherwise 0. */
 export async function urgencyOf(name: string, { handlers }: History, { query }: Context): Promise<number> {

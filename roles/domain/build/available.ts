@@ -1,9 +1,9 @@
 import type { Gate, GateContext, HostView, RoleSettings, VarsSchema } from '../../../lib/index.ts';
 import { unavailable } from '../unavailable.ts';
+import { artifactFact, buildStateFact } from './build-state.ts';
 import { lookUp } from './cache.ts';
 import type { ProgramOrigin } from './provide.ts';
 import { fingerprint, type Recipe } from './recipe.ts';
-import { artifactFact, surveyFact } from './survey.ts';
 
 /**
  * The repositories of each proxy have the program's package, or the packages for its build. A host that has the build is asked
@@ -43,18 +43,18 @@ async function needed(
   host: HostView,
   recipe: Recipe,
 ): Promise<readonly string[]> {
-  const own = (await query([host], surveyFact(recipe))).get(host.name);
+  const own = (await query([host], buildStateFact(recipe))).get(host.name);
   if (own === undefined) return [];
   const print = fingerprint(recipe, own.platform);
   if (own.installed.has(print)) return [];
   const { build, runtime } = recipe.needs(own.platform);
   if (cacheDir === undefined || typeof (await lookUp(cacheDir, print)) === 'object') return runtime;
-  const [surveys, archives] = await Promise.all([
-    query(next, surveyFact(recipe)),
+  const [buildStates, archives] = await Promise.all([
+    query(next, buildStateFact(recipe)),
     query(next, artifactFact(print)),
   ]);
   const isMade =
-    [...surveys.values()].some(({ installed }) => installed.has(print)) ||
+    [...buildStates.values()].some(({ installed }) => installed.has(print)) ||
     [...archives.values()].some(Boolean);
   return isMade ? runtime : [...new Set([...build, ...runtime])];
 }

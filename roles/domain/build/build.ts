@@ -9,8 +9,8 @@ import {
   uploadedPath,
 } from '../../../lib/index.ts';
 import { written } from '../written.ts';
+import { artifactFact } from './build-state.ts';
 import { artifactPath, folderName, homeOf, type Recipe, STAMP } from './recipe.ts';
-import { artifactFact } from './survey.ts';
 
 /** One build, made on this host and kept there as an archive. */
 export interface BuildWant {

@@ -1,8 +1,8 @@
 import { link, type RoleHost, type StepContext, type Task, type TaskOptions } from '../../../lib/index.ts';
 import { byHost } from '../per-host.ts';
 import { verdict } from '../verdict.ts';
+import { buildStateFact } from './build-state.ts';
 import { currentOf, homeOf, type Recipe } from './recipe.ts';
-import { surveyFact } from './survey.ts';
 
 /** The program whose builds are listed. */
 type Program = Pick<Recipe, 'root' | 'name'>;
@@ -14,7 +14,7 @@ export function listInstalled<V>(
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   return byHost(context.hosts, async (host) => {
     const program = programOf(host);
-    return program && (await context.query([host], surveyFact(program))).get(host.name)?.folders;
+    return program && (await context.query([host], buildStateFact(program))).get(host.name)?.folders;
   });
 }
 

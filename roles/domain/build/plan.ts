@@ -1,8 +1,8 @@
 import type { StepContext } from '../../../lib/index.ts';
+import { buildStateFact } from './build-state.ts';
 import { type Artifact, lookUp } from './cache.ts';
 import type { Platform } from './platform.ts';
 import { fingerprint, type Recipe } from './recipe.ts';
-import { surveyFact } from './survey.ts';
 
 /** The build that one host needs, and whether it is installed. */
 export interface HostPlan {
@@ -15,7 +15,7 @@ export interface HostPlan {
 }
 
 /** Finds out which build each host of the play needs, and whether it is installed. */
-export async function survey<V>(
+export async function buildState<V>(
   context: StepContext<V>,
   recipeOf: (vars: V) => Recipe | undefined,
 ): Promise<ReadonlyMap<string, HostPlan>> {
@@ -23,7 +23,7 @@ export async function survey<V>(
     context.hosts.map(async (host) => {
       const recipe = recipeOf(host.vars);
       if (recipe === undefined) return [];
-      const answer = (await context.query([host], surveyFact(recipe))).get(host.name);
+      const answer = (await context.query([host], buildStateFact(recipe))).get(host.name);
       if (answer === undefined) return [];
       const print = fingerprint(recipe, answer.platform);
       const installed = answer.installed.has(print);

@@ -11,14 +11,14 @@ import {
   type TaskOptions,
 } from '../../../lib/index.ts';
 import { build } from './build.ts';
+import { artifactFact } from './build-state.ts';
 import { type Builder, chooseBuilder, type Place } from './builder.ts';
 import { type Artifact, cachePath, keep } from './cache.ts';
 import { refusal, type Trial, trialFact } from './download.ts';
 import { install } from './install.ts';
-import { cachedBuild, type HostPlan, missingBuilds, survey } from './plan.ts';
+import { buildState, cachedBuild, type HostPlan, missingBuilds } from './plan.ts';
 import { isRedHat, platformLabel } from './platform.ts';
 import { artifactPath, currentOf, folderName, type Recipe } from './recipe.ts';
-import { artifactFact } from './survey.ts';
 
 /** Results of a play's first step, for its second step. */
 interface Findings {
@@ -58,7 +58,7 @@ export function sharedBuild<V>(
   });
   return {
     async make(context) {
-      const plans = await survey(context, recipeOf);
+      const plans = await buildState(context, recipeOf);
       const builders = await chooseBuilders(context, plans, place);
       context.handOff(findings, { plans, builders });
       const trials = await tryDownloads(context, plans, builders);
@@ -74,7 +74,7 @@ export function sharedBuild<V>(
     },
     async install(context) {
       const { plans, builders } = await context.received(findings, async () => ({
-        plans: await survey(context, recipeOf),
+        plans: await buildState(context, recipeOf),
         builders: new Map(),
       }));
       const artifacts = await collect(context, plans, builders);

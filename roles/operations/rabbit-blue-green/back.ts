@@ -3,7 +3,7 @@ import { few } from '../../domain/few.ts';
 import { clientsAdmitted, switchedTo } from '../../domain/haproxy/tasks/held.ts';
 import { shovelReady } from '../../domain/migration/move/messages.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
-import { askSurvey } from '../../domain/migration/report/survey.ts';
+import { askClusterState } from '../../domain/migration/report/cluster-state.ts';
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { askTerms } from '../../domain/migration/terms/terms.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
@@ -46,14 +46,18 @@ const bothClusters = (context: Context) => Promise.all([runningIn(context, OLD),
 /** Declares on the old cluster what has gone there meanwhile. If that fails, the messages of the other queues still return. */
 async function queuesRestored(context: Context, source: HostView | undefined, old: HostView | undefined) {
   if (source === undefined || old === undefined) return [];
-  const [surveys, terms] = await Promise.all([
-    context.query([source], askSurvey()),
+  const [clusterStates, terms] = await Promise.all([
+    context.query([source], askClusterState()),
     context.query([source, old], askTerms()),
   ]);
-  const [survey, fresh, present] = [surveys.get(source.name), terms.get(source.name), terms.get(old.name)];
-  if (survey === undefined || fresh === undefined || present === undefined) return [];
+  const [clusterState, fresh, present] = [
+    clusterStates.get(source.name),
+    terms.get(source.name),
+    terms.get(old.name),
+  ];
+  if (clusterState === undefined || fresh === undefined || present === undefined) return [];
   const title = 'the queues that the old cluster has lost';
-  return termsDeclared(vanished({ survey, terms: fresh }, present), { title, ignoreFailure: true });
+  return termsDeclared(vanished({ clusterState, terms: fresh }, present), { title, ignoreFailure: true });
 }
 
 /** Whether haproxy.cfg of a proxy may name the new cluster. */
@@ -109,8 +113,8 @@ const messageSteps = [
   heldStep('prepare the old cluster for its messages', async (context, progress) => {
     const [old, fresh] = await bothClusters(context);
     const actor = old.running.slice(0, 1);
-    const [survey] = (await context.query(actor, askSurvey())).values();
-    const login = await moverAdded(context, survey?.vhosts.map(({ name }) => name) ?? []);
+    const [clusterState] = (await context.query(actor, askClusterState())).values();
+    const login = await moverAdded(context, clusterState?.vhosts.map(({ name }) => name) ?? []);
     const restored = await queuesRestored(context, fresh.running[0], old.running[0]);
     return [
       [actor, ...login, ...restored, ...inletsAdded(progress)],
@@ -122,12 +126,12 @@ const messageSteps = [
   heldStep('return the messages', async (context) => {
     const [old, fresh] = await bothClusters(context);
     const actor = fresh.running.slice(0, 1);
-    const [survey] = (await context.query(actor, askSurvey())).values();
-    if (survey === undefined || old.running.length === 0) return;
+    const [clusterState] = (await context.query(actor, askClusterState())).values();
+    if (clusterState === undefined || old.running.length === 0) return;
     context.handOff(hasMovedBack, true);
     const to = await destinationOf(context, old.running);
     const job = { title: 'move the messages back', next: CONTINUE_OR_BACK };
-    return [[actor, ...moveMessages('back', survey, to, job)]];
+    return [[actor, ...moveMessages('back', clusterState, to, job)]];
   }),
   heldStep('see whether the new cluster is empty', async (context) => {
     // Its acting host has left the play if the move has failed.

@@ -1,6 +1,6 @@
 import type { HostView, Task } from '../../../lib/index.ts';
+import type { ClusterState, ObservedQueue } from '../../domain/migration/report/cluster-state.ts';
 import type { Judgement } from '../../domain/migration/report/model.ts';
-import type { Survey, SurveyedQueue } from '../../domain/migration/report/survey.ts';
 import type { Term } from '../../domain/migration/terms/terms.ts';
 import { combined } from '../../domain/rabbitmq/entities/combined.ts';
 import { askEntities, type Entity, entityTask } from '../../domain/rabbitmq/entities/entity.ts';
@@ -19,7 +19,7 @@ export const MOVER = 'ts-play-mover';
 
 /** The old cluster at one moment. */
 export interface Old {
-  readonly survey: Survey;
+  readonly clusterState: ClusterState;
   readonly entities: Entities;
   readonly terms: readonly Term[];
   readonly judgement: Judgement;
@@ -41,7 +41,7 @@ export const isLink = ({ component, name }: Omit<Parameter, 'value'>): boolean =
   ['shovel', 'federation-upstream'].includes(component) && !name.startsWith('ts-play-');
 
 /** Whether a queue outlives its clients, and can be declared by its name. */
-export const canMove = ({ exclusive, name }: SurveyedQueue): boolean =>
+export const canMove = ({ exclusive, name }: ObservedQueue): boolean =>
   !exclusive && !name.startsWith('amq.');
 
 export const policyEntity = ({ applyTo, ...rest }: Policy): Entity =>

@@ -15,7 +15,7 @@ import { movable, moverRemoved } from './mover.ts';
 import type { Params } from './params.ts';
 import { backlogMoved } from './pause.ts';
 import { readOld } from './prepare.ts';
-import { surveyOf, targetOf } from './report.ts';
+import { clusterStateOf, targetOf } from './report.ts';
 import {
   actorOf,
   CONTINUE,
@@ -40,11 +40,14 @@ export function restPlay(params: Params): Play {
     stepBefore('moved', 'declare what the new cluster lacks', async (context, progress) => {
       const [source, actor] = [actorOf(context, OLD), actorOf(context, NEW)];
       if (context.check) return [[[source], disconnected()]];
-      const [read, now] = await Promise.all([readOld(context, source), surveyOf(context, NEW)]);
-      const old = { ...read, judgement: judge(read.survey, await targetOf(context, read.survey, params)) };
+      const [read, now] = await Promise.all([readOld(context, source), clusterStateOf(context, NEW)]);
+      const old = {
+        ...read,
+        judgement: judge(read.clusterState, await targetOf(context, read.clusterState, params)),
+      };
       // They have expired there, or a client has declared them here while a run was dead.
       const present = new Set(now.queues.map(idOfQueue));
-      const missing = movable(read.survey).filter(
+      const missing = movable(read.clusterState).filter(
         (each) => each.messages > 0 && !present.has(idOfQueue(each)),
       );
       const again = missing.length > 0 ? topologyOf(old, (queue) => missing.includes(queue)) : [];
@@ -53,7 +56,7 @@ export function restPlay(params: Params): Play {
         ...termsDeclared(linksOf(read.terms), { title: 'shovels and federation upstreams' }),
       ];
       // The proxies send nobody here any more.
-      const late = straysAmong(read.survey.clients, []);
+      const late = straysAmong(read.clusterState.clients, []);
       const strays = [...new Set([...(progress?.details.strays ?? []), ...late])];
       const stored = late.length > 0 ? [await enter(context, { stage: 'switching', strays })] : [];
       return [...stored, [[source], disconnected()], [[actor], ...copies]];
@@ -77,7 +80,7 @@ export function restPlay(params: Params): Play {
       return [[[source], ...definitionsFirst(context, [source.name]), ...removed]];
     }),
     stepBefore('moved', 'move the rest', async (context) => [
-      await backlogMoved(context, await surveyOf(context, OLD), CONTINUE),
+      await backlogMoved(context, await clusterStateOf(context, OLD), CONTINUE),
     ]),
     stepBefore('moved', 'verify that nothing is left', async (context) => {
       if (!context.check) await verify(context, params);
@@ -90,14 +93,14 @@ export function restPlay(params: Params): Play {
 async function verify(context: Context, { shortest_pause }: Params): Promise<void> {
   const progress = await stageOf(context);
   const strays = progress?.details.strays ?? [];
-  if (strays.length > 0) await reconnects(async () => (await surveyOf(context, OLD)).clients);
-  const [survey, counts] = await Promise.all([
-    surveyOf(context, OLD),
+  if (strays.length > 0) await reconnects(async () => (await clusterStateOf(context, OLD)).clients);
+  const [clusterState, counts] = await Promise.all([
+    clusterStateOf(context, OLD),
     context.query(context.group(OLD), askResults(progress?.details.heldAt ?? '')),
   ]);
-  refuseClients(survey.clients);
-  const filled = survey.queues.filter(({ messages, exclusive }) => messages > 0 && !exclusive);
-  const left = filled.filter((each) => movable(survey).includes(each));
+  refuseClients(clusterState.clients);
+  const filled = clusterState.queues.filter(({ messages, exclusive }) => messages > 0 && !exclusive);
+  const left = filled.filter((each) => movable(clusterState).includes(each));
   if (left.length > 0) {
     const what = `messages still arrive on the old cluster, in ${few(left.map(idOfQueue))}`;
     throw new PlayError({

@@ -1,7 +1,7 @@
 // What an earlier attempt has copied to the new cluster, and was removed from the old one since.
 import { PlayError, sh } from '../../../lib/index.ts';
+import type { ClusterState } from '../../domain/migration/report/cluster-state.ts';
 import { hasNamesake, idOfQueue, type Judgement, type Target } from '../../domain/migration/report/model.ts';
-import type { Survey } from '../../domain/migration/report/survey.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { MOVER } from './definitions.ts';
@@ -11,14 +11,14 @@ import { CONTINUE_OR_BACK } from './stage.ts';
 const PLACING: readonly string[] = ['queue-leader-locator', 'target-group-size'];
 
 interface Cluster {
-  readonly survey: Survey;
+  readonly clusterState: ClusterState;
   readonly entities: Pick<Entities, 'users' | 'permissions' | 'topicPermissions'>;
 }
 
 /** The logins, rights, queues and bindings that only the new cluster has. */
 export function leftovers(fresh: Cluster, old: Cluster): readonly string[] {
   const isCopied = (name: string) => ![MOVER, 'guest'].includes(name);
-  const titles = ({ survey, entities }: Cluster) => [
+  const titles = ({ clusterState, entities }: Cluster) => [
     ...entities.users.filter(({ name }) => isCopied(name)).map(({ name }) => `user ${name}`),
     ...entities.permissions
       .filter(({ user }) => isCopied(user))
@@ -26,8 +26,8 @@ export function leftovers(fresh: Cluster, old: Cluster): readonly string[] {
     ...entities.topicPermissions.map(
       ({ user, vhost, exchange }) => `permissions of ${user} for ${exchange} on ${vhost}`,
     ),
-    ...survey.queues.map((queue) => `queue ${idOfQueue(queue)}`),
-    ...survey.bindings.map(
+    ...clusterState.queues.map((queue) => `queue ${idOfQueue(queue)}`),
+    ...clusterState.bindings.map(
       (each) => `binding of ${each.destination} to ${each.source} by "${each.routing_key}" on ${each.vhost}`,
     ),
   ];
@@ -41,7 +41,7 @@ export function leftovers(fresh: Cluster, old: Cluster): readonly string[] {
  * @throws PlayError if one of them is neither wanted by the migration nor by the inventory
  */
 export function refuseStalePolicies(
-  present: Pick<Survey, 'policies' | 'operatorPolicies'>,
+  present: Pick<ClusterState, 'policies' | 'operatorPolicies'>,
   { policies, operatorPolicies, defaultTypes }: Judgement,
   target: Pick<Target, 'policies'>,
 ): void {

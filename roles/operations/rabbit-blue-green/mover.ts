@@ -4,7 +4,7 @@ import { withClusterAddresses } from '../../domain/cluster-address/resolve.ts';
 import { clientAddress } from '../../domain/haproxy/client-address.ts';
 import { bracketed } from '../../domain/haproxy/names.ts';
 import { brokerJob, type Job } from '../../domain/migration/move/job.ts';
-import type { Survey } from '../../domain/migration/report/survey.ts';
+import type { ClusterState } from '../../domain/migration/report/cluster-state.ts';
 import { permission } from '../../domain/rabbitmq/entities/permission.ts';
 import { user, userAbsent } from '../../domain/rabbitmq/entities/user.ts';
 import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
@@ -58,7 +58,7 @@ export async function destinationOf(context: Context, hosts: readonly HostView[]
 }
 
 /** The queues whose messages the shovels move. */
-export const movable = ({ queues }: Pick<Survey, 'queues'>) =>
+export const movable = ({ queues }: Pick<ClusterState, 'queues'>) =>
   queues.filter((each) => canMove(each) && each.type !== 'stream');
 
 /**
@@ -68,7 +68,7 @@ export const movable = ({ queues }: Pick<Survey, 'queues'>) =>
  */
 export function moveMessages(
   id: string,
-  from: Pick<Survey, 'queues'>,
+  from: Pick<ClusterState, 'queues'>,
   { bases, secrets }: Destination,
   job: Pick<Job, 'title' | 'next'>,
 ): readonly Task[] {

@@ -1,8 +1,8 @@
 import type { Play } from '../../../lib/index.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
+import { askTopology, type ClusterState } from '../../domain/migration/report/cluster-state.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
 import { blockersOf } from '../../domain/migration/report/render.ts';
-import { askTopology, type Survey } from '../../domain/migration/report/survey.ts';
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { imported, settingsOf } from './definitions.ts';
@@ -12,7 +12,7 @@ import { destinationOf, moveMessages, moverAdded } from './mover.ts';
 import type { Params } from './params.ts';
 import { blocked, prepared, readOld } from './prepare.ts';
 import { holdClients } from './proxies.ts';
-import { surveyOf } from './report.ts';
+import { clusterStateOf } from './report.ts';
 import {
   actorOf,
   CONTINUE_OR_BACK,
@@ -27,10 +27,17 @@ import { disconnected, straysAmong } from './strays.ts';
 import { bindingsBeyond, changedSince, parametersOf, topologyOf } from './topology.ts';
 
 /** Moves what the old cluster has. The counts of all runs since the start of the pause add up. */
-export async function backlogMoved(context: Context, survey: Survey, next: string): Promise<Share> {
+export async function backlogMoved(
+  context: Context,
+  clusterState: ClusterState,
+  next: string,
+): Promise<Share> {
   const id = (await stageOf(context))?.details.heldAt ?? '';
   const to = await destinationOf(context, context.group(NEW));
-  return [[actorOf(context, OLD)], ...moveMessages(id, survey, to, { title: 'move the messages', next })];
+  return [
+    [actorOf(context, OLD)],
+    ...moveMessages(id, clusterState, to, { title: 'move the messages', next }),
+  ];
 }
 
 /**
@@ -38,16 +45,16 @@ export async function backlogMoved(context: Context, survey: Survey, next: strin
  * @throws PlayError if a client, a queue or anything else has come since the report that blocks the migration, unless clients wait already
  */
 async function straysNow(context: Context): Promise<readonly string[]> {
-  const [progress, { target }, survey] = await Promise.all([
+  const [progress, { target }, clusterState] = await Promise.all([
     stageOf(context),
     context.received(prepared),
-    surveyOf(context, OLD),
+    clusterStateOf(context, OLD),
   ]);
-  const blockers = blockersOf(judge(survey, target));
+  const blockers = blockersOf(judge(clusterState, target));
   const isHeld = hasReached(progress, 'holding');
   if (!isHeld && blockers.length > 0) throw blocked(blockers);
   const earlier = (isHeld && progress?.details.strays) || [];
-  return [...new Set([...earlier, ...straysAmong(survey.clients, target.proxies, target.services)])];
+  return [...new Set([...earlier, ...straysAmong(clusterState.clients, target.proxies, target.services)])];
 }
 
 /** Keeps clients out, and brings the new cluster up to date. A run that fails here goes back. */
@@ -74,7 +81,7 @@ export function pausePlay({ shortest_pause }: Params): Play {
       if (context.check) return;
       const before = await context.received(prepared);
       const read = await readOld(context, actorOf(context, OLD), askTopology);
-      const old = { ...read, judgement: judge(read.survey, before.target) };
+      const old = { ...read, judgement: judge(read.clusterState, before.target) };
       const { policies, operatorPolicies } = before.old.judgement;
       const copied = { policies: policies.final, operatorPolicies: operatorPolicies.final };
       refuseStalePolicies(copied, old.judgement, before.target);
@@ -83,15 +90,17 @@ export function pausePlay({ shortest_pause }: Params): Play {
       const known = new Set(before.defined.map(({ key }) => key));
       const changed = settingsOf(old, actor).filter(({ key }) => !known.has(key));
       const terms = [...parametersOf(old), ...topologyOf(old, () => true)];
-      const vhosts = read.survey.vhosts.map(({ name }) => name);
-      const hasNew = vhosts.some((name) => !before.old.survey.vhosts.some((each) => each.name === name));
+      const vhosts = read.clusterState.vhosts.map(({ name }) => name);
+      const hasNew = vhosts.some(
+        (name) => !before.old.clusterState.vhosts.some((each) => each.name === name),
+      );
       const tasks = [
         ...imported(
           'what has changed meanwhile',
           changed.map(({ entity }) => entity),
         ),
         ...termsDeclared(
-          changedSince(before.copied, terms, read.survey),
+          changedSince(before.copied, terms, read.clusterState),
           { title: 'the exchanges and queues that have changed meanwhile' },
           bindingsBeyond(before.copied, read.terms),
         ),
@@ -101,7 +110,9 @@ export function pausePlay({ shortest_pause }: Params): Play {
     }),
     stepBefore('switching', 'move the backlog', async (context) => {
       if (shortest_pause) return;
-      return [await backlogMoved(context, (await context.received(prepared)).old.survey, CONTINUE_OR_BACK)];
+      return [
+        await backlogMoved(context, (await context.received(prepared)).old.clusterState, CONTINUE_OR_BACK),
+      ];
     }),
     stepBefore('switching', 'record the switch', async (context) => [
       await enter(context, { stage: 'switching' }),

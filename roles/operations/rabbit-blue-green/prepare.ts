@@ -3,11 +3,11 @@ import { few } from '../../domain/few.ts';
 import { answerOf, answersOf } from '../../domain/migration/answer.ts';
 import { shovelReady } from '../../domain/migration/move/messages.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
+import { askClusterState, askTopology } from '../../domain/migration/report/cluster-state.ts';
 import { noBlockers } from '../../domain/migration/report/gate.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
 import { hasNamesake, type Target } from '../../domain/migration/report/model.ts';
 import { blockersOf } from '../../domain/migration/report/render.ts';
-import { askSurvey, askTopology } from '../../domain/migration/report/survey.ts';
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { askTerms, type Term } from '../../domain/migration/terms/terms.ts';
 import { askEntities } from '../../domain/rabbitmq/entities/entity.ts';
@@ -19,7 +19,7 @@ import { leftovers, refuseStalePolicies } from './leftovers.ts';
 import { destinationOf, earlierMoveEnded, inletsAdded, linksTried, moverAdded } from './mover.ts';
 import type { Params } from './params.ts';
 import { refuseUnreachable } from './proxies.ts';
-import { surveyOf, targetOf } from './report.ts';
+import { clusterStateOf, targetOf } from './report.ts';
 import { actorOf, CONTINUE_OR_BACK, type Context, enter, everywhere, handoff, stepBefore } from './stage.ts';
 import { alteredBindings, parametersOf, topologyOf } from './topology.ts';
 
@@ -34,15 +34,15 @@ export const prepared = handoff<{
 export async function readOld(
   context: Context,
   host: HostView,
-  reader = askSurvey,
+  reader = askClusterState,
 ): Promise<Omit<Old, 'judgement'>> {
-  const [survey, terms, answers] = await Promise.all([
+  const [clusterState, terms, answers] = await Promise.all([
     answerOf(context, host, reader),
     answerOf(context, host, askTerms),
     context.query([host], askEntities([])),
   ]);
   const entities = answers.get(host.name);
-  if (entities !== undefined) return { survey, entities, terms };
+  if (entities !== undefined) return { clusterState, entities, terms };
   throw new PlayError({
     kind: 'failed',
     what: `the definitions on ${host.name} could not be read`,
@@ -83,10 +83,10 @@ export function definitionsCopied(params: Params): RoleUse {
     stepBefore('switching', 'enable the plugins of the old cluster', async (context) => {
       const [first] = context.group(OLD);
       if (first === undefined) return;
-      const survey = await answerOf(context, first, askSurvey);
-      const { plugins: known } = await targetOf(context, survey, params);
+      const clusterState = await answerOf(context, first, askClusterState);
+      const { plugins: known } = await targetOf(context, clusterState, params);
       // With the shovel, for the way back.
-      const names = [...new Set([...survey.plugins.enabled, 'rabbitmq_shovel'])];
+      const names = [...new Set([...clusterState.plugins.enabled, 'rabbitmq_shovel'])];
       const wanted = names.filter((name) => known?.available.includes(name) ?? true);
       return [[context.hosts, plugins({ names: wanted })]];
     }),
@@ -95,25 +95,25 @@ export function definitionsCopied(params: Params): RoleUse {
       if (first === undefined) return;
       const actor = actorOf(context, NEW);
       const read = await readOld(context, first);
-      const target = await targetOf(context, read.survey, params);
-      const old = { ...read, judgement: judge(read.survey, target) };
+      const target = await targetOf(context, read.clusterState, params);
+      const old = { ...read, judgement: judge(read.clusterState, target) };
       const blockers = hasReached(progress, 'holding') || context.check ? [] : blockersOf(old.judgement);
       if (blockers.length > 0) throw blocked(blockers);
       const defined = settingsOf(old, actor);
       // Auto-delete queues go with their consumers. The others follow in the pause.
       const copied = [...parametersOf(old), ...topologyOf(old, ({ autoDelete }) => !autoDelete)];
       context.handOff(prepared, { old, target, defined, copied });
-      const [now] = await answersOf(context, [actor], askSurvey);
+      const [now] = await answersOf(context, [actor], askClusterState);
       if (now === undefined && context.check) return;
       if (now && !context.check) refuseStalePolicies(now, old.judgement, target);
       const entities = (await context.query([actor], askEntities([]))).get(actor.name);
-      const extra = now && entities && !context.check ? leftovers({ survey: now, entities }, old) : [];
+      const extra = now && entities && !context.check ? leftovers({ clusterState: now, entities }, old) : [];
       if (extra.length > 0)
         context.warn(`the new cluster keeps what the old cluster does not have: ${few(extra)}`);
       // Before the queues, which get their members from them. The role ha-policy completes them.
       const own = (target.policies ?? []).filter(
         (policy) =>
-          read.survey.vhosts.some(({ name }) => name === policy.vhost) &&
+          read.clusterState.vhosts.some(({ name }) => name === policy.vhost) &&
           !hasNamesake(now?.policies ?? [], policy),
       );
       const all = [...own.map(policyEntity), ...defined.map(({ entity }) => entity)];
@@ -134,7 +134,7 @@ export function blocked(blockers: readonly string[]): PlayError {
 /** Gives the shovels their login, and tries it. */
 export function linksPlay(): Play {
   const vhostsOf = async (context: Context) =>
-    (await surveyOf(context, context.check ? OLD : NEW)).vhosts.map(({ name }) => name);
+    (await clusterStateOf(context, context.check ? OLD : NEW)).vhosts.map(({ name }) => name);
   const steps = [
     stepBefore('moved', 'add the user of the shovels', async (context) => {
       const [vhosts, actor] = [await vhostsOf(context), actorOf(context, NEW)];

@@ -3,10 +3,10 @@ import { few } from '../../domain/few.ts';
 import { frontsOf, servicesOf } from '../../domain/haproxy/fronts.ts';
 import { answerOf } from '../../domain/migration/answer.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
+import { askClusterState, type ClusterState } from '../../domain/migration/report/cluster-state.ts';
 import { keptDefaultTypes } from '../../domain/migration/report/default-type.ts';
 import { showReport } from '../../domain/migration/report/gate.ts';
 import type { Target } from '../../domain/migration/report/model.ts';
-import { askSurvey, type Survey } from '../../domain/migration/report/survey.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { obstacles } from '../../domain/rabbitmq/gates/cluster.ts';
@@ -33,13 +33,13 @@ const PACKAGE = 'rabbitmq-server';
 /** The first play: it changes nothing. A migration that keeps clients waiting already goes on without a report. */
 export function reportPlay(params: Params): Play {
   const show = stepBefore('holding', 'report what the migration means', async (context) => {
-    const survey = await surveyOf(context, OLD);
-    const target = await targetOf(context, survey, params);
+    const clusterState = await clusterStateOf(context, OLD);
+    const target = await targetOf(context, clusterState, params);
     if (target.plugins === undefined)
       context.warn(
         `no new broker answers yet, so the report assumes ${target.version}; the run checks again when they do`,
       );
-    showReport(context, survey, target);
+    showReport(context, clusterState, target);
     for (const { name } of context
       .group(PROXIES)
       .filter((proxy) => namesOldBroker(proxy, context.group(OLD))))
@@ -63,8 +63,8 @@ function namesOldBroker(proxy: HostView, brokers: readonly HostView[]): boolean 
 }
 
 /** By the acting host of a group. @throws PlayError if its broker does not run */
-export const surveyOf = (context: Context, group: string): Promise<Survey> =>
-  answerOf(context, actorOf(context, group), askSurvey);
+export const clusterStateOf = (context: Context, group: string): Promise<ClusterState> =>
+  answerOf(context, actorOf(context, group), askClusterState);
 
 /** Once clients are waiting, a rejection would only extend their pause. */
 const allInService = noDrainedHosts(async (context) =>
@@ -96,8 +96,8 @@ const canBegin: Gate = {
     );
     // Later on, it may have the messages of this migration.
     const unused = progress === undefined ? group(NEW).filter(({ name }) => fresh.has(name)) : [];
-    const surveys = await query(unused, askSurvey.certain());
-    const used = [...surveys].filter(([, each]) => each?.queues.some(({ messages }) => messages > 0));
+    const clusterStates = await query(unused, askClusterState.certain());
+    const used = [...clusterStates].filter(([, each]) => each?.queues.some(({ messages }) => messages > 0));
     return [
       ...always,
       ...namesOf(group(OLD)).flatMap((name) =>
@@ -120,7 +120,7 @@ const canBegin: Gate = {
           : `the proxy ${name} uses the hosts of green already: this inventory may be out of date`,
       ),
       ...namesOf(unused).flatMap((name) =>
-        surveys.has(name) ? [] : `the broker on ${name} runs, but does not say whether it is unused`,
+        clusterStates.has(name) ? [] : `the broker on ${name} runs, but does not say whether it is unused`,
       ),
       ...(used.length > 0
         ? [`the new cluster must be unused, but queues on ${few(used.map(([name]) => name))} have messages`]
@@ -153,16 +153,16 @@ const askAddresses = defineFact<readonly string[]>({
 });
 
 /** The new cluster as it is, with what the inventory will set there. */
-export async function targetOf(context: Context, old: Survey, params: Params): Promise<Target> {
+export async function targetOf(context: Context, old: ClusterState, params: Params): Promise<Target> {
   const { group, query } = context;
   const [answers, addresses, progress] = await Promise.all([
     // A new broker may be half built. It gets no definitions before it answers.
-    query(group(NEW), askSurvey()),
+    query(group(NEW), askClusterState()),
     query(group(PROXIES), askAddresses),
     stageOf(context),
   ]);
-  const surveys = [...answers.values()].filter((each) => each !== undefined);
-  const [live] = surveys;
+  const clusterStates = [...answers.values()].filter((each) => each !== undefined);
+  const [live] = clusterStates;
   const [host] = group(NEW);
   const settings = host?.setting(configSettings, 'rabbit_config_settings') ?? {};
   const permits = Object.entries(settings).flatMap(([key, value]) => {
@@ -178,7 +178,9 @@ export async function targetOf(context: Context, old: Survey, params: Params): P
     version: (host && (await versionOf(context, host, live?.version))) || OLDEST.to,
     maxMessageSize: Number(settings['max_message_size']) || (live?.maxMessageSize ?? MAX_MESSAGE_SIZE),
     permitted: { ...live?.permitted, ...Object.fromEntries(permits) },
-    disks: [...new Map(surveys.flatMap(({ disks }) => disks).map((disk) => [disk.node, disk])).values()],
+    disks: [
+      ...new Map(clusterStates.flatMap(({ disks }) => disks).map((disk) => [disk.node, disk])).values(),
+    ],
     plugins: live?.plugins,
     policies: host ? ownPolicies(varsOf<Vars>(host, policySettings), old) : [],
     keptDefaultTypes: host && keptDefaultTypes(host, old),
@@ -193,7 +195,7 @@ export async function targetOf(context: Context, old: Survey, params: Params): P
 }
 
 /** What the role ha-policy sets on RabbitMQ 4, as far as it decides about messages: its policy, and the copies that exist. */
-function ownPolicies(vars: Vars, old: Survey): readonly Policy[] {
+function ownPolicies(vars: Vars, old: ClusterState): readonly Policy[] {
   if (vars.ha_policy_mode === 'keep') return [];
   const more = Object.fromEntries(
     Object.entries(vars.ha_policy_definition).filter(

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { action, PlayError, type Task } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
+import type { ObservedClient } from '../../domain/migration/report/cluster-state.ts';
 import { isOffered } from '../../domain/migration/report/rules/clients.ts';
-import type { SurveyedClient } from '../../domain/migration/report/survey.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/writer.ts';
 import { CONTINUE } from './stage.ts';
 
@@ -13,7 +13,7 @@ export const disconnected = (): Task =>
   action({ title: 'close the connections to the old cluster', run: disconnect(null) });
 
 /** As in `billing from 192.0.2.7 (STOMP)`, each once. */
-export const namesOfClients = (clients: readonly SurveyedClient[]): readonly string[] => [
+export const namesOfClients = (clients: readonly ObservedClient[]): readonly string[] => [
   ...new Set(
     clients.map(({ user, peer, protocol }) => `${user} from ${peer}${protocol ? ` (${protocol})` : ''}`),
   ),
@@ -25,7 +25,7 @@ export const namesOfClients = (clients: readonly SurveyedClient[]): readonly str
  * @param services what they offer besides AMQP
  */
 export function straysAmong(
-  clients: readonly SurveyedClient[],
+  clients: readonly ObservedClient[],
   proxies: readonly string[] | undefined,
   services?: readonly string[],
 ) {
@@ -42,7 +42,7 @@ const RECONNECT_SECONDS = 15;
 
 /** Waits until a client is back at the old cluster, or none is likely to come. */
 export async function reconnects(
-  clientsNow: () => Promise<readonly SurveyedClient[]>,
+  clientsNow: () => Promise<readonly ObservedClient[]>,
   pause: (ms: number) => Promise<unknown> = sleep,
 ): Promise<void> {
   for (let waited = 0; waited < RECONNECT_SECONDS && (await clientsNow()).length === 0; waited += 3)
@@ -50,7 +50,7 @@ export async function reconnects(
 }
 
 /** @throws PlayError if the old cluster has clients: it would confirm messages that nothing moves */
-export function refuseClients(clients: readonly SurveyedClient[]): void {
+export function refuseClients(clients: readonly ObservedClient[]): void {
   if (clients.length === 0) return;
   throw new PlayError({
     kind: 'failed',

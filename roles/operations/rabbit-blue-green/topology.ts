@@ -1,6 +1,6 @@
 import { INLET_PREFIX } from '../../domain/migration/move/names.ts';
+import type { ClusterState, ObservedQueue } from '../../domain/migration/report/cluster-state.ts';
 import type { Judgement } from '../../domain/migration/report/model.ts';
-import type { Survey, SurveyedQueue } from '../../domain/migration/report/survey.ts';
 import {
   type BindingTerm,
   endsOf,
@@ -18,8 +18,8 @@ import { canMove, isLink, type Old } from './definitions.ts';
 const OWN_PARAMETERS =
   /^(internal_cluster_id|cluster_name|cluster_tags|imported_definition_hash_value|ts-play-.*)$/;
 
-const idOfQueue = ({ vhost, name }: SurveyedQueue) => placeOf('queue', vhost, name);
-const canExpire = (queue: SurveyedQueue) => 'x-expires' in queue.arguments || 'expires' in queue.effective;
+const idOfQueue = ({ vhost, name }: ObservedQueue) => placeOf('queue', vhost, name);
+const canExpire = (queue: ObservedQueue) => 'x-expires' in queue.arguments || 'expires' in queue.effective;
 const isParameter = (term: Term): term is ParameterTerm => term.kind === 'parameter';
 
 /** Without shovels and upstreams, which start at once, and without operator policies, which are rewritten. */
@@ -38,7 +38,7 @@ export const linksOf = (terms: readonly Term[]): readonly ParameterTerm[] =>
 /** Exchanges, and the chosen queues as they will be, with their bindings. */
 export function topologyOf(
   { terms, judgement }: Pick<Old, 'terms'> & { readonly judgement: Pick<Judgement, 'queues'> },
-  chosen: (queue: SurveyedQueue) => boolean,
+  chosen: (queue: ObservedQueue) => boolean,
 ): readonly Term[] {
   const planned = new Map(
     judgement.queues
@@ -67,10 +67,14 @@ export function topologyOf(
  * What the new cluster needs in the pause: whatever has changed since `before`, and what may have gone there by itself. The rest stays
  * as the inventory has made it.
  */
-export function changedSince(before: readonly Term[], now: readonly Term[], survey: Survey): readonly Term[] {
+export function changedSince(
+  before: readonly Term[],
+  now: readonly Term[],
+  clusterState: ClusterState,
+): readonly Term[] {
   const known = new Set(before.map((each) => JSON.stringify(each)));
   const fleeting = new Set([
-    ...survey.queues.filter(canExpire).map(idOfQueue),
+    ...clusterState.queues.filter(canExpire).map(idOfQueue),
     ...now.filter((each) => each.kind === 'exchange' && each.autoDelete).map(identityOf),
   ]);
   const isDue = (term: Term) =>
@@ -96,10 +100,10 @@ export function alteredBindings(fresh: readonly Term[], old: readonly Term[]): r
  * What the old cluster needs before its messages return: the queues that have gone there and have messages or an expiry on the new
  * one, as classic queues, with their bindings and the auto-delete exchanges that went with them.
  */
-export function vanished(fresh: Pick<Old, 'survey' | 'terms'>, old: readonly Term[]): readonly Term[] {
+export function vanished(fresh: Pick<Old, 'clusterState' | 'terms'>, old: readonly Term[]): readonly Term[] {
   const present = new Set(old.map(identityOf));
   const needed = new Set(
-    fresh.survey.queues
+    fresh.clusterState.queues
       .filter((each) => canMove(each) && each.type !== 'stream' && (each.messages > 0 || canExpire(each)))
       .map(idOfQueue)
       .filter((id) => !present.has(id)),

@@ -23,6 +23,12 @@ import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.
 import { reactionOf } from '../../domain/rabbitmq/states/reactions.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';
 import type { BrokerState } from '../../domain/rabbitmq/states/state.ts';
+import {
+  type Baseline,
+  baselineForOperation,
+  baselineOf,
+  withCurrentLinks,
+} from '../../domain/rolling/brokers/baseline.ts';
 import { serverOn } from '../../domain/rolling/brokers/components.ts';
 import {
   drainedBroker,
@@ -33,12 +39,6 @@ import {
 import { brokerPhases, proxyPhases } from '../../domain/rolling/brokers/phases.ts';
 import { isOnlyProxy } from '../../domain/rolling/brokers/proxies.ts';
 import { recoverForOperation } from '../../domain/rolling/brokers/recovery.ts';
-import {
-  type Survey,
-  surveyForOperation,
-  surveyOf,
-  withCurrentLinks,
-} from '../../domain/rolling/brokers/survey.ts';
 import {
   failAfterRollback,
   leaveService,
@@ -60,14 +60,14 @@ export function drainSteps(proxyGroup: string): readonly Step<NoVars>[] {
       const emergency = await withoutRecords(context, repaired, states);
       if (emergency) return () => emergency;
       const answering = brokers.filter((host) => !isFaulty(stateOf(host)));
-      const survey = await surveyForOperation(context, proxyGroup, answering);
+      const baseline = await baselineForOperation(context, proxyGroup, answering);
       for (const host of repaired)
         context.warn(
           `the broker of ${host.name} is ${stateOf(host)}, so it is stopped until undrain.ts; queues that only it has are unavailable meanwhile`,
         );
       return (host) => {
         const warning = `${host.name} is only partly drained. Run the same command again, or: ts-play undrain.ts --node ${host.name}`;
-        return unfinishedUntilEnd(leaveService(phasesOf(host, survey, stateOf(host))), host, warning);
+        return unfinishedUntilEnd(leaveService(phasesOf(host, baseline, stateOf(host))), host, warning);
       };
     }),
   ];
@@ -82,11 +82,11 @@ export function undrainSteps(proxyGroup: string): readonly Step<NoVars>[] {
       if (host === undefined || !(await drainStates(context, [host])).get(host.name)) return;
       if (needsCluster(host, context, proxyGroup)) await rejectEmptyBroker(host, context);
       await noteRestarts(context, !isOnlyProxy(host, proxyGroup));
-      const survey = withCurrentLinks(await surveyOf(context, proxyGroup, []), () => true);
-      for (const { name } of context.group(proxyGroup).filter((proxy) => !survey.proxies.has(proxy.name)))
+      const baseline = withCurrentLinks(await baselineOf(context, proxyGroup, []), () => true);
+      for (const { name } of context.group(proxyGroup).filter((proxy) => !baseline.proxies.has(proxy.name)))
         context.warn(`${name} does not answer: run ts-play site.ts when it is back`);
       const warning = `${host.name} is only partly back in service: run the same command again`;
-      return () => unfinishedUntilEnd(returnToService(undrainPhases(host, survey)), host, warning);
+      return () => unfinishedUntilEnd(returnToService(undrainPhases(host, baseline)), host, warning);
     }),
     step('repair the members of Raft groups', async (context) => {
       const [host] = context.hosts;
@@ -98,38 +98,38 @@ export function undrainSteps(proxyGroup: string): readonly Step<NoVars>[] {
   ];
 }
 
-function hasKeepalived(host: HostView, { proxyGroup }: Survey): boolean {
+function hasKeepalived(host: HostView, { proxyGroup }: Baseline): boolean {
   return host.groups.includes(proxyGroup) && virtualAddresses([host]).length > 0;
 }
 
-function phasesOf(host: HostView, survey: Survey, state: BrokerState = 'serving'): Phases {
+function phasesOf(host: HostView, baseline: Baseline, state: BrokerState = 'serving'): Phases {
   const components = {
-    keepalived: hasKeepalived(host, survey) ? drainedKeepalived : undefined,
+    keepalived: hasKeepalived(host, baseline) ? drainedKeepalived : undefined,
     maintenance: drainedBroker,
     handOver: (usual: readonly Task[]) => handOver(state, usual),
     server: (proxy: string) => lasting(serverOn(brokerOf(host), proxy)),
     record: bookkeeping(takeOut(drainRecord, { title: 'record that the host is drained' })),
     removeRecord: bookkeeping(putBack(drainRecord, { title: 'remove the record of the drain' })),
   };
-  if (!isOnlyProxy(host, survey.proxyGroup))
-    return brokerPhases(host, survey, { components, isJudged: true });
-  const { drain = [], resume = [] } = proxyPhases(host, survey, components.keepalived);
+  if (!isOnlyProxy(host, baseline.proxyGroup))
+    return brokerPhases(host, baseline, { components, isJudged: true });
+  const { drain = [], resume = [] } = proxyPhases(host, baseline, components.keepalived);
   return { drain: [components.record, ...drain], resume, commit: [components.removeRecord] };
 }
 
-function undrainPhases(host: HostView, survey: Survey): Phases {
-  const { drain = [], change = [], verify = [], resume = [], ...phases } = phasesOf(host, survey);
-  const hasHaproxy = host.groups.includes(survey.proxyGroup) && managesHaproxy(host);
-  const isWatched = hasKeepalived(host, survey) && !survey.context.check;
+function undrainPhases(host: HostView, baseline: Baseline): Phases {
+  const { drain = [], change = [], verify = [], resume = [], ...phases } = phasesOf(host, baseline);
+  const hasHaproxy = host.groups.includes(baseline.proxyGroup) && managesHaproxy(host);
+  const isWatched = hasKeepalived(host, baseline) && !baseline.context.check;
   return {
     ...phases,
     change: [
       ...(hasHaproxy ? [service({ name: 'haproxy', state: 'started' })] : []),
       ...change,
-      ...(isOnlyProxy(host, survey.proxyGroup) ? [] : [bookkeeping(putBack(stoppedBroker()))]),
+      ...(isOnlyProxy(host, baseline.proxyGroup) ? [] : [bookkeeping(putBack(stoppedBroker()))]),
     ],
-    verify: [...membershipTested(host, survey), ...verify],
-    resume: [...resume, ...(isWatched ? standbyWatched(host, survey) : [])],
+    verify: [...membershipTested(host, baseline), ...verify],
+    resume: [...resume, ...(isWatched ? standbyWatched(host, baseline) : [])],
     rollback: [...drain, failAfterRollback(`${host.name} stays drained`)],
   };
 }
@@ -154,7 +154,7 @@ async function rejectEmptyBroker(host: HostView, { query }: StepContext<NoVars>)
 }
 
 /** The membership of a broker that was stopped or booting is known only after its start. */
-function membershipTested(host: HostView, { context, proxyGroup }: Survey): readonly Task[] {
+function membershipTested(host: HostView, { context, proxyGroup }: Baseline): readonly Task[] {
   if (context.check || !needsCluster(host, context, proxyGroup)) return [];
   return [
     until({
@@ -170,7 +170,7 @@ function membershipTested(host: HostView, { context, proxyGroup }: Survey): read
 }
 
 /** The host may have missed a change of the VRRP settings while it was switched off. */
-function standbyWatched(host: HostView, { context, proxyGroup }: Survey): readonly Task[] {
+function standbyWatched(host: HostView, { context, proxyGroup }: Baseline): readonly Task[] {
   const playHosts = context.group(proxyGroup);
   const seconds = failoverSeconds(playHosts);
   const next = 'run ts-play site.ts to update the drained host, then run this again';

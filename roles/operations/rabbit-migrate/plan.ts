@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { ClusterState } from '../../domain/migration/report/cluster-state.ts';
 import { hasNamesake, type Judgement } from '../../domain/migration/report/model.ts';
-import type { Survey } from '../../domain/migration/report/survey.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
 
 /** A policy to set, or to remove if its definition is empty. */
@@ -24,15 +24,15 @@ export interface Conversion {
  */
 export function conversionsOf(
   vhosts: readonly string[],
-  survey: Pick<Survey, 'policies' | 'operatorPolicies'>,
+  clusterState: Pick<ClusterState, 'policies' | 'operatorPolicies'>,
   judgement: Pick<Judgement, 'queues' | 'policies' | 'operatorPolicies' | 'defaultTypes'>,
   owned: readonly Policy[],
 ): readonly Conversion[] {
   const edits = [
-    ...editsOf(survey.policies, [...judgement.policies.final, ...owned], false),
-    ...editsOf(survey.operatorPolicies, judgement.operatorPolicies.final, true),
+    ...editsOf(clusterState.policies, [...judgement.policies.final, ...owned], false),
+    ...editsOf(clusterState.operatorPolicies, judgement.operatorPolicies.final, true),
   ];
-  const mirroring = [...survey.policies, ...survey.operatorPolicies].filter(
+  const mirroring = [...clusterState.policies, ...clusterState.operatorPolicies].filter(
     ({ definition }) => 'ha-mode' in definition,
   );
   return vhosts

@@ -15,9 +15,9 @@ import { relaxedChecks } from '../../domain/migration/move/relaxed-checks.ts';
 import { ownedPolicies } from '../../domain/migration/progress/owned-policies.ts';
 import { progressOf, progressStored } from '../../domain/migration/progress/progress.ts';
 import { askUnfinished, CONTINUE_IN_PLACE } from '../../domain/migration/progress/unfinished.ts';
+import { askClusterState } from '../../domain/migration/report/cluster-state.ts';
 import { keptDefaultTypes } from '../../domain/migration/report/default-type.ts';
 import { showReport } from '../../domain/migration/report/gate.ts';
-import { askSurvey } from '../../domain/migration/report/survey.ts';
 import { clusterOf } from '../../domain/rabbitmq/cluster-step.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { convert, resume } from './convert.ts';
@@ -67,8 +67,8 @@ export const finishEarlier = ({ open }: Params): Step<NoVars> =>
 /** Shows what the migration means, and plans it. */
 export const report = ({ vhost, accept, classic }: Params): Step<NoVars> =>
   step('report what the migration means', async (context) => {
-    const survey = await answerOf(context, { name: await actorOf(context) }, askSurvey);
-    const all = survey.vhosts.map(({ name }) => name).sort();
+    const clusterState = await answerOf(context, { name: await actorOf(context) }, askClusterState);
+    const all = clusterState.vhosts.map(({ name }) => name).sort();
     const unknown = vhost.find((name) => !all.includes(name));
     if (unknown !== undefined) {
       const next = didYouMean(unknown, all) ?? `the cluster has ${few(all)}`;
@@ -78,9 +78,9 @@ export const report = ({ vhost, accept, classic }: Params): Step<NoVars> =>
     const policies = (await context.received(ownedPolicies, () => [])).filter((each) =>
       vhosts.includes(each.vhost),
     );
-    const kept = context.hosts.flatMap((host) => keptDefaultTypes(host, survey));
+    const kept = context.hosts.flatMap((host) => keptDefaultTypes(host, clusterState));
     const target = {
-      ...survey,
+      ...clusterState,
       way: 'in-place',
       policies,
       vhosts,
@@ -88,7 +88,10 @@ export const report = ({ vhost, accept, classic }: Params): Step<NoVars> =>
       classic,
       keptDefaultTypes: kept,
     } as const;
-    context.handOff(planned, conversionsOf(vhosts, survey, showReport(context, survey, target), policies));
+    context.handOff(
+      planned,
+      conversionsOf(vhosts, clusterState, showReport(context, clusterState, target), policies),
+    );
   });
 
 /** What every broker needs, before any virtual host is closed. */

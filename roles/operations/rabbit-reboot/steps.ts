@@ -15,10 +15,10 @@ import {
 import { bookkeeping, putBack, takeOut } from '../../domain/markers/out-of-service.ts';
 import { layoutByHost } from '../../domain/per-host.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
+import { baselineForOperation } from '../../domain/rolling/brokers/baseline.ts';
 import { keepalived } from '../../domain/rolling/brokers/components.ts';
 import { brokerPhases, proxyPhases } from '../../domain/rolling/brokers/phases.ts';
 import { hasSubstitute, isOnlyProxy } from '../../domain/rolling/brokers/proxies.ts';
-import { surveyForOperation } from '../../domain/rolling/brokers/survey.ts';
 import { leaveService, type Phases, returnToService } from '../../domain/rolling/sequence.ts';
 import { factOf } from '../../domain/shared-settings/model.ts';
 import { askIsDone, broker, cycleRecord, haproxy } from './components.ts';
@@ -89,12 +89,12 @@ export function rebootSteps(job: Job): readonly Step<NoVars>[] {
 /** The whole host goes down, so it must not even stand by for a virtual IP. */
 async function phasesOf(context: Context, host: HostView, proxyGroup: string): Promise<Phases> {
   const isBroker = !isOnlyProxy(host, proxyGroup);
-  const survey = await surveyForOperation(context, proxyGroup, isBroker ? [host] : []);
+  const baseline = await baselineForOperation(context, proxyGroup, isBroker ? [host] : []);
   const stopped =
-    survey.proxies.has(host.name) && hasSubstitute(host.name, survey.proxies) ? keepalived : undefined;
+    baseline.proxies.has(host.name) && hasSubstitute(host.name, baseline.proxies) ? keepalived : undefined;
   return isBroker
-    ? brokerPhases(host, survey, { components: { keepalived: stopped } })
-    : proxyPhases(host, survey, stopped);
+    ? brokerPhases(host, baseline, { components: { keepalived: stopped } })
+    : proxyPhases(host, baseline, stopped);
 }
 
 type Tasks = readonly Task[] | Promise<readonly Task[]>;

@@ -1,12 +1,16 @@
 import { formatSize } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
+import type { ClusterState, ObservedQueue } from './cluster-state.ts';
 import { blocker, difference, type Remark, since, type Target } from './model.ts';
 import { settingOf } from './settings.ts';
-import type { Survey, SurveyedQueue } from './survey.ts';
 
 /** What happens to the messages that wait in a queue. */
-export function ofBacklog(queue: SurveyedQueue, survey: Survey, target: Target): readonly Remark[] {
-  const setting = (key: string) => settingOf(queue, key, survey);
+export function ofBacklog(
+  queue: ObservedQueue,
+  clusterState: ClusterState,
+  target: Target,
+): readonly Remark[] {
+  const setting = (key: string) => settingOf(queue, key, clusterState);
   if (queue.type === 'stream' || queue.name.startsWith('amq.')) {
     const why = queue.type === 'stream' ? 'the offsets of a stream' : 'a name that the broker has chosen';
     const remedy = 'let its consumers finish; if you accept this, its messages stay on the old cluster';
@@ -18,7 +22,7 @@ export function ofBacklog(queue: SurveyedQueue, survey: Survey, target: Target):
     queue.bytes / Number(setting('max-length-bytes') ?? Infinity) || 0,
   );
   return [
-    ...tooLarge(queue, survey, target),
+    ...tooLarge(queue, clusterState, target),
     ...(share > 1
       ? [
           blocker(
@@ -33,7 +37,7 @@ export function ofBacklog(queue: SurveyedQueue, survey: Survey, target: Target):
       'its moved messages keep their routing key, but consumers see the exchange ts-play.moved.QUEUE, which leads only to this queue',
       'if consumers read the exchange, let them empty the queue first',
     ),
-    ...ofReplies(queue, survey),
+    ...ofReplies(queue, clusterState),
     ...(setting('message-ttl') === undefined
       ? []
       : [difference('ttl', 'the TTL of its moved messages starts again', 'let consumers empty it first')]),
@@ -59,7 +63,10 @@ export function ofBacklog(queue: SurveyedQueue, survey: Survey, target: Target):
 }
 
 /** Celery publishes a retry to the exchange of the delivery. */
-function ofReplies({ vhost, barredReaders = [] }: SurveyedQueue, { exchanges }: Survey): readonly Remark[] {
+function ofReplies(
+  { vhost, barredReaders = [] }: ObservedQueue,
+  { exchanges }: ClusterState,
+): readonly Remark[] {
   if (barredReaders.length === 0) return [];
   const hasCelery = exchanges.some((each) => each.vhost === vhost && each.name.includes('celery'));
   return [
@@ -75,18 +82,18 @@ function ofReplies({ vhost, barredReaders = [] }: SurveyedQueue, { exchanges }: 
 const ENVELOPE = 131_072;
 
 function tooLarge(
-  queue: SurveyedQueue,
-  survey: Survey,
+  queue: ObservedQueue,
+  clusterState: ClusterState,
   { maxMessageSize: limit }: Target,
 ): readonly Remark[] {
-  if (queue.bytes <= limit || limit >= survey.maxMessageSize) return [];
+  if (queue.bytes <= limit || limit >= clusterState.maxMessageSize) return [];
   const transient = queue.bytes - queue.persistentBytes;
   const average = Math.max(
     queue.bytes / queue.messages,
     transient / Math.max(1, queue.messages - queue.persistentMessages),
   );
-  const stored = survey.vhosts.find(({ name }) => name === queue.vhost)?.largest ?? 0;
-  const remedy = `let consumers take it, or add max_message_size: ${survey.maxMessageSize} to rabbit_config_settings of the new brokers`;
+  const stored = clusterState.vhosts.find(({ name }) => name === queue.vhost)?.largest ?? 0;
+  const remedy = `let consumers take it, or add max_message_size: ${clusterState.maxMessageSize} to rabbit_config_settings of the new brokers`;
   const over = `the new cluster accepts at most ${formatSize(limit)}`;
   if (average > limit)
     return [blocker('message-size', `it has a message of ${formatSize(average)} or more; ${over}`, remedy)];
@@ -102,7 +109,7 @@ function tooLarge(
   if (queue.type === 'classic' && transient <= limit) return [];
   const unknown = `the sizes of its messages are unknown; ${over}, and a larger one`;
   // From 4.4.1, a shovel drops a message that its destination finds too large.
-  return since(survey, '4.4.1')
+  return since(clusterState, '4.4.1')
     ? [blocker('message-size', `${unknown} would be dropped`, remedy)]
     : [difference('message-size', `${unknown} stops the move`, remedy)];
 }

@@ -1,5 +1,6 @@
 import { few } from '../../few.ts';
 import { isRejected, REJECTIONS, rejectionOf, remedyOf } from '../../rabbitmq/rules/rejections.ts';
+import type { ClusterState, ObservedClient, ObservedConsumer } from './cluster-state.ts';
 import { KNOWN, remarksOf } from './known.ts';
 import {
   blocker,
@@ -12,7 +13,6 @@ import {
   type Target,
 } from './model.ts';
 import { isOffered } from './rules/clients.ts';
-import type { Survey, SurveyedClient, SurveyedConsumer } from './survey.ts';
 
 /** The smallest frame_max that RabbitMQ takes from 4.1 on. */
 const FRAME_MIN = 8192;
@@ -28,12 +28,12 @@ const givesUp = blocker(
 
 /** The connections with the same name, or else the same user, are one client: their ports change with each reconnect. */
 export function judgeClients(
-  { clients: connections, links }: Pick<Survey, 'clients' | 'links'>,
+  { clients: connections, links }: Pick<ClusterState, 'clients' | 'links'>,
   queues: readonly PlannedQueue[],
   target: Target,
 ): readonly Judged[] {
   const planned = new Map(queues.map((each) => [keyOf(each.queue.vhost, each.queue.name), each]));
-  const clients = new Map<string, { vhost: string; name: string; own: SurveyedClient[] }>();
+  const clients = new Map<string, { vhost: string; name: string; own: ObservedClient[] }>();
   for (const each of connections) {
     // On a new cluster, the link itself is the blocker.
     if (target.way === 'blue-green' && isOfLink(each, links)) continue;
@@ -66,11 +66,11 @@ export function judgeClients(
   });
 }
 
-type Consumer = SurveyedConsumer & { readonly converts: boolean };
+type Consumer = ObservedConsumer & { readonly converts: boolean };
 
 const distinct = (names: readonly string[]) => few([...new Set(names)].sort());
 
-function isOfLink({ protocol, label }: SurveyedClient, links: Survey['links']): boolean {
+function isOfLink({ protocol, label }: ObservedClient, links: ClusterState['links']): boolean {
   const isNamed = (name: string) => label === `Shovel ${name}` || label?.includes(`(upstream: ${name},`);
   return protocol === 'Direct' && links.some(({ name }) => isNamed(name));
 }
@@ -116,7 +116,7 @@ function ofArguments(consumers: readonly Consumer[], target: Target): readonly R
   });
 }
 
-function ofConnections(own: readonly SurveyedClient[], target: Target): readonly Remark[] {
+function ofConnections(own: readonly ObservedClient[], target: Target): readonly Remark[] {
   const small = own.find(({ frameMax }) => frameMax > 0 && frameMax < FRAME_MIN);
   const direct = own
     .flatMap(({ peer, protocol = AMQP }) => (isOffered(protocol, target.services) ? peer : []))

@@ -1,6 +1,7 @@
 import { formatSize } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
 import { isRejected, rejectionOf, remedyOf } from '../../rabbitmq/rules/rejections.ts';
+import type { ClusterState } from './cluster-state.ts';
 import {
   blocker,
   difference,
@@ -16,7 +17,6 @@ import {
 import type { Policies } from './policies.ts';
 import { judgeReturns } from './returns.ts';
 import { settingOf } from './settings.ts';
-import type { Survey } from './survey.ts';
 
 /** Bytes that a quorum queue stores for each message besides its body. */
 const OVERHEAD = 300;
@@ -31,7 +31,7 @@ const matter = (name: string, remark: Remark): Judged => ({ kind: 'cluster', nam
 
 /** What concerns no single queue or client. */
 export function judgeCluster(
-  survey: Survey,
+  clusterState: ClusterState,
   queues: readonly PlannedQueue[],
   target: Target,
   after: Policies,
@@ -39,8 +39,8 @@ export function judgeCluster(
   const quorum = queues.filter((each) => each.arguments['x-queue-type'] === 'quorum').length;
   return [
     ...disk(queues, target),
-    ...judgeReturns(survey, queues, after),
-    ...ofMessages(survey, queues, target),
+    ...judgeReturns(clusterState, queues, after),
+    ...ofMessages(clusterState, queues, target),
     ...(quorum > MANY_QUEUES
       ? [
           matter(
@@ -53,7 +53,7 @@ export function judgeCluster(
           ),
         ]
       : []),
-    ...(target.way === 'blue-green' ? ofNewCluster(survey, target) : []),
+    ...(target.way === 'blue-green' ? ofNewCluster(clusterState, target) : []),
   ];
 }
 
@@ -71,9 +71,13 @@ function disk(queues: readonly PlannedQueue[], { way, disks }: Target): readonly
   ];
 }
 
-/** Differences that depend on what clients put into their messages, which no survey shows. */
-function ofMessages(survey: Survey, queues: readonly PlannedQueue[], target: Target): readonly Judged[] {
-  const isNewOn4 = isMoveTo4(survey, target);
+/** Differences that depend on what clients put into their messages, which no cluster state shows. */
+function ofMessages(
+  clusterState: ClusterState,
+  queues: readonly PlannedQueue[],
+  target: Target,
+): readonly Judged[] {
+  const isNewOn4 = isMoveTo4(clusterState, target);
   const about = (remark: Remark, concerns: (planned: PlannedQueue) => boolean) => {
     const ids = idsOf(queues.filter(concerns));
     const reason = `${remark.reason}: ${few(ids)}`;
@@ -95,7 +99,7 @@ function ofMessages(survey: Survey, queues: readonly PlannedQueue[], target: Tar
         'RabbitMQ 4 does not increment the count in the header x-death of a message that a client has published again, so a retry limit that reads it is never reached; these queues dead-letter',
         'make such clients keep the count in a custom header (Spring AMQP does from 3.2 on)',
       ),
-      ({ queue }) => isNewOn4 && settingOf(queue, 'dead-letter-exchange', survey) !== undefined,
+      ({ queue }) => isNewOn4 && settingOf(queue, 'dead-letter-exchange', clusterState) !== undefined,
     ),
     ...about(
       difference(
@@ -111,28 +115,28 @@ function ofMessages(survey: Survey, queues: readonly PlannedQueue[], target: Tar
         'a dead letter that gets another routing key keeps its header CC, so a client that publishes it again with its headers makes copies; these queues set a dead-letter routing key',
         'let such clients remove that header',
       ),
-      ({ queue }) => isNewOn4 && settingOf(queue, 'dead-letter-routing-key', survey) !== undefined,
+      ({ queue }) => isNewOn4 && settingOf(queue, 'dead-letter-routing-key', clusterState) !== undefined,
     ),
   ];
 }
 
-function ofNewCluster(survey: Survey, target: Target): readonly Judged[] {
-  const missing = survey.plugins.enabled.filter(
+function ofNewCluster(clusterState: ClusterState, target: Target): readonly Judged[] {
+  const missing = clusterState.plugins.enabled.filter(
     (name) => !(target.plugins?.available.includes(name) ?? true),
   );
-  const unswitched = (survey.listeners ?? []).filter(
+  const unswitched = (clusterState.listeners ?? []).filter(
     (name) => !SWITCHED_OR_NO_CLIENTS.test(name) && !target.services?.includes(name),
   );
-  const mayRetain = survey.listeners?.includes('mqtt') && !unswitched.includes('mqtt');
+  const mayRetain = clusterState.listeners?.includes('mqtt') && !unswitched.includes('mqtt');
   return [
-    ...(target.maxMessageSize < survey.maxMessageSize
+    ...(target.maxMessageSize < clusterState.maxMessageSize
       ? [
           matter(
             'message-size',
             difference(
               'message-size',
-              `publishers can send messages of ${formatSize(target.maxMessageSize)} at most, instead of ${formatSize(survey.maxMessageSize)}`,
-              `add max_message_size: ${survey.maxMessageSize} to rabbit_config_settings of the new brokers`,
+              `publishers can send messages of ${formatSize(target.maxMessageSize)} at most, instead of ${formatSize(clusterState.maxMessageSize)}`,
+              `add max_message_size: ${clusterState.maxMessageSize} to rabbit_config_settings of the new brokers`,
             ),
           ),
         ]
@@ -175,13 +179,13 @@ function ofNewCluster(survey: Survey, target: Target): readonly Judged[] {
           ),
         ]
       : []),
-    ...survey.links.map((link) => ofLink(link, survey, target)),
+    ...clusterState.links.map((link) => ofLink(link, clusterState, target)),
   ];
 }
 
 function ofLink(
-  { vhost, component, name, isUnverified }: Survey['links'][number],
-  survey: Survey,
+  { vhost, component, name, isUnverified }: ClusterState['links'][number],
+  clusterState: ClusterState,
   target: Target,
 ): Judged {
   const link = blocker(
@@ -190,7 +194,7 @@ function ofLink(
     'remove it now and set it again afterwards; if you accept this, it runs there until the switch, and then on the new cluster',
   );
   const tls = 'unverified_tls';
-  const mayFail = isUnverified && isRejected(tls, target) && !isRejected(tls, survey);
+  const mayFail = isUnverified && isRejected(tls, target) && !isRejected(tls, clusterState);
   const remarks = mayFail ? [link, blocker(tls, rejectionOf(tls, target), remedyOf(tls))] : [link];
   return { kind: 'cluster', vhost, name, remarks };
 }

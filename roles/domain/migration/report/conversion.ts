@@ -1,22 +1,22 @@
 import { few } from '../../few.ts';
 import { rejectedArgument } from '../../rabbitmq/rules/rejections.ts';
 import { MAX_NAME } from '../move/names.ts';
+import type { ClusterState, ObservedQueue } from './cluster-state.ts';
 import { blocker, idOfQueue, type PlannedQueue, type Remark, type Target } from './model.ts';
 import { settingOf } from './settings.ts';
-import type { Survey, SurveyedQueue } from './survey.ts';
 
 /** Arguments that a quorum queue refuses or does not know. */
 const CLASSIC_ONLY = /^x-(max-priority|queue-mode|queue-master-locator|queue-version|ha-policy(-params)?)$/;
 const STAYS = 'if you accept this, the queue stays classic';
 
 /** Whether it holds messages back for a time, and goes away when its publishers no longer declare it, as with Symfony and Laravel. */
-export function isDelayQueue({ type, arguments: own }: SurveyedQueue): boolean {
+export function isDelayQueue({ type, arguments: own }: ObservedQueue): boolean {
   const outlivesMessages = Number(own['x-message-ttl']) <= Number(own['x-expires']);
   return type === 'classic' && outlivesMessages && 'x-dead-letter-exchange' in own;
 }
 
 /** Why a classic queue can't be a quorum queue; undefined if it can. */
-export function whyClassic(queue: SurveyedQueue): string | undefined {
+export function whyClassic(queue: ObservedQueue): string | undefined {
   if (queue.exclusive) return 'it is exclusive: it ends with its connection, and so do its messages';
   if (queue.autoDelete) return 'it is auto-delete: it ends with its last consumer, and so do its messages';
   if (!queue.durable) return 'it is not durable';
@@ -34,19 +34,19 @@ export type Decided = PlannedQueue & { readonly obstacles: readonly Remark[] };
  * @param isWanted false for the queues that the operator leaves as they are
  */
 export function decide(
-  survey: Survey,
+  clusterState: ClusterState,
   target: Target,
-  isWanted: (queue: SurveyedQueue) => boolean,
+  isWanted: (queue: ObservedQueue) => boolean,
 ): readonly Decided[] {
-  const isCandidate = (queue: SurveyedQueue) =>
+  const isCandidate = (queue: ObservedQueue) =>
     queue.type === 'classic' && whyClassic(queue) === undefined && isWanted(queue);
-  const rejectsToDlx = (queue: SurveyedQueue) =>
-    settingOf(queue, 'overflow', survey) === 'reject-publish-dlx';
-  const byProcess = new Map<string, readonly SurveyedQueue[]>();
-  for (const queue of survey.queues)
+  const rejectsToDlx = (queue: ObservedQueue) =>
+    settingOf(queue, 'overflow', clusterState) === 'reject-publish-dlx';
+  const byProcess = new Map<string, readonly ObservedQueue[]>();
+  for (const queue of clusterState.queues)
     if (queue.type === 'quorum' || (isCandidate(queue) && !rejectsToDlx(queue)))
       byProcess.set(processOf(queue), [...(byProcess.get(processOf(queue)) ?? []), queue]);
-  return survey.queues.map((queue) => {
+  return clusterState.queues.map((queue) => {
     if (!isCandidate(queue)) return plan(queue, false, [], target);
     const obstacles = rejectsToDlx(queue) ? [overflow] : ofName(queue, byProcess.get(processOf(queue)) ?? []);
     return plan(queue, obstacles.length === 0, obstacles, target);
@@ -54,7 +54,7 @@ export function decide(
 }
 
 function plan(
-  queue: SurveyedQueue,
+  queue: ObservedQueue,
   converts: boolean,
   obstacles: readonly Remark[],
   target: Target,
@@ -74,9 +74,9 @@ const overflow = blocker(
 );
 
 /** The name of a quorum queue's process, which must be unique in the cluster. */
-const processOf = ({ vhost, name }: SurveyedQueue) => `${vhost === '/' ? '%2F' : vhost}_${name}`;
+const processOf = ({ vhost, name }: ObservedQueue) => `${vhost === '/' ? '%2F' : vhost}_${name}`;
 
-function ofName(queue: SurveyedQueue, namesakes: readonly SurveyedQueue[]): readonly Remark[] {
+function ofName(queue: ObservedQueue, namesakes: readonly ObservedQueue[]): readonly Remark[] {
   if (Buffer.byteLength(processOf(queue)) > MAX_NAME) {
     const reason = `the queue name and the virtual host name are too long for a quorum queue: ${MAX_NAME - 1} bytes together`;
     return [blocker('name', reason, `give it a shorter name; ${STAYS}`)];

@@ -1,10 +1,13 @@
 import type { HostView } from '../../../../lib/index.ts';
 import { entitiesSettings } from '../../settings/rabbitmq/entities.ts';
 import { policySettings } from '../../settings/rabbitmq/policy.ts';
-import type { Survey } from './survey.ts';
+import type { ClusterState } from './cluster-state.ts';
 
 /** The virtual hosts whose default queue type the inventory of this broker does not make `quorum`. */
-export function keptDefaultTypes(host: HostView, { vhosts }: Pick<Survey, 'vhosts'>): readonly string[] {
+export function keptDefaultTypes(
+  host: HostView,
+  { vhosts }: Pick<ClusterState, 'vhosts'>,
+): readonly string[] {
   if (host.setting(policySettings, 'ha_policy_default_queue_type') === 'keep')
     return vhosts.map(({ name }) => name);
   return host

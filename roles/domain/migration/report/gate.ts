@@ -1,9 +1,9 @@
 import { defineHandoff, type Gate, type StepContext, type VarsSchema } from '../../../../lib/index.ts';
 import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
+import type { ClusterState } from './cluster-state.ts';
 import { judge } from './judge.ts';
 import type { Judgement, Target } from './model.ts';
 import { blockersOf, reportOf } from './render.ts';
-import type { Survey } from './survey.ts';
 
 /** The parameters of both migrations that answer the report. */
 export const reportParams = {
@@ -30,11 +30,11 @@ const blockers = defineHandoff<readonly string[]>({
 /** Shows the report in a step. Its play has no tasks, and the next one needs the gate {@link noBlockers}. */
 export function showReport(
   { report, warn, handOff }: Pick<StepContext<unknown>, 'report' | 'warn' | 'handOff'>,
-  survey: Survey,
+  clusterState: ClusterState,
   target: Target,
 ): Judgement {
-  const judgement = judge(survey, target);
-  report(reportOf(survey, target, judgement));
+  const judgement = judge(clusterState, target);
+  report(reportOf(clusterState, target, judgement));
   for (const name of judgement.unusedAccept) warn(`--accept ${name} names no blocker, or several`);
   handOff(blockers, blockersOf(judgement));
   return judgement;

@@ -1,5 +1,6 @@
 import { judgeClients } from './clients.ts';
 import { judgeCluster } from './cluster.ts';
+import type { ClusterState, ObservedQueue } from './cluster-state.ts';
 import { decide, isDelayQueue } from './conversion.ts';
 import {
   blocker,
@@ -16,53 +17,52 @@ import { type Policies, rewritePolicies } from './policies.ts';
 import { queueRemarks } from './queues.ts';
 import { judgeExchanges, judgePolicies } from './routing.ts';
 import { settingOf } from './settings.ts';
-import type { Survey, SurveyedQueue } from './survey.ts';
 import { outlookOf } from './vhosts.ts';
 
 /** Decides what a migration does with each queue, policy and virtual host, and what each queue and client will notice. */
-export function judge(survey: Survey, target: Target): Judgement {
+export function judge(clusterState: ClusterState, target: Target): Judgement {
   const moves = (vhost: string) => target.vhosts?.includes(vhost) ?? true;
-  const policies = rewritePolicies(survey, target, 'policy');
-  const operatorPolicies = rewritePolicies(survey, target, 'operator');
+  const policies = rewritePolicies(clusterState, target, 'policy');
+  const operatorPolicies = rewritePolicies(clusterState, target, 'operator');
   const after: Policies = {
     version: target.version,
     policies: [...policies.final, ...(target.policies ?? [])],
     operatorPolicies: operatorPolicies.final,
-    surveyed: [...survey.policies, ...survey.operatorPolicies],
+    observed: [...clusterState.policies, ...clusterState.operatorPolicies],
   };
-  const classic = keptClassic(survey, target);
-  const queues = decide(survey, target, (queue) => moves(queue.vhost) && !classic.hasQueue(queue))
+  const classic = keptClassic(clusterState, target);
+  const queues = decide(clusterState, target, (queue) => moves(queue.vhost) && !classic.hasQueue(queue))
     .filter(({ queue }) => moves(queue.vhost))
     .sort(({ queue: a }, { queue: b }) => a.vhost.localeCompare(b.vhost) || a.name.localeCompare(b.name));
-  const outlooks = survey.vhosts
+  const outlooks = clusterState.vhosts
     .filter(({ name }) => moves(name))
     .map((vhost) => {
       const own = queues.filter(({ queue }) => queue.vhost === vhost.name);
-      return outlookOf(vhost, own, survey, target, classic.hasVhost(vhost.name));
+      return outlookOf(vhost, own, clusterState, target, classic.hasVhost(vhost.name));
     });
   const pauses = pausesOf(queues, target);
   const pauseOf = (name: string) => pauses.find(({ vhost = name }) => vhost === name)?.seconds ?? 0;
   const subjects: readonly Judged[] = [
-    ...judgeCluster(survey, queues, target, after),
+    ...judgeCluster(clusterState, queues, target, after),
     ...outlooks.flatMap(({ vhost: name, remarks }) =>
       remarks.length > 0 ? ({ kind: 'vhost', name, remarks } as const) : [],
     ),
-    ...judgePolicies(survey, queues, target),
-    ...judgeExchanges(survey, queues, target),
+    ...judgePolicies(clusterState, queues, target),
+    ...judgeExchanges(clusterState, queues, target),
     ...queues.map((planned) => {
       const { queue, obstacles } = planned;
       const { vhost, name } = queue;
       const remarks = [
         ...obstacles,
-        ...queueRemarks(planned, survey, target, after),
+        ...queueRemarks(planned, clusterState, target, after),
         ...(isDelayQueue(queue) && queue.durable
           ? (outlooks.find((each) => each.vhost === vhost)?.ofDelayQueues ?? [])
-          : expiryRemarks(queue, survey, pauseOf(vhost))),
+          : expiryRemarks(queue, clusterState, pauseOf(vhost))),
       ];
       return { kind: 'queue', vhost, name, remarks } as const;
     }),
     ...judgeClients(
-      { ...survey, clients: survey.clients.filter(({ vhost }) => moves(vhost)) },
+      { ...clusterState, clients: clusterState.clients.filter(({ vhost }) => moves(vhost)) },
       queues,
       target,
     ),
@@ -82,8 +82,8 @@ export function judge(survey: Survey, target: Target): Judgement {
 }
 
 /** What the names of `--classic` mean. */
-function keptClassic(survey: Survey, { classic: names }: Target) {
-  const all = survey.queues.map((queue) => ({
+function keptClassic(clusterState: ClusterState, { classic: names }: Target) {
+  const all = clusterState.queues.map((queue) => ({
     kind: 'queue' as const,
     vhost: queue.vhost,
     name: queue.name,
@@ -92,17 +92,17 @@ function keptClassic(survey: Survey, { classic: names }: Target) {
   const queues = new Set(names.flatMap((name) => named(all, name)).map(({ queue }) => queue));
   const idOfVhost = (name: string) => idOf({ kind: 'vhost', name });
   const hasVhost = (name: string) => names.includes(idOfVhost(name));
-  const vhosts = survey.vhosts.map(({ name }) => idOfVhost(name));
+  const vhosts = clusterState.vhosts.map(({ name }) => idOfVhost(name));
   return {
     hasVhost,
-    hasQueue: (queue: SurveyedQueue) => queues.has(queue) || hasVhost(queue.vhost),
+    hasQueue: (queue: ObservedQueue) => queues.has(queue) || hasVhost(queue.vhost),
     unused: names.filter((name) => !vhosts.includes(name) && named(all, name).length === 0),
   };
 }
 
 /** Nothing uses a queue during the pause, so one with an expiry may be deleted with its messages. */
-function expiryRemarks(queue: SurveyedQueue, survey: Survey, seconds: number): readonly Remark[] {
-  const expires = settingOf(queue, 'expires', survey);
+function expiryRemarks(queue: ObservedQueue, clusterState: ClusterState, seconds: number): readonly Remark[] {
+  const expires = settingOf(queue, 'expires', clusterState);
   // Busy hosts can take six times the estimate.
   if (typeof expires !== 'number' || expires > seconds * 6000 || queue.exclusive || queue.autoDelete)
     return [];

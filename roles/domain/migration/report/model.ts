@@ -1,11 +1,11 @@
 import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
 import { compareVersions } from '../../versions.ts';
-import type { Survey, SurveyedQueue, Table } from './survey.ts';
+import type { ClusterState, ObservedQueue, Table } from './cluster-state.ts';
 
-/** Where the queues go, and what the operator has chosen. In place, the first five values are those of the survey. */
-export interface Target extends Pick<Survey, 'version' | 'maxMessageSize' | 'permitted' | 'disks'> {
+/** Where the queues go, and what the operator has chosen. In place, the first five values are those of the cluster state. */
+export interface Target extends Pick<ClusterState, 'version' | 'maxMessageSize' | 'permitted' | 'disks'> {
   /** Undefined if they are not known yet. */
-  readonly plugins?: Survey['plugins'] | undefined;
+  readonly plugins?: ClusterState['plugins'] | undefined;
   readonly way: 'blue-green' | 'in-place';
   /** Only these virtual hosts move. Default: all. */
   readonly vhosts?: readonly string[] | undefined;
@@ -58,7 +58,7 @@ export interface Verdict extends Subject {
 
 /** A queue as it will be. */
 export interface PlannedQueue {
-  readonly queue: SurveyedQueue;
+  readonly queue: ObservedQueue;
   /** It is classic, and becomes a quorum queue. */
   readonly converts: boolean;
   /** To declare it with, including `x-queue-type`. */
@@ -127,7 +127,7 @@ export function idOf({ kind, vhost, name }: Subject): string {
   return kind === 'queue' ? path : `${kind}:${path}`;
 }
 
-export const idOfQueue = ({ vhost, name }: SurveyedQueue): string => idOf({ kind: 'queue', vhost, name });
+export const idOfQueue = ({ vhost, name }: ObservedQueue): string => idOf({ kind: 'queue', vhost, name });
 
 /** Whether the list has one of the same name in the same virtual host. */
 export const hasNamesake = (list: readonly Policy[], { vhost, name }: Policy): boolean =>
@@ -146,6 +146,6 @@ export function sum<T>(items: readonly T[], of: (item: T) => number): number {
 }
 
 /** Whether the migration leads from RabbitMQ 3 to 4. */
-export function isMoveTo4(survey: Survey, target: Target): boolean {
-  return since(target, '4.0') && !since(survey, '4.0');
+export function isMoveTo4(clusterState: ClusterState, target: Target): boolean {
+  return since(target, '4.0') && !since(clusterState, '4.0');
 }

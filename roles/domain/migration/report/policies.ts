@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { can, reaches, takesKey } from '../../rabbitmq/capabilities.ts';
 import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
 import { patternMatches } from '../../rabbitmq/policy-pattern.ts';
+import type { ClusterState, ObservedQueue, Table } from './cluster-state.ts';
 import { hasNamesake, type Rewritten, type Target } from './model.ts';
-import type { Survey, SurveyedQueue, Table } from './survey.ts';
 
 /** Keys that only tell classic queues where and how to store. */
 const STORAGE = ['queue-master-locator', 'queue-mode', 'queue-version'];
@@ -28,8 +28,12 @@ export function canApply({ applyTo, definition }: Policy, type: string, version:
  * Rewrites policies so that quorum queues get the TTL, limits and dead-lettering that the classic queues had. A policy that only
  * mirrors is kept with a harmless key: without it, one of a lower priority would apply.
  */
-export function rewritePolicies(survey: Survey, target: Target, kind: 'policy' | 'operator'): Rewritten {
-  const given = kind === 'policy' ? survey.policies : survey.operatorPolicies;
+export function rewritePolicies(
+  clusterState: ClusterState,
+  target: Target,
+  kind: 'policy' | 'operator',
+): Rewritten {
+  const given = kind === 'policy' ? clusterState.policies : clusterState.operatorPolicies;
   const owned = kind === 'policy' ? (target.policies ?? []) : [];
   const leftForClassic = owned.map((policy) => ({ ...policy, name: classicName(policy) }));
   const parts = given.map((policy): Rewritten => {
@@ -38,13 +42,13 @@ export function rewritePolicies(survey: Survey, target: Target, kind: 'policy' |
     const forClassic = { ...policy, applyTo: 'classic_queues', definition: classic };
     if (hasNamesake(owned, policy)) {
       // The inventory's policy is for quorum queues. The queues that stay classic keep the old one.
-      const isNeeded = canApply(policy, 'classic', survey.version);
+      const isNeeded = canApply(policy, 'classic', clusterState.version);
       return { twins: [], final: isNeeded ? [{ ...forClassic, name: classicName(policy) }] : [] };
     }
     // An earlier run has created this policy. A twin would compete with the inventory's policy.
     if (policy.applyTo === 'classic_queues' && hasNamesake(leftForClassic, policy))
       return { twins: [], final: [forClassic] };
-    if (!canApply(policy, 'classic', survey.version)) {
+    if (!canApply(policy, 'classic', clusterState.version)) {
       const definition = without(policy.definition, (key) => isGone(key, target.version));
       return { twins: [], final: [{ ...policy, definition }] };
     }
@@ -100,17 +104,17 @@ export interface Policies {
   readonly policies: readonly Policy[];
   readonly operatorPolicies: readonly Policy[];
   /** The patterns that the broker has matched with the names of its queues, by virtual host. */
-  readonly surveyed: readonly Policy[];
+  readonly observed: readonly Policy[];
 }
 
 /** What the policies could set for a queue of this type. The broker chooses any of those with the highest priority. */
 export function effectiveAfter(
-  queue: SurveyedQueue,
+  queue: ObservedQueue,
   type: string,
   after: Policies,
 ): readonly { readonly name: string | undefined; readonly definition: Table }[] {
   const matches = ({ vhost, pattern }: Policy) =>
-    after.surveyed.some((each) => each.vhost === vhost && each.pattern === pattern)
+    after.observed.some((each) => each.vhost === vhost && each.pattern === pattern)
       ? queue.matches.includes(pattern)
       : (patternMatches(pattern, queue.name) ?? true);
   const winners = (all: readonly Policy[]) => {

@@ -1,17 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Feature, isRejected, REJECTIONS, remedyOf } from '../../rabbitmq/rules/rejections.ts';
 import { ofBacklog } from './backlog.ts';
+import type { ClusterState, ObservedQueue } from './cluster-state.ts';
 import { whyClassic } from './conversion.ts';
 import { KNOWN, remarksOf } from './known.ts';
 import { blocker, difference, type PlannedQueue, type Remark, type Target } from './model.ts';
 import { effectiveAfter, type Policies } from './policies.ts';
 import { BEHAVIOUR, settingOf } from './settings.ts';
-import type { Survey, SurveyedQueue } from './survey.ts';
 
 /** Everything that is different for a queue afterwards. */
 export function queueRemarks(
   planned: PlannedQueue,
-  survey: Survey,
+  clusterState: ClusterState,
   target: Target,
   after: Policies,
 ): readonly Remark[] {
@@ -19,7 +19,7 @@ export function queueRemarks(
   const moves = converts || (target.way === 'blue-green' && !queue.exclusive);
   return [
     ...(converts ? ofDropped(planned) : ofRemaining(queue, target)),
-    ...ofPolicies(planned, survey, after),
+    ...ofPolicies(planned, clusterState, after),
     ...(moves && !queue.running && queue.durable && !queue.autoDelete
       ? [
           blocker(
@@ -29,15 +29,15 @@ export function queueRemarks(
           ),
         ]
       : []),
-    ...(moves && queue.messages > 0 ? ofBacklog(queue, survey, target) : []),
-    ...(moves ? ofSettings(planned, survey, target) : []),
+    ...(moves && queue.messages > 0 ? ofBacklog(queue, clusterState, target) : []),
+    ...(moves ? ofSettings(planned, clusterState, target) : []),
   ];
 }
 
 /** Its type, its arguments and the keys of its policies. An unknown key is a blocker of its policy, not of each queue. */
-function ofSettings(planned: PlannedQueue, survey: Survey, target: Target): readonly Remark[] {
+function ofSettings(planned: PlannedQueue, clusterState: ClusterState, target: Target): readonly Remark[] {
   const { queue } = planned;
-  const setting = (key: string) => settingOf(queue, key, survey);
+  const setting = (key: string) => settingOf(queue, key, clusterState);
   const move = { ...planned, target, setting };
   const keys = Object.keys(queue.effective).filter((key) => Object.hasOwn(KNOWN.policyKey, key));
   const remarks = [
@@ -55,7 +55,7 @@ function ofDropped({ dropped }: PlannedQueue): readonly Remark[] {
   return [difference('arguments', reason, 'remove it from the declaration')];
 }
 
-function ofRemaining(queue: SurveyedQueue, target: Target): readonly Remark[] {
+function ofRemaining(queue: ObservedQueue, target: Target): readonly Remark[] {
   if (queue.type !== 'classic') return [];
   const why = whyClassic(queue);
   const refused = (feature: Feature) =>
@@ -87,7 +87,11 @@ function ofRemaining(queue: SurveyedQueue, target: Target): readonly Remark[] {
 }
 
 /** Compares the values that are in force: another policy may apply, or the other one of argument and policy may win. */
-function ofPolicies({ queue, converts }: PlannedQueue, survey: Survey, after: Policies): readonly Remark[] {
+function ofPolicies(
+  { queue, converts }: PlannedQueue,
+  clusterState: ClusterState,
+  after: Policies,
+): readonly Remark[] {
   const type = converts ? 'quorum' : queue.type;
   const candidates = effectiveAfter(queue, type, after);
   const shown = (value: unknown) => (value === undefined ? 'none' : JSON.stringify(value));
@@ -95,7 +99,7 @@ function ofPolicies({ queue, converts }: PlannedQueue, survey: Survey, after: Po
     const later = (key: string) => settingOf({ ...queue, type, effective: definition }, key, after);
     const isLimited = (later('max-length') ?? later('max-length-bytes')) !== undefined;
     const changes = BEHAVIOUR.flatMap((key) => {
-      const from = settingOf(queue, key, survey);
+      const from = settingOf(queue, key, clusterState);
       const to = later(key);
       if (isDeepStrictEqual(from, to)) return [];
       // At-least-once dead-lettering needs this mode, which has no other effect without a limit.

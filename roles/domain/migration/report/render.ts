@@ -1,12 +1,16 @@
 import { formatSize, type Report, sh } from '../../../../lib/index.ts';
+import type { ClusterState } from './cluster-state.ts';
 import type { Judgement, Pause, Target, Verdict } from './model.ts';
-import type { Survey } from './survey.ts';
 
 const OUTCOMES = ['blocks', 'moves with a difference', 'stays classic', 'moves as it is'] as const;
 const WIDTH = 110;
 
 /** The report for people. It names every queue and client; those with the same remarks share one entry. */
-export function reportOf(survey: Survey, target: Target, { verdicts, pauses }: Judgement): Report {
+export function reportOf(
+  clusterState: ClusterState,
+  target: Target,
+  { verdicts, pauses }: Judgement,
+): Report {
   const count = (kind: Verdict['kind'], noun: string) => {
     const own = verdicts.filter((each) => each.kind === kind);
     const parts = OUTCOMES.flatMap((outcome) => {
@@ -29,9 +33,9 @@ export function reportOf(survey: Survey, target: Target, { verdicts, pauses }: J
     title:
       way === 'in-place'
         ? `migration in place on ${version}`
-        : `migration from ${survey.version} to ${version}`,
+        : `migration from ${clusterState.version} to ${version}`,
     text,
-    data: { way, from: survey.version, to: version, verdicts, pauses },
+    data: { way, from: clusterState.version, to: version, verdicts, pauses },
   };
 }
 

@@ -1,8 +1,8 @@
 import { few } from '../../few.ts';
+import type { ClusterState, Table } from './cluster-state.ts';
 import { difference, idOfQueue, type Judged, type PlannedQueue, since, type Target } from './model.ts';
 import { effectiveAfter, type Policies } from './policies.ts';
 import { settingOf } from './settings.ts';
-import type { Survey, Table } from './survey.ts';
 
 /** The default of RabbitMQ 4. */
 const DELIVERY_LIMIT = 20;
@@ -18,7 +18,7 @@ function isLimited(own: Table, policy: Table, broker: Pick<Target, 'version'>): 
  * but gives them up at that limit. One without a limit puts them at its end.
  */
 export function judgeReturns(
-  survey: Survey,
+  clusterState: ClusterState,
   queues: readonly PlannedQueue[],
   after: Policies,
 ): readonly Judged[] {
@@ -27,8 +27,8 @@ export function judgeReturns(
     .map(({ queue, converts, arguments: table }) => ({
       id: idOfQueue(queue),
       converts,
-      drops: settingOf(queue, 'dead-letter-exchange', survey) === undefined,
-      wasLimited: !converts && isLimited(queue.arguments, queue.effective, survey),
+      drops: settingOf(queue, 'dead-letter-exchange', clusterState) === undefined,
+      wasLimited: !converts && isLimited(queue.arguments, queue.effective, clusterState),
       limited: effectiveAfter(queue, 'quorum', after).map((each) => isLimited(table, each.definition, after)),
     }));
   const gaining = all.filter(({ wasLimited, limited }) => !wasLimited && limited.includes(true));

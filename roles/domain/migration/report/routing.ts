@@ -1,10 +1,10 @@
+import type { ClusterState, ObservedBinding } from './cluster-state.ts';
 import { KNOWN, remarksOf } from './known.ts';
 import { idOf, type Judged, keyOf, type PlannedQueue, type Target } from './model.ts';
-import type { Survey, SurveyedBinding } from './survey.ts';
 
 /** The exchanges with a remark. In place, only those are judged whose bindings are made again. */
 export function judgeExchanges(
-  survey: Survey,
+  clusterState: ClusterState,
   queues: readonly PlannedQueue[],
   target: Target,
 ): readonly Judged[] {
@@ -12,8 +12,8 @@ export function judgeExchanges(
   const converted = new Set(
     queues.flatMap(({ queue, converts }) => (converts ? keyOf(queue.vhost, queue.name) : [])),
   );
-  const made = new Map<string, SurveyedBinding[]>();
-  for (const binding of survey.bindings) {
+  const made = new Map<string, ObservedBinding[]>();
+  for (const binding of clusterState.bindings) {
     const { vhost, source, destination, destination_type: kind } = binding;
     if (!isNew && !(kind === 'queue' && converted.has(keyOf(vhost, destination)))) continue;
     const own = made.get(keyOf(vhost, source)) ?? [];
@@ -21,16 +21,16 @@ export function judgeExchanges(
     made.set(keyOf(vhost, source), own);
   }
   const brief = new Set(
-    survey.queues.flatMap(({ vhost, name, exclusive, autoDelete }) =>
+    clusterState.queues.flatMap(({ vhost, name, exclusive, autoDelete }) =>
       exclusive || autoDelete || name.startsWith('amq.') ? keyOf(vhost, name) : [],
     ),
   );
   const passing = new Set(
-    survey.bindings.flatMap(({ vhost, source, destination }) =>
+    clusterState.bindings.flatMap(({ vhost, source, destination }) =>
       brief.has(keyOf(vhost, destination)) ? keyOf(vhost, source) : [],
     ),
   );
-  return survey.exchanges.flatMap(({ vhost, name, type, arguments: table }) => {
+  return clusterState.exchanges.flatMap(({ vhost, name, type, arguments: table }) => {
     const bindings = made.get(keyOf(vhost, name)) ?? [];
     if (!isNew && bindings.length === 0) return [];
     const keys = bindings
@@ -41,7 +41,7 @@ export function judgeExchanges(
     );
     const use = {
       target,
-      from: survey,
+      from: clusterState,
       queues: [...new Set(bound)],
       hasPassingQueue: passing.has(keyOf(vhost, name)),
     };
@@ -58,7 +58,7 @@ export function judgeExchanges(
 
 /** The policies and operator policies with a key that the table lacks. In place, only those beside a queue that is converted. */
 export function judgePolicies(
-  survey: Survey,
+  clusterState: ClusterState,
   queues: readonly PlannedQueue[],
   { way }: Target,
 ): readonly Judged[] {
@@ -67,7 +67,7 @@ export function judgePolicies(
       converts ? queue.matches.map((each) => keyOf(queue.vhost, each)) : [],
     ),
   );
-  return [...survey.policies, ...survey.operatorPolicies].flatMap(
+  return [...clusterState.policies, ...clusterState.operatorPolicies].flatMap(
     ({ vhost, name, pattern, applyTo, definition }) => {
       if (way === 'in-place' && (applyTo === 'exchanges' || !touched.has(keyOf(vhost, pattern)))) return [];
       const unknown = Object.keys(definition).filter((key) => !Object.hasOwn(KNOWN.policyKey, key));

@@ -1,5 +1,5 @@
+import type { ObservedQueue } from './cluster-state.ts';
 import { since, type Target } from './model.ts';
-import type { SurveyedQueue } from './survey.ts';
 
 /** The settings that decide what happens to messages. Each is a key of a policy, and most are also an argument `x-KEY`. */
 export const BEHAVIOUR: readonly string[] = [
@@ -19,7 +19,7 @@ function winner(key: string, type: string, broker: Broker): 'lower' | 'argument'
 
 /** The value that is in force for a queue on this broker, by argument or by policy. */
 export function settingOf(
-  queue: Pick<SurveyedQueue, 'type' | 'arguments' | 'effective'>,
+  queue: Pick<ObservedQueue, 'type' | 'arguments' | 'effective'>,
   key: string,
   broker: Broker,
 ): unknown {

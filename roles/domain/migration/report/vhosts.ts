@@ -1,9 +1,9 @@
 import { sh } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
 import { queueType } from '../../rabbitmq/facts/entities.ts';
+import type { ClusterState, ObservedQueue } from './cluster-state.ts';
 import { blocker, difference, idOf, type PlannedQueue, type Remark, type Target } from './model.ts';
 import { settingOf } from './settings.ts';
-import type { Survey, SurveyedQueue } from './survey.ts';
 
 /** Exchanges that stay when the queues and workers of their application are gone. */
 const SIGNS = { symfony: /^delays$/, celery: /^(celeryev|(reply\.)?celery\.pidbox)$/ };
@@ -21,7 +21,7 @@ export interface Outlook {
 }
 
 /** Whether a declaration of this classic queue without a type gets the default type of its virtual host. */
-function isDeclaredByDefault({ type, durable, exclusive, autoDelete, name }: SurveyedQueue): boolean {
+function isDeclaredByDefault({ type, durable, exclusive, autoDelete, name }: ObservedQueue): boolean {
   return type === 'classic' && durable && !exclusive && !autoDelete && !name.startsWith('amq.');
 }
 
@@ -30,9 +30,9 @@ function isDeclaredByDefault({ type, durable, exclusive, autoDelete, name }: Sur
  * @param isClassic the operator keeps all of it classic
  */
 export function outlookOf(
-  { name: vhost, defaultType }: Survey['vhosts'][number],
+  { name: vhost, defaultType }: ClusterState['vhosts'][number],
   queues: readonly PlannedQueue[],
-  survey: Survey,
+  clusterState: ClusterState,
   target: Target,
   isClassic: boolean,
 ): Outlook {
@@ -42,9 +42,10 @@ export function outlookOf(
   const kept = before === 'stream' || isKept || isClassic ? before : 'quorum';
   const type = staying.length > 0 && before !== 'stream' ? 'classic' : kept;
   // site.ts makes the default `quorum` as soon as no durable classic queue is left.
-  const lasts = staying.some(({ queue }) => settingOf(queue, 'expires', survey) === undefined);
+  const lasts = staying.some(({ queue }) => settingOf(queue, 'expires', clusterState) === undefined);
   const turnsQuorum = before === 'classic' && !isKept && !lasts;
-  const has = (sign: RegExp) => survey.exchanges.some((each) => each.vhost === vhost && sign.test(each.name));
+  const has = (sign: RegExp) =>
+    clusterState.exchanges.some((each) => each.vhost === vhost && sign.test(each.name));
   const whole = sh`--classic ${idOf({ kind: 'vhost', name: vhost })}`;
   const remedy =
     'set ha_policy_default_queue_type: keep for the brokers: new queues without a type are then classic and unreplicated';

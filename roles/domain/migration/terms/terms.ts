@@ -1,5 +1,5 @@
 import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
-import { LONG_QUESTION } from '../report/survey.ts';
+import { LONG_QUESTION } from '../report/cluster-state.ts';
 
 interface Packed {
   /** Empty for a global parameter. */

@@ -2,8 +2,8 @@ import { type NoVars, type Step, type StepContext, step, type Task } from '../..
 import { noteRestarts } from '../../rabbitmq/leaders/steps.ts';
 import { askUnread } from '../../rabbitmq/rollback/previous-settings.ts';
 import { restartSequence } from '../sequence.ts';
+import { baselineForOperation } from './baseline.ts';
 import { brokerPhases } from './phases.ts';
-import { surveyForOperation } from './survey.ts';
 
 /** The parts of a rolling operation that differ from one operation to another. */
 interface Rolling<T> {
@@ -24,8 +24,8 @@ export function rollingStep<T>({ proxyGroup, due, action, after = [] }: Rolling<
     const brokers = context.hosts.filter(({ name }) => targets.has(name));
     await noteRestarts(context, brokers.length > 0);
     if (brokers.length === 0) return;
-    const [survey, unread] = await Promise.all([
-      surveyForOperation(context, proxyGroup, brokers),
+    const [baseline, unread] = await Promise.all([
+      baselineForOperation(context, proxyGroup, brokers),
       context.query(brokers, askUnread),
     ]);
     return (host) => {
@@ -35,7 +35,7 @@ export function rollingStep<T>({ proxyGroup, due, action, after = [] }: Rolling<
       const others = context.playHosts.map(({ name }) => name).filter((name) => name !== host.name);
       const settings = unread.get(host.name)?.length ? { others, isUntried: false } : undefined;
       return [
-        ...restartSequence(action(target), (change) => brokerPhases(host, survey, { change, settings })),
+        ...restartSequence(action(target), (change) => brokerPhases(host, baseline, { change, settings })),
         ...after.map((task) => ({ ...task, isAuxiliary: true })),
       ];
     };

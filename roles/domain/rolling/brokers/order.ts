@@ -4,8 +4,8 @@ import { askBroker, isRunning, knownMembers, type Snapshot } from '../../rabbitm
 import { askUnfinished } from '../../rabbitmq/rollback/previous-settings.ts';
 import { needsRestart, timesOf } from '../../rabbitmq/tasks/restarted.ts';
 import { namesOn } from '../../routes/links.ts';
+import type { Baseline } from './baseline.ts';
 import type { Wants } from './both-sides.ts';
-import type { Survey } from './survey.ts';
 import { beforeProxies } from './switching.ts';
 
 /** The brokers that need a restart, in their order. */
@@ -50,7 +50,7 @@ export async function dueOf<V>(context: StepContext<V>, wants: Wants, mayPostpon
  */
 export function orderOf(
   { members, untried }: Due,
-  { routes, drained }: Pick<Survey, 'routes' | 'drained'>,
+  { routes, drained }: Pick<Baseline, 'routes' | 'drained'>,
 ): Record<'now' | 'later', readonly HostView[]> {
   const unusable = namesOn(
     'broker',

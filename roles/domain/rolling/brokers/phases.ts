@@ -14,6 +14,7 @@ import { configSettings } from '../../settings/rabbitmq/config.ts';
 import { verdict } from '../../verdict.ts';
 import { releaseVips } from '../release.ts';
 import type { Phases } from '../sequence.ts';
+import type { Baseline } from './baseline.ts';
 import {
   keepalived,
   keepalivedWith,
@@ -25,7 +26,6 @@ import {
 import { othersServe } from './last-server.ts';
 import { controlled, hasSubstitute } from './proxies.ts';
 import { seenUp } from './server.ts';
-import type { Survey } from './survey.ts';
 import { isLagging } from './switching.ts';
 import { answers, settingsRollback, withoutAlarm } from './trial.ts';
 
@@ -62,15 +62,15 @@ interface NewSettings {
 }
 
 /** The phases for a member of a cluster. It stays drained in the proxies that can't use it afterwards. */
-export function brokerPhases(host: HostView, survey: Survey, cycle: Cycle): Phases {
+export function brokerPhases(host: HostView, baseline: Baseline, cycle: Cycle): Phases {
   const { change = [], settings } = cycle;
-  const components = { ...restartComponents(host, survey, cycle), ...cycle.components };
-  const routes = survey.routes.filter(({ broker }) => broker.name === host.name);
+  const components = { ...restartComponents(host, baseline, cycle), ...cycle.components };
+  const routes = baseline.routes.filter(({ broker }) => broker.name === host.name);
   const unused = settings?.isUntried ? [] : routes.filter(({ fault }) => fault !== undefined);
   const [revive, commit] = [putBack(components.maintenance), [components.removeRecord]];
   // A real run also lists when the broker stops and starts to serve clients.
-  const listed = survey.context.check ? {} : { isAuxiliary: false };
-  const resume = (without: readonly Tried[]) => resumeTasks(host, survey, components, without);
+  const listed = baseline.context.check ? {} : { isAuxiliary: false };
+  const resume = (without: readonly Tried[]) => resumeTasks(host, baseline, components, without);
   const handOver = [
     deadLettersHandedOver(),
     { ...takeOut(components.maintenance, { timeLimit: 300 }), ...listed },
@@ -80,16 +80,18 @@ export function brokerPhases(host: HostView, survey: Survey, cycle: Cycle): Phas
       ...(cycle.isJudged
         ? []
         : [safeToRestart(host.name, host.setting(configSettings, 'rabbit_config_restart_within'))]),
-      ...(survey.context.playHosts.length > 1 ? othersServe(brokerOf(host), [...survey.proxies.keys()]) : []),
+      ...(baseline.context.playHosts.length > 1
+        ? othersServe(brokerOf(host), [...baseline.proxies.keys()])
+        : []),
     ],
     drain: [
       components.record,
-      ...vipsHandedOver(host, survey, components.keepalived),
-      ...controlled(survey.proxies).map((on) => takeOut(components.server(on), { on })),
+      ...vipsHandedOver(host, baseline, components.keepalived),
+      ...controlled(baseline.proxies).map((on) => takeOut(components.server(on), { on })),
       ...(components.handOver?.(handOver) ?? handOver),
     ],
     change: [...change, { ...revive, ...listed }],
-    verify: clientTests(host, survey, routes),
+    verify: clientTests(host, baseline, routes),
     resume: resume(routes.filter(isLagging)),
     rollback: settings
       ? settingsRollback(host.name, settings.others, [revive, ...resume(unused), ...commit])
@@ -101,7 +103,7 @@ export function brokerPhases(host: HostView, survey: Survey, cycle: Cycle): Phas
 /** The phases for a broker without a cluster. Only the proxies that use it, or are about to, must get an answer afterwards. */
 export function standalonePhases(
   host: HostView,
-  survey: Survey,
+  baseline: Baseline,
   {
     change,
     isUntried,
@@ -109,7 +111,7 @@ export function standalonePhases(
   }: { readonly change: readonly Task[]; readonly isUntried: boolean; readonly hasAlarm: boolean },
 ): Phases {
   const { name } = host;
-  const routes = survey.routes.filter(
+  const routes = baseline.routes.filter(
     (route) => route.broker.name === name && (isUntried || !route.fault || needsBothSides(route)),
   );
   const isRecorded = isUntried || routes.length > 0;
@@ -117,24 +119,24 @@ export function standalonePhases(
   return {
     drain: isRecorded ? [restartRecorded(name)] : [],
     change,
-    verify: clientTests(host, survey, routes, hasAlarm),
+    verify: clientTests(host, baseline, routes, hasAlarm),
     rollback: settingsRollback(name, [], commit),
     commit,
   };
 }
 
 /** The phases for a proxy without a broker. @param stopped its Keepalived; undefined if that keeps running */
-export function proxyPhases(host: HostView, survey: Survey, stopped: Component | undefined): Phases {
+export function proxyPhases(host: HostView, baseline: Baseline, stopped: Component | undefined): Phases {
   const id = `keepalived of ${host.name}`;
   const warning = `Keepalived of ${host.name} may still be stopped. Run the same command again, or: ts-play undrain.ts --node ${host.name}`;
-  const drain = vipsHandedOver(host, survey, stopped);
+  const drain = vipsHandedOver(host, baseline, stopped);
   return {
     drain: stopped?.persist ? drain : drain.map((task) => ({ ...task, temporary: { id, warning } })),
     resume: [{ ...putBack(stopped ?? keepalived), temporary: { id } }],
   };
 }
 
-function restartComponents(host: HostView, { proxies }: Survey, { mayMove }: Cycle): Components {
+function restartComponents(host: HostView, { proxies }: Baseline, { mayMove }: Cycle): Components {
   const vips = virtualAddresses([host]);
   return {
     keepalived:
@@ -149,7 +151,7 @@ function restartComponents(host: HostView, { proxies }: Survey, { mayMove }: Cyc
 /** Stops Keepalived, and waits until other proxies have the virtual IPs that are in use. */
 function vipsHandedOver(
   host: HostView,
-  { context, proxyGroup, proxies }: Survey,
+  { context, proxyGroup, proxies }: Baseline,
   stopped: Component | undefined,
 ): readonly Task[] {
   if (stopped === undefined) return [];
@@ -167,14 +169,14 @@ function vipsHandedOver(
 /** @param without the routes that stay drained */
 function resumeTasks(
   host: HostView,
-  survey: Survey,
+  baseline: Baseline,
   components: Components,
   without: readonly Tried[],
 ): readonly Task[] {
-  const proxies = controlled(survey.proxies).filter((proxy) => !namesOn('proxy', without).includes(proxy));
+  const proxies = controlled(baseline.proxies).filter((proxy) => !namesOn('proxy', without).includes(proxy));
   return [
     ...proxies.map((on) => putBack(components.server(on), { on })),
-    ...(survey.drained.get(host.name) ? [] : proxies.map((on) => seenUp(brokerOf(host), on))),
+    ...(baseline.drained.get(host.name) ? [] : proxies.map((on) => seenUp(brokerOf(host), on))),
     putBack(components.keepalived ?? keepalived),
   ];
 }
@@ -182,7 +184,7 @@ function resumeTasks(
 /** Waits until the broker serves clients. A drained broker accepts none, so undrain.ts tests it. */
 function clientTests(
   { name, setting }: HostView,
-  { context, logins, drained }: Survey,
+  { context, logins, drained }: Baseline,
   routes: readonly Tried[],
   hadAlarm = false,
 ): readonly Task[] {

@@ -17,11 +17,11 @@ import { type RestartedWant, restarted } from '../../rabbitmq/tasks/restarted.ts
 import { namesOn } from '../../routes/links.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';
 import { restartSequence } from '../sequence.ts';
+import { type Baseline, baselineOf, warnAboutCycles } from './baseline.ts';
 import { afterProxies, type Wants } from './both-sides.ts';
 import { type Due, dueOf, orderOf } from './order.ts';
 import { brokerPhases, deadLetterRefusal, runOn, standalonePhases } from './phases.ts';
 import { recoverForRole } from './recovery.ts';
-import { type Survey, surveyOf, warnAboutCycles } from './survey.ts';
 import { currentAddresses, isLagging } from './switching.ts';
 import { ownAlarms } from './trial.ts';
 
@@ -86,10 +86,10 @@ function stepsFor<V>(
     const due = await dueOf(context, wants, mayPostpone);
     const brokers = [...due.members, ...due.singles];
     if (brokers.length === 0) return;
-    const survey = await surveyOf(context, proxyGroupOf(context), brokers);
+    const baseline = await baselineOf(context, proxyGroupOf(context), brokers);
     const [alone, cycles] = await Promise.all([
-      standaloneCycles(context, due, survey),
-      memberCycles(context, due, survey),
+      standaloneCycles(context, due, baseline),
+      memberCycles(context, due, baseline),
     ]);
     const ofFirst = tasksOfFirst(context, cycles);
     return (host) => [...alone(host), ...ofFirst(host)];
@@ -106,7 +106,11 @@ function restartOf({ wants }: Due, host: string): readonly Task[] {
   return want === undefined ? [] : [restarted(want)];
 }
 
-async function standaloneCycles<V>(context: StepContext<V>, due: Due, survey: Survey): Promise<Layout<V>> {
+async function standaloneCycles<V>(
+  context: StepContext<V>,
+  due: Due,
+  baseline: Baseline,
+): Promise<Layout<V>> {
   const [refusals, health] = await Promise.all([
     deadLetterRefusal(context, due.singles),
     context.query(due.singles, askHealth),
@@ -121,31 +125,35 @@ async function standaloneCycles<V>(context: StepContext<V>, due: Due, survey: Su
     return [
       ...refusals,
       ...restartSequence(restartOf(due, name), (change) =>
-        standalonePhases(host, survey, { ...cycle, change }),
+        standalonePhases(host, baseline, { ...cycle, change }),
       ),
     ];
   };
 }
 
-async function memberCycles<V>(context: StepContext<V>, due: Due, survey: Survey): Promise<readonly Task[]> {
+async function memberCycles<V>(
+  context: StepContext<V>,
+  due: Due,
+  baseline: Baseline,
+): Promise<readonly Task[]> {
   const { wants, members, untried, missing } = due;
   if (members.length === 0) return [];
   if (missing.length > 0) {
     await postpone(context, postponed, members, wants, `${missing.join(', ')} is back in the cluster`);
     return [];
   }
-  const { routes } = survey;
-  const { now, later } = orderOf(due, survey);
+  const { routes } = baseline;
+  const { now, later } = orderOf(due, baseline);
   const lagging = namesOn('proxy', routes.filter(isLagging)).join(', ');
   if (later.length > 0)
     await postpone(context, afterProxies, later, wants, `the HAProxy of ${lagging} has its new settings`);
-  const [refusals] = await Promise.all([deadLetterRefusal(context, members), warnAboutCycles(survey, now)]);
+  const [refusals] = await Promise.all([deadLetterRefusal(context, members), warnAboutCycles(baseline, now)]);
   await noteRestarts(context, later.length + refusals.length === 0);
   const cycles = now.flatMap((host, index) => {
     const others = [...now.slice(index + 1), ...later].map(({ name }) => name);
     const settings = { others, isUntried: untried.has(host.name) };
     const cycle = { mayMove: context.check && index > 0, settings };
-    const phasesAround = (change: readonly Task[]) => brokerPhases(host, survey, { ...cycle, change });
+    const phasesAround = (change: readonly Task[]) => brokerPhases(host, baseline, { ...cycle, change });
     return runOn(host.name, restartSequence(restartOf(due, host.name), phasesAround));
   });
   const addresses = namesOn('proxy', routes).flatMap((on) => runOn(on, currentAddresses(routes, on)));

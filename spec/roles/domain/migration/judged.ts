@@ -1,7 +1,10 @@
+import type {
+  ClusterState,
+  ObservedClient,
+} from '../../../../roles/domain/migration/report/cluster-state.ts';
 import { judge } from '../../../../roles/domain/migration/report/judge.ts';
 import type { Target } from '../../../../roles/domain/migration/report/model.ts';
 import { blockersOf, reportOf } from '../../../../roles/domain/migration/report/render.ts';
-import type { Survey, SurveyedClient } from '../../../../roles/domain/migration/report/survey.ts';
 import type { Policy } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 
 export const MIB = 1024 * 1024;
@@ -19,7 +22,7 @@ export const policy = (
   ...{ vhost: '/', name, pattern: '.*', applyTo: 'queues', priority: 0, definition },
   ...more,
 });
-export const client = (more: Partial<SurveyedClient>): SurveyedClient => ({
+export const client = (more: Partial<ObservedClient>): ObservedClient => ({
   ...{
     vhost: '/',
     user: 'app',
@@ -33,8 +36,8 @@ export const client = (more: Partial<SurveyedClient>): SurveyedClient => ({
 });
 
 /** Judges a move from 3.10 to 4.1, unless the arguments say otherwise. `of` gives the outcome and the rules of one subject. */
-export function judged(given: Partial<Survey>, wanted: Partial<Target> = {}) {
-  const survey: Survey = {
+export function judged(given: Partial<ClusterState>, wanted: Partial<Target> = {}) {
+  const clusterState: ClusterState = {
     ...{
       version: '3.10.8',
       maxMessageSize: 128 * MIB,
@@ -57,7 +60,7 @@ export function judged(given: Partial<Survey>, wanted: Partial<Target> = {}) {
     },
     ...wanted,
   };
-  const judgement = judge(survey, target);
+  const judgement = judge(clusterState, target);
   const of = (id: string) => {
     const found = judgement.verdicts.find((each) => each.id === id);
     return [found?.outcome, ...(found?.remarks.map(({ rule }) => rule) ?? [])].join(' ');
@@ -66,6 +69,6 @@ export function judged(given: Partial<Survey>, wanted: Partial<Target> = {}) {
     ...judgement,
     of,
     blockers: blockersOf(judgement),
-    text: reportOf(survey, target, judgement).text,
+    text: reportOf(clusterState, target, judgement).text,
   };
 }

@@ -1,32 +1,32 @@
 import assert from 'node:assert/strict';
 import type { HostView } from '../../../../lib/index.ts';
+import type {
+  ObservedBinding,
+  ObservedExchange,
+  ObservedQueue,
+  Table,
+} from '../../../../roles/domain/migration/report/cluster-state.ts';
 import { keptDefaultTypes } from '../../../../roles/domain/migration/report/default-type.ts';
 import type { Target } from '../../../../roles/domain/migration/report/model.ts';
-import type {
-  SurveyedBinding,
-  SurveyedExchange,
-  SurveyedQueue,
-  Table,
-} from '../../../../roles/domain/migration/report/survey.ts';
 import { client, filled, judged, policy } from './judged.ts';
 import { queue } from './surveyed.ts';
 
 const IN_PLACE = { way: 'in-place', version: '4.0.5' } as const;
 const DELAY = { 'x-message-ttl': 1000, 'x-expires': 11_000, 'x-dead-letter-exchange': '' };
-const exchange = (name: string, type = 'direct', table: Table = {}): SurveyedExchange => ({
+const exchange = (name: string, type = 'direct', table: Table = {}): ObservedExchange => ({
   ...{ vhost: '/', name, type, durable: true, auto_delete: false, internal: false, arguments: table },
 });
-const binding = (source: string, table: Table = {}): SurveyedBinding => ({
+const binding = (source: string, table: Table = {}): ObservedBinding => ({
   ...{ vhost: '/', source, destination: 'q', destination_type: 'queue', routing_key: '', arguments: table },
 });
 /** A queue under one policy. */
-const ruled = (given: Partial<SurveyedQueue>, definition: Table) => ({
+const ruled = (given: Partial<ObservedQueue>, definition: Table) => ({
   policies: [policy('p', definition)],
   queues: [queue('q', { ...given, matches: ['.*'], effective: definition })],
 });
 
 describe('what a migration understands', () => {
-  const queues: readonly (readonly [string, Partial<SurveyedQueue>, string, Partial<Target>?])[] = [
+  const queues: readonly (readonly [string, Partial<ObservedQueue>, string, Partial<Target>?])[] = [
     ['an unknown argument', { arguments: { 'x-message-deduplication': true } }, 'blocks unknown'],
     ['an argument with the name of a method', { arguments: { toString: 1 } }, 'blocks unknown'],
     ['an accepted one', { arguments: { odd: 1 } }, 'moves with a difference unknown', { accept: ['q'] }],
@@ -121,14 +121,14 @@ describe('what a migration understands', () => {
   });
 
   it('blocks an unknown key once, at its policy', () => {
-    const survey = ruled({}, { 'shards-per-node': 2 });
+    const clusterState = ruled({}, { 'shards-per-node': 2 });
     assert.deepEqual(
-      [judged(survey).of('policy:p'), judged(survey).of('q')],
+      [judged(clusterState).of('policy:p'), judged(clusterState).of('q')],
       ['blocks unknown', 'moves as it is'],
     );
-    assert.equal(judged({ operatorPolicies: survey.policies }).of('policy:p'), 'blocks unknown');
-    assert.equal(judged(survey, IN_PLACE).of('policy:p'), 'blocks unknown');
-    assert.deepEqual(judged(survey, { ...IN_PLACE, classic: ['q'] }).blockers, []);
+    assert.equal(judged({ operatorPolicies: clusterState.policies }).of('policy:p'), 'blocks unknown');
+    assert.equal(judged(clusterState, IN_PLACE).of('policy:p'), 'blocks unknown');
+    assert.deepEqual(judged(clusterState, { ...IN_PLACE, classic: ['q'] }).blockers, []);
   });
 
   it('blocks queues whose quorum queues would have one name', () => {
@@ -147,9 +147,9 @@ describe('what a migration understands', () => {
 
   it('names an exchange that hashes a header, and its queues, when it comes from before 3.13', () => {
     const exchanges = [exchange('hash', 'x-consistent-hash', { 'hash-header': 'shard' })];
-    const survey = { queues: [queue('q'), queue('other')], exchanges, bindings: [binding('hash')] };
+    const clusterState = { queues: [queue('q'), queue('other')], exchanges, bindings: [binding('hash')] };
     const named = (version: string, target: Partial<Target> = {}) =>
-      judged({ ...survey, version }, target)
+      judged({ ...clusterState, version }, target)
         .verdicts.flatMap(({ id, remarks }) => (id === 'exchange:hash' ? remarks : []))
         .map(({ rule, queues }) => `${rule} ${queues}`);
     assert.deepEqual(named('3.12.14'), ['hash-header q']);
@@ -158,7 +158,7 @@ describe('what a migration understands', () => {
   });
 
   it('names the queues that put a requeued message elsewhere', () => {
-    const named = (version: string, to: string, given: Partial<SurveyedQueue>, limit?: number) => {
+    const named = (version: string, to: string, given: Partial<ObservedQueue>, limit?: number) => {
       const definition = { 'delivery-limit': limit };
       const policies = limit === undefined ? [] : [policy('own', definition, { applyTo: 'quorum_queues' })];
       return judged({ version, queues: [queue('q', given)] }, { version: to, policies })
@@ -225,9 +225,9 @@ describe('what a migration understands', () => {
     ['XMPP', 'blocks unknown', 'blocks unknown'],
   ] as const)
     it(`judges a client of ${protocol}, also at the address of a proxy`, () => {
-      const survey = { queues: [queue('q')], clients: [client({ protocol })] };
-      assert.equal(judged(survey, { proxies: ['192.0.2.1'] }).of('client:app'), blueGreen);
-      assert.equal(judged(survey, IN_PLACE).of('client:app'), inPlace);
+      const clusterState = { queues: [queue('q')], clients: [client({ protocol })] };
+      assert.equal(judged(clusterState, { proxies: ['192.0.2.1'] }).of('client:app'), blueGreen);
+      assert.equal(judged(clusterState, IN_PLACE).of('client:app'), inPlace);
     });
 
   it('lets the proxies switch the protocols that they have ports for', () => {
@@ -247,9 +247,9 @@ describe('what a migration understands', () => {
 
   it('blocks oslo.messaging where its login would be refused', () => {
     const label = 'nova-api:71:0b0f6c1e-6f0a-4c55-9d0e-3f1b2a4c5d6e';
-    const survey = { queues: [queue('q')], clients: [client({ label })] };
-    assert.equal(judged(survey, IN_PLACE).of(`client:${label}`), 'blocks refused-login');
-    assert.equal(judged(survey).of(`client:${label}`), 'moves as it is');
+    const clusterState = { queues: [queue('q')], clients: [client({ label })] };
+    assert.equal(judged(clusterState, IN_PLACE).of(`client:${label}`), 'blocks refused-login');
+    assert.equal(judged(clusterState).of(`client:${label}`), 'moves as it is');
   });
 
   it('names a dynamic shovel once, and listeners that no proxy switches', () => {
@@ -334,10 +334,10 @@ describe('the default queue type after a migration', () => {
   });
 
   it('blocks a delay queue, which stays classic, until new ones stay classic too', () => {
-    const survey = { queues: [queue('delay', { arguments: DELAY }), queue('due')] };
-    assert.equal(judged(survey).of('delay'), 'blocks classic default-type');
+    const clusterState = { queues: [queue('delay', { arguments: DELAY }), queue('due')] };
+    assert.equal(judged(clusterState).of('delay'), 'blocks classic default-type');
     for (const remedy of [{ keptDefaultTypes: ['/'] }, { classic: ['vhost:/'] }, { classic: ['due'] }]) {
-      const result = judged(survey, remedy);
+      const result = judged(clusterState, remedy);
       assert.deepEqual(
         [result.blockers, typeOf(result), result.of('delay')],
         [[], 'classic', 'stays classic classic'],
@@ -346,11 +346,14 @@ describe('the default queue type after a migration', () => {
   });
 
   it('blocks for Symfony and Celery while their queues and workers are away', () => {
-    const survey = (name: string) => ({ exchanges: [exchange(name)], queues: [queue('q')] });
-    assert.equal(judged(survey('delays')).of('vhost:/'), 'blocks default-type');
-    assert.deepEqual(judged(survey('delays'), { keptDefaultTypes: ['/'] }).blockers, []);
-    assert.match(judged(survey('celery.pidbox')).blockers.join(), /that concerns q; .* --classic vhost:\//);
-    assert.deepEqual(judged(survey('celery.pidbox'), { classic: ['vhost:/'] }).blockers, []);
+    const clusterState = (name: string) => ({ exchanges: [exchange(name)], queues: [queue('q')] });
+    assert.equal(judged(clusterState('delays')).of('vhost:/'), 'blocks default-type');
+    assert.deepEqual(judged(clusterState('delays'), { keptDefaultTypes: ['/'] }).blockers, []);
+    assert.match(
+      judged(clusterState('celery.pidbox')).blockers.join(),
+      /that concerns q; .* --classic vhost:\//,
+    );
+    assert.deepEqual(judged(clusterState('celery.pidbox'), { classic: ['vhost:/'] }).blockers, []);
     assert.match(judged({ exchanges: [exchange('celeryev')] }).blockers.join(), /concerns its new queues/);
     assert.deepEqual(judged({}, { classic: ['vhost:typo'] }).unusedClassic, ['vhost:typo']);
   });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
+import type { ObservedQueue } from '../../../../roles/domain/migration/report/cluster-state.ts';
 import type { Target } from '../../../../roles/domain/migration/report/model.ts';
-import type { SurveyedQueue } from '../../../../roles/domain/migration/report/survey.ts';
 import type { Policy } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { client, filled, judged, MIB, policy } from './judged.ts';
 import { queue } from './surveyed.ts';
 
 describe('the report of a migration', () => {
-  const cases: readonly (readonly [string, Partial<SurveyedQueue>, string, Partial<Target>?])[] = [
+  const cases: readonly (readonly [string, Partial<ObservedQueue>, string, Partial<Target>?])[] = [
     ['an empty durable queue', {}, 'moves as it is'],
     ['a backlog', filled(5, 50), 'moves with a difference exchange'],
     [
@@ -87,7 +87,7 @@ describe('the report of a migration', () => {
   });
 
   it('says what a queue loses', () => {
-    const text = (given: Partial<SurveyedQueue>, version: string) =>
+    const text = (given: Partial<ObservedQueue>, version: string) =>
       judged({ queues: [queue('q', given)] }, { version }).text;
     assert.match(text({ arguments: { 'x-max-priority': 9 } }, '4.3.0'), /32 strict priorities/);
     assert.match(text({ autoDelete: true, effective: { 'ha-mode': 'all' } }, '4.1.3'), /loses its mirrors/);
@@ -106,9 +106,9 @@ describe('the report of a migration', () => {
     const clients = [
       client({ label: 'billing', consumers: [{ queue: 'q', exclusive: true, globalQos: true }] }),
     ];
-    const survey = { queues: [queue('q')], clients };
-    assert.equal(judged(survey).of('client:billing'), 'blocks global-qos exclusive-consumer');
-    const kept = judged(survey, { classic: ['q'] });
+    const clusterState = { queues: [queue('q')], clients };
+    assert.equal(judged(clusterState).of('client:billing'), 'blocks global-qos exclusive-consumer');
+    const kept = judged(clusterState, { classic: ['q'] });
     assert.equal(kept.of('client:billing'), 'moves as it is');
     assert.deepEqual(kept.defaultTypes, [{ vhost: '/', type: 'classic' }]);
   });
@@ -168,19 +168,22 @@ describe('policies for quorum queues', () => {
   const mirrors = { 'ha-mode': 'all', 'ha-sync-mode': 'automatic' };
   const limits = { 'message-ttl': 5, 'max-length': 6, 'dead-letter-exchange': 'dead' };
   const definition = { ...mirrors, ...limits, 'queue-mode': 'lazy' };
-  const survey = {
+  const clusterState = {
     policies: [policy('p', definition)],
     queues: [queue('q', { matches: ['.*'], effective: definition })],
   };
 
   it('keep their name, TTL, limits and dead-lettering on a new cluster', () => {
-    const { policies, of } = judged(survey);
+    const { policies, of } = judged(clusterState);
     assert.deepEqual(policies.final, [policy('p', limits)]);
     assert.equal(of('q'), 'moves as it is');
   });
 
   it('get a twin in place', () => {
-    const { policies, of } = judged({ ...survey, version: '3.13.7' }, { way: 'in-place', version: '3.13.7' });
+    const { policies, of } = judged(
+      { ...clusterState, version: '3.13.7' },
+      { way: 'in-place', version: '3.13.7' },
+    );
     const twin = policy('p-quorum', limits, { applyTo: 'quorum_queues' });
     const rest = policy('p', { ...limits, 'queue-mode': 'lazy' }, { applyTo: 'classic_queues' });
     assert.deepEqual(policies, { twins: [twin], final: [rest, twin] });
@@ -198,18 +201,21 @@ describe('policies for quorum queues', () => {
   });
 
   it('block where a quorum queue would get a TTL that it did not have', () => {
-    const { blockers } = judged({ ...survey, queues: [queue('q', { type: 'quorum', matches: ['.*'] })] });
+    const { blockers } = judged({
+      ...clusterState,
+      queues: [queue('q', { type: 'quorum', matches: ['.*'] })],
+    });
     assert.match(blockers.join(), /the policy p would apply, which changes message-ttl from none to 5/);
   });
 
   it('block where the policy of the inventory lacks what the old one had', () => {
     const own = policy('p', { 'delivery-limit': 20 }, { applyTo: 'quorum_queues' });
-    assert.match(judged(survey, { policies: [own] }).blockers.join(), /message-ttl from 5 to none/);
+    assert.match(judged(clusterState, { policies: [own] }).blockers.join(), /message-ttl from 5 to none/);
   });
 
   it('leave the old policy to the queues that stay classic', () => {
     const own = policy('p', limits, { applyTo: 'quorum_queues' });
-    assert.deepEqual(judged(survey, { policies: [own] }).policies.final, [
+    assert.deepEqual(judged(clusterState, { policies: [own] }).policies.final, [
       policy('p-classic', limits, { applyTo: 'classic_queues' }),
     ]);
     assert.deepEqual(judged({ version: '3.13.7', policies: [own] }, { policies: [own] }).policies.final, []);
@@ -293,7 +299,7 @@ describe('policies for quorum queues', () => {
   it('keep the limits of operator policies', () => {
     const operatorPolicies = [policy('cap', { 'max-length': 2, 'ha-mode': 'all' })];
     const queues = [queue('q', { matches: ['.*'], effective: { ...definition, 'max-length': 2 } })];
-    const result = judged({ ...survey, version: '3.13.7', operatorPolicies, queues });
+    const result = judged({ ...clusterState, version: '3.13.7', operatorPolicies, queues });
     assert.deepEqual(result.operatorPolicies.final, [policy('cap', { 'max-length': 2 })]);
     assert.equal(result.of('q'), 'moves as it is');
   });

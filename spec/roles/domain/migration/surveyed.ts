@@ -1,7 +1,7 @@
-import type { SurveyedQueue } from '../../../../roles/domain/migration/report/survey.ts';
+import type { ObservedQueue } from '../../../../roles/domain/migration/report/cluster-state.ts';
 
 /** An empty, durable classic queue on `/`, unless `more` says otherwise. */
-export const queue = (name: string, more: Partial<SurveyedQueue> = {}): SurveyedQueue => ({
+export const queue = (name: string, more: Partial<ObservedQueue> = {}): ObservedQueue => ({
   vhost: '/',
   name,
   type: 'classic',

@@ -1,13 +1,13 @@
 import type { Fact, NoVars, Play, RoleHost, StepContext, Task } from '../../../../lib/index.ts';
 import type { SwitchDetails } from '../../../../roles/domain/migration/progress/switch.ts';
-import type { Survey } from '../../../../roles/domain/migration/report/survey.ts';
+import type { ClusterState } from '../../../../roles/domain/migration/report/cluster-state.ts';
 import type { Term } from '../../../../roles/domain/migration/terms/terms.ts';
 import { entities } from '../../domain/rabbitmq/entity-state.ts';
 import { context, down, known, running } from '../../domain/rabbitmq/nodes.ts';
 import { packed } from '../../domain/rabbitmq/packed.ts';
 import { health } from '../../domain/rabbitmq/views.ts';
 
-export const surveyWith = (more: Partial<Survey> = {}): Survey => ({
+export const clusterStateWith = (more: Partial<ClusterState> = {}): ClusterState => ({
   ...{ version: '3.10.8', maxMessageSize: 1, permitted: {}, plugins: { enabled: [], available: [] } },
   ...{ disks: [], exchanges: [], bindings: [], links: [], clients: [], queues: [] },
   ...{ vhosts: [{ name: '/', largest: 0 }], policies: [], operatorPolicies: [] },
@@ -27,7 +27,7 @@ export interface Clusters {
   /** The ready servers of each HAProxy; null if it does not run. Default: `old`. */
   readonly servers?: Readonly<Record<string, readonly string[] | null>>;
   /** Null if the broker does not run. */
-  readonly surveys?: Readonly<Record<string, Partial<Survey> | null>>;
+  readonly surveys?: Readonly<Record<string, Partial<ClusterState> | null>>;
   readonly terms?: Readonly<Record<string, readonly Term[]>>;
   /** The host that drain.ts has taken out of service. */
   readonly drained?: string;
@@ -38,21 +38,21 @@ export interface Clusters {
 function answerOf(
   fact: string,
   host: string,
-  { details, drained, servers = {}, surveys = {}, terms = {} }: Clusters,
+  { details, drained, servers = {}, surveys: clusterStates = {}, terms = {} }: Clusters,
 ) {
   const ready = servers[host] === undefined ? ['old'] : servers[host];
-  const survey = surveys[host] === null ? undefined : surveyWith(surveys[host] ?? {});
+  const clusterState = clusterStates[host] === null ? undefined : clusterStateWith(clusterStates[host] ?? {});
   const answers: Readonly<Record<string, unknown>> = {
     'the progress of a migration': details && {
       ...{ way: 'blue-green', startedAt: 'then', serial: 1, phase: 'midway', next: 'go on' },
       details: { green: ['new'], classic: [], ...details },
     },
     'whether HAProxy admits clients': ready === null ? undefined : { held: true, servers: ready },
-    'state of the broker': survey ? running(host) : down(host),
-    "the cluster's health": survey && health(),
-    'the queues and clients of the cluster': survey,
-    'the queues of the cluster': survey,
-    'the definitions of the cluster': survey && (terms[host] ?? []),
+    'state of the broker': clusterState ? running(host) : down(host),
+    "the cluster's health": clusterState && health(),
+    'the queues and clients of the cluster': clusterState,
+    'the queues of the cluster': clusterState,
+    'the definitions of the cluster': clusterState && (terms[host] ?? []),
     'entities of the cluster': entities(),
     'whether the host is drained': host === drained,
     'the AMQP port': [5672],

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import type { Play } from '../../../../lib/index.ts';
+import type { ClusterState } from '../../../../roles/domain/migration/report/cluster-state.ts';
 import { judge } from '../../../../roles/domain/migration/report/judge.ts';
-import type { Survey } from '../../../../roles/domain/migration/report/survey.ts';
 import { leftovers } from '../../../../roles/operations/rabbit-blue-green/leftovers.ts';
 import { pausePlay } from '../../../../roles/operations/rabbit-blue-green/pause.ts';
 import { definitionsCopied, prepared } from '../../../../roles/operations/rabbit-blue-green/prepare.ts';
 import { queue } from '../../domain/migration/surveyed.ts';
 import { entities } from '../../domain/rabbitmq/entity-state.ts';
-import { simulation, surveyWith } from './clusters.ts';
+import { clusterStateWith, simulation } from './clusters.ts';
 
 const params = { accept: [], classic: [], shortest_pause: false, back: false };
 const copy: Play = { name: 'copy', hosts: 'all', roles: [definitionsCopied(params)] };
@@ -21,7 +21,7 @@ const cap = {
 };
 const unknown = { queues: [queue('late', { arguments: { 'x-what': 1 } })] };
 const target = {
-  ...surveyWith(),
+  ...clusterStateWith(),
   version: '4.0.5',
   vhosts: undefined,
   way: 'blue-green',
@@ -30,16 +30,16 @@ const target = {
 } as const;
 
 describe('what changes on the old cluster during blue-green.ts', () => {
-  const copies = (old: Partial<Survey>, fresh: Partial<Survey>) =>
+  const copies = (old: Partial<ClusterState>, fresh: Partial<ClusterState>) =>
     simulation({
       details: { stage: 'preparing' },
       surveys: { old, new: { version: '4.0.5', ...fresh } },
     }).run([copy]);
 
-  function pauses(copied: Partial<Survey>, now: Partial<Survey>) {
+  function pauses(copied: Partial<ClusterState>, now: Partial<ClusterState>) {
     const made = simulation({ details: { stage: 'preparing' }, surveys: { old: now } });
-    const survey = surveyWith(copied);
-    const old = { survey, entities: entities(), terms: [], judgement: judge(survey, target) };
+    const clusterState = clusterStateWith(copied);
+    const old = { clusterState, entities: entities(), terms: [], judgement: judge(clusterState, target) };
     made.context.handOff(prepared, { old, target, defined: [], copied: [] });
     return made.run([pausePlay(params)]);
   }
@@ -67,7 +67,7 @@ describe('what changes on the old cluster during blue-green.ts', () => {
 
   it('names a permission that was revoked', () => {
     const permissions = [{ user: 'app', vhost: '/', configure: '', write: '', read: '.*' }];
-    const old = { survey: surveyWith(), entities: entities() };
+    const old = { clusterState: clusterStateWith(), entities: entities() };
     assert.deepEqual(leftovers({ ...old, entities: { ...old.entities, permissions } }, old), [
       'permissions of app on /',
     ]);
@@ -80,7 +80,7 @@ describe('settings that only the new queues obey', () => {
       arguments: { 'x-consumer-timeout': 60000 },
       effective: { 'delivery-limit': 1 },
     });
-    const said = JSON.stringify(judge(surveyWith({ queues: [late] }), target).verdicts);
+    const said = JSON.stringify(judge(clusterStateWith({ queues: [late] }), target).verdicts);
     assert.match(said, /consumer timeout of 60 s/);
     assert.match(said, /has delivery-limit 1,/);
   });

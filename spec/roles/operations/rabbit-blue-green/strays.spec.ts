@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import type {
+  ClusterState,
+  ObservedClient,
+} from '../../../../roles/domain/migration/report/cluster-state.ts';
 import { judge } from '../../../../roles/domain/migration/report/judge.ts';
-import type { Survey, SurveyedClient } from '../../../../roles/domain/migration/report/survey.ts';
 import { restPlay } from '../../../../roles/operations/rabbit-blue-green/finish.ts';
 import { pausePlay } from '../../../../roles/operations/rabbit-blue-green/pause.ts';
 import { prepared } from '../../../../roles/operations/rabbit-blue-green/prepare.ts';
@@ -8,10 +11,10 @@ import { stageOf } from '../../../../roles/operations/rabbit-blue-green/stage.ts
 import { reconnects, straysAmong } from '../../../../roles/operations/rabbit-blue-green/strays.ts';
 import { queue } from '../../domain/migration/surveyed.ts';
 import { entities } from '../../domain/rabbitmq/entity-state.ts';
-import { type Clusters, simulation, surveyWith } from './clusters.ts';
+import { type Clusters, clusterStateWith, simulation } from './clusters.ts';
 
 const params = { accept: [], classic: [], shortest_pause: false, back: false };
-const client = (peer: string, protocol = 'AMQP 0-9-1'): SurveyedClient => ({
+const client = (peer: string, protocol = 'AMQP 0-9-1'): ObservedClient => ({
   ...{ vhost: '/', user: 'app', label: null, product: null, frameMax: 0, consumers: [] },
   ...{ peer, protocol },
 });
@@ -26,16 +29,16 @@ describe('clients that the switch does not reach', () => {
 
   async function pause(details: NonNullable<Clusters['details']>, accept: readonly string[] = []) {
     const made = simulation({ details, surveys: { old: { clients: [client('far')] } } });
-    const survey = surveyWith();
+    const clusterState = clusterStateWith();
     const target = {
-      ...survey,
+      ...clusterState,
       vhosts: undefined,
       way: 'blue-green',
       proxies: ['p1'],
       classic: [],
       accept,
     } as const;
-    const old = { survey, entities: entities(), terms: [], judgement: judge(survey, target) };
+    const old = { clusterState, entities: entities(), terms: [], judgement: judge(clusterState, target) };
     made.context.handOff(prepared, { old, target, defined: [], copied: [] });
     await made.run([pausePlay(params)]);
     return (await stageOf(made.context))?.details.strays;
@@ -64,7 +67,7 @@ describe('clients that the switch does not reach', () => {
 });
 
 describe('the end of blue-green.ts', () => {
-  async function end(old: Partial<Survey>) {
+  async function end(old: Partial<ClusterState>) {
     const made = simulation({ details: { stage: 'switching', heldAt: 'then' }, surveys: { old } });
     await made.run([restPlay(params)]);
     return made.reports.join();

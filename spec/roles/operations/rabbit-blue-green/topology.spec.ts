@@ -10,7 +10,7 @@ import {
 } from '../../../../roles/operations/rabbit-blue-green/topology.ts';
 import { queue } from '../../domain/migration/surveyed.ts';
 import { bindingTerm, exchangeTerm, parameterTerm, queueTerm } from '../../domain/migration/terms.ts';
-import { surveyWith } from './clusters.ts';
+import { clusterStateWith } from './clusters.ts';
 
 const names = (terms: readonly Term[]) => terms.map(({ packed }) => packed);
 
@@ -62,8 +62,10 @@ describe('the definitions that blue-green.ts copies', () => {
       ...[bindingTerm('ring', 'same', { place: 1 }), bindingTerm('still', 'same', { place: 1 })],
     ];
     const now = [...before, queueTerm('new'), bindingTerm('ring', 'new', { place: 2 })];
-    const survey = surveyWith({ queues: [queue('same'), queue('expires', { effective: { expires: 1 } })] });
-    assert.deepEqual(names(changedSince(before, now, survey)), [
+    const clusterState = clusterStateWith({
+      queues: [queue('same'), queue('expires', { effective: { expires: 1 } })],
+    });
+    assert.deepEqual(names(changedSince(before, now, clusterState)), [
       ...['queue expires', 'exchange auto', 'x to expires', 'auto to same'],
       ...['queue new', 'ring to new', 'ring to same'],
     ]);
@@ -92,7 +94,7 @@ describe('the definitions that blue-green.ts copies', () => {
       ...['kept', 'filled'].map((name) => queue(name, { messages: 1 })),
       ...[queue('expires', { arguments: { 'x-expires': 1 } }), queue('deleted')],
     ];
-    const restored = vanished({ survey: surveyWith({ queues }), terms }, kept);
+    const restored = vanished({ clusterState: clusterStateWith({ queues }), terms }, kept);
     assert.deepEqual(names(restored), [
       ...['queue filled', 'queue expires', 'exchange outer', 'exchange inner'],
       ...['outer to inner', 'inner to filled', 'ring to filled', 'ring to kept'],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { GateContext, NoVars, Reply, Report, RoleHost, Task } from '../../../../lib/index.ts';
-import type { Survey } from '../../../../roles/domain/migration/report/survey.ts';
+import type { ClusterState } from '../../../../roles/domain/migration/report/cluster-state.ts';
 import { SILENT } from '../../../../roles/domain/rabbitmq/erlang/evaluate.ts';
 import type { Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { canMigrate } from '../../../../roles/operations/rabbit-migrate/gates.ts';
@@ -25,7 +25,7 @@ const mirrors = {
   priority: 0,
   definition: { 'ha-mode': 'all' },
 };
-const survey: Survey = {
+const clusterState: ClusterState = {
   ...{ version, maxMessageSize: 1, permitted: {}, plugins: { enabled: [], available: [] }, disks: [] },
   ...{ exchanges: [], bindings: [], links: [], clients: [] },
   vhosts: ['shop', '/', 'idle', 'done'].map((name) => ({ name, largest: 0 })),
@@ -49,7 +49,7 @@ const progress = {
 
 interface Cluster {
   readonly nodes?: Readonly<Record<string, Snapshot>>;
-  readonly survey?: Survey | null;
+  readonly clusterState?: ClusterState | null;
   readonly progress?: object;
   readonly unfinished?: readonly object[];
   readonly notes?: readonly string[];
@@ -63,7 +63,9 @@ interface Cluster {
 function contextOf({ nodes = brokers(version), left = 2, check = false, ...cluster }: Cluster) {
   const reports: Report[] = [];
   const replies: Readonly<Record<string, Reply>> = {
-    'the queues and clients of the cluster': packed('survey' in cluster ? cluster.survey : survey),
+    'the queues and clients of the cluster': packed(
+      'clusterState' in cluster ? cluster.clusterState : clusterState,
+    ),
     'the progress of a migration': { code: 0, stdout: JSON.stringify(cluster.progress) ?? '', stderr: '' },
     'virtual hosts that a migration has closed': packed(cluster.unfinished ?? []),
     'the results of the migration': packed({
@@ -184,7 +186,10 @@ describe('the operation rabbit-migrate', () => {
 
   it('leaves the default type classic where the report does', async () => {
     const plans = (
-      await migrate({ classic: ['orders'] }, { survey: { ...survey, queues: [queue('orders'), queue('b')] } })
+      await migrate(
+        { classic: ['orders'] },
+        { clusterState: { ...clusterState, queues: [queue('orders'), queue('b')] } },
+      )
     ).jobs;
     assert.equal(JSON.parse(String(plans[0]?.plan)).classicByDefault, true);
   });
@@ -205,7 +210,7 @@ describe('the operation rabbit-migrate', () => {
 
   it('fails if no broker answers', async () => {
     await assert.rejects(migrate({}, { nodes: {} }), /no member of the cluster runs/);
-    await assert.rejects(migrate({}, { survey: null }), /the broker on a does not answer/);
+    await assert.rejects(migrate({}, { clusterState: null }), /the broker on a does not answer/);
   });
 });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { debug, type ScriptResult, type Task } from '../../../../../lib/index.ts';
+import type { Baseline } from '../../../../../roles/domain/rolling/brokers/baseline.ts';
 import { brokerPhases } from '../../../../../roles/domain/rolling/brokers/phases.ts';
-import type { Survey } from '../../../../../roles/domain/rolling/brokers/survey.ts';
 import type { Tried } from '../../../../../roles/domain/routes/links.ts';
 import { context, known } from '../../rabbitmq/nodes.ts';
 import { packed } from '../../rabbitmq/packed.ts';
@@ -14,7 +14,7 @@ const hostOf = (name: string, vars = {}) => ({
   ...known(name, name, { keepalived_vips: [VIP, UNUSED_VIP], ...vars }),
   vars: {},
 });
-const contextOf = (overrides: Partial<Survey['context']> = {}) =>
+const contextOf = (overrides: Partial<Baseline['context']> = {}) =>
   context([hostOf('a'), hostOf('b')], {}, overrides).context;
 
 function route(proxy: string, overrides: Partial<Tried> = {}): Tried {
@@ -32,11 +32,11 @@ function route(proxy: string, overrides: Partial<Tried> = {}): Tried {
 
 /** The phases of host `a`, which has the virtual IP. Hosts `a` and `b` are both brokers and proxies. */
 function phasesOf(
-  overrides: Partial<Survey> = {},
+  overrides: Partial<Baseline> = {},
   cycle: Parameters<typeof brokerPhases>[2] = {},
   vars = {},
 ) {
-  const survey: Survey = {
+  const baseline: Baseline = {
     context: contextOf(),
     proxyGroup: 'proxies',
     proxies: new Map([
@@ -48,7 +48,7 @@ function phasesOf(
     drained: new Map(),
     ...overrides,
   };
-  return brokerPhases(hostOf('a', vars), survey, cycle);
+  return brokerPhases(hostOf('a', vars), baseline, cycle);
 }
 
 /** Compares each task, as `HOST: TITLE`, with one pattern. */
@@ -106,7 +106,7 @@ describe('the phases of a broker in a rolling change', () => {
 
   it('check that another proxy has the virtual IP after Keepalived has stopped', async () => {
     const asked: string[] = [];
-    const query: Survey['context']['query'] = async (hosts, fact) => {
+    const query: Baseline['context']['query'] = async (hosts, fact) => {
       assert.equal(asked.length, 0, 'a virtual IP that was not in use is awaited');
       asked.push(...hosts.map(({ name }) => name));
       return new Map([

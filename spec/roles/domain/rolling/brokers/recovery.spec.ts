@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { debug, type NoVars, type StepContext } from '../../../../../lib/index.ts';
 import { isRescue } from '../../../../../lib/model/flow/block.ts';
 import { balanceSteps } from '../../../../../roles/domain/rabbitmq/leaders/steps.ts';
+import { baselineForOperation, baselineOf } from '../../../../../roles/domain/rolling/brokers/baseline.ts';
 import { afterProxies } from '../../../../../roles/domain/rolling/brokers/both-sides.ts';
 import { keepalived } from '../../../../../roles/domain/rolling/brokers/components.ts';
 import { drainedKeepalived } from '../../../../../roles/domain/rolling/brokers/drain-components.ts';
@@ -19,7 +20,6 @@ import {
   postponedRestarts,
   restartSteps,
 } from '../../../../../roles/domain/rolling/brokers/restart-steps.ts';
-import { surveyForOperation, surveyOf } from '../../../../../roles/domain/rolling/brokers/survey.ts';
 import { currentAddresses, followDrains } from '../../../../../roles/domain/rolling/brokers/switching.ts';
 import { withoutAlarm } from '../../../../../roles/domain/rolling/brokers/trial.ts';
 import { routesOf } from '../../../../../roles/domain/routes/links.ts';
@@ -234,9 +234,9 @@ describe('the restarts of a role', () => {
 
 describe('the phases of hosts outside a cluster', () => {
   it('test a standalone broker from the proxies that it served, or from all after an interruption', async () => {
-    const survey = await surveyOf(cluster(FAILS_FROM_Q).context, 'proxies', BROKERS);
+    const baseline = await baselineOf(cluster(FAILS_FROM_Q).context, 'proxies', BROKERS);
     const titles = (name: string, isUntried: boolean) => {
-      const { drain, verify, commit } = standalonePhases(hostOf(name), survey, {
+      const { drain, verify, commit } = standalonePhases(hostOf(name), baseline, {
         change: [],
         isUntried,
         hasAlarm: true,
@@ -250,8 +250,8 @@ describe('the phases of hosts outside a cluster', () => {
   });
 
   it('warn about the stopped Keepalived of a proxy until it is back, unless it is drained', async () => {
-    const survey = await surveyOf(cluster().context, 'proxies', []);
-    const phases = (stopped?: typeof keepalived) => proxyPhases(first(PROXIES), survey, stopped);
+    const baseline = await baselineOf(cluster().context, 'proxies', []);
+    const phases = (stopped?: typeof keepalived) => proxyPhases(first(PROXIES), baseline, stopped);
     const { temporary } = first(phases(keepalived).drain);
     assert.match(temporary?.warning ?? '', /undrain.ts --node p/);
     assert.deepEqual(first(phases().resume).temporary, { id: temporary?.id });
@@ -266,9 +266,9 @@ describe('the lookups around a restart', () => {
       [HEALTH]: (host) => (host === 'c' ? UNREACHABLE : health({ node: `rabbit@${host}`, queues })),
       'state of the proxy': (host) => (host === 'p' ? UNREACHABLE : 'haproxy\nuncontrolled'),
     });
-    await surveyForOperation(context, 'proxies', []);
+    await baselineForOperation(context, 'proxies', []);
     assertMatches(warnings);
-    await surveyForOperation(context, 'proxies', BROKERS);
+    await baselineForOperation(context, 'proxies', BROKERS);
     assertMatches(warnings, /only on a .*only$/, /^p does not answer/, /HAProxy of q can't be told/);
   });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { baselineOf, warnAboutCycles } from '../../../../../roles/domain/rolling/brokers/baseline.ts';
 import type { ProxyState } from '../../../../../roles/domain/rolling/brokers/proxies.ts';
-import { surveyOf, warnAboutCycles } from '../../../../../roles/domain/rolling/brokers/survey.ts';
 import { Sides } from './sides.ts';
 
 const VIP = '192.0.2.200';
@@ -10,8 +10,8 @@ const holder = { ...standby, addresses: [VIP] };
 async function warningsFor(proxies: Record<string, ProxyState>, vips = [VIP]): Promise<readonly string[]> {
   const { context, hosts } = new Sides(['a'], () => ({})).run(() => ({ keepalived_vips: vips }));
   const warnings: string[] = [];
-  const survey = await surveyOf({ ...context, warn: (text) => warnings.push(text) }, 'proxies', []);
-  await warnAboutCycles({ ...survey, proxies: new Map(Object.entries(proxies)) }, hosts);
+  const baseline = await baselineOf({ ...context, warn: (text) => warnings.push(text) }, 'proxies', []);
+  await warnAboutCycles({ ...baseline, proxies: new Map(Object.entries(proxies)) }, hosts);
   return warnings.filter((text) => text.includes('virtual IP'));
 }
 

@@ -10,7 +10,7 @@ import { triedRoutes } from './switching.ts';
 type Context = Pick<StepContext<unknown>, 'query' | 'group' | 'playHosts' | 'pending' | 'check' | 'warn'>;
 
 /** The state of the cluster before hosts leave service. What works now must work again afterwards. */
-export interface Survey {
+export interface Baseline {
   readonly context: Context;
   readonly proxyGroup: string;
   readonly proxies: ReadonlyMap<string, ProxyState>;
@@ -21,11 +21,11 @@ export interface Survey {
   readonly drained: ReadonlyMap<string, boolean>;
 }
 
-export async function surveyOf(
+export async function baselineOf(
   context: Context,
   proxyGroup: string,
   brokers: readonly HostView[],
-): Promise<Survey> {
+): Promise<Baseline> {
   const [proxies, routes, logins, drained] = await Promise.all([
     proxyStates(context, proxyGroup),
     triedRoutes(context, proxyGroup),
@@ -38,27 +38,27 @@ export async function surveyOf(
 }
 
 /** Reads the cluster, and warns about what clients will notice. Only the routes that work now must work afterwards. */
-export async function surveyForOperation(
+export async function baselineForOperation(
   context: Context,
   proxyGroup: string,
   brokers: readonly HostView[],
-): Promise<Survey> {
-  const survey = await surveyOf(context, proxyGroup, brokers);
-  await warnAboutCycles(survey, brokers);
-  return withCurrentLinks(survey, ({ fault }) => fault === undefined);
+): Promise<Baseline> {
+  const baseline = await baselineOf(context, proxyGroup, brokers);
+  await warnAboutCycles(baseline, brokers);
+  return withCurrentLinks(baseline, ({ fault }) => fault === undefined);
 }
 
 /** For an operation that writes no settings: the proxies keep their links, whatever the variables say. */
-export function withCurrentLinks(survey: Survey, isRequired: (route: Tried) => boolean): Survey {
+export function withCurrentLinks(baseline: Baseline, isRequired: (route: Tried) => boolean): Baseline {
   return {
-    ...survey,
-    routes: survey.routes.filter(isRequired).map((route) => ({ ...route, wanted: route.link })),
+    ...baseline,
+    routes: baseline.routes.filter(isRequired).map((route) => ({ ...route, wanted: route.link })),
   };
 }
 
 /** Warns about what clients will notice while these brokers are out of service. */
 export async function warnAboutCycles(
-  { context, proxyGroup, proxies }: Survey,
+  { context, proxyGroup, proxies }: Baseline,
   brokers: readonly HostView[],
 ): Promise<void> {
   if (brokers.length === 0) return;

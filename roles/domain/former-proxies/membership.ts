@@ -7,7 +7,7 @@ import { managesKeepalived } from '../settings/keepalived.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 import { askProxyServices, recordOf } from './fact.ts';
 
-export interface Survey {
+export interface ProxyMembership {
   /** The hosts outside the group that still serve one of its virtual IPs. */
   readonly former: readonly HostView[];
   /** Recorded proxies outside the group that do not answer. */
@@ -18,17 +18,17 @@ export interface Survey {
   readonly outdated: readonly string[];
 }
 
-const NOTHING: Survey = { former: [], unreachable: [], deleted: [], outdated: [] };
+const NOTHING: ProxyMembership = { former: [], unreachable: [], deleted: [], outdated: [] };
 
 /**
  * For a play on the whole group of proxies: finds the hosts that have left the group. Of the hosts that are not brokers, it
  * contacts only recorded proxies.
  */
-export async function surveyProxies({
+export async function readProxyMembership({
   playHosts,
   group,
   query,
-}: Pick<StepContext<unknown>, 'playHosts' | 'group' | 'query'>): Promise<Survey> {
+}: Pick<StepContext<unknown>, 'playHosts' | 'group' | 'query'>): Promise<ProxyMembership> {
   const first = playHosts.find((host) => managesKeepalived(host) && mayRun(host, KEEPALIVED));
   const names = recordOf(playHosts);
   if (

@@ -11,7 +11,7 @@ import { type Platform, parsePlatform, platformProbe } from './platform.ts';
 import { artifactPath, homeOf, type Recipe, STAMP } from './recipe.ts';
 
 /** A host's platform and its installed builds. */
-export interface Survey {
+export interface BuildState {
   readonly platform: Platform;
   /** Fingerprints of the complete builds. */
   readonly installed: ReadonlySet<string>;
@@ -20,14 +20,14 @@ export interface Survey {
 }
 
 /** Reads a host's platform and installed builds. Starts no extra process for each build. */
-export function surveyFact(
+export function buildStateFact(
   recipe: Pick<Recipe, 'root' | 'name'> & Partial<Pick<Recipe, 'program'>>,
-): Fact<Survey> {
+): Fact<BuildState> {
   const item = [homeOf(recipe), recipe.program ?? '.'];
   return defineFact({
     name: `installed builds of ${recipe.name}`,
     script: lines(platformProbe, listBuilds(item)),
-    joint: { probe: jointSurveys, item },
+    joint: { probe: jointBuildStates, item },
     parse({ stdout }) {
       const [first, ...rest] = stdout.split('\n');
       const builds = rest.flatMap((line) => {
@@ -44,7 +44,7 @@ export function surveyFact(
 }
 
 /** Detects the platform once for all programs. */
-const jointSurveys: JointProbe = {
+const jointBuildStates: JointProbe = {
   name: 'installed builds',
   script: (items) => lines(platformProbe, ...items.map((item) => lines(sh`echo builds`, listBuilds(item)))),
   split({ code, stdout, stderr }, items) {

@@ -1,10 +1,10 @@
 import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
 import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
 
-/** Arguments, or the definition of a policy. Only to judge by: JSON does not keep the types of AMQP. */
+/** Arguments, or the definition of a policy. Only for the report: JSON does not keep the types of AMQP. */
 export type Table = Readonly<Record<string, unknown>>;
 
-export interface SurveyedQueue {
+export interface ObservedQueue {
   readonly vhost: string;
   readonly name: string;
   /** `classic`, `quorum`, `stream`, or the type of a plugin. */
@@ -29,7 +29,7 @@ export interface SurveyedQueue {
   readonly persistentBytes: number;
 }
 
-export interface SurveyedExchange {
+export interface ObservedExchange {
   readonly vhost: string;
   readonly name: string;
   readonly type: string;
@@ -40,7 +40,7 @@ export interface SurveyedExchange {
 }
 
 /** Not those of the default exchange. */
-export interface SurveyedBinding {
+export interface ObservedBinding {
   readonly vhost: string;
   readonly source: string;
   readonly destination: string;
@@ -49,7 +49,7 @@ export interface SurveyedBinding {
   readonly arguments: Table;
 }
 
-export interface SurveyedConsumer {
+export interface ObservedConsumer {
   readonly queue: string;
   readonly exclusive: boolean;
   /** Its channel has one prefetch count for all consumers. */
@@ -58,7 +58,7 @@ export interface SurveyedConsumer {
 }
 
 /** A connection of any protocol. */
-export interface SurveyedClient {
+export interface ObservedClient {
   readonly vhost: string;
   readonly user: string;
   /** As in `STOMP`; `Direct` for a plugin inside the broker. Default: `AMQP 0-9-1`. */
@@ -71,7 +71,7 @@ export interface SurveyedClient {
   readonly peer: string;
   /** 0 means no limit, or another protocol than AMQP 0-9-1. */
   readonly frameMax: number;
-  readonly consumers: readonly SurveyedConsumer[];
+  readonly consumers: readonly ObservedConsumer[];
 }
 
 /** In bytes. The broker blocks publishers when `free` falls below `limit`. */
@@ -82,7 +82,7 @@ export interface Disk {
 }
 
 /** What a cluster holds and who uses it, without secrets and without the helpers of a migration. */
-export interface Survey {
+export interface ClusterState {
   readonly version: string;
   /** In bytes. */
   readonly maxMessageSize: number;
@@ -98,9 +98,9 @@ export interface Survey {
   }[];
   /** The protocols that its nodes listen for, as in `stomp/ssl`. */
   readonly listeners?: readonly string[];
-  readonly queues: readonly SurveyedQueue[];
-  readonly exchanges: readonly SurveyedExchange[];
-  readonly bindings: readonly SurveyedBinding[];
+  readonly queues: readonly ObservedQueue[];
+  readonly exchanges: readonly ObservedExchange[];
+  readonly bindings: readonly ObservedBinding[];
   readonly policies: readonly Policy[];
   readonly operatorPolicies: readonly Policy[];
   /** Dynamic shovels and federation upstreams. */
@@ -111,20 +111,20 @@ export interface Survey {
     /** It connects with TLS, and leaves peer verification to Erlang's default. */
     readonly isUnverified?: boolean;
   }[];
-  readonly clients: readonly SurveyedClient[];
+  readonly clients: readonly ObservedClient[];
 }
 
 /** For a question about all queues of a cluster. Tens of thousands of them take minutes on a busy broker. */
 export const LONG_QUESTION = { fresh: true, timeLimit: 600 } as const;
 
 /** Surveys the whole cluster through one of its nodes, from RabbitMQ 3.10 on. */
-export const askSurvey = brokerReader<[], Survey>('survey:full', {
+export const askClusterState = brokerReader<[], ClusterState>('survey:full', {
   name: 'the queues and clients of the cluster',
   ...LONG_QUESTION,
 });
 
 /** Only its definitions, for when clients wait. It has no counts and no clients, and calls no queue running. */
-export const askTopology = brokerReader<[], Survey>('survey:topology', {
+export const askTopology = brokerReader<[], ClusterState>('survey:topology', {
   name: 'the queues of the cluster',
   ...LONG_QUESTION,
 });
