@@ -166,7 +166,7 @@ export interface TaskType<Want, State> {
    */
   sideEffects?(want: Want, changes: readonly Change[] | undefined): SideEffects | undefined;
   /**
-   * For wishes that only the host's state can compare, such as a service and its port: returns the state with what it needs to know
+   * For desired states that only the host's state can compare, such as a service and its port: returns the state with what it needs to know
    * about the other tasks of its step. Throws if they contradict this one.
    * @param step returns the resources of the step's tasks for the host, in order, also its own
    */
@@ -177,7 +177,7 @@ export interface TaskType<Want, State> {
   warnings?(state: State, want: Want, /** @internal */ rule?: MarkRule): readonly string[];
   /**
    * For check mode: the state that the task would find after the earlier tasks, from `predicted`. Throws if that can't be
-   * known. Without it, the task is ok if they would fulfil all its wishes, and is otherwise compared with the host.
+   * known. Without it, the task is ok if they would fulfil all its desired states, and is otherwise compared with the host.
    */
   predict?(state: State, want: Want, pending: readonly Pending[]): State;
   /**

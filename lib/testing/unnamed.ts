@@ -1,8 +1,8 @@
 // What a run has removed, overwritten or granted without saying so.
 import { posix } from 'node:path';
 import type { Change, Task } from '../index.ts';
+import { desiredStatesOf } from '../model/resources/desired-state.ts';
 import { parentsOf } from '../model/resources/resource.ts';
-import { wishesOf } from '../model/resources/wishes.ts';
 import type { Snapshot } from './host-snapshot.ts';
 
 /** The tasks of a case, and the titles and changes of those that have changed something. */
@@ -15,7 +15,8 @@ interface Told {
 /** What ts-play can't look into: a script, a package, an account. Its files go with it. */
 function hasOwnFiles(task: Task): boolean {
   return (
-    task.sideEffects !== undefined || wishesOf(task).some(({ kind }) => kind !== 'file' && kind !== 'line')
+    task.sideEffects !== undefined ||
+    desiredStatesOf(task).some(({ kind }) => kind !== 'file' && kind !== 'line')
   );
 }
 
@@ -23,11 +24,11 @@ function hasOwnFiles(task: Task): boolean {
 export function unnamedLosses(before: Snapshot, after: Snapshot, told: Told): readonly string[] {
   const said = told.changes.map(({ what, from = '' }) => `${what} ${from}`).join('\n');
   const all = `${told.titles.join('\n')}\n${said}`;
-  const files = told.tasks.flatMap(wishesOf).filter(({ kind }) => kind === 'file');
+  const files = told.tasks.flatMap(desiredStatesOf).filter(({ kind }) => kind === 'file');
   const edited = new Set(
     told.tasks
       .filter((task) => !hasOwnFiles(task))
-      .flatMap(wishesOf)
+      .flatMap(desiredStatesOf)
       .flatMap(({ id, state }) => (state['content'] === 'lines' ? id : [])),
   );
   return [...before.keys()].flatMap((name) => {
@@ -64,7 +65,7 @@ function unnamedLines(before = '', after = '', said: string): readonly string[] 
 /** The files that have become set-user-id or set-group-id, or so for another account, although no task gives them a mode. */
 export function unnamedRights(before: Snapshot, after: Snapshot, tasks: readonly Task[]): readonly string[] {
   if (tasks.some(({ sideEffects }) => sideEffects)) return [];
-  const withMode = tasks.flatMap(wishesOf).filter(({ state }) => state['mode'] !== undefined);
+  const withMode = tasks.flatMap(desiredStatesOf).filter(({ state }) => state['mode'] !== undefined);
   const rights = (snapshot: Snapshot, path: string) => {
     const mode = Number.parseInt(snapshot.get(`mode ${path}`) ?? '0', 8);
     const [user, group] = snapshot.get(`owner ${path}`)?.split(':') ?? [];

@@ -1,5 +1,5 @@
 import type { Pending } from './pending.ts';
-import { pendingWishes, predicted } from './predicted.ts';
+import { pendingStates, predicted } from './predicted.ts';
 
 /** Whether an account will exist after the earlier tasks that are not applied yet; undefined if they don't change that. */
 export function willHaveAccount(
@@ -7,11 +7,11 @@ export function willHaveAccount(
   kind: 'user' | 'group',
   name: string,
 ): boolean | undefined {
-  const own = pendingWishes(pending, kind, name).at(-1);
+  const own = pendingStates(pending, kind, name).at(-1);
   // Without a given group, a user has one of the same name. It is created and removed together with the user.
   const user = predicted(pending, 'user', name)?.group
     ? undefined
-    : pendingWishes(pending, 'user', name).at(-1);
+    : pendingStates(pending, 'user', name).at(-1);
   const last = user && user.at > (own?.at ?? -1) ? user : own;
   return last && last.state.exists !== false;
 }
@@ -26,7 +26,7 @@ export function primaryUsers(
   now: readonly string[],
 ): readonly string[] {
   const users = new Set(now);
-  for (const { id, state } of pendingWishes(pending, 'user')) {
+  for (const { id, state } of pendingStates(pending, 'user')) {
     if (state.group === group) users.add(id);
     else if (state.group !== undefined || state.exists === false) users.delete(id);
   }

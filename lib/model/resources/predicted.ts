@@ -1,35 +1,35 @@
 import { getOrInsert } from '../../util/get-or-insert.ts';
+import { type DesiredState, desiredStatesOf } from './desired-state.ts';
 import type { Pending } from './pending.ts';
 import { pendingSummary } from './pending-summary.ts';
 import type { PropertiesOf } from './resource.ts';
-import { type Wish, wishesOf } from './wishes.ts';
 
-/** The wish of an earlier task that check mode did not apply. */
-export interface PendingWish<Kind extends string> extends Pick<Wish, 'id' | 'isVague' | 'claim'> {
+/** The desired state of an earlier task that check mode did not apply. */
+export interface PendingState<Kind extends string> extends Pick<DesiredState, 'id' | 'isVague' | 'claim'> {
   readonly state: PropertiesOf<Kind>;
   /** The task's index among the pending ones. */
   readonly at: number;
 }
 
 const indexOf = pendingSummary(
-  () => ({ count: 0, lists: new Map<string, PendingWish<string>[]>() }),
+  () => ({ count: 0, lists: new Map<string, PendingState<string>[]>() }),
   (index, task) => {
-    for (const wish of wishesOf(task)) {
-      for (const key of [wish.kind, `${wish.kind} ${wish.id}`])
-        getOrInsert(index.lists, key, () => []).push({ ...wish, at: index.count });
+    for (const desired of desiredStatesOf(task)) {
+      for (const key of [desired.kind, `${desired.kind} ${desired.id}`])
+        getOrInsert(index.lists, key, () => []).push({ ...desired, at: index.count });
     }
     index.count += 1;
   },
 );
 
 /** What earlier tasks would do to one resource, or to all of a kind, in order. */
-export function pendingWishes<Kind extends string>(
+export function pendingStates<Kind extends string>(
   pending: readonly Pending[],
   kind: Kind,
   id?: string,
-): readonly PendingWish<Kind>[] {
+): readonly PendingState<Kind>[] {
   const list = indexOf(pending).lists.get(id === undefined ? kind : `${kind} ${id}`) ?? [];
-  return list as readonly PendingWish<Kind>[];
+  return list as readonly PendingState<Kind>[];
 }
 
 /**
@@ -42,7 +42,7 @@ export function predicted<Kind extends string>(
   id: string,
 ): PropertiesOf<Kind> | undefined {
   let all: PropertiesOf<string> | undefined;
-  for (const { state, isVague } of pendingWishes<string>(pending, kind, id)) {
+  for (const { state, isVague } of pendingStates<string>(pending, kind, id)) {
     const isNew = state['exists'] === false || all?.['exists'] === false;
     all = isVague ? undefined : { ...(isNew ? {} : all), ...state };
   }

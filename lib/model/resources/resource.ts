@@ -73,9 +73,9 @@ export interface Resource<Kind extends string = string> {
   readonly claim?: string | undefined;
   /** Made from a claim: its state only tells whether the thing exists. */
   readonly isVague?: true;
-  /** Whether this wish still holds after a task that wants another value of the property. Default: no. */
+  /** Whether this desired state still holds after a task that wants another value of the property. Default: no. */
   tolerates?(property: string, other: PropertiesOf<Kind>): boolean;
-  /** Whether the task only makes room for a later one of its step that wants this. Its wish then does not count. */
+  /** Whether the task only makes room for a later one of its step that wants this. Its desired state then does not count. */
   yieldsTo?(later: PropertiesOf<Kind>): boolean;
   /** Whether the task would remove another resource of the kind, such as a further file in its directory. */
   removes?(id: string, other: PropertiesOf<Kind>): boolean;

@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { exportsOf } from '../../model/environment.ts';
-import { wishesOf } from '../../model/resources/wishes.ts';
+import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { HIDDEN_OUTPUT } from '../../model/secret-output.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { bytesOf } from '../../util/text/bytes.ts';
@@ -25,7 +25,7 @@ export async function predictValidated(entry: Entry, step: HostStep): Promise<Ou
   const { validate, path } = argumentsOf(task);
   if (typeof validate !== 'function' || typeof path !== 'string') return predictChange(entry, step);
   const { changes, leaves } = await reassess(entry, step);
-  const earlier = step.prediction.pending(task).flatMap((each) => wishesOf(each));
+  const earlier = step.prediction.pending(task).flatMap((each) => desiredStatesOf(each));
   const outcome = await predictChange(entry, step);
   const isWritten = changes.some(
     ({ what, to }) => !['mode', 'owner', 'group'].includes(what) && !(what === 'file' && to === 'absent'),

@@ -1,19 +1,19 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { isRescue } from '../../model/flow/block.ts';
+import { type DesiredState, desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { parentsOf, type Resource } from '../../model/resources/resource.ts';
-import { type Wish, wishesOf } from '../../model/resources/wishes.ts';
 import type { Task } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 
-interface Held extends Wish {
+interface Held extends DesiredState {
   readonly task: string;
 }
 
 /** Collects what the tasks of a play manage on one host, and refuses two tasks that would overwrite each other. */
 export class ClaimBook {
   readonly #held = new Map<string, readonly Held[]>();
-  /** By path: a wish that removes it, and one for something below it. */
+  /** By path: a desired state that removes it, and one for something below it. */
   readonly #removed = new Map<string, Held>();
   readonly #filled = new Map<string, Held>();
   readonly #removers: Held[] = [];
@@ -24,12 +24,12 @@ export class ClaimBook {
   add(tasks: readonly Task[]): void {
     const cleanups = tasks.filter(({ blocks }) => blocks?.some(({ part }) => part === 'always'));
     const all = tasks.flatMap((task) =>
-      lastingWishes(task, cleanups).map((wish) => Object.assign({}, wish, { task: task.title })),
+      lastingStates(task, cleanups).map((desired) => Object.assign({}, desired, { task: task.title })),
     );
     try {
-      for (const [at, wish] of all.entries()) {
-        const later = wish.yieldsTo && all.slice(at + 1).find(({ name }) => name === wish.name);
-        if (!(later && wish.yieldsTo?.(later.state))) this.#add(wish);
+      for (const [at, desired] of all.entries()) {
+        const later = desired.yieldsTo && all.slice(at + 1).find(({ name }) => name === desired.name);
+        if (!(later && desired.yieldsTo?.(later.state))) this.#add(desired);
       }
     } catch (thrown) {
       for (const revert of this.#reverts.reverse()) revert();
@@ -45,28 +45,29 @@ export class ClaimBook {
     map.set(key, value);
   }
 
-  #add(wish: Held): void {
-    for (const remover of this.#removers) refuseRemoved(remover, wish);
-    if (wish.removes) {
-      for (const other of [...this.#held.values()].flat()) refuseRemoved(wish, other);
-      this.#removers.push(wish);
+  #add(desired: Held): void {
+    for (const remover of this.#removers) refuseRemoved(remover, desired);
+    if (desired.removes) {
+      for (const other of [...this.#held.values()].flat()) refuseRemoved(desired, other);
+      this.#removers.push(desired);
       this.#reverts.push(() => this.#removers.pop());
     }
-    const held = this.#held.get(wish.name) ?? [];
+    const held = this.#held.get(desired.name) ?? [];
     for (const other of held) {
-      const wants = disagreement(other, wish);
-      if (wants) throw conflict(other, wish, wants);
+      const wants = disagreement(other, desired);
+      if (wants) throw conflict(other, desired, wants);
     }
-    if (held.some(({ state, claim }) => claim === wish.claim && isDeepStrictEqual(state, wish.state))) return;
-    this.#set(this.#held, wish.name, [...held, wish]);
-    if (wish.kind === 'file') this.#refuseRemovedFolder(wish);
+    if (held.some(({ state, claim }) => claim === desired.claim && isDeepStrictEqual(state, desired.state)))
+      return;
+    this.#set(this.#held, desired.name, [...held, desired]);
+    if (desired.kind === 'file') this.#refuseRemovedFolder(desired);
   }
 
   /** Refuses something in a directory that another task removes. */
-  #refuseRemovedFolder(wish: Held): void {
-    const isRemoved = wish.state['exists'] === false;
-    for (const path of isRemoved ? [wish.id] : parentsOf(wish.id)) {
-      this.#set(isRemoved ? this.#removed : this.#filled, path, wish);
+  #refuseRemovedFolder(desired: Held): void {
+    const isRemoved = desired.state['exists'] === false;
+    for (const path of isRemoved ? [desired.id] : parentsOf(desired.id)) {
+      this.#set(isRemoved ? this.#removed : this.#filled, path, desired);
       const [folder, inside] = [this.#removed.get(path), this.#filled.get(path)];
       if (folder && inside) throw conflict(folder, inside, ['absent', inside.name]);
     }
@@ -74,15 +75,15 @@ export class ClaimBook {
 }
 
 /** Omits temporary states, such as a maintenance flag that the `always` tasks of the same block remove. */
-function lastingWishes(task: Task, cleanups: readonly Task[]): readonly Wish[] {
-  if (cleanups.length === 0) return wishesOf(task);
+function lastingStates(task: Task, cleanups: readonly Task[]): readonly DesiredState[] {
+  if (cleanups.length === 0) return desiredStatesOf(task);
   const enclosing = task.blocks?.filter(({ part }) => part === 'tasks').map(({ block }) => block);
   const restored = cleanups
     .filter(({ blocks }) =>
       blocks?.some(({ block, part }) => part === 'always' && enclosing?.includes(block)),
     )
-    .flatMap((cleanup) => wishesOf(cleanup));
-  return wishesOf(task).filter(({ name }) => !restored.some((wish) => wish.name === name));
+    .flatMap((cleanup) => desiredStatesOf(cleanup));
+  return desiredStatesOf(task).filter(({ name }) => !restored.some((desired) => desired.name === name));
 }
 
 /** The resources of the tasks that change the same host as this one. A rescue may undo what others want. */
@@ -117,8 +118,8 @@ export function isSameValue(a: unknown, b: unknown): boolean {
   return a instanceof Secret && b instanceof Secret ? a.reveal() === b.reveal() : isDeepStrictEqual(a, b);
 }
 
-/** What each of two wishes wants, if both can't hold together. */
-export function disagreement(a: Wish, b: Wish): readonly string[] | undefined {
+/** What each of two desired states wants, if both can't hold together. */
+export function disagreement(a: DesiredState, b: DesiredState): readonly string[] | undefined {
   if ((a.isVague || b.isVague) && a.claim !== undefined && b.claim !== undefined)
     return a.claim === b.claim ? undefined : [a.claim, b.claim];
   const property = Object.keys(a.state).find(

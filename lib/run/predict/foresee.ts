@@ -1,9 +1,9 @@
 import type { Shell } from '../../host/session.ts';
 import type { Probe } from '../../model/fact.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
+import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { pendingSummary } from '../../model/resources/pending-summary.ts';
 import { WHOLE_STATE } from '../../model/resources/whole-state.ts';
-import { wishesOf } from '../../model/resources/wishes.ts';
 import type { Assessment, Pending, Task } from '../../model/task.ts';
 import { announce } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
@@ -13,8 +13,8 @@ import { applyOf } from './basis.ts';
 const accountsOf = pendingSummary(
   () => ({ areKnown: true }),
   (accounts, task) => {
-    const wishes = wishesOf(task).filter(({ kind }) => kind !== WHOLE_STATE);
-    accounts.areKnown &&= wishes.length > 0 && wishes.every(({ kind }) => kind !== 'package');
+    const desiredStates = desiredStatesOf(task).filter(({ kind }) => kind !== WHOLE_STATE);
+    accounts.areKnown &&= desiredStates.length > 0 && desiredStates.every(({ kind }) => kind !== 'package');
   },
 );
 

@@ -1,6 +1,6 @@
-import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
+import { type DesiredState, desiredStatesOf } from '../../model/resources/desired-state.ts';
+import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import { DISCARDED_FILE } from '../../model/resources/resource.ts';
-import { type Wish, wishesOf } from '../../model/resources/wishes.ts';
 import type { Assessment, Change, Pending, Task } from '../../model/task.ts';
 import { isSameValue } from './claims.ts';
 import { type Cause, causesOfDoubt, filledBy } from './side-effects.ts';
@@ -27,8 +27,8 @@ export class PendingChanges {
    */
   awaited(task: Task): string | undefined {
     if (this.#last === undefined) return undefined;
-    const places = wishesOf(task).map(
-      ({ kind, id }) => pendingWishes(this.#pending, kind, id).at(-1)?.at ?? -1,
+    const places = desiredStatesOf(task).map(
+      ({ kind, id }) => pendingStates(this.#pending, kind, id).at(-1)?.at ?? -1,
     );
     const place = places.reduce((a, b) => Math.max(a, b), -1);
     const cause = this.#causes.findLast(({ effects }) => typeof effects === 'string');
@@ -41,12 +41,14 @@ export class PendingChanges {
    */
   providers(task: Task, error: string): readonly string[] {
     const missingUser = /^the host has no user (\S+):/.exec(error)?.[1];
-    const wish = missingUser === undefined ? undefined : pendingWishes(this.#pending, 'user', missingUser)[0];
-    const creator = wish && this.#pending[wish.at];
+    const desired =
+      missingUser === undefined ? undefined : pendingStates(this.#pending, 'user', missingUser)[0];
+    const creator = desired && this.#pending[desired.at];
     if (creator) return [creator.task];
-    if (wishesOf(task).some(({ kind, id }) => pendingWishes(this.#pending, kind, id).length > 0)) return [];
+    if (desiredStatesOf(task).some(({ kind, id }) => pendingStates(this.#pending, kind, id).length > 0))
+      return [];
     const words = new Set(error.split(/\W+/));
-    const packages = pendingWishes(this.#pending, 'package').filter(
+    const packages = pendingStates(this.#pending, 'package').filter(
       ({ id, state }) => state.exists !== false && words.has(id.replace(/\W.*/, '')),
     );
     const named = this.#causes.filter(({ at, effects }) =>
@@ -63,10 +65,10 @@ export class PendingChanges {
   get installer(): string | undefined {
     const causes = new Set(this.#causes.map(({ at }) => at));
     return this.#pending.findLast((task, at) => {
-      const wishes = wishesOf(task);
-      const brings = ({ kind, id, state }: Wish) =>
+      const desiredStates = desiredStatesOf(task);
+      const brings = ({ kind, id, state }: DesiredState) =>
         kind === 'package' || (kind === 'file' && state['exists'] !== false && /\/s?bin(?:\/|$)/.test(id));
-      return causes.has(at) || wishes.length === 0 || wishes.some(brings);
+      return causes.has(at) || desiredStates.length === 0 || desiredStates.some(brings);
     })?.task;
   }
 
@@ -80,9 +82,9 @@ export class PendingChanges {
 
   /** The earlier task that would discard one of the task's files, unless a task in between writes the file again. */
   discarder(task: Task): string | undefined {
-    if (pendingWishes(this.#pending, DISCARDED_FILE).length === 0) return undefined;
-    const lastAt = (kind: string, id: string) => pendingWishes(this.#pending, kind, id).at(-1)?.at ?? -1;
-    const lost = wishesOf(task).find(
+    if (pendingStates(this.#pending, DISCARDED_FILE).length === 0) return undefined;
+    const lastAt = (kind: string, id: string) => pendingStates(this.#pending, kind, id).at(-1)?.at ?? -1;
+    const lost = desiredStatesOf(task).find(
       ({ kind, id }) => kind === 'file' && lastAt(DISCARDED_FILE, id) > lastAt('file', id),
     );
     return lost && this.#pending[lastAt(DISCARDED_FILE, lost.id)]?.task;
@@ -109,11 +111,11 @@ export class PendingChanges {
 
   /** Whether earlier tasks would already have made all changes of this one. */
   covers(task: Task): boolean {
-    const wishes = wishesOf(task);
+    const desiredStates = desiredStatesOf(task);
     return (
-      wishes.length > 0 &&
-      wishes.every(({ kind, id, state, claim, isVague }) => {
-        const last = pendingWishes(this.#pending, kind, id).findLast(({ at }) => this.#certain.has(at));
+      desiredStates.length > 0 &&
+      desiredStates.every(({ kind, id, state, claim, isVague }) => {
+        const last = pendingStates(this.#pending, kind, id).findLast(({ at }) => this.#certain.has(at));
         if (last === undefined) return false;
         if (isVague || last.isVague) return claim !== undefined && claim === last.claim;
         const known = predicted(this.#pending, kind, id);

@@ -1,6 +1,6 @@
-import { pendingWishes } from '../../model/resources/predicted.ts';
+import { type DesiredState, desiredStatesOf } from '../../model/resources/desired-state.ts';
+import { pendingStates } from '../../model/resources/predicted.ts';
 import type { SideEffects } from '../../model/resources/resource.ts';
-import { type Wish, wishesOf } from '../../model/resources/wishes.ts';
 import type { Assessment, Pending, Task } from '../../model/task.ts';
 
 /** A pending task that may do more than its resources say. */
@@ -25,26 +25,28 @@ export function causesOfDoubt(
   { leaves, changes = [] }: Partial<Assessment>,
 ): readonly Cause[] {
   if (causes.length === 0) return [];
-  const own = wishesOf(task);
-  const wishes = own.length > 0 ? own : wishesOf({ claims: {}, resources: leaves?.() });
+  const own = desiredStatesOf(task);
+  const desiredStates = own.length > 0 ? own : desiredStatesOf({ claims: {}, resources: leaves?.() });
   return causes.filter(({ at, effects }) => {
     // A task in between may have set the resource.
-    const open = wishes.filter(({ kind, id }) => (pendingWishes(pending, kind, id).at(-1)?.at ?? -1) < at);
+    const open = desiredStates.filter(
+      ({ kind, id }) => (pendingStates(pending, kind, id).at(-1)?.at ?? -1) < at,
+    );
     if (typeof effects === 'object')
       return open.some(({ kind, id }) => kind === 'file' && id.startsWith(`${effects.fills}/`));
-    if (wishes.length === 0 || changes.length > 0) return true;
+    if (desiredStates.length === 0 || changes.length > 0) return true;
     return effects === 'anything' || own.length === 0 ? open.length > 0 : open.some(isUndoneByAdditions);
   });
 }
 
 /** The directories that a task fills as a whole, as with an archive or a clone. */
 export function filledBy(task: Pick<Task, 'claims' | 'resources'>): readonly Cause['effects'][] {
-  return wishesOf(task)
+  return desiredStatesOf(task)
     .filter(({ kind, state }) => kind === 'file' && state['type'] === 'directory' && state['content'])
     .map(({ id }) => ({ fills: id }));
 }
 
-function isUndoneByAdditions({ kind, id, state, removes }: Wish): boolean {
+function isUndoneByAdditions({ kind, id, state, removes }: DesiredState): boolean {
   if (state['masked'] === true) return false;
   if (kind === 'file' && (removes || state['recurse'] || (state['content'] && PACKAGED.test(id))))
     return true;

@@ -1,13 +1,13 @@
 import { posix } from 'node:path';
+import { type DesiredState, desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
-import { type Wish, wishesOf } from '../../model/resources/wishes.ts';
 import type { Change, Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { disagreement } from './claims.ts';
 
 /** What a finished task required of a resource. */
 interface Earlier {
-  readonly wish: Wish;
+  readonly desired: DesiredState;
   readonly title: string;
   /** The index of its play, and its index among the tasks of the host. */
   readonly play: number;
@@ -32,16 +32,17 @@ export class TaskHistory {
     // These tasks usually set or end a temporary state.
     if (task.always || task.follows || task.options.on || task.blocks?.some(({ part }) => part !== 'tasks'))
       return undefined;
-    const wishes = wishesOf(task);
-    const created = createdPaths(wishes, changes);
-    const [problem] = (changes.length > 0 ? wishes : []).flatMap(
-      (wish) =>
-        this.#reverted(wish, changes, play) ??
-        (created.has(wish.id) ? this.#lateFile(wish) : undefined) ??
+    const desiredStates = desiredStatesOf(task);
+    const created = createdPaths(desiredStates, changes);
+    const [problem] = (changes.length > 0 ? desiredStates : []).flatMap(
+      (desired) =>
+        this.#reverted(desired, changes, play) ??
+        (created.has(desired.id) ? this.#lateFile(desired) : undefined) ??
         [],
     );
     const own = { title: task.title, play, index: this.#count, line: requiredLine(task) };
-    for (const wish of wishes) getOrInsert(this.#earlier, wish.name, () => []).push({ wish, ...own });
+    for (const desired of desiredStates)
+      getOrInsert(this.#earlier, desired.name, () => []).push({ desired, ...own });
     return problem && `"${task.title}" ${problem}`;
   }
 
@@ -49,20 +50,21 @@ export class TaskHistory {
     return this.#earlier.get(name) ?? [];
   }
 
-  #reverted(wish: Wish, changes: readonly Change[], play: number): string | undefined {
+  #reverted(desired: DesiredState, changes: readonly Change[], play: number): string | undefined {
     const text = changes.find((change) => change.text)?.text;
-    const other = this.#of(wish.name).find((each) => {
-      const { line, wish: earlier } = each;
+    const other = this.#of(desired.name).find((each) => {
+      const { line, desired: earlier } = each;
       // A playbook can stop a service or drain a host on purpose, for the tasks or plays in between.
       const isNextPlay = play - each.play <= 1;
       if (line !== undefined && text && hasLine(text.before, line) && !hasLine(text.after, line))
         return isNextPlay;
-      if (each.play === play || earlier.yieldsTo?.(wish.state) || !disagreement(earlier, wish)) return false;
+      if (each.play === play || earlier.yieldsTo?.(desired.state) || !disagreement(earlier, desired))
+        return false;
       const isToggle =
-        wish.kind === 'service' || [earlier, wish].some(({ state }) => state['exists'] === false);
+        desired.kind === 'service' || [earlier, desired].some(({ state }) => state['exists'] === false);
       return isToggle
         ? isNextPlay && each.index === this.#count - 1
-        : isNextPlay || wish.state['type'] === 'file';
+        : isNextPlay || desired.state['type'] === 'file';
     });
     return (
       other &&
@@ -70,14 +72,15 @@ export class TaskHistory {
     );
   }
 
-  #lateFile({ id, name, state }: Wish): string | undefined {
+  #lateFile({ id, name, state }: DesiredState): string | undefined {
     const recursive = parentsOf(id)
       .flatMap((path) => this.#of(`file ${path}`))
-      .filter(({ wish }) => wish.state['recurse']);
-    for (const { title, wish } of [...this.#of(name), ...recursive]) {
+      .filter(({ desired }) => desired.state['recurse']);
+    for (const { title, desired } of [...this.#of(name), ...recursive]) {
       // A new file usually belongs to root, and is not writable for others.
       const lacking = ['mode', 'owner', 'group'].find(
-        (key) => key in wish.state && !(key in state) && !/^(?:root|[go]+-w)$/.test(String(wish.state[key])),
+        (key) =>
+          key in desired.state && !(key in state) && !/^(?:root|[go]+-w)$/.test(String(desired.state[key])),
       );
       if (lacking)
         return `creates a path that gets its ${lacking} from the earlier task "${title}" only in the next run: swap the tasks, or set ${lacking} in both`;
@@ -87,8 +90,11 @@ export class TaskHistory {
 }
 
 /** A task with several paths names each new path in its change, relative to its first path. */
-function createdPaths(wishes: readonly Wish[], changes: readonly Change[]): ReadonlySet<string> {
-  const root = wishes.find(({ kind }) => kind === 'file')?.id;
+function createdPaths(
+  desiredStates: readonly DesiredState[],
+  changes: readonly Change[],
+): ReadonlySet<string> {
+  const root = desiredStates.find(({ kind }) => kind === 'file')?.id;
   return new Set(
     changes.flatMap(({ what, from }) => {
       const found = from === 'absent' && /^(?:file|directory)(?: (.+))?$/s.exec(what);

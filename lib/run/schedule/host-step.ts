@@ -4,7 +4,7 @@ import { behindBarrier, isOnceBarrier } from '../../model/flow/once.ts';
 import type { Pruner } from '../../model/flow/pruning.ts';
 import { prunedBlockOf } from '../../model/flow/pruning.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
-import { wishesOf } from '../../model/resources/wishes.ts';
+import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { PERFORMED_ONCE } from '../../model/results/events.ts';
 import { strictly } from '../../model/results/strict.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
@@ -232,7 +232,8 @@ function historyOf(
     // A play's `undo` tasks and `ts-play undo` revert other tasks on purpose.
     if (play < 0 || running.options.playbookName === 'undo') return;
     if ((task.follows || hasContext) && !task.options.on)
-      for (const { name, state } of wishesOf(task)) if (state['exists'] !== false) history.dynamic.add(name);
+      for (const { name, state } of desiredStatesOf(task))
+        if (state['exists'] !== false) history.dynamic.add(name);
     const warning = history.add(task, changes, play);
     if (warning !== undefined) warn(warning, 'task-order');
   };

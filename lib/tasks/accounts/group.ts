@@ -2,7 +2,7 @@ import type { NonNegativeInteger } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { primaryUsers, willHaveAccount } from '../../model/resources/accounts.ts';
-import { pendingWishes } from '../../model/resources/predicted.ts';
+import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -56,7 +56,7 @@ export const groupType: TaskType<GroupWant, GroupState> = {
   diff,
   predict(now, { name }, pending) {
     let group = now;
-    for (const { state } of pendingWishes(pending, 'group', name))
+    for (const { state } of pendingStates(pending, 'group', name))
       group = state.exists === false ? {} : { ...group, gid: state.gid ?? group.gid };
     return group;
   },

@@ -1,5 +1,5 @@
 // The file with a user's authorized keys as a resource. Where the home is, only the host knows.
-import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
+import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { Pending } from '../../model/task.ts';
 import { exists } from '../files/support/entry.ts';
@@ -39,7 +39,7 @@ export function keyFileAfter(now: KeyFile, place: Place, pending: readonly Pendi
   const path = pathOf(place, account?.home ?? predicted(pending, 'user', place.user)?.home);
   if (path === undefined) return now;
   const { entry, text } = textAfter(pending, path, now);
-  const last = pending[pendingWishes(pending, 'file', path).at(-1)?.at ?? -1];
+  const last = pending[pendingStates(pending, 'file', path).at(-1)?.at ?? -1];
   if (entry === now.entry || (text === now.text && last?.type === 'authorizedKey')) return now;
   const isOwn = account && exists(entry) && entry.user === place.user;
   return { ...now, text, entry: isOwn ? { ...entry, uid: account.uid } : entry };

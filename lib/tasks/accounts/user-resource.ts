@@ -1,4 +1,4 @@
-import { pendingWishes } from '../../model/resources/predicted.ts';
+import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { Pending } from '../../model/task.ts';
 import { fingerprint } from '../support/fingerprint.ts';
@@ -27,11 +27,11 @@ export function userResource(want: UserWant): Resource<'user'> {
  * @throws Error if the task wants something that `useradd` would choose
  */
 export function userAfter(now: UserState, want: UserWant, pending: readonly Pending[]): UserState {
-  const wishes = pendingWishes(pending, 'user', want.name).filter(({ isVague }) => !isVague);
-  if (wishes.length === 0) return now;
+  const desiredStates = pendingStates(pending, 'user', want.name).filter(({ isVague }) => !isVague);
+  if (desiredStates.length === 0) return now;
   let known: { readonly [Key in keyof Account]?: Account[Key] | undefined } | undefined = now.account;
   let { hasOtherPassword = false } = now;
-  for (const { state } of wishes) {
+  for (const { state } of desiredStates) {
     if (known === undefined || state.password !== undefined)
       hasOtherPassword = passwordOf(want) !== undefined && state.password !== passwordOf(want);
     const primary: string | undefined = known?.group;

@@ -3,7 +3,7 @@ import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { FAILED_PART } from '../../model/fact-failure.ts';
-import { wishesOf } from '../../model/resources/wishes.ts';
+import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { HIDDEN_OUTPUT } from '../../model/secret-output.ts';
 import type { Change, Pending, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { shortenedTitle } from '../../util/secrets/plain-values.ts';
@@ -123,7 +123,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
   dependsOn(earlier, want, { open }) {
     if (open.length > 0 || (earlier.type !== 'archive' && earlier.type !== 'git')) return false;
     const { removes } = withAbsoluteGuards(want);
-    return wishesOf(earlier).some(({ kind, id }) => kind === 'file' && removes?.startsWith(`${id}/`));
+    return desiredStatesOf(earlier).some(({ kind, id }) => kind === 'file' && removes?.startsWith(`${id}/`));
   },
   after: () => ({ open: [] }),
   apply: (want) => inContext(want.run, want),

@@ -2,7 +2,7 @@
 // these files have their new text and everything else is a link to the original.
 import { posix } from 'node:path';
 import { defineFact, type Fact } from '../../model/fact.ts';
-import { pendingWishes } from '../../model/resources/predicted.ts';
+import { pendingStates } from '../../model/resources/predicted.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
 import type { Pending } from '../../model/task.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
@@ -21,7 +21,7 @@ const MAX_SOURCES = 100;
 
 /** @throws Error if the new text of a file that Compose reads is not known */
 export function preview(want: ComposeWant, pending: readonly Pending[]): Fact<Project> | undefined {
-  const changed = new Set(pendingWishes(pending, 'file').map(({ id }) => id));
+  const changed = new Set(pendingStates(pending, 'file').map(({ id }) => id));
   if (want.state === 'absent' || changed.size === 0) return undefined;
   const { path, files, envFiles } = locationOf(want);
   const inputs = [
@@ -57,7 +57,7 @@ export function preview(want: ComposeWant, pending: readonly Pending[]): Fact<Pr
   const requireKnown = (id: string) => (isKnown(id) ? undefined : requireUnchanged(pending, id));
   const isRewritten = (id: string) =>
     !isKnown(id) &&
-    pendingWishes(pending, 'file', id).some(({ state }) => state.type === 'file' && state.content);
+    pendingStates(pending, 'file', id).some(({ state }) => state.type === 'file' && state.content);
   inputs.forEach(requireKnown);
   const directories = [...new Set([path, ...[path, ...texts.keys(), ...removed].flatMap(parentsOf)])];
   return defineFact({

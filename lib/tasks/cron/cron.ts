@@ -69,8 +69,8 @@ const common = {
 const crontabType: TaskType<CronWant, string> = {
   ...common,
   resources(want) {
-    const { part, wish } = editOf(want);
-    return [{ kind: 'cron', id: `${part} in ${tableName(want)}`, state: wish }];
+    const { part, desired } = editOf(want);
+    return [{ kind: 'cron', id: `${part} in ${tableName(want)}`, state: desired }];
   },
   accounts,
   fact: (want) =>
@@ -214,7 +214,7 @@ function editOf(want: CronWant): TableEdit {
   return {
     hasSecret,
     part: `${what} ${name}`,
-    wish: hasSecret ? fingerprint(line) : (line ?? 'absent'),
+    desired: hasSecret ? fingerprint(line) : (line ?? 'absent'),
     change,
     lost(text) {
       const all =

@@ -50,7 +50,7 @@ export interface FileEdit {
   /** Names the part of the file that the task manages. */
   readonly part: string;
   /** The wanted state of that part, in one word or line. */
-  readonly wish: string;
+  readonly desired: string;
   /** Further parts that it manages, with their wanted states. */
   readonly more?: Readonly<Record<string, string>>;
   /** What a change of the text is reported as. */
@@ -182,10 +182,10 @@ export function editType<Want>(
     },
     resources(want) {
       const edit = editOf(want);
-      const { file, part, wish } = edit;
+      const { file, part, desired } = edit;
       return [
         { ...editedResource(file.path, file), isSecret: isHidden(edit), claim: 'lines' },
-        { kind: 'line', id: `${hostPath(file.path)} ${part}`, state: wish, claim: wish },
+        { kind: 'line', id: `${hostPath(file.path)} ${part}`, state: desired, claim: desired },
         ...Object.entries(edit.more ?? {}).map(([id, state]) => ({
           kind: 'line',
           id: `${hostPath(file.path)} ${id}`,

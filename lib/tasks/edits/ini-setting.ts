@@ -98,7 +98,7 @@ function fileEdit(want: IniSettingWant): FileEdit {
     file: want,
     hasSecret,
     part: nameOf(want),
-    wish: only ? 'several values' : hasSecret ? fingerprint(to) : to,
+    desired: only ? 'several values' : hasSecret ? fingerprint(to) : to,
     more: Object.fromEntries(parts),
     change: { what: 'setting', to: hasSecret ? '***' : to },
     ifMissing: ifMissing(state, create),

@@ -60,7 +60,7 @@ function fileEdit(want: LineWant): FileEdit {
     file: want,
     hasSecret: wanted instanceof Secret,
     part: String(match ?? shown),
-    wish: state === 'absent' ? 'absent' : shown,
+    desired: state === 'absent' ? 'absent' : shown,
     change: {
       what: 'line',
       ...(state === 'absent' ? { from: 'present', to: 'absent' } : { to: open ?? '***' }),

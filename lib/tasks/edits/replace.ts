@@ -96,7 +96,7 @@ function fileEdit(want: ReplaceWant): FileEdit {
     file: want,
     hasSecret: want.with instanceof Secret,
     part: `matches of ${want.secret ? fingerprint(patterns) : patterns}`,
-    wish: fingerprint(want.with),
+    desired: fingerprint(want.with),
     change: { what: 'content' },
     isWithinLines: true,
     ifMissing: 'fail',

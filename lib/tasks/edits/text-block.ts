@@ -75,7 +75,7 @@ function fileEdit(want: TextBlockWant): FileEdit {
     file: want,
     hasSecret: want.content instanceof Secret,
     part: begin,
-    wish: body.length === 0 ? 'absent' : fingerprint(body.join('\n')),
+    desired: body.length === 0 ? 'absent' : fingerprint(body.join('\n')),
     change: body.length === 0 ? { what: 'block', from: 'present', to: 'absent' } : { what: 'block' },
     ifMissing: ifMissing(want.state, want.create),
     edit(text) {

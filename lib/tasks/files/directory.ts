@@ -7,7 +7,7 @@ import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { expectedEntry } from '../support/expected.ts';
-import { pathAfter, pathResource, pathWishes, typeAfter } from '../support/path-resource.ts';
+import { pathAfter, pathResource, pathStates, typeAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { isParent } from '../support/pending.ts';
 import { FIND } from '../support/programs.ts';
@@ -159,7 +159,7 @@ function predict(now: DirectoryState, want: DirectoryWant, pending: readonly Pen
   // The other kinds occur only for `absent`.
   const { entry } = pathAfter(pending, path, { entry: now as Entry });
   if (!('contents' in entry && 'contents' in now)) return entry;
-  const recursive = pathWishes(pending, path).filter(({ recurse }) => recurse);
+  const recursive = pathStates(pending, path).filter(({ recurse }) => recurse);
   return { ...entry, contents: now.contents.map((each) => recursive.reduce(withAttributes, each)) };
 }
 

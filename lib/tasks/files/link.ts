@@ -6,7 +6,7 @@ import { renameOver } from '../../model/rename.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
-import { pathResource, pathWishes, typeAfter } from '../support/path-resource.ts';
+import { pathResource, pathStates, typeAfter } from '../support/path-resource.ts';
 import { besideName, hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
 
@@ -85,7 +85,7 @@ function parse({ stdout }: Reply, path: string): LinkState {
 function predict(now: LinkState, { path }: LinkWant, pending: readonly Pending[]): LinkState {
   const kind = typeAfter(pending, path);
   if (kind === 'link')
-    return { kind, to: pathWishes(pending, path).findLast(({ type }) => type === kind)?.content };
+    return { kind, to: pathStates(pending, path).findLast(({ type }) => type === kind)?.content };
   if (kind === 'absent' || kind === 'orphan') return { kind };
   return kind === undefined || now.kind === 'link' ? now : { kind: kind === 'file' ? 'other' : kind };
 }

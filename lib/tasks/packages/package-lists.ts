@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
-import { pendingWishes } from '../../model/resources/predicted.ts';
+import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -60,10 +60,10 @@ const listsType: TaskType<PackageListsWant, ListsState> = {
     }),
   diff({ isFresh }, { maxAge }, pending) {
     const last = pending.findLastIndex(({ type }) => type === 'package-lists');
-    const files = pendingWishes(pending, 'file').filter(({ id }) =>
+    const files = pendingStates(pending, 'file').filter(({ id }) =>
       SOURCES.some((path) => id.startsWith(path)),
     );
-    const hasNewSource = [...files, ...pendingWishes(pending, 'package repository')].some(
+    const hasNewSource = [...files, ...pendingStates(pending, 'package repository')].some(
       ({ at }) => at > last,
     );
     return (isFresh || last >= 0) && maxAge !== 0 && !hasNewSource

@@ -63,7 +63,7 @@ export const packageRepositoryType: TaskType<PackageRepositoryWant, PackageRepos
   argumentShape: SHAPES.PackageRepositoryWant,
   title: ({ name, state }) => `package repository ${name}${state === 'absent' ? ' absent' : ''}`,
   resources: (want) => [
-    { kind: 'package repository', id: want.name, state: wishOf(want), claim: wishOf(want) },
+    { kind: 'package repository', id: want.name, state: desiredStateOf(want), claim: desiredStateOf(want) },
   ],
   leaves: ({ manager }, want) =>
     filesOf(manager, want).files.map(({ path }) =>
@@ -188,7 +188,7 @@ function apply(
 }
 
 /** The same for equal arguments in any order. */
-function wishOf({ state, key, ...rest }: PackageRepositoryWant): string {
+function desiredStateOf({ state, key, ...rest }: PackageRepositoryWant): string {
   const given = Object.entries(rest).filter(([, value]) => value !== undefined);
   return state === 'absent'
     ? state

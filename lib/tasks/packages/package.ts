@@ -1,6 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Fact, type JointProbe, type Reply } from '../../model/fact.ts';
-import { pendingWishes } from '../../model/resources/predicted.ts';
+import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -169,13 +169,13 @@ function parse({ stdout }: Reply, want: PackageWant): PackageState {
 }
 
 function predict(now: PackageState, want: PackageWant, pending: readonly Pending[]): PackageState {
-  const wishes = namesOf(want)
-    .flatMap((name) => pendingWishes(pending, 'package', name))
+  const desiredStates = namesOf(want)
+    .flatMap((name) => pendingStates(pending, 'package', name))
     .filter(({ isVague }) => !isVague);
-  if (wishes.length === 0) return now;
+  if (desiredStates.length === 0) return now;
   const [installed, newer] = [new Map(now.installed), new Map(now.newer)];
   const [broken, held, automatic] = [new Set(now.broken), new Set(now.held), new Set(now.automatic)];
-  for (const { id, state } of wishes) {
+  for (const { id, state } of desiredStates) {
     const { exists = true, version = installed.get(id) ?? 'latest', hold = exists && held.has(id) } = state;
     if (exists) installed.set(id, version);
     else installed.delete(id);
@@ -267,7 +267,7 @@ function consequences(
   const isKnown = (name: string) =>
     (want.state === 'absent' &&
       wanted.names.some((each) => [each, each.replace(/[:.][a-z]\w*$/, '')].includes(name))) ||
-    pendingWishes(pending, 'package', name).at(-1)?.state.exists === false;
+    pendingStates(pending, 'package', name).at(-1)?.state.exists === false;
   return defineFact({
     name: `simulation for ${wanted.names.join(', ')}`,
     script: manager.simulate(wanted, changes, state),

@@ -1,5 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { pendingWishes } from '../../model/resources/predicted.ts';
+import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { defineInterrupted, prepareApt, setReading } from './managers/apt-get.ts';
@@ -52,7 +52,7 @@ export function plannedType<Want>(
       const mayRefresh = pending.some(({ type = '' }) => /^(?:package-lists|command|action)$/.test(type));
       // An earlier task may already remove or hold the package.
       const isSettled = ({ what: name }: Change) =>
-        pendingWishes(pending, 'package', name.replace('package ', '')).some(
+        pendingStates(pending, 'package', name.replace('package ', '')).some(
           ({ state: wanted }) => wanted.exists === false || wanted.hold === true,
         );
       return {

@@ -1,7 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { unitFiles } from '../services/unit.ts';
-import { pathResource, pathWishes } from '../support/path-resource.ts';
+import { pathResource, pathStates } from '../support/path-resource.ts';
 import { willExist } from '../support/pending.ts';
 
 export interface PathRemoval {
@@ -37,7 +37,7 @@ else echo absent; fi`,
   }),
   predict({ type, contents }, { path }, pending) {
     if (!willExist(pending, path, true)) return { type: 'absent', contents: [] };
-    const isEmptied = pathWishes(pending, path).at(-1)?.text === '';
+    const isEmptied = pathStates(pending, path).at(-1)?.text === '';
     return {
       type,
       contents: contents.filter((name) => !isEmptied && willExist(pending, `${path}/${name}`, true)),

@@ -1,5 +1,5 @@
+import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
-import { wishesOf } from '../../model/resources/wishes.ts';
 import type { Task } from '../../model/task.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { hashName, itemsOf } from './items.ts';
@@ -18,14 +18,16 @@ export function usesOf(tasks: readonly Task[]): ReadonlyMap<string, readonly Use
     .filter(({ options }) => options.on === undefined)
     .flatMap((task) => {
       const items = itemsOf(task);
-      const wishes = wishesOf(task);
+      const desiredStates = desiredStatesOf(task);
       const paths = [
-        ...wishes.flatMap(({ kind, id, state }) => (kind === 'file' && state['exists'] !== false ? id : [])),
+        ...desiredStates.flatMap(({ kind, id, state }) =>
+          kind === 'file' && state['exists'] !== false ? id : [],
+        ),
         ...(items ?? []).flatMap(({ type, want }) => (type === 'path' ? String(want['path']) : [])),
       ];
       return [
         ...(items ?? []).flatMap(({ names }) => names.map((name) => ({ name, names, how: 'manages' }))),
-        ...wishes.map(({ name, state }) => ({
+        ...desiredStates.map(({ name, state }) => ({
           name: hashName(name),
           names: [],
           how: state['exists'] === false ? 'removes' : 'needs',
@@ -34,7 +36,7 @@ export function usesOf(tasks: readonly Task[]): ReadonlyMap<string, readonly Use
           .flatMap(parentsOf)
           .map((path) => ({ name: hashName(`file ${path}`), names: [], how: 'needs' })),
         // A unit that is still listed keeps the properties that its task no longer sets.
-        ...wishes.flatMap(({ kind, name, state }) =>
+        ...desiredStates.flatMap(({ kind, name, state }) =>
           (kind === 'service' && state['running'] !== false ? ['running', 'enabled'] : []).map((what) => ({
             name: hashName(`${name} ${what}`),
             names: [],

@@ -1,6 +1,6 @@
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
-import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
+import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import type { Restorable, Undo } from '../../model/resources/undo.ts';
 import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -168,7 +168,7 @@ function diff(now: UnitState, want: ServiceWant, pending: readonly Pending[]): r
 
 /** Whether a handler that has not run yet restarts the service after all earlier tasks for it. That also starts a stopped one. */
 function isRestarted(pending: readonly Pending[], unit: ScopedUnit): boolean {
-  const last = (kind: string, id: string) => pendingWishes(pending, kind, id).at(-1)?.at ?? -1;
+  const last = (kind: string, id: string) => pendingStates(pending, kind, id).at(-1)?.at ?? -1;
   return last('restart', `of ${unitId(unit)}`) > last('service', unitId(unit));
 }
 

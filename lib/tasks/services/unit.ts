@@ -1,7 +1,7 @@
-import { pendingWishes } from '../../model/resources/predicted.ts';
+import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Pending } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
-import { pathWishes } from '../support/path-resource.ts';
+import { pathStates } from '../support/path-resource.ts';
 import { type ScopedUnit, scopeSuffix } from './user-manager.ts';
 
 /** A unit's full name, with `.service` as the default suffix. */
@@ -99,8 +99,8 @@ export function unitPending(
   // A service task has made systemd read the files before it.
   const read = whole
     ? -1
-    : (pendingWishes(pending, 'service', unitId(unit)).findLast(({ isVague }) => !isVague)?.at ?? -1);
-  return pendingWishes(pending, 'file').some(
+    : (pendingStates(pending, 'service', unitId(unit)).findLast(({ isVague }) => !isVague)?.at ?? -1);
+  return pendingStates(pending, 'file').some(
     ({ id, state, at }) =>
       at > read &&
       ((files.includes(withoutHome(id)) && state.exists !== false) ||
@@ -122,9 +122,9 @@ export function installPending(
     .flatMap((file) =>
       file.startsWith('/')
         ? file
-        : pendingWishes(pending, 'file').flatMap(({ id }) => (withoutHome(id) === file ? id : [])),
+        : pendingStates(pending, 'file').flatMap(({ id }) => (withoutHome(id) === file ? id : [])),
     )
-    .map((file) => pathWishes(pending, file).findLast((wish) => wish.text !== undefined)?.text)
+    .map((file) => pathStates(pending, file).findLast((desired) => desired.text !== undefined)?.text)
     .find((each) => each !== undefined);
   return text === undefined ? undefined : /^\[Install\]/m.test(text);
 }

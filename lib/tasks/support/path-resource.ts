@@ -1,4 +1,4 @@
-import { pendingWishes } from '../../model/resources/predicted.ts';
+import { pendingStates } from '../../model/resources/predicted.ts';
 import { parentsOf, type Resource, type ResourceKinds } from '../../model/resources/resource.ts';
 import type { Pending } from '../../model/task.ts';
 import { bytesOf } from '../../util/text/bytes.ts';
@@ -10,21 +10,23 @@ import { fingerprint } from './fingerprint.ts';
 import { hostPath } from './paths.ts';
 import { removedAt } from './pending.ts';
 
-type PathWish = ResourceKinds['file'];
+type DesiredPath = ResourceKinds['file'];
 
 /** The resource of a task that manages a path. */
 export function pathResource(
   path: string,
-  wish: PathWish,
+  desired: DesiredPath,
   { owner, group, mode }: Attributes = {},
 ): Resource<'file'> {
-  const isDirectory = wish.type === 'directory';
+  const isDirectory = desired.type === 'directory';
   const named = (account: string | undefined) => (account === '0' ? 'root' : account);
   return {
     kind: 'file',
     id: hostPath(path),
     state:
-      wish.exists === false ? { exists: false } : { ...wish, owner: named(owner), group: named(group), mode },
+      desired.exists === false
+        ? { exists: false }
+        : { ...desired, owner: named(owner), group: named(group), mode },
     tolerates: (property, other) =>
       property === 'mode' &&
       [0, 0o777].every((start) => {
@@ -40,8 +42,10 @@ export function fileResource(
   want: Attributes & { readonly state?: string | undefined; readonly update?: boolean | undefined },
   content: string,
 ): Resource<'file'> {
-  const wish = { exists: want.state !== 'absent', type: 'file' } as const;
-  return want.update === false ? pathResource(path, wish) : pathResource(path, { ...wish, content }, want);
+  const desired = { exists: want.state !== 'absent', type: 'file' } as const;
+  return want.update === false
+    ? pathResource(path, desired)
+    : pathResource(path, { ...desired, content }, want);
 }
 
 /** For the `undo` of a task that replaces a whole file or directory. */
@@ -67,8 +71,8 @@ export interface PathState {
 }
 
 /** What earlier tasks that are not applied yet want of a path, since the last one that removes it or a directory above it. */
-export function pathWishes(pending: readonly Pending[], path: string): readonly PathWish[] {
-  const all = pendingWishes(pending, 'file', hostPath(path));
+export function pathStates(pending: readonly Pending[], path: string): readonly DesiredPath[] {
+  const all = pendingStates(pending, 'file', hostPath(path));
   // A claim does not say what it leaves.
   const since = Math.max(
     removedAt(pending, hostPath(path)),
@@ -78,8 +82,11 @@ export function pathWishes(pending: readonly Pending[], path: string): readonly 
 }
 
 /** The type of what these tasks leave at the path itself; undefined if they don't decide that. */
-export function typeAfter(pending: readonly Pending[], path: string): PathWish['type'] | 'absent' | 'orphan' {
-  const types = pathWishes(pending, path).flatMap(({ type }) => type ?? []);
+export function typeAfter(
+  pending: readonly Pending[],
+  path: string,
+): DesiredPath['type'] | 'absent' | 'orphan' {
+  const types = pathStates(pending, path).flatMap(({ type }) => type ?? []);
   // The other tasks follow a link.
   return types.includes('link') ? 'link' : (types.at(-1) ?? removal(pending, path));
 }
@@ -89,18 +96,18 @@ export function typeAfter(pending: readonly Pending[], path: string): PathWish['
  * @throws Error if one of them makes it a link, or mounts something there
  */
 export function pathAfter(pending: readonly Pending[], path: string, now: PathState): PathState {
-  for (const { id, state } of pendingWishes(pending, 'mount'))
+  for (const { id, state } of pendingStates(pending, 'mount'))
     if (state['mounted'] !== undefined && `${hostPath(path)}/`.startsWith(`${id}/`))
       throw new Error(`the files in the mount point ${id} are not known yet`);
   const kind = removal(pending, path);
   let state: PathState = kind ? { entry: { kind } } : now;
-  for (const wish of pathWishes(pending, path)) {
-    const { type = 'file', content, sha256, text } = wish;
+  for (const desired of pathStates(pending, path)) {
+    const { type = 'file', content, sha256, text } = desired;
     if (type === 'link') throw new Error(`what the link ${path} leads to is not known yet`);
-    if (!exists(state.entry) && (wish.type ?? content ?? text) === undefined) continue;
+    if (!exists(state.entry) && (desired.type ?? content ?? text) === undefined) continue;
     const entry = exists(state.entry) ? state.entry : newEntry(type, type === 'file' ? 0o644 : 0o755);
     const written = (content ?? sha256 ?? text) !== undefined && { sha256, text };
-    state = { ...state, ...written, entry: withAttributes(entry, wish) };
+    state = { ...state, ...written, entry: withAttributes(entry, desired) };
   }
   return state;
 }
@@ -127,8 +134,8 @@ export function textAfter(
 
 /** For a task that only reads a file. @throws Error if earlier tasks would write it, or fill a directory above it */
 export function requireUnchanged(pending: readonly Pending[], path: string): void {
-  const wishes = [path, ...parentsOf(hostPath(path))].flatMap((each) => pathWishes(pending, each));
-  if (removal(pending, path) || wishes.some(({ content, text }) => (content ?? text) !== undefined))
+  const desiredStates = [path, ...parentsOf(hostPath(path))].flatMap((each) => pathStates(pending, each));
+  if (removal(pending, path) || desiredStates.some(({ content, text }) => (content ?? text) !== undefined))
     throw new Error(`the content of ${path} is not known yet`);
 }
 

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
+import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { pendingSummary } from '../../model/resources/pending-summary.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
-import { wishesOf } from '../../model/resources/wishes.ts';
 import type { Pending } from '../../model/task.ts';
 import type { Entry } from '../files/support/entry.ts';
 
@@ -14,7 +14,7 @@ const pathsOf = pendingSummary(
     filled: new Map<string, number>(),
   }),
   (paths, task) => {
-    for (const { id, state } of wishesOf(task).filter(({ kind }) => kind === 'file')) {
+    for (const { id, state } of desiredStatesOf(task).filter(({ kind }) => kind === 'file')) {
       const isRemoved = state['exists'] === false;
       (isRemoved ? paths.removed : paths.created).set(id, paths.count);
       if (!isRemoved) for (const parent of parentsOf(id)) paths.filled.set(parent, paths.count);

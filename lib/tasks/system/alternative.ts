@@ -2,7 +2,7 @@ import type { Integer } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { newPath } from '../../model/new-path.ts';
-import { pendingWishes } from '../../model/resources/predicted.ts';
+import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -65,7 +65,7 @@ const alternativeType: TaskType<AlternativeWant, AlternativeState> = {
       parse: (reply) => parse(reply, want),
     }),
   predict(now, { name }, pending) {
-    if (pendingWishes(pending, 'alternatives', name).length > 0)
+    if (pendingStates(pending, 'alternatives', name).length > 0)
       throw new Error(`the alternatives of ${name} are not known yet`);
     return now;
   },

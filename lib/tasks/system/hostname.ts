@@ -1,6 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
-import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
+import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import type { TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { linesOf, withOnly } from '../edits/edit.ts';
@@ -47,7 +47,7 @@ const hostnameType: TaskType<HostnameWant, HostnameState> = {
   predict: (now, _want, pending) => ({
     running: String(predicted(pending, 'hostname', 'of the host')?.['name'] ?? now.running),
     ...textAfter(pending, FILE, { entry: now.entry, text: now.text }),
-    ...(now.mayBeReset && { mayBeReset: !pendingWishes(pending, 'file').some(isCloudConfig) }),
+    ...(now.mayBeReset && { mayBeReset: !pendingStates(pending, 'file').some(isCloudConfig) }),
   }),
   beside: (state, _want, step) =>
     state.mayBeReset && step().some(isCloudConfig) ? { ...state, mayBeReset: false } : state,

@@ -2,7 +2,7 @@ import type { PositiveNumber } from '../../model/arguments/scalars.ts';
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
-import { pendingWishes } from '../../model/resources/predicted.ts';
+import { pendingStates } from '../../model/resources/predicted.ts';
 import type {
   Apply,
   Change,
@@ -76,7 +76,7 @@ function restart({ within = DEFAULT_SECONDS, run }: RebootWant): Apply {
 /** In check mode, an earlier reboot removes all reasons, and a handler after it adds one. */
 function diff({ reasons }: RebootState, _want: RebootWant, pending: readonly Pending[]): readonly Change[] {
   const last = pending.findLastIndex(({ type }) => type === 'reboot');
-  const isMarked = pendingWishes(pending, 'handler', REQUIRED).some(({ at }) => at > last);
+  const isMarked = pendingStates(pending, 'handler', REQUIRED).some(({ at }) => at > last);
   const all = new Set([...(isMarked ? [MARKED] : []), ...(last < 0 ? reasons : [])]);
   return [...all].map((reason) => ({ what: 'reboot', to: reason }));
 }

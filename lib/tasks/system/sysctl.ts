@@ -1,6 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
+import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -71,7 +71,7 @@ export const sysctlType: TaskType<SysctlWant, SysctlState> = {
       editedResource(path === MAIN_FILE ? path : persisted(name, 'zz')),
     ),
   predict(now, { name, persist = true, file = persisted(name) }, pending) {
-    if (persist && pendingWishes(pending, 'file', file).some(({ at }) => pending[at]?.type !== 'sysctl'))
+    if (persist && pendingStates(pending, 'file', file).some(({ at }) => pending[at]?.type !== 'sysctl'))
       throw new Error(`the content of ${file} is not known yet`);
     const earlier = predicted(pending, 'sysctl', dotted(name));
     if (earlier === undefined) return now;

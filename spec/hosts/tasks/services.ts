@@ -28,7 +28,7 @@ export const UNITS = [
   alias,
 ];
 
-/** The kind of unit, its starting state, the wish, and the unit that `systemctl is-enabled` is asked for. */
+/** The kind of unit, its starting state, the desired state, and the unit that `systemctl is-enabled` is asked for. */
 const ENABLEMENT: readonly (readonly [string, Script, boolean, string?])[] = [
   ['a new init script', initScript, true],
   ['an init script', sh`${initScript}; update-rc.d zz defaults-disabled`, true],

@@ -19,7 +19,7 @@ export interface Firewall extends Ruleset {
 
 /** What a task must know about the others of its step, so that their order does not matter. */
 export interface Beside {
-  /** Parts of its traffic for which another task wants the opposite. The narrower wish wins. */
+  /** Parts of its traffic for which another task wants the opposite. The narrower desired state wins. */
   readonly exceptions: readonly Traffic[];
   /** Another task opens more, so it needs a rule even if the policy denies its traffic now. */
   readonly needsRule: boolean;

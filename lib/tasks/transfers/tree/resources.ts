@@ -1,11 +1,11 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
-import { pendingWishes } from '../../../model/resources/predicted.ts';
+import { pendingStates } from '../../../model/resources/predicted.ts';
 import type { Resource } from '../../../model/resources/resource.ts';
 import type { Pending } from '../../../model/task.ts';
 import { exists, newEntry } from '../../files/support/entry.ts';
 import { fingerprint } from '../../support/fingerprint.ts';
-import { pathAfter, pathResource, pathWishes, typeAfter } from '../../support/path-resource.ts';
+import { pathAfter, pathResource, pathStates, typeAfter } from '../../support/path-resource.ts';
 import { hostPath } from '../../support/paths.ts';
 import { isParent, willExist } from '../../support/pending.ts';
 import { type Comparison, compare } from './compare.ts';
@@ -87,7 +87,7 @@ export function treeAfter(
       throw new Error(`what the link ${want.path} leads to is not known yet`);
     return after ? [[name, after] as const] : [];
   });
-  const made = pendingWishes(pending, 'file').flatMap(({ id, state }) => {
+  const made = pendingStates(pending, 'file').flatMap(({ id, state }) => {
     const name = nameIn(want, id);
     return name && state.type ? [[name, state.type === 'directory'] as const] : [];
   });
@@ -100,7 +100,7 @@ function foundAfter(pending: readonly Pending[], path: string, now: Found | unde
     return {
       type: 'link',
       entry: newEntry('file', 0o777),
-      content: pathWishes(pending, path).at(-1)?.content,
+      content: pathStates(pending, path).at(-1)?.content,
     };
   const before = {
     entry: now?.entry ?? ({ kind: 'absent' } as const),

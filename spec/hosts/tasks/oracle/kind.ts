@@ -10,7 +10,7 @@ export interface Call {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** A starting state, and the same wish in the words of both programs. */
+/** A starting state, and the same desired state in the words of both programs. */
 export interface Case {
   /** Runs with `set -e` in the empty `ROOT` of both hosts. */
   readonly given: Script;

@@ -19,14 +19,14 @@ export const serviceKind: Kind = {
       maybe(random, ['start']),
       maybe(random, ['mask', 'mask --runtime'], 0.2),
     ];
-    const wish = chance(random, 0.15)
+    const desired = chance(random, 0.15)
       ? { masked: true, state: maybe(random, ['stopped']), enabled: maybe(random, [false]) }
       : {
           state: pick(random, ['started', 'stopped', 'restarted', 'reloaded'] as const),
           enabled: maybe(random, [true, false], 0.7),
           masked: maybe(random, [false]),
         };
-    const args = { name: pick(random, ['zz', 'zz.service']), ...wish };
+    const args = { name: pick(random, ['zz', 'zz.service']), ...desired };
     return {
       given: lines(
         pick(random, UNITS),

@@ -3,24 +3,30 @@ import type { Pending } from './pending.ts';
 import { nameOf, type Properties, type Resource } from './resource.ts';
 
 /** A resource with only the properties that are wanted. */
-export interface Wish extends Omit<Resource, 'state'> {
+export interface DesiredState extends Omit<Resource, 'state'> {
   /** `KIND ID`. */
   readonly name: string;
   readonly state: Properties;
 }
 
-/** By the claims of a task. Validation, the run and the history of a host each need its wishes. */
-const cache = new WeakMap<object, { readonly resources: unknown; readonly wishes: readonly Wish[] }>();
+/** By the claims of a task. Validation, the run and the history of a host each need its desired states. */
+const cache = new WeakMap<
+  object,
+  { readonly resources: unknown; readonly desiredStates: readonly DesiredState[] }
+>();
 
 /** What a task wants. A program may have written it by hand, or have replaced its claims. */
-export function wishesOf({ claims, resources = [] }: Pick<Pending, 'claims' | 'resources'>): readonly Wish[] {
+export function desiredStatesOf({
+  claims,
+  resources = [],
+}: Pick<Pending, 'claims' | 'resources'>): readonly DesiredState[] {
   const known = cache.get(claims);
-  if (known?.resources === resources) return known.wishes;
-  const wishes = withClaims(resources, claims).map((each) =>
+  if (known?.resources === resources) return known.desiredStates;
+  const desiredStates = withClaims(resources, claims).map((each) =>
     Object.assign(each, { name: nameOf(each), state: propertiesOf(each.state) }),
   );
-  cache.set(claims, { resources, wishes });
-  return wishes;
+  cache.set(claims, { resources, desiredStates });
+  return desiredStates;
 }
 
 function propertiesOf(state: Resource['state']): Properties {
