@@ -45,7 +45,7 @@ export const WORKER_TIMEOUT = 20;
 export const WORKER_WAIT = 6;
 
 /** A survey has found `withResult` in a project whose callbacks need one process. The span includes all later plays. */
-export const RESULT_TIE = 'has tasks that depend on the result of another';
+export const RESULT_AFFINITY = 'has tasks that depend on the result of another';
 
 /** The queue for short activities, which must not wait behind slices. */
 export const controlQueue = (queue: string): string => `${queue}.control`;

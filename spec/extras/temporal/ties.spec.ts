@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
-import { type Ties, tieOf, tiesOf } from '../../../lib/extras/temporal/worker/ties.ts';
+import { type Affinities, affinitiesOf, affinityOf } from '../../../lib/extras/temporal/worker/affinity.ts';
 import {
   action,
   defineRole,
@@ -17,7 +17,7 @@ import {
 import { asRun } from '../../../lib/run/as-run.ts';
 import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
 
-function tiesOfPlay(play: Partial<Play>, options: Partial<RunOptions> = {}): Promise<Ties> {
+function affinitiesOfPlay(play: Partial<Play>, options: Partial<RunOptions> = {}): Promise<Affinities> {
   const inventory = parseInventory(
     `all: {hosts: {a: , b: }, vars: {peer: '{{ hostvars.b.ansible_hostname }}', broken: '{{ nothing }}'}}`,
     'hosts.yml',
@@ -27,7 +27,7 @@ function tiesOfPlay(play: Partial<Play>, options: Partial<RunOptions> = {}): Pro
     const prepared = await prepareRun(playbook, { inventory, ...options }, true);
     const [planned] = prepared.plays;
     assert.ok(planned);
-    return tiesOf(planned, prepared);
+    return affinitiesOf(planned, prepared);
   });
 }
 
@@ -154,7 +154,14 @@ describe('what ties the hosts of a play to one worker @ci', () => {
   ];
   for (const [title, play, reason, findings, options] of CASES)
     it(`is ${reason ? 'found' : 'nothing'} for ${title}`, async () => {
-      const { why, others, once, factSources, barriers: _, ...flags } = await tiesOfPlay(play(), options);
+      const {
+        why,
+        others,
+        once,
+        factSources,
+        barriers: _,
+        ...flags
+      } = await affinitiesOfPlay(play(), options);
       if (reason) assert.match(why ?? '', reason);
       else assert.equal(why, undefined);
       const set = Object.entries(flags).flatMap(([name, isSet]) => (isSet ? [name] : []));
@@ -162,15 +169,15 @@ describe('what ties the hosts of a play to one worker @ci', () => {
     });
 
   it('is found in a task alone, without the task of its handler', () =>
-    assert.match(tieOf(task({ notify: notify({ oneAtATime: 'x' }) })) ?? '', /oneAtATime/));
+    assert.match(affinityOf(task({ notify: notify({ oneAtATime: 'x' }) })) ?? '', /oneAtATime/));
 
   it("is an error for a template that the worker can't read", () =>
-    assert.rejects(tiesOfPlay({ tasks: ({ vars }) => (vars['broken'] ? [task()] : []) }), /nothing/));
+    assert.rejects(affinitiesOfPlay({ tasks: ({ vars }) => (vars['broken'] ? [task()] : []) }), /nothing/));
 
   it('lets the hosts wait for each other between steps, except in check mode and with the strategy free', async () => {
     const play = () => ({ roles: [plain('x'), plain('y')], ...tasks() });
-    assert.deepEqual((await tiesOfPlay(play())).barriers, [0, 1, 2, 3]);
-    assert.deepEqual((await tiesOfPlay(play(), check)).barriers, [0, 3]);
-    assert.deepEqual((await tiesOfPlay({ ...play(), strategy: 'free' })).barriers, [0, 3]);
+    assert.deepEqual((await affinitiesOfPlay(play())).barriers, [0, 1, 2, 3]);
+    assert.deepEqual((await affinitiesOfPlay(play(), check)).barriers, [0, 3]);
+    assert.deepEqual((await affinitiesOfPlay({ ...play(), strategy: 'free' })).barriers, [0, 3]);
   });
 });

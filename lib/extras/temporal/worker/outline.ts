@@ -14,7 +14,7 @@ import {
 } from '../protocol.ts';
 import { toRanges } from '../ranges.ts';
 import { isController, queueOf } from '../zones.ts';
-import { type Ties, tiesOf } from './ties.ts';
+import { type Affinities, affinitiesOf } from './affinity.ts';
 
 /** Slices grow up to this size by default. Each heartbeat has the progress of all hosts of its slice. */
 const MAX_SLICE = 100;
@@ -26,7 +26,7 @@ interface Stretch {
   readonly why: string;
 }
 
-type TiedPlay = PlannedPlay & { readonly ties: Ties };
+type InspectedPlay = PlannedPlay & { readonly affinities: Affinities };
 
 /**
  * What the workflow needs to know of a run.
@@ -41,13 +41,15 @@ export async function outlineOf(
 ): Promise<Omit<Outline, 'ticket'>> {
   const { options } = prepared;
   rejectUnsupported(prepared.plays, 'temporal', options.check);
-  const plays: TiedPlay[] = [];
+  const plays: InspectedPlay[] = [];
   for (const planned of prepared.plays)
-    plays.push({ ...planned, ties: await tiesOf(planned, prepared, code) });
+    plays.push({ ...planned, affinities: await affinitiesOf(planned, prepared, code) });
   const queuesOf = (hosts: readonly InventoryHost[]) =>
     hosts.filter((host) => !isController(host)).map((host) => queueOf(host, queue));
-  const othersOf = ({ ties }: TiedPlay) =>
-    [...ties.others, ...ties.factSources].flatMap((name) => options.inventory.hosts.get(name) ?? []);
+  const othersOf = ({ affinities }: InspectedPlay) =>
+    [...affinities.others, ...affinities.factSources].flatMap(
+      (name) => options.inventory.hosts.get(name) ?? [],
+    );
   const locked = options.check ? [] : prepared.locked;
   const spanOf = ({ start, end, why }: Stretch): Span => {
     const used = plays.slice(start, end).flatMap((play) => [...play.hosts, ...othersOf(play)]);
@@ -80,7 +82,7 @@ export async function outlineOf(
 }
 
 function playOutline(
-  { name, play, hosts, batches, maxFailed, ties }: TiedPlay,
+  { name, play, hosts, batches, maxFailed, affinities }: InspectedPlay,
   positions: ReadonlyMap<string, number>,
 ): PlayOutline {
   const { always = false, anyErrorsFatal = false, ignoreUnreachable = false, allow } = play;
@@ -88,7 +90,7 @@ function playOutline(
   const ranges = (some: readonly InventoryHost[]) =>
     toRanges(some.map((host) => positions.get(host.name) ?? 0));
   const onceSteps = (isUndo: boolean) =>
-    ties.once
+    affinities.once
       .filter((each) => each.isUndo === isUndo)
       .map(({ isUndo: _, included, ...step }) => ({
         ...step,
@@ -106,38 +108,45 @@ function playOutline(
     hosts: all.map((position, at) => position - (all[at - 1] ?? 0)),
     batches: batches.map((batch) => batch.length),
     maxFailed,
-    barriers: ties.barriers,
+    barriers: affinities.barriers,
     undo: play.undo && undoName(name),
-    needsFacts: ties.needsFacts,
+    needsFacts: affinities.needsFacts,
     once: onceSteps(false),
     undoOnce: onceSteps(true),
-    delegates: ranges(hosts.filter((host) => ties.others.has(host.name))),
-    ...(ties.needsFailedHosts && { needsFailedHosts: true }),
+    delegates: ranges(hosts.filter((host) => affinities.others.has(host.name))),
+    ...(affinities.needsFailedHosts && { needsFailedHosts: true }),
   };
 }
 
 /** In order, and without overlaps. */
-function stretchesOf(plays: readonly TiedPlay[], { playbook, options }: PreparedRun): readonly Stretch[] {
+function stretchesOf(
+  plays: readonly InspectedPlay[],
+  { playbook, options }: PreparedRun,
+): readonly Stretch[] {
   const whole = (why: string) => [{ start: 0, end: plays.length, why }];
   if (playbook.lock && !options.check) return whole(`the playbook has the lock "${playbook.lock.name}"`);
   if (options.startAtTask !== undefined) return whole('the run starts at a task');
   const merged: Stretch[] = [];
   const found = plays.flatMap((play, at) => {
-    const { ties, name } = play;
-    if (ties.why === undefined) return [];
+    const { affinities, name } = play;
+    if (affinities.why === undefined) return [];
     const group = play.play.branches?.[0]?.parallel;
-    const names = new Set([...play.hosts.map((host) => host.name), ...ties.others]);
-    const isJoined = (other: TiedPlay) =>
-      ties.includesLaterPlays ||
-      (ties.isShared && other.ties.isShared) ||
-      (ties.writesHere && (other.ties.readsHere || other.ties.writesHere)) ||
+    const names = new Set([...play.hosts.map((host) => host.name), ...affinities.others]);
+    const isJoined = (other: InspectedPlay) =>
+      affinities.includesLaterPlays ||
+      (affinities.isShared && other.affinities.isShared) ||
+      (affinities.writesHere && (other.affinities.readsHere || other.affinities.writesHere)) ||
       (group !== undefined && other.play.branches?.[0]?.parallel === group) ||
       // It needs what check mode has predicted for these hosts.
       (options.check === true &&
-        (other.ties.others.size > 0 || other.hosts.some((host) => names.has(host.name))));
+        (other.affinities.others.size > 0 || other.hosts.some((host) => names.has(host.name))));
     // Preflight gates are checked before the first change of the run.
-    const start = ties.hasPreflight ? 0 : at;
-    return { start, end: Math.max(at, plays.findLastIndex(isJoined)) + 1, why: `play "${name}" ${ties.why}` };
+    const start = affinities.hasPreflight ? 0 : at;
+    return {
+      start,
+      end: Math.max(at, plays.findLastIndex(isJoined)) + 1,
+      why: `play "${name}" ${affinities.why}`,
+    };
   });
   for (const stretch of found.toSorted((one, other) => one.start - other.start)) {
     const last = merged.at(-1);

@@ -17,13 +17,13 @@ import { Tally } from '../../../run/tally.ts';
 import { PlayError } from '../../../util/errors.ts';
 import type { Part, PartResult, SliceWork, SpanWork } from '../protocol.ts';
 import { MAX_ERRORS } from '../summary.ts';
+import { PEER_FACTS_AFFINITY } from './affinity.ts';
 import type { Identity } from './attempt.ts';
 import { type Contacts, failedBefore } from './batches.ts';
 import { unwatched } from './environment-reads.ts';
 import type { Loaded } from './project.ts';
 import { type Zone, zoneConnections } from './routes.ts';
 import { among, type Found, runSlice } from './slice.ts';
-import { PEER_FACTS_TIE } from './ties.ts';
 
 /** Where a part runs, and where its events go. */
 export interface Site {
@@ -65,12 +65,12 @@ export async function runPart(
     outcomes.listen(start);
   }
   const connections = zone ? zoneConnections(prepared, zone) : prepared.connections;
-  let peerTie: string | undefined;
+  let peerAffinity: string | undefined;
   const connect: Connect = async (host, signal) => {
     if (absent.has(host.name)) throw failedBefore(host.name, true);
     if (work.kind !== 'survey' || !isInOtherSlice(host.name, work, plays))
       return unwatched(() => connections.route(host).open(signal));
-    peerTie = PEER_FACTS_TIE;
+    peerAffinity = PEER_FACTS_AFFINITY;
     throw new PlayError({
       kind: 'unreachable',
       code: 'connection-settings',
@@ -111,7 +111,7 @@ export async function runPart(
   const hosts = tally.recap((host) => pool.roundTrips(host));
   counted({ type: 'recap', exitCode: tally.exitCode, durationMs: 0, hosts });
   return {
-    ...{ failed: [], unfinished: [], ...found, tie: found.tie ?? peerTie },
+    ...{ failed: [], unfinished: [], ...found, tie: found.tie ?? peerAffinity },
     unreached: names.filter((host) => pool.roundTrips(host) === 0 && !reached.has(host)),
     drifted: Object.entries(options.check ? hosts : {}).flatMap(([host, { changed, unknown }]) =>
       changed + unknown > 0 ? host : [],

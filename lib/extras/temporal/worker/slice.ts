@@ -11,10 +11,10 @@ import { runBatch, selectedTasks } from '../../../run/schedule/play-run.ts';
 import { undoBatch } from '../../../run/schedule/roll-work.ts';
 import type { Running } from '../../../run/schedule/running.ts';
 import { inputError, PlayError } from '../../../util/errors.ts';
-import { type CodeTraits, type PartResult, RESULT_TIE, type SliceWork } from '../protocol.ts';
+import { type CodeTraits, type PartResult, RESULT_AFFINITY, type SliceWork } from '../protocol.ts';
+import { affinityOf, callbackAffinity } from './affinity.ts';
 import type { Identity } from './attempt.ts';
 import { Delegates, synchronize } from './delegates.ts';
-import { callbackTie, tieOf } from './ties.ts';
 
 export type Found = Partial<
   Pick<PartResult, 'failed' | 'ignored' | 'unfinished' | 'isOver' | 'tie' | 'once'>
@@ -71,7 +71,8 @@ export async function runSlice(
   const found = led.filter(
     (_, at) => isUnsure || own[at]?.some((task) => behindBarrier(task).options.once || task.continuation),
   );
-  if (tasks.some((task) => task.continuation) && callbackTie(code, true)) return { tie: RESULT_TIE };
+  if (tasks.some((task) => task.continuation) && callbackAffinity(code, true))
+    return { tie: RESULT_AFFINITY };
   const readsHosts = hasReadActiveHosts(planned) && !work.removed;
   return {
     ...(found.length > 0 && {
@@ -79,7 +80,8 @@ export async function runSlice(
         found.map((plannedStep) => [`found ${stepKey(plannedStep, running.plays)}`, true]),
       ),
     }),
-    tie: tasks.map(tieOf).find(Boolean) ?? (readsHosts ? 'reads ansible_play_hosts and facts' : undefined),
+    tie:
+      tasks.map(affinityOf).find(Boolean) ?? (readsHosts ? 'reads ansible_play_hosts and facts' : undefined),
   };
 }
 
@@ -102,12 +104,12 @@ function aroundSlice(
   return (place, tasks) => {
     const inner = running.around?.(place, tasks);
     const around: AroundTask = async (task, work) => {
-      const tie = tieOf(task);
-      if (tie !== undefined) {
+      const affinity = affinityOf(task);
+      if (affinity !== undefined) {
         const next = 'run the playbook again, or move the task to a play of its own';
         const error = new PlayError({
           kind: 'failed',
-          what: `the play runs in slices, but now ${tie}`,
+          what: `the play runs in slices, but now ${affinity}`,
           next,
         });
         return { status: 'failed', changes: [], error };

@@ -5,7 +5,7 @@ import {
   type Outline,
   type PlayOutline,
   positionsOf,
-  RESULT_TIE,
+  RESULT_AFFINITY,
   type Span,
   unslicedWarning,
 } from '../protocol.ts';
@@ -65,13 +65,13 @@ async function spanOf(
     play: index,
     ...(play.needsFailedHosts && { removed: [] }),
   });
-  const { tie } = await waves.run(`facts for ${play.name}`, jobs);
-  if (tie === undefined) return undefined;
+  const { tie: affinity } = await waves.run(`facts for ${play.name}`, jobs);
+  if (affinity === undefined) return undefined;
   // Later plays need what check mode predicts for this one.
-  const end = outline.isCheck || tie === RESULT_TIE ? outline.plays.length : index + 1;
+  const end = outline.isCheck || affinity === RESULT_AFFINITY ? outline.plays.length : index + 1;
   const others = outline.plays.slice(index + 1, end).flatMap((each) => hostsOf(each, outline));
   const queues = [...hosts, ...others].map(({ queue }) => queue);
-  const why = `play "${play.name}" ${tie}`;
+  const why = `play "${play.name}" ${affinity}`;
   const [queue, distinct] = [commonestQueue(queues), [...new Set(queues)]];
   const hasRelays = play.once !== undefined;
   if (queue !== undefined && (hasRelays || distinct.length === 1)) return { end, why, queue };

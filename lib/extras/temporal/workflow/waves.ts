@@ -8,7 +8,7 @@ import {
   type Outline,
   type PagedOutline,
   type PartResult,
-  RESULT_TIE,
+  RESULT_AFFINITY,
   type SliceWork,
   type SpanWork,
   type Submission,
@@ -230,15 +230,15 @@ export class Waves {
     this.tags.merge(part.tags);
     this.exitCode = Math.max(this.exitCode, part.exitCode);
     this.mistake ??= part.mistake;
-    const { failed, ignored = [], unfinished, isOver, tie, once } = part;
-    if (failed.length + unfinished.length === 0 && !isOver && tie === undefined && !once) return;
+    const { failed, ignored = [], unfinished, isOver, tie: affinity, once } = part;
+    if (failed.length + unfinished.length === 0 && !isOver && affinity === undefined && !once) return;
     const known = this.#results[wave] ?? NOTHING;
     this.#results[wave] = {
       failed: [...known.failed, ...failed],
       ...((known.ignored || ignored.length > 0) && { ignored: [...(known.ignored ?? []), ...ignored] }),
       unfinished: [...known.unfinished, ...unfinished],
       hasReached: known.hasReached || failed.some((host) => this.reached.has(host)),
-      tie: tie === RESULT_TIE ? tie : (known.tie ?? tie),
+      tie: affinity === RESULT_AFFINITY ? affinity : (known.tie ?? affinity),
       isOver,
       ...((known.once || once) && { once: { ...known.once, ...once } }),
     };

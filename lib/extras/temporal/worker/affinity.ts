@@ -25,10 +25,10 @@ import { isRecomputed } from '../values.ts';
 import { isController } from '../zones.ts';
 
 /** One slice could change or reboot a host before another slice has read its facts. */
-export const PEER_FACTS_TIE = 'reads the facts of other hosts that it also changes';
+export const PEER_FACTS_AFFINITY = 'reads the facts of other hosts that it also changes';
 
 /** What is known about a play before any host is contacted. */
-export interface Ties {
+export interface Affinities {
   why?: string | undefined;
   /** Whether it shares something in memory or on the worker's disk with other such plays. */
   isShared: boolean;
@@ -50,7 +50,7 @@ export interface Ties {
 }
 
 /** Why a task needs the other hosts of its play on the same worker. */
-export function tieOf(task: Task): string | undefined {
+export function affinityOf(task: Task): string | undefined {
   if (task.options.on === 'localhost') return 'delegates a task to localhost, which is the worker';
   if (takesTurns(task)) return 'has a task or a handler with oneAtATime';
   if (notified(task).some(handlerTasks)) return 'has a handler that is a list of tasks';
@@ -59,7 +59,7 @@ export function tieOf(task: Task): string | undefined {
 }
 
 /** Why the callbacks of `withResult`, or async task functions, need one process. */
-export function callbackTie(code: CodeTraits, isResult: boolean): string | undefined {
+export function callbackAffinity(code: CodeTraits, isResult: boolean): string | undefined {
   const unread = isResult && !code.hasCallbacks ? "its callback is outside the project's files" : undefined;
   const finding = code.sharedWrite ?? code.workerFeature ?? unread;
   return finding && `${isResult ? 'uses withResult' : 'has an async task function'}, and ${finding}`;
@@ -70,11 +70,11 @@ function takesTurns(task: Task): boolean {
 }
 
 /** @throws PlayError `input` for a template or a secret that this worker can't read */
-export async function tiesOf(
+export async function affinitiesOf(
   planned: PlannedPlay,
   prepared: PreparedRun,
   code: CodeTraits = {},
-): Promise<Ties> {
+): Promise<Affinities> {
   const { options } = prepared;
   const { play, roles, hosts, maxFailed } = planned;
   const plannedSteps = plannedStepsOf(planned, { options });
@@ -109,7 +109,7 @@ export async function tiesOf(
     end += group.length;
     return end;
   });
-  const ties: Ties = {
+  const affinities: Affinities = {
     why: reasons.find((reason) => typeof reason === 'string'),
     isShared: gates.length > 0 || reading !== undefined,
     writesHere: isHere,
@@ -123,25 +123,25 @@ export async function tiesOf(
     barriers: [0, ...(options.check ? ends.slice(-1) : ends)],
   };
   for (const plannedStep of [...plannedSteps, ...undoing].filter(({ hasContext }) => !hasContext)) {
-    const found: Inspection = { ties, plannedStep, prepared, code, mayHaveOnce: false, hasOnce: false };
+    const found: Inspection = { affinities, plannedStep, prepared, code, mayHaveOnce: false, hasOnce: false };
     const addUnknownStep = () => {
-      ties.needsFacts = true;
+      affinities.needsFacts = true;
       found.mayHaveOnce = true;
     };
     const { needsRun } = await previewOf(plannedStep, hosts, 'slices', {
       onHost: (own) => inspect(found, own),
-      onError: (thrown, own) => (own ? addError(ties, thrown) : addUnknownStep()),
+      onError: (thrown, own) => (own ? addError(affinities, thrown) : addUnknownStep()),
     });
     if (needsRun) addUnknownStep();
-    if (plannedStep.use && !ties.why && (await isRecomputed(plannedStep)))
-      ties.why = `has the role ${plannedStep.role}, whose step computes new values at each call`;
+    if (plannedStep.use && !affinities.why && (await isRecomputed(plannedStep)))
+      affinities.why = `has the role ${plannedStep.role}, whose step computes new values at each call`;
     if (!found.mayHaveOnce && !found.needsFacts) continue;
     const isUndo = undoing.includes(plannedStep);
     const step = isUndo ? 0 : plannedSteps.indexOf(plannedStep);
     // With `strategy: 'free'`, the first host of this step is known only after the earlier steps.
     if (found.hasOnce && !options.check)
-      ties.barriers = [...new Set([...ties.barriers, step])].sort((a, b) => a - b);
-    ties.once.push({
+      affinities.barriers = [...new Set([...affinities.barriers, step])].sort((a, b) => a - b);
+    affinities.once.push({
       step,
       key: stepKey(plannedStep, prepared.plays),
       isSurveyed: !found.mayHaveOnce && !isUndo,
@@ -150,12 +150,12 @@ export async function tiesOf(
       included: hosts.filter(plannedStep.includes),
     });
   }
-  return { ...ties, needsFailedHosts: hasReadActiveHosts(planned) };
+  return { ...affinities, needsFailedHosts: hasReadActiveHosts(planned) };
 }
 
 /** The findings for one step. */
 interface Inspection {
-  readonly ties: Ties;
+  readonly affinities: Affinities;
   readonly plannedStep: PlannedStep;
   readonly prepared: PreparedRun;
   readonly code: CodeTraits;
@@ -165,54 +165,54 @@ interface Inspection {
 }
 
 function inspect(found: Inspection, { host, tasks = [], missing = new Set(), isAsync }: HostPreview): void {
-  const { ties, plannedStep } = found;
+  const { affinities, plannedStep } = found;
   if (isAsync) addCallback(found, false);
-  ties.needsFacts ||= missing.size > 0;
+  affinities.needsFacts ||= missing.size > 0;
   found.needsFacts ||= missing.size > 0;
   found.mayHaveOnce ||= tasks.some(({ options }) => options.once);
   for (const name of missing)
-    if (!hostsByName(plannedStep.planned).has(name)) ties.factSources.add(name);
-    else if (name !== host.name) ties.why ??= PEER_FACTS_TIE;
+    if (!hostsByName(plannedStep.planned).has(name)) affinities.factSources.add(name);
+    else if (name !== host.name) affinities.why ??= PEER_FACTS_AFFINITY;
   for (const task of tasks.filter(plannedStep.selected)) inspectTask(found, host, task);
 }
 
-function addError(ties: Ties, thrown: unknown): void {
+function addError(affinities: Affinities, thrown: unknown): void {
   if (isTemplateRefusal(thrown) || isSecretRefusal(thrown)) throw thrown;
   // It may need a value that an earlier play sets, or a file that one makes.
-  ties.why ??= 'has tasks that are not known before it begins';
-  ties.isShared = true;
-  ties.readsHere = true;
+  affinities.why ??= 'has tasks that are not known before it begins';
+  affinities.isShared = true;
+  affinities.readsHere = true;
 }
 
 function inspectTask(found: Inspection, host: InventoryHost, task: Task): void {
-  const { ties, prepared } = found;
+  const { affinities, prepared } = found;
   const { inventory, check } = prepared.options;
   const { on, once = false, ...others } = task.options;
-  ties.why ??= tieOf(task);
+  affinities.why ??= affinityOf(task);
   if (task.continuation) addCallback(found, true);
   found.hasOnce ||= once;
-  ties.isShared ||= takesTurns(task);
-  ties.writesHere ||= task.download !== undefined || on === 'localhost';
-  ties.readsHere ||= hasSource(task);
+  affinities.isShared ||= takesTurns(task);
+  affinities.writesHere ||= task.download !== undefined || on === 'localhost';
+  affinities.readsHere ||= hasSource(task);
   if (on === undefined) return;
-  ties.others.add(on);
+  affinities.others.add(on);
   if (writeOf(task, host, inventory) && !writeOf({ ...task, options: others }, host, inventory)) {
-    ties.why ??= `delegates a task to ${on}, which is the worker`;
-    ties.writesHere = true;
+    affinities.why ??= `delegates a task to ${on}, which is the worker`;
+    affinities.writesHere = true;
   }
   // The predictions for a host are in the memory of one process.
   if (check && (!task.always || prepared.plays.some((play) => hostsByName(play).has(on))))
-    ties.why ??= `predicts the changes that its hosts delegate to ${on}`;
+    affinities.why ??= `predicts the changes that its hosts delegate to ${on}`;
 }
 
 /** Notes a function whose tasks are known only during the run. */
 function addCallback(found: Inspection, isResult: boolean): void {
-  const { ties, code } = found;
-  const why = callbackTie(code, isResult);
+  const { affinities, code } = found;
+  const why = callbackAffinity(code, isResult);
   found.mayHaveOnce = true;
-  ties.readsHere = true;
-  ties.why ??= why;
-  if (why !== undefined) Object.assign(ties, { isShared: true, includesLaterPlays: true });
+  affinities.readsHere = true;
+  affinities.why ??= why;
+  if (why !== undefined) Object.assign(affinities, { isShared: true, includesLaterPlays: true });
 }
 
 function hasSource(task: Task): boolean {
