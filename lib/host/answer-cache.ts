@@ -9,24 +9,24 @@ interface Cached {
   readonly reply: Reply;
   /** The answer is valid while the run has this epoch. */
   readonly epoch: number;
-  /** The number of the look that returned it. */
-  readonly look: number;
+  /** The number of the probe set that returned it. */
+  readonly probeSet: number;
 }
 
 /** What one call may reuse, and how it stores what it reads. */
 export interface CacheView {
   /** A valid answer by the key of its probe. */
   readonly cached: (key: string) => Reply | undefined;
-  /** Runs a look and stores its replies by key. Only callers from before its start may use them as fresh answers. */
-  readonly store: (look: () => Promise<ReadonlyMap<string, Reply>>) => Promise<void>;
+  /** Runs a probe set and stores its replies by key. Only callers from before its start may use them as fresh answers. */
+  readonly store: (probeSet: () => Promise<ReadonlyMap<string, Reply>>) => Promise<void>;
 }
 
 /** The answers of one host. They are valid until something changes on any host of the run. */
 export class AnswerCache {
   readonly #epoch: Epoch;
   readonly #answers = new Map<string, Cached>();
-  /** The number of looks that have begun. */
-  #looks = 0;
+  /** The number of probe sets that have begun. */
+  #probeSets = 0;
 
   constructor(epoch: Epoch) {
     this.#epoch = epoch;
@@ -34,20 +34,20 @@ export class AnswerCache {
 
   /**
    * The answers that a call made now may use. If a change begins while the call waits for its turn, what it reads is not reused.
-   * @param fresh only answers of looks that begin after this
+   * @param fresh only answers of probe sets that begin after this
    */
   view(fresh: boolean): CacheView {
-    const after = fresh ? this.#looks : -1;
+    const after = fresh ? this.#probeSets : -1;
     const epoch = this.#epoch.value;
     return {
       cached: (key) => {
         const answer = this.#answers.get(key);
-        return answer?.epoch === this.#epoch.value && answer.look > after ? answer.reply : undefined;
+        return answer?.epoch === this.#epoch.value && answer.probeSet > after ? answer.reply : undefined;
       },
       store: async (run) => {
-        this.#looks += 1;
-        const look = this.#looks;
-        for (const [key, reply] of await run()) this.#answers.set(key, { reply, epoch, look });
+        this.#probeSets += 1;
+        const probeSet = this.#probeSets;
+        for (const [key, reply] of await run()) this.#answers.set(key, { reply, epoch, probeSet });
       },
     };
   }
@@ -57,7 +57,7 @@ export class AnswerCache {
    * are valid only if the end of this change is the next event that invalidates answers, and they never count as fresh.
    */
   afterChange(): (replies: ReadonlyMap<string, Reply>) => void {
-    const stamp = { epoch: this.#epoch.value + 1, look: this.#looks };
+    const stamp = { epoch: this.#epoch.value + 1, probeSet: this.#probeSets };
     return (replies) => {
       for (const [key, reply] of replies) this.#answers.set(key, { reply, ...stamp });
     };

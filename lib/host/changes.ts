@@ -29,10 +29,10 @@ const CLOSING_SECONDS = 2;
 const LOST_SECONDS = 45;
 /** The longest random pause after a wait, in milliseconds. Runs that try at the same moment refuse each other. */
 const JITTER_MS = 300;
-/** The time between two looks at a host that restarts. */
+/** The time between two probes of a host that restarts. */
 const RESTART_SECONDS = 1;
-/** Time limit for a look at such a host, in seconds. */
-const LOOK_SECONDS = 30;
+/** Time limit for a probe of such a host, in seconds. */
+const PROBE_SECONDS = 30;
 
 /** The apply of another run, read up to its end. */
 interface Followed extends Pick<Underway, 'run' | 'task'> {
@@ -76,7 +76,7 @@ export interface ChangeOptions extends WaitOptions {
 }
 
 /**
- * Nothing was changed, because another run was changing the host until now. The state may have changed: look again. With a
+ * Nothing was changed, because another run was changing the host until now. The state may have changed: probe again. With a
  * reply, that run has made this very change.
  */
 export class Waited extends Error {
@@ -107,7 +107,7 @@ export class HostChanges {
   async make(parts: readonly Part[], limitSeconds: number, options: ChangeOptions): Promise<PayloadResult> {
     const { beforeChange } = this.#options;
     if (beforeChange && !this.#payloads.isLeased)
-      await this.#make([], LOOK_SECONDS, { ...options, restartSeconds: undefined });
+      await this.#make([], PROBE_SECONDS, { ...options, restartSeconds: undefined });
     if (beforeChange) await beforeChange();
     return this.#make(parts, limitSeconds, options);
   }
@@ -154,7 +154,7 @@ export class HostChanges {
     const within = (until - performance.now()) / 1000;
     for await (const _ of attempts({ within, pause: RESTART_SECONDS, pausesFirst: true })) {
       const left = Math.max(1, Math.ceil((until - performance.now()) / 1000));
-      await this.#payloads.run([], LOOK_SECONDS, { restartSeconds: left });
+      await this.#payloads.run([], PROBE_SECONDS, { restartSeconds: left });
       if (this.#payloads.boot !== boot) return undefined;
     }
     throw this.failed(`the host did not restart within ${seconds} s`, 'it has not shut down');
@@ -198,7 +198,7 @@ export class HostChanges {
   /** Reads the result of a change that an earlier process of this run has sent. @returns undefined if the host does not have it */
   async collect(receipt: string, options: PayloadOptions): Promise<Reply | undefined> {
     const part = { id: 'receipt', script: withReceipt(receipt, sh`echo "$log $mark"`) };
-    const found = (await this.#payloads.run([part], LOOK_SECONDS)).frames.reply(part.id)?.stdout ?? '';
+    const found = (await this.#payloads.run([part], PROBE_SECONDS)).frames.reply(part.id)?.stdout ?? '';
     // If several logs have the receipt, the last try is unknown.
     const [, log = '', mark = ''] = /^(\S+) (\w+)$/.exec(found) ?? [];
     return isLog(log)

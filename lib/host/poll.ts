@@ -1,8 +1,8 @@
 import { PassThrough } from 'node:stream';
 import type { Probe } from '../model/fact.ts';
 import { onAbort } from '../util/abort.ts';
-import { type Answer, cutIn } from './look.ts';
 import type { HostPayloads, OnScript } from './payloads.ts';
+import { type Answer, cutIn } from './probe-set.ts';
 import { FIRST_ATTEMPT, Repetition } from './shell/repetition.ts';
 
 /** When a host repeats a probe. Times are in seconds. */
@@ -22,14 +22,14 @@ export interface PollOptions {
 export async function* poll(
   {
     batches: payloads,
-    lookSeconds,
+    probeSeconds,
     onScript,
-  }: { batches: HostPayloads; lookSeconds: number; onScript: OnScript | undefined },
+  }: { batches: HostPayloads; probeSeconds: number; onScript: OnScript | undefined },
   { script, as, isPrivate }: Probe,
   { every, within, signal }: PollOptions,
 ): AsyncGenerator<Answer> {
   // The payload's time limit must still end a probe that hangs.
-  const seconds = Math.min(within, lookSeconds);
+  const seconds = Math.min(within, probeSeconds);
   const answers = new PassThrough({ objectMode: true });
   const repetition = new Repetition(every, seconds, (answer) => answers.write({ answer }));
   const stop = () => repetition.stop();
@@ -38,7 +38,7 @@ export async function* poll(
       const releases = [onAbort([signal], stop), payloads.onWaiting(stop)];
       try {
         const part = { id: FIRST_ATTEMPT, script, as, repetition, isPrivate: true };
-        const result = await payloads.send([part], Math.ceil(seconds + lookSeconds));
+        const result = await payloads.send([part], Math.ceil(seconds + probeSeconds));
         if (result.ending !== 'done') answers.write({ answer: cutIn(result) });
         else if (!repetition.hasAnswered) answers.write({ answer: result.frames.reply(FIRST_ATTEMPT) });
       } finally {

@@ -79,10 +79,10 @@ export class Series {
 }
 
 function partsOf({ index, probe, found, change }: Member): readonly Part[] {
-  const look = { id: `found.${index}`, script: probe, mustPrint: sh`${found}` };
-  if (change === undefined) return [look];
+  const precondition = { id: `found.${index}`, script: probe, mustPrint: sh`${found}` };
+  if (change === undefined) return [precondition];
   return [
-    look,
+    precondition,
     ...(change.before ? [{ id: `before.${index}`, script: change.before, apply: true }] : []),
     { id: `apply.${index}`, script: change.script, apply: true },
     { id: `left.${index}`, script: probe, mustPrint: change.expected },

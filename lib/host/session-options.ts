@@ -9,12 +9,12 @@ import type { Shared } from './changes.ts';
 import type { Author } from './lease/apply-record.ts';
 import type { Patience } from './lease/busy.ts';
 import type { Receipt } from './lease/receipt.ts';
-import type { Answer, Cut } from './look.ts';
 import type { Notices, OnScript, Renew } from './payloads.ts';
+import type { Answer, Cut } from './probe-set.ts';
 import type { Series } from './series.ts';
 
 export interface Applied {
-  /** `outdated` if nothing was changed, because another run has changed the host meanwhile: look again. */
+  /** `outdated` if nothing was changed, because another run has changed the host meanwhile: probe again. */
   readonly reply: Reply | Cut | 'outdated';
   readonly answers: readonly Answer[];
   /** Why a script that has no reply did not finish. */
@@ -86,8 +86,8 @@ export interface SessionOptions {
   /** Shared by all sessions of a host. */
   readonly shared?: Shared;
   readonly signal?: AbortSignal | undefined;
-  /** Time limit of one look, in seconds. */
-  readonly lookSeconds?: number;
+  /** Time limit of one probe set, in seconds. */
+  readonly probeSeconds?: number;
   /** Who is named to other runs that find an apply of this one. */
   readonly author?: Author;
   readonly onScript?: OnScript | undefined;

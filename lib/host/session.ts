@@ -12,17 +12,17 @@ import { type Held, HostCommands } from './commands.ts';
 import { keepLog } from './lease/apply-log.ts';
 import { type Author, makeAuthor, makeRecord, type Underway } from './lease/apply-record.ts';
 import { type Receipt, unknownOutcome, withReceipt } from './lease/receipt.ts';
-import { type Answer, type Cut, cutIn, Look } from './look.ts';
 import { type Part, SERIES_SECONDS } from './payload.ts';
 import { HostPayloads } from './payloads.ts';
 import { type PollOptions, poll } from './poll.ts';
+import { type Answer, type Cut, cutIn, ProbeSet } from './probe-set.ts';
 import type { Applied, ApplyOptions, ExecOptions, RelayOptions, SessionOptions } from './session-options.ts';
 import type { OnLine } from './shell/frame.ts';
 import { reportIfSlow } from './slow-query.ts';
 import { claimFolder, type Delivery, type UploadFolder } from './upload-folder.ts';
 
-/** Default time limit of one look, in seconds. */
-export const LOOK_SECONDS = 60;
+/** Default time limit of one probe set, in seconds. */
+export const PROBE_SECONDS = 60;
 const APPLY_SECONDS = 600;
 /** Other programs have time limits of their own. */
 const RELAY_SECONDS = 7 * 24 * 3600;
@@ -30,7 +30,7 @@ const RELAY_SECONDS = 7 * 24 * 3600;
 const MAX_UPLOADS = 10;
 
 /** What steps and tasks use of a host's session. */
-export type Shell = Pick<HostSession, 'ask' | 'poll' | 'apply' | 'outdate' | 'download' | 'lookSeconds'>;
+export type Shell = Pick<HostSession, 'ask' | 'poll' | 'apply' | 'outdate' | 'download' | 'probeSeconds'>;
 
 /** A call of {@link HostSession.ask} that waits for its turn. */
 interface Request {
@@ -44,8 +44,8 @@ interface Request {
 /** One host during a run: its connection, its open shell, cached answers and counters. */
 export class HostSession {
   readonly name: string;
-  /** Time limit of one look, in seconds. */
-  readonly lookSeconds: number;
+  /** Time limit of one probe set, in seconds. */
+  readonly probeSeconds: number;
   readonly #connection: Connection;
   readonly #commands: HostCommands;
   readonly #payloads: HostPayloads;
@@ -74,7 +74,7 @@ export class HostSession {
       epoch = { value: 0 },
       shared = newShared(),
       signal,
-      lookSeconds = LOOK_SECONDS,
+      probeSeconds = PROBE_SECONDS,
       author = makeAuthor(),
       onScript,
       notices,
@@ -89,7 +89,7 @@ export class HostSession {
     }: SessionOptions = {},
   ) {
     this.name = name;
-    this.lookSeconds = lookSeconds;
+    this.probeSeconds = probeSeconds;
     this.#answers = new AnswerCache(epoch);
     this.#author = author;
     this.#connection = connection;
@@ -127,7 +127,7 @@ export class HostSession {
    */
   open(): Promise<void> {
     this.#openingCommands = this.#commands.count;
-    return this.#payloads.open(this.lookSeconds);
+    return this.#payloads.open(this.probeSeconds);
   }
 
   /** How many commands and payloads were sent after the request for the shell. */
@@ -143,21 +143,21 @@ export class HostSession {
   /**
    * Runs all probes in one payload. Equal scripts run only once. An answer since the run's last change on any host is
    * reused. Callers that ask for the same at the same time share one answer.
-   * @param options `fresh`: only an answer to a look that begins after this call counts; `seconds`: the time limit of the look;
+   * @param options `fresh`: only an answer to a probe set that begins after this call counts; `seconds`: the time limit of the probe set;
    * `isSpeculative`: the answers may not be needed, and the time limit is short
    */
   async ask(
     probes: readonly Probe[],
-    { fresh = false, seconds = this.lookSeconds, isSpeculative = false } = {},
+    { fresh = false, seconds = this.probeSeconds, isSpeculative = false } = {},
   ): Promise<readonly Answer[]> {
     const { cached, store } = this.#answers.view(fresh);
-    const known = new Look(probes, cached);
+    const known = new ProbeSet(probes, cached);
     if (known.isCached) return known.answers;
     const request = { probes, seconds, fresh, isSpeculative };
     this.#waiting.add(request);
     const answers = this.#payloads.exclusively(async () => {
       // Another payload may have brought the answers in the meantime.
-      let left = new Look(probes, cached);
+      let left = new ProbeSet(probes, cached);
       try {
         if (left.isCached) return left.answers;
         // Wait for other callers in the same turn of the event loop, such as several gates: they share the round trip.
@@ -166,13 +166,13 @@ export class HostSession {
       } finally {
         this.#waiting.delete(request);
       }
-      left = new Look(probes, cached);
+      left = new ProbeSet(probes, cached);
       if (left.isCached) return left.answers;
       // The probes of the others come last. If one of them exceeds the time limit, its caller runs it again.
       const others = [...this.#waiting].filter((other) => other.seconds === seconds);
-      const look = new Look([...probes, ...others.flatMap((other) => other.probes)], cached);
-      await store(async () => look.read(await this.#payloads.send(look.parts, seconds)));
-      return look.answers.slice(0, probes.length);
+      const probeSet = new ProbeSet([...probes, ...others.flatMap((other) => other.probes)], cached);
+      await store(async () => probeSet.read(await this.#payloads.send(probeSet.parts, seconds)));
+      return probeSet.answers.slice(0, probes.length);
     });
     return isSpeculative ? answers : reportIfSlow(answers, probes, this.name, this.#onSlowQuery);
   }
@@ -184,19 +184,19 @@ export class HostSession {
   async #speculate({ cached, store }: CacheView): Promise<void> {
     const waiting = [...this.#waiting];
     const speculative = waiting.filter(({ isSpeculative }) => isSpeculative);
-    const ordinary = waiting.filter(({ fresh, seconds }) => !fresh && seconds === this.lookSeconds);
+    const ordinary = waiting.filter(({ fresh, seconds }) => !fresh && seconds === this.probeSeconds);
     const needed = ordinary.flatMap(({ probes }) => probes);
     const [first] = speculative;
-    if (first === undefined || new Look(needed, cached).isCached) return;
+    if (first === undefined || new ProbeSet(needed, cached).isCached) return;
     for (const request of speculative) request.isSpeculative = false;
-    const look = new Look([...needed, ...speculative.flatMap(({ probes }) => probes)], cached);
-    await store(async () => look.read(await this.#payloads.send(look.parts, first.seconds)));
+    const probeSet = new ProbeSet([...needed, ...speculative.flatMap(({ probes }) => probes)], cached);
+    await store(async () => probeSet.read(await this.#payloads.send(probeSet.parts, first.seconds)));
   }
 
   /** See {@link poll}. */
   poll(probe: Probe, options: PollOptions): AsyncIterable<Answer> {
     return poll(
-      { batches: this.#payloads, lookSeconds: this.lookSeconds, onScript: this.#onScript },
+      { batches: this.#payloads, probeSeconds: this.probeSeconds, onScript: this.#onScript },
       probe,
       options,
     );
@@ -239,7 +239,7 @@ export class HostSession {
       isPublic: !hasSecretOutput && this.#redactor.isEmpty,
       receipt: receipt?.id,
     };
-    const look = new Look(probes);
+    const probeSet = new ProbeSet(probes);
     let folder: UploadFolder | undefined;
     this.#countChange();
     const keep = this.#answers.afterChange();
@@ -271,7 +271,7 @@ export class HostSession {
         ...(recording?.after ? [{ id: 'recorded', script: recording.after, aside: 'exit' } as const] : []),
         ...(atExit ? [{ id: 'finish', script: atExit.script, as, aside: 'exit' } as const] : []),
       ];
-      const all = [...records, ...steps, ...(series?.parts ?? folder?.removal ?? []), ...look.parts];
+      const all = [...records, ...steps, ...(series?.parts ?? folder?.removal ?? []), ...probeSet.parts];
       const { restartSeconds } = apply;
       const result =
         restartSeconds === undefined
@@ -286,12 +286,12 @@ export class HostSession {
       if (folder?.removal.every(({ id }) => result.frames.reply(id))) folder = undefined;
       if (apply.resetsConnection) {
         this.#resetConnection();
-        await this.#payloads.run([], this.lookSeconds);
+        await this.#payloads.run([], this.probeSeconds);
         // The probes ran with the old login.
         return { reply, answers: [] };
       }
-      replies = look.read(result);
-      return { reply, answers: look.answers, cut: cutIn(result) };
+      replies = probeSet.read(result);
+      return { reply, answers: probeSet.answers, cut: cutIn(result) };
     } catch (thrown) {
       if (thrown instanceof Waited) return { reply: thrown.reply ?? 'outdated', answers: [] };
       throw thrown;
@@ -349,7 +349,7 @@ export class HostSession {
     onTransfer: ApplyOptions['onTransfer'],
   ): Promise<UploadFolder> {
     for (let losses = 0; ; losses += 1) {
-      const folder = await claimFolder(this.#changes, delivery, options, this.lookSeconds);
+      const folder = await claimFolder(this.#changes, delivery, options, this.probeSeconds);
       try {
         for (const upload of delivery.uploads) {
           const { code, stderr } = await this.#commands.upload(upload, folder.path, onTransfer);
@@ -415,7 +415,7 @@ export class HostSession {
     const receipt = this.#lastReceipt;
     if (receipt && !(await receipt.isStored())) {
       const script = withReceipt(receipt.id, keepLog(this.#author.run));
-      await this.#payloads.run([{ id: 'keep', script }], this.lookSeconds).catch(() => {});
+      await this.#payloads.run([{ id: 'keep', script }], this.probeSeconds).catch(() => {});
     }
     return this.#payloads.close();
   }

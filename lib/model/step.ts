@@ -22,7 +22,7 @@ export interface StepContext<V, Hosts = readonly HostView[]> extends HandoffCont
   /** Whether this run has started a change on any host so far. Always false in check mode. Missing if no host is contacted. */
   readonly hasChanged?: (() => boolean) | undefined;
   /**
-   * @internal Returns the tasks that the tags select and that are not in their desired state on the host now. Missing in the look-ahead
+   * @internal Returns the tasks that the tags select and that are not in their desired state on the host now. Missing in the prefetch
    * and if no host is contacted.
    */
   readonly differing?: ((host: string, tasks: readonly Task[]) => Promise<readonly Task[]>) | undefined;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Answer } from '../../lib/host/look.ts';
+import type { Answer } from '../../lib/host/probe-set.ts';
 import { HostSession } from '../../lib/host/session.ts';
 import type { SessionOptions } from '../../lib/host/session-options.ts';
 import { Redactor } from '../../lib/util/secrets/redact.ts';
@@ -19,7 +19,7 @@ describe('polling on the host @ci', () => {
   const open = (options: SessionOptions = {}) => {
     directory = mkdtempSync(join(tmpdir(), 'ts-play-poll-'));
     const connection = rebasedLocal('/run/lock', directory);
-    session = new HostSession('h', connection, new Redactor(), { lookSeconds: 3600, ...options });
+    session = new HostSession('h', connection, new Redactor(), { probeSeconds: 3600, ...options });
   };
   const counter = () => ({ script: sh`cd ${directory}; echo >>count; wc -l <count` });
   const echo = async () => (await session.ask([{ script: sh`echo next` }])).map(textOf);
@@ -87,7 +87,7 @@ describe('polling on the host @ci', () => {
   });
 
   it('reports a probe that hangs', async () => {
-    open({ lookSeconds: 0.5 });
+    open({ probeSeconds: 0.5 });
     const seen = [];
     for await (const answer of session.poll({ script: sh`sleep 900` }, SLOW)) seen.push(answer);
     assert.deepEqual(seen, ['timeout']);

@@ -106,7 +106,7 @@ describe('HostSession @ci', () => {
     });
 
     it('times out when a host starts no command', async () => {
-      const session = new HostSession('h', stuck, new Redactor(), { lookSeconds: 0.05 });
+      const session = new HostSession('h', stuck, new Redactor(), { probeSeconds: 0.05 });
       await assert.rejects(
         session.open(),
         kind('unreachable', /^opening a shell on the host timed out after 0\.05 s/),
@@ -239,7 +239,7 @@ describe('HostSession @ci', () => {
 
     it('limits a look to the given seconds', async () => {
       const connection = host();
-      const session = new HostSession('h', connection, new Redactor(), { lookSeconds: 3 });
+      const session = new HostSession('h', connection, new Redactor(), { probeSeconds: 3 });
       await session.ask([{ script: sh`a` }]);
       await session.apply({ apply: { script: sh`b` }, timeLimit: 10, ...quiet }, []);
       assert.deepEqual(
@@ -303,7 +303,7 @@ describe('HostSession @ci', () => {
 
     it('reports a probe that hangs and answers the others', async () => {
       await session.close();
-      session = new HostSession('h', connectLocal(), new Redactor(), { lookSeconds: 2 });
+      session = new HostSession('h', connectLocal(), new Redactor(), { probeSeconds: 2 });
       const answers = await session.ask([
         { script: sh`echo a` },
         { script: sh`sleep 20` },

@@ -34,7 +34,7 @@ describe('the steps of a run', () => {
           return [];
         },
     );
-    // The look-ahead calls the steps too, before anything changes.
+    // The prefetch calls the steps too, before anything changes.
     const ahead = names;
     const site = new Site(async (name, { id }) => {
       if (id === 'apply') {

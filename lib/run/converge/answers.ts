@@ -1,4 +1,4 @@
-import type { Answer } from '../../host/look.ts';
+import type { Answer } from '../../host/probe-set.ts';
 import type { Applied, ApplyOptions } from '../../host/session-options.ts';
 import { seriesCandidates } from './groups/members.ts';
 import type { ConvergeOptions } from './options.ts';

@@ -1,4 +1,4 @@
-import type { Answer } from '../../host/look.ts';
+import type { Answer } from '../../host/probe-set.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import { strictFailure } from '../../model/results/strict.ts';
@@ -69,7 +69,7 @@ export function assessAnswer(
     throw unanswered(
       answer,
       'the state',
-      step.shell(task.options.on).lookSeconds,
+      step.shell(task.options.on).probeSeconds,
       task.probe.script.toString(),
     );
   refuseWithoutUser(answer, task, step.prediction.awaited(task) !== undefined);

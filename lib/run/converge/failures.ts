@@ -1,5 +1,5 @@
 import { becomeError } from '../../host/become/become-error.ts';
-import type { Cut } from '../../host/look.ts';
+import type { Cut } from '../../host/probe-set.ts';
 import { isRefusal } from '../../host/shell/frame.ts';
 import type { Reply } from '../../model/fact.ts';
 import { notFoundIn } from '../../model/programs.ts';
@@ -99,7 +99,7 @@ export function withPending(error: PlayError, handlers: readonly string[], { typ
   );
 }
 
-/** The error for a probe that did not end. @param seconds the time limit of the look */
+/** The error for a probe that did not end. @param seconds the time limit of the probe set */
 export function unanswered(cut: Cut | undefined, subject: string, seconds: number, why?: string): PlayError {
   const how = cut === 'died' ? 'killed the shell on the host' : `timed out after ${seconds} s`;
   return failed(`reading ${subject} ${how}`, { why });

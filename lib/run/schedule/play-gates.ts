@@ -79,7 +79,7 @@ export async function checkPlayGates(
 
 /**
  * Checks the preflight gates of all plays in parallel, before the run changes anything on any host. So a play never starts a
- * change that a later play would refuse to finish. These gates contact the hosts anyway, so the plays look ahead at the same time:
+ * change that a later play would refuse to finish. These gates contact the hosts anyway, so the plays prefetch at the same time:
  * their answers are valid until the first change, and a run that changes nothing needs few further round trips.
  */
 export async function preflight(plays: readonly PlannedPlay[], running: Running): Promise<boolean> {

@@ -22,11 +22,11 @@ import { isHalted } from './halt.ts';
 import { runHostStep } from './host-step.ts';
 import { canDefer, logInOrDefer } from './hosts/deferred-login.ts';
 import type { Shells } from './hosts/shells.ts';
-import { type AheadStep, type Ask, lookAhead } from './look-ahead.ts';
 import type { LaidOutStep, PlayBatch } from './play-batch.ts';
+import { type Ask, type PrefetchedStep, prefetchSteps } from './prefetch-steps.ts';
 import type { BatchResult } from './roll.ts';
 
-/** The time limit of the look-ahead in seconds. It must not delay a run, for example while a service is starting. */
+/** The time limit of the prefetch in seconds. It must not delay a run, for example while a service is starting. */
 const AHEAD_SECONDS = 2;
 
 /** Runs a batch of a play, with what an executor adds. */
@@ -119,11 +119,11 @@ export async function readAhead(plannedSteps: readonly PlannedStep[], batch: Pla
     running.pool.isDeferred(name)
       ? []
       : hosts.inTurn(async () => (await shells.of(name)).ask(probes, options));
-  await lookAhead(steps, ask, running.handoffs);
+  await prefetchSteps(steps, ask, running.handoffs);
 }
 
-function aheadStep(plannedStep: PlannedStep, batch: PlayBatch): AheadStep {
-  const probes: AheadStep['probes'] = (layout, query) => {
+function aheadStep(plannedStep: PlannedStep, batch: PlayBatch): PrefetchedStep {
+  const probes: PrefetchedStep['probes'] = (layout, query) => {
     const first = batch.first(plannedStep);
     const probesOf = async (host: InventoryHost) => {
       const reading: Reading = { query: (fact) => query(host.name, fact), settle: async (code) => code() };

@@ -42,7 +42,7 @@ export async function readFact<T>(
 ): Promise<T> {
   try {
     const shell = await shells.of(host);
-    const seconds = fact.timeLimit ?? shell.lookSeconds;
+    const seconds = fact.timeLimit ?? shell.probeSeconds;
     const [reply] = await shell.ask([fact], { fresh: fact.fresh ?? false, seconds });
     if (typeof reply !== 'object') throw unanswered(reply, `"${fact.name}"`, seconds);
     notePrinted(reply);

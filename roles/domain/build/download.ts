@@ -32,7 +32,7 @@ export function trialFact(recipe: Recipe, url: string): Fact<Trial> {
   const server = [hostname.replace(/^\[|\]$/g, ''), port || (protocol === 'https:' ? 443 : 80)];
   return defineFact({
     name: `download of ${recipe.name}`,
-    // Also keeps it out of the look-ahead, where a silent server would delay the other facts.
+    // Also keeps it out of the prefetch, where a silent server would delay the other facts.
     fresh: true,
     script: sh`(
 if command -v curl >/dev/null; then set -- curl -fgsSL --retry 3 --connect-timeout 20 -- ${url}

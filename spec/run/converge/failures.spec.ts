@@ -73,10 +73,10 @@ describe('retry', () => {
   });
 
   it('reads a condition again', async () => {
-    let looks = 0;
+    let probeSets = 0;
     const host = new ThingHost({}, ({ code }) => {
-      if (code === 'get x') looks += 1;
-      return code === 'get x' ? `${looks}\n` : undefined;
+      if (code === 'get x') probeSets += 1;
+      return code === 'get x' ? `${probeSets}\n` : undefined;
     });
     const condition = check(
       { that: 'x is 5', probe: sh`get x`, holds: ({ stdout }) => stdout === '5' || `x is ${stdout}` },

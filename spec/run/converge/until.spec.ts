@@ -22,18 +22,18 @@ describe('a task that waits', () => {
   });
 
   it('checks again until the condition holds, and then drops earlier answers', async () => {
-    let looks = 0;
+    let probeSets = 0;
     const host = new ThingHost({}, ({ code }) => {
       if (code.includes('get x')) {
-        looks += 1;
-        return looks < 4 ? 'busy\n' : 'ready\n';
+        probeSets += 1;
+        return probeSets < 4 ? 'busy\n' : 'ready\n';
       }
-      return code.includes('get y') ? (looks < 4 ? 'old\n' : 'new\n') : undefined;
+      return code.includes('get y') ? (probeSets < 4 ? 'old\n' : 'new\n') : undefined;
     });
     const { summary, applying } = await convergeOn(host, [ready(), thing({ name: 'y', value: 'new' })]);
     assert.deepEqual(summary, ['wait until x is ready ok', 'y ok']);
     assert.deepEqual(applying, ['wait until x is ready']);
-    assert.equal(looks, 4);
+    assert.equal(probeSets, 4);
   });
 
   it('fails after its time limit with the reason, and later tasks are skipped', async () => {

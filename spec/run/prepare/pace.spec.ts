@@ -44,11 +44,11 @@ describe('order', () => {
 
   it('does not change the order of the hosts that roles see as the hosts of the play', async () => {
     const seen: string[] = [];
-    const look = role('look', ({ playHosts }) => {
+    const probeSet = role('look', ({ playHosts }) => {
       seen.push(...playHosts.map(({ name }) => name));
       return () => [];
     });
-    await new Site().run([{ order: 'reverse_sorted', roles: [look()] }]);
+    await new Site().run([{ order: 'reverse_sorted', roles: [probeSet()] }]);
     assert.deepEqual(seen, ['h1', 'h2', 'h3']);
   });
 });

@@ -115,7 +115,7 @@ describe('a predicted change on another host', () => {
 
   it('is passed only to tasks on that host', async () => {
     const seen: string[] = [];
-    const look = defineTask<string, null>({
+    const probeSet = defineTask<string, null>({
       name: 'look',
       title: (name) => name,
       fact: (name) => ({ name, script: sh`get ${name}`, parse: () => null }),
@@ -125,7 +125,7 @@ describe('a predicted change on another host', () => {
       },
       apply: () => sh`:`,
     });
-    await predicted(new Site(), on1(x, yOn9, look('a'), look('b', { on: 'h9' })));
+    await predicted(new Site(), on1(x, yOn9, probeSet('a'), probeSet('b', { on: 'h9' })));
     assert.deepEqual([...new Set(seen)], ['a: thing x', 'b: thing y']);
   });
 });

@@ -52,7 +52,7 @@ export async function checkCalls(calls: Calls, step: HostStep, needs: Needs = []
   const more = reader(calls, (entry, checked) => Object.assign(entry, { checked })).end(reply, needs);
   if (more.length > 0) return checkCalls(calls, step, [...needs, ...more]);
   if (first.checked !== undefined) return first.checked;
-  // A look that was cut short does not tell which call is to blame.
+  // A probe set that was cut short does not tell which call is to blame.
   if (typeof reply !== 'object' && calls.length > 1) return checkCalls([first], step, needs);
   throw unansweredCall(reply, first.task);
 }
@@ -82,7 +82,7 @@ function reader(calls: Calls, onAnswer: (entry: Entry, answer: string) => void) 
     return type !== undefined;
   };
   const end = (reply: Applied['reply'] | undefined, sent: Needs): Needs => {
-    // The output of a look arrives as a whole. So does the reply of another run, with `--follow`.
+    // The output of a probe set arrives as a whole. So does the reply of another run, with `--follow`.
     if (typeof reply === 'object' && count + lacking.length === 0) reply.stdout.split('\n').forEach(take);
     return lacking.filter((name) => !sent.includes(name));
   };

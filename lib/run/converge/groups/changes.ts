@@ -15,7 +15,7 @@ import { TaskGroup } from './task-group.ts';
 
 /** The characters of scripts at which a task group ends. */
 const MAX_SIZE = 4_000_000;
-/** The most tasks without a change between two changes. In a look, their probes would share one script. */
+/** The most tasks without a change between two changes. In a probe set, their probes would share one script. */
 const MAX_GAP = 10;
 /** With fewer changes, a joint script saves nothing. */
 const MIN_JOINT_CHANGES = 5;

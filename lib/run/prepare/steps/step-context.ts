@@ -9,7 +9,7 @@ export interface StepView extends Pick<StepContext<unknown>, Visible> {
   readonly hosts: () => readonly RoleHost<CheckedVars>[];
 }
 
-/** What a step can do. It differs between a run, the look-ahead and a list of tasks. */
+/** What a step can do. It differs between a run, the prefetch and a list of tasks. */
 export type StepMode = Omit<StepContext<CheckedVars>, keyof StepView>;
 
 /** Creates the context for a step. */

@@ -1,4 +1,4 @@
-// Validation, the look-ahead and the run each call a step. Until something changes, equal inputs give equal tasks.
+// Validation, the prefetch and the run each call a step. Until something changes, equal inputs give equal tasks.
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RunEvent } from '../../../model/results/events.ts';

@@ -1,6 +1,6 @@
 // Ansible starts sudo for each command, so each command gets the host's current limits, groups and /etc/environment.
 import { becomeError, isWrongPassword, needsTerminal } from '../../../host/become/become-error.ts';
-import type { Cut } from '../../../host/look.ts';
+import type { Cut } from '../../../host/probe-set.ts';
 import type { HostSession } from '../../../host/session.ts';
 import type { RelayOptions } from '../../../host/session-options.ts';
 import { isRefusal } from '../../../host/shell/frame.ts';

@@ -11,7 +11,7 @@ export function withLoginShell(play: Shell, login: Shell, user: string): Shell {
   const isLogin = ({ as }: Pick<Probe, 'as'>) => as === user;
   const direct = (probe: Probe): Probe => (isLogin(probe) ? { ...probe, as: undefined } : probe);
   return {
-    lookSeconds: play.lookSeconds,
+    probeSeconds: play.probeSeconds,
     download: (...given) => play.download(...given),
     outdate: () => play.outdate(),
     poll: (probe, options) => (isLogin(probe) ? login : play).poll(direct(probe), options),

@@ -157,7 +157,7 @@ export class Pool {
     const timer = setTimeout(() => late.abort(new PlayError({ kind: 'unreachable', what })), seconds * 1000);
     const signal = AbortSignal.any([late.signal, run.signal ?? late.signal]);
     const connection = await connect(host, signal).finally(() => clearTimeout(timer));
-    const options = { become, author, signal: run.signal, lookSeconds: seconds };
+    const options = { become, author, signal: run.signal, probeSeconds: seconds };
     const session = new HostSession(host.name, connection, redactor, options);
     this.#extra.push(session);
     await session.open();

@@ -1,6 +1,6 @@
 import { withRemoteUser } from '../../../connection/host-login.ts';
 import type { BecomeUser } from '../../../host/become/become-user.ts';
-import { type HostSession, LOOK_SECONDS, type Shell } from '../../../host/session.ts';
+import { type HostSession, PROBE_SECONDS, type Shell } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
 import { isReadOnly } from '../../../model/resources/reversible.ts';
@@ -195,7 +195,7 @@ function lazyShell(open: () => Promise<Shell>): Shell {
     return opened;
   };
   return {
-    lookSeconds: LOOK_SECONDS,
+    probeSeconds: PROBE_SECONDS,
     ask: async (...given) => (await shell()).ask(...given),
     async *poll(...given) {
       yield* (await shell()).poll(...given);
@@ -213,7 +213,7 @@ function lazyShell(open: () => Promise<Shell>): Shell {
  */
 function branchShell(common: HostSession, own: () => Promise<HostSession>): Shell {
   return {
-    lookSeconds: common.lookSeconds,
+    probeSeconds: common.probeSeconds,
     ask: async (...given) => (common.changes > 0 ? await own() : common).ask(...given),
     async *poll(...given) {
       yield* (common.changes > 0 ? await own() : common).poll(...given);

@@ -44,7 +44,7 @@ describe('a value that is handed on', () => {
       tasks(site).sort(),
       names.flatMap((name) => [`${name} old ok`, `${name} old ok`]),
     );
-    // The look-ahead waits for the value: one round trip for the leader, one for the task.
+    // The prefetch waits for the value: one round trip for the leader, one for the task.
     assert.deepEqual(trips(result.hosts), [2, 2, 2]);
   });
 

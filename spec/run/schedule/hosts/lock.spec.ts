@@ -116,7 +116,7 @@ describe('the lock of a playbook @ci', () => {
   it('is taken while the shell opens, without a round trip of its own', async () => {
     const tripsWithLockOn = async (hosts: string) =>
       (await start('a', { lock: { name: 'spec', hosts } }).result).hosts['h2']?.roundTrips;
-    // One look and one change. A host without the lock is also asked for earlier runs.
+    // One probe set and one change. A host without the lock is also asked for earlier runs.
     assert.deepEqual([await tripsWithLockOn('h2'), await tripsWithLockOn('h1')], [2, 3]);
   });
 

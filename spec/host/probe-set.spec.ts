@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { Look } from '../../lib/host/look.ts';
+import { ProbeSet } from '../../lib/host/probe-set.ts';
 import { FrameReader } from '../../lib/host/shell/frame.ts';
 import type { PayloadResult } from '../../lib/host/shell/shell.ts';
 import { defineTask } from '../../lib/model/define-task.ts';
@@ -24,7 +24,7 @@ const joint = (name: string, as?: string, probe = manyThings): Probe => ({
   ...plain(name, as),
   joint: { probe, item: [name] },
 });
-const sent = ({ parts }: Look) =>
+const sent = ({ parts }: ProbeSet) =>
   parts.map(({ id, as, script }) => `${id}${as ? ` as ${as}` : ''}: ${script}`.replaceAll('\n', '; '));
 const reply = (stdout: string): Reply => ({ code: 0, stdout, stderr: '' });
 
@@ -49,38 +49,41 @@ function payloadResult(
 
 describe('Look @ci', () => {
   it('runs equal probes of the same user once, and answers each of them', () => {
-    const look = new Look([plain('a'), plain('b'), plain('a'), plain('a', 'bob')]);
-    assert.deepEqual(sent(look), ['0: get a', '1: get b', '2 as bob: get a']);
-    look.read(payloadResult({ '0': 'A', '1': 'B', '2': 'bobs' }));
-    assert.deepEqual(look.answers, ['A', 'B', 'A', 'bobs'].map(reply));
+    const probeSet = new ProbeSet([plain('a'), plain('b'), plain('a'), plain('a', 'bob')]);
+    assert.deepEqual(sent(probeSet), ['0: get a', '1: get b', '2 as bob: get a']);
+    probeSet.read(payloadResult({ '0': 'A', '1': 'B', '2': 'bobs' }));
+    assert.deepEqual(probeSet.answers, ['A', 'B', 'A', 'bobs'].map(reply));
   });
 
   it('distinguishes scripts that differ only in a secret', () => {
-    const look = new Look([{ script: sh`login ${secret('one1')}` }, { script: sh`login ${secret('two2')}` }]);
-    assert.equal(look.parts.length, 2);
+    const probeSet = new ProbeSet([
+      { script: sh`login ${secret('one1')}` },
+      { script: sh`login ${secret('two2')}` },
+    ]);
+    assert.equal(probeSet.parts.length, 2);
   });
 
   it('runs no probe with a cached answer', () => {
     const known = new Map<string, Reply>();
-    const first = new Look([plain('a'), joint('b'), joint('c')], (key) => known.get(key));
+    const first = new ProbeSet([plain('a'), joint('b'), joint('c')], (key) => known.get(key));
     for (const [key, answer] of first.read(payloadResult({ '0': 'A', '1': 'B\nC' }))) known.set(key, answer);
     assert.equal(known.size, 3);
 
-    const again = new Look([joint('c'), plain('a'), plain('b')], (key) => known.get(key));
+    const again = new ProbeSet([joint('c'), plain('a'), plain('b')], (key) => known.get(key));
     assert.deepEqual(again.parts, []);
     assert.deepEqual(again.answers, ['C', 'A', 'B'].map(reply));
 
-    const more = new Look([joint('d'), joint('c'), joint('e')], (key) => known.get(key));
+    const more = new ProbeSet([joint('d'), joint('c'), joint('e')], (key) => known.get(key));
     assert.deepEqual(sent(more), ['0: : all; get d; get e']);
     more.read(payloadResult({ '0': 'D\nE' }));
     assert.deepEqual(more.answers, ['D', 'C', 'E'].map(reply));
 
-    const others = new Look([joint('b', 'bob')], (key) => known.get(key));
+    const others = new ProbeSet([joint('b', 'bob')], (key) => known.get(key));
     assert.deepEqual(sent(others), ['0 as bob: get b']);
   });
 
   it('combines joint probes into one script for each kind and user', () => {
-    const look = new Look([
+    const probeSet = new ProbeSet([
       joint('a'),
       plain('x'),
       joint('b', 'bob'),
@@ -90,28 +93,28 @@ describe('Look @ci', () => {
       joint('f', undefined, others),
       joint('a'),
     ]);
-    assert.deepEqual(sent(look), [
+    assert.deepEqual(sent(probeSet), [
       '0: : all; get a; get c',
       '1: get x',
       '2 as bob: : all; get b; get e',
       '3: : all; get d; get f',
     ]);
-    look.read(payloadResult({ '0': 'A\nC', '1': 'X', '2': 'B\nE', '3': 'D\nF' }));
-    assert.deepEqual(look.answers, ['A', 'X', 'B', 'C', 'D', 'E', 'F', 'A'].map(reply));
+    probeSet.read(payloadResult({ '0': 'A\nC', '1': 'X', '2': 'B\nE', '3': 'D\nF' }));
+    assert.deepEqual(probeSet.answers, ['A', 'X', 'B', 'C', 'D', 'E', 'F', 'A'].map(reply));
   });
 
   it('runs a joint probe by itself when it is the only one of its kind', () => {
-    const look = new Look([joint('a'), joint('b', 'bob'), joint('a')]);
-    assert.deepEqual(sent(look), ['0: get a', '1 as bob: get b']);
+    const probeSet = new ProbeSet([joint('a'), joint('b', 'bob'), joint('a')]);
+    assert.deepEqual(sent(probeSet), ['0: get a', '1 as bob: get b']);
     // The answer to a single probe is not split, so it may contain anything.
-    look.read(payloadResult({ '0': 'A\nand more', '1': 'B' }));
-    assert.deepEqual(look.answers, ['A\nand more', 'B', 'A\nand more'].map(reply));
+    probeSet.read(payloadResult({ '0': 'A\nand more', '1': 'B' }));
+    assert.deepEqual(probeSet.answers, ['A\nand more', 'B', 'A\nand more'].map(reply));
   });
 
   it('answers none of the joint probes when the joint answer is invalid', () => {
-    const look = new Look([joint('a'), joint('b'), plain('x')]);
-    const replies = look.read(payloadResult({ '0': 'only one', '1': 'X' }));
-    assert.deepEqual(look.answers, [undefined, undefined, reply('X')]);
+    const probeSet = new ProbeSet([joint('a'), joint('b'), plain('x')]);
+    const replies = probeSet.read(payloadResult({ '0': 'only one', '1': 'X' }));
+    assert.deepEqual(probeSet.answers, [undefined, undefined, reply('X')]);
     assert.deepEqual([...replies.values()], [reply('X')], 'an invalid answer is not cached');
   });
 
@@ -120,9 +123,9 @@ describe('Look @ci', () => {
       ['late', 'timeout'],
       ['died', 'died'],
     ] as const) {
-      const look = new Look([plain('x'), joint('a'), joint('b'), plain('z')]);
-      const replies = look.read(payloadResult({ '0': 'X' }, { id: '1', ending }));
-      assert.deepEqual(look.answers, [reply('X'), answer, answer, undefined]);
+      const probeSet = new ProbeSet([plain('x'), joint('a'), joint('b'), plain('z')]);
+      const replies = probeSet.read(payloadResult({ '0': 'X' }, { id: '1', ending }));
+      assert.deepEqual(probeSet.answers, [reply('X'), answer, answer, undefined]);
       assert.equal(replies.size, 1);
     }
   });

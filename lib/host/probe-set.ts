@@ -16,7 +16,7 @@ interface ProbeScript {
 }
 
 /** The probes of one payload. Equal probes run once, and joint probes of the same kind share one script. */
-export class Look {
+export class ProbeSet {
   readonly #keys: readonly string[];
   readonly #unknown = new Map<string, Probe>();
   #built: readonly ProbeScript[] | undefined;

@@ -1,5 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import type { Answer } from '../../host/look.ts';
+import type { Answer } from '../../host/probe-set.ts';
 import type { Fact, Probe } from '../../model/fact.ts';
 import { parseQueried } from '../../model/fact-failure.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
@@ -17,7 +17,7 @@ const REUSES = 1000;
 export type Ask = (host: string, probes: readonly Probe[]) => Promise<readonly Answer[]>;
 
 /** A step of a role, and the probes of its tasks on each host. */
-export interface AheadStep {
+export interface PrefetchedStep {
   readonly step: Step<CheckedVars>;
   readonly view: StepView;
   probes(
@@ -30,12 +30,16 @@ export interface AheadStep {
  * Calls all steps of a play in advance, in parallel, as if none of them changed anything, and reads all their facts and the
  * states of all their tasks together. The session caches the answers until the run's first change, so on
  * hosts that need no change the real steps need no further round trips.
- * @param before the handoffs so far; handoffs of the look-ahead are discarded
+ * @param before the handoffs so far; handoffs of the prefetch are discarded
  */
-export async function lookAhead(steps: readonly AheadStep[], ask: Ask, before: Handoffs): Promise<void> {
+export async function prefetchSteps(
+  steps: readonly PrefetchedStep[],
+  ask: Ask,
+  before: Handoffs,
+): Promise<void> {
   const queue = new ProbeQueue();
   const mode = aheadMode(queue, before);
-  const layOut = async ({ step, view, probes }: AheadStep) => {
+  const layOut = async ({ step, view, probes }: PrefetchedStep) => {
     const layout = await step(stepContext(view, mode));
     for (const [host, wanted] of queue.isClosed ? [] : probes(layout, (...args) => queue.read(...args)))
       Promise.resolve(wanted).then((all) => all.map((probe) => queue.add(host, probe)), never);
@@ -113,7 +117,7 @@ class ProbeQueue {
 }
 
 /**
- * For everything that the look-ahead can't provide: the step never resumes and is dropped. An error would be wrong, because the
+ * For everything that the prefetch can't provide: the step never resumes and is dropped. An error would be wrong, because the
  * step could catch it and try again without end, or it would be an unhandled rejection.
  */
 function never(): Promise<never> {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Answer } from '../../../lib/host/look.ts';
+import type { Answer } from '../../../lib/host/probe-set.ts';
 import { defineTask } from '../../../lib/model/define-task.ts';
 import type { Fact, Probe } from '../../../lib/model/fact.ts';
 import { defineHandoff } from '../../../lib/model/flow/handoff.ts';
@@ -11,7 +11,7 @@ import type { Layout, Step, StepContext } from '../../../lib/model/step.ts';
 import type { Task } from '../../../lib/model/task.ts';
 import { Handoffs } from '../../../lib/run/prepare/steps/handoffs.ts';
 import type { RunResult } from '../../../lib/run/run.ts';
-import { type AheadStep, type Ask, lookAhead } from '../../../lib/run/schedule/look-ahead.ts';
+import { type Ask, type PrefetchedStep, prefetchSteps } from '../../../lib/run/schedule/prefetch-steps.ts';
 import { secret } from '../../../lib/util/secrets/secret.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { knownHost } from '../../known-host.ts';
@@ -462,12 +462,12 @@ describe('the look-ahead of a play', () => {
   });
 });
 
-describe('lookAhead', () => {
+describe('prefetchSteps', () => {
   const hosts: readonly RoleHost<Record<string, unknown>>[] = ['h1', 'h2'].map((name) => ({
     ...knownHost(name),
     vars: {},
   }));
-  const step = (act: AheadStep['step'], rest: Partial<AheadStep> = {}): AheadStep => ({
+  const step = (act: PrefetchedStep['step'], rest: Partial<PrefetchedStep> = {}): PrefetchedStep => ({
     step: act,
     view: {
       hosts: () => hosts,
@@ -480,32 +480,32 @@ describe('lookAhead', () => {
     probes: (layout) => new Map(hosts.map((host) => [host.name, layout(host).map(({ probe }) => probe)])),
     ...rest,
   });
-  const ahead = (steps: readonly AheadStep[], ask: Ask, before = new Handoffs()) =>
-    lookAhead(steps, ask, before);
+  const ahead = (steps: readonly PrefetchedStep[], ask: Ask, before = new Handoffs()) =>
+    prefetchSteps(steps, ask, before);
   const laid =
     (...tasks: readonly Task[]): Layout<Record<string, unknown>> =>
     () =>
       tasks;
   /** Answers every probe with its own script, and records the probes. */
   function answering(answer: (script: string) => Answer = (stdout) => ({ code: 0, stdout, stderr: '' })) {
-    const looks: string[] = [];
+    const probeSets: string[] = [];
     const ask = async (host: string, probes: readonly Probe[]) => {
       const scripts = probes.map(({ script }) => String(script));
-      looks.push(`${host}: ${scripts.join('; ')}`);
+      probeSets.push(`${host}: ${scripts.join('; ')}`);
       return scripts.map(answer);
     };
-    return { looks, ask };
+    return { looks: probeSets, ask };
   }
 
   it('reads each host once per round: facts, facts that depend on them, tasks', async () => {
-    const { looks, ask } = answering();
+    const { looks: probeSets, ask } = answering();
     const deep = step(async ({ query }: StepContext<unknown>) => {
       const first = await query([{ name: 'h1' }], held('a'));
       const second = await query([{ name: 'h2' }], held(`after ${first.get('h1')}`));
       return laid(thing({ name: `${second.get('h2')}`, value: '' }));
     });
     await ahead([step(() => laid(...things(1))), deep, step(() => laid(...things(2)))], ask);
-    assert.deepEqual(looks, [
+    assert.deepEqual(probeSets, [
       'h1: get t1; get a; get t1; get t2'.replace('get t1; get a', 'get a; get t1'),
       'h2: get t1; get t1; get t2',
       "h2: get 'after get a'",
@@ -515,7 +515,7 @@ describe('lookAhead', () => {
   });
 
   it('ends after three rounds, even if a step has more queries', async () => {
-    const { looks, ask } = answering();
+    const { looks: probeSets, ask } = answering();
     let rounds = 0;
     const endless = step(async ({ query }) => {
       for (;;) {
@@ -525,12 +525,12 @@ describe('lookAhead', () => {
     });
     await ahead([endless], ask);
     await othersFirst();
-    assert.deepEqual(looks, ['h1: get q1', 'h1: get q2', 'h1: get q3']);
+    assert.deepEqual(probeSets, ['h1: get q1', 'h1: get q2', 'h1: get q3']);
     assert.equal(rounds, 4);
   });
 
   it('needs no round for a fact that it has read already', async () => {
-    const { looks, ask } = answering();
+    const { looks: probeSets, ask } = answering();
     const fact = held('a');
     const twice = step(async ({ query }) => {
       await query([{ name: 'h1' }], fact);
@@ -538,22 +538,22 @@ describe('lookAhead', () => {
       return laid(...things(1));
     });
     await ahead([twice], ask);
-    assert.deepEqual(looks, ['h1: get a', 'h1: get t1', 'h2: get t1']);
+    assert.deepEqual(probeSets, ['h1: get a', 'h1: get t1', 'h2: get t1']);
   });
 
   it('ends if a step repeats one query for ever', async () => {
-    const { looks, ask } = answering();
+    const { looks: probeSets, ask } = answering();
     const fact = held('a');
     const endless = step(async ({ query }) => {
       for (;;) await query([{ name: 'h1' }], fact);
     });
     await ahead([endless], ask);
-    assert.deepEqual(looks, ['h1: get a', 'h1: get a', 'h1: get a']);
+    assert.deepEqual(probeSets, ['h1: get a', 'h1: get a', 'h1: get a']);
   });
 
   it('ignores answers that are missing or invalid', async () => {
     for (const answer of ['timeout', 'died', undefined, { code: 1, stdout: '', stderr: '' }] as const) {
-      const { looks, ask } = answering((script) =>
+      const { looks: probeSets, ask } = answering((script) =>
         script === 'get a' ? answer : { code: 0, stdout: 'b', stderr: '' },
       );
       let after = 0;
@@ -572,12 +572,12 @@ describe('lookAhead', () => {
         ask,
       );
       assert.equal(after, 0);
-      assert.equal(looks.length, 4, looks.join('\n'));
+      assert.equal(probeSets.length, 4, probeSets.join('\n'));
     }
   });
 
   it('waits for a value that another step hands on', async () => {
-    const { looks, ask } = answering();
+    const { looks: probeSets, ask } = answering();
     const name = defineHandoff<string>({ name: 'n', from: 'the other', scope: 'play' });
     const needs = step(async ({ received }) => laid(thing({ name: await received(name), value: '' })));
     const gives = step(async ({ query, handOff }) => {
@@ -586,7 +586,7 @@ describe('lookAhead', () => {
     });
     const before = new Handoffs();
     await ahead([needs, gives], ask, before);
-    assert.deepEqual(looks, ['h1: get a', "h1: get 'get a!'", "h2: get 'get a!'"]);
+    assert.deepEqual(probeSets, ['h1: get a', "h1: get 'get a!'", "h2: get 'get a!'"]);
     assert.equal(before.has(name), false, 'it stays in the trial run');
   });
 
@@ -602,8 +602,8 @@ describe('lookAhead', () => {
   });
 
   it('does not wait for a step that waits for something else', async () => {
-    const { looks, ask } = answering();
+    const { looks: probeSets, ask } = answering();
     await ahead([step(() => new Promise(() => {})), step(() => laid(...things(1)))], ask);
-    assert.deepEqual(looks, ['h1: get t1', 'h2: get t1']);
+    assert.deepEqual(probeSets, ['h1: get t1', 'h2: get t1']);
   });
 });
