@@ -120,7 +120,7 @@ const verdicts = new Map<string, Verdict>();
  * @returns warnings, one sentence each
  * @throws PlayError `input` with the place of a variable that is misspelt, or that is unsupported and must not be ignored
  */
-export function judgeNames(host: InventoryHost, used: readonly string[] = []): readonly string[] {
+export function evaluateNames(host: InventoryHost, used: readonly string[] = []): readonly string[] {
   return Object.keys(host.vars).flatMap((name) => {
     const verdict = verdictOf(name);
     if (verdict === undefined || used.includes(name)) return [];
@@ -136,7 +136,7 @@ export function judgeNames(host: InventoryHost, used: readonly string[] = []): r
 }
 
 /** The same for variables that matter only with become. @throws PlayError `input` */
-export function judgeBecomeNames(host: InventoryHost): void {
+export function evaluateBecomeNames(host: InventoryHost): void {
   for (const name of Object.keys(host.vars)) {
     const unsupported = Object.hasOwn(UNSUPPORTED, name) ? UNSUPPORTED[name] : undefined;
     if (unsupported?.is === 'become error' && isSet(host, name, unsupported.same))

@@ -2,7 +2,7 @@ import type { InventoryHost } from '../inventory/inventory.ts';
 import { inputError } from '../util/errors.ts';
 import { didYouMean } from '../util/text/nearest.ts';
 import type { ConnectionDefaults, ConnectionType, Route } from './definition.ts';
-import { judgeNames, NAMES } from './known-vars.ts';
+import { evaluateNames, NAMES } from './known-vars.ts';
 import { longerWait, waitForRetries } from './login-wait.ts';
 import { VarReader } from './var-reader.ts';
 
@@ -42,12 +42,12 @@ export class Connections {
       ansible_host_key_checking: hostKeyChecking,
     });
     const type = this.#typeOf(vars);
-    const judged = judgeNames(host, type.uses);
+    const evaluated = evaluateNames(host, type.uses);
     const route = type.prepare(vars, this.#defaults);
     const retries = vars.whole(NAMES.retries, 0, 100_000);
     const complete: Route = {
       user: route.user,
-      warnings: [...judged, ...(route.warnings ?? [])],
+      warnings: [...evaluated, ...(route.warnings ?? [])],
       open: (signal) => route.open(signal),
       loginWait: async () => longerWait(waitForRetries(retries), await route.loginWait?.()),
       unlock: async (ask) => route.unlock?.(ask),

@@ -1,7 +1,7 @@
 import { playSteps, type RoleUse, type StrictCode } from '../../lib/index.ts';
 
 /**
- * The cluster's roles and gates judge missing answers and failed scripts themselves: a broker may be down or outside `--limit`. They also accept
+ * The cluster's roles and gates evaluate missing answers and failed scripts themselves: a broker may be down or outside `--limit`. They also accept
  * missing groups, as in a cluster without proxies, and validate the groups that they need.
  */
 export const PARTIAL_CLUSTER: readonly StrictCode[] = ['incomplete-query', 'unknown-group', 'failed-fact'];

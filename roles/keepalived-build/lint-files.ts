@@ -3,7 +3,7 @@ import { type Finding, messageOf, PlayError } from '../../lib/index.ts';
 import { readSite, type Site, type Watch } from '../domain/keepalived/model.ts';
 import { parseKeepalived, type Statement } from '../domain/keepalived/parse.ts';
 import { isBroken, lintCheckScript, stopsKeepalived } from './vrrp/check-script.ts';
-import { lintVrrp } from './vrrp/judge.ts';
+import { lintVrrp } from './vrrp/lint-group.ts';
 
 /** Reads a text file. */
 type Read = (file: string) => Promise<string>;

@@ -14,7 +14,7 @@ import { wantedHealthPorts } from '../domain/shared-settings/sides/haproxy.ts';
 import { compareVersions } from '../domain/versions.ts';
 import { keepalivedAuth, keepalivedConfig } from './config.ts';
 import { lintAgreement } from './vrrp/agreement.ts';
-import { lintVrrp } from './vrrp/judge.ts';
+import { lintVrrp } from './vrrp/lint-group.ts';
 
 type Use = LintUse<KeepalivedVars>;
 

@@ -37,10 +37,10 @@ export const rabbitClients = defineRole({
       const { awaitClients } = await import('./await-clients.ts');
       const broken = await awaitClients(context, first.vars.rabbit_clients_within);
       // The first host may have failed meanwhile.
-      const judge = context.hosts[0]?.name;
+      const reportingHost = context.hosts[0]?.name;
       return ({ name }) => [
         ...record(marked.includes(name), broken.length > 0),
-        ...(name === judge ? [verdict({ that: 'clients work', next: NEXT }, broken, ALWAYS)] : []),
+        ...(name === reportingHost ? [verdict({ that: 'clients work', next: NEXT }, broken, ALWAYS)] : []),
       ];
     }),
   ],

@@ -4,7 +4,7 @@ import type { BrokerUser, Snapshot } from '../domain/rabbitmq/facts/snapshot.ts'
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { chooseFounder } from '../domain/rabbitmq/rules/founding-node.ts';
 import { hasPassword, isSetByUs } from '../domain/rabbitmq/rules/password.ts';
-import { judgeStandalone } from '../domain/rabbitmq/rules/standalone.ts';
+import { evaluateStandalone } from '../domain/rabbitmq/rules/standalone.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 
 /** The name and the publicly known password of the user that every new broker has. */
@@ -42,7 +42,7 @@ function isUnusedGuest(user: BrokerUser, node: Snapshot, harmless: readonly stri
   return (
     user.name === GUEST &&
     hasPassword(user, GUEST) &&
-    judgeStandalone(node, harmless).standing === 'empty' &&
+    evaluateStandalone(node, harmless).standing === 'empty' &&
     (node.live?.guestConnections ?? []).length === 0
   );
 }

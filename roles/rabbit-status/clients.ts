@@ -1,6 +1,6 @@
 import type { StepContext } from '../../lib/index.ts';
 import { dateFlaw } from '../domain/certificates/dates.ts';
-import { RENEW, type Verdict } from '../domain/client-test/judge.ts';
+import { RENEW, type Verdict } from '../domain/client-test/evaluate.ts';
 import { type Clients, findingsOf, type Scope, tryClients } from '../domain/client-test/try-clients.ts';
 import type { Problem } from './causes.ts';
 import type { Paths } from './paths.ts';

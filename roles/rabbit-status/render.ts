@@ -1,5 +1,5 @@
 import { connectionLines } from '../domain/client-test/connection-info.ts';
-import { PROTOCOLS } from '../domain/client-test/judge.ts';
+import { PROTOCOLS } from '../domain/client-test/evaluate.ts';
 import { few } from '../domain/few.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { BrokerState } from '../domain/rabbitmq/states/state.ts';

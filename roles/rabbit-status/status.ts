@@ -1,5 +1,5 @@
 import type { ConnectionInfo } from '../domain/client-test/connection-info.ts';
-import type { Verdict } from '../domain/client-test/judge.ts';
+import type { Verdict } from '../domain/client-test/evaluate.ts';
 import { few } from '../domain/few.ts';
 import { describeUnderway } from '../domain/migration/progress/unfinished.ts';
 import { canApply } from '../domain/migration/report/policies.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { judgeBecomeNames, judgeNames } from '../../lib/connection/known-vars.ts';
+import { evaluateBecomeNames, evaluateNames } from '../../lib/connection/known-vars.ts';
 import type { Value, Vars } from '../../lib/inventory/inventory.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
 import type { PlayError } from '../../lib/util/errors.ts';
@@ -8,10 +8,10 @@ import { checkConnectionVars, host } from './host.ts';
 describe('names of connection variables @ci', () => {
   const mistake = (
     vars: Vars,
-    judge: (given: ReturnType<typeof host>) => unknown = (each) => checkConnectionVars(each),
+    evaluate: (given: ReturnType<typeof host>) => unknown = (each) => checkConnectionVars(each),
   ): PlayError => {
     try {
-      judge(host(vars));
+      evaluate(host(vars));
     } catch (error) {
       return error as PlayError;
     }
@@ -65,28 +65,28 @@ describe('names of connection variables @ci', () => {
       assert.equal(what, `${name} is not supported`);
       assert.ok(next);
       assert.equal(where.line, 2);
-      assert.deepEqual(judgeNames(host({ [name]: '' })), []);
+      assert.deepEqual(evaluateNames(host({ [name]: '' })), []);
     });
   }
 
   it('that are unsupported only with become are refused with become', () => {
     const name = 'ansible_sudo_password';
-    assert.deepEqual(judgeNames(host({ [name]: 'x' })), []);
-    const { what, where } = mistake({ ansible_user: 'x', [name]: 'hunter2' }, judgeBecomeNames);
+    assert.deepEqual(evaluateNames(host({ [name]: 'x' })), []);
+    const { what, where } = mistake({ ansible_user: 'x', [name]: 'hunter2' }, evaluateBecomeNames);
     assert.equal(what, `${name} is not supported`);
     assert.equal(where.line, 2);
   });
 
   it('that have no effect cause a warning with their place', () => {
-    assert.deepEqual(judgeNames(host({ ansible_ssh_executable: '/opt/ssh' })), [
+    assert.deepEqual(evaluateNames(host({ ansible_ssh_executable: '/opt/ssh' })), [
       'ansible_ssh_executable (hosts.yml:1) has no effect: ts-play has a built-in SSH client; ansible_connection: openssh uses this program',
     ]);
     assert.deepEqual(
-      judgeNames(host({ ansible_ssh_executable: '/usr/bin/ssh', ansible_shell_type: 'sh' })),
+      evaluateNames(host({ ansible_ssh_executable: '/usr/bin/ssh', ansible_shell_type: 'sh' })),
       [],
     );
-    assert.match(judgeNames(host({ ansible_become_flags: '-E' })).join(), /sudo is run with -H/);
-    assert.deepEqual(judgeNames(host({ ansible_become_flags: '-H -S -n' })), []);
+    assert.match(evaluateNames(host({ ansible_become_flags: '-E' })).join(), /sudo is run with -H/);
+    assert.deepEqual(evaluateNames(host({ ansible_become_flags: '-H -S -n' })), []);
   });
 
   it('do not include facts, variables of other tools, and lists', () => {
@@ -96,7 +96,7 @@ describe('names of connection variables @ci', () => {
       facts.split(' ').map((name) => [`ansible_${name}`, 'x']),
     );
     assert.deepEqual(
-      judgeNames(
+      evaluateNames(
         host({
           ...vars,
           ansible_users: ['ann', 'bob'],

@@ -1,4 +1,4 @@
-// JavaScript turns any value into text. A task notes the texts that look like the result of that, and the run judges them.
+// JavaScript turns any value into text. A task notes the texts that look like the result of that, and the run evaluates them.
 import { hasPlainPrototype } from '../../util/absent-reads.ts';
 import { currentStack } from '../../util/caller.ts';
 import { perRun } from '../../util/run-scope.ts';

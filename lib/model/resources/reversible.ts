@@ -21,8 +21,8 @@ export function isReversible({ hasUndo, always, sideEffects, resources = [] }: T
 }
 
 /** Whether a task runs the user's code with `changedWhen: false`. It counts as read-only, but it may restart or reload a service. */
-export function isUnreported({ judge, sideEffects, call }: Task): boolean {
-  return judge?.hasChanged === false && (sideEffects ?? call) !== undefined;
+export function isUnreported({ judge: evaluate, sideEffects, call }: Task): boolean {
+  return evaluate?.hasChanged === false && (sideEffects ?? call) !== undefined;
 }
 
 /** Whether the host can run such a task again without the controller. */

@@ -1,4 +1,4 @@
-import { judgeBecomeNames, NAMES } from '../../connection/known-vars.ts';
+import { evaluateBecomeNames, NAMES } from '../../connection/known-vars.ts';
 import type { Connections } from '../../connection/registry.ts';
 import { VarReader } from '../../connection/var-reader.ts';
 import { BECOME_METHODS, type BecomeMethod, type BecomeUser } from '../../host/become/become-user.ts';
@@ -41,7 +41,7 @@ export function becomeUser(
   const method = becomeMethod(vars, options);
   const user = userName(vars, method) ?? named ?? 'root';
   if (user === connections.route(host).user) return undefined;
-  judgeBecomeNames(host);
+  evaluateBecomeNames(host);
   const program = vars.text(ofMethod(NAMES.becomeProgram, method));
   return { user, method, program, password: passwordFor(vars, method, options) };
 }

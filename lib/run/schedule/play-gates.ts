@@ -44,7 +44,7 @@ export async function checkPlayGates(
   });
   taskCache().hasUntrackedState ||= gates.length > 0;
   const check = running.options.check ?? false;
-  // Check mode changes nothing, so a gate can't judge the state after a batch. Only the first checks are useful.
+  // Check mode changes nothing, so a gate can't evaluate the state after a batch. Only the first checks are useful.
   if (gates.length === 0 || (check && (moment === 'between' || moment === 'after'))) return true;
   const { name, roles, views, allHosts } = planned;
   const batch = new PlayBatch(planned, [], running);

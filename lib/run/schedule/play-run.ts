@@ -50,7 +50,7 @@ export async function runSteps(batch: PlayBatch): Promise<void> {
   const work = workOf(play);
   if (work !== undefined) return hosts.connectAll((host) => doWork(work, host, batch));
   await connect(batch);
-  if (!options.steps?.[0]) judgeUnreachable(batch);
+  if (!options.steps?.[0]) evaluateUnreachable(batch);
   const isConnected = (name: string) => hosts.has(name) && !running.pool.isDeferred(name);
   await batch.facts.gather([...(expectedFacts().get(play) ?? [])].filter(isConnected));
   const all = plannedStepsOf(planned, {
@@ -83,7 +83,7 @@ async function connect(batch: PlayBatch): Promise<void> {
 }
 
 /** Handles the hosts that are unreachable before the play has changed them. */
-function judgeUnreachable({ planned: { name, play }, hosts, ignored, running }: PlayBatch): void {
+function evaluateUnreachable({ planned: { name, play }, hosts, ignored, running }: PlayBatch): void {
   if (play.ignoreUnreachable) return void ignored.push(...hosts.unreachable);
   // Gates and self-contained roles decide for themselves which hosts they need.
   const isDecided =

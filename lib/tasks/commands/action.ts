@@ -4,11 +4,11 @@ import { defineFact } from '../../model/fact.ts';
 import type { TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
-import { type Judged, judgeOf, type ScriptTask } from './judged.ts';
+import { judgeOf, type ResultRules, type ScriptTask } from './result-rules.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
 /** An action is not idempotent. To run a script only when needed, use `command`. */
-export interface ActionWant extends ScriptContext, Judged {
+export interface ActionWant extends ScriptContext, ResultRules {
   /** The name of the task in the output. */
   readonly title: string;
   /** The script, which runs with `set -eu`. */

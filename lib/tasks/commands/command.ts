@@ -12,10 +12,10 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
 import { hiddenFailure } from './hidden-failure.ts';
-import { type Judged, judgeOf, type ScriptTask } from './judged.ts';
+import { judgeOf, type ResultRules, type ScriptTask } from './result-rules.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
-interface CommandBase extends ScriptContext, Judged {
+interface CommandBase extends ScriptContext, ResultRules {
   /** The script, which runs with `set -eu`. */
   readonly run: Script;
   /** The exit codes of `unless` that mean "not done", in addition to 1. Any other code means that the guard has failed. */

@@ -4,7 +4,7 @@ import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
-import { judgeOf } from '../commands/judged.ts';
+import { judgeOf } from '../commands/result-rules.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import {
   type HttpRequest,

@@ -8,7 +8,7 @@ import { brokerListeners } from '../routes/listener-table.ts';
 import { backendsOf, managesHaproxy } from '../settings/haproxy.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 import { asDeployed } from './deployed.ts';
-import { type Finding, isReached, judge, type Verdict } from './judge.ts';
+import { evaluate, type Finding, isReached, type Verdict } from './evaluate.ts';
 import { certificatesOf, loginOf, type Way, waysOf } from './tours.ts';
 import { askVisits, type Visit, type Visits } from './visits.ts';
 
@@ -99,14 +99,14 @@ async function visitPorts(context: Context, scope: Scope): Promise<Clients> {
     const isDead =
       visits.size > 0 && ![...visits.values()].some(isReached) && (await isDeadForProxies(context, way));
     const areCurrent = [...way.proxies, ...(way.tls ? [] : behind(way))].every(isCurrent);
-    const verdict = judge({ place, protocol: way.protocol, visits, isDead, isCurrent: areCurrent });
+    const verdict = evaluate({ place, protocol: way.protocol, visits, isDead, isCurrent: areCurrent });
     return configured && !way.proxies.every(managesHaproxy) ? asDoubts(verdict) : verdict;
   });
   const own = brokers.flatMap((host) =>
     visitsOf(host.name)
       .filter(({ isOwn }) => isOwn)
       .map((each) =>
-        judge({
+        evaluate({
           place: `port ${each.port} of ${host.name}`,
           protocol: each.protocol,
           visits: new Map([[host.name, each]]),

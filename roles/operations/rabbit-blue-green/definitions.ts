@@ -1,6 +1,6 @@
 import type { HostView, Task } from '../../../lib/index.ts';
 import type { ClusterState, ObservedQueue } from '../../domain/migration/report/cluster-state.ts';
-import type { Judgement } from '../../domain/migration/report/model.ts';
+import type { Evaluation } from '../../domain/migration/report/model.ts';
 import type { Term } from '../../domain/migration/terms/terms.ts';
 import { combined } from '../../domain/rabbitmq/entities/combined.ts';
 import { askEntities, type Entity, entityTask } from '../../domain/rabbitmq/entities/entity.ts';
@@ -22,7 +22,7 @@ export interface Old {
   readonly clusterState: ClusterState;
   readonly entities: Entities;
   readonly terms: readonly Term[];
-  readonly judgement: Judgement;
+  readonly evaluation: Evaluation;
 }
 
 /** An entity for the new cluster. Two with the same key are equal. */
@@ -48,13 +48,13 @@ export const policyEntity = ({ applyTo, ...rest }: Policy): Entity =>
   definedPolicy({ ...rest, 'apply-to': applyTo });
 
 /** Users, virtual hosts and policies, without what the inventory decides on this new broker. */
-export function settingsOf({ entities, judgement }: Old, host: HostView): readonly Defined[] {
-  const vhosts = judgement.defaultTypes.map((each) => each.vhost);
+export function settingsOf({ entities, evaluation }: Old, host: HostView): readonly Defined[] {
+  const vhosts = evaluation.defaultTypes.map((each) => each.vhost);
   const isCopied = (each: { readonly user: string; readonly vhost: string }) =>
     each.user !== MOVER && vhosts.includes(each.vhost);
   const isTaken = takenByJoin(host);
   const copied = [
-    ...judgement.defaultTypes.map(({ vhost: name, type }) => {
+    ...evaluation.defaultTypes.map(({ vhost: name, type }) => {
       const { description, tags } = entities.vhosts.find((each) => each.name === name) ?? {};
       return defined(vhost, { name, description, tags, default_queue_type: type });
     }),
@@ -66,8 +66,8 @@ export function settingsOf({ entities, judgement }: Old, host: HostView): readon
     ...entities.permissions.filter(isCopied).map((each) => defined(permission, each)),
     ...entities.topicPermissions.filter(isCopied).map((each) => defined(topicPermission, each)),
     defined(globalParameter, { name: MIGRATED_PARAMETER, value: migratedValue(vhosts) }),
-    ...judgement.policies.final.map((each) => defined(policyEntity, each)),
-    ...judgement.operatorPolicies.final.map(({ vhost: on, name, applyTo, ...rest }) =>
+    ...evaluation.policies.final.map((each) => defined(policyEntity, each)),
+    ...evaluation.operatorPolicies.final.map(({ vhost: on, name, applyTo, ...rest }) =>
       defined(parameter, {
         vhost: on,
         component: 'operator_policy',

@@ -2,7 +2,7 @@ import { type InventoryEdit, inventoryPlay, type Play, PlayError } from '../../.
 import { few } from '../../domain/few.ts';
 import { askResults, tally } from '../../domain/migration/move/messages.ts';
 import { progressStored } from '../../domain/migration/progress/progress.ts';
-import { judge } from '../../domain/migration/report/judge.ts';
+import { evaluate } from '../../domain/migration/report/evaluate.ts';
 import { idOfQueue } from '../../domain/migration/report/model.ts';
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { askEntities } from '../../domain/rabbitmq/entities/entity.ts';
@@ -43,7 +43,7 @@ export function restPlay(params: Params): Play {
       const [read, now] = await Promise.all([readOld(context, source), clusterStateOf(context, NEW)]);
       const old = {
         ...read,
-        judgement: judge(read.clusterState, await targetOf(context, read.clusterState, params)),
+        evaluation: evaluate(read.clusterState, await targetOf(context, read.clusterState, params)),
       };
       // They have expired there, or a client has declared them here while a run was dead.
       const present = new Set(now.queues.map(idOfQueue));

@@ -1,7 +1,7 @@
 // What an earlier attempt has copied to the new cluster, and was removed from the old one since.
 import { PlayError, sh } from '../../../lib/index.ts';
 import type { ClusterState } from '../../domain/migration/report/cluster-state.ts';
-import { hasNamesake, idOfQueue, type Judgement, type Target } from '../../domain/migration/report/model.ts';
+import { type Evaluation, hasNamesake, idOfQueue, type Target } from '../../domain/migration/report/model.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { MOVER } from './definitions.ts';
@@ -42,7 +42,7 @@ export function leftovers(fresh: Cluster, old: Cluster): readonly string[] {
  */
 export function refuseStalePolicies(
   present: Pick<ClusterState, 'policies' | 'operatorPolicies'>,
-  { policies, operatorPolicies, defaultTypes }: Judgement,
+  { policies, operatorPolicies, defaultTypes }: Evaluation,
   target: Pick<Target, 'policies'>,
 ): void {
   const stale = (all: readonly Policy[], wanted: readonly Policy[], command: string) =>

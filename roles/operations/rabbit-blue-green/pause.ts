@@ -1,7 +1,7 @@
 import type { Play } from '../../../lib/index.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
 import { askTopology, type ClusterState } from '../../domain/migration/report/cluster-state.ts';
-import { judge } from '../../domain/migration/report/judge.ts';
+import { evaluate } from '../../domain/migration/report/evaluate.ts';
 import { blockersOf } from '../../domain/migration/report/render.ts';
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
@@ -50,7 +50,7 @@ async function straysNow(context: Context): Promise<readonly string[]> {
     context.received(prepared),
     clusterStateOf(context, OLD),
   ]);
-  const blockers = blockersOf(judge(clusterState, target));
+  const blockers = blockersOf(evaluate(clusterState, target));
   const isHeld = hasReached(progress, 'holding');
   if (!isHeld && blockers.length > 0) throw blocked(blockers);
   const earlier = (isHeld && progress?.details.strays) || [];
@@ -81,10 +81,10 @@ export function pausePlay({ shortest_pause }: Params): Play {
       if (context.check) return;
       const before = await context.received(prepared);
       const read = await readOld(context, actorOf(context, OLD), askTopology);
-      const old = { ...read, judgement: judge(read.clusterState, before.target) };
-      const { policies, operatorPolicies } = before.old.judgement;
+      const old = { ...read, evaluation: evaluate(read.clusterState, before.target) };
+      const { policies, operatorPolicies } = before.old.evaluation;
       const copied = { policies: policies.final, operatorPolicies: operatorPolicies.final };
-      refuseStalePolicies(copied, old.judgement, before.target);
+      refuseStalePolicies(copied, old.evaluation, before.target);
       context.handOff(prepared, { ...before, old });
       const actor = actorOf(context, NEW);
       const known = new Set(before.defined.map(({ key }) => key));

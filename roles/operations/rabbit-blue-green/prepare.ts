@@ -4,8 +4,8 @@ import { answerOf, answersOf } from '../../domain/migration/answer.ts';
 import { shovelReady } from '../../domain/migration/move/messages.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
 import { askClusterState, askTopology } from '../../domain/migration/report/cluster-state.ts';
+import { evaluate } from '../../domain/migration/report/evaluate.ts';
 import { noBlockers } from '../../domain/migration/report/gate.ts';
-import { judge } from '../../domain/migration/report/judge.ts';
 import { hasNamesake, type Target } from '../../domain/migration/report/model.ts';
 import { blockersOf } from '../../domain/migration/report/render.ts';
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
@@ -35,7 +35,7 @@ export async function readOld(
   context: Context,
   host: HostView,
   reader = askClusterState,
-): Promise<Omit<Old, 'judgement'>> {
+): Promise<Omit<Old, 'evaluation'>> {
   const [clusterState, terms, answers] = await Promise.all([
     answerOf(context, host, reader),
     answerOf(context, host, askTerms),
@@ -96,8 +96,8 @@ export function definitionsCopied(params: Params): RoleUse {
       const actor = actorOf(context, NEW);
       const read = await readOld(context, first);
       const target = await targetOf(context, read.clusterState, params);
-      const old = { ...read, judgement: judge(read.clusterState, target) };
-      const blockers = hasReached(progress, 'holding') || context.check ? [] : blockersOf(old.judgement);
+      const old = { ...read, evaluation: evaluate(read.clusterState, target) };
+      const blockers = hasReached(progress, 'holding') || context.check ? [] : blockersOf(old.evaluation);
       if (blockers.length > 0) throw blocked(blockers);
       const defined = settingsOf(old, actor);
       // Auto-delete queues go with their consumers. The others follow in the pause.
@@ -105,7 +105,7 @@ export function definitionsCopied(params: Params): RoleUse {
       context.handOff(prepared, { old, target, defined, copied });
       const [now] = await answersOf(context, [actor], askClusterState);
       if (now === undefined && context.check) return;
-      if (now && !context.check) refuseStalePolicies(now, old.judgement, target);
+      if (now && !context.check) refuseStalePolicies(now, old.evaluation, target);
       const entities = (await context.query([actor], askEntities([]))).get(actor.name);
       const extra = now && entities && !context.check ? leftovers({ clusterState: now, entities }, old) : [];
       if (extra.length > 0)

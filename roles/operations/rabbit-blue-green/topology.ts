@@ -1,6 +1,6 @@
 import { INLET_PREFIX } from '../../domain/migration/move/names.ts';
 import type { ClusterState, ObservedQueue } from '../../domain/migration/report/cluster-state.ts';
-import type { Judgement } from '../../domain/migration/report/model.ts';
+import type { Evaluation } from '../../domain/migration/report/model.ts';
 import {
   type BindingTerm,
   endsOf,
@@ -37,11 +37,11 @@ export const linksOf = (terms: readonly Term[]): readonly ParameterTerm[] =>
 
 /** Exchanges, and the chosen queues as they will be, with their bindings. */
 export function topologyOf(
-  { terms, judgement }: Pick<Old, 'terms'> & { readonly judgement: Pick<Judgement, 'queues'> },
+  { terms, evaluation }: Pick<Old, 'terms'> & { readonly evaluation: Pick<Evaluation, 'queues'> },
   chosen: (queue: ObservedQueue) => boolean,
 ): readonly Term[] {
   const planned = new Map(
-    judgement.queues
+    evaluation.queues
       .filter(({ queue }) => canMove(queue) && chosen(queue))
       .map((each) => [idOfQueue(each.queue), each]),
   );

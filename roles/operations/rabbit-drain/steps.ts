@@ -112,7 +112,7 @@ function phasesOf(host: HostView, baseline: Baseline, state: BrokerState = 'serv
     removeRecord: bookkeeping(putBack(drainRecord, { title: 'remove the record of the drain' })),
   };
   if (!isOnlyProxy(host, baseline.proxyGroup))
-    return brokerPhases(host, baseline, { components, isJudged: true });
+    return brokerPhases(host, baseline, { components, isEvaluated: true });
   const { drain = [], resume = [] } = proxyPhases(host, baseline, components.keepalived);
   return { drain: [components.record, ...drain], resume, commit: [components.removeRecord] };
 }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterState } from '../../domain/migration/report/cluster-state.ts';
-import { hasNamesake, type Judgement } from '../../domain/migration/report/model.ts';
+import { type Evaluation, hasNamesake } from '../../domain/migration/report/model.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
 
 /** A policy to set, or to remove if its definition is empty. */
@@ -25,12 +25,12 @@ export interface Conversion {
 export function conversionsOf(
   vhosts: readonly string[],
   clusterState: Pick<ClusterState, 'policies' | 'operatorPolicies'>,
-  judgement: Pick<Judgement, 'queues' | 'policies' | 'operatorPolicies' | 'defaultTypes'>,
+  evaluation: Pick<Evaluation, 'queues' | 'policies' | 'operatorPolicies' | 'defaultTypes'>,
   owned: readonly Policy[],
 ): readonly Conversion[] {
   const edits = [
-    ...editsOf(clusterState.policies, [...judgement.policies.final, ...owned], false),
-    ...editsOf(clusterState.operatorPolicies, judgement.operatorPolicies.final, true),
+    ...editsOf(clusterState.policies, [...evaluation.policies.final, ...owned], false),
+    ...editsOf(clusterState.operatorPolicies, evaluation.operatorPolicies.final, true),
   ];
   const mirroring = [...clusterState.policies, ...clusterState.operatorPolicies].filter(
     ({ definition }) => 'ha-mode' in definition,
@@ -38,14 +38,14 @@ export function conversionsOf(
   return vhosts
     .map((vhost) => ({
       vhost,
-      queues: judgement.queues
+      queues: evaluation.queues
         .filter(({ queue, converts }) => converts && queue.vhost === vhost)
         .map(({ queue, dropped }) => [queue.name, dropped] as const),
-      staying: judgement.queues.flatMap(({ queue, converts }) =>
+      staying: evaluation.queues.flatMap(({ queue, converts }) =>
         !converts && queue.vhost === vhost ? queue.name : [],
       ),
       policies: edits.filter((edit) => edit.vhost === vhost),
-      ...(judgement.defaultTypes.some((each) => each.vhost === vhost && each.type !== 'quorum') && {
+      ...(evaluation.defaultTypes.some((each) => each.vhost === vhost && each.type !== 'quorum') && {
         classicByDefault: true as const,
       }),
     }))

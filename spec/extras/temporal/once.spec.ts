@@ -114,12 +114,12 @@ describe('tasks that run at most once on Temporal @ci', () => {
   });
 
   const notify = () => ({ name: 'h', script: sh`:` });
-  const judged = (options = {}) => command({ run: sh`:`, changedWhen: () => true }, options);
+  const evaluated = (options = {}) => command({ run: sh`:`, changedWhen: () => true }, options);
   for (const [title, task, thrown, stored] of [
     ['an action that the fence has stopped', dump, handedOver(), 'unsent'],
     ['such an action with a handler', () => dump({ notify: notify() }), handedOver(), 'unsent'],
-    ['such an action with a judge', judged, handedOver(), 'unsent'],
-    ['such an action with both', () => judged({ notify: notify() }), handedOver(), 'begun 3'],
+    ['such an action with a judge', evaluated, handedOver(), 'unsent'],
+    ['such an action with both', () => evaluated({ notify: notify() }), handedOver(), 'begun 3'],
     ['such an action with retries', () => dump({ retry: { attempts: 2 } }), handedOver(), 'begun 3'],
     ['an interrupted action', dump, new PlayError({ kind: 'aborted', what: 'interrupted' }), 'begun 3'],
     ['a task with a state', state, handedOver(), ''],

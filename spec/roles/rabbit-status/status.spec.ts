@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { PlayError, Reply, Report, RoleHost, VarsOf } from '../../../lib/index.ts';
-import type { Finding } from '../../../roles/domain/client-test/judge.ts';
+import type { Finding } from '../../../roles/domain/client-test/evaluate.ts';
 import type { Checklist } from '../../../roles/domain/rabbitmq/facts/checklist.ts';
 import type { Evidence } from '../../../roles/domain/rabbitmq/facts/evidence.ts';
 import type { Health, QueueHealth } from '../../../roles/domain/rabbitmq/facts/health.ts';

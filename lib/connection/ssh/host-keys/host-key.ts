@@ -3,8 +3,8 @@ import { PlayError } from '../../../util/errors.ts';
 import { isAllowed, shortKeyError } from '../algorithms.ts';
 import { certificateAlgorithm } from '../auth/certificate.ts';
 import { keyOwner, type SshTarget } from '../target.ts';
+import { evaluate } from './evaluate-key.ts';
 import { changedKey, rememberError, revokedKey, unknownKey } from './host-key-errors.ts';
-import { judge } from './judge-key.ts';
 import { type KnownKey, lookup, type Verdict } from './known-hosts.ts';
 import { rememberHostKey } from './known-hosts-append.ts';
 
@@ -49,7 +49,7 @@ export async function checkHostKey(target: SshTarget): Promise<HostKeyCheck> {
       : [],
     verify(presented) {
       const same = ofDefaultPort.filter((each) => each.key.equals(presented));
-      const { key, verdict, problem } = judge(target, [...known, ...same], presented);
+      const { key, verdict, problem } = evaluate(target, [...known, ...same], presented);
       const refused = refusal(target, verdict, key);
       // A second key exchange on the same connection must present the same key.
       if (accepted && !accepted.key.equals(key)) error = twoKeysError(target);

@@ -176,7 +176,7 @@ export class Finished {
         if (own[listKey] === undefined && tasks.length > 0) note(listKey, listed().join(' '));
         if ('confirmed' in task && task.confirmed) note(trialKey, BEGUN);
         const key = current.get(task);
-        // The result of a judged script says whether it has changed something.
+        // The result of an evaluated script says whether it has changed something.
         if (key !== undefined && !task.always && task.judge?.hasChanged === undefined) note(key, BEGUN);
       },
       joining(task) {

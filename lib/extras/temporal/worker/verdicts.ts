@@ -1,4 +1,4 @@
-// A gate judges the hosts before a batch. The next attempt finds them as the run has changed them, so it must not judge again:
+// A gate evaluates the hosts before a batch. The next attempt finds them as the run has changed them, so it must not evaluate again:
 // it would stop the run in the middle of a batch, or begin a play that was refused, after the plays with `always`.
 import type { AroundGate } from '../../../run/schedule/running.ts';
 import { counted } from '../../../util/counted.ts';

@@ -28,12 +28,12 @@ const sources = perRun(() => new Map<string, string>());
 const codes = perRun(() => new Map<string, string>());
 
 /**
- * Judges the odd texts of a host's tasks. A word such as `[object Object]` is the user's own if the code, a variable or the
+ * Evaluates the odd texts of a host's tasks. A word such as `[object Object]` is the user's own if the code, a variable or the
  * output of a host has it.
  * @param vars those of the role or the play
  * @returns the error for a value that is no text
  */
-export function judgeTexts(
+export function evaluateTexts(
   tasks: readonly Task[],
   host: InventoryHost,
   vars: CheckedVars,

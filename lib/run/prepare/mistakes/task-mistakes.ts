@@ -16,7 +16,7 @@ import { UnsetValue } from '../../../util/unset-value.ts';
 import { hasSideEffects, type PlannedStep, type Reading } from '../steps/planned-step.ts';
 import { comparedSecrets } from './compared-secrets.ts';
 import { findMaskedSecret } from './masked-secrets.ts';
-import { judgeTexts, undefinedWarnings } from './odd-texts.ts';
+import { evaluateTexts, undefinedWarnings } from './odd-texts.ts';
 import { findOddVar, findUnsetVars } from './unset-vars.ts';
 import { type OnUnset, watchContext, watchHost } from './watch.ts';
 
@@ -83,7 +83,7 @@ export async function taskMistakes(
       warnLater(text, 'undefined-in-text');
     const error =
       (await findOddVar(odd, (onUnset) => layOutAgain(host, layout, onUnset), [vars, host.vars])) ??
-      judgeTexts(odd, host, vars, (text) => warnLater(text, 'jinja-in-text'));
+      evaluateTexts(odd, host, vars, (text) => warnLater(text, 'jinja-in-text'));
     if (error) found.set(host.name, error.at({ host: host.name }));
   }
   if (hasDeferredSecrets())

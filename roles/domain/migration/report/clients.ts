@@ -5,7 +5,7 @@ import { KNOWN, remarksOf } from './known.ts';
 import {
   blocker,
   difference,
-  type Judged,
+  type Evaluated,
   KEEP,
   keyOf,
   type PlannedQueue,
@@ -27,11 +27,11 @@ const givesUp = blocker(
 );
 
 /** The connections with the same name, or else the same user, are one client: their ports change with each reconnect. */
-export function judgeClients(
+export function evaluateClients(
   { clients: connections, links }: Pick<ClusterState, 'clients' | 'links'>,
   queues: readonly PlannedQueue[],
   target: Target,
-): readonly Judged[] {
+): readonly Evaluated[] {
   const planned = new Map(queues.map((each) => [keyOf(each.queue.vhost, each.queue.name), each]));
   const clients = new Map<string, { vhost: string; name: string; own: ObservedClient[] }>();
   for (const each of connections) {

@@ -5,9 +5,9 @@ import type { ClusterState } from './cluster-state.ts';
 import {
   blocker,
   difference,
+  type Evaluated,
   idOfQueue,
   isMoveTo4,
-  type Judged,
   KEEP,
   type PlannedQueue,
   type Remark,
@@ -15,7 +15,7 @@ import {
   type Target,
 } from './model.ts';
 import type { Policies } from './policies.ts';
-import { judgeReturns } from './returns.ts';
+import { evaluateReturns } from './returns.ts';
 import { settingOf } from './settings.ts';
 
 /** Bytes that a quorum queue stores for each message besides its body. */
@@ -27,19 +27,19 @@ const SWITCHED_OR_NO_CLIENTS = /^(amqp(\/ssl)?|clustering(\/ssl)?|https?(\/prome
 
 const idsOf = (queues: readonly PlannedQueue[]) => queues.map(({ queue }) => idOfQueue(queue));
 
-const matter = (name: string, remark: Remark): Judged => ({ kind: 'cluster', name, remarks: [remark] });
+const matter = (name: string, remark: Remark): Evaluated => ({ kind: 'cluster', name, remarks: [remark] });
 
 /** What concerns no single queue or client. */
-export function judgeCluster(
+export function evaluateCluster(
   clusterState: ClusterState,
   queues: readonly PlannedQueue[],
   target: Target,
   after: Policies,
-): readonly Judged[] {
+): readonly Evaluated[] {
   const quorum = queues.filter((each) => each.arguments['x-queue-type'] === 'quorum').length;
   return [
     ...disk(queues, target),
-    ...judgeReturns(clusterState, queues, after),
+    ...evaluateReturns(clusterState, queues, after),
     ...ofMessages(clusterState, queues, target),
     ...(quorum > MANY_QUEUES
       ? [
@@ -58,7 +58,7 @@ export function judgeCluster(
 }
 
 /** Each node may hold a replica of each queue, first in its write-ahead log and then in segments. In place, there is a third copy. */
-function disk(queues: readonly PlannedQueue[], { way, disks }: Target): readonly Judged[] {
+function disk(queues: readonly PlannedQueue[], { way, disks }: Target): readonly Evaluated[] {
   const moved = queues.filter(({ converts }) => converts || way === 'blue-green');
   const need =
     sum(moved, ({ queue }) => queue.bytes + queue.messages * OVERHEAD) * (way === 'in-place' ? 3 : 2);
@@ -76,7 +76,7 @@ function ofMessages(
   clusterState: ClusterState,
   queues: readonly PlannedQueue[],
   target: Target,
-): readonly Judged[] {
+): readonly Evaluated[] {
   const isNewOn4 = isMoveTo4(clusterState, target);
   const about = (remark: Remark, concerns: (planned: PlannedQueue) => boolean) => {
     const ids = idsOf(queues.filter(concerns));
@@ -120,7 +120,7 @@ function ofMessages(
   ];
 }
 
-function ofNewCluster(clusterState: ClusterState, target: Target): readonly Judged[] {
+function ofNewCluster(clusterState: ClusterState, target: Target): readonly Evaluated[] {
   const missing = clusterState.plugins.enabled.filter(
     (name) => !(target.plugins?.available.includes(name) ?? true),
   );
@@ -187,7 +187,7 @@ function ofLink(
   { vhost, component, name, isUnverified }: ClusterState['links'][number],
   clusterState: ClusterState,
   target: Target,
-): Judged {
+): Evaluated {
   const link = blocker(
     'link',
     `this ${component} runs inside the old cluster, and its addresses may refer to that cluster`,

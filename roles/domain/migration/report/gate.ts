@@ -1,8 +1,8 @@
 import { defineHandoff, type Gate, type StepContext, type VarsSchema } from '../../../../lib/index.ts';
 import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { judge } from './judge.ts';
-import type { Judgement, Target } from './model.ts';
+import { evaluate } from './evaluate.ts';
+import type { Evaluation, Target } from './model.ts';
 import { blockersOf, reportOf } from './render.ts';
 
 /** The parameters of both migrations that answer the report. */
@@ -32,12 +32,12 @@ export function showReport(
   { report, warn, handOff }: Pick<StepContext<unknown>, 'report' | 'warn' | 'handOff'>,
   clusterState: ClusterState,
   target: Target,
-): Judgement {
-  const judgement = judge(clusterState, target);
-  report(reportOf(clusterState, target, judgement));
-  for (const name of judgement.unusedAccept) warn(`--accept ${name} names no blocker, or several`);
-  handOff(blockers, blockersOf(judgement));
-  return judgement;
+): Evaluation {
+  const evaluation = evaluate(clusterState, target);
+  report(reportOf(clusterState, target, evaluation));
+  for (const name of evaluation.unusedAccept) warn(`--accept ${name} names no blocker, or several`);
+  handOff(blockers, blockersOf(evaluation));
+  return evaluation;
 }
 
 /** Ends the run after {@link showReport}, also in check mode. It holds if no report was shown, as when a migration continues. */

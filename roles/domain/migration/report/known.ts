@@ -14,7 +14,7 @@ const STORAGE = [] as const;
 
 /**
  * All that a migration understands, each with the rules that name its differences and blockers. Anything else is a blocker.
- * spec/hosts/migration/estate draws from this table and lets the old cluster judge it, so an entry needs a line there.
+ * spec/hosts/migration/estate draws from this table and lets the old cluster evaluate it, so an entry needs a line there.
  */
 export const KNOWN = {
   protocol: {

@@ -43,7 +43,7 @@ export interface Subject {
   readonly name: string;
 }
 
-export interface Judged extends Subject {
+export interface Evaluated extends Subject {
   readonly remarks: readonly Remark[];
 }
 
@@ -84,7 +84,7 @@ export interface Pause {
 }
 
 /** What a migration would do, and what it means for each queue and client. */
-export interface Judgement {
+export interface Evaluation {
   readonly verdicts: readonly Verdict[];
   readonly queues: readonly PlannedQueue[];
   readonly policies: Rewritten;

@@ -1,6 +1,6 @@
 import { formatSize, type Report, sh } from '../../../../lib/index.ts';
 import type { ClusterState } from './cluster-state.ts';
-import type { Judgement, Pause, Target, Verdict } from './model.ts';
+import type { Evaluation, Pause, Target, Verdict } from './model.ts';
 
 const OUTCOMES = ['blocks', 'moves with a difference', 'stays classic', 'moves as it is'] as const;
 const WIDTH = 110;
@@ -9,7 +9,7 @@ const WIDTH = 110;
 export function reportOf(
   clusterState: ClusterState,
   target: Target,
-  { verdicts, pauses }: Judgement,
+  { verdicts, pauses }: Evaluation,
 ): Report {
   const count = (kind: Verdict['kind'], noun: string) => {
     const own = verdicts.filter((each) => each.kind === kind);
@@ -75,7 +75,7 @@ function printable(text: string): string {
 }
 
 /** Why the migration can't begin: one sentence for each blocker that is not accepted. */
-export function blockersOf({ verdicts, unusedClassic }: Judgement): readonly string[] {
+export function blockersOf({ verdicts, unusedClassic }: Evaluation): readonly string[] {
   return [
     ...unusedClassic.map(
       (name) => `--classic ${name} names no queue, or several: use a name from the report`,

@@ -1,6 +1,6 @@
 import { few } from '../../few.ts';
 import type { ClusterState, Table } from './cluster-state.ts';
-import { difference, idOfQueue, type Judged, type PlannedQueue, since, type Target } from './model.ts';
+import { difference, type Evaluated, idOfQueue, type PlannedQueue, since, type Target } from './model.ts';
 import { effectiveAfter, type Policies } from './policies.ts';
 import { settingOf } from './settings.ts';
 
@@ -17,11 +17,11 @@ function isLimited(own: Table, policy: Table, broker: Pick<Target, 'version'>): 
  * What changes for messages that consumers return. A quorum queue with a delivery limit delivers them first, as a classic queue does,
  * but gives them up at that limit. One without a limit puts them at its end.
  */
-export function judgeReturns(
+export function evaluateReturns(
   clusterState: ClusterState,
   queues: readonly PlannedQueue[],
   after: Policies,
-): readonly Judged[] {
+): readonly Evaluated[] {
   const all = queues
     .filter((each) => each.arguments['x-queue-type'] === 'quorum')
     .map(({ queue, converts, arguments: table }) => ({

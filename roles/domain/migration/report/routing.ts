@@ -1,13 +1,13 @@
 import type { ClusterState, ObservedBinding } from './cluster-state.ts';
 import { KNOWN, remarksOf } from './known.ts';
-import { idOf, type Judged, keyOf, type PlannedQueue, type Target } from './model.ts';
+import { type Evaluated, idOf, keyOf, type PlannedQueue, type Target } from './model.ts';
 
-/** The exchanges with a remark. In place, only those are judged whose bindings are made again. */
-export function judgeExchanges(
+/** The exchanges with a remark. In place, only those are evaluated whose bindings are made again. */
+export function evaluateExchanges(
   clusterState: ClusterState,
   queues: readonly PlannedQueue[],
   target: Target,
-): readonly Judged[] {
+): readonly Evaluated[] {
   const isNew = target.way === 'blue-green';
   const converted = new Set(
     queues.flatMap(({ queue, converts }) => (converts ? keyOf(queue.vhost, queue.name) : [])),
@@ -57,11 +57,11 @@ export function judgeExchanges(
 }
 
 /** The policies and operator policies with a key that the table lacks. In place, only those beside a queue that is converted. */
-export function judgePolicies(
+export function evaluatePolicies(
   clusterState: ClusterState,
   queues: readonly PlannedQueue[],
   { way }: Target,
-): readonly Judged[] {
+): readonly Evaluated[] {
   const touched = new Set(
     queues.flatMap(({ queue, converts }) =>
       converts ? queue.matches.map((each) => keyOf(queue.vhost, each)) : [],

@@ -143,7 +143,7 @@ async function problemsOf(
   const { playHosts } = context;
   const { brokers, harmful } = [...nodes.values()].every(isRunning)
     ? { brokers: statesOf(namesOf(playHosts), nodes), harmful: [] }
-    : await judgeStarts(nodes, context, repaired);
+    : await evaluateStarts(nodes, context, repaired);
   if (harmful.length > 0 || playHosts.some((host) => host.setting(joinSettings, 'rabbit_allow_partial')))
     return harmful;
   const founding = foundingOf(playHosts);
@@ -156,7 +156,7 @@ async function problemsOf(
 }
 
 /** No variable allows a run on a broker whose start would do harm: several roles start or restart brokers. */
-async function judgeStarts(nodes: Nodes, context: GateContext, repaired: readonly string[]) {
+async function evaluateStarts(nodes: Nodes, context: GateContext, repaired: readonly string[]) {
   const brokers = await asRepaired(await statesFrom(context, context.playHosts, nodes), context, repaired);
   const harmful = stateRefusals(brokers, (host) => {
     const node = nodes.get(host);

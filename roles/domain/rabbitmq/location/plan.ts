@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import type { HostView, StepContext, Task } from '../../../../lib/index.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { askBroker, isAlone, type Snapshot } from '../facts/snapshot.ts';
-import { judgeStandalone } from '../rules/standalone.ts';
+import { evaluateStandalone } from '../rules/standalone.ts';
 import { BROKER_SERVICE } from '../scripts/commands.ts';
 import { askLocation, type Location } from './fact.ts';
 import { mountProblem } from './mounts.ts';
@@ -87,7 +87,7 @@ function moveProblem(host: HostView, node: string, location: Location, broker: S
         : 'move to a new cluster with blue-green.ts',
     );
   if (host.setting(joinSettings, 'rabbit_allow_data_loss').includes(host.name)) return undefined;
-  const { standing, reason } = judgeStandalone(broker, [
+  const { standing, reason } = evaluateStandalone(broker, [
     'guest',
     host.setting(joinSettings, 'rabbit_admin_user'),
   ]);

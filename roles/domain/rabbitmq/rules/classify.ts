@@ -1,6 +1,6 @@
 import { isRunning, knownMembers, type Snapshot } from '../facts/snapshot.ts';
 import type { FounderView } from './founding-node.ts';
-import { judgeStandalone, type StandaloneState } from './standalone.ts';
+import { evaluateStandalone, type StandaloneState } from './standalone.ts';
 
 /**
  * How a node relates to the cluster that it should join.
@@ -27,7 +27,7 @@ export interface Classified {
  */
 export function classify(node: Snapshot, founder: FounderView, harmless: readonly string[]): Classified {
   const others = knownMembers(node).filter((member) => member !== node.node);
-  return others.length > 0 ? classifyMember(node, others, founder) : judgeStandalone(node, harmless);
+  return others.length > 0 ? classifyMember(node, others, founder) : evaluateStandalone(node, harmless);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { isRunning, knownMembers, type Snapshot } from '../facts/snapshot.ts';
 import type { Founding } from './founding.ts';
-import { judgeStandalone } from './standalone.ts';
+import { evaluateStandalone } from './standalone.ts';
 
 /** At least one host. */
 type Hosts = readonly [string, ...string[]];
@@ -84,7 +84,7 @@ function reportedMembers(
         other.node === name &&
         isRunning(other) &&
         !knownMembers(other).includes(node.node) &&
-        (knownMembers(other).length > 1 || judgeStandalone(other, harmless(host)).standing === 'data'),
+        (knownMembers(other).length > 1 || evaluateStandalone(other, harmless(host)).standing === 'data'),
     );
   return new Map(
     [...nodes].map(([host, node]) => {
@@ -123,7 +123,7 @@ function describe(
   const [host] = hosts;
   const node = nodes.get(host);
   if (node === undefined) return { ...common, holds: 'nothing', what: 'nothing' };
-  const { standing, reason } = judgeStandalone(node, harmless(host));
+  const { standing, reason } = evaluateStandalone(node, harmless(host));
   // Data that may be destroyed doesn't count, nor does a node that the others run without.
   const counts = !givenUp.includes(host) && knownMembers(node).length <= 1;
   const holds = counts && (standing === 'data' || standing === 'unknown') ? standing : 'nothing';

@@ -10,7 +10,7 @@ export type StandaloneState = 'blank' | 'empty' | 'data' | 'unknown';
  * Classifies a standalone node, which belongs to no cluster with others.
  * @param harmless users that don't count as data, because every cluster has them
  */
-export function judgeStandalone(
+export function evaluateStandalone(
   node: Snapshot,
   harmless: readonly string[],
 ): { readonly standing: StandaloneState; readonly reason: string } {

@@ -48,8 +48,8 @@ interface Cycle {
   readonly components?: Partial<Components>;
   /** Whether an earlier turn may move a virtual IP to this host, in check mode. */
   readonly mayMove?: boolean;
-  /** A gate has judged the cluster that remains, so the broker's own view does not count. */
-  readonly isJudged?: boolean;
+  /** A gate has evaluated the cluster that remains, so the broker's own view does not count. */
+  readonly isEvaluated?: boolean;
   /** Set if the change loads new settings, which a failure rolls back. */
   readonly settings?: NewSettings | undefined;
 }
@@ -77,7 +77,7 @@ export function brokerPhases(host: HostView, baseline: Baseline, cycle: Cycle): 
   ];
   return {
     check: [
-      ...(cycle.isJudged
+      ...(cycle.isEvaluated
         ? []
         : [safeToRestart(host.name, host.setting(configSettings, 'rabbit_config_restart_within'))]),
       ...(baseline.context.playHosts.length > 1

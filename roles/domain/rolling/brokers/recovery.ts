@@ -91,7 +91,7 @@ export async function recoverForRole<V>(
         rollback: settingsRollback(name, others, recoverBroker(host, proxies)),
       });
     const want = wants.get(name);
-    // With an alarm it would never get its cycle. This run may have corrected its files, so it loads them before it is judged.
+    // With an alarm it would never get its cycle. This run may have corrected its files, so it loads them before it is evaluated.
     if (want && ownAlarms(health.get(name)).length > 0) return [...trial([restarted(want)]), ...parts];
     return [...parts, ...trial(answers.get(name) === 'failing' ? [startedAgain(name)] : [])];
   };

@@ -2,7 +2,7 @@ import type {
   ClusterState,
   ObservedClient,
 } from '../../../../roles/domain/migration/report/cluster-state.ts';
-import { judge } from '../../../../roles/domain/migration/report/judge.ts';
+import { evaluate } from '../../../../roles/domain/migration/report/evaluate.ts';
 import type { Target } from '../../../../roles/domain/migration/report/model.ts';
 import { blockersOf, reportOf } from '../../../../roles/domain/migration/report/render.ts';
 import type { Policy } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
@@ -35,8 +35,8 @@ export const client = (more: Partial<ObservedClient>): ObservedClient => ({
   ...more,
 });
 
-/** Judges a move from 3.10 to 4.1, unless the arguments say otherwise. `of` gives the outcome and the rules of one subject. */
-export function judged(given: Partial<ClusterState>, wanted: Partial<Target> = {}) {
+/** Evaluates a move from 3.10 to 4.1, unless the arguments say otherwise. `of` gives the outcome and the rules of one subject. */
+export function evaluated(given: Partial<ClusterState>, wanted: Partial<Target> = {}) {
   const clusterState: ClusterState = {
     ...{
       version: '3.10.8',
@@ -60,15 +60,15 @@ export function judged(given: Partial<ClusterState>, wanted: Partial<Target> = {
     },
     ...wanted,
   };
-  const judgement = judge(clusterState, target);
+  const evaluation = evaluate(clusterState, target);
   const of = (id: string) => {
-    const found = judgement.verdicts.find((each) => each.id === id);
+    const found = evaluation.verdicts.find((each) => each.id === id);
     return [found?.outcome, ...(found?.remarks.map(({ rule }) => rule) ?? [])].join(' ');
   };
   return {
-    ...judgement,
+    ...evaluation,
     of,
-    blockers: blockersOf(judgement),
-    text: reportOf(clusterState, target, judgement).text,
+    blockers: blockersOf(evaluation),
+    text: reportOf(clusterState, target, evaluation).text,
   };
 }

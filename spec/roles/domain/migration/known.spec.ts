@@ -8,7 +8,7 @@ import type {
 } from '../../../../roles/domain/migration/report/cluster-state.ts';
 import { keptDefaultTypes } from '../../../../roles/domain/migration/report/default-type.ts';
 import type { Target } from '../../../../roles/domain/migration/report/model.ts';
-import { client, filled, judged, policy } from './judged.ts';
+import { client, evaluated, filled, policy } from './judged.ts';
 import { queue } from './surveyed.ts';
 
 const IN_PLACE = { way: 'in-place', version: '4.0.5' } as const;
@@ -77,13 +77,13 @@ describe('what a migration understands', () => {
   ];
   for (const [what, given, verdict, target] of queues)
     it(`judges a queue with ${what}`, () =>
-      assert.equal(judged({ queues: [queue('q', given)] }, target).of(given.name ?? 'q'), verdict));
+      assert.equal(evaluated({ queues: [queue('q', given)] }, target).of(given.name ?? 'q'), verdict));
 
   it('names the users who could not reply to the exchange of a moved message, and blocks for Celery', () => {
     const queues = [queue('q', { ...filled(1, 1), barredReaders: ['worker'] })];
-    assert.equal(judged({ queues }).of('q'), 'moves with a difference exchange reply');
+    assert.equal(evaluated({ queues }).of('q'), 'moves with a difference exchange reply');
     assert.match(
-      judged({ queues, exchanges: [exchange('celery')] }).blockers.join(),
+      evaluated({ queues, exchanges: [exchange('celery')] }).blockers.join(),
       /^q: worker may not publish/,
     );
   });
@@ -91,7 +91,7 @@ describe('what a migration understands', () => {
   it('keeps x-queue-version of a queue that stays classic, whose clients send it again', () => {
     const planned = (value: number, version: string) => {
       const queues = [queue('q', { durable: false, arguments: { 'x-queue-version': value } })];
-      const result = judged({ queues }, { version, permitted: { transient_nonexcl_queues: true } });
+      const result = evaluated({ queues }, { version, permitted: { transient_nonexcl_queues: true } });
       return [result.queues[0]?.dropped, result.of('q')];
     };
     assert.deepEqual(planned(1, '4.0.5'), [[], 'stays classic classic']);
@@ -100,20 +100,20 @@ describe('what a migration understands', () => {
   });
 
   it('blocks an expiry that comes from a policy', () => {
-    assert.equal(judged(ruled({}, { expires: 1e6 })).of('q'), 'blocks renewal');
+    assert.equal(evaluated(ruled({}, { expires: 1e6 })).of('q'), 'blocks renewal');
   });
 
   it('knows whether the argument or the policy wins', () => {
     const rejects = { arguments: { 'x-overflow': 'reject-publish' } };
     assert.match(
-      judged(ruled(rejects, { overflow: 'drop-head' })).blockers.join(),
+      evaluated(ruled(rejects, { overflow: 'drop-head' })).blockers.join(),
       /overflow from "reject-publish" to "drop-head" \(x-overflow and the policy disagree/,
     );
-    assert.equal(judged(ruled(rejects, { overflow: 'reject-publish' })).of('q'), 'moves as it is');
+    assert.equal(evaluated(ruled(rejects, { overflow: 'reject-publish' })).of('q'), 'moves as it is');
     const high = { ...filled(3, 3), arguments: { 'x-max-length': 100 } };
-    assert.equal(judged(ruled(high, { 'max-length': 2 })).of('q'), 'blocks limit exchange');
+    assert.equal(evaluated(ruled(high, { 'max-length': 2 })).of('q'), 'blocks limit exchange');
     const expiring = ruled({ arguments: { 'x-expires': 1e6 }, consumers: 1 }, { expires: 2e6 });
-    const on = (version: string) => judged({ ...expiring, version }, { ...IN_PLACE, version }).of('q');
+    const on = (version: string) => evaluated({ ...expiring, version }, { ...IN_PLACE, version }).of('q');
     assert.deepEqual(
       [on('3.13.7'), on('4.0.5')],
       ['blocks policy renewal', 'moves with a difference renewal'],
@@ -123,18 +123,18 @@ describe('what a migration understands', () => {
   it('blocks an unknown key once, at its policy', () => {
     const clusterState = ruled({}, { 'shards-per-node': 2 });
     assert.deepEqual(
-      [judged(clusterState).of('policy:p'), judged(clusterState).of('q')],
+      [evaluated(clusterState).of('policy:p'), evaluated(clusterState).of('q')],
       ['blocks unknown', 'moves as it is'],
     );
-    assert.equal(judged({ operatorPolicies: clusterState.policies }).of('policy:p'), 'blocks unknown');
-    assert.equal(judged(clusterState, IN_PLACE).of('policy:p'), 'blocks unknown');
-    assert.deepEqual(judged(clusterState, { ...IN_PLACE, classic: ['q'] }).blockers, []);
+    assert.equal(evaluated({ operatorPolicies: clusterState.policies }).of('policy:p'), 'blocks unknown');
+    assert.equal(evaluated(clusterState, IN_PLACE).of('policy:p'), 'blocks unknown');
+    assert.deepEqual(evaluated(clusterState, { ...IN_PLACE, classic: ['q'] }).blockers, []);
   });
 
   it('blocks queues whose quorum queues would have one name', () => {
     const pair = [queue('eu_orders', { vhost: 'shop' }), queue('orders', { vhost: 'shop_eu' })];
     const converted = (target: Partial<Target>, given = pair) => {
-      const result = judged({ queues: given }, target);
+      const result = evaluated({ queues: given }, target);
       return [result.blockers.length, ...result.queues.map(({ converts }) => converts)];
     };
     assert.deepEqual(converted({}), [2, false, false]);
@@ -149,7 +149,7 @@ describe('what a migration understands', () => {
     const exchanges = [exchange('hash', 'x-consistent-hash', { 'hash-header': 'shard' })];
     const clusterState = { queues: [queue('q'), queue('other')], exchanges, bindings: [binding('hash')] };
     const named = (version: string, target: Partial<Target> = {}) =>
-      judged({ ...clusterState, version }, target)
+      evaluated({ ...clusterState, version }, target)
         .verdicts.flatMap(({ id, remarks }) => (id === 'exchange:hash' ? remarks : []))
         .map(({ rule, queues }) => `${rule} ${queues}`);
     assert.deepEqual(named('3.12.14'), ['hash-header q']);
@@ -161,7 +161,7 @@ describe('what a migration understands', () => {
     const named = (version: string, to: string, given: Partial<ObservedQueue>, limit?: number) => {
       const definition = { 'delivery-limit': limit };
       const policies = limit === undefined ? [] : [policy('own', definition, { applyTo: 'quorum_queues' })];
-      return judged({ version, queues: [queue('q', given)] }, { version: to, policies })
+      return evaluated({ version, queues: [queue('q', given)] }, { version: to, policies })
         .verdicts.flatMap(({ id, remarks }) => (id === 'cluster:requeue' ? remarks : []))
         .map(({ reason, queues }) => `${queues} ${/get a limit|no limit/.exec(reason)}`)
         .join();
@@ -207,7 +207,7 @@ describe('what a migration understands', () => {
       ...[binding('headers', { 'x-match': 'any-with-x', 'x-own': 1 }), binding('filter', { 'x-filter': 1 })],
     ];
     const named = (target: Partial<Target>) =>
-      judged({ queues: [queue('q'), queue('own', { exclusive: true })], exchanges, bindings }, target)
+      evaluated({ queues: [queue('q'), queue('own', { exclusive: true })], exchanges, bindings }, target)
         .verdicts.filter(({ name }) => exchanges.some((each) => each.name === name))
         .map(({ id, outcome }) => `${id} ${outcome}`);
     const both = ['exchange:hash moves with a difference', 'cluster:late blocks', 'exchange:filter blocks'];
@@ -226,19 +226,19 @@ describe('what a migration understands', () => {
   ] as const)
     it(`judges a client of ${protocol}, also at the address of a proxy`, () => {
       const clusterState = { queues: [queue('q')], clients: [client({ protocol })] };
-      assert.equal(judged(clusterState, { proxies: ['192.0.2.1'] }).of('client:app'), blueGreen);
-      assert.equal(judged(clusterState, IN_PLACE).of('client:app'), inPlace);
+      assert.equal(evaluated(clusterState, { proxies: ['192.0.2.1'] }).of('client:app'), blueGreen);
+      assert.equal(evaluated(clusterState, IN_PLACE).of('client:app'), inPlace);
     });
 
   it('lets the proxies switch the protocols that they have ports for', () => {
     const services = ['mqtt', 'stomp', 'stream'];
     const verdict = (protocol: string, proxy = '192.0.2.1') =>
-      judged({ clients: [client({ protocol })] }, { proxies: [proxy], services }).of('client:app');
+      evaluated({ clients: [client({ protocol })] }, { proxies: [proxy], services }).of('client:app');
     assert.deepEqual(
       [verdict('MQTT'), verdict('STOMP'), verdict('STOMP', '192.0.2.9'), verdict('stream')],
       ['moves as it is', 'moves as it is', 'blocks past-proxies', 'blocks protocol'],
     );
-    const { verdicts } = judged({ listeners: services }, { services });
+    const { verdicts } = evaluated({ listeners: services }, { services });
     assert.deepEqual(
       verdicts.filter(({ outcome }) => outcome === 'blocks').map(({ id }) => id),
       ['cluster:retained'],
@@ -248,12 +248,12 @@ describe('what a migration understands', () => {
   it('blocks oslo.messaging where its login would be refused', () => {
     const label = 'nova-api:71:0b0f6c1e-6f0a-4c55-9d0e-3f1b2a4c5d6e';
     const clusterState = { queues: [queue('q')], clients: [client({ label })] };
-    assert.equal(judged(clusterState, IN_PLACE).of(`client:${label}`), 'blocks refused-login');
-    assert.equal(judged(clusterState).of(`client:${label}`), 'moves as it is');
+    assert.equal(evaluated(clusterState, IN_PLACE).of(`client:${label}`), 'blocks refused-login');
+    assert.equal(evaluated(clusterState).of(`client:${label}`), 'moves as it is');
   });
 
   it('names a dynamic shovel once, and listeners that no proxy switches', () => {
-    const { verdicts, text } = judged({
+    const { verdicts, text } = evaluated({
       links: [{ vhost: '/', component: 'shovel', name: 's' }],
       clients: [client({ protocol: 'Direct', label: 'Shovel s' })],
       listeners: ['amqp', 'clustering', 'http', 'http/web-stomp', 'mqtt'],
@@ -268,7 +268,7 @@ describe('what a migration understands', () => {
   it('judges the arguments of consumers', () => {
     const verdict = (name: string, target: Partial<Target>) => {
       const consumers = [{ queue: 'q', exclusive: false, globalQos: false, arguments: { [name]: 1 } }];
-      return judged({ queues: [queue('q')], clients: [client({ consumers })] }, target).of('client:app');
+      return evaluated({ queues: [queue('q')], clients: [client({ consumers })] }, target).of('client:app');
     };
     assert.equal(
       verdict('x-cancel-on-ha-failover', { ...IN_PLACE, version: '3.13.7' }),
@@ -283,9 +283,9 @@ describe('what a migration understands', () => {
 
   it('names global QoS that the new cluster ignores, also on a classic queue', () => {
     const clients = [client({ consumers: [{ queue: 'q', exclusive: false, globalQos: true }] })];
-    const { text } = judged({ queues: [queue('q')], clients }, { version: '4.3.0', classic: ['q'] });
+    const { text } = evaluated({ queues: [queue('q')], clients }, { version: '4.3.0', classic: ['q'] });
     assert.match(text, /stalls, as Celery does/);
-    assert.doesNotMatch(judged({ queues: [queue('q')], clients }).text, /permit\.global_qos/);
+    assert.doesNotMatch(evaluated({ queues: [queue('q')], clients }).text, /permit\.global_qos/);
   });
 
   it('lists the queues whose messages may be reordered or counted anew', () => {
@@ -294,7 +294,7 @@ describe('what a migration understands', () => {
       queue('retry', { durable: false, arguments: { 'x-dead-letter-exchange': '' } }),
     ];
     const listed = (id: string, version: string) =>
-      judged({ queues, version }).verdicts.find((each) => each.id === id)?.remarks[0]?.queues;
+      evaluated({ queues, version }).verdicts.find((each) => each.id === id)?.remarks[0]?.queues;
     assert.deepEqual(listed('cluster:priority', '3.10.8'), ['plain']);
     assert.deepEqual(listed('cluster:x-death', '3.10.8'), ['retry']);
     assert.equal(listed('cluster:x-death', '4.0.5'), undefined);
@@ -302,10 +302,10 @@ describe('what a migration understands', () => {
 });
 
 describe('the default queue type after a migration', () => {
-  const typeOf = ({ defaultTypes }: ReturnType<typeof judged>) => defaultTypes[0]?.type;
+  const typeOf = ({ defaultTypes }: ReturnType<typeof evaluated>) => defaultTypes[0]?.type;
 
   it('is quorum, with a warning about delay queues', () => {
-    const result = judged({ queues: [queue('q')] });
+    const result = evaluated({ queues: [queue('q')] });
     assert.deepEqual(
       [typeOf(result), result.of('vhost:/')],
       ['quorum', 'moves with a difference default-type'],
@@ -314,7 +314,7 @@ describe('the default queue type after a migration', () => {
 
   it('stays what it was if the inventory keeps it', () => {
     const kept = (defaultType: string | null) =>
-      typeOf(judged({ vhosts: [{ name: '/', largest: 0, defaultType }] }, { keptDefaultTypes: ['/'] }));
+      typeOf(evaluated({ vhosts: [{ name: '/', largest: 0, defaultType }] }, { keptDefaultTypes: ['/'] }));
     assert.deepEqual([null, 'undefined', 'quorum', 'stream'].map(kept), [
       'classic',
       'classic',
@@ -335,9 +335,9 @@ describe('the default queue type after a migration', () => {
 
   it('blocks a delay queue, which stays classic, until new ones stay classic too', () => {
     const clusterState = { queues: [queue('delay', { arguments: DELAY }), queue('due')] };
-    assert.equal(judged(clusterState).of('delay'), 'blocks classic default-type');
+    assert.equal(evaluated(clusterState).of('delay'), 'blocks classic default-type');
     for (const remedy of [{ keptDefaultTypes: ['/'] }, { classic: ['vhost:/'] }, { classic: ['due'] }]) {
-      const result = judged(clusterState, remedy);
+      const result = evaluated(clusterState, remedy);
       assert.deepEqual(
         [result.blockers, typeOf(result), result.of('delay')],
         [[], 'classic', 'stays classic classic'],
@@ -347,14 +347,14 @@ describe('the default queue type after a migration', () => {
 
   it('blocks for Symfony and Celery while their queues and workers are away', () => {
     const clusterState = (name: string) => ({ exchanges: [exchange(name)], queues: [queue('q')] });
-    assert.equal(judged(clusterState('delays')).of('vhost:/'), 'blocks default-type');
-    assert.deepEqual(judged(clusterState('delays'), { keptDefaultTypes: ['/'] }).blockers, []);
+    assert.equal(evaluated(clusterState('delays')).of('vhost:/'), 'blocks default-type');
+    assert.deepEqual(evaluated(clusterState('delays'), { keptDefaultTypes: ['/'] }).blockers, []);
     assert.match(
-      judged(clusterState('celery.pidbox')).blockers.join(),
+      evaluated(clusterState('celery.pidbox')).blockers.join(),
       /that concerns q; .* --classic vhost:\//,
     );
-    assert.deepEqual(judged(clusterState('celery.pidbox'), { classic: ['vhost:/'] }).blockers, []);
-    assert.match(judged({ exchanges: [exchange('celeryev')] }).blockers.join(), /concerns its new queues/);
-    assert.deepEqual(judged({}, { classic: ['vhost:typo'] }).unusedClassic, ['vhost:typo']);
+    assert.deepEqual(evaluated(clusterState('celery.pidbox'), { classic: ['vhost:/'] }).blockers, []);
+    assert.match(evaluated({ exchanges: [exchange('celeryev')] }).blockers.join(), /concerns its new queues/);
+    assert.deepEqual(evaluated({}, { classic: ['vhost:typo'] }).unusedClassic, ['vhost:typo']);
   });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { ObservedQueue } from '../../../../roles/domain/migration/report/cluster-state.ts';
 import type { Target } from '../../../../roles/domain/migration/report/model.ts';
 import type { Policy } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
-import { client, filled, judged, MIB, policy } from './judged.ts';
+import { client, evaluated, filled, MIB, policy } from './judged.ts';
 import { queue } from './surveyed.ts';
 
 describe('the report of a migration', () => {
@@ -69,11 +69,11 @@ describe('the report of a migration', () => {
   ];
   for (const [what, given, verdict, target] of cases)
     it(`judges ${what}`, () =>
-      assert.equal(judged({ queues: [queue('q', given)] }, target).of(given.name ?? 'q'), verdict));
+      assert.equal(evaluated({ queues: [queue('q', given)] }, target).of(given.name ?? 'q'), verdict));
 
   it('blocks messages of unknown sizes from 4.4.1, whose shovels drop those that are too large', () => {
     const queues = [queue('q', { type: 'quorum', ...filled(100_000, 100 * MIB) })];
-    const from = (version: string) => judged({ version, queues }, { version: '4.4.1' }).of('q');
+    const from = (version: string) => evaluated({ version, queues }, { version: '4.4.1' }).of('q');
     assert.equal(from('4.4.0'), 'moves with a difference message-size exchange');
     assert.equal(from('4.4.1'), 'blocks message-size exchange');
   });
@@ -81,21 +81,22 @@ describe('the report of a migration', () => {
   it('blocks the overflow mode of at-least-once dead-lettering only for a queue with a limit', () => {
     const definition = { 'dead-letter-strategy': 'at-least-once', overflow: 'reject-publish' };
     const policies = [{ vhost: '/', name: 'p', pattern: 'q', applyTo: 'queues', priority: 0, definition }];
-    const of = (given = {}) => judged({ queues: [queue('q', { arguments: given })] }, { policies }).of('q');
+    const of = (given = {}) =>
+      evaluated({ queues: [queue('q', { arguments: given })] }, { policies }).of('q');
     assert.equal(of(), 'moves as it is');
     assert.match(String(of({ 'x-max-length': 5 })), /^blocks policy/);
   });
 
   it('says what a queue loses', () => {
     const text = (given: Partial<ObservedQueue>, version: string) =>
-      judged({ queues: [queue('q', given)] }, { version }).text;
+      evaluated({ queues: [queue('q', given)] }, { version }).text;
     assert.match(text({ arguments: { 'x-max-priority': 9 } }, '4.3.0'), /32 strict priorities/);
     assert.match(text({ autoDelete: true, effective: { 'ha-mode': 'all' } }, '4.1.3'), /loses its mirrors/);
   });
 
   it('suspects only the queues that can hold the large message of a virtual host', () => {
     const queues = [queue('a', filled(1000, 21 * MIB)), queue('b', filled(1000, 17 * MIB))];
-    const { of } = judged({ queues, vhosts: [{ name: '/', largest: 20 * MIB }] });
+    const { of } = evaluated({ queues, vhosts: [{ name: '/', largest: 20 * MIB }] });
     assert.deepEqual(
       [of('a'), of('b')],
       ['blocks message-size exchange', 'moves with a difference exchange'],
@@ -107,8 +108,8 @@ describe('the report of a migration', () => {
       client({ label: 'billing', consumers: [{ queue: 'q', exclusive: true, globalQos: true }] }),
     ];
     const clusterState = { queues: [queue('q')], clients };
-    assert.equal(judged(clusterState).of('client:billing'), 'blocks global-qos exclusive-consumer');
-    const kept = judged(clusterState, { classic: ['q'] });
+    assert.equal(evaluated(clusterState).of('client:billing'), 'blocks global-qos exclusive-consumer');
+    const kept = evaluated(clusterState, { classic: ['q'] });
     assert.equal(kept.of('client:billing'), 'moves as it is');
     assert.deepEqual(kept.defaultTypes, [{ vhost: '/', type: 'classic' }]);
   });
@@ -116,25 +117,25 @@ describe('the report of a migration', () => {
   it('blocks small frames from 4.1 on, and clients past the proxies', () => {
     const clients = [client({ frameMax: 4096 })];
     assert.equal(
-      judged({ clients }, { version: '4.0.5' }).of('client:app'),
+      evaluated({ clients }, { version: '4.0.5' }).of('client:app'),
       'moves with a difference frame-max',
     );
     assert.equal(
-      judged({ clients }, { proxies: ['192.0.2.11'] }).of('client:app'),
+      evaluated({ clients }, { proxies: ['192.0.2.11'] }).of('client:app'),
       'blocks frame-max past-proxies',
     );
   });
 
   it('blocks a backlog that does not fit on the disk', () => {
     const disks = [{ node: 'rabbit@a', free: 60 * MIB, limit: 50 * MIB }];
-    const { blockers } = judged({ queues: [queue('q', filled(10, 8 * MIB))] }, { disks });
+    const { blockers } = evaluated({ queues: [queue('q', filled(10, 8 * MIB))] }, { disks });
     assert.match(blockers.join(), /needs up to 16 MiB .* rabbit@a has 10 MiB.*--accept cluster:disk/);
   });
 
   it('accepts a blocker by its name, but not by one that two virtual hosts have', () => {
     const queues = ['a', 'b'].map((vhost) => queue('q', { vhost, running: false }));
-    assert.deepEqual(judged({ queues }, { accept: ['q'] }).unusedAccept, ['q']);
-    const { blockers, text } = judged({ queues }, { accept: ['a/q'], classic: ['typo'] });
+    assert.deepEqual(evaluated({ queues }, { accept: ['q'] }).unusedAccept, ['q']);
+    const { blockers, text } = evaluated({ queues }, { accept: ['a/q'], classic: ['typo'] });
     assert.deepEqual(
       blockers.map((each) => each.slice(0, 14)),
       ['--classic typo', 'b/q: it is dow'],
@@ -143,12 +144,13 @@ describe('the report of a migration', () => {
   });
 
   it('prints no control character of a name', () => {
-    assert.match(judged({ queues: [queue('a\x1b[2J')] }).text, /a\\x1b\[2J/);
+    assert.match(evaluated({ queues: [queue('a\x1b[2J')] }).text, /a\\x1b\[2J/);
   });
 
   it('estimates a longer pause for a backlog, unless it moves later', () => {
     const seconds = (messages: number, shortestPause = false) =>
-      judged({ queues: [queue('q', filled(messages, messages))] }, { shortestPause }).pauses[0]?.seconds ?? 0;
+      evaluated({ queues: [queue('q', filled(messages, messages))] }, { shortestPause }).pauses[0]?.seconds ??
+      0;
     assert.ok(seconds(100_000) > seconds(0));
     assert.equal(seconds(100_000, true), seconds(0));
   });
@@ -159,7 +161,7 @@ describe('the report of a migration', () => {
   ] as const)
     it(`estimates a little more than the measured ${measured} s of ${way}`, () => {
       const queues = Array.from({ length: count }, (_, at) => queue(`q${at}`, filled(500, 100_000)));
-      const seconds = judged({ queues }, { way }).pauses[0]?.seconds ?? 0;
+      const seconds = evaluated({ queues }, { way }).pauses[0]?.seconds ?? 0;
       assert.ok(seconds >= measured && seconds < measured * 1.3, String(seconds));
     });
 });
@@ -174,13 +176,13 @@ describe('policies for quorum queues', () => {
   };
 
   it('keep their name, TTL, limits and dead-lettering on a new cluster', () => {
-    const { policies, of } = judged(clusterState);
+    const { policies, of } = evaluated(clusterState);
     assert.deepEqual(policies.final, [policy('p', limits)]);
     assert.equal(of('q'), 'moves as it is');
   });
 
   it('get a twin in place', () => {
-    const { policies, of } = judged(
+    const { policies, of } = evaluated(
       { ...clusterState, version: '3.13.7' },
       { way: 'in-place', version: '3.13.7' },
     );
@@ -192,7 +194,7 @@ describe('policies for quorum queues', () => {
 
   it('still hide a policy of lower priority if they only mirrored', () => {
     const policies = [policy('ha', mirrors, { priority: 1 }), policy('short', { 'message-ttl': 1 })];
-    const result = judged({ policies, queues: [queue('q', { matches: ['.*'], effective: mirrors })] });
+    const result = evaluated({ policies, queues: [queue('q', { matches: ['.*'], effective: mirrors })] });
     assert.deepEqual(
       result.policies.final.map(({ name }) => name),
       ['ha', 'short'],
@@ -201,7 +203,7 @@ describe('policies for quorum queues', () => {
   });
 
   it('block where a quorum queue would get a TTL that it did not have', () => {
-    const { blockers } = judged({
+    const { blockers } = evaluated({
       ...clusterState,
       queues: [queue('q', { type: 'quorum', matches: ['.*'] })],
     });
@@ -210,22 +212,25 @@ describe('policies for quorum queues', () => {
 
   it('block where the policy of the inventory lacks what the old one had', () => {
     const own = policy('p', { 'delivery-limit': 20 }, { applyTo: 'quorum_queues' });
-    assert.match(judged(clusterState, { policies: [own] }).blockers.join(), /message-ttl from 5 to none/);
+    assert.match(evaluated(clusterState, { policies: [own] }).blockers.join(), /message-ttl from 5 to none/);
   });
 
   it('leave the old policy to the queues that stay classic', () => {
     const own = policy('p', limits, { applyTo: 'quorum_queues' });
-    assert.deepEqual(judged(clusterState, { policies: [own] }).policies.final, [
+    assert.deepEqual(evaluated(clusterState, { policies: [own] }).policies.final, [
       policy('p-classic', limits, { applyTo: 'classic_queues' }),
     ]);
-    assert.deepEqual(judged({ version: '3.13.7', policies: [own] }, { policies: [own] }).policies.final, []);
+    assert.deepEqual(
+      evaluated({ version: '3.13.7', policies: [own] }, { policies: [own] }).policies.final,
+      [],
+    );
   });
 
   it("add no rival to the inventory's policy in a further run", () => {
     const own = policy('p', limits, { applyTo: 'quorum_queues' });
     const left = policy('p-classic', limits, { applyTo: 'classic_queues' });
     const given = { version: '3.13.7', policies: [own, left] };
-    const { policies } = judged(given, { way: 'in-place', version: '3.13.7', policies: [own] });
+    const { policies } = evaluated(given, { way: 'in-place', version: '3.13.7', policies: [own] });
     assert.deepEqual(policies, { twins: [], final: [left] });
   });
 
@@ -233,7 +238,7 @@ describe('policies for quorum queues', () => {
     const existing = policy('q', limits, { applyTo: 'quorum_queues' });
     const classic = policy('p', limits, { applyTo: 'classic_queues' });
     const twinsBeside = (other: typeof existing, policies: (typeof existing)[] = []) =>
-      judged(
+      evaluated(
         { version: '4.1.3', policies: [other, classic] },
         { way: 'in-place', version: '4.1.3', policies },
       ).policies.twins.map(({ name }) => name);
@@ -255,7 +260,7 @@ describe('policies for quorum queues', () => {
   it('get no second twin in a further run', () => {
     const twin = policy('p-quorum', limits, { applyTo: 'quorum_queues' });
     const given = { version: '3.13.7', policies: [policy('p', definition, { applyTo: 'all' }), twin] };
-    assert.deepEqual(judged(given, { way: 'in-place', version: '3.13.7' }).policies, {
+    assert.deepEqual(evaluated(given, { way: 'in-place', version: '3.13.7' }).policies, {
       twins: [],
       final: [policy('p', { ...limits, 'queue-mode': 'lazy' }, { applyTo: 'all' }), twin],
     });
@@ -263,7 +268,7 @@ describe('policies for quorum queues', () => {
 
   it('translate the locator and the overflow', () => {
     const old = { 'queue-master-locator': 'client-local', overflow: 'reject-publish-dlx' };
-    const { twins } = judged({ policies: [policy('p', old)] }).policies;
+    const { twins } = evaluated({ policies: [policy('p', old)] }).policies;
     assert.deepEqual(
       twins.map((each) => each.definition),
       [{ 'queue-leader-locator': 'client-local', overflow: 'reject-publish' }],
@@ -273,7 +278,7 @@ describe('policies for quorum queues', () => {
   it('match a new pattern of the inventory themselves', () => {
     const verdict = (pattern: string) => {
       const policies = [policy('own', { 'message-ttl': 1 }, { pattern })];
-      return judged({ queues: [queue('q')] }, { policies }).of('q');
+      return evaluated({ queues: [queue('q')] }, { policies }).of('q');
     };
     assert.equal(verdict('^Q$'), 'moves as it is');
     assert.equal(verdict('(?i)^Q$'), 'blocks policy');
@@ -283,15 +288,19 @@ describe('policies for quorum queues', () => {
   it('name a tie of priorities, and a policy that is gone', () => {
     const tied = [policy('a', { 'message-ttl': 1 }), policy('b', { 'message-ttl': 2 })];
     const queues = [queue('q', { matches: ['.*'], effective: { 'message-ttl': 1 } })];
-    assert.match(judged({ policies: tied, queues }).blockers.join(), /policy b would apply, or another one/);
-    assert.match(judged({ queues }).blockers.join(), /no policy would apply.*from 1 to none/);
+    assert.match(
+      evaluated({ policies: tied, queues }).blockers.join(),
+      /policy b would apply, or another one/,
+    );
+    assert.match(evaluated({ queues }).blockers.join(), /no policy would apply.*from 1 to none/);
   });
 
   it('apply to a stream only with keys that streams know', () => {
     const verdict = (keys: Policy['definition']) =>
-      judged({ policies: [policy('p', keys)], queues: [queue('s', { type: 'stream', matches: ['.*'] })] }).of(
-        's',
-      );
+      evaluated({
+        policies: [policy('p', keys)],
+        queues: [queue('s', { type: 'stream', matches: ['.*'] })],
+      }).of('s');
     assert.equal(verdict({ 'ha-mode': 'all', 'max-age': '1h', 'message-ttl': 1 }), 'moves as it is');
     assert.equal(verdict({ 'ha-mode': 'all', 'max-age': '1h' }), 'blocks policy');
   });
@@ -299,7 +308,7 @@ describe('policies for quorum queues', () => {
   it('keep the limits of operator policies', () => {
     const operatorPolicies = [policy('cap', { 'max-length': 2, 'ha-mode': 'all' })];
     const queues = [queue('q', { matches: ['.*'], effective: { ...definition, 'max-length': 2 } })];
-    const result = judged({ ...clusterState, version: '3.13.7', operatorPolicies, queues });
+    const result = evaluated({ ...clusterState, version: '3.13.7', operatorPolicies, queues });
     assert.deepEqual(result.operatorPolicies.final, [policy('cap', { 'max-length': 2 })]);
     assert.equal(result.of('q'), 'moves as it is');
   });

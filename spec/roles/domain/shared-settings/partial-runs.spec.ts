@@ -61,7 +61,7 @@ describe('a partial run is rejected exactly if it would break the cluster @full'
   after(() => rmSync(directory, { recursive: true }));
 
   /** @returns the number of rejected runs */
-  async function judge(transition: Transition): Promise<number> {
+  async function evaluate(transition: Transition): Promise<number> {
     if (transition.effects.length === 0) return 0;
     // Values that also break a full run belong to validation and rollback.
     const unrelated = [...faultsOf(transition.before), ...faultsOf(worldAfter(transition, {}))];
@@ -87,11 +87,11 @@ describe('a partial run is rejected exactly if it would break the cluster @full'
     return rejected;
   }
 
-  async function judgeAll(inventories: readonly Values[], version?: string): Promise<number> {
+  async function evaluateAll(inventories: readonly Values[], version?: string): Promise<number> {
     const complete = inventories.map((values) => ({ ...BASE, ...values }));
     let rejected = 0;
     for (const transition of await transitionsOf(playbook, complete, version))
-      rejected += await judge(transition);
+      rejected += await evaluate(transition);
     return rejected;
   }
 
@@ -115,7 +115,7 @@ describe('a partial run is rejected exactly if it would break the cluster @full'
             ...own.map((each) => each.along?.(value)),
           );
           try {
-            return void (await judgeAll([beside, changed, beside], version));
+            return void (await evaluateAll([beside, changed, beside], version));
           } catch (error) {
             if (!(error instanceof PlayError)) throw error;
             errors.push(error.message);
@@ -126,7 +126,7 @@ describe('a partial run is rejected exactly if it would break the cluster @full'
     });
 
   for (const [name, inventories] of Object.entries(COMBINED))
-    it(`for ${name}`, async () => assert.ok((await judgeAll(inventories)) > 0));
+    it(`for ${name}`, async () => assert.ok((await evaluateAll(inventories)) > 0));
 
   it('for a new authority of TLS between nodes', async () => {
     const inventories = ['old', 'new'].map((name) => {
@@ -138,7 +138,7 @@ describe('a partial run is rejected exactly if it would break the cluster @full'
       });
       return { rabbit_config_tls_inter_node: true, ...Object.fromEntries(files) };
     });
-    assert.ok((await judgeAll(inventories)) > 0);
+    assert.ok((await evaluateAll(inventories)) > 0);
   });
 });
 

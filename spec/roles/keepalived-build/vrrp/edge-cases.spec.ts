@@ -5,7 +5,7 @@ import {
   lintCheckScript,
   stopsKeepalived,
 } from '../../../../roles/keepalived-build/vrrp/check-script.ts';
-import { groupsOf, lintVrrp } from '../../../../roles/keepalived-build/vrrp/judge.ts';
+import { groupsOf, lintVrrp } from '../../../../roles/keepalived-build/vrrp/lint-group.ts';
 import {
   electHolder,
   explainPriority,

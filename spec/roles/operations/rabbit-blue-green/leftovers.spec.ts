@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Play } from '../../../../lib/index.ts';
 import type { ClusterState } from '../../../../roles/domain/migration/report/cluster-state.ts';
-import { judge } from '../../../../roles/domain/migration/report/judge.ts';
+import { evaluate } from '../../../../roles/domain/migration/report/evaluate.ts';
 import { leftovers } from '../../../../roles/operations/rabbit-blue-green/leftovers.ts';
 import { pausePlay } from '../../../../roles/operations/rabbit-blue-green/pause.ts';
 import { definitionsCopied, prepared } from '../../../../roles/operations/rabbit-blue-green/prepare.ts';
@@ -39,7 +39,7 @@ describe('what changes on the old cluster during blue-green.ts', () => {
   function pauses(copied: Partial<ClusterState>, now: Partial<ClusterState>) {
     const made = simulation({ details: { stage: 'preparing' }, surveys: { old: now } });
     const clusterState = clusterStateWith(copied);
-    const old = { clusterState, entities: entities(), terms: [], judgement: judge(clusterState, target) };
+    const old = { clusterState, entities: entities(), terms: [], evaluation: evaluate(clusterState, target) };
     made.context.handOff(prepared, { old, target, defined: [], copied: [] });
     return made.run([pausePlay(params)]);
   }
@@ -80,7 +80,7 @@ describe('settings that only the new queues obey', () => {
       arguments: { 'x-consumer-timeout': 60000 },
       effective: { 'delivery-limit': 1 },
     });
-    const said = JSON.stringify(judge(clusterStateWith({ queues: [late] }), target).verdicts);
+    const said = JSON.stringify(evaluate(clusterStateWith({ queues: [late] }), target).verdicts);
     assert.match(said, /consumer timeout of 60 s/);
     assert.match(said, /has delivery-limit 1,/);
   });

@@ -3,7 +3,7 @@ import type {
   ClusterState,
   ObservedClient,
 } from '../../../../roles/domain/migration/report/cluster-state.ts';
-import { judge } from '../../../../roles/domain/migration/report/judge.ts';
+import { evaluate } from '../../../../roles/domain/migration/report/evaluate.ts';
 import { restPlay } from '../../../../roles/operations/rabbit-blue-green/finish.ts';
 import { pausePlay } from '../../../../roles/operations/rabbit-blue-green/pause.ts';
 import { prepared } from '../../../../roles/operations/rabbit-blue-green/prepare.ts';
@@ -38,7 +38,7 @@ describe('clients that the switch does not reach', () => {
       classic: [],
       accept,
     } as const;
-    const old = { clusterState, entities: entities(), terms: [], judgement: judge(clusterState, target) };
+    const old = { clusterState, entities: entities(), terms: [], evaluation: evaluate(clusterState, target) };
     made.context.handOff(prepared, { old, target, defined: [], copied: [] });
     await made.run([pausePlay(params)]);
     return (await stageOf(made.context))?.details.strays;

@@ -30,7 +30,7 @@ describe('the definitions that blue-green.ts copies', () => {
     }));
     const between = [exchangeTerm('x'), bindingTerm('amq.topic', 'x', { to: 'exchange' })];
     const copied = topologyOf(
-      { terms: [...terms, ...between], judgement: { queues: planned } },
+      { terms: [...terms, ...between], evaluation: { queues: planned } },
       ({ name }) => name !== 'later',
     );
     assert.deepEqual(names(copied), [

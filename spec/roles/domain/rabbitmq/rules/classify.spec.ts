@@ -76,9 +76,9 @@ const table: readonly (readonly [string, Snapshot, FounderView, Standing, RegExp
 describe("a node's standing", () => {
   for (const [title, node, seed, standing, reason] of table) {
     it(`${title}: ${standing}`, () => {
-      const judged = classify(node, seed, ['guest', 'admin']);
-      assert.equal(judged.standing, standing);
-      assert.match(judged.reason, reason);
+      const evaluated = classify(node, seed, ['guest', 'admin']);
+      assert.equal(evaluated.standing, standing);
+      assert.match(evaluated.reason, reason);
     });
   }
 

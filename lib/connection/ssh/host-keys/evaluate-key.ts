@@ -5,7 +5,7 @@ import { badCertificate } from './host-key-errors.ts';
 import { compareKey, type KnownKey, type Verdict } from './known-hosts.ts';
 
 /** The result for a host key. The key of a certificate counts without it, too. */
-export interface Judged {
+export interface Evaluated {
   readonly key: Buffer;
   readonly verdict: Verdict;
   /** Why a certificate does not count. */
@@ -13,7 +13,7 @@ export interface Judged {
 }
 
 /** Compares a host key or a host certificate with the known keys and authorities. */
-export function judge(target: SshTarget, known: readonly KnownKey[], presented: Buffer): Judged {
+export function evaluate(target: SshTarget, known: readonly KnownKey[], presented: Buffer): Evaluated {
   let certificate: Certificate | undefined;
   try {
     certificate = parseCertificate(presented);

@@ -1,12 +1,12 @@
-import { judgeClients } from './clients.ts';
-import { judgeCluster } from './cluster.ts';
+import { evaluateClients } from './clients.ts';
+import { evaluateCluster } from './cluster.ts';
 import type { ClusterState, ObservedQueue } from './cluster-state.ts';
 import { decide, isDelayQueue } from './conversion.ts';
 import {
   blocker,
+  type Evaluated,
+  type Evaluation,
   idOf,
-  type Judged,
-  type Judgement,
   named,
   type Remark,
   type Target,
@@ -15,12 +15,12 @@ import {
 import { pausesOf } from './pause.ts';
 import { type Policies, rewritePolicies } from './policies.ts';
 import { queueRemarks } from './queues.ts';
-import { judgeExchanges, judgePolicies } from './routing.ts';
+import { evaluateExchanges, evaluatePolicies } from './routing.ts';
 import { settingOf } from './settings.ts';
 import { outlookOf } from './vhosts.ts';
 
 /** Decides what a migration does with each queue, policy and virtual host, and what each queue and client will notice. */
-export function judge(clusterState: ClusterState, target: Target): Judgement {
+export function evaluate(clusterState: ClusterState, target: Target): Evaluation {
   const moves = (vhost: string) => target.vhosts?.includes(vhost) ?? true;
   const policies = rewritePolicies(clusterState, target, 'policy');
   const operatorPolicies = rewritePolicies(clusterState, target, 'operator');
@@ -42,13 +42,13 @@ export function judge(clusterState: ClusterState, target: Target): Judgement {
     });
   const pauses = pausesOf(queues, target);
   const pauseOf = (name: string) => pauses.find(({ vhost = name }) => vhost === name)?.seconds ?? 0;
-  const subjects: readonly Judged[] = [
-    ...judgeCluster(clusterState, queues, target, after),
+  const subjects: readonly Evaluated[] = [
+    ...evaluateCluster(clusterState, queues, target, after),
     ...outlooks.flatMap(({ vhost: name, remarks }) =>
       remarks.length > 0 ? ({ kind: 'vhost', name, remarks } as const) : [],
     ),
-    ...judgePolicies(clusterState, queues, target),
-    ...judgeExchanges(clusterState, queues, target),
+    ...evaluatePolicies(clusterState, queues, target),
+    ...evaluateExchanges(clusterState, queues, target),
     ...queues.map((planned) => {
       const { queue, obstacles } = planned;
       const { vhost, name } = queue;
@@ -61,7 +61,7 @@ export function judge(clusterState: ClusterState, target: Target): Judgement {
       ];
       return { kind: 'queue', vhost, name, remarks } as const;
     }),
-    ...judgeClients(
+    ...evaluateClients(
       { ...clusterState, clients: clusterState.clients.filter(({ vhost }) => moves(vhost)) },
       queues,
       target,
@@ -110,7 +110,7 @@ function expiryRemarks(queue: ObservedQueue, clusterState: ClusterState, seconds
   return [blocker('expires', reason, 'raise its expiry, or let consumers reduce the backlog')];
 }
 
-function verdictOf(subject: Judged, accepted: boolean): Verdict {
+function verdictOf(subject: Evaluated, accepted: boolean): Verdict {
   const verdict = (outcome: Verdict['outcome']) => ({ ...subject, id: idOf(subject), accepted, outcome });
   if (!accepted && subject.remarks.some(({ blocks }) => blocks)) return verdict('blocks');
   if (subject.remarks.some(({ rule }) => rule === 'classic')) return verdict('stays classic');

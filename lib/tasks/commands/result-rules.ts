@@ -3,7 +3,7 @@ import { withHiddenErrors } from '../../model/secret-output.ts';
 import type { Judge, SecretTask, Task } from '../../model/task.ts';
 
 /** How the result of a user's script counts. */
-export interface Judged {
+export interface ResultRules {
   /**
    * Decides whether the task reports a change and notifies handlers. If `changedWhen` is a function, check mode reports
    * `unknown`. If `changedWhen` is `false`, check mode skips the task. Default `true`.
@@ -18,7 +18,7 @@ export interface Judged {
 /** The type of a task, given its `secret` argument. */
 export type ScriptTask<IsSecret extends boolean> = IsSecret extends true ? SecretTask : Task;
 
-export function judgeOf({ changedWhen = true, failedWhen, secret }: Judged): Judge | undefined {
+export function judgeOf({ changedWhen = true, failedWhen, secret }: ResultRules): Judge | undefined {
   if (changedWhen === true && failedWhen === undefined) return undefined;
   const hasFailed = failedWhen === undefined ? undefined : condition('failedWhen', failedWhen, secret);
   return {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { lintVrrp } from '../../../../roles/keepalived-build/vrrp/judge.ts';
+import { lintVrrp } from '../../../../roles/keepalived-build/vrrp/lint-group.ts';
 import { site, type Written } from './configs.ts';
 
 const lint = (...written: readonly Written[]) =>

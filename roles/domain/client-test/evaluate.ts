@@ -46,7 +46,7 @@ export function isReached({ failure }: Visit): boolean {
   return failure?.stage !== 'route' && failure?.stage !== 'port';
 }
 
-export function judge(tried: Tried): Verdict {
+export function evaluate(tried: Tried): Verdict {
   const { place, protocol, visits } = tried;
   const all = [...visits.values()];
   const chains = [...new Map(all.map(({ chain }) => [chain.join(), chain])).values()].flatMap(parsed);
