@@ -8,7 +8,7 @@ import type { Task } from '../../model/task.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
 import { type PlannedStep, plannedStepsOf } from '../../run/prepare/steps/planned-step.ts';
 import { type HostPreview, previewOf } from '../../run/prepare/steps/preview.ts';
-import { undoPlay } from '../../run/schedule/roll-work.ts';
+import { undoPlay } from '../../run/schedule/batch-work.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';

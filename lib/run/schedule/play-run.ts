@@ -14,6 +14,7 @@ import {
 } from '../prepare/steps/planned-step.ts';
 import { workOf } from '../prepare/work.ts';
 import { StepBuilds } from '../sources/step-builds.ts';
+import type { BatchResult } from './batch-loop.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
 import { doWork } from './do-work.ts';
 import { leadingHosts } from './failed-turns.ts';
@@ -24,7 +25,6 @@ import { canDefer, logInOrDefer } from './hosts/deferred-login.ts';
 import type { Shells } from './hosts/shells.ts';
 import type { LaidOutStep, PlayBatch } from './play-batch.ts';
 import { type Ask, type PrefetchedStep, prefetchSteps } from './prefetch-steps.ts';
-import type { BatchResult } from './roll.ts';
 
 /** The time limit of the prefetch in seconds. It must not delay a run, for example while a service is starting. */
 const AHEAD_SECONDS = 2;

@@ -3,11 +3,11 @@ import { externalPlayOf } from '../../model/external.ts';
 import { allEnded } from '../../util/all-ended.ts';
 import { prioritized } from '../prepare/pace.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
+import { BatchLoop, warnOfStop } from './batch-loop.ts';
+import { batchWork } from './batch-work.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
 import { withFailedTurnsFirst } from './failed-turns.ts';
 import { preflight } from './play-gates.ts';
-import { Roll, warnOfStop } from './roll.ts';
-import { rollWork } from './roll-work.ts';
 import type { Running } from './running.ts';
 
 /** What the other plays of a run mean for those that run now. */
@@ -81,8 +81,8 @@ async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Bra
   const ordered = planned.batches.length > 1 ? await withFailedTurnsFirst(planned, inPlay) : planned;
   const { check, drift, basis } = running.options;
   const readsAll = check && (drift || basis);
-  const roll = () =>
-    new Roll({ ...prioritized(ordered), readsAll }, rollWork(planned, inPlay, order.reached), removed);
+  const batchLoop = () =>
+    new BatchLoop({ ...prioritized(ordered), readsAll }, batchWork(planned, inPlay, order.reached), removed);
   const later = () => (order.isOver ? [] : [...order.waiting]);
   const holds = external
     ? await (await import('./external/run-external-play.ts')).runExternalPlay(
@@ -91,7 +91,7 @@ async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Bra
         running,
         removed,
       )
-    : await roll().run(running.options.strict, later);
+    : await batchLoop().run(running.options.strict, later);
   running.options.signal?.throwIfAborted();
   if (holds || order.isOver) return;
   order.isOver = true;

@@ -14,9 +14,9 @@ import type { Handoffs } from '../prepare/steps/handoffs.ts';
 import type { Omissions } from '../prepare/steps/omissions.ts';
 import type { TagBook } from '../prepare/steps/tag-book.ts';
 import type { ControllerWrite } from '../sources/writes.ts';
+import type { BatchResult } from './batch-loop.ts';
 import type { Pool } from './hosts/pool.ts';
 import type { OnceRecords } from './once-records.ts';
-import type { BatchResult } from './roll.ts';
 
 /** A host, and the `become` of the play that changes it. */
 export interface LoginTarget {

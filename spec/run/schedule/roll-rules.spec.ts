@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Gate, GateContext } from '../../../lib/model/flow/gate.ts';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
+import { type BatchedPlay, BatchLoop, warnOfStop } from '../../../lib/run/schedule/batch-loop.ts';
 import { checkGates } from '../../../lib/run/schedule/gates.ts';
-import { Roll, type Rolled, warnOfStop } from '../../../lib/run/schedule/roll.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
 import { inventory } from '../site.ts';
 
@@ -10,7 +10,7 @@ type Named = { readonly name: string };
 
 /** Each host is a letter. */
 interface Given {
-  readonly play?: Rolled<Named>['play'];
+  readonly play?: BatchedPlay<Named>['play'];
   readonly failing?: string;
   readonly unreachable?: string;
   readonly unfinished?: string;
@@ -20,7 +20,7 @@ interface Given {
 }
 
 /** Rolls over the batches `ab`, `c` and `d`. */
-async function rolled({
+async function batchedPlay({
   play = {},
   failing = '',
   unreachable = '',
@@ -32,7 +32,7 @@ async function rolled({
   const word = (hosts: readonly Named[]) => hosts.map(({ name }) => name).join('');
   const [log, events, gone]: [string[], RunEvent[], Set<string>] = [[], [], new Set(removed)];
   const maxFailed = play.maxFailed === undefined ? undefined : Number(play.maxFailed);
-  const goesOn = await new Roll<Named>(
+  const goesOn = await new BatchLoop<Named>(
     { name: 'p', hosts: batches.flat(), batches, maxFailed, play },
     {
       emit: (event) => void events.push(event),
@@ -91,7 +91,7 @@ describe('the rules of batches', () => {
   ];
   for (const [given, ...expected] of CASES)
     it(`hold for ${JSON.stringify(given)}`, async () => {
-      const { log, goesOn, removed } = await rolled(given);
+      const { log, goesOn, removed } = await batchedPlay(given);
       assert.deepEqual([log, goesOn, removed], expected);
     });
 
@@ -102,16 +102,16 @@ describe('the rules of batches', () => {
       code: 'play-stopped',
       text: `play "p" stops: ${text}`,
     });
-    assert.deepEqual((await rolled({ removed: 'ab' })).events, [
+    assert.deepEqual((await batchedPlay({ removed: 'ab' })).events, [
       { type: 'play', play: 'p', hosts: ['c', 'd'] },
       end,
     ]);
-    assert.deepEqual((await rolled({ failing: 'ab', removed: 'cd' })).events.slice(1), [
+    assert.deepEqual((await batchedPlay({ failing: 'ab', removed: 'cd' })).events.slice(1), [
       stop('a, b failed'),
       end,
     ]);
     assert.deepEqual(
-      (await rolled({ failing: 'a', unfinished: 'b', play: { maxFailed: 0 } })).events.slice(1),
+      (await batchedPlay({ failing: 'a', unfinished: 'b', play: { maxFailed: 0 } })).events.slice(1),
       [
         stop('a failed, but maxFailed is 0; hosts not finished: b; hosts not changed: c, d'),
         { ...end, unfinished: ['b'], unstarted: ['c', 'd'] },

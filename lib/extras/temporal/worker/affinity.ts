@@ -15,9 +15,9 @@ import { joined, type PlannedStep, plannedStepsOf } from '../../../run/prepare/s
 import { type HostPreview, previewOf } from '../../../run/prepare/steps/preview.ts';
 import { hasReadActiveHosts } from '../../../run/prepare/steps/run-vars.ts';
 import { TagBook } from '../../../run/prepare/steps/tag-book.ts';
+import { undoPlay } from '../../../run/schedule/batch-work.ts';
 import { hostsByName } from '../../../run/schedule/hosts/shells.ts';
 import { stepKey } from '../../../run/schedule/once-records.ts';
-import { undoPlay } from '../../../run/schedule/roll-work.ts';
 import { writeOf } from '../../../run/sources/writes.ts';
 import { isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
 import type { CodeTraits, OnceStep } from '../protocol.ts';

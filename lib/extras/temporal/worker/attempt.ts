@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { BatchResult } from '../../../run/schedule/batch-loop.ts';
 import type { StoredOnce } from '../../../run/schedule/once-records.ts';
-import type { BatchResult } from '../../../run/schedule/roll.ts';
 import { inputError, PlayError } from '../../../util/errors.ts';
 import {
   checkpointLimit,

@@ -1,4 +1,4 @@
-import { Roll, type RollWork, warnOfStop } from '../../../run/schedule/roll.ts';
+import { BatchLoop, type BatchWork, warnOfStop } from '../../../run/schedule/batch-loop.ts';
 import {
   acrossZones,
   commonestQueue,
@@ -39,11 +39,16 @@ export async function runPlays(waves: Waves): Promise<void> {
     next = span?.end ?? index + 1;
     if (span !== undefined) isOver = await runSpan(waves, index, span, isOver);
     else if (!isSkipped) {
-      const rolled = { ...play, hosts, readsAll: outline.isDrift, batches: batchesOf(hosts, play.batches) };
+      const batchedPlay = {
+        ...play,
+        hosts,
+        readsAll: outline.isDrift,
+        batches: batchesOf(hosts, play.batches),
+      };
       const later = () =>
         outline.plays.slice(next).map((each) => ({ ...each, hosts: hostsOf(each, outline) }));
-      const roll = new Roll(rolled, rollWork(waves, index, play), failed);
-      if ((await roll.run(outline.strict, isOver ? () => [] : later)) || isOver) continue;
+      const batchLoop = new BatchLoop(batchedPlay, batchWork(waves, index, play), failed);
+      if ((await batchLoop.run(outline.strict, isOver ? () => [] : later)) || isOver) continue;
       isOver = true;
       warnOfStop(play.name, outline.plays.slice(next), emit);
     }
@@ -107,7 +112,7 @@ async function runSpan(
   return result.isOver ?? false;
 }
 
-function rollWork(waves: Waves, index: number, play: PlayOutline): RollWork<Host> {
+function batchWork(waves: Waves, index: number, play: PlayOutline): BatchWork<Host> {
   const { emit, outline } = waves;
   let current: RunningBatch | undefined;
   return {

@@ -20,7 +20,7 @@ import { noHalfSwitch } from './switching.ts';
  * because the restarts make them fall behind. Before the first host they have one minute: a mirror that is missing then
  * is probably missing for good.
  */
-const rollGates: readonly Gate[] = [
+const rollingGates: readonly Gate[] = [
   keepsDeadLetters,
   healthyFor('restart-rolling'),
   healthy,
@@ -67,7 +67,7 @@ export function rollOver(
         name: 'brokers, one at a time',
         ...all,
         serial: 1,
-        gates: [...gates, restartable(), noHalfSwitch(proxyGroup), ...rollGates],
+        gates: [...gates, restartable(), noHalfSwitch(proxyGroup), ...rollingGates],
         roles,
         undo: (host: PlayHost) => recoverBroker(host, proxies),
       },

@@ -5,7 +5,7 @@ import type { Listener } from '../../model/results/events.ts';
 import { isFatal, type Strictness, withDeclaration } from '../../model/results/warning-codes.ts';
 
 /** What the rules need of a planned play. */
-export interface Rolled<Host> {
+export interface BatchedPlay<Host> {
   readonly name: string;
   readonly hosts: readonly Host[];
   readonly batches: readonly (readonly Host[])[];
@@ -27,7 +27,7 @@ export interface BatchResult {
 }
 
 /** The work on the hosts. */
-export interface RollWork<Host> {
+export interface BatchWork<Host> {
   readonly emit: Listener;
   /** Whether all gates hold. */
   gates(moment: GateMoment, next: readonly Host[], waits?: boolean): Promise<boolean>;
@@ -42,7 +42,7 @@ export interface RollWork<Host> {
 /** Warns that the run ends after a play, if one of the others would have started. */
 export function warnOfStop(
   after: string,
-  waiting: readonly Pick<Rolled<unknown>, 'name' | 'play'>[],
+  waiting: readonly Pick<BatchedPlay<unknown>, 'name' | 'play'>[],
   emit: Listener,
 ): void {
   const names = waiting.filter(({ play }) => !play.always).map(({ name }) => name);
@@ -51,9 +51,9 @@ export function warnOfStop(
 }
 
 /** Runs a play batch by batch. Stops if a gate does not hold or a host fails. */
-export class Roll<Host extends { readonly name: string }> {
-  readonly #planned: Rolled<Host>;
-  readonly #work: RollWork<Host>;
+export class BatchLoop<Host extends { readonly name: string }> {
+  readonly #planned: BatchedPlay<Host>;
+  readonly #work: BatchWork<Host>;
   /** Hosts that later plays must not use: those that failed or lost their connection, and those that a stopped play skipped. */
   readonly #removed: Set<string>;
   /** The hosts that this play must not use. */
@@ -62,7 +62,7 @@ export class Roll<Host extends { readonly name: string }> {
   /** Whether a host has failed, or a whole batch without `maxFailed`. */
   #loss: 'host' | 'batch' | undefined;
 
-  constructor(planned: Rolled<Host>, work: RollWork<Host>, removed: Set<string>) {
+  constructor(planned: BatchedPlay<Host>, work: BatchWork<Host>, removed: Set<string>) {
     this.#planned = planned;
     this.#work = work;
     this.#batches = [...planned.batches];
@@ -73,7 +73,7 @@ export class Roll<Host extends { readonly name: string }> {
   /** @returns false if a gate did not hold or a failure is fatal: no later play may start */
   async run(
     strict: Strictness | undefined,
-    later: () => readonly Pick<Rolled<Host>, 'hosts' | 'play'>[],
+    later: () => readonly Pick<BatchedPlay<Host>, 'hosts' | 'play'>[],
   ): Promise<boolean> {
     const { name, hosts, play } = this.#planned;
     if (!(await this.#runBatches(strict))) return false;

@@ -4,19 +4,19 @@ import { undoName } from '../../model/play.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { Omissions } from '../prepare/steps/omissions.ts';
 import { TagBook } from '../prepare/steps/tag-book.ts';
+import type { BatchWork } from './batch-loop.ts';
 import { onceRecords } from './once-records.ts';
 import { PlayBatch } from './play-batch.ts';
 import { checkPlayGates } from './play-gates.ts';
 import { runBatch } from './play-run.ts';
-import type { RollWork } from './roll.ts';
 import type { Running } from './running.ts';
 
 /** The work of a play, in this process. @param reached the hosts that other processes of the run have reached */
-export function rollWork(
+export function batchWork(
   planned: PlannedPlay,
   shared: Running,
   reached: ReadonlySet<string>,
-): RollWork<InventoryHost> {
+): BatchWork<InventoryHost> {
   const running = { ...shared, handoffs: shared.handoffs.forPlay() };
   const { emit, pool, options } = running;
   return {
