@@ -18,7 +18,7 @@ export interface Part {
   readonly as?: string | undefined;
   /** True for an apply: it runs with `set -eu`, and when it fails, the rest of the payload is skipped. */
   readonly apply?: boolean;
-  /** A pattern of `case`: if the output is another, or the payload is older than {@link SERIES_SECONDS}, its rest is skipped. */
+  /** A pattern of `case`: if the output is another, or the payload is older than {@link SEQUENCE_SECONDS}, its rest is skipped. */
   readonly mustPrint?: Script;
   /** For a script without a reply, whose failure changes nothing. `exit` runs when the payload ends, also after a failure, and its lines become notices. `notices` may call `mark`. */
   readonly aside?: 'now' | 'exit' | 'notices';
@@ -35,7 +35,7 @@ export interface Part {
 }
 
 /** For how many seconds a payload begins further changes. So each of them has its whole time limit. */
-export const SERIES_SECONDS = 30;
+export const SEQUENCE_SECONDS = 30;
 
 /** Defines `with_host_settings COMMAND`. It must precede the prelude, which replaces these settings. */
 const saveHostSettings = sh`host_path=$PATH; host_umask=$(umask)
@@ -46,7 +46,7 @@ const defineAnswer = sh`clock() { { read -r clock </proc/uptime; } 2>/dev/null |
 clock; begun=$clock
 answer() {
   mark begin "$1"; answer=$(here "$2" </dev/null); code=$?; printf '%s\n' "$answer"; mark end "$1" "$code"
-  clock; [ "$code" = 0 ] && [ $((clock - begun)) -lt ${SERIES_SECONDS} ]
+  clock; [ "$code" = 0 ] && [ $((clock - begun)) -lt ${SEQUENCE_SECONDS} ]
 }`;
 
 /**

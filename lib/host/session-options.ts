@@ -5,13 +5,13 @@ import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
 import type { Epoch } from './answer-cache.ts';
 import type { BecomeUser } from './become/become-user.ts';
+import type { ChangeSequence } from './change-sequence.ts';
 import type { Shared } from './changes.ts';
 import type { Author } from './lease/apply-record.ts';
 import type { Patience } from './lease/busy.ts';
 import type { Receipt } from './lease/receipt.ts';
 import type { Notices, OnScript, Renew } from './payloads.ts';
 import type { Answer, Cut } from './probe-set.ts';
-import type { Series } from './series.ts';
 
 export interface Applied {
   /** `outdated` if nothing was changed, because another run has changed the host meanwhile: probe again. */
@@ -32,7 +32,7 @@ export interface ApplyOptions {
   /** A script that runs as the play's user directly before the apply. The apply only runs if it succeeds. */
   readonly before?: Script | undefined;
   /** The changes that follow this one in its payload. */
-  readonly series?: Pick<Series, 'parts' | 'changeCount'> & {
+  readonly sequence?: Pick<ChangeSequence, 'parts' | 'changeCount'> & {
     /** Takes a line of output; `raw` still has its secrets. @returns false if `onLine` must get it */
     take(id: string, stream: 'stdout' | 'stderr', line: string, raw: string): boolean;
   };

@@ -12,7 +12,7 @@ import { type Held, HostCommands } from './commands.ts';
 import { keepLog } from './lease/apply-log.ts';
 import { type Author, makeAuthor, makeRecord, type Underway } from './lease/apply-record.ts';
 import { type Receipt, unknownOutcome, withReceipt } from './lease/receipt.ts';
-import { type Part, SERIES_SECONDS } from './payload.ts';
+import { type Part, SEQUENCE_SECONDS } from './payload.ts';
 import { HostPayloads } from './payloads.ts';
 import { type PollOptions, poll } from './poll.ts';
 import { type Answer, type Cut, cutIn, ProbeSet } from './probe-set.ts';
@@ -217,17 +217,17 @@ export class HostSession {
       apply,
       as,
       before,
-      series,
+      sequence,
       recording,
       atExit,
       onTransfer,
       receipt,
       hasSecretOutput = false,
     } = options;
-    const isSeries = series !== undefined && series.changeCount > 1;
-    const title = isSeries ? `${options.title} (first of ${series.changeCount} changes)` : options.title;
+    const isSequence = sequence !== undefined && sequence.changeCount > 1;
+    const title = isSequence ? `${options.title} (first of ${sequence.changeCount} changes)` : options.title;
     const onLine = hasSecretOutput ? () => {} : this.#linesOfApply(options);
-    const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (isSeries ? SERIES_SECONDS : 0);
+    const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (isSequence ? SEQUENCE_SECONDS : 0);
     const uploads = apply.uploads ?? [];
     // The title may contain a secret that is known only from this script.
     this.#redactor.add(...apply.script.secrets);
@@ -271,7 +271,7 @@ export class HostSession {
         ...(recording?.after ? [{ id: 'recorded', script: recording.after, aside: 'exit' } as const] : []),
         ...(atExit ? [{ id: 'finish', script: atExit.script, as, aside: 'exit' } as const] : []),
       ];
-      const all = [...records, ...steps, ...(series?.parts ?? folder?.removal ?? []), ...probeSet.parts];
+      const all = [...records, ...steps, ...(sequence?.parts ?? folder?.removal ?? []), ...probeSet.parts];
       const { restartSeconds } = apply;
       const result =
         restartSeconds === undefined
@@ -363,11 +363,11 @@ export class HostSession {
     }
   }
 
-  #linesOfApply({ onLine, series }: Pick<ApplyOptions, 'onLine' | 'series'>): OnLine {
+  #linesOfApply({ onLine, sequence }: Pick<ApplyOptions, 'onLine' | 'sequence'>): OnLine {
     return (id, stream, line) => {
       if (!id.startsWith('apply')) return;
       const clean = this.#redactor.clean(line);
-      if (!series?.take(id, stream, clean, line)) onLine(stream, clean);
+      if (!sequence?.take(id, stream, clean, line)) onLine(stream, clean);
     };
   }
 

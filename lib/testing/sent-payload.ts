@@ -48,7 +48,7 @@ export function readPayload(line: string): SentBatch {
   const limit = Number(/^ \| (?:\{ set -- )?timeout -k 10 ([\d.]+) /.exec(rest)?.[1]);
   const mark = /over %s\\n' (\S+) "\$\?"/.exec(rest)?.[1];
   if (mark === undefined || Number.isNaN(limit)) throw new Error(`not a batch: ${rest}`);
-  // The later changes of a series have a dot in their id. They are left out, so the engine sends each of them again.
+  // The later changes of a change sequence have a dot in their id. They are left out, so the engine sends each of them again.
   const parts = [...payload.matchAll(/^frame ([^\s.]+) (?:here|as (\S+)) /gm)].map(
     (match): SentPart => ({
       id: match[1] ?? '',

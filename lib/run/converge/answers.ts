@@ -1,6 +1,6 @@
 import type { Answer } from '../../host/probe-set.ts';
 import type { Applied, ApplyOptions } from '../../host/session-options.ts';
-import { seriesCandidates } from './groups/members.ts';
+import { sequenceCandidates } from './groups/members.ts';
 import type { ConvergeOptions } from './options.ts';
 import type { Entry, TaskList } from './task-list.ts';
 
@@ -116,7 +116,7 @@ export class Answers {
     return this.#list.entries.length - this.#unprobed;
   }
 
-  /** The next tasks to probe together. They include a whole series, which may begin after the task that is being verified. */
+  /** The next tasks to probe together. They include a whole change sequence, which may begin after the task that is being verified. */
   #next(from: number): readonly Entry[] {
     const count = Math.max(this.#probeCount, this.#unprobed > 0 ? 1 + this.#countToNextChange(from + 1) : 0);
     const next: Entry[] = [];
@@ -125,15 +125,15 @@ export class Answers {
     return next;
   }
 
-  /** The number of tasks from this index to the end of the next likely change or series. */
+  /** The number of tasks from this index to the end of the next likely change or change sequence. */
   #countToNextChange(from: number): number {
     const following = this.#list.entries.slice(from, from + MAX_CONVERGED);
     const converged = Math.max(
       0,
       following.findIndex((entry) => !isLikelyConverged(entry)),
     );
-    const seriesAt = (index: number) => seriesCandidates(this.#list, index).length;
-    return Math.max(seriesAt(from), converged && converged + Math.max(1, seriesAt(from + converged)));
+    const sequenceAt = (index: number) => sequenceCandidates(this.#list, index).length;
+    return Math.max(sequenceAt(from), converged && converged + Math.max(1, sequenceAt(from + converged)));
   }
 }
 

@@ -50,7 +50,7 @@ export interface AroundStep {
   applying?(task: Task, apply?: Apply): void;
   /** Returns the receipt for the next script of a task that must not run twice. */
   receiptOf?(task: Task): Receipt | undefined;
-  /** Called for a task whose change may be sent before its turn, in a series. */
+  /** Called for a task whose change may be sent before its turn, in a change sequence. */
   joining?(task: Task): void;
   /** Called when the step has ended. @param isOk false if a task has failed the host */
   ended?(isOk: boolean): void;

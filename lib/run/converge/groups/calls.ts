@@ -1,5 +1,5 @@
 // The script for a group of calls. `lib/model/call.ts` describes its output.
-import { SERIES_SECONDS } from '../../../host/payload.ts';
+import { SEQUENCE_SECONDS } from '../../../host/payload.ts';
 import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
 import { lines, type Script } from '../../../util/sh.ts';
 import { TASK_SECONDS, unansweredCall } from '../failures.ts';
@@ -31,7 +31,7 @@ export async function sendCalls(
     before: marks.length > 0 ? lines(...marks) : undefined,
     receipt: step.around?.receiptOf?.(first.task),
     onLine: first.progress.line,
-    series: {
+    sequence: {
       parts: [],
       changeCount: calls.length,
       take: (id, stream, _, raw) => id === 'apply' && stream === 'stdout' && output.take(raw),
@@ -46,7 +46,7 @@ export async function sendCalls(
 /** Asks calls what they would change, without a lease, and sets their `checked`. @returns the first answer */
 export async function checkCalls(calls: Calls, step: HostStep, needs: Needs = []): Promise<string> {
   const [first] = calls;
-  const { on, as, timeLimit = TASK_SECONDS + SERIES_SECONDS } = first.task.options;
+  const { on, as, timeLimit = TASK_SECONDS + SEQUENCE_SECONDS } = first.task.options;
   const probe = { script: scriptOf(calls, step, true, needs), as };
   const [reply] = await step.shell(on).ask([probe], { fresh: true, seconds: timeLimit });
   const more = reader(calls, (entry, checked) => Object.assign(entry, { checked })).end(reply, needs);
@@ -65,7 +65,13 @@ function scriptOf(
 ): Script {
   const [{ task, kind }] = calls;
   const items = calls.map((entry) => entry.kind.call.item);
-  return kind.call.script(items, { isCheck, hasDiffs, seconds: SERIES_SECONDS, needs, host: hostOf?.(task) });
+  return kind.call.script(items, {
+    isCheck,
+    hasDiffs,
+    seconds: SEQUENCE_SECONDS,
+    needs,
+    host: hostOf?.(task),
+  });
 }
 
 /** Parses the output. `take` returns false for a line that is no answer; `end` returns the further files that the host needs. */

@@ -1,6 +1,6 @@
 // The scripts for a group of changes.
 
-import { type Member, Series } from '../../../host/series.ts';
+import { ChangeSequence, type Member } from '../../../host/change-sequence.ts';
 import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
 import type { Apply } from '../../../model/task.ts';
 import type { TaskChange } from '../../../undo/engine.ts';
@@ -10,7 +10,7 @@ import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
 import { unitReload } from '../unit-reloads.ts';
 import { sendEdits } from './edits.ts';
-import { seriesCandidates } from './members.ts';
+import { sequenceCandidates } from './members.ts';
 import { TaskGroup } from './task-group.ts';
 
 /** The characters of scripts at which a task group ends. */
@@ -77,7 +77,7 @@ async function sendStaged(
 
 function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
   const { task, progress, index } = entry;
-  const all = planSeries(entry, step);
+  const all = planSequence(entry, step);
   const joint = step.hasJointFailed ? undefined : jointMembers(all);
   const members = joint ?? all;
   const later = members.slice(1);
@@ -98,18 +98,18 @@ function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
   return new TaskGroup(entries, async (group) => {
     const last = later.at(-1)?.entry;
     if (last === undefined) return step.answers.send(entry, options, task.always ? index + 1 : index);
-    const series = joint ? jointScript(joint, group) : new Series(members, group);
+    const sequence = joint ? jointScript(joint, group) : new ChangeSequence(members, group);
     const unverified = joint ? entries.slice(0, -1) : [];
-    const applied = await step.answers.send(entry, { ...options, series }, last.index, unverified);
-    if (series instanceof Series) series.end();
+    const applied = await step.answers.send(entry, { ...options, sequence }, last.index, unverified);
+    if (sequence instanceof ChangeSequence) sequence.end();
     else step.hasJointFailed = !group.hasReached(last);
     return applied;
   });
 }
 
-/** The series that begins with a task, given the known answers. Its last member has a change. */
-function planSeries({ index }: Entry, step: HostStep): readonly Planned[] {
-  const candidates = seriesCandidates(step.list, index);
+/** The change sequence that begins with a task, given the known answers. Its last member has a change. */
+function planSequence({ index }: Entry, step: HostStep): readonly Planned[] {
+  const candidates = sequenceCandidates(step.list, index);
   const members: Planned[] = [];
   let [size, end] = [0, 0];
   for (const entry of candidates.length > 1 ? candidates : []) {
@@ -160,7 +160,7 @@ function jointMembers(members: readonly Planned[]): readonly Planned[] | undefin
 function jointScript(
   [first, ...rest]: readonly Planned[],
   group: TaskGroup,
-): NonNullable<ApplyOptions['series']> {
+): NonNullable<ApplyOptions['sequence']> {
   const script = rest[0]?.sent?.apply.joint?.script(
     rest.map(({ sent }) => sent?.apply.joint?.item),
     (i, change) => {

@@ -4,7 +4,7 @@ import type { Task } from '../../../model/task.ts';
 import type { Entry, TaskList } from '../task-list.ts';
 
 /** The tasks from this index on that the host can verify by itself, and whose resources are unrelated. */
-export function seriesCandidates(list: TaskList, from: number): readonly Entry[] {
+export function sequenceCandidates(list: TaskList, from: number): readonly Entry[] {
   const found: Entry[] = [];
   const [taken, above] = [new Set<string>(), new Set<string>()];
   for (const entry of list.adjacent(from)) {

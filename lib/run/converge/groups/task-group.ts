@@ -1,4 +1,4 @@
-import type { Phase } from '../../../host/series.ts';
+import type { Phase } from '../../../host/change-sequence.ts';
 import type { Applied } from '../../../host/session-options.ts';
 import type { Reply } from '../../../model/fact.ts';
 import type { Task } from '../../../model/task.ts';

@@ -1,29 +1,29 @@
 import assert from 'node:assert/strict';
 import { directory, file, link, permissions, type Task } from '../../../../lib/index.ts';
-import { seriesCandidates } from '../../../../lib/run/converge/groups/members.ts';
+import { sequenceCandidates } from '../../../../lib/run/converge/groups/members.ts';
 import { type Entry, TaskList } from '../../../../lib/run/converge/task-list.ts';
 
-function seriesLength(...tasks: readonly Task[]): number {
+function sequenceLength(...tasks: readonly Task[]): number {
   const list = new TaskList(tasks, { selected: () => true, progressOf: () => ({}) as Entry['progress'] });
-  return seriesCandidates(list, 0).length;
+  return sequenceCandidates(list, 0).length;
 }
 
 const write = (path: string) => file({ path, content: 'text' });
 
 describe('the members of a series', () => {
   it('include unrelated paths in one directory', () => {
-    assert.equal(seriesLength(directory({ path: '/srv/app' }), write('/srv/app.conf'), write('/srv/b')), 3);
+    assert.equal(sequenceLength(directory({ path: '/srv/app' }), write('/srv/app.conf'), write('/srv/b')), 3);
   });
 
   it('end before a second task for the same path', () => {
-    assert.equal(seriesLength(write('/srv/a'), permissions({ path: '/srv/a', mode: '0600' })), 1);
+    assert.equal(sequenceLength(write('/srv/a'), permissions({ path: '/srv/a', mode: '0600' })), 1);
   });
 
   for (const child of ['/srv/app/file', '/srv/app/nested/file'])
     it(`never include both /srv/app and ${child}`, () => {
       for (const parent of [directory({ path: '/srv/app' }), link({ path: '/srv/app', to: 'release' })]) {
-        assert.equal(seriesLength(parent, write('/srv/other'), write(child)), 2);
-        assert.equal(seriesLength(write(child), write('/srv/other'), parent), 2);
+        assert.equal(sequenceLength(parent, write('/srv/other'), write(child)), 2);
+        assert.equal(sequenceLength(write(child), write('/srv/other'), parent), 2);
       }
     });
 });

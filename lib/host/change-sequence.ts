@@ -6,13 +6,13 @@ import type { FrameReader, OnLine } from './shell/frame.ts';
 /** What a reply is about: a task's probe before its change, the change, or the probe after it. */
 export type Phase = 'found' | 'apply' | 'left';
 
-/** Receives the replies and the output of a series, by the index of their member. */
+/** Receives the replies and the output of a change sequence, by the index of their member. */
 interface Receiver {
   put(phase: Phase, index: number, reply: Reply): void;
   print(index: number, stream: 'stdout' | 'stderr', line: string): void;
 }
 
-/** A task of a series. */
+/** A task of a change sequence. */
 export interface Member {
   /** Identifies it. */
   readonly index: number;
@@ -33,7 +33,7 @@ export interface Member {
  * answer that is not the expected one. So it does what it would do with one round trip for each. The first change and the last
  * probe are those of any payload.
  */
-export class Series {
+export class ChangeSequence {
   /** The parts after the first change. */
   readonly parts: readonly Part[];
   readonly changeCount: number;
@@ -70,7 +70,7 @@ export class Series {
     }
   }
 
-  /** Takes a line of output. @returns false if it is of no later change of the series */
+  /** Takes a line of output. @returns false if it is of no later change of the change sequence */
   take(...[id, stream, line]: Parameters<OnLine>): boolean {
     const index = /^apply\.(\d+)$/.exec(id)?.[1];
     if (index !== undefined) this.#receiver.print(Number(index), stream, line);

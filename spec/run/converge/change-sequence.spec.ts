@@ -73,7 +73,7 @@ describe('a series of changes', () => {
 
   it('probes past unchanged tasks in the round trip of a change', async () => {
     writeFileSync(at('same'), 'x');
-    // A task with a time limit is not part of a series.
+    // A task with a time limit is not part of a change sequence.
     const { trips, told } = await play(
       ['a', 'same', 'b'].map((name) => put(name, undefined, { timeLimit: 600 })),
     );
