@@ -10,7 +10,7 @@ import {
   type Secret,
   sh,
 } from '../../lib/index.ts';
-import { brokerWord } from '../domain/rabbitmq/erlang/writer.ts';
+import { brokerWord } from '../domain/rabbitmq/erlang/call.ts';
 import { privateAccess, type Unpackaged } from '../domain/rabbitmq/facts/unpackaged.ts';
 import { bootOver, defineBootChecks, defineLone } from '../domain/rabbitmq/scripts/boot.ts';
 import {

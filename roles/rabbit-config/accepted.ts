@@ -1,6 +1,6 @@
 import { lines, type Script, type Secret, sh } from '../../lib/index.ts';
+import { hiding } from '../domain/rabbitmq/erlang/call.ts';
 import { definitionsOf, variableOf } from '../domain/rabbitmq/erlang/program.ts';
-import { hiding } from '../domain/rabbitmq/erlang/writer.ts';
 import { BROKER_SERVICE, tool } from '../domain/rabbitmq/scripts/commands.ts';
 
 const CHECK = 'broker_config:check_conf';

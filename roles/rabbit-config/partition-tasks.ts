@@ -1,5 +1,5 @@
 import { type Change, defineTask, directory, file, type Task, type TaskType } from '../../lib/index.ts';
-import { brokerWriter } from '../domain/rabbitmq/erlang/writer.ts';
+import { brokerWriter } from '../domain/rabbitmq/erlang/call.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { FIRST_START } from '../domain/rabbitmq/tasks/restarted.ts';
 import { KEY } from './partition-files.ts';

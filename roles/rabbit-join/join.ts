@@ -1,5 +1,5 @@
 import { lines, type Script, sh } from '../../lib/index.ts';
-import { brokerWord } from '../domain/rabbitmq/erlang/writer.ts';
+import { brokerWord } from '../domain/rabbitmq/erlang/call.ts';
 import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { FounderView } from '../domain/rabbitmq/rules/founding-node.ts';

@@ -1,6 +1,6 @@
 import { defineFact, sh } from '../../lib/index.ts';
 import { fieldsOf } from '../domain/fields.ts';
-import { brokerWord } from '../domain/rabbitmq/erlang/writer.ts';
+import { brokerWord } from '../domain/rabbitmq/erlang/call.ts';
 import { defineBootChecks } from '../domain/rabbitmq/scripts/boot.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import { findBroker } from '../domain/rabbitmq/scripts/process.ts';

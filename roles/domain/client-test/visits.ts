@@ -1,7 +1,7 @@
 import { defineFact, type Fact, type Secret, sh } from '../../../lib/index.ts';
 import type { Front } from '../haproxy/fronts.ts';
+import { call } from '../rabbitmq/erlang/call.ts';
 import { type Answer, answerIn } from '../rabbitmq/erlang/reader.ts';
-import { call } from '../rabbitmq/erlang/writer.ts';
 
 /** A port for clients at one address. */
 export interface Target extends Pick<Front, 'protocol' | 'port'> {

@@ -10,7 +10,7 @@ import {
 import { type Entity, entityTask } from '../rabbitmq/entities/entity.ts';
 import type { ManagedItem } from '../rabbitmq/entities/managed-item.ts';
 import { exists } from '../rabbitmq/entities/removal.ts';
-import { brokerWriter } from '../rabbitmq/erlang/writer.ts';
+import { brokerWriter } from '../rabbitmq/erlang/call.ts';
 import type { Entities } from '../rabbitmq/facts/entities.ts';
 import { askBroker, type Live, type Snapshot } from '../rabbitmq/facts/snapshot.ts';
 import { listedDestinations } from './listed-entities.ts';

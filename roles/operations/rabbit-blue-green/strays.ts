@@ -3,7 +3,7 @@ import { action, PlayError, type Task } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 import type { ObservedClient } from '../../domain/migration/report/cluster-state.ts';
 import { isOffered } from '../../domain/migration/report/rules/clients.ts';
-import { brokerWriter } from '../../domain/rabbitmq/erlang/writer.ts';
+import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
 import { CONTINUE } from './stage.ts';
 
 /** With an argument its script counts as secret, as it does in stored plans. */

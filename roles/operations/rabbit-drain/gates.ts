@@ -1,7 +1,7 @@
 import { defineFact, type Gate, sh } from '../../../lib/index.ts';
 import { virtualAddresses } from '../../domain/keepalived/instances.ts';
 import { keepsDeadLetters } from '../../domain/rabbitmq/dead-letters/gate.ts';
-import { brokerWord } from '../../domain/rabbitmq/erlang/writer.ts';
+import { brokerWord } from '../../domain/rabbitmq/erlang/call.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { restartable } from '../../domain/rabbitmq/gates/unpackaged.ts';
 import { risksOfDrain } from '../../domain/rabbitmq/rules/safety.ts';

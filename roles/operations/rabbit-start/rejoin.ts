@@ -1,5 +1,5 @@
 import { action, type Layout, type NoVars, PlayError, type StepContext } from '../../../lib/index.ts';
-import { brokerWriter } from '../../domain/rabbitmq/erlang/writer.ts';
+import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
 import { askEvidence, refuseSilent } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { describeSplit, splitOf, wayOut } from '../../domain/rabbitmq/rules/partition.ts';

@@ -1,5 +1,5 @@
 import { defineTask, type TaskType } from '../../../lib/index.ts';
-import { brokerWriter } from '../../domain/rabbitmq/erlang/writer.ts';
+import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
 import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';
 import { TICK_KEY } from '../partition-files.ts';

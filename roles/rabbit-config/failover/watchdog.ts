@@ -10,8 +10,8 @@ import {
   type TaskType,
 } from '../../../lib/index.ts';
 import { withClusterAddresses } from '../../domain/cluster-address/resolve.ts';
+import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
 import { argumentsOf, callOf } from '../../domain/rabbitmq/erlang/program.ts';
-import { brokerWriter } from '../../domain/rabbitmq/erlang/writer.ts';
 import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { configFolder } from '../../domain/rabbitmq/install/tarball.ts';
 import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';

@@ -7,9 +7,9 @@ import {
   type Task,
   type TaskOptions,
 } from '../../../../lib/index.ts';
+import { brokerWriter, hiding } from '../../rabbitmq/erlang/call.ts';
 import type { ErlangFunction } from '../../rabbitmq/erlang/program.ts';
 import { type Answer, brokerReader } from '../../rabbitmq/erlang/reader.ts';
-import { brokerWriter, hiding } from '../../rabbitmq/erlang/writer.ts';
 
 /** Long work that a broker does by itself. It goes on if the run is killed, and a cluster does only one at a time. */
 export interface Job {

@@ -1,5 +1,5 @@
 import { atomicWrite, defineFact, defineTask, lines, sh, type TaskType } from '../../../../lib/index.ts';
-import { brokerWord, brokerWriter } from '../../rabbitmq/erlang/writer.ts';
+import { brokerWord, brokerWriter } from '../../rabbitmq/erlang/call.ts';
 import { setConfigFiles } from '../../rabbitmq/scripts/config-files.ts';
 
 const KEY = 'quorum_queue.property_equivalence.relaxed_checks_on_redeclaration';

@@ -1,5 +1,5 @@
 import { type Change, defineTask, type Task, type TaskOptions } from '../../../../lib/index.ts';
-import { brokerWriter } from '../../rabbitmq/erlang/writer.ts';
+import { brokerWriter } from '../../rabbitmq/erlang/call.ts';
 import { askTerms, type BindingTerm, endsOf, identityOf, ringsOf, type Term, titleOf } from './terms.ts';
 
 interface Want {

@@ -1,5 +1,5 @@
 import { defineTask, lines, type TaskType } from '../../../../lib/index.ts';
-import { brokerWriter } from '../erlang/writer.ts';
+import { brokerWriter } from '../erlang/call.ts';
 import { queueTitle } from '../facts/health.ts';
 import { underLock } from '../scripts/commands.ts';
 import { idOf, routesOf } from './routes.ts';

@@ -1,6 +1,6 @@
 import { action, type Layout, lines, type StepContext, sh } from '../../../../lib/index.ts';
+import { brokerWriter } from '../erlang/call.ts';
 import { brokerReader } from '../erlang/reader.ts';
-import { brokerWriter } from '../erlang/writer.ts';
 import { underLock } from '../scripts/commands.ts';
 import { balancingMoves, imbalanceOf, type Leaders, type Move } from './plan.ts';
 

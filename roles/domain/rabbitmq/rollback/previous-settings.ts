@@ -2,7 +2,7 @@
 // They go when it has started again and serves clients: until then, the record of the restart holds them.
 import { defineFact, defineTask, lines, type Script, sh, type Task } from '../../../../lib/index.ts';
 import { OUT_FOLDER } from '../../markers/out-of-service.ts';
-import { brokerWord } from '../erlang/writer.ts';
+import { brokerWord } from '../erlang/call.ts';
 import { BROKER_SERVICE } from '../scripts/commands.ts';
 
 const FOLDER = '/var/lib/ts-play/rabbitmq/previous-settings-v1';

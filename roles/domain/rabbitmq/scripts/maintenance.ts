@@ -1,6 +1,6 @@
 import { type Script, sh } from '../../../../lib/index.ts';
 import { compareVersions } from '../../versions.ts';
-import { brokerWord, brokerWriter } from '../erlang/writer.ts';
+import { brokerWord, brokerWriter } from '../erlang/call.ts';
 import { writer } from '../writer/writer.ts';
 
 /** Prints whether the broker is in maintenance mode: `on` or `off`; `none` if it has no such mode or does not answer. */

@@ -1,5 +1,5 @@
 import { atomicWrite, type Script, sh } from '../../../../lib/index.ts';
-import { brokerWord } from '../erlang/writer.ts';
+import { brokerWord } from '../erlang/call.ts';
 
 /** One file for each broker user whose password ts-play has set: a hash of the salted hash that the broker stores. */
 const RECORDS = '/var/lib/ts-play/rabbitmq/passwords';

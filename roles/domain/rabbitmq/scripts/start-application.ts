@@ -1,5 +1,5 @@
 import { lines, type Script, sh } from '../../../../lib/index.ts';
-import { brokerWord } from '../erlang/writer.ts';
+import { brokerWord } from '../erlang/call.ts';
 import { writer } from '../writer/writer.ts';
 import { bootOver } from './boot.ts';
 import { BROKER_SERVICE } from './commands.ts';

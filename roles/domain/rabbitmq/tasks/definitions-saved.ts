@@ -8,8 +8,8 @@ import {
   sh,
   type Task,
 } from '../../../../lib/index.ts';
+import { brokerWord } from '../erlang/call.ts';
 import { brokerReader, printedJson } from '../erlang/reader.ts';
-import { brokerWord } from '../erlang/writer.ts';
 import { writer } from '../writer/writer.ts';
 
 /** The folder on the hosts. Only root can read it: definitions contain the hashes of all passwords. */

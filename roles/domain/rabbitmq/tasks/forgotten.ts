@@ -1,5 +1,5 @@
 import { defineFact, defineTask, lines, type TaskType } from '../../../../lib/index.ts';
-import { brokerWriter } from '../erlang/writer.ts';
+import { brokerWriter } from '../erlang/call.ts';
 import { askHealth, type Health } from '../facts/health.ts';
 import { underLock } from '../scripts/commands.ts';
 import { retried } from '../scripts/retry.ts';

@@ -1,5 +1,5 @@
 import { defineTask, lines, sh } from '../../../../lib/index.ts';
-import { brokerWriter } from '../erlang/writer.ts';
+import { brokerWriter } from '../erlang/call.ts';
 import { askQueues, type Health } from '../facts/health.ts';
 import { groupTitle, hasMajority, type MemberFault, memberFaults } from '../rules/raft.ts';
 import { underLock } from '../scripts/commands.ts';

@@ -1,5 +1,5 @@
 import { type Script, sh } from '../../../../lib/index.ts';
-import { brokerWord, brokerWriter } from '../erlang/writer.ts';
+import { brokerWord, brokerWriter } from '../erlang/call.ts';
 import type { Named, Policy } from '../facts/entities.ts';
 import { tool } from '../scripts/commands.ts';
 import { findBroker } from '../scripts/process.ts';

@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { command, lines, newPath, type Script, sh, type Task } from '../../../../lib/index.ts';
 import { DRAINED, lasting, STOPPED_BY_DRAIN } from '../../markers/drained.ts';
 import { bookkeeping, type Component, markOf, recordOf } from '../../markers/out-of-service.ts';
-import { brokerWord } from '../../rabbitmq/erlang/writer.ts';
+import { brokerWord } from '../../rabbitmq/erlang/call.ts';
 import { startUnit, stopUnit } from '../../rabbitmq/scripts/boot.ts';
 import { BROKER_SERVICE, findBroker } from '../../rabbitmq/scripts/process.ts';
 import type { BrokerState } from '../../rabbitmq/states/state.ts';

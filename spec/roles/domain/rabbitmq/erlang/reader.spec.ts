@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { type Fact, lines, secret, sh } from '../../../../../lib/index.ts';
 import { Redactor } from '../../../../../lib/util/secrets/redact.ts';
 import { parameter } from '../../../../../roles/domain/rabbitmq/entities/parameter.ts';
+import { brokerWord, brokerWriter, hiding } from '../../../../../roles/domain/rabbitmq/erlang/call.ts';
 import { answerIn, brokerReader, saidRunning } from '../../../../../roles/domain/rabbitmq/erlang/reader.ts';
-import { brokerWord, brokerWriter, hiding } from '../../../../../roles/domain/rabbitmq/erlang/writer.ts';
 import { HOSTILE, inEveryShell } from '../../../../support/sandbox.ts';
 import { packed } from '../packed.ts';
 
