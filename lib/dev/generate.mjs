@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../launch/setup.mjs';
 import { apiReference } from './api-reference.mjs';
 import { benchmarkTable, publishedResults, speedSentence } from './benchmark-results.mjs';
-import { withRecordedRuns } from './recorded-runs.mjs';
+import { withRecordedFigures, withRecordedRuns } from './recorded-runs.mjs';
 import { allVariables, MAIN_ROLES, roleIndex, roleReadme, shippedFolders } from './role-index.mjs';
 import { argumentShapes, optionShapes } from './shapes.mjs';
 import { supportTable } from './support-table.mjs';
@@ -29,7 +29,9 @@ putTable('docs/reference/api.md', 'api', apiReference(root));
 putTable('docs/measurements.md', 'benchmark', benchmarkTable(publishedResults()));
 putTable('README.md', 'speed', speedSentence(publishedResults()));
 const read = (path) => readFileSync(join(root, path), 'utf8');
-put(SUPPORT, withRecordedRuns(read(SUPPORT), JSON.parse(read('spec/last-runs.json')).runs));
+const { runs } = JSON.parse(read('spec/last-runs.json'));
+put(SUPPORT, withRecordedRuns(read(SUPPORT), runs));
+put('docs/measurements.md', withRecordedFigures(read('docs/measurements.md'), runs));
 // Schemas and descriptions are read from compiled code.
 if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
   await prepareClone({ specs: true });

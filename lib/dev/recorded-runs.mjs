@@ -1,7 +1,7 @@
 // @ts-check
-// Generated from spec/last-runs.json: the claims of the support matrix that rest on specs outside CI.
+// Generated from spec/last-runs.json: the claims of the support matrix that rest on specs outside CI, and their figures.
 
-/** @typedef {Readonly<Record<string, { version: string, failed: number }>>} Runs */
+/** @typedef {Readonly<Record<string, { version: string, failed: number, figures?: string[] }>>} Runs */
 
 /**
  * Replaces the text between each `<!-- runs: SPEC, SPEC -->` and `<!-- /runs -->` with the status of these specs.
@@ -13,6 +13,20 @@ export function withRecordedRuns(page, runs) {
     /(<!-- runs: (.+?) -->).*?(?=<!-- \/runs -->)/g,
     (_, /** @type {string} */ mark, /** @type {string} */ names) => mark + statusOf(names.split(', '), runs),
   );
+}
+
+/**
+ * Replaces the text between each `<!-- figures: SPEC -->` and `<!-- /figures -->`, unless the spec's last run has no figures.
+ * @param {string} page
+ * @param {Runs} runs
+ */
+export function withRecordedFigures(page, runs) {
+  return page.replaceAll(/(<!-- figures: (\S+) -->).*?(?=<!-- \/figures -->)/gs, (old, mark, name) => {
+    const { version, figures } = runs[name] ?? {};
+    return figures
+      ? `${mark}\nMeasured with ${version}:\n\n${figures.map((each) => `- ${each}\n`).join('')}`
+      : old;
+  });
 }
 
 /** A claim holds only if all of its specs have passed, and only for the oldest of their versions. @type {(names: string[], runs: Runs) => string} */

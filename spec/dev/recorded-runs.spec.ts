@@ -3,7 +3,9 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
 
-const { withRecordedRuns } = await import(join(packageRoot, 'lib/dev/recorded-runs.mjs'));
+const { withRecordedFigures, withRecordedRuns } = await import(
+  join(packageRoot, 'lib/dev/recorded-runs.mjs')
+);
 const { checksOf } = await import(join(packageRoot, 'spec/runner/checks.mjs'));
 const { chosenHostSpecs, partsOf } = await import(join(packageRoot, 'spec/runner/parts.mjs'));
 
@@ -36,5 +38,16 @@ describe('the support matrix @ci', () => {
 
   it('claims no test outside CI by hand', () => {
     assert.doesNotMatch(page.replaceAll(/<!-- runs:.*?\/runs -->/g, ''), /^\|.*outside CI/m);
+  });
+});
+
+describe('the figures of long specs @ci', () => {
+  it('replace the earlier figures only if the last run has some', () => {
+    const section = (name: string, text: string) => `<!-- figures: ${name} -->\n${text}\n<!-- /figures -->\n`;
+    const runs = { a: { version: '2', figures: ['$& s', '0 lost'] }, b: { version: '2' } };
+    assert.equal(
+      withRecordedFigures(section('a', 'old') + section('b', 'old'), runs),
+      section('a', 'Measured with 2:\n\n- $& s\n- 0 lost') + section('b', 'old'),
+    );
   });
 });

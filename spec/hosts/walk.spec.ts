@@ -47,6 +47,9 @@ describe(`a random walk of ${CHANGES} changes on ${IMAGE}, with the seed ${SEED}
   it('loses no message, and ends like a fresh build of its last inventory', async () => {
     longest = await walk(stops);
     await assertBecomes(() => clusterConfiguration(BROKERS), fresh);
+    reportFigure(
+      `${CHANGES} changes on ${IMAGE} with the seed ${SEED} lost no message. Clients waited up to ${longest.toFixed(1)} s beyond an announced outage.`,
+    );
   });
 
   it(`lets no client wait more than ${MOST_WAIT} s beyond an announced outage`, () => {

@@ -39,12 +39,15 @@ async function runOnLab(file, tiers, lab, shared) {
   const name = specName(file);
   const [log, playbookLog] = [join(LOGS, `${name}.log`), join(shared, `${name}.playbooks`)];
   console.log(`\n== ${name} on real hosts, with its output in ${log}`);
+  const figures = join(shared, `${name}.figures`);
   const env = {
+    TS_PLAY_TEST_FIGURES: figures,
     TS_PLAY_TEST_CACHE: process.env['TS_PLAY_TEST_CACHE'] ?? shared,
     TS_PLAY_TEST_LAB: lab,
     TS_PLAY_TEST_PLAYBOOK_LOG: playbookLog,
   };
   const result = await runHostSpec(file, tiers, env, log);
+  if (existsSync(figures)) result.figures = readFileSync(figures, 'utf8').trimEnd().split('\n');
   const succeeded = readFileSync(playbookLog, { encoding: 'utf8', flag: 'a+' }).split('\n');
   for (const playbook of HOST_ROWS.find(({ key }) => key === file)?.playbooks ?? [])
     if (!succeeded.includes(playbook))

@@ -11,14 +11,22 @@ const VERSION = 1;
  * @param {import('./results.mjs').Result} result
  * @param {string} commit the code that was tested
  */
-export function recordLastRun({ name, passed, skipped, failures }, commit) {
+export function recordLastRun({ name, passed, skipped, failures, figures }, commit) {
   // A spec that this machine skips entirely has not run.
   if (passed + failures.length === 0) return;
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const date = new Date().toISOString().slice(0, 10);
   const runs = Object.entries({
     ...(existsSync(FILE) && JSON.parse(readFileSync(FILE, 'utf8')).runs),
-    [specName(name)]: { version, commit, date, passed, failed: failures.length, skipped },
+    [specName(name)]: {
+      version,
+      commit,
+      date,
+      passed,
+      failed: failures.length,
+      skipped,
+      ...(failures.length === 0 && { figures }),
+    },
   }).sort(([a], [b]) => (a < b ? -1 : 1));
   writeFileSync(FILE, `${JSON.stringify({ version: VERSION, runs: Object.fromEntries(runs) }, null, 2)}\n`);
 }

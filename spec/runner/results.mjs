@@ -9,6 +9,7 @@
  * @property {string[]} failures one line for each failure
  * @property {number} seconds including the set-up
  * @property {number} setupSeconds the time in hooks, such as `before` and `after`
+ * @property {string[]} [figures] what a spec on real hosts has measured
  * @property {string} [note] shown in the last column of the table
  */
 

@@ -95,6 +95,15 @@ describe('npm test -- full @full', () => {
     assert.deepEqual(recorded(), [one, ['two', version(), 1, 0]]);
   });
 
+  it('records the figures of a spec that has passed @ci', () => {
+    const report = "process.getBuiltinModule('fs').writeFileSync(process.env.TS_PLAY_TEST_FIGURES, '3 s');";
+    writeSpec('one', report);
+    writeSpec('two', `${report} throw new Error('planted')`);
+    full();
+    const { one, two } = JSON.parse(clone.read('spec/last-runs.json')).runs;
+    assert.deepEqual([one.figures, two.figures], [['3 s'], undefined]);
+  });
+
   it('continues with a spec that was skipped', () => {
     writeSpec('two', 'this.skip()');
     full();

@@ -86,12 +86,18 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x @full', function () {
     await succeeds('site');
   }
 
+  let title = '';
+  beforeEach(function () {
+    title = this.currentTest?.title.replace(/ @\w+$/, '') ?? '';
+  });
+
   async function migrates(scale: Scale, work: () => Promise<Played>): Promise<Ledger> {
     let figures: readonly string[] = [];
     const ledger = await underWorkload({ ...FRONT, ...scale }, async () => {
       figures = reports(await work()).match(/^(estimated|moved:|pause:).*/gm) ?? [];
     });
-    console.log(`      ${[summary(ledger), ...figures].join('\n      ')}`);
+    reportFigure(`It ${title}, with a backlog of ${scale.backlog}: ${summary(ledger)}.`);
+    console.log(`      ${figures.join('\n      ')}`);
     assertNothingLost(ledger, scale);
     await assertProxiesUse(GREEN);
     return ledger;

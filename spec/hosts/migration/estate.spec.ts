@@ -132,9 +132,10 @@ function migrationTests(): void {
     const counts = [...new Set(found.map(({ rule }) => rule))].map(
       (rule) => `${rule ?? 'unexplained'}: ${found.filter((each) => each.rule === rule).length}`,
     );
-    console.log(
-      `      ${Object.values(before).flat().length} observations; differences by rule: ${counts.join(', ')}`,
+    reportFigure(
+      `\`${playbook}.ts\` from ${version}, with \`TS_PLAY_ESTATES=${SEEDS.length}\`: ${Object.values(before).flat().length} observations, ${found.length} differences, ${found.filter(({ rule }) => !rule).length} not explained by the report.`,
     );
+    console.log(`      differences by rule: ${counts.join(', ')}`);
     assertNone(found.flatMap(({ rule, text }) => (rule === undefined ? text : [])));
     assert.ok(
       found.some(({ rule }) => rule === 'exchange'),

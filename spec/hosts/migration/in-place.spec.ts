@@ -144,8 +144,9 @@ describe('migrate-queues.ts on real brokers @full', function () {
         await killedRun({ ...kill, at: /"type"/, within: 3000 + SCALE.backlog / 2 });
         result = reports(await succeeds('migrate-queues', ...args));
       });
+      reportFigure(`Killed and continued, with a backlog of ${SCALE.backlog}: ${summary(ledger)}.`);
       console.log(
-        `      ${summary(ledger)}\n${result
+        `${result
           .split('\n')
           .filter((line) => /closed for|were moved|^estimated/.test(line))
           .join('\n')
