@@ -21,6 +21,10 @@ const MAIN_ROWS = new Map([
   ['`webapp` template: rerun without changes', 'Rerun the `webapp` template, without changes'],
   ['Converged Ansible playbook through `ts-play site.yml`, 0 ms latency', 'Rerun an Ansible playbook'],
 ]);
+/** The rows that repeat the job of another row on one side. They show no times, so that each job has one. */
+const REPEATED = /against the floor|with undo records|500 hosts, through Temporal/;
+/** The comparison that repeats the job of the headline. */
+const REPEATED_COMPARISON = /^without queues/;
 /** A time, a size or a count, at the start of a cell or after the name of a comparison. */
 const QUANTITY = /(?:^|: )(\d+(?:\.\d+)?)(?: (ms|s|MB)\b|$)/;
 
@@ -65,8 +69,10 @@ export function benchmarkTable(parts) {
   const lines = parts.flatMap(({ name, rows }) =>
     rows.map(({ what, measured, against, rounds }) => {
       const method = `\`${name}\`, ${rounds} ${rounds === 1 ? 'round' : 'rounds'}`;
-      const comparison = against ? [against, `**${ratios(measured, against)}**`] : [];
-      return { what, against, cells: [measured, ...comparison, method] };
+      const isRepeated = REPEATED.test(what);
+      const other = isRepeated || REPEATED_COMPARISON.test(against) ? against.split(': ')[0] : against;
+      const comparison = against ? [other ?? '', `**${ratios(measured, against)}**`] : [];
+      return { what, against, cells: [isRepeated ? '–' : measured, ...comparison, method] };
     }),
   );
   const compared = lines.filter(({ against }) => against);
@@ -118,8 +124,11 @@ function versionTable(parts) {
 /** The README's sentence about speed. @param {Part[]} parts */
 export function speedSentence(parts) {
   for (const { version, rows } of parts)
-    for (const { measured, against, figure } of rows.filter(({ what }) => what === RERUN))
-      return `A rerun without changes on that cluster takes ${withoutDetails(measured)}, which is **${figure.split('<br>')[0]}** than ${against.split(':')[0]} ([measured](docs/measurements.md#speed) with ${version}, all hosts on one machine).`;
+    for (const { measured, against, figure } of rows.filter(({ what }) => what === RERUN)) {
+      const [ansible, mitogen] = against.split('<br>').map((cell) => cell.split(':')[0]);
+      const [first, second] = figure.split('<br>');
+      return `A rerun without changes on that cluster takes ${withoutDetails(measured)}, which is **${first}** than ${ansible}, and ${second} than Ansible with ${mitogen} ([measured](docs/measurements.md#speed) with ${version}, all hosts on one machine).`;
+    }
   throw new Error(`spec/bench/results.json has no row "${RERUN}"`);
 }
 
