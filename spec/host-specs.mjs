@@ -11,7 +11,6 @@
 /** @type {Readonly<Record<string, Row>>} */
 export const HOST_SPECS = {
   'spec/hosts/site.spec.ts': { playbooks: ['site.ts'] },
-  'spec/hosts/templates/templates.spec.ts': {},
   'spec/hosts/cluster/cluster.spec.ts': {
     playbooks: [
       'site.ts',
@@ -31,6 +30,7 @@ export const HOST_SPECS = {
       'forget-node.ts',
     ],
   },
+  'spec/hosts/templates/templates.spec.ts': {},
   'spec/hosts/migration/in-place.spec.ts': { playbooks: ['migrate-queues.ts', 'upgrade-rolling.ts'] },
   'spec/hosts/migration/blue-green.spec.ts': { playbooks: ['blue-green.ts'] },
   'spec/hosts/demo.spec.ts': {},

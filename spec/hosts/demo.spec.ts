@@ -28,7 +28,7 @@ describe('npm run demo @full', function () {
     await lab('down');
   });
 
-  it('boots a lab and builds the cluster @ci', async () => {
+  it('boots a lab and builds the cluster', async () => {
     const { code, stdout, stderr } = await command(['npm', 'run', 'demo', '--', '--name', LAB]);
     assert.equal(code, 0, stdout + stderr);
     assert.equal((await rabbit<ClusterStatus>('hadoop003', 'cluster_status')).running_nodes.length, 3);
@@ -47,7 +47,7 @@ describe('npm run demo @full', function () {
     );
   });
 
-  it('leaves nothing to change, with one inventory or two @ci', async () => {
+  it('leaves nothing to change, with one inventory or two', async () => {
     for (const more of [[], ['-i', 'inventory/demo.yml']])
       assertUnchanged(succeeded(await play(SITE, more, { inventory: 'inventory/lab.yml' })));
   });

@@ -15,7 +15,7 @@ const unblockPublishers = () => on(FIRST, erlang(`rabbit_alarm:clear_alarm(${ALA
 
 /** Causes each fault that a shared assertion must find. Afterwards, the cluster is as it was before. */
 export function describeControls(): void {
-  describe('controls: the shared assertions report', () => {
+  describe('controls: the shared assertions report @full', () => {
     it('the messages of a deleted queue of each replicated type as lost', async () => {
       const deleteQueues = async () => {
         for (const type of ['classic', 'quorum', 'stream'])
