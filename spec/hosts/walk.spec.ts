@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { BROKERS } from './support/cluster.ts';
+import { reportFigure } from './support/figures.ts';
 import { lab, on } from './support/lab.ts';
 import { clusterLab } from './support/snapshot.ts';
 import {

@@ -6,6 +6,7 @@ import { parse, stringify } from 'yaml';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { leftOut } from '../../support/left-out.ts';
 import { backends, FRONT_PORT, PROXIES, VIP } from '../support/cluster.ts';
+import { reportFigure } from '../support/figures.ts';
 import { INVENTORY, LAB, lab, on, type Played, play, troubles, tsPlay } from '../support/lab.ts';
 import { assertRejected, assertUnchanged } from '../support/outcomes.ts';
 import { buildEstate, ESTATE_PLUGIN, removeEstate, untouchedEstate, useEstate } from './support/estate.ts';

@@ -7,6 +7,7 @@ import type { Verdict } from '../../../roles/domain/migration/report/model.ts';
 import { describeBackups } from '../single-broker/backups.ts';
 import { describeInternals } from '../single-broker/internals.ts';
 import { FRONT_PORT } from '../support/cluster.ts';
+import { reportFigure } from '../support/figures.ts';
 import { INVENTORY, LAB, lab, on, type Played, tsPlay } from '../support/lab.ts';
 import { differences, explanation } from './estate/compare.ts';
 import { generate } from './estate/generator.ts';

@@ -8,6 +8,7 @@ import { CONFIRMED } from '../../../roles/domain/rabbitmq/dead-letters/strategy.
 import { leftOut } from '../../support/left-out.ts';
 import { until } from '../../support/polling.ts';
 import { BROKERS, brokerVersions, labWithoutBrokers } from '../support/cluster.ts';
+import { reportFigure } from '../support/figures.ts';
 import { INVENTORY, lab, on, tasksWith, troubles } from '../support/lab.ts';
 import { assertRejected, assertUnchanged } from '../support/outcomes.ts';
 import { brokerRelease, onlyErlang } from '../support/releases.ts';
