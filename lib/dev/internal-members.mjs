@@ -17,7 +17,9 @@ function internalMembers(file) {
     const statement = program.body.find((each) => each.start < start && end < each.end);
     if (!statement || !value.includes('@internal')) return [];
     const type = /(?:interface|type|class|const|function) (\w+)/.exec(text.slice(statement.start))?.[1];
-    const member = /(?:(?:readonly|static|async|get) )*(\w+)/.exec(text.slice(end))?.[1];
+    const member = /(?:(?:public|protected|private|readonly|static|async|get) )*(\w+)/.exec(
+      text.slice(end),
+    )?.[1];
     return { name: `${type}.${member}`, location: `${file}:${text.slice(0, start).split('\n').length}` };
   });
 }
@@ -30,6 +32,6 @@ const added = ['lib', 'roles']
   .filter(({ name }) => !released.has(name));
 for (const { name, location } of added)
   console.error(
-    `${location}: ${name} is marked @internal, which does not hide it: move it to a subtype that no index exports, or remove the mark`,
+    `${location}: ${name} is marked @internal, which does not hide it: remove the mark, and keep a private member in a type that no index exports`,
   );
 if (added.length > 0) process.exitCode = 1;

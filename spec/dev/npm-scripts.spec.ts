@@ -21,6 +21,7 @@ describe('the npm scripts @ci', () => {
     mkdirSync(join(home, 'clone'));
     const entries = readdirSync(packageRoot).filter((name) => !GENERATED.includes(name));
     execFileSync('cp', ['-RP', '--', ...entries, join(home, 'clone')], { cwd: packageRoot });
+    execFileSync('git', ['init', '--quiet', join(home, 'clone')]);
     writeFileSync(join(home, 'npm'), NPM, { mode: 0o755 });
   });
   after(() => rmSync(home, { recursive: true }));

@@ -1,8 +1,9 @@
 // @ts-check
 // The environment and the root hooks of all specs. With `--parallel`, Mocha runs the hooks for each file.
 import { pathToFileURL } from 'node:url';
+import { inspect } from 'node:util';
 import { HOST_SPECS } from '../host-specs.mjs';
-import { compiledPath, needsHosts, sourcePath } from './files.mjs';
+import { compiledPath, needsHosts, root, sourcePath } from './files.mjs';
 import { hasTestsIn, tierOf } from './tiers.mjs';
 
 process.setSourceMapsEnabled(true);
@@ -22,7 +23,9 @@ function verify(test) {
   const [file, tier] = [sourcePath(test.file ?? ''), tierOf(test.fullTitle())];
   // A spec on real hosts may abandon the clients of a host that it has stopped.
   if (rejections.size > 0 && !needsHosts(file))
-    throw new Error(`unhandled rejection: ${[...rejections.values()].join('; ')}`);
+    throw new Error(
+      `unhandled rejection, as from a missing await: ${[...rejections.values()].map((each) => inspect(each))}`,
+    );
   if (!test.pending && !hasTestsIn(file, [tier]) && !HOST_SPECS[file]?.isLong)
     throw new Error(
       `the tier ${tier} would omit "${test.fullTitle()}": end its outermost title in ${file} with @quick, @ci or @full`,
@@ -32,6 +35,7 @@ function verify(test) {
 /** @type {Mocha.RootHookObject} */
 export const mochaHooks = {
   beforeAll() {
+    process.chdir(root);
     // Programs that specs start run the bundle, which would count as a whole. The library needs the variable to exist.
     if (process.env['NODE_V8_COVERAGE']) process.env['NODE_V8_COVERAGE'] = '';
     // Mocha would also fail for a rejection that is handled later.

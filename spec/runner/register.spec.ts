@@ -9,4 +9,11 @@ describe('npx mocha FILE @ci', () => {
     const passes: { file: string }[] = JSON.parse(output).passes;
     assert.equal(new Set(passes.map(({ file }) => file)).size, 2);
   });
+
+  it('runs a directory, also from another working directory', () => {
+    const args = ['../bench', '--reporter=json', '--grep=tables'];
+    const options = { cwd: `${packageRoot}/spec/util`, encoding: 'utf8' } as const;
+    const output = execFileSync(`${packageRoot}/node_modules/.bin/mocha`, args, options);
+    assert.ok(JSON.parse(output).passes.length > 0);
+  });
 });

@@ -13,7 +13,7 @@ export const TIER_NAMES = ['quick', 'ci', 'full'];
 const tagPattern = (tiers) => `\\B@(${tiers.join('|')})\\b`;
 
 /** @param {string} text */
-const tagsIn = (text) =>
+export const tagsIn = (text) =>
   [...text.matchAll(new RegExp(tagPattern(TIER_NAMES), 'g'))].map(([, tier]) => /** @type {Tier} */ (tier));
 
 /** @param {Tier} tier */
