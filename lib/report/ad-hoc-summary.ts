@@ -2,6 +2,7 @@ import type { RunEvent } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import { someOf } from '../util/text/some-of.ts';
 import { countTroubled, type RecapEvent, taskError } from './state.ts';
+import { statusWord } from './text/describe.ts';
 import type { Paint } from './text/paint.ts';
 import { duration, oneLine, plural, shorten } from './text/text.ts';
 
@@ -13,8 +14,10 @@ const MAX_ERROR = 100;
 /** Counts the results of an ad hoc command, and groups the hosts that failed by their error. */
 export class AdHocSummary {
   readonly #errors = new Map<string, string[]>();
+  #isCheck = false;
 
   take(event: RunEvent): void {
+    if (event.type === 'run') this.#isCheck = event.check;
     if (event.type === 'unreachable') this.#add(event.host, 'unreachable');
     if (event.type === 'host-failed') this.#add(event.host, event.error.what);
     if (event.type === 'task' && event.status === 'failed') this.#add(event.host, taskError(event).what);
@@ -33,7 +36,7 @@ export class AdHocSummary {
     const open = hosts.length - unreachable - failed - unknown - changed - ok;
     const parts = [
       ok > 0 && paint('green', `${ok} ok`),
-      changed > 0 && paint('yellow', `${changed} changed`),
+      changed > 0 && paint('yellow', `${changed} ${statusWord('changed', this.#isCheck)}`),
       unknown > 0 && paint('magenta', `${unknown} unknown`),
       failed > 0 && paint('red', `${failed} failed`),
       unreachable > 0 && paint('red', `${unreachable} unreachable`),

@@ -133,7 +133,7 @@ describe('the output of ad hoc commands @ci', () => {
       { results: true, diff: true },
     );
     assert.equal(stdout, 'a     | would change: uptime (content)\n-old\n+new\n');
-    assert.equal(stderr, 'CHECK MODE: no changes will be made\n1 host: 1 changed, 1.2 s\n');
+    assert.equal(stderr, 'CHECK MODE: no changes will be made\n1 host: 1 would change, 1.2 s\n');
   });
 
   it('shows warnings, hosts that failed and hosts that were lost', async () => {
