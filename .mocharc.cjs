@@ -6,5 +6,5 @@ module.exports = {
   exit: true,
   // Only new workers compile and load a changed ES module.
   ...(process.argv.some((word) => word === '--watch' || word === '-w') && { parallel: true, jobs: 2 }),
-  'watch-files': ['{lib,roles,playbooks,spec}/**/*.ts'],
+  'watch-files': ['lib', 'roles', 'playbooks', 'spec'].map((name) => `${__dirname}/${name}/**/*.ts`),
 };

@@ -16,7 +16,15 @@ process.env['TS_PLAY_APPLY_NAME'] = `tsp${process.pid}`;
 
 /** The rejections that nothing has handled so far. @type {Map<Promise<unknown>, unknown>} */
 const rejections = new Map();
+/** @type {NodeJS.UnhandledRejectionListener} */
+const onRejection = (reason, promise) => rejections.set(promise, reason);
+process.on('unhandledRejection', onRejection);
 process.on('rejectionHandled', (promise) => rejections.delete(promise));
+
+function failEarlyExit() {
+  console.error('the process has ended during a test');
+  process.exitCode ||= 1;
+}
 
 /** @param {Mocha.Test} test */
 function verify(test) {
@@ -40,13 +48,18 @@ export const mochaHooks = {
     if (process.env['NODE_V8_COVERAGE']) process.env['NODE_V8_COVERAGE'] = '';
     // Mocha would also fail for a rejection that is handled later.
     process.removeAllListeners('unhandledRejection');
-    process.on('unhandledRejection', (reason, promise) => rejections.set(promise, reason));
-    rejections.clear();
+    process.on('unhandledRejection', onRejection);
+    process.on('exit', failEarlyExit);
   },
   /** @this {Mocha.Context} */
   async afterAll() {
+    process.off('exit', failEarlyExit);
     const { resetProcess } = await import(pathToFileURL(compiledPath('spec/support/reset-process.ts')).href);
     await resetProcess();
-    this.test?.parent?.eachTest(verify);
+    try {
+      this.test?.parent?.eachTest(verify);
+    } finally {
+      rejections.clear();
+    }
   },
 };

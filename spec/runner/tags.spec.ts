@@ -26,3 +26,10 @@ describe('the tags of the tiers', () => {
   ] as const)
     it(`are checked in a file with ${what}`, () => assert.deepEqual(untaggedLines(code), lines));
 });
+
+describe('the suites', () => {
+  it('are not async, because Mocha drops the tests after an await', () => {
+    const isAsync = (file: string) => /^ *describe\(.*['"`], async\b/m.test(readFileSync(join(packageRoot, file), 'utf8'));
+    assert.deepEqual(specFiles().filter(isAsync), []);
+  });
+});

@@ -79,6 +79,7 @@ describe('the tiers of npm test @ci', () => {
     ['ends its worker', "it('exits', () => process.exit(0));"],
     ['has an exclusive test', "it.only('is alone', () => {});"],
     ['has a tag and a test without a tag', "it('a @ci', () => {}); it('b', () => {});"],
+    ['rejects while it loads', "Promise.reject(new Error('planted')); it('works', () => {});"],
     ['declares no test', "describe('empty', () => {});"],
     [
       'leaves a rejection unhandled',
