@@ -37,9 +37,16 @@ const start = brokerWriter<[options: object, isBoot: false]>('watchdog:start', {
 const stop = brokerWriter<[]>('watchdog:stop');
 const callWith = (options: object) => callOf('watchdog:start', `hd(${argumentsOf([options]).list}), true`);
 
+/** By options. The code is long, and each broker needs its version several times. */
+const versions = new Map<string, string>();
+
 /** The version changes with the code and with the options. */
 function versioned(options: WatchdogOptions) {
-  return { ...options, version: createHash('sha256').update(callWith(options)).digest('hex').slice(0, 12) };
+  const key = JSON.stringify(options);
+  const version =
+    versions.get(key) ?? createHash('sha256').update(callWith(options)).digest('hex').slice(0, 12);
+  versions.set(key, version);
+  return { ...options, version };
 }
 
 /** The watchdog in a running broker, or none without `options`. A stopped broker starts it from its files. */
