@@ -9,7 +9,9 @@ export async function alternate(contestants, rounds) {
   const times = Object.fromEntries(entries.map(([name]) => [name, []]));
   for (let round = 0; round < rounds; round += 1) {
     for (let turn = 0; turn < entries.length; turn += 1) {
-      const [name, run] = entries[(round + turn) % entries.length];
+      // A run leaves work behind, such as closing sessions, so no contestant may always have the same predecessor.
+      const offset = round % 2 === 0 ? turn : entries.length - turn;
+      const [name, run] = entries[(round + offset) % entries.length];
       times[name][round] = await run();
     }
   }
