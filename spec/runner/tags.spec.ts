@@ -29,7 +29,8 @@ describe('the tags of the tiers', () => {
 
 describe('the suites', () => {
   it('are not async, because Mocha drops the tests after an await', () => {
-    const isAsync = (file: string) => /^ *describe\(.*['"`], async\b/m.test(readFileSync(join(packageRoot, file), 'utf8'));
+    const isAsync = (file: string) =>
+      /^ *describe\(.*['"`], async\b/m.test(readFileSync(join(packageRoot, file), 'utf8'));
     assert.deepEqual(specFiles().filter(isAsync), []);
   });
 });
