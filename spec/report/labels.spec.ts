@@ -27,6 +27,11 @@ describe('the label of a task @ci', () => {
     assert.match((await dryRun([takeOut(broker)], {}, driftReporter)).text, /^ {2}drain the broker:/m);
   });
 
+  it('names a failed task in the recap', async () => {
+    const { text } = await dryRun([takeOut({ ...broker, read: () => assert.fail('planted') })]);
+    assert.match(text, /RECAP.*\| drain the broker/s);
+  });
+
   it('names the host to which the task is delegated', async () => {
     assert.match((await dryRun([takeOut(broker, { on: 'b' })])).text, /\| drain the broker \(on b\)$/m);
   });
