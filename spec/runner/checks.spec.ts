@@ -5,7 +5,7 @@ import { packageRoot } from '../../lib/util/package.ts';
 import { SmallClone } from './small-clone.ts';
 
 const CHECKS = 'spec/runner/checks.mjs';
-const { CHECK_NAMES, check } = await import(join(packageRoot, CHECKS));
+const { check } = await import(join(packageRoot, CHECKS));
 
 describe('a check of the runner @ci', () => {
   for (const [title, argv, expected] of [
@@ -30,8 +30,11 @@ describe('the check of another Node.js version @ci', () => {
       'spec/runner/node-line.mjs',
       'export const NODE_LINES = [], nodeLine = () => process.execPath;',
     );
-    clone.writeTable(Object.fromEntries(['spec/', ...CHECK_NAMES].map((key) => [key, 'ci'])));
-    clone.writeSpec('local', "it('works', () => {}); it('needs a program', function () { this.skip(); });");
+    clone.writeTable({});
+    clone.writeSpec(
+      'local',
+      "it('works @quick', () => {}); it('needs a program @quick', function () { this.skip(); });",
+    );
   });
   after(() => clone.dispose());
 
