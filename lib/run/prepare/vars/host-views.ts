@@ -33,6 +33,8 @@ export class HostViews {
   readonly #varsFiles = new Map<RoleUse, Map<string, Play['varsFiles']>>();
   readonly #known = new Map<InventoryHost, HostView>();
   readonly #counted = new Map<InventoryHost, HostView>();
+  /** The views without their getters, which make spreading slow. */
+  readonly #copies = new Map<InventoryHost, HostView>();
   /** Increases when code accesses the variables of a host that it has from a step's context. */
   reads = 0;
   /** By schema, then by host. Roles read the same settings of all hosts in many steps. */
@@ -98,8 +100,8 @@ export class HostViews {
 
   /** A host with its variables for one role. */
   withVars(host: InventoryHost, vars: CheckedVars): RoleHost<CheckedVars> {
-    // Spreading an object that has a getter is slow.
-    return Object.assign({}, this.#plain(host), { vars: varsForCode(vars) });
+    const copy = getOrInsert(this.#copies, host, () => ({ ...this.#plain(host) }));
+    return { ...copy, vars: varsForCode(vars) };
   }
 
   /** What templates see on a host. @param role one of the play's roles; none for the play's own tasks */
