@@ -31,10 +31,7 @@ describe('the check of another Node.js version @ci', () => {
       'export const NODE_LINES = [], nodeLine = () => process.execPath;',
     );
     clone.writeTable({});
-    clone.writeSpec(
-      'local',
-      "it('works @quick', () => {}); it('needs a program @quick', function () { this.skip(); });",
-    );
+    clone.writeSpec('local', "it('works', () => {}); it('needs a program', function () { this.skip(); });");
   });
   after(() => clone.dispose());
 
