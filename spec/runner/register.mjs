@@ -1,13 +1,15 @@
 // @ts-check
 // `npx mocha FILE` loads this module first. It builds the clone, and redirects each spec to its compiled file.
-import { createRequire, register } from 'node:module';
 import { relative } from 'node:path';
+import Mocha from 'mocha';
 import { prepareClone } from '../../lib/launch/setup.mjs';
 import { compiledPath, root } from './files.mjs';
 
 await prepareClone({ specs: true });
 
-const require = createRequire(import.meta.url);
-require.extensions['.ts'] = (_, file) => require(compiledPath(relative(root, file)));
-// Mocha imports a spec that has a top-level await.
-register('./compiled-specs.mjs', import.meta.url);
+// A module loader would make each `import()` wait for another thread, which changes the order of events on simulated hosts.
+const { loadFilesAsync } = Mocha.prototype;
+Mocha.prototype.loadFilesAsync = function (...options) {
+  this.files = this.files.map((file) => (file.endsWith('.ts') ? compiledPath(relative(root, file)) : file));
+  return loadFilesAsync.apply(this, options);
+};

@@ -17,8 +17,6 @@ import { hostCopy } from '../../sources/host-copies.ts';
 import type { Running } from '../running.ts';
 
 const indexes = new WeakMap<PlannedPlay['hosts'], ReadonlyMap<string, InventoryHost>>();
-/** With a module loader, each `import()` waits for another thread. */
-let recordedStep: Promise<typeof import('./recorded-step.ts')> | undefined;
 
 /** The hosts of a play. All batches share the map. */
 export function hostsByName({ hosts }: PlannedPlay): ReadonlyMap<string, InventoryHost> {
@@ -135,8 +133,7 @@ export class Shells {
     selected = tasks,
     role?: Pick<RoleUse, 'allow' | 'selfContained'>,
   ): Promise<StepRecords> {
-    recordedStep ??= import('./recorded-step.ts');
-    const { stepRecords } = await recordedStep;
+    const { stepRecords } = await import('./recorded-step.ts');
     const target = (on = name) => {
       const host = this.#host(on);
       if (!isLoginOnly(on, name, selected)) return { host, become: this.#planned.play.become };
