@@ -52,8 +52,8 @@ export const UNDO: Kind = [
 ];
 const JOURNAL: Kind = [(value) => value === false || filled[0](value), 'a directory or false'];
 const STRICT: Kind = [
-  (value) => flag[0](value) || value === 1 || value === 2 || value === 3,
-  'true, false, 1, 2 or 3',
+  (value) => flag[0](value) || [1, 2, 3, 4].some((level) => level === value),
+  'true, false, 1, 2, 3 or 4',
 ];
 const OUTPUTS = ['live', 'plain', 'json'];
 

@@ -60,8 +60,8 @@ describe('the levels of strict', () => {
 
   it('can be set in the environment', () => {
     const read = (value: string) => settingsIn({ TS_PLAY_STRICT: value }).strict;
-    assert.deepEqual(['true', 'false', '1', '2', '3'].map(read), [true, false, 1, 2, 3]);
-    assert.throws(() => read('4'), /must be true, false, 1, 2 or 3/);
+    assert.deepEqual(['true', 'false', '1', '2', '3', '4'].map(read), [true, false, 1, 2, 3, 4]);
+    assert.throws(() => read('5'), /must be true, false, 1, 2, 3 or 4/);
   });
 
   it('are in a table that has the code of every warning event', () => {

@@ -1,7 +1,7 @@
 // The table of all warning codes, from which docs/reference/warnings.md is generated. Temporal's workflow code may import it.
 
 /** The setting `strict`: the level of the warnings that stop a run. `true` is level 1, and `false` stops at no warning. */
-export type Strictness = boolean | 1 | 2 | 3;
+export type Strictness = boolean | 1 | 2 | 3 | 4;
 
 interface Warning {
   readonly cause: string;

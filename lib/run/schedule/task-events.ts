@@ -43,7 +43,7 @@ export function taskEvents(
   };
   let predicted: Assessment | undefined;
   const forReview = ({ status, dependsOn }: TaskOutcome, diff = '') => {
-    const { diffScripts = options.strict === 3, drift, basis } = options;
+    const { diffScripts = Number(options.strict) >= 3, drift, basis } = options;
     // A command that reports no change is skipped in check mode, and a rescue runs only after a failure.
     const mayRun =
       status === 'skipped'
