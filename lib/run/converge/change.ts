@@ -26,7 +26,7 @@ export async function predictChange(entry: Entry, step: HostStep): Promise<Outco
   await foresee(task, found, prediction.pending(task), step.shell(task.options.on));
   const assessment = await withConsequences(task, found, step.shell(task.options.on), true);
   entry.progress.predicted?.(assessment);
-  step.pruner?.()?.before(task, assessment);
+  step.hook?.beforeChange(task, assessment);
   const { hasChanged, known } = task.judge ?? {};
   if (hasChanged === false) return skipped('it changes nothing, and check mode does not run it');
   const reason = 'it would run, and its result says whether that is a change';

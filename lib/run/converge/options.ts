@@ -1,6 +1,5 @@
 import type { Shell } from '../../host/session.ts';
 import type { CallHost } from '../../model/call.ts';
-import type { Pruner } from '../../model/flow/pruning.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { StrictCode } from '../../model/results/warning-codes.ts';
 import type { Apply, Change, ScriptResult, Task } from '../../model/task.ts';
@@ -73,10 +72,6 @@ export interface ConvergeOptions {
   readonly earlierTurns?: EarlierTurns;
   readonly turnRule?: TurnRule;
   readonly halt?: Halt | undefined;
-  /** Whether the tasks run within a task of another list. */
-  readonly isNested?: boolean;
-  /** Set once the step has a `pruned` block. */
-  pruner?(): Pruner | undefined;
   /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
   readonly after?: (task: Task, result: ScriptResult, all: readonly Task[]) => Promise<readonly Task[]>;
   readonly onInsert?: (tasks: readonly Task[]) => void;

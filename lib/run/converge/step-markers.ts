@@ -1,5 +1,4 @@
 import type { Reply } from '../../model/fact.ts';
-import type { Pruner } from '../../model/flow/pruning.ts';
 import { type HandlerTask, isHandlerTask, notified, notifies } from '../../model/handler.ts';
 import { handlersCommand, type Marker, readMarkers } from '../../model/handler-marker.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
@@ -17,7 +16,7 @@ interface Options {
   readonly host: string;
   readonly playbook?: string | undefined;
   readonly warn: CodedWarn;
-  pruner?(): Pruner | undefined;
+  readonly hook?: { beforeChange(task: Task, assessment: Assessment): Script | undefined } | undefined;
 }
 
 /** The order of a run's steps. They overlap on a machine in branches, and if it has several names. */
@@ -77,7 +76,7 @@ export class StepMarkers {
     const turn = isHandlerTask(task) && task.turnOn(host);
     if (turn) return task.markTurn(turn);
     const marks = this.#forHandlers(task, (handler) => handler.mark(task, this.#id, this.#options.playbook));
-    const record = assessment && this.#options.pruner?.()?.before(task, assessment);
+    const record = assessment && this.#options.hook?.beforeChange(task, assessment);
     return marks || record ? lines(task.prelude?.(), record, marks) : task.prelude?.();
   }
 

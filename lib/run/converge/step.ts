@@ -1,6 +1,7 @@
 import type { Kind } from '../../model/kinds/kind.ts';
-import type { Task } from '../../model/task.ts';
+import type { Assessment, Task } from '../../model/task.ts';
 import type { StepRecords } from '../../undo/record/step-records.ts';
+import type { Script } from '../../util/sh.ts';
 import type { Prediction } from '../predict/prediction.ts';
 import type { Answers } from './answers.ts';
 import type { ConvergeOptions } from './options.ts';
@@ -14,6 +15,9 @@ export interface HostStep extends ConvergeOptions {
   readonly answers: Answers;
   readonly markers: StepMarkers;
   readonly prediction: Prediction;
+  readonly hook: StepHook | undefined;
+  /** Whether the tasks run within a task of another list. */
+  readonly isNested: boolean;
   /** Loaded before the first change. */
   recorder?: StepRecords | undefined;
   /** A lockout that was found before the end of the step. Neither `rescue` nor `ignoreFailure` hides it. */
@@ -28,6 +32,16 @@ export interface HostStep extends ConvergeOptions {
   nest(tasks: readonly Task[], options: Partial<ConvergeOptions>): Promise<boolean>;
   /** Runs a task, and does not report its result. */
   run(entry: Entry): Promise<TaskOutcome>;
+}
+
+/** Adds work to a step, without a change to its loop. */
+export interface StepHook {
+  /** Returns a script that must precede the change. Check mode calls it too. */
+  beforeChange(task: Task, assessment: Assessment): Script | undefined;
+  /** Returns the outcome to report. It may insert tasks. */
+  afterTask(entry: Entry, outcome: TaskOutcome, step: HostStep): TaskOutcome | Promise<TaskOutcome>;
+  /** Runs after the handlers, also of a nested list. @returns false if the host failed */
+  afterList(isOk: boolean, step: HostStep): Promise<boolean>;
 }
 
 /** How the tasks of one kind run. Both functions throw if the task fails. */

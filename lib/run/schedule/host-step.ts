@@ -14,6 +14,7 @@ import { getOrInsert } from '../../util/get-or-insert.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
 import { converge } from '../converge/converge.ts';
+import type { ConvergeOptions } from '../converge/options.ts';
 import { NOT_CONFIRMED } from '../converge/outcome.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
 import { TaskHistory } from '../predict/task-history.ts';
@@ -29,6 +30,7 @@ import type { Shells } from './hosts/shells.ts';
 import { onceTasks } from './once-tasks.ts';
 import { type LaidOutStep, type PlayBatch, placeOf } from './play-batch.ts';
 import { pruneContext } from './prune-context.ts';
+import { stepHook } from './step-hook.ts';
 import { shownTitle, taskEvents } from './task-events.ts';
 import { originOf } from './task-origin.ts';
 
@@ -104,7 +106,7 @@ export async function runHostStep(
   const around = running.around?.({ ...of, branch }, selected);
   const halt = haltOf(host.name, plannedStep, batch);
   let hasFailed = false;
-  const ok = await converge(tasks, {
+  const settings: ConvergeOptions = {
     shell: (on) => shell(on),
     records: () => shells.records(host.name, tasks, (on) => shell(on), selected, plannedStep.use),
     playbook: options.playbookName ?? running.playbook.name,
@@ -149,7 +151,6 @@ export async function runHostStep(
     earlierTurns: earlierTurns(batch, builds),
     turnRule: turnRule(plannedStep, running),
     halt,
-    pruner: () => pruner,
     async after(task, own, known) {
       const [source, result] = [behindBarrier(task), once.resultOf(task, own)];
       const more = await tasksAfter(source, result, known);
@@ -189,7 +190,9 @@ export async function runHostStep(
     warn,
     isFatal: (code) => isFatal(code, options.strict, plannedStep.use),
     signal: options.signal,
-  });
+  };
+  const hook = stepHook(() => pruner);
+  const ok = await converge(tasks, settings, hook);
   once.end(ok);
   running.pool.orphans.addStep(of, [...tasks, ...selected]);
   around?.ended?.(ok);
