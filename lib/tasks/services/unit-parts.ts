@@ -2,7 +2,8 @@ import { type Script, sh } from '../../util/sh.ts';
 
 /**
  * Makes a restart fail if it takes down a running unit that is `PartOf` the restarted unit. The file `$down` (version 1) lists
- * such units, so that the next attempt starts and checks them too. Needs `unitFunctions`. `markedText` depends on the comments.
+ * such units, so that the next attempt starts and checks them too. A unit that systemd restarts, as while it waits for the other
+ * one, has 90 seconds to run for 5 seconds without a restart. Needs `unitFunctions`. `markedText` depends on the comments.
  */
 export function checkingParts(restart: Script): Script {
   return sh`# begin PartOf
@@ -19,12 +20,17 @@ find_parts "$unit"; unit=$whole
 # end PartOf
 ${restart}
 # begin PartOf
-lost=
+lost= deadline=$(($(date +%s) + 90))
 for unit in $parts; do
   if grep -qsFx -- "$unit" "$down"; then (launch start) 2>/dev/null || :; fi
   while systemctl show -p Job -- "$unit" </dev/null | grep -q '^Job=[1-9]'; do sleep 1; done
   count=$(restarts); sleep 0.3 2>/dev/null || sleep 1
-  settle active && [ "$(restarts)" = "$count" ] || lost="$lost $unit"
+  while settle active; do
+    if [ "$(restarts)" = "$count" ]; then continue 2; fi
+    [ "$(date +%s)" -lt "$deadline" ] || break
+    count=$(restarts); sleep 5
+  done
+  lost="$lost $unit"
 done
 unit=$whole
 if [ -n "$lost" ]; then

@@ -46,6 +46,36 @@ esac`,
     assert.deepEqual([code, stderr], [1, 'web.service is not active\nlast lines']);
   });
 
+  describe('with a part that systemd restarts', () => {
+    /** Each sleep takes no time and moves the clock. The part restarts in each of its first sleeps, and then has the state. */
+    async function restartWith(restarts: number, state = 'active') {
+      const sleeps = box().path('sleeps');
+      writeFileSync(sleeps, '');
+      const count = `n=$(wc -l <${sleeps})`;
+      box().standIn('sleep', `echo >>${sleeps}`);
+      box().standIn('date', `${count}; echo $((n * 5))`);
+      box().standIn(
+        'systemctl',
+        `${count}
+case "$*" in
+*ConsistsOf*web.service) echo ConsistsOf=worker.service ;;
+*NRestarts*worker*) echo NRestarts=$((n < ${restarts} ? n : ${restarts})) ;;
+*ActiveState*worker*) if [ $n -gt ${restarts} ]; then echo ActiveState=${state}; else echo ActiveState=active; fi ;;
+*Type*) echo Type=oneshot ;;
+*ActiveState*) echo ActiveState=active ;;
+esac`,
+      );
+      const { code, stderr } = await box().run(restart('web').script);
+      return [code, stderr.split('\n').at(-1)];
+    }
+    const lost = [1, 'these parts of web.service no longer run: worker.service'];
+    beforeEach(() => box().rebase('/run'));
+
+    it('wait until it runs', async () => assert.deepEqual(await restartWith(3), [0, '']));
+    it('fail if it then stays down', async () => assert.deepEqual(await restartWith(3, 'failed'), lost));
+    it('fail if it restarts again and again', async () => assert.deepEqual(await restartWith(1000), lost));
+  });
+
   it('have unique names', async () => {
     assert.deepEqual(
       [restart('web.service').name, reload('web').name, daemonReload.name],
