@@ -41,10 +41,11 @@ export function plainPassword(want: UserWant): Secret | undefined {
   return want.password === undefined || passwordProblem(want) ? undefined : secret(want.password);
 }
 
-/** {@link passwordProbe} for plain text. The host's crypt function knows the host's hash methods. */
+/** {@link passwordProbe} for plain text, which also prints `password locked` after `usermod -L`. The host's crypt function knows the host's hash methods. */
 export function plainPasswordProbe(name: string, password: Secret): Script {
   return sh`hash=$(getent shadow ${name}) || echo password unreadable
 hash=\${hash#*:}; hash=\${hash%%:*}
+case $hash in '!'*'$'*) echo password locked ;; esac
 again=$(printf '%s\n' ${password} "$hash" | if command -v perl >/dev/null; then
   perl -e 'chomp(@line = <STDIN>); print crypt($line[0], $line[1])'
 else python3 -c 'import ctypes, ctypes.util, sys

@@ -87,5 +87,6 @@ function parse({ stdout }: Reply, name: string): UserState {
     ...(mounts.length > 0 && { mounts }),
     ...(rows.includes('foreign home') && { hasForeignHome: true }),
     ...(rows.includes('password other') && { hasOtherPassword: true }),
+    ...(rows.includes('password locked') && { isLocked: true }),
   };
 }

@@ -21,7 +21,7 @@ export interface UserWant {
   readonly shell?: string | undefined;
   /** The full name. Default: unchanged. */
   readonly comment?: string | undefined;
-  /** The password in plain text. The host compares it with the current hash, for which it needs Perl or Python. Never shown. Default: unchanged. */
+  /** The password in plain text. The host compares it with the current hash, for which it needs Perl or Python. It unlocks a locked password, with a warning. Never shown. Default: unchanged. */
   readonly password?: string | Secret | undefined;
   /**
    * The hash for /etc/shadow, for example from `openssl passwd -6`; `'!'` locks the password. Never shown. Default:
@@ -70,4 +70,5 @@ export type UserState = {
   /** That directory has another owner, or is a link. */
   readonly hasForeignHome?: boolean;
   readonly hasOtherPassword?: boolean;
+  readonly isLocked?: boolean;
 };

@@ -44,10 +44,12 @@ export const userType: TaskType<UserWant, UserState> = {
       : [accountProgram('chpasswd', forChanges('user', 'password'))]),
   ],
   fact: userFact,
-  warnings(_, want, rule = unmarked) {
+  warnings({ isLocked }, want, rule = unmarked) {
     const problem = want.state !== 'absent' && passwordProblem(want);
     const unused = problem ? [`the password of user ${want.name} has no effect, because ${problem}`] : [];
-    return [...expiryWarnings(want), ...rule('unusable-password', unused)];
+    const unlock = `user ${want.name} is locked, and password unlocks it: to keep the lock, write passwordHash: '!' in its place`;
+    const unlocked = isLocked && want.state !== 'absent' ? [unlock] : [];
+    return [...expiryWarnings(want), ...unlocked, ...rule('unusable-password', unused)];
   },
   diff,
   apply,

@@ -27,6 +27,12 @@ describe('the password of a user @ci', () => {
         assert.deepEqual(assess(PASSWORD, hash, setup).changes, [{ what: 'password' }]);
     });
 
+  it('warns if it undoes usermod -L, but not for an account that has never had a password', () => {
+    const warnings = (hash: string) => assess(PASSWORD, hash).warnings?.join() ?? '';
+    assert.match(warnings(`!${hashOf('$6$salt')}`), /^user root is locked, and password unlocks it/);
+    for (const hash of ['!', '!!', '*', hashOf('$6$salt')]) assert.equal(warnings(hash), '');
+  });
+
   it('is not set to a hash, or to text that chpasswd would misread', () => {
     for (const password of [hashOf('$6$salt'), '!', '', 'a\nroot:b']) {
       const { changes, rules } = assess(password, '*');
