@@ -77,7 +77,7 @@ export class Turns {
         await step.shell(task.options.on).apply({ title: task.title, apply, onLine() {} }, []);
         throw failed(`not started, because "${cause.title}" failed on ${cause.host}`, {
           why: 'these handlers run on one host at a time, and a failure stops them, so that it affects only one host',
-          next: `repair ${cause.host} and run the playbook again; the handler stays pending until it has succeeded there, unless --limit excludes that host`,
+          next: `resolve the error that ${cause.host} has reported, and run the playbook again; the handler stays pending until it has succeeded there, unless --limit excludes that host`,
         });
       }
       const result = await this.#unlessFailed(task, step, () => {

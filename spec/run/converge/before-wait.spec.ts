@@ -326,6 +326,16 @@ describe('handlers before a task that waits', () => {
       assert.equal(results?.error?.why, 'open is 80\npending handler: restart web (role one)');
       assert.match(results?.error?.next ?? '', /run its role too/);
     });
+
+    it('are not blamed if a wait within a handler fails', async () => {
+      const site = pendingSite();
+      const notify = { name: 'roll', oneAtATime: 'roll', tasks: [listens('82')] };
+      await site.run([{ tasks: [thing({ name: 'more', value: '1' }, { notify })] }]);
+      const said = JSON.stringify(site.of('task').map(({ error }) => error));
+      assert.match(said, /open is 80/);
+      assert.match(said, /resolve the error that h\d has reported/);
+      assert.doesNotMatch(said, /pending handler:|run its role|repair/);
+    });
   });
 
   describe('in check mode', () => {

@@ -485,7 +485,7 @@ describe('converge', () => {
         assert.ok(!good.applied.some((code) => code.includes('do restart')));
         const error = second.results.at(-1)?.error;
         assert.match(error?.what ?? '', /not started, because "restart web" failed on h1/);
-        assert.match(error?.next ?? '', /repair h1 and run the playbook again/);
+        assert.match(error?.next ?? '', /resolve the error that h1 has reported, and run the playbook again/);
       });
 
       it('runs on the next host if it succeeds, also at the second attempt of the same host', async () => {

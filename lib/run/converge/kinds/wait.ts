@@ -50,10 +50,11 @@ export const wait: Runner<'wait'> = {
   },
 };
 
-/** The error lists the pending handlers of all roles on the host, because the wait may depend on them. */
+/** The error lists the pending handlers of all roles on the host, because the wait may depend on them. A handler would list itself. */
 async function timeout({ within, next }: Wait, changes: readonly Change[], step: HostStep): Promise<Error> {
   const probes = [{ script: listPending }];
-  const [answer] = step.isLoginDeferred?.() ? [] : await step.shell(undefined).ask(probes, { fresh: true });
+  const [answer] =
+    step.isNested || step.isLoginDeferred?.() ? [] : await step.shell(undefined).ask(probes, { fresh: true });
   const pending = typeof answer === 'object' ? parsePending(answer) : [];
   return failed(`timed out after ${within} s`, {
     code: 'task-timeout',
