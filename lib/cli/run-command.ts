@@ -2,6 +2,7 @@ import { loadTemporalRun } from '../extras/temporal/index.ts';
 import type { Job } from '../job/job.ts';
 import { isAnsiblePlaybook } from '../load/find-playbook.ts';
 import { EXIT } from '../model/results/exit-code.ts';
+import { warningText } from '../report/text/text.ts';
 import { openJob } from '../request/job.ts';
 import { prepareRun } from '../run/prepare/prepare.ts';
 import { listPlays } from '../run/prepare/steps/listing.ts';
@@ -61,9 +62,7 @@ async function printPrepared(
   const warn = (text: string) => prepared.warnings.add(text, 'incomplete-list');
   const plays = listTasks ? await listPlays(prepared, warn) : [];
   const tags = listTags ? listedTags(prepared) : [];
-  const warnings = prepared.warnings.events.map(({ host, text }) =>
-    host === undefined ? text : `${host}: ${text}`,
-  );
+  const warnings = prepared.warnings.events.map((event) => warningText(event));
   // Ansible has variables and filters that ts-play's templates lack.
   if (!isList && !isAnsiblePlaybook(options.playbookName ?? ''))
     warnings.push(...unreadable(prepared.options.inventory));

@@ -9,7 +9,7 @@ import { describeError, describeOwnChanges, describeScript } from './text/descri
 import { ShownDiffs } from './text/diff.ts';
 import { columnsOf, fold } from './text/fold.ts';
 import { type Paint, painter, type Style } from './text/paint.ts';
-import { clean, duration, oneLine, outputLine } from './text/text.ts';
+import { clean, duration, oneLine, outputLine, warningText } from './text/text.ts';
 
 /** The most characters of a line that a terminal shows. */
 const MAX_LINE = 4000;
@@ -107,10 +107,8 @@ class AdHocView {
         return this.#error(event.host, 'unreachable', event.error);
       case 'host-failed':
         return this.#error(event.host, 'failed', event.error);
-      case 'warning': {
-        const host = event.host === undefined ? '' : `${event.host} | `;
-        return [`${paint('yellow', 'warning:')} ${host}${oneLine(event.text)}`];
-      }
+      case 'warning':
+        return [`${paint('yellow', 'warning:')} ${warningText(event, ' | ')}`];
       case 'recap':
         return this.#summary.lines(event, paint).map((line) => fold(line, columnsOf(this.#options.stderr)));
       default:

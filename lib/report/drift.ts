@@ -17,7 +17,7 @@ import { ShownDiffs } from './text/diff.ts';
 import { columnsOf } from './text/fold.ts';
 import { FEW_HOSTS, hostList } from './text/host-list.ts';
 import { type Paint, painter } from './text/paint.ts';
-import { duration, oneLine, plural } from './text/text.ts';
+import { duration, oneLine, plural, warningText } from './text/text.ts';
 
 type Line = string | { readonly diff: string };
 
@@ -61,12 +61,7 @@ export function driftReporter(options: ReporterOptions): Reporter {
           `${paint('red', 'gate')} ${event.gate} of play ${event.play} does not hold`,
           ...event.reasons.map((reason) => `  ${oneLine(reason)}`),
         ]);
-      if (event.type === 'warning')
-        say([
-          [paint('yellow', 'warning:'), event.host && `${event.host}:`, oneLine(event.text)]
-            .filter(Boolean)
-            .join(' '),
-        ]);
+      if (event.type === 'warning') say([`${paint('yellow', 'warning:')} ${warningText(event)}`]);
       if (event.type !== 'recap') return;
       waiting.clear();
       for (const line of listed(hosts, paint)) stdout.line(line);

@@ -18,7 +18,16 @@ import {
 import { ShownDiffs, showDiff } from './text/diff.ts';
 import { columnsOf } from './text/fold.ts';
 import { type Paint, painter } from './text/paint.ts';
-import { clean, duration, indent, oneLine, outputLine, plural, withoutBulk } from './text/text.ts';
+import {
+  clean,
+  duration,
+  indent,
+  oneLine,
+  outputLine,
+  plural,
+  warningText,
+  withoutBulk,
+} from './text/text.ts';
 import { Tracker } from './track.ts';
 
 /** After this many with the same error, unreachable hosts are only in the recap. */
@@ -140,11 +149,11 @@ class PlainLines {
           ...this.#details(event.host, event.error),
         ];
       case 'warning': {
-        const host = event.host === undefined ? '' : `${event.host} | `;
+        const text = warningText(event, ' | ');
         // Several steps of a dry run can lack the same information.
-        if (this.#tracker.check && this.#printed.has(host + event.text)) return [];
-        this.#printed.add(host + event.text);
-        return [`${paint('yellow', 'warning:')} ${host}${oneLine(event.text)}`];
+        if (this.#tracker.check && this.#printed.has(text)) return [];
+        this.#printed.add(text);
+        return [`${paint('yellow', 'warning:')} ${text}`];
       }
       case 'gate': {
         const { gate, moment, reasons } = event;

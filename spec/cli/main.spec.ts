@@ -274,7 +274,8 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] });`
       assert.deepEqual(listed, {
         code: 0,
         stdout: 'play full (web): 1 host\n  one\n',
-        stderr: 'warning: play "empty" has no hosts: the group spares (empty.yml:6:5) has no hosts\n',
+        stderr:
+          'warning: play "empty" has no hosts: the group spares (empty.yml:6:5) has no hosts [play-without-hosts]\n',
       });
       await refused(['spare.ts', '-i', 'none.yml'], /nothing to do: no play has hosts/, /group web/);
     });

@@ -42,6 +42,11 @@ describe('plain @ci', () => {
     assert(!(await drawLines(checkRun)).some((line) => line.startsWith('note: the recap')));
   });
 
+  it('prints the code of a warning', async () => {
+    const warning = { type: 'warning', code: 'unknown-group', host: 'h', text: 'a' } as const;
+    has(await drawLines([...checkRun, warning]), 'warning: h | a [unknown-group]');
+  });
+
   it('prints a repeated warning of a dry run once', async () => {
     const warning = { type: 'warning', text: 'a' } as const;
     const lines = await drawLines([...checkRun, warning, warning, { ...warning, host: 'h' }]);

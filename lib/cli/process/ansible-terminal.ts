@@ -2,6 +2,7 @@ import { isatty } from 'node:tty';
 import { stripVTControlCharacters } from 'node:util';
 import { withoutLiveView } from '../../report/live/suspension.ts';
 import { hasColour, type Reporter } from '../../report/reporter.ts';
+import { warningText } from '../../report/text/text.ts';
 import type { AnsibleTerminal } from '../../util/ansible-program.ts';
 import { askSecret } from '../../util/secrets/ask-secret.ts';
 import { Secret } from '../../util/secrets/secret.ts';
@@ -49,8 +50,7 @@ async function askPrivately(question: string): Promise<string> {
 export function warningsReporter(): Reporter {
   return {
     onEvent(event) {
-      if (event.type === 'warning')
-        writeErr(`warning: ${event.host ? `${event.host}: ` : ''}${event.text}\n`);
+      if (event.type === 'warning') writeErr(`warning: ${warningText(event)}\n`);
     },
     async end() {},
   };

@@ -17,7 +17,7 @@ import { AlikeErrors, MAX_EXPLAINED } from '../text/alike.ts';
 import { describeCounts, describeError, describeTask, STATUS_STYLE, statusWord } from '../text/describe.ts';
 import { ShownDiffs } from '../text/diff.ts';
 import { FEW_HOSTS, hostList } from '../text/host-list.ts';
-import { clean, duration, indent, oneLine, plural } from '../text/text.ts';
+import { clean, duration, indent, oneLine, plural, warningText } from '../text/text.ts';
 import { linesByTask, MAX_CHANGES } from './by-task.ts';
 import { type DrawContext, failureOf, roleLine, UNFINISHED } from './host-lines.ts';
 
@@ -37,8 +37,8 @@ interface Shown extends Options {
 export function summary(context: DrawContext, options: Options): string {
   const { tracker, paint } = context;
   const warnings = [...groupBy(tracker.warnings, ({ text }) => text)].map(([text, same]) => {
-    const hosts = [...new Set(same.flatMap(({ host }) => host ?? []))];
-    return `${paint('yellow', '⚠')} ${hosts.length > 0 ? `${hostList(hosts, MAX_NAMES)}: ` : ''}${oneLine(text)}`;
+    const host = hostList([...new Set(same.flatMap(({ host }) => host ?? []))], MAX_NAMES);
+    return `${paint('yellow', '⚠')} ${warningText({ type: 'warning', ...same[0], text, host })}`;
   });
   const shown = { ...options, diffs: new ShownDiffs() };
   const plays = tracker.plays

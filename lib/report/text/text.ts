@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
+import type { RunEvent } from '../../model/results/events.ts';
 
 export { plural } from '../../util/text/plural.ts';
 export { duration, elapsed } from './numbers.ts';
@@ -46,4 +47,11 @@ export function withoutBulk(line: string): string {
 
 export function indent(text: string, by: number): string {
   return text.replaceAll(/^(?=.)/gm, ' '.repeat(by));
+}
+
+type Warning = Extract<RunEvent, { type: 'warning' }>;
+
+/** A warning with its host and its code. The journals of early releases have no codes. */
+export function warningText({ host, text, code }: Warning, separator = ': '): string {
+  return `${host ? host + separator : ''}${oneLine(text)}${code ? ` [${code}]` : ''}`;
 }
