@@ -53,6 +53,21 @@ describe('the parts of a credential', () => {
     assert.equal(clean('production-mailserver-X9k2', `${text} production-mails`), `${text} ***`);
   });
 
+  it('are not masked if they are a name in the open text of the project', () => {
+    const shown = (password: string, open: string, text: string) => {
+      const fragments = new Fragments();
+      fragments.add(password);
+      return fragments.clean(text, () => open);
+    };
+    const text = 'postgres16.service postgres16-main Postgres16-Xk res16-Xk9q';
+    assert.equal(shown('Postgres16-Xk9q', 'postgres16', text), 'postgres16.service postgres16-main *** ***');
+    for (const password of generated) {
+      const open = `secret(${JSON.stringify(password)})`;
+      assert.equal(shown(password, open, `a ${password.slice(0, 12)} b`), 'a *** b', password);
+    }
+    assert.equal(shown("Kq7zLm2x'Vb9", "secret('Kq7zLm2x\\'Vb9')", 'Kq7zLm2x'), '***');
+  });
+
   it('need only eight characters if these are mixed', () => {
     assert.equal(clean('Kq7zLm2xVb9', 'Kq7zLm2x Kq7zLm2'), '*** Kq7zLm2');
   });

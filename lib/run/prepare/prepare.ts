@@ -27,6 +27,7 @@ import { readEarlierRuns } from './earlier-runs.ts';
 import { withExternalPlays } from './external-playbooks.ts';
 import { makePlaybook } from './make.ts';
 import { checkPlaybookOptions } from './mistakes/playbook-options.ts';
+import { openText } from './open-text.ts';
 import { type ListedPlay, listPlays } from './steps/listing.ts';
 import type { Purpose } from './steps/preview.ts';
 import { declaredVars } from './vars/file-vars.ts';
@@ -95,6 +96,7 @@ export async function prepareRun(
     if (asked.secretStringMethods !== false) enableSecretStrings();
   };
   maskLoadedValues(asked.inventory.groups);
+  runRedactor().openText = () => openText(requested, asked.inventory);
   await loadSecrets([asked.password, asked.becomePassword]);
   const { playbook: written, options: given } = await makePlaybook(
     requested,

@@ -14,12 +14,15 @@ export class Fragments {
   /** For each credential with special characters, the escaped forms of it and of its parts. */
   readonly #escaped: RegExp[] = [];
   readonly #known = new Set<string>();
+  /** The text that the project states openly, without these credentials. It is read at the first match. */
+  #open: string | undefined;
 
   add(given: string): void {
     const value =
       /:\/\/[^\s:/@]*:([^\s@]+)@/.exec(given)?.[1] ?? given.replace(/^[A-Za-z_]{4,}=(?=.{8})/, '');
     if (value.length < 6 || value.length > 256 || this.#known.has(value) || NO_CREDENTIAL.test(value)) return;
     this.#known.add(value);
+    this.#open = undefined;
     const hex = Buffer.from(value).toString('hex');
     const rests = [
       hex,
@@ -41,8 +44,8 @@ export class Fragments {
     if (patterns.length > 0) this.#escaped.push(new RegExp(patterns.join('|'), 'g'));
   }
 
-  /** The text with `***` for each converted credential and each long part. */
-  clean(text: string): string {
+  /** The text with `***` for each converted credential and each long part, except for a name in `openText`. */
+  clean(text: string, openText?: () => string): string {
     const spans: [start: number, end: number][] = [];
     for (const pattern of this.#escaped)
       for (let found = pattern.exec(text); found; found = pattern.exec(text)) {
@@ -60,10 +63,19 @@ export class Fragments {
     }
     let [cleaned, last] = ['', 0];
     for (const [start, end] of spans.sort(([a], [b]) => a - b)) {
+      const name = /^\W?([\w.-]{6,}?)\W?$/.exec(text.slice(start, end))?.[1];
+      if (name && openText) this.#open ??= this.#withoutCredentials(openText());
+      if (name && this.#open?.includes(name)) continue;
       if (start >= last) cleaned += `${text.slice(last, start)}***`;
       last = Math.max(last, end);
     }
     return cleaned + text.slice(last);
+  }
+
+  /** A playbook may have a whole credential as a literal, which does not make its parts names. */
+  #withoutCredentials(text: string): string {
+    const whole = [...this.#known].sort((a, b) => b.length - a.length).map(escapedPattern);
+    return text.replaceAll(new RegExp(whole.join('|'), 'gi'), ' ');
   }
 }
 

@@ -29,6 +29,8 @@ export class Redactor {
   readonly #short = new Set<string>();
   #shortPattern: RegExp | undefined;
   #fragments: Fragments | undefined;
+  /** Reads what the project states openly. The names in it are not masked as parts of a credential. */
+  openText?: () => string;
 
   add(...secrets: readonly { reveal(): string }[]): void {
     for (const secret of secrets) this.learn(secret.reveal());
@@ -50,7 +52,7 @@ export class Redactor {
 
   /** Whether a text has a long part of such a value. */
   hasCredential(text: string): boolean {
-    return (this.#fragments?.clean(text) ?? text) !== text;
+    return (this.#fragments?.clean(text, this.openText) ?? text) !== text;
   }
 
   get isEmpty(): boolean {
@@ -92,7 +94,7 @@ export class Redactor {
     if (onMatch && this.#short.size > 0)
       for (const [word] of text.matchAll(this.#pattern())) onMatch(word, true);
     const whole = end === 0 ? text : cleaned + text.slice(end);
-    const long = this.#fragments?.clean(whole) ?? whole;
+    const long = this.#fragments?.clean(whole, this.openText) ?? whole;
     if (this.#short.size === 0) return long;
     return long.replaceAll(this.#pattern(), (word, at: number) =>
       isKept?.({ text: long, start: at, end: at + word.length }) ? word : '***',
