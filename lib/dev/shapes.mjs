@@ -82,6 +82,8 @@ function objectShape(forms, type) {
   const names = [...new Set(forms.flat().map(({ name }) => name))];
   const fields = names.map((name) => {
     const path = `${type}.${name}`;
+    // `checkAllow` knows the codes.
+    if (path === 'Play.allow') return [name, [{ items: ['string'] }]];
     if (UNCHECKED.test(path)) return [name, ['unknown']];
     const members = forms
       .flat()

@@ -116,10 +116,10 @@ export class Progress {
     const names = plays.map(({ name }, at) => name || `play ${at + 1}`);
     // Only a declaration may repeat an action.
     const isRepeatable = (play: string) => this.#changes.every((each) => each.play !== play || each.stateId);
-    return plays.flatMap(({ always, reverts, roles }, at) => {
+    return plays.flatMap(({ always, reverts, allow }, at) => {
       const name = names[at] ?? '';
       if (!always || !this.#afterFailure.has(name)) return [];
-      if (!reverts && roles?.some(({ allow }) => allow?.includes('reverted-play'))) return [];
+      if (!reverts && allow?.includes('reverted-play')) return [];
       const found = revertedBy(name, this.#changes);
       for (const key of (reverts ?? found.plays.filter(isRepeatable)).flatMap(keysOf))
         this.#finished.delete(key);

@@ -75,7 +75,7 @@ export function defineOperation<const S extends VarsSchema>(
   definition: OperationDefinition<S, WrittenStep<NoVars>>,
 ): Operation<S> {
   const { name, params: schema } = definition;
-  const warnings = checkKeys(definition, { keys: KEYS, subject: `operation ${name}` });
+  const warnings = checkKeys(definition, { keys: KEYS, subject: `operation ${name}`, owner: 'operation' });
   const selfContained = isSelfContained(definition, `operation ${name}`);
   const allow = checkAllow(definition, `operation ${name}`);
   const use = (...given: Given<S>): RoleUse => {
@@ -123,10 +123,8 @@ export function playSteps(
   steps: readonly WrittenStep<NoVars>[],
   options: RoleOptions = {},
 ): RoleUse {
-  const warnings = checkKeys(options, {
-    keys: keysOf<RoleOptions>({ selfContained: true, allow: true }),
-    subject: name,
-  });
+  const keys = keysOf<RoleOptions>({ selfContained: true, allow: true });
+  const warnings = checkKeys(options, { keys, subject: name, owner: 'playSteps' });
   const selfContained = isSelfContained(options, name);
   return partOf(name, steps, {
     tags: [],

@@ -8,6 +8,7 @@ import type { Gate } from './flow/gate.ts';
 import type { OptionalTasks, TaskFunction, TaskList } from './flow/task-list.ts';
 import type { CheckedVars, RoleHost } from './host-view.ts';
 import { withOrigin } from './mistakes/unknown-keys.ts';
+import type { AllowOption } from './results/strict.ts';
 import type { RoleUse } from './role.ts';
 import type { Task } from './task.ts';
 import type { HostFacts } from './vars/fact-types.ts';
@@ -36,7 +37,7 @@ export type HostOrder = 'inventory' | 'reverse_inventory' | 'sorted' | 'reverse_
  * Roles and tasks for the hosts of one pattern.
  * @typeParam T the form of its tasks
  */
-export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[])> {
+export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[])> extends AllowOption {
   readonly name: string;
   /** A host pattern, as in Ansible: `brokers`, `web[0:2]`, `all:!spare`. */
   readonly hosts: string;
@@ -92,17 +93,6 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
    * doesn't end the run. Set `maxFailed: 0` if the run needs all hosts.
    */
   readonly anyErrorsFatal?: boolean;
-  /** The rules of strict mode that do not apply to this play. With `failed-play`, later plays start even if all its hosts fail. */
-  readonly allow?:
-    | readonly (
-        | 'failed-play'
-        | 'lock-out'
-        | 'repeated-once'
-        | 'failed-turn'
-        | 'change-after-failure'
-        | 'failed-host-later'
-      )[]
-    | undefined;
   /** Also run on hosts that failed in an earlier play, because this play doesn't depend on earlier ones. */
   readonly always?: boolean;
   /** With `always`: the names of the earlier plays whose work it reverts. `resume` repeats them. */

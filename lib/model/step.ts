@@ -5,6 +5,7 @@ import type { Fact } from './fact.ts';
 import type { HandoffContext } from './flow/handoff.ts';
 import type { OptionalTasks, TaskFunction, TaskList } from './flow/task-list.ts';
 import type { HostView, RoleHost } from './host-view.ts';
+import type { AllowOption } from './results/strict.ts';
 import type { Change, Pending, Task } from './task.ts';
 import type { HostVars } from './vars/role-types.ts';
 
@@ -35,12 +36,12 @@ export interface StepContext<V, Hosts = readonly HostView[]> extends HandoffCont
   /**
    * Reads a fact from hosts in parallel, also from those outside the play. The result maps host names to values, in the order of
    * `hosts`. If a host can't be read, it is missing from the result, with the warning `incomplete-query`; a host of the
-   * play is also removed from the play. `allow` removes that warning for this query.
+   * play is also removed from the play. `allow` applies to this query only.
    */
   query<T>(
     hosts: readonly { readonly name: string }[],
     fact: Fact<T>,
-    options?: { readonly allow?: readonly 'incomplete-query'[] | undefined },
+    options?: AllowOption,
   ): Promise<ReadonlyMap<string, T>>;
   /** Copies a file from a host to the controller and returns its hex sha256. An interrupted copy leaves no partial file. */
   download(host: { readonly name: string }, path: string, to: string): Promise<string>;

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ADDED_KEYS } from '../../lib/model/mistakes/added-keys.ts';
 import { packageRoot } from '../../lib/util/package.ts';
+import { addedKeys } from './added-keys.ts';
 import { releasesSince } from './releases.ts';
 import { FIXTURES } from './site.ts';
 import { newlyRequired, removed, surfaceOf, surfaceText } from './surface.ts';
@@ -42,6 +44,10 @@ describe('the public API @ci', function () {
     );
     // The check finds the one that is among the upgrade steps.
     assert.ok(newlyRequired(snapshot('53eb2831'), now).includes('type ts-play RunResult: errors'));
+  });
+
+  it('lists each key that an object has gained in ADDED_KEYS, with the level of its release', () => {
+    assert.deepEqual(ADDED_KEYS, addedKeys(surfaceText(now)));
   });
 
   it('may get a new form of a union, but no required field in an old one', () => {

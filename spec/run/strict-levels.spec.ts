@@ -221,7 +221,7 @@ describe('the option allow of a query', () => {
   });
 
   it('rejects anything else', async () => {
-    for (const options of [{ allow: ['unknown-group'] }, { alow: [] }])
-      assert.match((await outcome(asking(options), {})).said, /invalid options of a query/);
+    assert.match((await outcome(asking({ alow: [] }), {})).said, /invalid options of a query/);
+    assert.match((await outcome(asking({ allow: ['other'] }), {})).said, /allow of a query must be a list/);
   });
 });

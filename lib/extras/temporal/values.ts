@@ -3,7 +3,7 @@
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import type { RoleUse } from '../../model/role.ts';
+import type { AllowOption } from '../../model/results/strict.ts';
 import type { Task } from '../../model/task.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
 import { type PlannedStep, plannedStepsOf } from '../../run/prepare/steps/planned-step.ts';
@@ -81,14 +81,14 @@ function isEqual(one: Digests, other: Digests | undefined): boolean {
   return other !== undefined && (!one.length || !other.length || one.some((each, at) => each === other[at]));
 }
 
-export function isCompared(use: RoleUse | undefined): boolean {
-  return !use?.allow?.includes('temporal-values');
+export function isCompared({ allow }: AllowOption): boolean {
+  return !allow?.includes('temporal-values');
 }
 
 async function stepValues(plannedStep: PlannedStep, count: number): Promise<Values> {
   const values = new Map<string, readonly Value[]>();
   // The tasks of a self-contained role depend only on its variables and its hosts.
-  if (plannedStep.isSelfContained || !isCompared(plannedStep.use)) return values;
+  if (plannedStep.isSelfContained || !isCompared(plannedStep)) return values;
   const evaluate = (host: InventoryHost, tasks: readonly Task[] | undefined) =>
     tasks
       ?.filter((task) => plannedStep.selected(task) && !task.say)

@@ -101,24 +101,13 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
       ],
       undo: ['unknown'],
       anyErrorsFatal: ['boolean'],
-      allow: [
-        {
-          items: [
-            { literal: 'failed-play' },
-            { literal: 'lock-out' },
-            { literal: 'repeated-once' },
-            { literal: 'failed-turn' },
-            { literal: 'change-after-failure' },
-            { literal: 'failed-host-later' },
-          ],
-        },
-      ],
       always: ['boolean'],
       reverts: [{ items: ['string'] }],
       become: ['boolean', 'string'],
       remoteUser: ['string'],
       tags: [{ items: ['string'] }],
       branches: ['unknown'],
+      allow: [{ items: ['string'] }],
     },
   },
   Playbook: {

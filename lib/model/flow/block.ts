@@ -43,7 +43,7 @@ const SHAPE: ObjectShape = {
  * (`on`) still run, and the host is unreachable in any case.
  */
 export function block(given: Block<TaskList>): readonly Task[] {
-  const context = { subject: 'a block' };
+  const context = { subject: 'a block', owner: 'block' };
   const { value, warnings } = checkShape(given, SHAPE, context);
   const { tasks, rescue = [], always = [], tags, env, become } = value;
   const inherited = {

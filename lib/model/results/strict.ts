@@ -1,5 +1,5 @@
 import { inputError, PlayError } from '../../util/errors.ts';
-import { MISTAKE } from '../mistakes/unknown-keys.ts';
+import { MISTAKE, refuseNearMiss } from '../mistakes/unknown-keys.ts';
 import type { CodedWarn } from './warning.ts';
 import {
   isFatal,
@@ -10,9 +10,9 @@ import {
   WARNING_CODES,
 } from './warning-codes.ts';
 
-/** What a role, an operation or a gate declares about the warnings that it causes. */
+/** What a play, a role, an operation, a gate or a query declares about the warnings that it causes. */
 export interface AllowOption {
-  /** The codes of situations that it expects and handles. They cause neither a warning nor, with `strict`, an error. */
+  /** The rules of strict mode that do not apply to it or to its parts. They cause neither a warning nor an error. */
   readonly allow?: readonly StrictCode[] | undefined;
 }
 
@@ -35,6 +35,7 @@ export function strictly(
   { allow }: AllowOption = {},
 ): CodedWarn {
   return (text, code) => {
+    refuseNearMiss(text, strict);
     if (!isStrictCode(code)) return warn(text, code);
     if (allow?.includes(code)) return;
     if (isFatal(code, strict)) throw strictError(text, code);
@@ -45,22 +46,15 @@ export function strictly(
 /** @throws PlayError `input` if `allow` is not a list of codes */
 export function checkAllow({ allow = [] }: AllowOption, subject: string): readonly StrictCode[] {
   if (Array.isArray(allow) && allow.every(isStrictCode)) return allow;
-  throw inputError(`allow of ${subject} must be a list of warning codes`, {
+  throw inputError(`allow of ${subject} must be a list of rules of strict mode`, {
     why: `it is ${JSON.stringify(allow)}`,
     next: `the codes are: ${Object.keys(WARNING_CODES).filter(isStrictCode).join(', ')}`,
   });
 }
 
-/** Whether the options of a query allow `incomplete-query`. @throws PlayError `input` for any other option */
+/** Whether the options of a query allow `incomplete-query`. @throws PlayError `input` for invalid options */
 export function isIncompleteAllowed(options: AllowOption = {}): boolean {
-  const { allow = [], ...others } = options;
-  if (
-    Object.keys(others).length === 0 &&
-    Array.isArray(allow) &&
-    allow.every((code) => code === 'incomplete-query')
-  )
-    return allow.length > 0;
-  throw inputError(`invalid options of a query: ${JSON.stringify(options)}`, {
-    next: "the only option is { allow: ['incomplete-query'] }",
-  });
+  if (Object.keys(options).some((key) => key !== 'allow'))
+    throw inputError(`invalid options of a query: ${JSON.stringify(options)}`, { next: 'use only allow' });
+  return checkAllow(options, 'a query').includes('incomplete-query');
 }

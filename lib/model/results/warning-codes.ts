@@ -26,18 +26,18 @@ const RULES = {
     cause:
       'A query or a template needs a fact of a host that is unreachable or whose fact cannot be read, or a step queries its `hosts` after the play has lost a host.',
     declaration:
-      "if hosts may be missing, write query(hosts, fact, { allow: ['incomplete-query'] }), or give the role or gate allow: ['incomplete-query']",
+      "if hosts may be missing, write query(hosts, fact, { allow: ['incomplete-query'] }), or give the play, role or gate allow: ['incomplete-query']",
   },
   'unknown-group': {
     level: 1,
     cause: '`group()` gets a name that the inventory does not have.',
-    declaration: "if the group is optional, give the role or gate allow: ['unknown-group']",
+    declaration: "if the group is optional, give the play, role or gate allow: ['unknown-group']",
   },
   'unset-secret': {
     level: 1,
     cause: "A selected task uses an unset variable with the default `secret('')`.",
     declaration:
-      "if the secret may be empty, set the variable to '', or give the role allow: ['unset-secret']",
+      "if the secret may be empty, set the variable to '', or give the play or role allow: ['unset-secret']",
   },
   'failed-once': {
     level: 1,
@@ -57,24 +57,24 @@ const RULES = {
   'missing-source': {
     level: 1,
     cause: 'A source is missing, and only tasks that depend on a fact or result may create it.',
-    declaration: "if such a task creates the source, give the role allow: ['missing-source']",
+    declaration: "if such a task creates the source, give the play or role allow: ['missing-source']",
   },
   'early-error': {
     level: 1,
     cause: 'A step has an error before the run, but may read a value that earlier code sets.',
     declaration:
-      "if earlier code sets a value that the step reads, use a handoff, or give the role allow: ['early-error']",
+      "if earlier code sets a value that the step reads, use a handoff, or give the play or role allow: ['early-error']",
   },
   'temporal-values': {
     level: 1,
     cause: 'A task or a variable differs between the client and a Temporal worker.',
     declaration:
-      "pass a value such as a version or a timestamp with -e; if it may differ, give the role allow: ['temporal-values']",
+      "pass a value such as a version or a timestamp with -e; if it may differ, give the play or role allow: ['temporal-values']",
   },
   'misspelled-tag': {
     level: 3,
     cause: 'A task is about to run, and its tag differs only by a typo from an unknown tag in `--skip-tags`.',
-    declaration: "if they are different tags, give the role allow: ['misspelled-tag']",
+    declaration: "if they are different tags, give the play or role allow: ['misspelled-tag']",
   },
   'failed-play': {
     level: 2,
@@ -90,7 +90,7 @@ const RULES = {
   'missing-key': {
     level: 2,
     cause: 'Code reads a key that the default of a map has and its value lacks.',
-    declaration: "set the key, or give the role allow: ['missing-key'] if the key is optional",
+    declaration: "set the key, or give the play or role allow: ['missing-key'] if the key is optional",
   },
   'guessed-mode': {
     level: 2,
@@ -169,7 +169,7 @@ const RULES = {
   'empty-result': {
     level: 3,
     cause: 'A follow-up task is built from the output of a command that its guard has skipped.',
-    declaration: "if the output may be empty, give the role allow: ['empty-result']",
+    declaration: "if the output may be empty, give the play or role allow: ['empty-result']",
     reportedAs: 'task-result',
   },
   'repeated-once': {
@@ -266,7 +266,7 @@ export function isStrictCode(code: unknown): code is StrictCode {
   return typeof code === 'string' && Object.hasOwn(RULES, code);
 }
 
-/** Whether a rule stops a run with this setting. @param owner the role or gate that causes the warning */
+/** Whether a rule stops a run with this setting. @param owner the step, play or gate that causes the warning */
 export function isFatal(
   code: StrictCode,
   strict: Strictness | undefined,

@@ -57,8 +57,8 @@ export async function readEarlierRuns(
 }
 
 /** Whether a host that has failed keeps its position in the play. */
-export function keepsOrder({ serial, allow, roles = [] }: Play): boolean {
-  return serial === undefined || [{ allow }, ...roles].some((owner) => !isFatal(RULE, 3, owner));
+export function keepsOrder({ serial, allow = [] }: Play): boolean {
+  return serial === undefined || allow.includes(RULE);
 }
 
 /** Moves the failed hosts to the front. */

@@ -105,6 +105,9 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   for (const text of inventory.warnings ?? []) warn(text, 'inventory');
   const uses = playbook.plays.flatMap((play) => play.roles ?? []);
   for (const text of uses.flatMap(({ warnings = [] }) => warnings)) warn(text, 'arguments');
+  const allow = playbook.plays.flatMap(
+    (play) => mistakes.attempt(() => checkAllow(play, `play "${play.name}"`)) ?? [],
+  );
   for (const gate of [...playbook.plays, ...uses].flatMap(({ gates }) => gates ?? []))
     mistakes.attempt(() => checkAllow(gate, `gate "${gate.name}"`));
   for (const role of selection.roles ?? []) mistakes.attempt(() => refuseUnknownRole(role, uses));
@@ -130,7 +133,8 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const locked =
     (lock && matching(lock.hosts, () => lockHosts(lock, inventory, withCode(warn, 'host-pattern')))) ?? [];
   const taken = formerParams.map(({ variable }) => variable);
-  mistakes.attempt(() => refuseUnknownVars(uses, hosts, extra, taken, withCode(warn, 'misspelled-variable')));
+  const misspelled = withCode(strictly(warn, false, { allow }), 'misspelled-variable');
+  mistakes.attempt(() => refuseUnknownVars(uses, hosts, extra, taken, misspelled));
   for (const { variable, param } of formerParams)
     warn(`${variable} is now the parameter ${param}: replace it with -e ${param}=…`, 'deprecated');
   for (const text of renamedVars(uses, hosts, extra)) warn(text, 'deprecated');

@@ -1,17 +1,12 @@
 import type { RunEvent } from '../../model/results/events.ts';
-import { strictError } from '../../model/results/strict.ts';
-import {
-  isFatal,
-  isStrictCode,
-  type Strictness,
-  type WarningCode,
-} from '../../model/results/warning-codes.ts';
+import { strictly } from '../../model/results/strict.ts';
+import type { Strictness, WarningCode } from '../../model/results/warning-codes.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 
 /** Collects warnings before a run begins. The same warning for several hosts is shown once. */
 export class Warnings {
-  readonly #byText = new Map<string, { readonly code: string; readonly hosts: Set<string> }>();
+  readonly #byText = new Map<string, { readonly code: WarningCode; readonly hosts: Set<string> }>();
 
   readonly add = (text: string, code: WarningCode, host?: string): void => {
     const { hosts } = getOrInsert(this.#byText, text, () => ({ code, hosts: new Set<string>() }));
@@ -21,8 +16,8 @@ export class Warnings {
   /** @throws PlayError `input` with all warnings that are errors with `strict` */
   refuseStrictCodes(strict: Strictness | undefined): void {
     const mistakes = new Mistakes();
-    for (const [text, { code }] of this.#byText)
-      if (isStrictCode(code) && isFatal(code, strict)) mistakes.add(strictError(text, code));
+    const raise = strictly(() => {}, strict);
+    for (const [text, { code }] of this.#byText) mistakes.attempt(() => raise(text, code));
     mistakes.refuse();
   }
 

@@ -14,10 +14,9 @@ import { paceOf } from '../prepare/pace.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
-import { isAllowed } from './halt.ts';
 import { type LaidOutStep, PlayBatch } from './play-batch.ts';
 import type { Running } from './running.ts';
-import { warnOnce } from './strict-context.ts';
+import { strictWarn } from './strict-context.ts';
 
 /** The hosts that must start before the others, because the others may wait for them. */
 export async function leadingHosts(all: readonly LaidOutStep[], batch: PlayBatch): Promise<string[]> {
@@ -58,16 +57,12 @@ export function turnRule(plannedStep: PlannedStep, running: Running): TurnRule {
   const { planned, options } = plannedStep;
   return {
     scope: planned.play.always || !running.plays.includes(planned) ? planned.name : '',
-    isFatal: () => isFatal('failed-turn', options.strict) && !isAllowed('failed-turn', plannedStep),
+    isFatal: () => isFatal('failed-turn', options.strict, plannedStep),
     raise(task, { title, host }) {
       const cause = `"${title}" failed on ${host} with the same oneAtATime`;
       if (this.isFatal()) throw strictFailure(`not started, because ${cause}`, 'failed-turn');
-      if (!isAllowed('failed-turn', plannedStep))
-        warnOnce(
-          running,
-          `"${task.title}" starts although ${cause}: set strict: 3 to stop it`,
-          'failed-turn',
-        );
+      const warn = strictWarn(running, plannedStep);
+      warn(`"${task.title}" starts although ${cause}: set strict: 3 to stop it`, 'failed-turn');
     },
   };
 }

@@ -1,5 +1,5 @@
 // With `anyErrorsFatal`, the failure of one host stops the other hosts of its batch.
-import { isFatal, type StrictCode } from '../../model/results/warning-codes.ts';
+import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Halt } from '../converge/options.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import type { PlayBatch } from './play-batch.ts';
@@ -7,15 +7,10 @@ import { warnOnce } from './strict-context.ts';
 
 const RULE = 'change-after-failure';
 
-/** Whether the step's play or role has declared that a rule does not apply. */
-export function isAllowed(code: StrictCode, { planned, use }: PlannedStep): boolean {
-  return [...(planned.play.allow ?? []), ...(use?.allow ?? [])].includes(code);
-}
-
 /** Whether the step must not start. A role that allows it may still depend on a step that has stopped. */
 export function isHalted(batch: PlayBatch, plannedStep: PlannedStep | undefined): boolean {
   if (!plannedStep?.planned.play.anyErrorsFatal || !isFatal(RULE, plannedStep.options.strict)) return false;
-  return batch.unfinished.size > 0 || (!isAllowed(RULE, plannedStep) && failedHost(batch) !== undefined);
+  return batch.unfinished.size > 0 || (!plannedStep.allow?.includes(RULE) && failedHost(batch) !== undefined);
 }
 
 /** As for the end of the run, a host that was never reached does not count. Check mode reads all hosts. */
@@ -26,7 +21,7 @@ function failedHost({ failing, hosts, ignored, running }: PlayBatch): string | u
 
 /** Stops one host's step. Undefined if its play lets the hosts finish. */
 export function haltOf(host: string, plannedStep: PlannedStep, batch: PlayBatch): Halt | undefined {
-  if (!plannedStep.planned.play.anyErrorsFatal || isAllowed(RULE, plannedStep)) return undefined;
+  if (!plannedStep.planned.play.anyErrorsFatal || plannedStep.allow?.includes(RULE)) return undefined;
   const halt: Halt = {
     mayStart(isChange) {
       const other = failedHost(batch) ?? host;

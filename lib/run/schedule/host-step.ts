@@ -78,7 +78,7 @@ export async function runHostStep(
   const warn = strictly(
     (text, code) => emit({ type: 'warning', code, host: host.name, text }),
     options.strict,
-    plannedStep.use,
+    plannedStep,
   );
   announce(tasks);
   const finished = tasks.filter(
@@ -188,7 +188,7 @@ export async function runHostStep(
       return { ...events, done };
     },
     warn,
-    isFatal: (code) => isFatal(code, options.strict, plannedStep.use),
+    isFatal: (code) => isFatal(code, options.strict, plannedStep),
     signal: options.signal,
   };
   const hook = stepHook(() => pruner);
@@ -206,7 +206,7 @@ export async function runHostStep(
 
 function sourcesOf(
   host: InventoryHost,
-  { first = '' }: LaidOutStep,
+  { first = '', plannedStep: { allow } }: LaidOutStep,
   { running }: PlayBatch,
   builds: StepBuilds,
 ): HostSources {
@@ -218,7 +218,8 @@ function sourcesOf(
     builds,
     check,
     writeOf: (task) => ownWrite(behindBarrier(task)),
-    warn: (text) => running.emit({ type: 'warning', code: 'missing-source', text }),
+    warn: (text) =>
+      allow?.includes('missing-source') || running.emit({ type: 'warning', code: 'missing-source', text }),
   });
 }
 

@@ -164,9 +164,9 @@ export function onceTasks(host: string, laid: LaidOutStep, batch: PlayBatch, sou
     const text = isAbsent
       ? 'runs only once, but the first host has not run it: give every host the task, or move it to a play for the hosts that need it'
       : 'runs only once, and has not succeeded on the first host';
-    if (isFatal('failed-once', running.options.strict, plannedStep.use))
+    if (isFatal('failed-once', running.options.strict, plannedStep))
       return { status: 'failed', changes: [], error: strictFailure(`this task ${text}`, 'failed-once') };
-    const warn = strictWarn(running, plannedStep.use);
+    const warn = strictWarn(running, plannedStep);
     warn(`"${title}" ${text}; without strict, the other hosts continue`, 'failed-once');
     return OK;
   }

@@ -102,8 +102,8 @@ export class PlayBatch {
     let awaits = false;
     try {
       const unread = new Map<string, PlayError>();
-      const mode = this.mode(placeOf(plannedStep), shells, unread, plannedStep.use);
-      const warn = strictWarn(this.running, plannedStep.use);
+      const mode = this.mode(placeOf(plannedStep), shells, unread, plannedStep);
+      const warn = strictWarn(this.running, plannedStep);
       // Without strict, the error of each lost host is enough.
       const lost = options.strict && plannedStep.hasContext ? this.#lostHosts(plannedStep) : [];
       const own: StepMode = {
@@ -136,10 +136,7 @@ export class PlayBatch {
         hosts: this.hosts.left,
         step: { context, reads },
       };
-      for (const [host, error] of await taskMistakes(
-        call,
-        strictly(this.warn, options.strict, plannedStep.use),
-      ))
+      for (const [host, error] of await taskMistakes(call, strictly(this.warn, options.strict, plannedStep)))
         this.hosts.drop(host, error.at(placeOf(plannedStep)));
       return { plannedStep, tasks, layout, first, awaits };
     } catch (thrown) {
@@ -160,10 +157,10 @@ export class PlayBatch {
   reading({ name }: InventoryHost, shells: Shells, plannedStep: PlannedStep): Reading {
     const { signal } = this.running.options;
     return {
-      settle: (code) => orAborted(this.facts.settle(code, strictWarn(this.running, plannedStep.use)), signal),
+      settle: (code) => orAborted(this.facts.settle(code, strictWarn(this.running, plannedStep)), signal),
       // Meanwhile a play in another branch may have set its own facts.
       query: (fact) =>
-        readFact(shells, name, fact, this.running, plannedStep.use).finally(() => this.facts.gather([])),
+        readFact(shells, name, fact, this.running, plannedStep).finally(() => this.facts.gather([])),
     };
   }
 
@@ -194,7 +191,7 @@ export class PlayBatch {
           ),
       playHosts: this.planned.allHosts,
       pending: (name) => this.running.pendingChanges(name).pending,
-      group: (name) => this.planned.views.group(name, strictWarn(this.running, plannedStep.use)),
+      group: (name) => this.planned.views.group(name, strictWarn(this.running, plannedStep)),
     };
   }
 
@@ -206,9 +203,10 @@ export class PlayBatch {
     owner?: AllowOption,
   ): StepMode {
     const { emit, handoffs } = this.running;
-    const read = async <T>(name: string, fact: Fact<T>) => {
+    const read = async <T>(name: string, fact: Fact<T>, options?: AllowOption) => {
+      const allow = [...(owner?.allow ?? []), ...(options?.allow ?? [])];
       try {
-        return [[name, await readFact(shells, name, fact, this.running, owner)] as const];
+        return [[name, await readFact(shells, name, fact, this.running, { allow })] as const];
       } catch (thrown) {
         const error = asPlayError(thrown, 'failed', place);
         if (error.kind === 'aborted') throw error;
@@ -219,8 +217,8 @@ export class PlayBatch {
     };
     return {
       ...handoffContext(handoffs),
-      query: async (hosts, fact) =>
-        new Map((await Promise.all(hosts.map(({ name }) => read(name, fact)))).flat()),
+      query: async (hosts, fact, options) =>
+        new Map((await Promise.all(hosts.map(({ name }) => read(name, fact, options)))).flat()),
       download: async ({ name }, path, to) => (await shells.of(name)).download(path, to),
       warn: withCode(this.warn, 'role'),
       report: (report) => emit({ type: 'report', play: this.planned.name, role: place.role, ...report }),

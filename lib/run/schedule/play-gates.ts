@@ -31,8 +31,8 @@ export async function checkPlayGates(
 ): Promise<boolean> {
   const unread = new Map<string, PlayError>();
   const gates = gatesOf(planned).map((gate): Gate => {
-    const owners = [gate, ...planned.roles.flatMap(({ use }) => (use.gates?.includes(gate) ? use : []))];
-    const owner = { allow: owners.flatMap(({ allow = [] }) => allow) };
+    const owners = planned.roles.flatMap(({ use }) => (use.gates?.includes(gate) ? use : []));
+    const owner = { allow: [gate, planned.play, ...owners].flatMap(({ allow = [] }) => allow) };
     const warn = strictWarn(running, owner);
     const group = (name: string) => planned.views.group(name, warn);
     return {

@@ -11,7 +11,7 @@ import type { Running } from './running.ts';
 /** The most hosts that a warning names. */
 const MOST_NAMES = 10;
 
-/** The function that reports the warnings of a role or a gate, each once in a run. */
+/** The function that reports the warnings of a step or a gate, each once in a run. */
 export function strictWarn(running: Running, owner?: AllowOption): CodedWarn {
   return strictly((text, code) => warnOnce(running, text, code), running.options.strict, owner);
 }
@@ -31,7 +31,7 @@ export function completeQuery(
 ): StepMode['query'] {
   return async (hosts, fact, options) => {
     const mayLackHosts = isIncompleteAllowed(options);
-    const answers = await query(hosts, fact);
+    const answers = await query(hosts, fact, options);
     const missing = hosts.flatMap(({ name }) => (answers.has(name) ? [] : name));
     const cause = unread.get(missing[0] ?? '')?.what;
     if (missing.length > 0 && !mayLackHosts)

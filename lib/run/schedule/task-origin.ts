@@ -11,7 +11,7 @@ export function originOf(
   task: Task,
   tasks: readonly Task[],
   host: string,
-  { planned, role, index, use: owner }: PlannedStep,
+  { planned, role, index, allow }: PlannedStep,
   { playbook, options }: Running,
 ): TaskOrigin {
   const isAmbiguous =
@@ -21,7 +21,7 @@ export function originOf(
   return {
     target: task.options.on ?? host,
     list: isAmbiguous ? undefined : JSON.stringify([playbookName, planned.name, role, index, host]),
-    isFatal: (code) => isFatal(code, options.strict, owner),
+    isFatal: (code) => isFatal(code, options.strict, { allow }),
     others: tasks
       .filter((other) => other !== task && !isRescue(other))
       .map((other) => ({

@@ -55,7 +55,7 @@ export function ansibleRole(name: string, options: AnsibleRoleOptions = {}): Rol
   refuseMalformed(name, options, place);
   const { vars = {}, varsFiles = [], tags = [], when = true, gatherFacts } = options;
   const warnings = [
-    ...checkKeys(options, { keys: KEYS, subject: `the options of ${name}`, advice }),
+    ...checkKeys(options, { keys: KEYS, subject: `the options of ${name}`, owner: 'ansibleRole', advice }),
     ...Object.keys(vars)
       .filter((key) => hasJinja(vars[key]))
       .map(

@@ -158,7 +158,7 @@ export class OwnRun {
   /** The inputs that other processes must have. A role that may differ may also have other inputs, except for the clock. */
   recordInputs({ playbook }: PreparedRun, client?: EnvironmentDigest): Inputs {
     const inputs = this.inputs.record(this.#source());
-    if (playbook.plays.every(({ roles = [] }) => roles.every(isCompared)))
+    if (playbook.plays.every((play) => [play, ...(play.roles ?? [])].every(isCompared)))
       return { ...inputs, client, first: digestOfEnvironment() };
     return { epoch: inputs.epoch, times: inputs.times };
   }

@@ -52,7 +52,7 @@ export class EarlierTasks {
         const script = builds.at(-1);
         const isDeclared =
           builds.some(({ paths }) => paths) || canAffect({ title: '', paths: this.#created }, sources);
-        const warn = strictly(this.#warn, false, plannedStep.use);
+        const warn = strictly(this.#warn, false, plannedStep);
         if (!(script || this.#hasUnknownTasks) || sources.paths.some(existsSync)) errors.push(sources.error);
         else if (isDeclared || this.#stopped.has(host.name)) continue;
         else if (script) warnOfUnbuiltSource(sources.error, script.title, withCode(warn, 'unbuilt-source'));

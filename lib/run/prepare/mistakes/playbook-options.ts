@@ -4,6 +4,7 @@ import { OPTION_SHAPES } from '../../../model/arguments/option-shapes.ts';
 import type { ObjectShape } from '../../../model/arguments/shape.ts';
 import { originOf } from '../../../model/mistakes/unknown-keys.ts';
 import type { Play, Playbook } from '../../../model/play.ts';
+import { asRoleUse, isRoleUse } from '../../../model/role.ts';
 import { asPlayError } from '../../../util/errors.ts';
 import { isMap } from '../../../util/kinds.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
@@ -19,6 +20,14 @@ const PLAY: ObjectShape = {
   },
 };
 const PLAYBOOK: ObjectShape = { fields: { ...OPTION_SHAPES.Playbook.fields, inventory: ['unknown'] } };
+/** The rules about a whole play or run. A role or a gate allows them for its play. */
+const PLAY_RULES = [
+  'failed-play',
+  'failed-host-later',
+  'reverted-play',
+  'unused-extra-var',
+  'misspelled-variable',
+];
 
 /**
  * The playbook with converted options, also in its plays and their gates. `refuseMalformed` checks its structure afterwards,
@@ -34,10 +43,8 @@ export function checkPlaybookOptions(
   const mistakes = new Mistakes();
   const check = <T extends object>(part: T, shape: ObjectShape, subject: string): T => {
     try {
-      const { value, warnings } = checkShape(part, shape, {
-        subject,
-        origin: originOf(part) ?? originOf(given),
-      });
+      const [origin, owner] = [originOf(part) ?? originOf(given), shape === PLAY ? 'play' : 'playbook'];
+      const { value, warnings } = checkShape(part, shape, { subject, origin, owner });
       for (const text of warnings) warn(text);
       return value;
     } catch (thrown) {
@@ -52,11 +59,10 @@ export function checkPlaybookOptions(
     return isMap(play) ? withBooleanBecome(check(play, PLAY, subject)) : play;
   });
   mistakes.refuse();
-  const located = plays.map(
-    (play, index) =>
-      play &&
-      withAbsoluteVarsFiles(play, originOf(written[index] ?? play) ?? originOf(given), playbookFolder),
-  );
+  const located = plays.map((play, index) => {
+    const origin = originOf(written[index] ?? play) ?? originOf(given);
+    return play && withAbsoluteVarsFiles(withSharedAllow(play), origin, playbookFolder);
+  });
   return located.every((play, index) => play === written[index]) ? playbook : { ...playbook, plays: located };
 }
 
@@ -65,4 +71,19 @@ function withBooleanBecome(play: Play): Play {
   const become =
     typeof play.become === 'string' && !/^[a-z]$/i.test(play.become) ? parseBoolean(play.become) : undefined;
   return become === undefined ? play : { ...play, become };
+}
+
+/** Gives a play's `allow` to its roles, and the rules of {@link PLAY_RULES} from its roles and gates to the play. */
+function withSharedAllow(play: Play): Play {
+  const { allow = [], roles = [], gates = [] } = play;
+  if (!Array.isArray(roles) || !roles.every(isRoleUse)) return play;
+  const parts = [...roles, ...gates, ...roles.flatMap((use) => use.gates ?? [])];
+  const raised = parts.flatMap((part) => part?.allow ?? []).filter((code) => PLAY_RULES.includes(code));
+  const inherited = allow.filter((code) => !PLAY_RULES.includes(code));
+  const own = raised.length > 0 ? { ...play, allow: [...new Set([...allow, ...raised])] } : play;
+  if (inherited.length === 0 || roles.length === 0) return own;
+  return {
+    ...own,
+    roles: roles.map((use) => asRoleUse({ ...use, allow: [...inherited, ...(use.allow ?? [])] })),
+  };
 }

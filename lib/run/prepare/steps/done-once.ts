@@ -7,8 +7,8 @@ import type { Task } from '../../../model/task.ts';
 import type { PlannedStep } from './planned-step.ts';
 
 /** Whether a resumed run would perform the task a second time. Other tasks decide from the state of their host. */
-export function isDoneOnce(given: Task, { options, planned, role, name, use }: PlannedStep): boolean {
-  if ([planned.play.allow, use?.allow].flat().includes('repeated-once')) return false;
+export function isDoneOnce(given: Task, { options, planned, role, name, allow }: PlannedStep): boolean {
+  if (allow?.includes('repeated-once')) return false;
   const { always, title, options: own } = behindBarrier(given);
   const key = onceRole(role, name, own.on === undefined ? title : `${title} (on ${own.on})`);
   return always && Boolean(options.finished?.(planned.name, ONCE_HOST, key));

@@ -10,6 +10,7 @@ import { isHandlerTask, withHandlers } from '../../../model/handler.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import { driftSupportOf } from '../../../model/kinds/support.ts';
 import type { Play } from '../../../model/play.ts';
+import type { AllowOption } from '../../../model/results/strict.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import { type Layout, nameOfStep, type StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
@@ -44,7 +45,7 @@ export interface Reading extends HostQuery {
 }
 
 /** One step of a role in a play, or the play's own tasks. */
-export interface PlannedStep extends StepTraits {
+export interface PlannedStep extends StepTraits, AllowOption {
   readonly planned: PlannedPlay;
   readonly options: RunOptions;
   readonly role: string;
@@ -89,7 +90,7 @@ export interface Staging {
 export function plannedStepsOf(planned: PlannedPlay, staging: Staging): readonly PlannedStep[] {
   const { options, tags = new TagBook(options), secretFiles, failedHosts } = staging;
   const { name: playName, play, roles } = planned;
-  const common = { planned, options, secretFiles, failedHosts };
+  const common = { planned, options, secretFiles, failedHosts, allow: play.allow };
   const plannedSteps = roles.flatMap(({ use, vars, usesFacts }) =>
     use.steps.map((step, index) =>
       plannedStepOf({
@@ -111,6 +112,7 @@ export function plannedStepsOf(planned: PlannedPlay, staging: Staging): readonly
             : (vars.get(host.name) ?? {}),
         step: use.foreign ? withTaskHosts(step) : withHostFacts(step),
         use,
+        allow: use.allow,
         owner: vars,
         index,
         hasContext: step.length > 0,

@@ -50,7 +50,7 @@ export class StepCheck {
     const { hosts, purpose, earlier, warn, isUndo = false } = this.#pass;
     if (plannedStep.use?.foreign) earlier.addUnknown(plannedStep);
     const found = await previewOf(plannedStep, hosts, purpose, {
-      warn: strictly(warn, false, plannedStep.use),
+      warn: strictly(warn, false, plannedStep),
       onHost: (own, step) => this.#checkHost(own, step),
       onError: (thrown, own, { needsRun }) =>
         needsRun || this.#fail(thrown, own?.host, own?.isAsync || plannedStep.hasContext),
@@ -104,8 +104,8 @@ export class StepCheck {
   /** Rejects the run, unless earlier code may still set a value that the step reads. */
   #report(error: PlayError, isCertain: boolean): void {
     const { earlier, mistakes, purpose } = this.#pass;
-    if (!isCertain && this.#plannedStep.use?.allow?.includes('early-error'))
-      this.#excuse ??= 'its role allows early-error';
+    if (!isCertain && this.#plannedStep.allow?.includes('early-error'))
+      this.#excuse ??= `its ${this.#plannedStep.use ? 'role' : 'play'} allows early-error`;
     else if (isCertain || earlier.isSettled(this.#plannedStep, purpose === 'run')) mistakes.add(error);
     else this.#doubt(error, 'early-error');
   }

@@ -21,7 +21,7 @@ import { acceptedNames, roleVars } from './vars.ts';
  * @throws PlayError `input` with the place of a value that doesn't match the schema
  */
 export function taskVars(
-  { name, vars: schema, roles = [], varsFiles }: Pick<Play, 'name' | 'vars' | 'roles' | 'varsFiles'>,
+  { name, vars: schema, roles = [], varsFiles, allow }: Omit<Play, 'hosts'>,
   host: InventoryHost,
   views: HostViews,
 ): Vars | CheckedVars {
@@ -32,7 +32,7 @@ export function taskVars(
       roles.length > 0 || varsFiles ? scope.vars : overlay(overridden(host, views.extra.vars), {}),
     );
   const use = { kind: 'play', name, prefix: '', schema, given: {}, tags: [], steps: [] } as const;
-  return roleVars({ role: { ...use, validate: () => {} }, host, extra: views.extra, scope });
+  return roleVars({ role: { ...use, allow, validate: () => {} }, host, extra: views.extra, scope });
 }
 
 /** The host for the function of a play's tasks. A copy of it has no `facts`, and so does not read them. */

@@ -1,0 +1,35 @@
+/**
+ * The keys that releases have added to existing objects, by task type or other owner. An older program may have an extra key that
+ * resembles one. The number is the level of `strict` that `init` wrote when the key was added, and at least 1.
+ */
+export const ADDED_KEYS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+  action: { secret: 1 },
+  ansibleRole: { as: 1, become: 1, varsFiles: 1, when: 1 },
+  archive: { decrypt: 1, headers: 1, merge: 1, password: 1, restore: 1, series: 1, user: 1 },
+  block: { become: 1, env: 1, tags: 1 },
+  command: { secret: 1, unlessExitCodes: 3 },
+  compose: { staleMounts: 2 },
+  download: { decrypt: 1, headers: 1, password: 1, user: 1 },
+  file: { backupDirectory: 1, decrypt: 1, follow: 1 },
+  gates: { allow: 1 },
+  http: { decompress: 1 },
+  httpFact: { decompress: 1 },
+  iniSetting: { backupDirectory: 1, exclusive: 1 },
+  line: { backupDirectory: 1, firstMatch: 1 },
+  notify: { afterUndo: 1 },
+  operation: { allow: 1, selfContained: 1 },
+  options: { become: 1, env: 1 },
+  package: { purge: 1, targetRelease: 1 },
+  'package-repository': { architectures: 1, keySha256: 1, series: 1 },
+  'package-upgrade': { except: 1 },
+  play: { allow: 2, env: 1, ignoreUnreachable: 1, preTasks: 1, remoteUser: 1, reverts: 3, varsFiles: 1 },
+  playbook: { description: 1, examples: 1 },
+  playSteps: { allow: 1 },
+  replace: { backupDirectory: 1 },
+  role: { allow: 1, runsWith: 1, selfContained: 1, source: 1, tasks: 1, varsFiles: 1 },
+  service: { scope: 1, user: 1 },
+  template: { backupDirectory: 1, follow: 1 },
+  textBlock: { backupDirectory: 1, firstMatch: 1 },
+  tree: { backupDirectory: 1, decrypt: 1 },
+  user: { expires: 1, force: 1, password: 3 },
+};
