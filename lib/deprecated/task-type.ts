@@ -29,7 +29,7 @@ export type TaskType<Want, State> = FactTaskType<Want, State> | (ProbeTaskType<W
 export function defineTask<Want, State>(
   type: FactTaskType<Want, State> | ProbeTaskType<Want, State>,
 ): (want: Want, options?: WrittenTaskOptions) => Task {
-  return defineFactTask('fact' in type ? type : withFact(type));
+  return defineFactTask('fact' in type ? type : withFact(type), !type.argumentShape);
 }
 
 function withFact<Want, State>(type: ProbeTaskType<Want, State>): FactTaskType<Want, State> {

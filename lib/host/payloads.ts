@@ -2,6 +2,7 @@ import PQueue from 'p-queue';
 import { orAborted } from '../connection/abort.ts';
 import { isLoss } from '../connection/renewable.ts';
 import type { Reply } from '../model/fact.ts';
+import { Cause } from '../util/cause.ts';
 import { PlayError } from '../util/errors.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import type { Secret } from '../util/secrets/secret.ts';
@@ -221,13 +222,18 @@ export class HostPayloads {
       try {
         const state = await follow(connection, become, trace, AbortSignal.any([late, signal ?? late]));
         if (state === 'restarted')
-          throw this.failed('the host restarted during the change', 'the change may be incomplete');
-        if (state === 'gone' || state === 'cut')
+          throw this.#incomplete('the host restarted during the change', 'restarted');
+        const what = "the change's result can't be read after a lost connection";
+        if (state === 'gone')
+          throw this.#incomplete(
+            what,
+            'incomplete',
+            'something on the host has ended its shell or removed its log; ',
+          );
+        if (state === 'cut')
           throw this.failed(
-            "the change's result can't be read after a lost connection",
-            state === 'cut'
-              ? 'it has ended, but its output did not fit into its log: that has 64 MiB, or what is free in /dev/shm'
-              : 'something on the host has ended its shell or removed its log; the change may be incomplete',
+            what,
+            'it has ended, but its output did not fit into its log: that has 64 MiB, or what is free in /dev/shm',
           );
         return state === 'over';
       } catch (thrown) {
@@ -235,7 +241,7 @@ export class HostPayloads {
           if (trace.frames.group !== undefined) await endGroup(connection, become, trace.frames.group);
           throw interrupted(signal);
         }
-        if (late.aborted) throw this.failed('the host stopped answering', 'the change may be incomplete');
+        if (late.aborted) throw this.#incomplete('the host stopped answering', 'incomplete');
         if (!isLoss(thrown)) throw thrown;
         await renew(thrown);
       }
@@ -278,9 +284,13 @@ export class HostPayloads {
   }
 
   /** An error of the host, without secrets. */
-  failed(what: string, why: string, next?: string): PlayError {
+  failed(what: string, why: string, next?: string, cause?: Cause): PlayError {
     const { host, redactor } = this.#options;
-    return new PlayError({ kind: 'failed', what, why: redactor.clean(why), next, where: { host } });
+    return new PlayError({ kind: 'failed', what, why: redactor.clean(why), next, cause, where: { host } });
+  }
+
+  #incomplete(what: string, cause: Cause['name'], reason = ''): PlayError {
+    return this.failed(what, `${reason}the change may be incomplete`, undefined, new Cause(cause));
   }
 
   /** Removes the logs from the host, and ends the shell. */

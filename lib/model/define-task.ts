@@ -24,26 +24,27 @@ import type {
   TaskType,
   WrittenTaskOptions,
 } from './task.ts';
+import { CUSTOM_TYPE, hasTrait } from './type-traits.ts';
 import { placeholderType } from './unread-source.ts';
 import { type Validated, validateTask } from './validate-task.ts';
 
 /** By the arguments with which a task is created again: where its missing sources are searched. */
 const unreadTasks = new WeakMap<object, Validated<unknown>>();
 
-/**
- * Turns a task type into a function that playbooks can call: `const file = defineTask(fileType)`, then
- * `file({ path: … })`. That function throws the error of the type's `validate` for invalid arguments.
- */
+/** The public `defineTask` without its deprecated form. @param isCustom whether the type is from outside the library */
 export function defineTask<Want, State>(
   declared: TaskType<Want, State>,
+  isCustom = false,
 ): (want: Want, options?: WrittenTaskOptions) => Task {
+  const mark = isCustom && { [CUSTOM_TYPE]: declared.name };
+  const hasGuard = hasTrait({ type: declared.name }, 'hasGuard');
   function make(given: Want, givenOptions: WrittenTaskOptions = {}): Task {
     return collectingUnsetReads((read) => create(given, givenOptions, read));
   }
   function create(given: Want, givenOptions: WrittenTaskOptions, unsetSecrets: readonly unknown[]): Task {
     const checkedOptions = checkTaskOptions(givenOptions, declared.name);
     const options = checkedOptions.value;
-    if (wouldWait(make, [given, options])) return draftOf(declared, make, given, checkedOptions);
+    if (wouldWait(make, [given, options])) return draftOf(declared, make, given, checkedOptions, mark);
     const args = checkTaskArguments(given, declared);
     const warnings = [...args.warnings, ...checkedOptions.warnings];
     const validated = validateTask(declared, args, options, make, warnings, unreadTasks.get(given as object));
@@ -65,10 +66,11 @@ export function defineTask<Want, State>(
       joint: fact.joint,
       ...(fact.isPrivate && { isPrivate: true }),
     };
-    const reader = !type.argumentShape ? 'task' : type.name === 'command' ? 'guard' : 'built-in';
+    const reader = !type.argumentShape ? 'task' : hasGuard ? 'guard' : 'built-in';
     const stateId = () => wholeStateId(type.name, probe);
     return renewable(make, [written, givenOptions], {
       type: type.name,
+      ...mark,
       title: options.title ?? type.title(want),
       ...(type.label && options.title === undefined && { label: type.label(want) }),
       always: type.always ?? false,
@@ -196,6 +198,7 @@ function draftOf<Want, State>(
   make: (want: Want, options?: TaskOptions) => Task,
   given: Want,
   { value: options, warnings: optionWarnings }: Checked<TaskOptions>,
+  mark: object | false,
 ): Task {
   // The conversion itself may need the secret.
   const args = withoutWaiting(() => checkTaskArguments(given, type)).value;
@@ -207,6 +210,7 @@ function draftOf<Want, State>(
   const title = options.title ?? type.title(want);
   const known = {
     type: type.name,
+    ...mark,
     title,
     always: type.always ?? false,
     ...(type.hasSecretOutput?.(want) && { hasSecretOutput: true }),

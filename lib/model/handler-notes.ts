@@ -1,7 +1,9 @@
 // In a marker, a notifier may be followed by `,playbook1:NAME` and `,script1:SECONDS:BASE64`, where 1 is the version of the form.
 // They identify and run a handler that has left its playbook. Earlier releases read them as unknown notifiers, which have no effect.
+
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { fileName, type Marker } from './handler-marker.ts';
+import { storedOptions } from './stored-handler.ts';
 import type { Handler } from './task.ts';
 
 /** The note for the markers of a playbook. It omits the directory, which differs between checkouts. */
@@ -10,8 +12,12 @@ export function playbookNote(playbook: string): string {
 }
 
 /** A script with secrets is not stored, because its encoded form would not be masked. */
-export function notesOf({ script, timeLimit }: Handler, playbook: string | undefined): readonly string[] {
+export function notesOf(handler: Handler, playbook: string | undefined): readonly string[] {
   if (playbook === undefined) return [];
+  const { script } = handler;
+  // The form has no field for another option.
+  const { timeLimit, oneAtATime: _, ...others } = storedOptions(handler);
+  others satisfies Record<string, never>;
   const text = script.reveal();
   if (script.secrets.length > 0 || withoutSecrets(text) !== text) return [playbookNote(playbook)];
   const packed = process.getBuiltinModule('node:zlib').deflateSync(text).toString('base64');

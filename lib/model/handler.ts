@@ -8,6 +8,7 @@ import { mergeOrders } from './handler-order.ts';
 import { type Turn, turnLine } from './handler-turns.ts';
 import { withClaims } from './resources/claims.ts';
 import type { Handler, Task, TaskOptions } from './task.ts';
+import { hasTrait } from './type-traits.ts';
 
 /** A handler as a task. Its state is its markers: without one there is nothing to do. */
 export interface HandlerTask extends Task {
@@ -48,7 +49,7 @@ function withDelegatedHandlers(task: Task): Task {
 }
 
 export function isHandlerTask(task: Task): task is HandlerTask {
-  return task.type === 'handler' && 'owns' in task;
+  return 'owns' in task;
 }
 
 /** The tasks of a handler that is a list of tasks; undefined for any other task. */
@@ -81,7 +82,7 @@ function withOrderWarnings(tasks: readonly Task[], earlier: readonly Task[]): re
     // systemd must read its units before any other handler, so that order is always intended.
     const found = contradiction ?? overrides.find((each) => isOwn(each) && each.first !== 'daemon-reload');
     // The lists of an undo come from records, which the user can't reorder.
-    if (found === undefined || task.type === 'undo') return task;
+    if (found === undefined || hasTrait(task, 'isUndo')) return task;
     const warning = contradiction
       ? `"${task.title}" notifies "${found.first}" before "${found.second}", but other notify lists of the step require the opposite order: use the same order in all lists`
       : `the handler "${found.first}" runs before "${found.second}", as in the notify list of "${task.title}", although an earlier task notifies "${found.second}" first: reorder that list, or move its task before the earlier task to keep this order`;

@@ -8,6 +8,7 @@ import { redacted } from './arguments/argument-error.ts';
 import type { Checked } from './arguments/check.ts';
 import { localPath, searchPaths } from './local-path.ts';
 import type { Task, TaskOptions, TaskType } from './task.ts';
+import { hasTrait } from './type-traits.ts';
 import { UnreadSource } from './unread-source.ts';
 
 /** The files and folders of the controller that the tasks of the current run read. */
@@ -37,7 +38,6 @@ export function validateTask<Want, State>(
   warnings: readonly string[],
   earlier?: Validated<unknown>,
 ): Validated<Want> {
-  const subfolder = type.name === 'template' ? 'templates' : 'files';
   const searches = new Map<string, readonly string[]>();
   let want = given;
   try {
@@ -45,6 +45,8 @@ export function validateTask<Want, State>(
       type.localPaths?.(given, (path) => {
         const folder = isAbsolute(path) ? undefined : callerFolder();
         if (type.download) return folder ? localPath(folder, path) : path;
+        // Also for a custom type of that name, whose sources may be there.
+        const subfolder = hasTrait({ type: type.name }, 'isTemplate') ? 'templates' : 'files';
         const paths = folder ? searchPaths(folder, path, subfolder) : (earlier?.searches.get(path) ?? [path]);
         const absolute = folder ? localPath(folder, path, subfolder) : (paths.find(existsSync) ?? path);
         for (const sources of [localSources, runSources]) sources().add(absolute);

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { hasTrait } from '../model/type-traits.ts';
 import { isTemplatedTask } from '../model/vars/templated-task.ts';
 import type { FileWant } from '../tasks/files/file.ts';
 import { sourceFile } from '../tasks/files/support/source-file.ts';
@@ -12,7 +13,7 @@ import type { LaidOut } from './lay-out.ts';
  */
 export function fileContent({ tasks }: LaidOut, host: string, path: string): string {
   const files = (tasks[host] ?? []).flatMap((task) => {
-    if (task.type !== 'file' && task.type !== 'template') return [];
+    if (!hasTrait(task, 'writesFile') && !hasTrait(task, 'isTemplate')) return [];
     const [want] = (task.given?.() ?? []) as readonly FileWant[];
     return want && want.state !== 'absent' ? { task, want } : [];
   });

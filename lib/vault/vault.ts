@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { Cause } from '../util/cause.ts';
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
 import { isCommandLine } from '../util/run-scope.ts';
 import { decrypt, encrypt, prepare } from './cipher.ts';
@@ -78,16 +79,14 @@ export class Vault {
   #locked({ id }: Envelope, subject: string, where: Place): PlayError {
     const tried = this.identities.map((identity) => `${identity.id} (${identity.from})`).join(', ');
     const named = id === undefined ? '' : ` with the vault id "${id}"`;
-    return inputError(
-      tried === ''
-        ? `${subject} is encrypted with Ansible Vault, but there is no vault password`
-        : `no vault password decrypts ${subject}`,
-      {
-        where,
-        why: tried === '' ? undefined : `it was encrypted${named || ' without a vault id'}; tried: ${tried}`,
-        next: howToUnlock(id),
-      },
-    );
+    const rest = { where, next: howToUnlock(id) };
+    if (tried === '')
+      return inputError(`${subject} is encrypted with Ansible Vault, but there is no vault password`, {
+        ...rest,
+        cause: new Cause('no-vault-password'),
+      });
+    const why = `it was encrypted${named || ' without a vault id'}; tried: ${tried}`;
+    return inputError(`no vault password decrypts ${subject}`, { ...rest, why });
   }
 }
 

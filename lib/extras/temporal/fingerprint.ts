@@ -6,6 +6,7 @@ import { findPlaybook, playbookFolder } from '../../load/find-playbook.ts';
 import { filesOfRun } from '../../load/import-code.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
 import type { Task } from '../../model/task.ts';
+import { Cause } from '../../util/cause.ts';
 import { inputError, type PlayError } from '../../util/errors.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { packageRoot, version } from '../../util/package.ts';
@@ -77,6 +78,7 @@ export async function refuseOther({ program, files }: Fingerprint, worker: strin
     throw new OtherCode(
       inputError(`the worker ${worker} rejects the run: the fingerprint of its ts-play differs`, {
         next: `install the same ts-play on both, and restart the worker; it has ${programPrint()}, the run needs ${program}`,
+        cause: new Cause('worker'),
       }),
     );
   const others: string[] = [];
@@ -86,6 +88,7 @@ export async function refuseOther({ program, files }: Fingerprint, worker: strin
   throw new OtherCode(
     inputError(`the worker ${worker} rejects the run: the fingerprint of the code differs in ${list}`, {
       next: `give both the same files, for example with git pull in ${process.cwd()} of the worker`,
+      cause: new Cause('worker'),
     }),
   );
 }

@@ -1,10 +1,12 @@
 // A project is the working directory. A request names its files by relative paths, so that each checkout has them.
+
 import { existsSync, realpathSync } from 'node:fs';
 import { isAbsolute, relative, sep } from 'node:path';
 import { limitParts } from '../../inventory/patterns/patterns.ts';
 import { isHostList } from '../../inventory/sources/host-list.ts';
 import { shippedPlaybook } from '../../load/find-playbook.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
+import { Cause } from '../../util/cause.ts';
 import { inputError } from '../../util/errors.ts';
 import { packageRoot } from '../../util/package.ts';
 import { absolutePath, workingDirectory } from '../../util/working-directory.ts';
@@ -50,6 +52,7 @@ function ownInventory(source: string): string {
   if (!isHostList(source)) return own('inventory', source);
   throw inputError('workers use only the inventories of their project, and no list of hosts', {
     next: 'write the hosts into a file of the project, and choose some with --limit',
+    cause: new Cause('worker'),
   });
 }
 

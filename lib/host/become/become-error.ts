@@ -1,3 +1,4 @@
+import { Cause, causeOf } from '../../util/cause.ts';
 import { PlayError } from '../../util/errors.ts';
 import type { BecomeUser } from './become-user.ts';
 
@@ -6,10 +7,10 @@ interface Refusal {
   /** Found in the messages of the program. */
   readonly pattern: RegExp;
   readonly reason: string;
+  readonly cause?: Cause;
   readonly next: (become: BecomeUser) => string;
 }
 
-const WRONG_PASSWORD = 'wrong password';
 const NEEDS_TERMINAL = /must have a tty|must be run from a terminal/i;
 
 const NEEDS_PASSWORD: Refusal = {
@@ -40,12 +41,14 @@ const REFUSALS: readonly Refusal[] = [
   {
     pattern: /unknown user|user .*(?:does not exist|not found)|no passwd entry/i,
     reason: 'the user to become does not exist',
+    cause: new Cause('missing-user'),
     next: () => 'correct ansible_become_user, or create the user first',
   },
   {
     pattern:
       /try again|incorrect (?:password|authentication)|authentication (?:failure|failed)|authorization failed/i,
-    reason: WRONG_PASSWORD,
+    reason: 'wrong password',
+    cause: new Cause('wrong-password'),
     next: ({ method, user }) =>
       `correct ansible_become_password, or type it with -K: the password of ${method === 'su' ? user : 'the login user'}`,
   },
@@ -107,12 +110,13 @@ export function becomeError(become: BecomeUser, text: string, code: number | nul
     what: `${method} refused to start a shell${refusal === undefined ? '' : `: ${refusal.reason}`}`,
     why,
     next: refusal?.next(become) ?? `try it on the host: ${method} -u ${become.user} true`,
+    cause: refusal?.cause,
   });
 }
 
 /** Whether it is the error of {@link becomeError} for a password that the host has refused. */
 export function isWrongPassword(thrown: unknown): thrown is PlayError {
-  return thrown instanceof PlayError && thrown.what.endsWith(WRONG_PASSWORD);
+  return causeOf(thrown)?.name === 'wrong-password';
 }
 
 function isMissing(program: string, text: string, code: number | null): boolean {

@@ -1,6 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../../connection/connection.ts';
+import { Cause } from '../../util/cause.ts';
 import { PlayError } from '../../util/errors.ts';
 import { randomHex } from '../../util/random-hex.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
@@ -213,13 +214,10 @@ export class HostShell {
         if (performance.now() > deadline || frames.kept > this.#maxOutput) {
           await this.#interrupt(frames);
           if (this.#isPosixOnly && frames.kept <= this.#maxOutput) return { frames, ending: 'late' };
-          throw new PlayError({
-            kind: 'failed',
-            what:
-              frames.kept > this.#maxOutput
-                ? `the host printed more than ${this.#maxOutput / 1024 / 1024} MiB`
-                : 'the host stopped answering',
-          });
+          if (frames.kept <= this.#maxOutput)
+            throw new PlayError({ kind: 'failed', what: 'the host stopped answering' });
+          const what = `the host printed more than ${this.#maxOutput / 1024 / 1024} MiB`;
+          throw new PlayError({ kind: 'failed', what, cause: new Cause('too-much-output') });
         }
         await this.#nextEvent(deadline - performance.now());
       }

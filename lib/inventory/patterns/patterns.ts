@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { Cause } from '../../util/cause.ts';
 import { inputError, messageOf, type PlayError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { plural } from '../../util/text/plural.ts';
@@ -191,7 +192,8 @@ function splitSlice(text: string): Sliced {
 }
 
 function unknownName(name: string, inventory: Inventory): PlayError {
-  return inputError(`no host or group is called "${name}"`, { next: nearName(name, inventory) });
+  const cause = new Cause('unknown-name', name);
+  return inputError(`no host or group is called "${name}"`, { next: nearName(name, inventory), cause });
 }
 
 function nearName(name: string, inventory: Inventory): string {

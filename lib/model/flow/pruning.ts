@@ -5,6 +5,7 @@ import type { Fact } from '../fact.ts';
 import { notified } from '../handler.ts';
 import type { Status } from '../results/events.ts';
 import type { Assessment, Handler, Task } from '../task.ts';
+import { hasTrait } from '../type-traits.ts';
 import { isRescue } from './block.ts';
 
 /** The key of the task's `removal`, if its type has one. Another copy of the library finds it too. */
@@ -52,11 +53,6 @@ export function prunedBlockOf({ blocks = [] }: Task): PrunedBlock | undefined {
   return Reflect.get(blocks.findLast((part) => 'pruned' in part) ?? {}, 'pruned');
 }
 
-/** Whether the task is the last one of a `pruned` block, which the removals follow. */
-export function endsPrunedBlock({ type }: Task): boolean {
-  return type === 'pruned';
-}
-
 /** The handlers that a task notifies, or that its block declares for removals. */
 export function knownHandlers(task: Task): readonly Handler[] {
   return [...notified(task), ...(prunedBlockOf(task)?.handlers ?? [])];
@@ -66,7 +62,7 @@ export function knownHandlers(task: Task): readonly Handler[] {
 export function withLateRemovals(tasks: readonly Task[]): readonly Task[] {
   const last = tasks.findLastIndex((task) => task.continuation);
   const ends = tasks.filter(
-    (task, at) => endsPrunedBlock(task) && at < last && !task.confirmed && !isRescue(task),
+    (task, at) => at < last && hasTrait(task, 'endsPrunedBlock') && !task.confirmed && !isRescue(task),
   );
   const moved = ends.map((task) => ({ ...task, blocks: task.blocks?.slice(-1) ?? [] }));
   return [...tasks.filter((task) => !ends.includes(task)), ...moved];

@@ -11,6 +11,7 @@ import { ownPlace } from '../../util/stack.ts';
 import { argumentsOf } from '../arguments/arguments-of.ts';
 import { MISTAKE } from '../mistakes/unknown-keys.ts';
 import type { Handler, Task, TaskHandler } from '../task.ts';
+import { hasTrait } from '../type-traits.ts';
 import { isUnmade } from './renewal.ts';
 import { flatTasks } from './task-list.ts';
 
@@ -49,8 +50,8 @@ export function asHandler(given: Handler | TaskHandler): Handler {
 
 function problemOf(task: Task | undefined, { oneAtATime }: TaskHandler): string | false {
   if (task?.options === undefined) return 'needs a list of tasks, as in tasks: [action({ … })]';
-  const { title, options, type } = task;
-  if (options.once || type === 'pruned')
+  const { title, options } = task;
+  if (options.once || hasTrait(task, 'endsPrunedBlock'))
     return `can't contain "${title}": move tasks with once and pruned blocks into the play`;
   const isLocked =
     oneAtATime !== undefined &&

@@ -2,6 +2,7 @@ import type { Call } from '../call.ts';
 import { isHandlerTask } from '../handler.ts';
 import { type InProcessTask, isInProcessTask } from '../in-process.ts';
 import type { Change, Download, Task, Wait } from '../task.ts';
+import { hasTrait } from '../type-traits.ts';
 
 /** How the engine runs a task. Each kind has a file in `lib/run/converge/kinds`, and a row in the support table. */
 export type Kind =
@@ -22,6 +23,6 @@ export function kindOf(task: Task): Kind {
   if (isInProcessTask(task)) return { name: 'inProcess', ...task.inProcess };
   if (isHandlerTask(task)) return { name: 'handler' };
   if (task.confirmed?.part === 'decide') return { name: 'confirm' };
-  if (task.flushesHandlers && task.type === 'flush handlers') return { name: 'flush' };
+  if (task.flushesHandlers && hasTrait(task, 'isFlush')) return { name: 'flush' };
   return { name: task.always ? 'action' : 'state' };
 }

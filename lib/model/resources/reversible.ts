@@ -2,6 +2,7 @@ import { handlerTasks } from '../flow/task-handler.ts';
 import { notified } from '../handler.ts';
 import { supportOf } from '../kinds/support.ts';
 import type { Task } from '../task.ts';
+import { hasTrait } from '../type-traits.ts';
 
 /** Kinds of resources that only say more about a file. */
 const OF_FILES = new Set(['file', 'line', 'state of']);
@@ -26,8 +27,8 @@ export function isUnreported({ judge: evaluate, sideEffects, call }: Task): bool
 }
 
 /** Whether the host can run such a task again without the controller. */
-export function isRepeatable({ type, always, options }: Task): boolean {
-  return (type === 'command' || type === 'action') && always && options.as === undefined;
+export function isRepeatable(task: Task): boolean {
+  return hasTrait(task, 'runsScript') && task.always && task.options.as === undefined;
 }
 
 /** Why `confirmed` rejects a task, and what to do about it; undefined if the host can roll it back. */

@@ -1,5 +1,6 @@
 import type { Answer } from '../../host/probe-set.ts';
 import type { Applied, ApplyOptions } from '../../host/session-options.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { sequenceCandidates } from './groups/members.ts';
 import type { ConvergeOptions } from './options.ts';
 import type { Entry, TaskList } from './task-list.ts';
@@ -139,7 +140,7 @@ export class Answers {
 
 /** Whether a task is a check, or a verifiable task whose first probe found no difference. */
 function isLikelyConverged({ task, firstAnswer }: Entry): boolean {
-  if (!task.isVerifiable || firstAnswer === undefined) return task.type === 'requirement';
+  if (!task.isVerifiable || firstAnswer === undefined) return hasTrait(task, 'isCheck');
   try {
     return task.assess(firstAnswer, []).changes.length === 0;
   } catch {

@@ -4,8 +4,8 @@ import type { Resource } from '../../model/resources/resource.ts';
 import { strictFailure } from '../../model/results/strict.ts';
 import { isAfterHandlers, isStrictCode, withDeclaration } from '../../model/results/warning-codes.ts';
 import type { Assessment, Predicted } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { resourcesBeside } from '../predict/claims.ts';
-import { isCondition } from './continuation.ts';
 import { refuseWithoutUser, unanswered } from './failures.ts';
 import { awaitsHandlers } from './pending-handlers.ts';
 import type { HostStep } from './step.ts';
@@ -74,7 +74,7 @@ export function assessAnswer(
     );
   refuseWithoutUser(answer, task, step.prediction.awaited(task) !== undefined);
   const reply = step.markers.visible(task, answer);
-  if (task.continuation && isCondition(task)) entry.reply = reply;
+  if (task.continuation && hasTrait(task, 'isCondition')) entry.reply = reply;
   const resources = () => resourcesBeside(task, step.list.tasks.filter(step.selected));
   const { originOf } = step;
   const origin = originOf && (() => originOf(task, step.list.tasks));

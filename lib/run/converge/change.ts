@@ -1,9 +1,11 @@
 // What all kinds with a probe and a script have in common.
+
 import type { Reply } from '../../model/fact.ts';
 import { isRepeatable } from '../../model/resources/reversible.ts';
 import { explainFailure } from '../../model/script-failure.ts';
 import { HIDDEN_OUTPUT, maskOutput } from '../../model/secret-output.ts';
 import type { Apply, Assessment } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
 import { assess, checkRules, reassess } from './assess.ts';
@@ -65,7 +67,7 @@ export async function verify(entry: Entry, step: HostStep): Promise<void> {
 
 /** The last lines that the guard of a command has written to standard error. */
 function guardErrors(entry: Entry, { answers }: HostStep): readonly string[] {
-  const answer = entry.task.type === 'command' && !entry.task.probe.isPrivate && answers.known(entry);
+  const answer = hasTrait(entry.task, 'hasGuard') && !entry.task.probe.isPrivate && answers.known(entry);
   return typeof answer === 'object' ? answer.stderr.split('\n').filter(Boolean).slice(-10) : [];
 }
 

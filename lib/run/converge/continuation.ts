@@ -2,6 +2,7 @@ import type { Reply } from '../../model/fact.ts';
 import { behindBarrier } from '../../model/flow/once.ts';
 import { continuationTitle } from '../../model/flow/with-result.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { failInBlock } from './blocks.ts';
 import { failed } from './failures.ts';
@@ -71,7 +72,7 @@ export async function expand(
  */
 export function resultOf(task: Task, outcome: TaskOutcome, hasRun: boolean): ScriptResult {
   const { status, reply } = outcome;
-  const hasNoOutput = status === 'ok' && !task.always && !task.judge && !isCondition(task);
+  const hasNoOutput = status === 'ok' && !task.always && !task.judge && !hasTrait(task, 'isCondition');
   if (reply === undefined && (hasRun ? status === 'changed' : !hasNoOutput))
     throw failed(
       `its outcome is unknown: the result of "${task.title}" was lost with the worker that ran it`,
@@ -88,9 +89,4 @@ export function resultOf(task: Task, outcome: TaskOutcome, hasRun: boolean): Scr
 /** The reply of a task, or what stands for it if no script has run. */
 export function replyOf({ reply, error }: Pick<TaskOutcome, 'reply' | 'error'>): Reply {
   return reply ?? { code: error ? 1 : 0, stdout: '', stderr: error?.what ?? '' };
-}
-
-/** Whether the task is a `check` or an `until`: its only script is its probe. */
-export function isCondition({ type }: Task): boolean {
-  return type === 'requirement' || type === 'until';
 }

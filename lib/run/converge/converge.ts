@@ -1,4 +1,5 @@
 import type { Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { Prediction } from '../predict/prediction.ts';
 import { withInheritedOptions } from '../prepare/steps/inherited-options.ts';
 import { Answers } from './answers.ts';
@@ -53,19 +54,19 @@ export async function converge(
 
 /** @returns false if the task failed, or a handler that had to run before it */
 async function runEntry(entry: Entry, step: HostStep): Promise<boolean> {
+  const { task } = entry;
   // A handler that already ran before a wait.
   if (entry.reported === 'final') return true;
   if (entry.isSelected && !(await runHandlersBefore(entry, step))) return false;
   const own = await runTask(entry, step);
   const outcome = (await step.hook?.afterTask(entry, own, step)) ?? own;
   if (!report(entry, outcome, step.list)) return false;
-  if (entry.task.type === 'requirement' && outcome.status === 'ok') warnOfEarlyCheck(entry, step);
+  if (outcome.status === 'ok' && hasTrait(task, 'isCheck')) warnOfEarlyCheck(entry, step);
   const hasSucceeded = outcome.status === 'ok' || outcome.status === 'changed';
-  if (hasSucceeded) step.onSuccess?.(entry.task, outcome.changes);
-  const isContinued = entry.task.continuation && (entry.isSelected || step.once?.restored.has(entry.task));
+  if (hasSucceeded) step.onSuccess?.(task, outcome.changes);
+  const isContinued = task.continuation && (entry.isSelected || step.once?.restored.has(task));
   if (isContinued && !(await insertContinuation(entry, outcome, step))) return false;
-  const check =
-    hasSucceeded && !step.check && awaitsHandlers(entry, step) && entry.task.afterHandlers?.(entry.task);
-  if (check) step.list.insertAfter(entry, [withInheritedOptions(check, undefined)]);
+  if (task.afterHandlers && hasSucceeded && !step.check && awaitsHandlers(entry, step))
+    step.list.insertAfter(entry, [withInheritedOptions(task.afterHandlers(task), undefined)]);
   return true;
 }

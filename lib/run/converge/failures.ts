@@ -7,6 +7,8 @@ import { rejectionByConfirmed } from '../../model/resources/reversible.ts';
 import { explainFailure } from '../../model/script-failure.ts';
 import { HIDDEN_OUTPUT, withHiddenErrors } from '../../model/secret-output.ts';
 import type { Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
+import { causeOf } from '../../util/cause.ts';
 import { asPlayError, PlayError, type Trouble } from '../../util/errors.ts';
 import type { Outcome } from './outcome.ts';
 
@@ -45,7 +47,8 @@ export function interruptedApply(thrown: unknown, task: Task): unknown {
 export function withLaterCalls(thrown: unknown, later: readonly Task[]): unknown {
   if (!(thrown instanceof PlayError) || later.length === 0) return thrown;
   // Other errors, such as a busy host, come before the script begins.
-  if (thrown.kind !== 'unreachable' && !thrown.why?.includes('may be incomplete')) return thrown;
+  const cause = causeOf(thrown)?.name;
+  if (thrown.kind !== 'unreachable' && cause !== 'incomplete' && cause !== 'restarted') return thrown;
   const titles = later.map(({ title }) => `"${title}"`).join(', ');
   return explained(thrown, `these were sent with it, and may have run, too: ${titles}`);
 }
@@ -88,15 +91,12 @@ export function exitFailure({ code, stderr }: Reply): string | undefined {
 }
 
 /** Adds the pending handlers to an error, and for a check the advice to run them first. */
-export function withPending(error: PlayError, handlers: readonly string[], { type }: Task): PlayError {
+export function withPending(error: PlayError, handlers: readonly string[], task: Task): PlayError {
   if (handlers.length === 0) return error;
   const names = handlers.join(', ');
   const next = `if the task needs ${names} first, put flushHandlers() before it, or move it to a later step`;
-  return explained(
-    error,
-    `pending until the end of the step: ${names}`,
-    type === 'requirement' ? next : undefined,
-  );
+  const line = `pending until the end of the step: ${names}`;
+  return explained(error, line, hasTrait(task, 'isCheck') ? next : undefined);
 }
 
 /** The error for a probe that did not end. @param seconds the time limit of the probe set */
@@ -112,8 +112,9 @@ export function unanswered(cut: Cut | undefined, subject: string, seconds: numbe
 export function refuseWithoutUser(reply: Reply, { probe }: Task, mayCome: boolean): void {
   if (!isRefusal(reply)) return;
   const user = probe.as ?? '';
-  const { what, why, next } = becomeError({ user }, reply.stderr || reply.stdout, reply.code);
-  const isMissing = what.endsWith('does not exist');
+  const error = becomeError({ user }, reply.stderr || reply.stdout, reply.code);
+  const { what, why, next } = error;
+  const isMissing = causeOf(error)?.name === 'missing-user';
   if (isMissing && mayCome) return;
   if (isMissing)
     throw failed(`the host has no user ${user}: add user({ name: '${user}' }) before it`, { why });

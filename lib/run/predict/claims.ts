@@ -1,8 +1,10 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
+import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { type DesiredState, desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { parentsOf, type Resource } from '../../model/resources/resource.ts';
 import type { Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { PlayError } from '../../util/errors.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 
@@ -89,19 +91,14 @@ function lastingStates(task: Task, cleanups: readonly Task[]): readonly DesiredS
 /** The resources of the tasks that change the same host as this one. A rescue may undo what others want. */
 export function resourcesBeside(task: Task, tasks: readonly Task[]): readonly Resource[] {
   if (isRescue(task)) return [];
-  return tasks
-    .filter((each) => each.options.on === task.options.on && !isRescue(each))
-    .flatMap((each) => [
-      ...(each.resources ?? []),
-      ...(task.type === 'archive' ? scriptResources(each) : []),
-    ]);
-}
-
-/** A command declares no resources, but an archive must not restore the members that it removes. */
-function scriptResources({ type, title, given }: Task): readonly Resource[] {
-  if (type !== 'command' && type !== 'action') return [];
-  const [want = {}] = (given?.() ?? []) as readonly Resource['state'][];
-  return [{ kind: 'script', id: title, state: want }];
+  const beside = tasks.filter((each) => each.options.on === task.options.on && !isRescue(each));
+  const needsScripts = hasTrait(task, 'unpacks');
+  // A command declares no resources, so its arguments stand for them.
+  return beside.flatMap((each) =>
+    needsScripts && hasTrait(each, 'runsScript')
+      ? [...(each.resources ?? []), { kind: 'script', id: each.title, state: argumentsOf(each) }]
+      : (each.resources ?? []),
+  );
 }
 
 function refuseRemoved(remover: Held, other: Held): void {

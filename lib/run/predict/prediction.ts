@@ -1,4 +1,4 @@
-import { notified } from '../../model/handler.ts';
+import { isHandlerTask, notified } from '../../model/handler.ts';
 import { isLacking } from '../../model/programs.ts';
 import type { Basis } from '../../model/results/events.ts';
 import { WARNING_CODES } from '../../model/results/warning-codes.ts';
@@ -50,7 +50,7 @@ export class Prediction {
     basis?: Basis,
   ): Outcome {
     // A plan must allow for another starting state, such as the default configuration that a package installs.
-    const hasState = basis && !task.always && task.type !== 'handler';
+    const hasState = basis && !task.always && !isHandlerTask(task);
     const causes = hasState ? this.#of(task).doubt(task, { changes }, this.#isSelfContained) : [];
     const dependsOn = [...new Set([...own, ...causes])];
     this.#record({ ...task, resources: leaves?.() ?? task.resources }, changes);

@@ -1,7 +1,9 @@
 import { posix } from 'node:path';
+import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { type DesiredState, desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
 import type { Change, Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { disagreement } from './claims.ts';
 
@@ -97,6 +99,7 @@ function createdPaths(
   const root = desiredStates.find(({ kind }) => kind === 'file')?.id;
   return new Set(
     changes.flatMap(({ what, from }) => {
+      // biome-ignore lint/plugin: this is the name of a change, which plans store
       const found = from === 'absent' && /^(?:file|directory)(?: (.+))?$/s.exec(what);
       return found && root !== undefined ? posix.resolve(root, found[1] ?? '') : [];
     }),
@@ -104,8 +107,8 @@ function createdPaths(
 }
 
 function requiredLine(task: Task): string | undefined {
-  if (task.type !== 'line') return undefined;
-  const { line, state }: Readonly<Record<string, unknown>> = Object([task.given?.()].flat()[0]);
+  if (!hasTrait(task, 'writesLine')) return undefined;
+  const { line, state } = argumentsOf(task);
   return typeof line === 'string' && state !== 'absent' ? line : undefined;
 }
 

@@ -5,6 +5,7 @@ import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { isHandlerTask, tasksOfHandler } from '../../model/handler.ts';
 import { isPlainObject } from '../../model/mistakes/unknown-keys.ts';
 import type { Assessment, Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { MASK } from '../../util/secrets/conversions.ts';
 import { SECRET_NAME } from '../../util/secrets/origin.ts';
@@ -13,8 +14,6 @@ import { summarized } from '../../util/shell/summary.ts';
 import { callerFile } from '../../util/stack.ts';
 import { MAX_LINES } from '../../util/text/diff.ts';
 import { applyOf } from './basis.ts';
-
-const SCRIPT_TYPES = ['command', 'action', 'handler'];
 
 /**
  * The arguments and scripts that neither the title nor the diff shows.
@@ -29,25 +28,20 @@ export function taskPreview(
     user,
   }: { readonly isSelfContained?: boolean | undefined; readonly user: string | undefined },
 ): string {
+  const isScript = hasTrait(task, 'runsScript') || isHandlerTask(task);
   // Only an Ansible module knows which of its arguments are secret. The task types of a self-contained role describe their changes.
-  if (
-    task.call ||
-    task.say ||
-    tasksOfHandler(task) ||
-    ['result', 'pruned records'].includes(task.type) ||
-    (isSelfContained && !SCRIPT_TYPES.includes(task.type))
-  )
-    return '';
+  if (task.call || task.say || (isSelfContained && !isScript)) return '';
+  if (tasksOfHandler(task) || hasTrait(task, 'isBookkeeping')) return '';
   const { ...fields }: Record<string, unknown> = argumentsOf(task);
   if (fields['secret'] === true) return field('arguments', MASK);
   const isDiffWhole = diff !== '' && diff.split('\n').length <= MAX_LINES;
-  if (task.type === 'file') fields['content'] = isDiffWhole ? undefined : contentOf(task);
+  if (hasTrait(task, 'writesFile')) fields['content'] = isDiffWhole ? undefined : contentOf(task);
   const { validate } = fields;
   if (typeof validate === 'function') fields['validate'] = validate(sh`FILE`);
   const script = isHandlerTask(task) ? task.handler.script : assessment && applyOf(assessment)?.script;
   if (script && !fields['run'] && (isHandlerTask(task) || isOwn(script))) fields['script'] = script;
-  const { as = SCRIPT_TYPES.includes(task.type) ? user : undefined, env, once } = task.options;
-  if (SCRIPT_TYPES.includes(task.type)) fields['env'] = { ...env, ...Object(fields['env']) };
+  const { as = isScript ? user : undefined, env, once } = task.options;
+  if (isScript) fields['env'] = { ...env, ...Object(fields['env']) };
   const { within, login } = task.confirmed?.of ?? {};
   const confirmed = within && `rolled back unless ${login?.user ?? 'the run'} can log in within ${within} s`;
   const words = task.title.split(/[:,]? /);

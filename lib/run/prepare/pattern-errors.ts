@@ -2,6 +2,7 @@ import type { Inventory } from '../../inventory/inventory.ts';
 import { partsOf } from '../../inventory/parts.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import { missingValues } from '../../model/vars/values.ts';
+import { causeOf } from '../../util/cause.ts';
 import { PlayError } from '../../util/errors.ts';
 import type { Mistakes } from '../../util/mistakes.ts';
 
@@ -41,7 +42,8 @@ function withAdvice(
     ...(vars === undefined ? [] : missingValues(vars, {})),
   ]);
   const unset = [...new Set(required)].filter((name) => !isSet(name));
-  const group = /^no host or group is called "(\w+)"/.exec(error.what)?.[1];
+  const cause = causeOf(error);
+  const group = cause?.name === 'unknown-name' && /^\w+$/.test(cause.subject) && cause.subject;
   const next = [
     error.next,
     group && group !== 'localhost' && childGroupAdvice(group, inventory, required, plays),

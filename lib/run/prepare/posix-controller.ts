@@ -4,13 +4,12 @@ import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import { isInProcessTask } from '../../model/in-process.ts';
 import { MISTAKE } from '../../model/mistakes/unknown-keys.ts';
 import type { Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { inputError } from '../../util/errors.ts';
 import { isLinuxController } from '../../util/linux-controller.ts';
 import { revealValue } from '../../util/secrets/secret.ts';
 import type { RunOptions } from '../options.ts';
 import { CONTROLLER } from './hosts-of.ts';
-
-const SCRIPT_TYPES = new Set(['command', 'action', 'requirement', 'until', 'http', 'flush handlers']);
 
 export function hasLocalConnection({ vars }: InventoryHost): boolean {
   try {
@@ -54,5 +53,5 @@ function delegateOf(name: string, { hosts }: Inventory): InventoryHost | undefin
 }
 
 function isPortable(task: Task): boolean {
-  return !task.confirmed && (SCRIPT_TYPES.has(task.type) || task.say !== undefined || isInProcessTask(task));
+  return !task.confirmed && (hasTrait(task, 'isPortable') || task.say !== undefined || isInProcessTask(task));
 }

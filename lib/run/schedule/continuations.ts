@@ -8,8 +8,8 @@ import { isFatal, withDeclaration } from '../../model/results/warning-codes.ts';
 import { withSecretStrings } from '../../model/secret-output.ts';
 import type { Layout } from '../../model/step.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { recordPrintedOutput } from '../../util/secrets/printed-output.ts';
-import { isCondition } from '../converge/continuation.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
 import { type StepCall, taskMistakes } from '../prepare/mistakes/task-mistakes.ts';
 import type { Reading } from '../prepare/steps/planned-step.ts';
@@ -34,7 +34,7 @@ export function continuationsOf(
   const layouts = new Map<Task, Layout<CheckedVars>>();
   return async (source, result, all) => {
     notePrinted(result);
-    if (!source.hasSecretOutput && !source.call && !isCondition(source))
+    if (!source.hasSecretOutput && !source.call && !hasTrait(source, 'isCondition'))
       for (const text of [result.stdout, result.stderr]) recordPrintedOutput(text, `"${source.title}"`);
     // `withResult` declares the type of a secret result.
     const passed = source.hasSecretOutput ? (withSecretStrings(result) as ScriptResult) : result;
@@ -48,7 +48,7 @@ export function continuationsOf(
     const outer = layouts.get(source) ?? step.layout;
     const again: unknown = async (view: Parameters<typeof outer>[0]) =>
       next(
-        source.type === 'expansion'
+        hasTrait(source, 'isExpansion')
           ? source
           : flatTasks(await outer(view)).find((each) => each.continuation && each.title === source.title),
       );

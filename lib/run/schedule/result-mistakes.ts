@@ -1,5 +1,7 @@
 import { isSharedOnce } from '../../model/flow/with-result.ts';
+import { isHandlerTask } from '../../model/handler.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 
 /** A copy of the result that adds the name of each property that is read to `reads`. */
 export function watchedResult(result: ScriptResult, reads: Set<string>): ScriptResult {
@@ -17,8 +19,8 @@ export function watchedResult(result: ScriptResult, reads: Set<string>): ScriptR
 }
 
 /** Whether the guard of a command has skipped its script, so that there is no output. */
-export function isWithoutOutput({ type, always }: Task, { changed, failed, stdout }: ScriptResult): boolean {
-  return type === 'command' && !always && !changed && !failed && stdout === '';
+export function isWithoutOutput(task: Task, { changed, failed, stdout }: ScriptResult): boolean {
+  return hasTrait(task, 'hasGuard') && !task.always && !changed && !failed && stdout === '';
 }
 
 /** The warnings about the tasks that a `withResult` function has returned. @param reads see {@link watchedResult} */
@@ -70,6 +72,12 @@ export function unsharedResult(source: Task, tasks: readonly Task[]): string | u
   );
 }
 
-function isChanging({ say, wait, type }: Task): boolean {
-  return !say && !wait && !['requirement', 'flush handlers', 'handler'].includes(type);
+function isChanging(task: Task): boolean {
+  return !(
+    task.say ||
+    task.wait ||
+    hasTrait(task, 'isCheck') ||
+    hasTrait(task, 'isFlush') ||
+    isHandlerTask(task)
+  );
 }

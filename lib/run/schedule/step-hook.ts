@@ -1,6 +1,7 @@
 // What a step does besides running its tasks: it prunes, and tests the logins that it may have affected.
 
-import { endsPrunedBlock, type Pruner } from '../../model/flow/pruning.ts';
+import type { Pruner } from '../../model/flow/pruning.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { reassess } from '../converge/assess.ts';
 import { failInBlock } from '../converge/blocks.ts';
@@ -15,7 +16,8 @@ export function stepHook(pruner: () => Pruner | undefined): StepHook {
   return {
     beforeChange: (task, assessment) => pruner()?.before(task, assessment),
     afterTask(entry, outcome, step) {
-      const own = entry.task.blocks && outcome.status === 'ok' && endsPrunedBlock(entry.task) && pruner();
+      const own =
+        entry.task.blocks && outcome.status === 'ok' && hasTrait(entry.task, 'endsPrunedBlock') && pruner();
       return own ? insertRemovals(own, entry, outcome, step) : outcome;
     },
     async afterList(isOk, step) {

@@ -109,8 +109,9 @@ function diffOf(task: Task, { changes }: TaskOutcome, { secretFiles }: Running):
 }
 
 /** The title of a task in events. */
-export function shownTitle({ type, title, options: { on } }: Task): string {
-  return on === undefined || type === 'handler' ? title : `${title} (on ${on})`;
+export function shownTitle(task: Task): string {
+  const { on } = task.options;
+  return on === undefined || isHandlerTask(task) ? task.title : `${task.title} (on ${on})`;
 }
 
 function taskResult(

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { asInputError, PlayError } from '../../util/errors.ts';
 import { sourceFields } from './host-copies.ts';
 import { hasFailureHandling, warnOfMissingSource } from './missing-source.ts';
@@ -47,7 +48,7 @@ export class HostSources {
     if (!sources?.error || hasFailureHandling(task, tasks) || this.predictedWrites(task).length > 0) return;
     const earlier = tasks.slice(0, tasks.indexOf(task));
     // A guard stops the host, and explains why a source is missing.
-    if (earlier.some((other) => other.type === 'fail' || this.#canBuild(other, task))) return;
+    if (earlier.some((other) => hasTrait(other, 'alwaysFails') || this.#canBuild(other, task))) return;
     if (!earlier.some((other) => other.continuation))
       throw new PlayError({ ...sources.error.toTrouble(), kind: 'failed' });
     warnOfMissingSource(sources.error, this.context.warn);

@@ -1,8 +1,10 @@
 // The one rule for the plan of another ts-play: it applies if the playbook, the hosts and the changes are the same. Each hash that
 // means the same as today's is taken over into today's prediction. What is left is compared as for every plan.
+import { isHandlerTask } from '../../model/handler.ts';
 import type { Basis, RunEvent } from '../../model/results/events.ts';
 import type { RecordedRun } from '../../model/results/recorded-run.ts';
 import type { Change, Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import type { TaskEvent } from '../../report/state.ts';
 import type { RunOptions } from '../../run/options.ts';
 import { applyOf, basisOfChange, hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
@@ -147,7 +149,7 @@ export class OtherVersion {
       return false;
     };
     // A change with secrets has no state without the key. That of a handler says only that it is pending.
-    const hasNoState = was.state === hashOf(undefined) || task.type === 'handler';
+    const hasNoState = was.state === hashOf(undefined) || isHandlerTask(task);
     const open = {
       address: is.address,
       state: choose(hasNoState || isState(was.state), 'state'),
@@ -186,7 +188,7 @@ export class OtherVersion {
       if (was.rendered !== undefined && was.rendered !== rendered) return false;
       if (was.rendered === undefined && hasUncertainQuoting(change, this.#version)) {
         // ts-play adds almost no code to these tasks, so the quoting is what differs.
-        if (task.type === 'action' || task.type === 'command') return false;
+        if (hasTrait(task, 'runsScript')) return false;
         this.#requoted.add(withoutSecrets(task.title));
       }
       if (isComplete) return true;

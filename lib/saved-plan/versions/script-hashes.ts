@@ -3,8 +3,10 @@
 // to produce a script of the release's own plans.
 
 import { createHash, createHmac } from 'node:crypto';
+import { isHandlerTask } from '../../model/handler.ts';
 import { Markers } from '../../model/handler-marker.ts';
 import { withoutLabels } from '../../model/new-path.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { applyOf, hashOf, type PredictedChange } from '../../run/predict/basis.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { type Interpolated, quote, Script } from '../../util/sh.ts';
@@ -12,9 +14,6 @@ import { escapeQuotes } from '../../util/text/escape-quotes.ts';
 import { authorsOf } from './authors.ts';
 import { RECORDED_TEMPLATES } from './recorded-templates.ts';
 import { wantOf } from './want.ts';
-
-/** These task types run the user's script. */
-const SCRIPT_TYPES = ['action', 'command', 'handler'];
 
 /** The hashes that a plan of this version may have of today's script. @param key to hash the values of secrets, too */
 export function scriptHashes(change: PredictedChange, version: number, key?: string): readonly string[] {
@@ -42,7 +41,8 @@ export function isScriptComparable(change: PredictedChange, version: number): bo
   const { theirs, hasOurs } = authorsOf(apply.script);
   if (!hasOurs) return true;
   const isUnchanged =
-    SCRIPT_TYPES.includes(change.task.type) ||
+    hasTrait(change.task, 'runsScript') ||
+    isHandlerTask(change.task) ||
     (version === 2 && RECORDED_TEMPLATES.includes(templateHash(apply.script)));
   return isUnchanged && (theirs.length > 0 || wantOf(change, undefined).isComplete);
 }

@@ -1,7 +1,10 @@
+import { isOnceBarrier } from '../../model/flow/once.ts';
 import type { PruneContext, PrunedBlock, Pruner } from '../../model/flow/pruning.ts';
 import { knownHandlers, prunedBlockOf } from '../../model/flow/pruning.ts';
 import { continuationTitle } from '../../model/flow/with-result.ts';
+import { isHandlerTask } from '../../model/handler.ts';
 import type { Assessment, Handler, Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import type { Item } from './items.ts';
@@ -31,11 +34,13 @@ export class StepPruner implements Pruner {
 
   add(task: Task): void {
     const block = prunedBlockOf(task);
-    if (!block || this.#ended.has(block) || task.type === 'once') return;
+    if (!block || this.#ended.has(block) || isOnceBarrier(task)) return;
     requireRemovable(task, block.name);
     // Otherwise each operator would have separate records, and would miss what the others have created.
     if (
-      task.type === 'pruned' ? task.options.as : task.options.as === 'root' && this.#context.user !== 'root'
+      hasTrait(task, 'endsPrunedBlock')
+        ? task.options.as
+        : task.options.as === 'root' && this.#context.user !== 'root'
     )
       throw new Error(
         `pruned "${block.name}" keeps its records as the user of its play: set become in the play instead`,
@@ -141,7 +146,7 @@ export class StepPruner implements Pruner {
   updates(): readonly Task[] {
     // A rescue may have handled a failed removal, which the next run must repeat.
     const hasFailed = [...this.#statuses].some(
-      ([task, status]) => status === 'rescued' && (prunedBlockOf(task) || task.type === 'handler'),
+      ([task, status]) => status === 'rescued' && (prunedBlockOf(task) || isHandlerTask(task)),
     );
     const isDeclined = [...this.#statuses].some(
       ([task, status]) => status === 'skipped' && prunedBlockOf(task) && !this.#members.has(task),

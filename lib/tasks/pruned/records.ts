@@ -5,7 +5,8 @@ import { defineTask } from '../../model/define-task.ts';
 import type { Fact } from '../../model/fact.ts';
 import { handlerTasks } from '../../model/flow/task-handler.ts';
 import { notified } from '../../model/handler.ts';
-import type { Handler, Task } from '../../model/task.ts';
+import { type StoredOptions, storedOptions } from '../../model/stored-handler.ts';
+import type { Task } from '../../model/task.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { Secret } from '../../util/secrets/secret.ts';
@@ -26,9 +27,7 @@ export interface PrunedRecord extends Omit<Item, 'isCreated'> {
   readonly order: number;
   readonly as?: string | undefined;
   /** A handler with tasks has no script. */
-  readonly handlers: readonly (Pick<Handler, 'name' | 'oneAtATime' | 'timeLimit'> & {
-    readonly script?: string;
-  })[];
+  readonly handlers: readonly (StoredOptions & { readonly name: string; readonly script?: string })[];
   readonly hasSecrets: boolean;
   /** For a follow-up task of `withResult`: the name of the first task's resource, or an empty string. */
   readonly source?: string | undefined;
@@ -126,11 +125,10 @@ export function recordOf(
   };
   const handlers = notified(task).map((handler) => {
     // The script for a rollback does not start a unit that is gone.
-    const { name, oneAtATime, timeLimit, script, afterUndo = script } = handler;
+    const { name, script, afterUndo = script } = handler;
     return {
       name,
-      ...(oneAtATime && { oneAtATime }),
-      ...(timeLimit && { timeLimit }),
+      ...storedOptions(handler, Boolean),
       ...(!handlerTasks(handler) && { script: open(afterUndo) }),
     };
   });

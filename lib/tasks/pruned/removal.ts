@@ -1,4 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
+import { storedOptions } from '../../model/stored-handler.ts';
 import type { Handler, Task } from '../../model/task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
@@ -22,13 +23,13 @@ export function removalTask(record: PrunedRecord, known: readonly Handler[], isC
   const { type, label, as, want: stored, hasSecrets } = record;
   const hidden = (text: unknown) => (hasSecrets ? new Secret(String(text)) : String(text));
   const code = (text: unknown) => sh`eval ${hidden(text)}`;
-  const notify = record.handlers.map(({ script, ...rest }) => {
+  const notify = record.handlers.map(({ name, script, ...rest }) => {
     const handler =
-      known.find(({ name }) => name === rest.name) ??
-      (script !== undefined && { ...rest, script: code(script) });
+      known.find((each) => each.name === name) ??
+      (script !== undefined && { name, ...storedOptions(rest), script: code(script) });
     if (handler) return handler;
     throw new Error(
-      `the removal of ${label} needs the handler "${rest.name}": add it to pruned({ handlers: [ … ] })`,
+      `the removal of ${label} needs the handler "${name}": add it to pruned({ handlers: [ … ] })`,
     );
   });
   const options = { ...(notify.length > 0 && { notify }), ...(as !== undefined && { as }) };

@@ -1,5 +1,7 @@
 import { handlersOf, isHandlerTask, notified } from '../../model/handler.ts';
+import { storedOptions } from '../../model/stored-handler.ts';
 import type { Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { randomHex } from '../../util/random-hex.ts';
 import { lines, type Script } from '../../util/sh.ts';
 import type { TaskChange } from '../engine.ts';
@@ -28,7 +30,7 @@ export interface Entry {
 
 /** Whether `ts-play undo` makes these changes. */
 export function isUndo({ tasks }: Entry): boolean {
-  return tasks.some(({ task }) => task.type === 'undo');
+  return tasks.some(({ task }) => hasTrait(task, 'isUndo'));
 }
 
 export function randomId(): string {
@@ -49,8 +51,8 @@ export function entryOf(tasks: readonly RecordedTask[], step: readonly Task[], p
       tasks.map(({ task }) => task),
       step,
     ),
-    repeats: tasks.flatMap(({ repeat, task: { options } }) =>
-      repeat ? { ...repeat, timeLimit: options.timeLimit, oneAtATime: options.oneAtATime } : [],
+    repeats: tasks.flatMap(({ repeat, task }) =>
+      repeat ? { ...repeat, ...storedOptions(task.options) } : [],
     ),
     checks: checksAfter(tasks, step),
   };
@@ -67,11 +69,10 @@ function checksAfter(tasks: readonly RecordedTask[], step: readonly Task[]): rea
 function notifiedHandlers(tasks: readonly Task[], step: readonly Task[]): readonly EntryHandler[] {
   if (tasks.flatMap(notified).length === 0) return [];
   const order = handlersOf([...step, ...tasks]).map(({ name }) => name);
-  return handlersOf(tasks).map(({ name, script, afterUndo = script, timeLimit, oneAtATime }) => ({
+  return handlersOf(tasks).map(({ name, script, afterUndo = script, ...options }) => ({
     name,
     script: afterUndo,
-    timeLimit,
-    oneAtATime,
+    ...storedOptions(options),
     rank: order.indexOf(name),
     marker: step.filter(isHandlerTask).find(({ title }) => title === name)?.markerPrefix,
   }));

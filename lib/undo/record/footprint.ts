@@ -1,10 +1,12 @@
 // Derives from a task's declarations what its change touches.
+
 import { createHash } from 'node:crypto';
 import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
 import { isReversible } from '../../model/resources/reversible.ts';
 import type { Restorable, Undo } from '../../model/resources/undo.ts';
 import type { Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import type { TaskChange } from '../engine.ts';
 import type { Scope } from '../store/format.ts';
 
@@ -54,7 +56,7 @@ export function footprintOf({ task, assessment }: TaskChange, secretPaths: Reado
   const recordable = all.filter(({ id }) => /^\/[^\n]+$/.test(id));
   const { secret, backup }: Record<string, unknown> = Object(assessment.want);
   const isSecret = (id: string) => secretPaths.has(id) || secret === true;
-  const follows = task.type !== 'file' || argumentsOf(task)['follow'] !== false;
+  const follows = !hasTrait(task, 'writesFile') || argumentsOf(task)['follow'] !== false;
   const paths = widestScopes(recordable.map((file) => pathOf(file, isSecret(file.id), follows)));
   // A task with the argument `backup` also creates a file next to each file that it replaces.
   const backups = backup ? paths.map((path): RecordedPath => ({ ...path, scope: 'b' })) : [];
@@ -85,10 +87,10 @@ function widestScopes(paths: readonly RecordedPath[]): readonly RecordedPath[] {
 
 function pathOf({ id: path, state, isVague }: Resource, isSecret: boolean, follows: boolean): RecordedPath {
   const desired: ResourceKinds['file'] = typeof state === 'string' ? { content: state } : state;
-  const { exists, type, content, recurse } = desired;
-  const isRemoved = exists === false || state === 'absent' || type === 'link';
-  const isWritten = isRemoved || isVague || type === 'file' || content !== undefined;
-  const isDeep = isRemoved || isVague || (type !== 'file' && content !== undefined) || recurse;
+  const { exists, type: kind, content, recurse } = desired;
+  const isRemoved = exists === false || state === 'absent' || kind === 'link';
+  const isWritten = isRemoved || isVague || kind === 'file' || content !== undefined;
+  const isDeep = isRemoved || isVague || (kind !== 'file' && content !== undefined) || recurse;
   if (!isWritten) return { path, scope: isDeep ? 'A' : 'a', follows };
   const scope = isSecret ? (isDeep ? 'S' : 's') : isDeep ? 'C' : 'c';
   return { path, scope, follows: follows && !isRemoved };

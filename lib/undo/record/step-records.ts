@@ -4,9 +4,11 @@ import type { ApplyOptions } from '../../host/session-options.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
 import { knownHandlers } from '../../model/flow/pruning.ts';
 import { handlerTasks } from '../../model/flow/task-handler.ts';
+import { isHandlerTask } from '../../model/handler.ts';
 import { isReadOnly, isRepeatable, isUnreported } from '../../model/resources/reversible.ts';
 import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { perRun } from '../../util/run-scope.ts';
@@ -62,7 +64,7 @@ export class StepRecords {
     const on = changes[0]?.task.options.on;
     const host = this.#step.host(on);
     if (host.isPosixOnly) return options;
-    if (changes.some(({ task }) => task.type === 'handler')) this.#phase = randomId();
+    if (changes.some(({ task }) => isHandlerTask(task))) this.#phase = randomId();
     const tasks = changes
       .filter(({ task }) => isChange(task) || isUnreported(task))
       .map((change) => ({ ...change, ...this.#footprintOf(change, host) }));
@@ -73,9 +75,7 @@ export class StepRecords {
     if (transaction && (changing.length > 0 || transaction.isBegun))
       return transaction.around(entry, recorded);
     if (this.#step.guardsLogins && !isUndo(entry)) {
-      const handlers = changes.flatMap((each) =>
-        each.task.type === 'handler' ? { ...each, ...UNKNOWN } : [],
-      );
+      const handlers = changes.flatMap((each) => (isHandlerTask(each.task) ? { ...each, ...UNKNOWN } : []));
       const guarded = [...changing, ...handlers].filter((each) =>
         isGuarded(each, host.loginUser, this.#step.isSelfContained),
       );
@@ -166,9 +166,9 @@ function asRepeated({ task, apply }: TaskChange): Footprint {
 }
 
 function isChange(task: Task): boolean {
-  return task.type !== 'handler' && !isReadOnly(task);
+  return !isHandlerTask(task) && !isReadOnly(task);
 }
 
 function isRecorded(task: Task): boolean {
-  return isChange(task) && task.type !== 'undo';
+  return isChange(task) && !hasTrait(task, 'isUndo');
 }

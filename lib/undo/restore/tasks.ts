@@ -1,9 +1,11 @@
 // Turns a plan into ordinary tasks.
+
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { block } from '../../model/flow/block.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
+import { storedOptions } from '../../model/stored-handler.ts';
 import type { Handler, Task, TaskHandler } from '../../model/task.ts';
 import { action } from '../../tasks/commands/action.ts';
 import { withConfirmation } from '../../tasks/commands/confirmed.ts';
@@ -78,7 +80,7 @@ function handlerOf(
   history: History,
   { isRolling, procedure }: Execution,
 ): Handler | TaskHandler | undefined {
-  const { name, script, timeLimit, oneAtATime = isRolling ? name : undefined } = stored;
+  const { name, script, oneAtATime = isRolling ? name : undefined } = stored;
   if (script === undefined) return undefined;
   const tasks = isProcedure(stored) && procedure?.(stored);
   if (tasks) {
@@ -91,8 +93,7 @@ function handlerOf(
   return {
     name,
     script: stored.isCommand ? commandScript(stored, history) : handlerScript(run, stored),
-    ...(timeLimit !== undefined && { timeLimit }),
-    ...(oneAtATime !== undefined && { oneAtATime }),
+    ...storedOptions({ ...stored, oneAtATime }),
   };
 }
 

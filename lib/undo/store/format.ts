@@ -1,3 +1,5 @@
+import type { StoredOptions } from '../../model/stored-handler.ts';
+
 // The records of a user are in one private directory on the host, the store:
 //   RUN/run               a line of JSON: StoredRun
 //   RUN/index             the names of the entries, oldest first; an entry is one payload of changes
@@ -39,12 +41,10 @@ export interface StoredRun {
 }
 
 /** A handler, or a task that a rollback repeats like a handler. */
-export interface StoredHandler {
+export interface StoredHandler extends StoredOptions {
   readonly name: string;
   /** May be missing in formats 1 and 2. */
   readonly script?: string | undefined;
-  readonly timeLimit?: number | undefined;
-  readonly oneAtATime?: string | undefined;
   /** Set for a command with `changedWhen: false`. */
   readonly isCommand?: boolean | undefined;
   /** Set for a task that is also repeated after its own values were restored. */

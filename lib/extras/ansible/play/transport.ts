@@ -3,6 +3,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { ExternalJob } from '../../../model/external.ts';
 import type { Reply } from '../../../model/fact.ts';
+import { causeOf } from '../../../util/cause.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 import type { CopyMessage, ExecMessage, LoginMessage } from './messages.ts';
@@ -36,7 +37,7 @@ export class Transport {
     } catch (thrown) {
       const error = restartAsLoss(asPlayError(thrown, 'failed', { host: message.host }));
       // The host is still usable, so `ignore_errors` and `rescue` apply.
-      if (error.what.startsWith('the host printed more')) return { code: 1, stdout: '', stderr: error.what };
+      if (causeOf(error)?.name === 'too-much-output') return { code: 1, stdout: '', stderr: error.what };
       const text = textOf(error, message.host);
       // Ansible runs no `rescue` or `always` on an unreachable host.
       if (error.kind === 'failed' && this.#progress.hasBegun) return { failure: text };
@@ -114,7 +115,7 @@ function textOf({ what, why, next }: PlayError, host: string): string {
 
 /** Ansible's SSH connection reports a restart as a lost connection. `reboot` and `ignore_unreachable` depend on that. */
 function restartAsLoss(error: PlayError): PlayError {
-  return error.what.startsWith('the host restarted')
+  return causeOf(error)?.name === 'restarted'
     ? new PlayError({ ...error.toTrouble(), kind: 'unreachable' })
     : error;
 }

@@ -8,6 +8,7 @@ import { openPlaybook } from '../../../load/load-playbook.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import { type Opening, openJob } from '../../../request/job.ts';
 import { settle } from '../../../request/sources.ts';
+import { causeOf } from '../../../util/cause.ts';
 import { errorsIn, PlayError } from '../../../util/errors.ts';
 import type { TemporalOptions } from '../options.ts';
 import { serverOf } from '../sdk.ts';
@@ -28,7 +29,7 @@ export async function openForWorkers(
     const job = await openJob(asked, opening);
     return { ...job, checked: await checkedRequest(job, job.options), temporal: locationOf(fleet) };
   } catch (thrown) {
-    const lacksPassword = ({ what }: PlayError) => what.endsWith('there is no vault password');
+    const lacksPassword = (error: PlayError) => causeOf(error)?.name === 'no-vault-password';
     if (!(thrown instanceof PlayError && errorsIn(thrown).every(lacksPassword)) || asked.resume) throw thrown;
   }
   const { request } = await settle(asked);

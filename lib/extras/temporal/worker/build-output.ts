@@ -1,9 +1,11 @@
 // A worker that takes over repeats no action or delegated task. If such a task was a build, that worker may have outdated output.
+
 import { lstatSync, readdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import type { Task } from '../../../model/task.ts';
 import { CONTROLLER } from '../../../run/prepare/hosts-of.ts';
+import { Cause } from '../../../util/cause.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { runSources } from '../../../util/run-sources.ts';
@@ -60,6 +62,7 @@ export class BuildOutput {
       throw new PlayError({
         kind: 'failed',
         what: `${relative('.', path)} was built on a worker that has left the run`,
+        cause: new Cause('worker'),
         why: "this worker's copy may be outdated, and an action or a delegated task never runs twice",
         next: 'run the playbook again',
       });

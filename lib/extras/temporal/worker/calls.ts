@@ -1,5 +1,7 @@
 // How a worker has the process of a run do an activity, and what it tells Temporal afterwards.
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Cause } from '../../../util/cause.ts';
 import { inputError } from '../../../util/errors.ts';
 import { refuseOther } from '../fingerprint.ts';
 import { FAILURE, type Fingerprint, OTHER_CODE, VERSION } from '../protocol.ts';
@@ -67,7 +69,9 @@ export async function refusal(
     if (fingerprint)
       await refuseOther(snapshot?.exists ? { ...fingerprint, files: {} } : fingerprint, workerName());
     if (work.kind === 'part' && work.part.version !== VERSION)
-      throw inputError(`the worker ${workerName()} reads only parts of version ${VERSION}`);
+      throw inputError(`the worker ${workerName()} reads only parts of version ${VERSION}`, {
+        cause: new Cause('worker'),
+      });
     return undefined;
   } catch (thrown) {
     return endingOf(thrown, work, workerName());

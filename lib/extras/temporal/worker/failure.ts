@@ -1,5 +1,6 @@
 import { exitCodeOf } from '../../../model/results/exit-code.ts';
 import { lastEvents } from '../../../run/emit.ts';
+import { causeOf } from '../../../util/cause.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
 import { OtherCode } from '../fingerprint.ts';
 import type { Failure } from '../protocol.ts';
@@ -10,13 +11,14 @@ import type { Ending, Work } from './process/messages.ts';
 export function endingOf(thrown: unknown, { kind, key }: Pick<Work, 'kind' | 'key'>, worker: string): Ending {
   const cause = thrown instanceof OtherCode ? thrown.error : asPlayError(thrown, 'failed');
   if (cause.kind === 'aborted') return { is: 'handedOver' };
-  const name = cause.what.includes('worker') ? '' : ` (on the worker ${worker})`;
+  const name = causeOf(cause)?.name === 'worker' ? '' : ` (on the worker ${worker})`;
   const error = new PlayError({ ...cause.toTrouble(), what: cause.what + name });
   const events = lastEvents(error).slice(0, -1);
   const [first] = events.flatMap((event) => (event.type === 'error' ? event.error : []));
   const { what = 'the run has stopped', next, where, why } = first ?? {};
   // The message of an unexpected error may quote anything. But the caller of `runPlaybook` has no key.
-  const plain = error.cause === undefined ? { what, next } : { what: 'an error has stopped the run' };
+  const plain =
+    error.cause === undefined || causeOf(error) ? { what, next } : { what: 'an error has stopped the run' };
   const failure: Failure = {
     exitCode: exitCodeOf(error),
     error: {

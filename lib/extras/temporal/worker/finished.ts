@@ -2,6 +2,7 @@
 // what a later action has written. So each attempt stores how far its hosts have come, before it begins the next change.
 
 import { hostname } from 'node:os';
+import { isHandlerTask } from '../../../model/handler.ts';
 import type { Task } from '../../../model/task.ts';
 import { replyOf } from '../../../run/converge/continuation.ts';
 import type { AroundStep, AroundTask, StepPlace } from '../../../run/converge/outcome.ts';
@@ -149,7 +150,7 @@ export class Finished {
         // The markers on the host say whether a handler of an unfinished step is pending.
         const isFinished =
           (isOver && !task.download) ||
-          (earlier !== undefined && earlier !== BEGUN && (task.type !== 'handler' || hasFailed));
+          (earlier !== undefined && earlier !== BEGUN && (!isHandlerTask(task) || hasFailed));
         if (!task.download) keys.push(key);
         const repeat = async () => ({ status: earlier === CHANGED ? 'changed' : 'ok', changes: [] }) as const;
         if (isFinished) return withReply(await inner.task(task, repeat, true));
@@ -164,7 +165,7 @@ export class Finished {
         };
         current.set(task, key);
         const outcome = withReply(await inner.task(task, keeping).finally(() => current.delete(task)));
-        if (task.type === 'confirm') note(trialKey, OK);
+        if (task.confirmed?.part === 'decide') note(trialKey, OK);
         if (outcome.status !== 'ok' && outcome.status !== 'changed') return outcome;
         // A lost worker has made the change that this one finds.
         const isChanged = outcome.status === 'changed' || earlier === BEGUN || earlier === CHANGED;

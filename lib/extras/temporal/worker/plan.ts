@@ -7,6 +7,7 @@ import { redacting } from '../../../run/emit.ts';
 import { runEvent } from '../../../run/open-running.ts';
 import { withEarlierRuns } from '../../../run/prepare/earlier-runs.ts';
 import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
+import { Cause } from '../../../util/cause.ts';
 import { inputError } from '../../../util/errors.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';
 import { plural } from '../../../util/text/plural.ts';
@@ -120,6 +121,7 @@ function refuseRecords(request: RunRequest): void {
   if (field)
     throw inputError(`the request of the workflow can't have ${field}: no worker sees the whole run`, {
       next: 'ts-play attach ID writes the journal, --report and --junit',
+      cause: new Cause('worker'),
     });
 }
 

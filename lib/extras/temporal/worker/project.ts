@@ -13,6 +13,7 @@ import { playbookConnections } from '../../../request/own-connections.ts';
 import type { OmitOptions } from '../../../run/options.ts';
 import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
 import { FORKS } from '../../../run/schedule/play-hosts.ts';
+import { Cause } from '../../../util/cause.ts';
 import { inputError } from '../../../util/errors.ts';
 import { expandHome } from '../../../util/files/home.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
@@ -45,7 +46,8 @@ async function openOwn(given: RunRequest, vault: VaultOptions = {}, playbook?: P
   const unsupported = (['askPass', 'askBecomePass', 'askVaultPass', 'resume'] as const).find(
     (name) => rest[name],
   );
-  if (unsupported) throw inputError(`a request for a worker can't have ${unsupported}`);
+  if (unsupported)
+    throw inputError(`a request for a worker can't have ${unsupported}`, { cause: new Cause('worker') });
   const vaultIds = [vaultId ?? []].flat().filter((id) => isUsable(id.slice(id.lastIndexOf('@') + 1)));
   const passwordFiles = [vaultPasswordFile ?? []].flat().filter(isUsable);
   const named = hasPasswords(vault) ? vault : { vaultIds, passwordFiles };
@@ -179,6 +181,7 @@ export class OwnRun {
       {
         why: `${difference} differs`,
         next: 'pass values such as a version or a timestamp with -e',
+        cause: new Cause('worker'),
       },
     );
     return new OtherCode(error, true);

@@ -10,6 +10,7 @@ import { stepKey } from '../../../run/schedule/once-records.ts';
 import { PlayBatch } from '../../../run/schedule/play-batch.ts';
 import { runBatch, selectedTasks } from '../../../run/schedule/play-run.ts';
 import type { Running } from '../../../run/schedule/running.ts';
+import { Cause } from '../../../util/cause.ts';
 import { inputError, PlayError } from '../../../util/errors.ts';
 import { type CodeTraits, type PartResult, RESULT_AFFINITY, type SliceWork } from '../protocol.ts';
 import { affinityOf, callbackAffinity } from './affinity.ts';
@@ -38,6 +39,7 @@ export async function runSlice(
   if (planned === undefined || hosts.length < work.hosts.length)
     throw inputError('the playbook has other plays or hosts on this worker than at the start of the run', {
       next: 'make the list of plays independent of the machine and its environment variables',
+      cause: new Cause('worker'),
     });
   const running = { ...shared, around: aroundSlice(planned, work, shared, owner) };
   const undo = undoBatch(planned, hosts, running);

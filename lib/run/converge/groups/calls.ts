@@ -80,12 +80,12 @@ function reader(calls: Calls, onAnswer: (entry: Entry, answer: string) => void) 
   const pieces: string[] = [];
   let count = 0;
   const take = (line: string): boolean => {
-    const [, type, text = ''] = /^call([+=?]) (.*)/s.exec(line) ?? [];
-    if (type === '?') lacking.push(...text.split(' '));
-    else if (type !== undefined) pieces.push(text);
-    const entry = type === '=' && calls[count++];
+    const [, sign, text = ''] = /^call([+=?]) (.*)/s.exec(line) ?? [];
+    if (sign === '?') lacking.push(...text.split(' '));
+    else if (sign !== undefined) pieces.push(text);
+    const entry = sign === '=' && calls[count++];
     if (entry) onAnswer(entry, pieces.splice(0).join(''));
-    return type !== undefined;
+    return sign !== undefined;
   };
   const end = (reply: Applied['reply'] | undefined, sent: Needs): Needs => {
     // The output of a probe set arrives as a whole. So does the reply of another run, with `--follow`.

@@ -1,9 +1,11 @@
 import { existsSync } from 'node:fs';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { argumentsOf } from '../../../model/arguments/arguments-of.ts';
 import { isRescue } from '../../../model/flow/block.ts';
 import { strictly } from '../../../model/results/strict.ts';
 import { type CodedWarn, withCode } from '../../../model/results/warning.ts';
 import type { Task } from '../../../model/task.ts';
+import { hasTrait } from '../../../model/type-traits.ts';
 import { isValidationError } from '../../../model/validate-task.ts';
 import { messageOf, type PlayError } from '../../../util/errors.ts';
 import { warnOfMissingSource, warnOfUnbuiltSource } from '../../sources/missing-source.ts';
@@ -39,7 +41,7 @@ export class EarlierTasks {
     this.#hasCallbacks ||= Boolean(plannedStep.planned.play.gates?.length);
     for (const task of tasks.filter(plannedStep.selected)) {
       // A guard stops the host, and explains why a source is missing.
-      if (task.type === 'fail' && !isRescue(task) && !task.options.ignoreFailure) {
+      if (task.say && hasTrait(task, 'alwaysFails') && !isRescue(task) && !task.options.ignoreFailure) {
         this.addUnknown(plannedStep);
         this.#stopped.add(host.name);
         break;
@@ -61,10 +63,8 @@ export class EarlierTasks {
       }
       const write = writeOf(task, host, plannedStep.options.inventory);
       if (write) this.#writes.push(write);
-      if (write && task.type === 'command') {
-        const [want] = (task.given?.() ?? []) as readonly { readonly creates?: unknown }[];
-        if (typeof want?.creates === 'string') this.#created.push(want.creates);
-      }
+      const creates = write && hasTrait(task, 'hasGuard') && argumentsOf(task)['creates'];
+      if (typeof creates === 'string') this.#created.push(creates);
       if (task.continuation) this.addUnknown(plannedStep);
       this.#hasCallbacks ||= !plannedStep.isSelfContained && task.judge !== undefined && hasCallback(task);
     }
@@ -85,6 +85,7 @@ export class EarlierTasks {
   isCertain(thrown: unknown, { use, index, planned: { play } }: PlannedStep): boolean {
     const isInvalid = isValidationError(thrown);
     if (use && !isInvalid) return false;
+    // biome-ignore lint/plugin: the `validate` of a custom type names a value only in its message
     const rejected = isInvalid ? /(?<!\w)'([^']+)'/.exec(messageOf(thrown))?.[1] : undefined;
     if (this.#hasUnknownTasks || this.#hasCallbacks || play.gates?.length) {
       // Only a literal in the step's own code is sure to stay the same.

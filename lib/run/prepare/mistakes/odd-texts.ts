@@ -8,6 +8,7 @@ import { NO_TEXT, ownFiles, printedWords } from '../../../model/mistakes/odd-tex
 import { MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
+import { hasTrait } from '../../../model/type-traits.ts';
 import { filePlace, inputError, type PlayError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { LIMITS } from '../../../util/limits.ts';
@@ -75,12 +76,13 @@ export function undefinedWarnings(
   hasUncheckedReads: boolean,
 ): readonly string[] {
   const hasWord = (text: string) => text.includes('undefined');
-  return tasks.flatMap(({ odd, type, say }) => {
+  return tasks.flatMap((task) => {
+    const { odd, type, say } = task;
     const file = !say && odd?.texts.some(hasWord) && callerFile(odd.origin);
     if (!odd || !file || printedWords().has('undefined')) return [];
     const code = codeOf(file).replaceAll(KEYWORD, '');
     if (!hasUncheckedReads && (isEarly || READS.test(code)) && !code.includes('process.env')) return [];
-    const files = type === 'template' ? [...runSources()].map(sourceOf) : [];
+    const files = hasTrait(task, 'isTemplate') ? [...runSources()].map(sourceOf) : [];
     if ([code, valuesOf(vars as Vars, host.vars), ...files].some(hasWord)) return [];
     return `${filePlace(ownPlace(odd.origin) ?? { file })}: an unset value, such as an environment variable, has become "undefined" in task ${type}: set it, or write a default after it: ?? …`;
   });

@@ -1,4 +1,5 @@
 // Applies `env` and `become` of plays and blocks to their tasks.
+
 import { containsPlainSecrets } from '../../../model/arguments/plain-secrets.ts';
 import {
   type Environment,
@@ -10,11 +11,10 @@ import type { Probe } from '../../../model/fact.ts';
 import { handlerTasks } from '../../../model/flow/task-handler.ts';
 import { notified } from '../../../model/handler.ts';
 import type { Assessment, Handler, Task } from '../../../model/task.ts';
+import { hasTrait } from '../../../model/type-traits.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 
-/** The task types whose probe is the user's script. Other probes keep the C locale, because ts-play parses their output. */
-const USER_PROBES = new Set(['command', 'requirement', 'until']);
 const HAS_ENV = Symbol('has env');
 const LOCALE = /^(?:LANG$|LC_)/;
 
@@ -58,7 +58,9 @@ function handlerWith(handler: Handler, env: Environment): Handler {
 
 function taskWith(task: Task, env: Environment): Task {
   const setup = setupOf(env);
-  const probeSetup = USER_PROBES.has(task.type) ? setup : setupOf(withoutLocale(env));
+  // Only the user's own probes get another locale, because ts-play parses the output of the others.
+  const isOwnProbe = hasTrait(task, 'hasGuard') || hasTrait(task, 'isCondition');
+  const probeSetup = isOwnProbe ? setup : setupOf(withoutLocale(env));
   const assessmentWith = (assessment: Assessment): Assessment => ({
     ...assessment,
     consequences() {

@@ -1,5 +1,6 @@
 import { isInHandler } from '../../../model/flow/handler-block.ts';
 import type { Task } from '../../../model/task.ts';
+import { hasTrait } from '../../../model/type-traits.ts';
 import { didYouMean, isCloseTypo } from '../../../util/text/nearest.ts';
 import { areTagsSelected } from './tags.ts';
 
@@ -42,9 +43,11 @@ export class TagBook {
       this.hasSeenTasks = true;
       const { tags } = task.options;
       if (tags) this.add(tags);
+      const isSelected = tags
+        ? areTagsSelected([...inherited, ...tags], this.#only, this.#skip)
+        : isUntaggedSelected;
       // Tags don't apply to handlers: a pending handler must always run.
-      if (task.type === 'handler' || (task.blocks && isInHandler(task))) return true;
-      return tags ? areTagsSelected([...inherited, ...tags], this.#only, this.#skip) : isUntaggedSelected;
+      return isSelected || hasTrait(task, 'isHandler') || isInHandler(task);
     };
   }
 

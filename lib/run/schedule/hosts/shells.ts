@@ -3,6 +3,7 @@ import type { BecomeUser } from '../../../host/become/become-user.ts';
 import { type HostSession, PROBE_SECONDS, type Shell } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
+import { isHandlerTask } from '../../../model/handler.ts';
 import { isReadOnly } from '../../../model/resources/reversible.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
@@ -63,7 +64,7 @@ export class Shells {
   withUser(name: string, task: Task): Task {
     const { on = name, as, become } = task.options;
     // A handler runs as the user who has its markers.
-    if (become === undefined || as !== undefined || task.type === 'handler') return task;
+    if (become === undefined || as !== undefined || isHandlerTask(task)) return task;
     const host = this.#host(on);
     if (become === (this.#become(host) !== undefined)) return task;
     const user = become

@@ -1,8 +1,10 @@
 // A run has the version of the project that it began with. So its process keeps what it reads of it, whatever happens to the checkout.
+
 import fs, { type Stats } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { defaultRunsFolder } from '../../../../journal/folder.ts';
 import { defaultCacheDir } from '../../../../run/options.ts';
+import { Cause } from '../../../../util/cause.ts';
 import { PlayError } from '../../../../util/errors.ts';
 import { orUndefined } from '../../../../util/or-undefined.ts';
 import { runSources } from '../../../../util/run-sources.ts';
@@ -220,6 +222,7 @@ export class KeptFiles {
     return new PlayError({
       kind: 'failed',
       what: `${this.#inner(path)} has changed on the worker since the run began`,
+      cause: new Cause('worker'),
       why: 'a run has one version of the project, and this file was not known or too large to be kept',
       next: 'run the playbook again',
     });

@@ -4,6 +4,7 @@ import { rm } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onAbort } from '../../../../connection/abort.ts';
+import { Cause } from '../../../../util/cause.ts';
 import { messageOf, PlayError } from '../../../../util/errors.ts';
 import { packageRoot } from '../../../../util/package.ts';
 import { reveal } from '../../../../util/secrets/secret.ts';
@@ -113,6 +114,7 @@ export function processEnded(how: string): PlayError {
   return new PlayError({
     kind: 'failed',
     what: `the process of the run on the worker ${workerName()} has ended with ${how}`,
+    cause: new Cause('worker'),
     next: `read the worker's log${isMemory ? '; the playbook may have used up the memory' : ''}`,
   });
 }

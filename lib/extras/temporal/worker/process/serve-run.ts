@@ -3,6 +3,7 @@
 import { rmSync } from 'node:fs';
 import { orAborted } from '../../../../connection/abort.ts';
 import { stopOf } from '../../../../run/stop.ts';
+import { Cause } from '../../../../util/cause.ts';
 import { inputError, type PlayError } from '../../../../util/errors.ts';
 import { interruptible } from '../../../../util/interrupt.ts';
 import { useVaultPasswords } from '../../../../vault/current.ts';
@@ -93,6 +94,7 @@ class ServedRun {
         throw new OtherCode(
           inputError(`ts-play has changed since the worker ${worker} was started`, {
             next: 'restart the worker',
+            cause: new Cause('worker'),
           }),
         );
       this.#passwords ??= defaultVault && useVaultPasswords(defaultVault);
