@@ -1,5 +1,5 @@
 import type { HostWork, WorkHost, WorkResult } from '../run/prepare/work.ts';
-import { PlayError } from '../util/errors.ts';
+import { failedError } from '../util/errors.ts';
 import type { Script } from '../util/sh.ts';
 
 /** 20 days in seconds: the longest that a timer of Node.js supports is 24. */
@@ -35,5 +35,5 @@ export function execWork({ title, script, timeLimit }: Command): HostWork {
 }
 
 function failed(what: string): WorkResult {
-  return { status: 'failed', error: new PlayError({ kind: 'failed', what }) };
+  return { status: 'failed', error: failedError(what) };
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import { withoutTemplates } from '../inventory/vars/templates.ts';
 import type { HostFacts } from '../model/vars/fact-types.ts';
+import { orUndefined } from '../util/or-undefined.ts';
 
 /** Increases when the facts change, so that older files are not used. */
 const VERSION = 1;
@@ -53,12 +54,6 @@ function fileOf(host: InventoryHost): string {
 
 /** A damaged file, or one of another version, counts as missing. */
 function parsed(text: string): Cached | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    const isKnown =
-      typeof value === 'object' && value !== null && 'version' in value && value.version === VERSION;
-    return isKnown ? (value as unknown as Cached) : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = orUndefined(() => JSON.parse(text) as Cached | null);
+  return value?.version === VERSION ? value : undefined;
 }

@@ -1,7 +1,7 @@
 import { hostFacts } from '../facts/host-facts.ts';
 import type { HostFacts } from '../model/vars/fact-types.ts';
 import type { HostWork } from '../run/prepare/work.ts';
-import { PlayError } from '../util/errors.ts';
+import { failedError } from '../util/errors.ts';
 import type { FactsCache } from './facts-cache.ts';
 
 /**
@@ -19,8 +19,7 @@ export function factsWork(found: Map<string, HostFacts>, cache?: FactsCache): Ho
         return { status: 'ok' };
       }
       const [answer] = await (await session()).ask([hostFacts], { fresh: true });
-      if (typeof answer !== 'object')
-        throw new PlayError({ kind: 'failed', what: 'reading the facts timed out' });
+      if (typeof answer !== 'object') throw failedError('reading the facts timed out');
       const facts = hostFacts.parse(answer);
       found.set(host.name, facts);
       await cache?.write(host, facts);

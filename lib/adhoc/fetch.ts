@@ -3,7 +3,7 @@ import { createReadStream, statSync } from 'node:fs';
 import { join, posix, relative } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { HostWork } from '../run/prepare/work.ts';
-import { inputError, messageOf, PlayError } from '../util/errors.ts';
+import { failedError, inputError, messageOf, PlayError } from '../util/errors.ts';
 import { processPath } from '../util/working-directory.ts';
 
 /**
@@ -44,9 +44,7 @@ async function savedBefore(to: string): Promise<string | undefined> {
 }
 
 function cantSave(to: string, thrown: unknown): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `can't save ${to} on this machine`,
+  return failedError(`can't save ${to} on this machine`, {
     why: messageOf(thrown),
     next: 'use another directory: ts-play fetch PATTERN FILE DIRECTORY',
   });

@@ -5,7 +5,7 @@ import { playSteps } from '../model/operation.ts';
 import type { Play } from '../model/play.ts';
 import type { RoleUse } from '../model/role.ts';
 import { file } from '../tasks/files/file.ts';
-import { PlayError } from '../util/errors.ts';
+import { failedError } from '../util/errors.ts';
 import { writeBytes } from '../util/files/file-bytes.ts';
 import { absolutePath } from '../util/working-directory.ts';
 
@@ -50,9 +50,7 @@ function written({ file: given, text: after }: InventoryEdit): InProcessTask {
     const now = read();
     if (before === after || now === after) return [];
     if (now === before) return [{ what: 'content', text: { before, after, path } }];
-    throw new PlayError({
-      kind: 'failed',
-      what: `${given} was changed during the run, so it is not overwritten`,
+    throw failedError(`${given} was changed during the run, so it is not overwritten`, {
       next: 'run the same command again',
     });
   };

@@ -5,7 +5,7 @@ import { inMarkerFolders } from '../model/host-state.ts';
 import { definePlay, type Playbook } from '../model/play.ts';
 import type { Task } from '../model/task.ts';
 import { action } from '../tasks/commands/action.ts';
-import { PlayError } from '../util/errors.ts';
+import { failedError } from '../util/errors.ts';
 import { groupBy } from '../util/group-by.ts';
 import { lines, sh } from '../util/sh.ts';
 import { workPlaybook } from './play.ts';
@@ -27,8 +27,7 @@ export function listHandlers(pattern: string): Playbook {
     title: 'list the pending handlers',
     async run({ session, print }) {
       const [answer] = await (await session()).ask([pending]);
-      if (typeof answer !== 'object')
-        throw new PlayError({ kind: 'failed', what: 'the shell does not answer' });
+      if (typeof answer !== 'object') throw failedError('the shell does not answer');
       const rows = pending.parse(answer).map(([marker]) => `${marker.script} ${titleOf(marker)}`);
       for (const row of rows.length > 0 ? rows : ['none for this user']) print('stdout', row);
       return { status: 'ok' };
@@ -57,9 +56,7 @@ function taskOf(markers: readonly [Marker, ...Marker[]], verb: 'run' | 'drop'): 
   const stored = markers.map(storedScript).find(Boolean);
   if (stored)
     return action({ title, run: lines(sh`(eval ${stored.text})`, remove) }, { timeLimit: stored.timeLimit });
-  throw new PlayError({
-    kind: 'failed',
-    what: `can't ${title}: its script is not available`,
+  throw failedError(`can't ${title}: its script is not available`, {
     why: 'the script has a secret, or was notified by another user, an unnamed playbook, undo or an earlier release',
     next: 'perform it with ts-play exec, and then use --drop',
   });

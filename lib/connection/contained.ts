@@ -1,4 +1,4 @@
-import { PlayError } from '../util/errors.ts';
+import { type PlayError, unreachableError } from '../util/errors.ts';
 import { quote } from '../util/sh.ts';
 import { workingDirectory } from '../util/working-directory.ts';
 import type { CommandOptions, Connection, Exit } from './connection.ts';
@@ -78,9 +78,7 @@ async function identify(spawned: Connection, { timeoutMs }: ContainedHost, signa
 }
 
 function noShell({ host, exec }: ContainedHost, why: string): PlayError {
-  return new PlayError({
-    kind: 'unreachable',
-    what: `can't run commands on ${host}`,
+  return unreachableError(`can't run commands on ${host}`, {
     where: { host },
     why,
     next: `check it with: ${[...exec, 'id'].map(quote).join(' ')}`,
@@ -88,9 +86,7 @@ function noShell({ host, exec }: ContainedHost, why: string): PlayError {
 }
 
 function otherUser({ host, user }: ContainedHost, actual: string): PlayError {
-  return new PlayError({
-    kind: 'unreachable',
-    what: `commands on ${host} run as ${actual}, not as ${user}`,
+  return unreachableError(`commands on ${host} run as ${actual}, not as ${user}`, {
     where: { host },
     next: `set ansible_user: ${actual}`,
   });

@@ -9,7 +9,7 @@ import type { CommandOptions, Connection } from '../connection/connection.ts';
 import { isLoss } from '../connection/renewable.ts';
 import type { Transfer } from '../model/results/events.ts';
 import type { Upload } from '../model/task.ts';
-import { PlayError } from '../util/errors.ts';
+import { failedError, type PlayError } from '../util/errors.ts';
 import { type Script, sh } from '../util/sh.ts';
 import { runAs, scriptCommand } from './become/become.ts';
 import type { BecomeUser } from './become/become-user.ts';
@@ -185,9 +185,7 @@ function grows(count: () => number): () => boolean {
 }
 
 function stalled(): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `the host has transferred nothing for ${IDLE_SECONDS} s`,
+  return failedError(`the host has transferred nothing for ${IDLE_SECONDS} s`, {
     next: 'check whether the file is a pipe or a device, or whether its file system hangs',
   });
 }

@@ -3,7 +3,7 @@ import { orAborted } from '../connection/abort.ts';
 import { isLoss } from '../connection/renewable.ts';
 import type { Reply } from '../model/fact.ts';
 import { Cause } from '../util/cause.ts';
-import { PlayError } from '../util/errors.ts';
+import { failedError, type PlayError, unreachableError } from '../util/errors.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
@@ -101,9 +101,7 @@ export class HostPayloads {
       await orAborted(this.#lease.shell().opened, signal, timeout);
     } catch (error) {
       if (signal?.aborted) throw interrupted(signal);
-      throw new PlayError({
-        kind: 'unreachable',
-        what: `opening a shell on the host timed out after ${seconds} s`,
+      throw unreachableError(`opening a shell on the host timed out after ${seconds} s`, {
         next: `check whether 'ssh HOST true' hangs too; causes are a home directory on an unreachable server or a full process table`,
         where: { host },
         cause: error,
@@ -286,7 +284,7 @@ export class HostPayloads {
   /** An error of the host, without secrets. */
   failed(what: string, why: string, next?: string, cause?: Cause): PlayError {
     const { host, redactor } = this.#options;
-    return new PlayError({ kind: 'failed', what, why: redactor.clean(why), next, cause, where: { host } });
+    return failedError(what, { why: redactor.clean(why), next, cause, where: { host } });
   }
 
   #incomplete(what: string, cause: Cause['name'], reason = ''): PlayError {

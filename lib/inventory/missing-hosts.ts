@@ -1,5 +1,5 @@
 // A worker's groups are fixed when a run starts, so they can name hosts that the worker's own inventory does not list.
-import { PlayError } from '../util/errors.ts';
+import { failedError } from '../util/errors.ts';
 import type { Inventory, InventoryHost } from './inventory.ts';
 
 /** The hosts that the run started with, but that this worker's inventory does not list. Only their names are known. */
@@ -18,9 +18,7 @@ export function findHost(name: string, inventory: Inventory): InventoryHost | un
   const host = inventory.hosts.get(name);
   if (host || !missingHosts(inventory).includes(name)) return host;
   const reject = () => {
-    throw new PlayError({
-      kind: 'failed',
-      what: `can't read the variables of ${name}`,
+    throw failedError(`can't read the variables of ${name}`, {
       why: "it was in the inventory when the run started, but this worker's inventory does not list it",
       next: 'make sure that the inventory lists the same hosts on all workers, then run the playbook again',
     });

@@ -89,30 +89,15 @@ export function resumeRun(
 export function undoRun(
   run?: number | string,
   changes: Partial<RunRequest> = {},
-  {
-    approve,
-    force,
-    login,
-    serial,
-    within,
-    temporal,
-    ...context
-  }: RequestContext &
+  options: RequestContext &
     Omit<UndoOptions, 'id' | 'store'> & {
       /** Overrides the server and the default queue of a run on Temporal. With `false`, this machine connects to the hosts. */
       readonly temporal?: RunStart['temporal'] | false;
     } = {},
 ): Promise<RequestResult> {
+  const { approve, force, login, serial, within, temporal, ...context } = options;
   return performed('undo', context, async () =>
-    (await import('./undo.ts')).openUndoing(run, changes, {
-      ...context,
-      approve,
-      force,
-      login,
-      serial,
-      within,
-      temporal,
-    }),
+    (await import('./undo.ts')).openUndoing(run, changes, options),
   );
 }
 

@@ -1,7 +1,7 @@
 import { isPromise } from 'node:util/types';
 import type { HostResult, Listener, RunError, RunEvent, TaskRef } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
-import { asPlayError, messageOf, PlayError } from '../util/errors.ts';
+import { asPlayError, failedError, messageOf, type PlayError } from '../util/errors.ts';
 import { atOneTime } from '../util/event-clock.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { eventError } from './emit.ts';
@@ -50,9 +50,7 @@ export async function resultOf(
   let lastWarning = '';
   let thrownByListener: PlayError | undefined;
   const onThrown = (thrown: unknown, { type }: RunEvent) => {
-    thrownByListener ??= new PlayError({
-      kind: 'failed',
-      what: `the onEvent listener threw an error for the event "${type}"`,
+    thrownByListener ??= failedError(`the onEvent listener threw an error for the event "${type}"`, {
       where: asPlayError(thrown, 'failed').where,
       why: withoutSecrets(messageOf(thrown)),
       cause: thrown ?? null,
@@ -88,7 +86,7 @@ export async function resultOf(
   };
   await work(emit, AbortSignal.any([stopping.signal, ...(given ? [given] : [])]));
   await pending.settle(given);
-  if (recap === undefined) throw new PlayError({ kind: 'failed', what: 'the run ended without a recap' });
+  if (recap === undefined) throw failedError('the run ended without a recap');
   const { durationMs, hosts, interrupted = [] } = recap;
   const exitCode = thrownByListener ? EXIT.unexpected : recap.exitCode;
   const late = thrownByListener && eventError(thrownByListener);

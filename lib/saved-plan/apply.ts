@@ -5,7 +5,7 @@ import type { TaskEvent } from '../report/state.ts';
 import type { Proposal, RunOptions } from '../run/options.ts';
 import { withinLimit } from '../run/prepare/hosts-of.ts';
 import { execute } from '../run/run.ts';
-import { inputError, PlayError, type Trouble } from '../util/errors.ts';
+import { failedError, inputError, PlayError, type Trouble } from '../util/errors.ts';
 import { otherCause, refuseUncompared, withInputs } from './cause.ts';
 import {
   type Difference,
@@ -180,8 +180,7 @@ function guard(
     if (isRescue || repairs.has(play)) return true;
     const why = unplanned(planned.get(host) ?? [], proposal);
     const error =
-      stopped.get(host) ??
-      (why && new PlayError({ kind: 'failed', what: 'the change is not in the plan', why, next: NEXT }));
+      stopped.get(host) ?? (why && failedError('the change is not in the plan', { why, next: NEXT }));
     if (!error) return true;
     stopped.set(host, error);
     throw error;

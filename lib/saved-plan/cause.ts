@@ -5,7 +5,7 @@ import type { Task } from '../model/task.ts';
 import { UNKNOWN_RESULT } from '../run/converge/continuation.ts';
 import type { RunOptions } from '../run/options.ts';
 import { INPUTS, keyedHash, UNASSESSED } from '../run/predict/basis.ts';
-import { PlayError, type Trouble } from '../util/errors.ts';
+import { failedError, type PlayError, type Trouble } from '../util/errors.ts';
 import { groupBy } from '../util/group-by.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import type { Difference } from './compare.ts';
@@ -85,9 +85,6 @@ export function refuseUncompared(
       task.preview && task.status !== 'would change' && same.every(({ inputs }) => inputs !== task.inputs);
     if (!current.has(task.host) || !(isEdited || (isStrict && task.reason === UNKNOWN_RESULT))) continue;
     const what = 'a variable has changed since the plan was made';
-    refused.set(
-      task.host,
-      new PlayError({ kind: 'failed', what, why: `it may affect: ${task.task}`, next: NEW_PLAN }),
-    );
+    refused.set(task.host, failedError(what, { why: `it may affect: ${task.task}`, next: NEW_PLAN }));
   }
 }

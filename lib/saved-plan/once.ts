@@ -3,7 +3,7 @@ import { Progress } from '../journal/progress.ts';
 import { ONCE_HOST, type RunEvent } from '../model/results/events.ts';
 import type { RunOptions } from '../run/options.ts';
 import { withEarlierRuns } from '../run/prepare/earlier-runs.ts';
-import { PlayError } from '../util/errors.ts';
+import { failedError, type PlayError } from '../util/errors.ts';
 
 /** The options with the plan's order of hosts, and without the tasks with `once` that earlier stages have run. */
 export function withPlannedOnce(
@@ -40,6 +40,6 @@ export function refuseDependants(refused: Map<string, PlayError>, now: readonly 
         event.role === task.role &&
         !refused.has(event.host)
       )
-        refused.set(event.host, new PlayError({ kind: 'failed', what, next }));
+        refused.set(event.host, failedError(what, { next }));
   }
 }

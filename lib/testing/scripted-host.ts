@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import type { CommandOptions, Connection, Exit } from '../connection/connection.ts';
 import { unmarked } from '../host/shell/channel-marks.ts';
-import { PlayError } from '../util/errors.ts';
+import { unreachableError } from '../util/errors.ts';
 import { readPayload, type SentBatch, type SentPart } from './sent-payload.ts';
 
 /** The answer of a {@link ScriptedHost} to one script: stdout, a whole reply, or a fault. */
@@ -102,7 +102,7 @@ export class ScriptedHost implements Connection {
     for (const part of payload.parts) {
       mark(`begin ${part.id}`);
       const answer = await this.#answer(part, payload);
-      if (answer === 'LOSE') throw new PlayError({ kind: 'unreachable', what: 'connection lost' });
+      if (answer === 'LOSE') throw unreachableError('connection lost');
       if (answer === 'STALL') return;
       if (answer === 'HANG' || answer === 'DIE') {
         exit = answer === 'HANG' ? 124 : 143;

@@ -136,6 +136,16 @@ export function inputError(what: string, rest: Omit<Trouble, 'kind' | 'what'> = 
   return new PlayError({ kind: 'input', what, ...rest });
 }
 
+/** Creates an error for something that has failed on a host. */
+export function failedError(what: string, rest: Omit<Trouble, 'kind' | 'what'> = {}): PlayError {
+  return new PlayError({ kind: 'failed', what, ...rest });
+}
+
+/** Creates an error for a connection that has failed or was lost. */
+export function unreachableError(what: string, rest: Omit<Trouble, 'kind' | 'what'> = {}): PlayError {
+  return new PlayError({ kind: 'unreachable', what, ...rest });
+}
+
 /**
  * Wraps any thrown value, so that every error that leaves the library is a {@link PlayError}. An error that the code of a
  * playbook or a role threw gets the place in that code.

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { messageOf, PlayError } from '../../util/errors.ts';
+import { failedError, messageOf } from '../../util/errors.ts';
 import { type PackedFile, tarball } from './tarball.ts';
 
 /** pnpm refuses to install until somebody has decided about each build script. */
@@ -56,9 +56,7 @@ async function packed(root: string): Promise<Buffer> {
     const paths = existsSync(join(root, 'tsconfig.json')) ? await filesOfClone(root) : installedFiles(root);
     return tarball(paths.toSorted().map((path) => packedFile(root, path)));
   } catch (thrown) {
-    throw new PlayError({
-      kind: 'failed',
-      what: 'could not pack ts-play for the project',
+    throw failedError('could not pack ts-play for the project', {
       where: { file: root },
       why: messageOf(thrown),
     });

@@ -1,4 +1,4 @@
-import { inputError, type Place, PlayError, reasonOf } from '../../util/errors.ts';
+import { failedError, inputError, type Place, PlayError, reasonOf } from '../../util/errors.ts';
 import { isEngineError, ownPlace } from '../../util/stack.ts';
 
 /** The playbook whose code may be running, and whether it is still being loaded. */
@@ -50,9 +50,7 @@ export function uncaught(
   const what = promise
     ? 'a promise was rejected, and nothing handled the error'
     : 'an error was thrown that nothing caught';
-  return new PlayError({
-    kind: 'failed',
-    what: engine ? 'internal error in ts-play' : what,
+  return failedError(engine ? 'internal error in ts-play' : what, {
     why,
     next: engine
       ? 'this is a bug in ts-play, not in the playbook; -vvv shows the stack'

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
-import { PlayError } from '../../util/errors.ts';
+import { PlayError, unreachableError } from '../../util/errors.ts';
 import { requireLabAccess } from './access.ts';
 import { labAddress, nameOption } from './names.ts';
 import { labPaths } from './paths.ts';
@@ -35,9 +35,7 @@ export function labEndpoint(name: string): LabEndpoint {
     async dial(host, port) {
       const address = labAddress(host);
       if (address === undefined) {
-        throw new PlayError({
-          kind: 'unreachable',
-          what: `lab ${name} has no host ${host}`,
+        throw unreachableError(`lab ${name} has no host ${host}`, {
           next: 'its hosts are hadoop001, hadoop002 and so on; for another name, set ansible_host to one of their addresses',
         });
       }
@@ -45,9 +43,7 @@ export function labEndpoint(name: string): LabEndpoint {
         throw notUp(name, 'unreachable', cause);
       });
       if (answer.ok) return answer.socket;
-      throw new PlayError({
-        kind: 'unreachable',
-        what: `can't connect to ${host} (${address}) port ${port} in lab ${name}`,
+      throw unreachableError(`can't connect to ${host} (${address}) port ${port} in lab ${name}`, {
         why: answer.text,
         next: `ts-play lab status${nameOption(name)}`,
       });

@@ -1,4 +1,4 @@
-import { type ErrorCode, PlayError } from '../../util/errors.ts';
+import { type ErrorCode, type PlayError, unreachableError } from '../../util/errors.ts';
 import { quote } from '../../util/sh.ts';
 import type { OpensshTarget } from './target.ts';
 
@@ -84,10 +84,8 @@ export function opensshError(target: OpensshTarget, output: string): PlayError {
   const meaning = MEANINGS.find(({ pattern }) => pattern.test(output));
   const lines = output.split(/\r?\n/).filter((line) => line.trim() !== '' && !/^@+$/.test(line));
   const code = meaning?.code ?? (isDropped(output) ? 'connection-lost' : undefined);
-  return new PlayError({
-    kind: 'unreachable',
+  return unreachableError(meaning?.what(target) ?? `ssh could not log in to ${target.host}`, {
     code: code === 'login-refused' && target.password ? 'password-refused' : code,
-    what: meaning?.what(target) ?? `ssh could not log in to ${target.host}`,
     where: { host: target.host },
     why: lines.slice(-8).join('\n') || 'ssh printed no message',
     next: meaning?.next(target) ?? `try it by hand: ssh -v ${quote(target.address)}`,

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expandHome, homeDirectory } from '../../util/files/home.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { perRun } from '../../util/run-scope.ts';
 import type { ConnectionDefaults, Route } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
@@ -43,13 +44,9 @@ function isOnSecurityKey(file: string): boolean {
 
 /** The public part of a private key is never encrypted, and contains the type. */
 function hasSecurityKey(file: string): boolean {
-  try {
-    const body = readFileSync(file, 'latin1').replace(/-----[^-]+-----|\s/g, '');
-    const key = Buffer.from(body, 'base64').toString('latin1');
-    return /sk-(?:ssh-ed25519|ecdsa-sha2-nistp256)@openssh\.com/.test(key);
-  } catch {
-    return false;
-  }
+  const body = orUndefined(() => readFileSync(file, 'latin1'))?.replace(/-----[^-]+-----|\s/g, '') ?? '';
+  const key = Buffer.from(body, 'base64').toString('latin1');
+  return /sk-(?:ssh-ed25519|ecdsa-sha2-nistp256)@openssh\.com/.test(key);
 }
 
 export function isInstalled(program: string): boolean {

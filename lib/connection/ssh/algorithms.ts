@@ -1,5 +1,5 @@
 // Applies the algorithm options of ssh_config to the built-in client.
-import { PlayError } from '../../util/errors.ts';
+import { type PlayError, unreachableError } from '../../util/errors.ts';
 import { Reader } from './auth/wire.ts';
 import { listMatches } from './config/wildcard.ts';
 import type { AlgorithmOption, SshTarget } from './target.ts';
@@ -70,10 +70,8 @@ export function shortKeyError(target: SshTarget, key: Buffer | undefined): PlayE
 }
 
 function unsupported({ host }: SshTarget, option: string): PlayError {
-  return new PlayError({
-    kind: 'unreachable',
+  return unreachableError(`the built-in SSH client cannot connect to ${host} with this value of ${option}`, {
     code: 'no-common-algorithm',
-    what: `the built-in SSH client cannot connect to ${host} with this value of ${option}`,
     where: { host },
     next: `install the OpenSSH client and use ansible_connection: ssh, or change ${option}`,
   });

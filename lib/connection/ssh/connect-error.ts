@@ -1,4 +1,4 @@
-import { type ErrorCode, PlayError } from '../../util/errors.ts';
+import { type ErrorCode, PlayError, unreachableError } from '../../util/errors.ts';
 import { quote } from '../../util/sh.ts';
 import type { ConnectFailure } from './attempt.ts';
 import type { Login } from './auth/login.ts';
@@ -176,12 +176,10 @@ function loginRefused(target: SshTarget, { cause }: ConnectFailure, login: Login
 }
 
 function unreachable(target: SshTarget, { code, what, why, next }: Message, cause?: unknown): PlayError {
-  return new PlayError({
-    kind: 'unreachable',
+  return unreachableError(what, {
     code,
     where: { host: target.host },
     cause,
-    what,
     why: [why, ...context(target)].filter(Boolean).join('\n') || undefined,
     next: next || undefined,
   });

@@ -1,6 +1,6 @@
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import { PlayError } from '../../util/errors.ts';
+import { PlayError, unreachableError } from '../../util/errors.ts';
 import { homeDirectory } from '../../util/files/home.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { askOpenSsh } from './config/ask-openssh.ts';
@@ -148,10 +148,8 @@ function labelOf(kind: string, name: string, { from }: ProxyOption): string {
 }
 
 function loopError(host: string, proxy: ProxyOption | undefined): PlayError {
-  return new PlayError({
-    kind: 'unreachable',
+  return unreachableError(`the jump host ${host} would be reached through itself`, {
     code: 'connection-settings',
-    what: `the jump host ${host} would be reached through itself`,
     why: proxy?.from && `${proxy.from} sets a proxy for ${host}, too`,
     next: `write this before that line in ssh_config:\nHost ${host}\n  ProxyJump none`,
   });
@@ -163,10 +161,8 @@ function guarded<T>({ host }: Wanted, work: () => T): T {
     return work();
   } catch (error) {
     if (error instanceof PlayError) throw error;
-    throw new PlayError({
-      kind: 'unreachable',
+    throw unreachableError((error as Error).message, {
       code: 'connection-settings',
-      what: (error as Error).message,
       where: { host },
       cause: error,
     });

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { PlayError } from '../../util/errors.ts';
+import { PlayError, unreachableError } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { orAborted } from '../abort.ts';
 import type { LoggedIn } from './attempt.ts';
@@ -128,9 +128,7 @@ function forward({ client, target, streams }: Jump, address: string, port: numbe
 
 function lostJump({ host }: SshTarget, cause: Error | undefined): PlayError {
   const isTimeout = cause !== undefined && /keepalive/i.test(cause.message);
-  return new PlayError({
-    kind: 'unreachable',
-    what: `lost the connection to the jump host ${host}`,
+  return unreachableError(`lost the connection to the jump host ${host}`, {
     why: isTimeout ? 'it did not answer several keepalives' : (cause?.message ?? 'it closed the connection'),
     next: `check the jump host, then run again: the next run skips tasks that are already done`,
     cause,

@@ -1,14 +1,12 @@
-import { PlayError } from '../../util/errors.ts';
+import { PlayError, unreachableError } from '../../util/errors.ts';
 
 const RUN_AGAIN = 'check the host, then run again: the next run skips tasks that are already done';
 
 /** The connection was lost, not closed by ts-play. */
 export function lostError(host: string, cause: Error | undefined): PlayError {
   const timedOut = cause !== undefined && /keepalive/i.test(cause.message);
-  return new PlayError({
-    kind: 'unreachable',
+  return unreachableError(`connection lost to ${host}`, {
     code: 'connection-lost',
-    what: `connection lost to ${host}`,
     where: { host },
     why: [
       timedOut
@@ -30,9 +28,7 @@ export function closedError(host: string): PlayError {
 
 /** The host opened no channel, or started no command in it. */
 export function startError(host: string, cause: Error): PlayError {
-  return new PlayError({
-    kind: 'unreachable',
-    what: `${host} did not start a command`,
+  return unreachableError(`${host} did not start a command`, {
     where: { host },
     why: cause.message,
     next: 'check MaxSessions, ForceCommand and the user’s login shell on the host, and sshd’s log: journalctl -u ssh',
@@ -42,10 +38,8 @@ export function startError(host: string, cause: Error): PlayError {
 
 /** The channel closed without an exit status. */
 export function noExitError(host: string): PlayError {
-  return new PlayError({
-    kind: 'unreachable',
+  return unreachableError(`${host} closed a command’s channel without an exit status`, {
     code: 'connection-lost',
-    what: `${host} closed a command’s channel without an exit status`,
     where: { host },
     why: 'sshd or the session of the command was stopped on the host',
     next: RUN_AGAIN,

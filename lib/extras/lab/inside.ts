@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { nameOption } from '../../connection/lab/names.ts';
-import { inputError, PlayError } from '../../util/errors.ts';
+import { inputError } from '../../util/errors.ts';
 import { existingLab, type Lab } from './description.ts';
 import { hostEnvironment, initOf } from './host.ts';
 
@@ -19,11 +19,7 @@ export async function hostCommand(labName: string, host: string, argv: readonly 
   checkHost(lab, host);
   const init = await initOf(lab.paths, host);
   if (init === undefined) {
-    throw new PlayError({
-      kind: 'input',
-      what: `${host} is switched off`,
-      next: `ts-play lab start ${host}${nameOption(labName)}`,
-    });
+    throw inputError(`${host} is switched off`, { next: `ts-play lab start ${host}${nameOption(labName)}` });
   }
   const namespaces = ['--mount', '--uts', '--ipc', '--net', '--pid', '--cgroup', '--root', '--wd'];
   const terminal = process.env['TERM'] === undefined ? [] : [`TERM=${process.env['TERM']}`];

@@ -4,7 +4,7 @@ import { labEndpoint } from '../../connection/lab/endpoint.ts';
 import { nameOption } from '../../connection/lab/names.ts';
 import type { LabPaths } from '../../connection/lab/paths.ts';
 import { attempts } from '../../util/attempts.ts';
-import { PlayError } from '../../util/errors.ts';
+import { failedError, PlayError } from '../../util/errors.ts';
 import { isOn } from './host.ts';
 
 const bootSeconds = 120;
@@ -65,9 +65,7 @@ function howToRecreate({ name }: LabPaths): string {
 }
 
 function wrongKey(lab: LabPaths, host: string): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `${host} presents a host key that differs from the one that the lab created`,
+  return failedError(`${host} presents a host key that differs from the one that the lab created`, {
     next: howToRecreate(lab),
   });
 }

@@ -1,5 +1,5 @@
 import { Cause, causeOf } from '../../util/cause.ts';
-import { PlayError } from '../../util/errors.ts';
+import { failedError, PlayError } from '../../util/errors.ts';
 import type { BecomeUser } from './become-user.ts';
 
 /** Why sudo, su or doas refused, and what to do. */
@@ -58,9 +58,7 @@ const REFUSALS: readonly Refusal[] = [
 /** The error when sshd lets nobody in before the password is changed; `undefined` if the messages don't say so. */
 export function expiredLogin(text: string): PlayError | undefined {
   if (!/password change required/i.test(text)) return undefined;
-  return new PlayError({
-    kind: 'failed',
-    what: 'the password of the login user has expired',
+  return failedError('the password of the login user has expired', {
     why: text.trim(),
     next: 'log in to the host with a terminal and set a new one',
   });
@@ -92,13 +90,7 @@ export function becomeError(become: BecomeUser, text: string, code: number | nul
       missing === method
         ? 'install it, or choose another method with ansible_become_method: sudo, su or doas'
         : `install bsdutils or util-linux: ${method} needs a terminal, which script creates`;
-    return new PlayError({
-      kind: 'failed',
-      code: 'become-failed',
-      what: `${missing} is not installed on the host`,
-      why,
-      next,
-    });
+    return failedError(`${missing} is not installed on the host`, { code: 'become-failed', why, next });
   }
   const refusal =
     password === undefined && wantsPassword(text)

@@ -1,6 +1,6 @@
 // A change with a receipt leaves a file in its log, so that another process of the run can find its result.
 import { defineOwn, LOGS } from '../../model/host-state.ts';
-import { PlayError } from '../../util/errors.ts';
+import { failedError, type PlayError } from '../../util/errors.ts';
 import { type Script, sh } from '../../util/sh.ts';
 
 /** Identifies a change that must not run twice, among all processes of a run. */
@@ -28,9 +28,7 @@ done`;
 
 /** The error for a sent change whose result is not on the host. */
 export function unknownOutcome(task: string): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: 'its outcome is unknown, because its worker was lost while it ran',
+  return failedError('its outcome is unknown, because its worker was lost while it ran', {
     why: 'the host has no record of its end, and an action never runs twice',
     next: 'check on the host whether it has run, then run the playbook again',
     where: { task },

@@ -1,6 +1,6 @@
 import { onAbort } from '../../connection/abort.ts';
 import type { CommandOptions, Connection, Exit } from '../../connection/connection.ts';
-import { PlayError } from '../../util/errors.ts';
+import { failedError, type PlayError, unreachableError } from '../../util/errors.ts';
 import { randomHex } from '../../util/random-hex.ts';
 import { expiredLogin } from '../become/become-error.ts';
 import { MarkedStream, markingPrefix } from './channel-marks.ts';
@@ -83,26 +83,17 @@ export async function runFramed(
 
 /** The error when a shell ends before its work is done. */
 export function shellEnded(printed: string): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: 'the shell on the host ended unexpectedly',
+  return failedError('the shell on the host ended unexpectedly', {
     why: printed.trim() || 'it printed no message',
   });
 }
 
 function channelLost(noise: string): PlayError {
-  return new PlayError({
-    kind: 'unreachable',
-    code: 'connection-lost',
-    what: 'connection lost',
-    why: noise.trim() || undefined,
-  });
+  return unreachableError('connection lost', { code: 'connection-lost', why: noise.trim() || undefined });
 }
 
 function notStarted(noise: string): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `the host started no command within ${START_SECONDS} s`,
+  return failedError(`the host started no command within ${START_SECONDS} s`, {
     why: noise.trim() || 'it printed no message',
     next: `check whether 'ssh HOST true' hangs too; an rc file must not wait for input, start another shell or redirect the output`,
   });

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../../connection/connection.ts';
 import { Cause } from '../../util/cause.ts';
-import { PlayError } from '../../util/errors.ts';
+import { failedError, PlayError } from '../../util/errors.ts';
 import { randomHex } from '../../util/random-hex.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import type { Script } from '../../util/sh.ts';
@@ -214,10 +214,9 @@ export class HostShell {
         if (performance.now() > deadline || frames.kept > this.#maxOutput) {
           await this.#interrupt(frames);
           if (this.#isPosixOnly && frames.kept <= this.#maxOutput) return { frames, ending: 'late' };
-          if (frames.kept <= this.#maxOutput)
-            throw new PlayError({ kind: 'failed', what: 'the host stopped answering' });
+          if (frames.kept <= this.#maxOutput) throw failedError('the host stopped answering');
           const what = `the host printed more than ${this.#maxOutput / 1024 / 1024} MiB`;
-          throw new PlayError({ kind: 'failed', what, cause: new Cause('too-much-output') });
+          throw failedError(what, { cause: new Cause('too-much-output') });
         }
         await this.#nextEvent(deadline - performance.now());
       }

@@ -1,5 +1,6 @@
 import { isScalar, type Node, type Scalar } from 'yaml';
 import { inputError, type Place } from '../../util/errors.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { currentVault, VaultedSecret } from '../../vault/current.ts';
 import { taggedSecret } from '../../vault/tags.ts';
@@ -33,11 +34,7 @@ export function secretValue(node: Node, tag: string, where: Place, isRoot: boole
 /** A `!vault` value as an ordinary string. Without its password it stays a secret, which fails only if it is used. */
 export function publicValue(value: Secret): string | Secret {
   if (!(value instanceof VaultedSecret)) return value;
-  try {
-    return currentVault().open(value.vaultText, 'the value', {}).asText();
-  } catch {
-    return value;
-  }
+  return orUndefined(() => currentVault().open(value.vaultText, 'the value', {}).asText()) ?? value;
 }
 
 /** The keys that lead to a value, without the groups and the host that precede a variable in an inventory. */

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Place } from '../../util/errors.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { positionOf, scan } from '../source/literals.ts';
 
 /** The code at the place of a type error. */
@@ -43,12 +44,8 @@ export function sites(): (where: Place) => Site {
 }
 
 function read(file: string): { readonly source: string; readonly code: string } {
-  try {
-    const source = readFileSync(file, 'utf8').replace(/^\ufeff/, '');
-    return { source, code: scan(source).code };
-  } catch {
-    return { source: '', code: '' };
-  }
+  const source = orUndefined(() => readFileSync(file, 'utf8'))?.replace(/^\ufeff/, '') ?? '';
+  return { source, code: scan(source).code };
 }
 
 function endOfValue(code: string, from: number): number {

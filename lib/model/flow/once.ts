@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { counted } from '../../util/counted.ts';
-import { sh } from '../../util/sh.ts';
+import { idleTask } from '../idle-task.ts';
 import type { Task } from '../task.ts';
 import { isSharedOnce } from './with-result.ts';
 
@@ -17,19 +17,12 @@ export function isRequiredOnce({ options, blocks = [] }: Task): boolean {
 /** The barrier for a task with `once`. It has the task's title, tags and blocks. */
 export function onceBarrier(task: Task): OnceBarrier {
   const { title, options, blocks, continuation } = task;
-  const nothing = { script: sh`:` };
   return {
+    ...idleTask('once', title, { ...(options.tags && { tags: options.tags }) }),
     replaces: task,
-    type: 'once',
-    title,
-    always: false,
     say: () => '',
-    options: { ...(options.tags && { tags: options.tags }) },
     ...(blocks && { blocks }),
     ...(continuation && isSharedOnce(task) && { continuation }),
-    claims: {},
-    probe: nothing,
-    assess: () => ({ state: undefined, changes: [], apply: () => nothing }),
   };
 }
 

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { hasPlainPrototype } from '../../util/absent-reads.ts';
 import { currentStack } from '../../util/caller.ts';
 import { filePlace, inputError, type Place, PlayError } from '../../util/errors.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { sharedValue } from '../../util/shared.ts';
 import { ownPlace } from '../../util/stack.ts';
 import { isCloseTypo } from '../../util/text/nearest.ts';
@@ -88,15 +89,11 @@ function placeOfKey(key: string, call: Place): Place {
   const { file, line = 1 } = call;
   if (file === undefined || !/^[\w-]+$/.test(key)) return call;
   const pattern = new RegExp(`\\b${key}['"]?\\s*:`);
-  try {
-    const places = readFileSync(file, 'utf8')
-      .split('\n')
-      .map((text, index) => ({ file, line: index + 1, column: text.search(pattern) + 1 }))
-      .filter(({ column }) => column > 0);
-    return places.find((each) => each.line >= line) ?? places.at(-1) ?? call;
-  } catch {
-    return call;
-  }
+  const places = (orUndefined(() => readFileSync(file, 'utf8')) ?? '')
+    .split('\n')
+    .map((text, index) => ({ file, line: index + 1, column: text.search(pattern) + 1 }))
+    .filter(({ column }) => column > 0);
+  return places.find((each) => each.line >= line) ?? places.at(-1) ?? call;
 }
 
 const origins = new WeakMap<object, Error>();

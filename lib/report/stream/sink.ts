@@ -1,5 +1,5 @@
 import type { Writable } from 'node:stream';
-import { PlayError } from '../../util/errors.ts';
+import { inputError, type PlayError } from '../../util/errors.ts';
 import { fold } from '../text/fold.ts';
 
 /** Error codes of a stream whose reader has ended, as in `ts-play … | head`. */
@@ -12,9 +12,7 @@ export function isReaderGone({ code = '' }: NodeJS.ErrnoException, stream: Writa
 
 /** The error for output that is lost, for example because the disk is full. */
 export function cantWrite(cause: Error): PlayError {
-  return new PlayError({
-    kind: 'input',
-    what: "can't write the output",
+  return inputError("can't write the output", {
     why: cause.message,
     next: 'check the file or the disk that stdout is written to',
     cause,

@@ -1,6 +1,7 @@
 import type { Answer } from '../../host/probe-set.ts';
 import type { Applied, ApplyOptions } from '../../host/session-options.ts';
 import { hasTrait } from '../../model/type-traits.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { sequenceCandidates } from './groups/members.ts';
 import type { ConvergeOptions } from './options.ts';
 import type { Entry, TaskList } from './task-list.ts';
@@ -141,10 +142,6 @@ export class Answers {
 /** Whether a task is a check, or a verifiable task whose first probe found no difference. */
 function isLikelyConverged({ task, firstAnswer }: Entry): boolean {
   if (!task.isVerifiable || firstAnswer === undefined) return hasTrait(task, 'isCheck');
-  try {
-    return task.assess(firstAnswer, []).changes.length === 0;
-  } catch {
-    // The task reports the error in its turn.
-    return false;
-  }
+  // The task reports an error in its turn.
+  return orUndefined(() => task.assess(firstAnswer, []))?.changes.length === 0;
 }

@@ -9,16 +9,13 @@ import { HIDDEN_OUTPUT, withHiddenErrors } from '../../model/secret-output.ts';
 import type { Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { causeOf } from '../../util/cause.ts';
-import { asPlayError, PlayError, type Trouble } from '../../util/errors.ts';
+import { asPlayError, failedError as failed, PlayError } from '../../util/errors.ts';
 import type { Outcome } from './outcome.ts';
 
 /** The default timeout of a task, in seconds. */
 export const TASK_SECONDS = 600;
 
-/** The error of a failed task. */
-export function failed(what: string, rest: Omit<Trouble, 'kind' | 'what'> = {}): PlayError {
-  return new PlayError({ kind: 'failed', what, ...rest });
-}
+export { failed };
 
 /** The outcome of a task on the controller that has thrown. @throws PlayError `aborted` */
 export function failureOf(thrown: unknown, { title }: Task): Outcome {

@@ -5,6 +5,7 @@ import { BECOME_METHODS, type BecomeMethod, type BecomeUser } from '../../host/b
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Play } from '../../model/play.ts';
 import { inputError } from '../../util/errors.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { revealValue, type Secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { RunOptions } from '../options.ts';
@@ -50,12 +51,8 @@ export function becomeUser(
 export function canBecome(host: InventoryHost, play: Play['become'], run: BecomeContext): boolean {
   const isOther = (become: Play['become']) =>
     becomeUser(host, play, { ...run, options: { become } }) !== undefined;
-  try {
-    return !isOther(run.options.become) && isOther(true);
-  } catch {
-    // Become has a variable that can't be used, which matters only with -b.
-    return false;
-  }
+  // Become may have a variable that can't be used, which matters only with -b.
+  return orUndefined(() => !isOther(run.options.become) && isOther(true)) ?? false;
 }
 
 /** What sudo may ask a host's login user for, when a single task runs as another user. */

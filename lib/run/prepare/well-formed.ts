@@ -7,7 +7,7 @@ import { isRoleUse } from '../../model/role.ts';
 import type { Layout } from '../../model/step.ts';
 import type { Task } from '../../model/task.ts';
 import { versionOfOtherCopy } from '../../util/brand.ts';
-import { inputError, PlayError } from '../../util/errors.ts';
+import { failedError, inputError, type PlayError } from '../../util/errors.ts';
 import { version } from '../../util/package.ts';
 import { Script } from '../../util/sh.ts';
 
@@ -130,5 +130,5 @@ function kindOf(value: unknown): string {
 }
 
 function malformed(what: string, next = 'a step is: async (context) => (host) => [ … tasks … ]'): PlayError {
-  return new PlayError({ kind: 'failed', what, next });
+  return failedError(what, { next });
 }

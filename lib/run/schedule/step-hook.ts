@@ -1,6 +1,7 @@
 // What a step does besides running its tasks: it prunes, and tests the logins that it may have affected.
 
 import type { Pruner } from '../../model/flow/pruning.ts';
+import { idleTask } from '../../model/idle-task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { reassess } from '../converge/assess.ts';
@@ -56,18 +57,8 @@ async function canLogIn(
   isOk: boolean,
 ): Promise<boolean> {
   const error = (await recorder?.verifyLogins(true)) ?? (isOk && lockOut);
-  const [first] = list.tasks;
-  if (!error || !first) return true;
-  const { probe, assess } = first;
-  const task = {
-    type: 'confirm',
-    title: 'test a new login',
-    always: false,
-    options: {},
-    claims: {},
-    probe,
-    assess,
-  };
+  if (!error) return true;
+  const task = idleTask('confirm', 'test a new login');
   reportHeld(list);
   onInsert?.([task]);
   progressOf(task).done({ status: 'failed', changes: [], error, durationMs: 0 });

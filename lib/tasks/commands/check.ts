@@ -1,7 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import type { TaskType } from '../../model/task.ts';
-import { PlayError } from '../../util/errors.ts';
+import { failedError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 
@@ -25,7 +25,7 @@ export const requirementType: TaskType<CheckWant, Reply> = {
   diff(reply, { that, holds, next }) {
     const verdict = holds(reply);
     if (verdict === true) return [];
-    throw new PlayError({ kind: 'failed', what: `the condition is false: ${that}`, why: verdict, next });
+    throw failedError(`the condition is false: ${that}`, { why: verdict, next });
   },
   apply() {
     throw new Error('a check changes nothing');

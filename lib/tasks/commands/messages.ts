@@ -1,8 +1,8 @@
 import { checkTaskOptions } from '../../model/arguments/task-arguments.ts';
 import { addGuard } from '../../model/flow/guards.ts';
+import { idleTask } from '../../model/idle-task.ts';
 import type { Task, TaskOptions } from '../../model/task.ts';
-import { isError, PlayError } from '../../util/errors.ts';
-import { sh } from '../../util/sh.ts';
+import { failedError, isError } from '../../util/errors.ts';
 import { callSite } from '../../util/stack.ts';
 
 /**
@@ -15,7 +15,7 @@ export function fail(message: string, options: Omit<TaskOptions, 'notify'> = {})
   if (typeof message !== 'string' || message.trim() === '')
     throw new Error("fail needs a string: write fail('the reason')");
   const task = saying('fail', options, message, () => {
-    throw new PlayError({ kind: 'failed', what: message });
+    throw failedError(message);
   });
   addGuard(task, message);
   return task;
@@ -41,16 +41,10 @@ function plain(_key: string, value: unknown): unknown {
 function saying(type: string, written: TaskOptions, given: unknown, say: () => string): Task {
   const { value: options, warnings } = checkTaskOptions(written, type);
   return {
-    type,
+    ...idleTask(type, options.title ?? type, options),
     say,
-    title: options.title ?? type,
-    always: false,
-    options,
     ...(options.once && { callSite: callSite() }),
     warnings,
     given: () => [given],
-    claims: {},
-    probe: { script: sh`:` },
-    assess: () => ({ state: undefined, changes: [], apply: () => ({ script: sh`:` }) }),
   };
 }

@@ -1,5 +1,5 @@
 import type { Reply } from '../../model/fact.ts';
-import { asPlayError, PlayError } from '../../util/errors.ts';
+import { asPlayError, failedError, PlayError } from '../../util/errors.ts';
 import { sh } from '../../util/sh.ts';
 
 /** The exit code of a script whose last line on stdout is the error, followed by its impact. */
@@ -15,7 +15,7 @@ export function failure({ code, stdout, stderr }: Reply): string | undefined {
   const [, what, impact] = /^(.*) \(impact: (\w+)\)$/.exec(printed.pop() ?? '') ?? [];
   if (code !== EXPLAINED || what === undefined) return `docker compose failed with exit code ${code}`;
   const why = (stderr.trim() ? stderr.trim().split('\n') : printed).slice(-15).join('\n');
-  throw new PlayError({ kind: 'failed', what, why, impact: impact === 'none' ? impact : 'outage' });
+  throw failedError(what, { why, impact: impact === 'none' ? impact : 'outage' });
 }
 
 /** Marks the errors of a function that runs before any change. */

@@ -1,5 +1,5 @@
 // The inventory names of one machine share their records, so a rollback can't select only one of these names.
-import { PlayError } from '../../util/errors.ts';
+import { failedError } from '../../util/errors.ts';
 import type { StoredRun } from '../store/format.ts';
 import type { Account } from './recorded-runs.ts';
 
@@ -20,9 +20,7 @@ export function checkExcludedHosts(
   );
   const shared = [...new Set(texts)];
   if (force || shared.length === 0) return shared;
-  throw new PlayError({
-    kind: 'failed',
-    what: 'undo cannot roll back only some inventory names of a machine, and has changed nothing',
+  throw failedError('undo cannot roll back only some inventory names of a machine, and has changed nothing', {
     why: shared.join('\n'),
     next: 'to roll back the changes of all these names, add the missing names to --limit',
   });

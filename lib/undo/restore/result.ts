@@ -1,5 +1,5 @@
 // Tells what a rollback has restored and what remains, from the state of the host after it.
-import { PlayError } from '../../util/errors.ts';
+import { failedError, PlayError } from '../../util/errors.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { isApart } from './actions.ts';
 import { failedCommands } from './commands.ts';
@@ -103,9 +103,7 @@ export function failureOf({ remaining }: UndoResult, plans: readonly Plan[]): Pl
   if (plans.some(({ history }) => hasChanges(history))) return undefined;
   const entries = plans.flatMap(({ history }) => history.entries);
   if (entries.every(({ about }) => about.lost.length + about.repeats.length === 0)) return undefined;
-  return new PlayError({
-    kind: 'failed',
-    what: 'undo restored nothing: it covers none of the changes of this run',
+  return failedError('undo restored nothing: it covers none of the changes of this run', {
     next: 'reverse them with a playbook; for an earlier run, see ts-play runs, then type ts-play undo RUN',
   });
 }

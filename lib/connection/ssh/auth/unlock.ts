@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { orUndefined } from '../../../util/or-undefined.ts';
 import type { AskSecret } from '../../definition.ts';
 import type { Wanted } from '../config/settings.ts';
 import { type Hop, resolveHop } from '../hop.ts';
@@ -60,12 +61,8 @@ function stateOf(file: string, { keyStates }: SshRun): KeyState {
 }
 
 function readState(file: string): KeyState {
-  let text: string;
-  try {
-    text = readFileSync(file, 'latin1');
-  } catch {
-    return 'unusable';
-  }
+  const text = orUndefined(() => readFileSync(file, 'latin1'));
+  if (text === undefined) return 'unusable';
   const [, body = ''] = /-----BEGIN OPENSSH PRIVATE KEY-----([\s\S]*?)-----END/.exec(text) ?? [];
   // After the word openssh-key-v1 and a zero byte: the length and the name of the cipher.
   if (body !== '')

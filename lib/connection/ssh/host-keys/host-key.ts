@@ -1,5 +1,5 @@
 import type { ServerHostKeyAlgorithm } from 'ssh2';
-import { PlayError } from '../../../util/errors.ts';
+import { type PlayError, unreachableError } from '../../../util/errors.ts';
 import { isAllowed, shortKeyError } from '../algorithms.ts';
 import { certificateAlgorithm } from '../auth/certificate.ts';
 import { keyOwner, type SshTarget } from '../target.ts';
@@ -103,10 +103,8 @@ async function knownKeys(target: SshTarget): Promise<KnownKey[]> {
   try {
     return await lookup(target.knownHostsFiles, owner.address, owner.port);
   } catch (error) {
-    throw new PlayError({
-      kind: 'unreachable',
+    throw unreachableError(`can't check the host key of ${target.host}: a known_hosts file can't be read`, {
       code: 'connection-settings',
-      what: `can't check the host key of ${target.host}: a known_hosts file can't be read`,
       where: { host: target.host },
       why: (error as Error).message,
       next: 'make the file readable for the user who runs ts-play',
@@ -116,10 +114,8 @@ async function knownKeys(target: SshTarget): Promise<KnownKey[]> {
 }
 
 function twoKeysError(target: SshTarget): PlayError {
-  return new PlayError({
-    kind: 'unreachable',
+  return unreachableError(`${target.host} presented two different host keys`, {
     code: 'host-key-changed',
-    what: `${target.host} presented two different host keys`,
     where: { host: target.host },
     why: 'the address belongs to several machines, or this is a man-in-the-middle attack',
     next: 'set ansible_host to an address that belongs to a single machine',

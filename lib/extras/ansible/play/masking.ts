@@ -1,4 +1,5 @@
 // Masks what Ansible prints. `python/ts_play_masking.py` is the other side.
+import { orUndefined } from '../../../util/or-undefined.ts';
 import { randomHex } from '../../../util/random-hex.ts';
 import { matchedText } from '../../../util/secrets/names.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
@@ -37,9 +38,5 @@ export function maskText(text: string, redactor: Redactor, kept: readonly string
 }
 
 function isJson(text: string): boolean {
-  try {
-    return /^\s*[{[]/.test(text) && typeof JSON.parse(text) === 'object';
-  } catch {
-    return false;
-  }
+  return /^\s*[{[]/.test(text) && typeof orUndefined(() => JSON.parse(text)) === 'object';
 }

@@ -2,7 +2,7 @@
 import type { ExternalJob, ExternalOutcome } from '../../../model/external.ts';
 import { NOT_CHECKED } from '../../../model/results/events.ts';
 import type { Change } from '../../../model/task.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { failedError, type PlayError } from '../../../util/errors.ts';
 import { isMap } from '../../../util/kinds.ts';
 import type { Result, ResultMessage } from './messages.ts';
 
@@ -62,7 +62,7 @@ function isBare(result: Result): boolean {
 }
 
 function failureOf(result: Result): PlayError {
-  if ('censored' in result) return new PlayError({ kind: 'failed', what: 'no_log hides the reason' });
+  if ('censored' in result) return failedError('no_log hides the reason');
   // `gather_facts` has the results of its modules there.
   const inner = isMap(result['failed_modules']) ? Object.values(result['failed_modules']).filter(isMap) : [];
   const parts = inner.length > 0 ? inner : partsOf(result);
@@ -78,7 +78,7 @@ function failureOf(result: Result): PlayError {
     return [`${item === undefined ? '' : `item ${oneLine(item)}: `}${first}${code}`, ...rest, ...output];
   });
   const [what = '', ...why] = texts.filter(Boolean);
-  return new PlayError({ kind: 'failed', what, why: why.join('\n') || undefined });
+  return failedError(what, { why: why.join('\n') || undefined });
 }
 
 /** The label of a loop's item. Undefined outside of a loop, and with `no_log`. */

@@ -1,5 +1,5 @@
 import type { ExternalJob, ExternalTask } from '../../../model/external.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { failedError, PlayError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import type { ResultMessage, TaskMessage } from './messages.ts';
 import { messagesOf, outcomeOf } from './outcome.ts';
@@ -89,7 +89,7 @@ export class Progress {
   /** Fails the hosts that Ansible has stopped without a failure of their own. */
   stop(hosts: readonly string[], why: string, what = 'Ansible has stopped the role'): void {
     for (const host of hosts.filter((name) => !this.#at(name).hasFailed))
-      this.#job.drop(host, new PlayError({ kind: 'failed', what, why }));
+      this.#job.drop(host, failedError(what, { why }));
   }
 
   /** Warns of handlers that did not run on these hosts. */

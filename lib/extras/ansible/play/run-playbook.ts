@@ -7,7 +7,7 @@ import type {
   PlayResult,
 } from '../../../model/external.ts';
 import { type AnsibleCommand, ansibleProgram, ansibleTerminal } from '../../../util/ansible-program.ts';
-import { inputError, PlayError } from '../../../util/errors.ts';
+import { failedError, inputError } from '../../../util/errors.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
 import type { PlayOutline } from './messages.ts';
 import { Progress } from './progress.ts';
@@ -105,11 +105,7 @@ async function runOutlined(
     },
   });
   if (stop.type === 'exit')
-    throw new PlayError({
-      kind: 'failed',
-      what: `ansible-playbook has ended with ${stop.how}`,
-      why: stop.errors,
-    });
+    throw failedError(`ansible-playbook has ended with ${stop.how}`, { why: stop.errors });
   if (stop.type === 'end') recap?.finish(stop);
   const { failed = [] } = stop;
   const isAborted = stop.type === 'end' && stop.isAborted;

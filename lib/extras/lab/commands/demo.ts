@@ -12,7 +12,7 @@ import { loadPlaybook } from '../../../load/load-playbook.ts';
 import type { RunEvent } from '../../../model/results/events.ts';
 import { duration } from '../../../report/text/text.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { failedError, PlayError } from '../../../util/errors.ts';
 import { packageRoot } from '../../../util/package.ts';
 import type { Script } from '../../../util/sh.ts';
 import { readProfile } from '../image/profile.ts';
@@ -49,7 +49,7 @@ async function runDemo(lab: string, demo: Demo, shipped: Shipped): Promise<numbe
   const second = await runOnLab(demo.playbook, onlyIfSurprising());
   if (second.exitCode !== 0) return second.exitCode;
   const changed = total(second, 'changed');
-  if (changed > 0) throw new PlayError({ kind: 'failed', what: `the second run made ${changed} changes` });
+  if (changed > 0) throw failedError(`the second run made ${changed} changes`);
   print(`${total(second, 'ok')} tasks were checked in ${duration(second.durationMs)}, and nothing changed.`);
 
   heading('4. A failover');

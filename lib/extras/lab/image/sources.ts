@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { sourcesFolder } from '../../../connection/lab/paths.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { failedError } from '../../../util/errors.ts';
 import { sha256Of } from '../../../util/sha256.ts';
 import { command } from '../machine/command.ts';
 import { withLock } from '../machine/lock.ts';
@@ -127,10 +127,7 @@ async function keep(
   }
   const missing = wanted.filter((name) => !fetched.some((file) => isArchiveOf(name, file)));
   if (missing.length > 0) {
-    throw new PlayError({
-      kind: 'failed',
-      what: `Debian's source packages have no upstream archive of ${missing.join(', ')}`,
-    });
+    throw failedError(`Debian's source packages have no upstream archive of ${missing.join(', ')}`);
   }
   await writeFile(join(sourcesFolder, 'SHA256SUMS'), `${sums.sort().join('\n')}\n`);
 }

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { open } from 'node:fs/promises';
-import { PlayError } from '../../../util/errors.ts';
+import { inputError } from '../../../util/errors.ts';
 
 export interface ProcessOptions {
   readonly env?: NodeJS.ProcessEnv;
@@ -28,9 +28,7 @@ export function attempt(argv: readonly string[], options: ProcessOptions = {}): 
     child.stdin.on('error', () => {});
     child.stdin.end('');
     child.on('error', (cause) =>
-      reject(
-        new PlayError({ kind: 'input', what: options.failing ?? `can't run ${program}`, why: cause.message }),
-      ),
+      reject(inputError(options.failing ?? `can't run ${program}`, { why: cause.message })),
     );
     child.on('close', (code) => {
       const text = (chunks: Buffer[]) => Buffer.concat(chunks).toString().trimEnd();
@@ -46,9 +44,7 @@ export function attempt(argv: readonly string[], options: ProcessOptions = {}): 
 export async function command(argv: readonly string[], options: ProcessOptions = {}): Promise<string> {
   const { code, stdout, stderr } = await attempt(argv, options);
   if (code === 0) return stdout;
-  throw new PlayError({
-    kind: 'input',
-    what: options.failing ?? `${argv.slice(0, 3).join(' ')} failed`,
+  throw inputError(options.failing ?? `${argv.slice(0, 3).join(' ')} failed`, {
     why: `exit ${code}: ${lastLines(stderr || stdout, 12)}`,
   });
 }

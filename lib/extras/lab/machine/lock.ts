@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { PlayError } from '../../../util/errors.ts';
+import { inputError } from '../../../util/errors.ts';
 
 const NOTICE_MS = 3000;
 
@@ -35,9 +35,7 @@ export async function withLock<T>(
     ended.then(() => false),
   ]).finally(() => clearTimeout(notice));
   if (!locked) {
-    throw new PlayError({
-      kind: 'input',
-      what: `another lab command has held ${file} for ${seconds} s`,
+    throw inputError(`another lab command has held ${file} for ${seconds} s`, {
       next: 'wait until it has ended, or stop it, then try again',
     });
   }

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { packagesLock } from '../../../connection/lab/paths.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { inputError } from '../../../util/errors.ts';
 import type { Say } from '../say.ts';
 import { command } from './command.ts';
 import { withLock } from './lock.ts';
@@ -31,9 +31,7 @@ export async function prepareMachine(say: Say): Promise<void> {
   const missing = missingHere();
   if (missing.length === 0) return;
   if (!isProgram('apt-get')) {
-    throw new PlayError({
-      kind: 'input',
-      what: `the lab needs ${missing.join(', ')}, but this machine has no apt-get to install them`,
+    throw inputError(`the lab needs ${missing.join(', ')}, but this machine has no apt-get to install them`, {
       next: 'install them by other means, or use a Debian 12 machine',
     });
   }

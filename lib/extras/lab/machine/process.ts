@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { attempts } from '../../../util/attempts.ts';
-import { codeOf, PlayError } from '../../../util/errors.ts';
+import { codeOf, failedError } from '../../../util/errors.ts';
 
 /** A recorded process; the start time distinguishes it from a later process with the same id. */
 export interface ProcessRecord {
@@ -66,5 +66,5 @@ export function killNow(pid: number): void {
 /** Waits until the condition is true, checking every 20 ms. @throws PlayError after `seconds` */
 export async function until(isTrue: () => Promise<boolean>, seconds: number, what: string): Promise<void> {
   for await (const _ of attempts({ within: seconds, pause: 0.02 })) if (await isTrue()) return;
-  throw new PlayError({ kind: 'failed', what: `waiting for ${what} timed out after ${seconds} s` });
+  throw failedError(`waiting for ${what} timed out after ${seconds} s`);
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FOLLOW_ADVICE, markRecorded } from '../../../journal/temporal-runs.ts';
 import { attempts } from '../../../util/attempts.ts';
-import { messageOf, PlayError } from '../../../util/errors.ts';
+import { failedError, messageOf, PlayError } from '../../../util/errors.ts';
 import { noWorker, OTHER_CODE, WORKER_WAIT } from '../protocol.ts';
 import { CALL_MS } from '../sdk.ts';
 import type { HistoryEvent } from './history.ts';
@@ -59,9 +59,7 @@ export class Watch {
   /** Why it is no longer read. */
   get error(): PlayError {
     const { reason } = this.signal;
-    return reason instanceof PlayError
-      ? reason
-      : new PlayError({ kind: 'failed', what: 'the history has no end' });
+    return reason instanceof PlayError ? reason : failedError('the history has no end');
   }
 
   take(event: HistoryEvent): void {

@@ -3,7 +3,7 @@ import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { writtenVar } from '../../../inventory/vars/templates.ts';
 import { orAborted } from '../../../util/abort.ts';
 import { attempts } from '../../../util/attempts.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { PlayError, unreachableError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
 import { noWorker } from '../protocol.ts';
@@ -93,9 +93,7 @@ export class Relays {
     });
     if (isReady) this.#zones.delete(queue);
     else if (failure?.error) stop(new PlayError({ ...failure.error, where: {} }));
-    relay.fail(
-      new PlayError({ kind: 'unreachable', what: `the worker of the task queue "${queue}" was lost` }),
-    );
+    relay.fail(unreachableError(`the worker of the task queue "${queue}" was lost`));
     await mail.closeMailbox(mailbox);
   }
 }

@@ -6,7 +6,7 @@ import type { RunHooks } from '../../../run/open-running.ts';
 import type { PreparedRun } from '../../../run/prepare/prepare.ts';
 import { onceRecords } from '../../../run/schedule/once-records.ts';
 import { Cause } from '../../../util/cause.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { failedError } from '../../../util/errors.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
 import type { Outcomes, PartResult } from '../protocol.ts';
 import { isController } from '../zones.ts';
@@ -45,9 +45,7 @@ export async function attemptPart(
 ): Promise<PartResult> {
   const { attempt, zone, listener } = place;
   if (attempt.number > MOST_ATTEMPTS)
-    throw new PlayError({
-      kind: 'failed',
-      what: `${MOST_ATTEMPTS} workers were lost with the same hosts`,
+    throw failedError(`${MOST_ATTEMPTS} workers were lost with the same hosts`, {
       cause: new Cause('worker'),
     });
   const tasks = { running: 0 };

@@ -6,7 +6,7 @@ import { join, relative, resolve } from 'node:path';
 import type { Task } from '../../../model/task.ts';
 import { CONTROLLER } from '../../../run/prepare/hosts-of.ts';
 import { Cause } from '../../../util/cause.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { failedError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { digest } from '../fingerprint.ts';
@@ -59,9 +59,7 @@ export class BuildOutput {
       if (isUnrepeatedBuild(task, host)) return;
       const path = task.sources?.paths.find((each) => this.#outdated.has(each));
       if (path === undefined) continue;
-      throw new PlayError({
-        kind: 'failed',
-        what: `${relative('.', path)} was built on a worker that has left the run`,
+      throw failedError(`${relative('.', path)} was built on a worker that has left the run`, {
         cause: new Cause('worker'),
         why: "this worker's copy may be outdated, and an action or a delegated task never runs twice",
         next: 'run the playbook again',

@@ -4,7 +4,7 @@
 import type { Held } from '../../../host/commands.ts';
 import { defineAlive } from '../../../host/lease/apply-record.ts';
 import type { HostSession } from '../../../host/session.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { failedError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 import { digest } from '../fingerprint.ts';
@@ -82,7 +82,7 @@ export class Delegates {
       if (isLost || line === 'busy') continue;
       // A mock host runs no script, and prints nothing.
       if (line !== 'held' && line !== '')
-        throw new PlayError({ kind: 'failed', what: `can't lock ${host} for a delegated task`, why: line });
+        throw failedError(`can't lock ${host} for a delegated task`, { why: line });
       this.#onTaken(host);
       return held;
     }

@@ -8,7 +8,7 @@ import { replyOf } from '../../../run/converge/continuation.ts';
 import type { AroundStep, AroundTask, StepPlace } from '../../../run/converge/outcome.ts';
 import { CONTROLLER } from '../../../run/prepare/hosts-of.ts';
 import { counted } from '../../../util/counted.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { failedError, PlayError } from '../../../util/errors.ts';
 import { digest } from '../fingerprint.ts';
 import { checkpointLimit } from '../protocol.ts';
 import type { Attempt } from './attempt.ts';
@@ -221,9 +221,7 @@ function withoutRest(): PlayError {
 }
 
 function withoutVerdict(): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: 'its outcome is unknown: its worker was lost or has left within confirmed',
+  return failedError('its outcome is unknown: its worker was lost or has left within confirmed', {
     why: 'the host reverts changes that were not confirmed',
     next: 'run the playbook again',
   });

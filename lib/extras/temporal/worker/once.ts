@@ -5,7 +5,7 @@ import type { AroundTask, StepPlace } from '../../../run/converge/outcome.ts';
 import { CONTROLLER } from '../../../run/prepare/hosts-of.ts';
 import { attempts } from '../../../util/attempts.ts';
 import { counted } from '../../../util/counted.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { failedError, PlayError } from '../../../util/errors.ts';
 import { digest } from '../fingerprint.ts';
 import type { Outcomes } from '../protocol.ts';
 import { type Attempt, handedOver } from './attempt.ts';
@@ -124,6 +124,6 @@ function repeated(outcome: string, task: string, what: string): Awaited<ReturnTy
   const failure = 'it has failed on a worker that was lost afterwards';
   const error = outcome.startsWith(BEGUN)
     ? unknownOutcome(task)
-    : new PlayError({ kind: 'failed', where: { task }, what: failure, next: 'run the playbook again' });
+    : failedError(failure, { where: { task }, next: 'run the playbook again' });
   return { status: 'failed', changes: [], error };
 }

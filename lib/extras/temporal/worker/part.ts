@@ -14,7 +14,7 @@ import type { Running } from '../../../run/schedule/running.ts';
 import { stopOf } from '../../../run/stop.ts';
 import { errorIn } from '../../../run/summary.ts';
 import { Tally } from '../../../run/tally.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { unreachableError } from '../../../util/errors.ts';
 import type { Part, PartResult, SliceWork, SpanWork } from '../protocol.ts';
 import { MAX_ERRORS } from '../summary.ts';
 import { PEER_FACTS_AFFINITY } from './affinity.ts';
@@ -71,11 +71,7 @@ export async function runPart(
     if (work.kind !== 'survey' || !isInOtherSlice(host.name, work, plays))
       return unwatched(() => connections.route(host).open(signal));
     peerAffinity = PEER_FACTS_AFFINITY;
-    throw new PlayError({
-      kind: 'unreachable',
-      code: 'connection-settings',
-      what: 'it belongs to another slice',
-    });
+    throw unreachableError('it belongs to another slice', { code: 'connection-settings' });
   };
   const options = { ...prepared.options, connect };
   const sliced = work.kind === 'span' ? {} : { forks };

@@ -6,7 +6,7 @@ import type { Vars } from '../../../inventory/inventory.ts';
 import { connectionsOf } from '../../../run/prepare/check-input.ts';
 import { CONTROLLER } from '../../../run/prepare/hosts-of.ts';
 import type { PreparedRun } from '../../../run/prepare/prepare.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { PlayError, unreachableError } from '../../../util/errors.ts';
 import { controlQueue, QUEUE_VARIABLE } from '../protocol.ts';
 import { loginOverrides, type Relays } from '../relay/relays.ts';
 import { isController, queueOf } from '../zones.ts';
@@ -49,10 +49,8 @@ export function relayConnect({ prepared, ticket }: Loaded, activityQueue: string
       return prepared.connections.route(CONTROLLER).open(signal);
     if (!host) throw removedHost();
     if (controlQueue(queueOf(host, ticket.queue)) !== activityQueue)
-      throw new PlayError({
-        kind: 'unreachable',
+      throw unreachableError(`its ${QUEUE_VARIABLE} differs between the workers`, {
         code: 'connection-settings',
-        what: `its ${QUEUE_VARIABLE} differs between the workers`,
       });
     return prepared.connections.route(withConnectionVars(host, vars)).open(signal);
   };

@@ -11,7 +11,7 @@ import { PlayBatch } from '../../../run/schedule/play-batch.ts';
 import { runBatch, selectedTasks } from '../../../run/schedule/play-run.ts';
 import type { Running } from '../../../run/schedule/running.ts';
 import { Cause } from '../../../util/cause.ts';
-import { inputError, PlayError } from '../../../util/errors.ts';
+import { failedError, inputError } from '../../../util/errors.ts';
 import { type CodeTraits, type PartResult, RESULT_AFFINITY, type SliceWork } from '../protocol.ts';
 import { affinityOf, callbackAffinity } from './affinity.ts';
 import type { Identity } from './attempt.ts';
@@ -109,11 +109,7 @@ function aroundSlice(
       const affinity = affinityOf(task);
       if (affinity !== undefined) {
         const next = 'run the playbook again, or move the task to a play of its own';
-        const error = new PlayError({
-          kind: 'failed',
-          what: `the play runs in slices, but now ${affinity}`,
-          next,
-        });
+        const error = failedError(`the play runs in slices, but now ${affinity}`, { next });
         return { status: 'failed', changes: [], error };
       }
       const run = () => inner?.task(task, work) ?? work();

@@ -1,5 +1,5 @@
 import type { Handoff, HandoffContext } from '../../../model/flow/handoff.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { failedError } from '../../../util/errors.ts';
 
 /** The handoff values of a run. There is one store for the run, and one for each play, which also reads the run's store. */
 export class Handoffs {
@@ -43,9 +43,7 @@ export function handoffContext(store: Handoffs): HandoffContext {
     received: async (handoff, otherwise) => {
       if (store.has(handoff)) return store.get(handoff);
       if (otherwise !== undefined) return otherwise();
-      throw new PlayError({
-        kind: 'failed',
-        what: `the value "${handoff.name}" is missing`,
+      throw failedError(`the value "${handoff.name}" is missing`, {
         why: `it comes from ${handoff.from}, which did not run`,
         next: `run ${handoff.from} too: --role, --tags or --limit may exclude it`,
       });

@@ -14,6 +14,7 @@ import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask, type TemplatedTask } from '../../../model/vars/templated-task.ts';
 import { asPlayError, inputError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
+import { orUndefined } from '../../../util/or-undefined.ts';
 import { isDecrypted, originOf } from '../../../util/secrets/decrypted-secret.ts';
 import { findOrigin, hasPlainValues } from '../../../util/secrets/plain-values.ts';
 import { secretsIn } from '../../../util/secrets/secret.ts';
@@ -137,9 +138,7 @@ export function withRestoredSecrets<T extends object>(vars: T, original?: (name:
 
 /** The value that the inventory or the schema gives a role's variable; undefined if it can't be evaluated without the role. */
 export function originalVar(host: InventoryHost, { schema }: RoleUse, name: string): unknown {
-  try {
-    return factBook().attempt(() => host.vars[name] ?? schema.properties[name]?.default).value;
-  } catch {
-    return undefined;
-  }
+  return orUndefined(
+    () => factBook().attempt(() => host.vars[name] ?? schema.properties[name]?.default).value,
+  );
 }

@@ -2,7 +2,7 @@ import type { Connection } from '../../../connection/connection.ts';
 import type { LoginWait } from '../../../connection/definition.ts';
 import { isLoss } from '../../../connection/renewable.ts';
 import { attempts } from '../../../util/attempts.ts';
-import { type ErrorCode, PlayError } from '../../../util/errors.ts';
+import { type ErrorCode, PlayError, unreachableError } from '../../../util/errors.ts';
 
 /** Waiting cannot fix these errors, and repeating a wrong password can lock the account. A key may still be installed, as by cloud-init. */
 const PERMANENT: ReadonlySet<ErrorCode | undefined> = new Set([
@@ -85,10 +85,8 @@ export async function firstLogin(
 }
 
 function unanswered(seconds: number | undefined): PlayError {
-  return new PlayError({
-    kind: 'unreachable',
+  return unreachableError(`the login did not finish within ${seconds} s`, {
     code: 'connection-timeout',
-    what: `the login did not finish within ${seconds} s`,
     next: 'check that the host is up and runs sshd, or raise waitForLogin (--wait-for-login)',
   });
 }

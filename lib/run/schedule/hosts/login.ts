@@ -3,7 +3,7 @@ import type { HostSession } from '../../../host/session.ts';
 import type { Value } from '../../../inventory/inventory.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
 import type { Login } from '../../../model/flow/confirmation.ts';
-import { asPlayError, PlayError } from '../../../util/errors.ts';
+import { asPlayError, failedError, type PlayError } from '../../../util/errors.ts';
 import { sh } from '../../../util/sh.ts';
 import { absolutePath } from '../../../util/working-directory.ts';
 import { becomeUser } from '../../prepare/become.ts';
@@ -39,7 +39,7 @@ export async function logIn(
     const session = await running.pool.anew(target.host, become, seconds);
     const [answer] = await session.ask([{ script: sh`:` }], { seconds });
     if (typeof answer === 'object') return session;
-    return new PlayError({ kind: 'failed', what: 'the shell does not answer' });
+    return failedError('the shell does not answer');
   } catch (thrown) {
     running.options.signal?.throwIfAborted();
     return asPlayError(thrown, 'failed');

@@ -13,7 +13,7 @@ import { FailedTurns } from '../../../model/handler-turns.ts';
 import type { Listener } from '../../../model/results/events.ts';
 import { pendingTimers } from '../../../undo/confirmed/pending.ts';
 import { customStore } from '../../../undo/store/location.ts';
-import { asPlayError, PlayError } from '../../../util/errors.ts';
+import { asPlayError, type PlayError, unreachableError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { recordPrintedOutput } from '../../../util/secrets/printed-output.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
@@ -154,7 +154,7 @@ export class Pool {
     const { connect, redactor, author, run } = this.#options;
     const late = new AbortController();
     const what = `the login timed out after ${seconds} s`;
-    const timer = setTimeout(() => late.abort(new PlayError({ kind: 'unreachable', what })), seconds * 1000);
+    const timer = setTimeout(() => late.abort(unreachableError(what)), seconds * 1000);
     const signal = AbortSignal.any([late.signal, run.signal ?? late.signal]);
     const connection = await connect(host, signal).finally(() => clearTimeout(timer));
     const options = { become, author, signal: run.signal, probeSeconds: seconds };

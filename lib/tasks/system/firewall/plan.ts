@@ -1,4 +1,4 @@
-import { PlayError } from '../../../util/errors.ts';
+import { failedError } from '../../../util/errors.ts';
 import { Draft } from './draft.ts';
 import { attribute, parseRichRule, richRules } from './rich-rule.ts';
 import {
@@ -149,9 +149,7 @@ function refuseLockout({ before, after, edits, turns }: Plan): void {
   );
   if (admits(after) || !(narrows || admits(before) || (turns && after.isRunning))) return;
   const port = ssh.ports?.[0];
-  throw new PlayError({
-    kind: 'failed',
-    what: `the change would close the SSH port of this run: ${trafficText(ssh)}`,
+  throw failedError(`the change would close the SSH port of this run: ${trafficText(ssh)}`, {
     why: 'the next login would fail, so nothing was changed',
     next: narrows
       ? `connect through another port; or keep this source address allowed: firewall({ port: ${port}, from: '${ssh.from}', exclusive: true })`

@@ -5,7 +5,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { defaultRunsFolder } from '../../../../journal/folder.ts';
 import { defaultCacheDir } from '../../../../run/options.ts';
 import { Cause } from '../../../../util/cause.ts';
-import { PlayError } from '../../../../util/errors.ts';
+import { failedError, PlayError } from '../../../../util/errors.ts';
 import { orUndefined } from '../../../../util/or-undefined.ts';
 import { runSources } from '../../../../util/run-sources.ts';
 import type { Kept, Snapshot } from './snapshot.ts';
@@ -219,9 +219,7 @@ export class KeptFiles {
   }
 
   #changed(path: string): PlayError {
-    return new PlayError({
-      kind: 'failed',
-      what: `${this.#inner(path)} has changed on the worker since the run began`,
+    return failedError(`${this.#inner(path)} has changed on the worker since the run began`, {
       cause: new Cause('worker'),
       why: 'a run has one version of the project, and this file was not known or too large to be kept',
       next: 'run the playbook again',

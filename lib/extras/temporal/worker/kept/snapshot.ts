@@ -127,11 +127,8 @@ function linkOrCopy(from: string, to: string): void {
 }
 
 function remove(folder: string): void {
-  try {
-    fs.rmSync(folder, { recursive: true, force: true });
-  } catch {
-    // A later run removes it when it is old.
-  }
+  // After a failure, a later run removes it when it is old.
+  orUndefined(() => fs.rmSync(folder, { recursive: true, force: true }));
 }
 
 function warn(thrown: unknown): void {

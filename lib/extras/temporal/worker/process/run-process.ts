@@ -5,7 +5,7 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onAbort } from '../../../../connection/abort.ts';
 import { Cause } from '../../../../util/cause.ts';
-import { messageOf, PlayError } from '../../../../util/errors.ts';
+import { failedError, messageOf, type PlayError } from '../../../../util/errors.ts';
 import { packageRoot } from '../../../../util/package.ts';
 import { reveal } from '../../../../util/secrets/secret.ts';
 import { defaultVaultOptions } from '../../../../vault/current.ts';
@@ -111,9 +111,7 @@ export class RunProcess {
 /** The error of a run whose process is gone. @param how see {@link RunProcess.ended} */
 export function processEnded(how: string): PlayError {
   const isMemory = how === 'SIGABRT' || how === 'SIGKILL';
-  return new PlayError({
-    kind: 'failed',
-    what: `the process of the run on the worker ${workerName()} has ended with ${how}`,
+  return failedError(`the process of the run on the worker ${workerName()} has ended with ${how}`, {
     cause: new Cause('worker'),
     next: `read the worker's log${isMemory ? '; the playbook may have used up the memory' : ''}`,
   });
