@@ -54,6 +54,6 @@ function fileOf(host: InventoryHost): string {
 
 /** A damaged file, or one of another version, counts as missing. */
 function parsed(text: string): Cached | undefined {
-  const value = orUndefined(() => JSON.parse(text) as Cached | null);
+  const value = orUndefined(() => JSON.parse(text) as (Cached & { readonly version: unknown }) | null);
   return value?.version === VERSION ? value : undefined;
 }

@@ -1,5 +1,4 @@
-import { Cause, causeOf } from '../../util/cause.ts';
-import { failedError, PlayError } from '../../util/errors.ts';
+import { Cause, causeOf, failedError, PlayError } from '../../util/errors.ts';
 import type { BecomeUser } from './become-user.ts';
 
 /** Why sudo, su or doas refused, and what to do. */

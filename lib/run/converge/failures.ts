@@ -8,8 +8,7 @@ import { explainFailure } from '../../model/script-failure.ts';
 import { HIDDEN_OUTPUT, withHiddenErrors } from '../../model/secret-output.ts';
 import type { Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
-import { causeOf } from '../../util/cause.ts';
-import { asPlayError, failedError as failed, PlayError } from '../../util/errors.ts';
+import { asPlayError, causeOf, failedError as failed, PlayError } from '../../util/errors.ts';
 import type { Outcome } from './outcome.ts';
 
 /** The default timeout of a task, in seconds. */

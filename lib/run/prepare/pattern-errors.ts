@@ -2,8 +2,7 @@ import type { Inventory } from '../../inventory/inventory.ts';
 import { partsOf } from '../../inventory/parts.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import { missingValues } from '../../model/vars/values.ts';
-import { causeOf } from '../../util/cause.ts';
-import { PlayError } from '../../util/errors.ts';
+import { causeOf, PlayError } from '../../util/errors.ts';
 import type { Mistakes } from '../../util/mistakes.ts';
 
 /** Returns a function that matches a pattern of the playbook, or notes its mistake. A group that many plays miss is one mistake. */

@@ -8,8 +8,7 @@ import { openPlaybook } from '../../../load/load-playbook.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import { type Opening, openJob } from '../../../request/job.ts';
 import { settle } from '../../../request/sources.ts';
-import { causeOf } from '../../../util/cause.ts';
-import { errorsIn, PlayError } from '../../../util/errors.ts';
+import { causeOf, errorsIn, PlayError } from '../../../util/errors.ts';
 import type { TemporalOptions } from '../options.ts';
 import { serverOf } from '../sdk.ts';
 

@@ -1,7 +1,6 @@
 import { exitCodeOf } from '../../../model/results/exit-code.ts';
 import { lastEvents } from '../../../run/emit.ts';
-import { causeOf } from '../../../util/cause.ts';
-import { asPlayError, PlayError } from '../../../util/errors.ts';
+import { asPlayError, causeOf, PlayError } from '../../../util/errors.ts';
 import { OtherCode } from '../fingerprint.ts';
 import type { Failure } from '../protocol.ts';
 import { seal } from '../sealed.ts';
