@@ -1,8 +1,7 @@
 // Performs an opened job and shows it. `ts-play attach` shares this code with the commands that run a playbook.
 import type { RequestContext } from '../job/check-request.ts';
 import type { Job } from '../job/job.ts';
-import type { RequestResult } from '../job/perform.ts';
-import { perform } from '../job/perform.ts';
+import { perform, type RequestResult } from '../job/perform.ts';
 import { expectedDurations } from '../journal/expected.ts';
 import { isAnsiblePlaybook } from '../load/find-playbook.ts';
 import type { RunEvent } from '../model/results/events.ts';
@@ -18,8 +17,7 @@ import type { RunFlags } from './context.ts';
 import { terminalForAnsible, warningsReporter } from './process/ansible-terminal.ts';
 import { printError } from './process/failed.ts';
 import { writeErr } from './process/terminal.ts';
-import type { ReportedOptions } from './reported.ts';
-import { reported } from './reported.ts';
+import { type ReportedOptions, reported } from './reported.ts';
 
 /** In what a command differs from others that run a playbook. */
 export interface RunCommand

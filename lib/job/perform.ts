@@ -6,8 +6,7 @@ import type { RunRequest } from '../model/results/run-request.ts';
 import { eventError, lastEvents, redacting } from '../run/emit.ts';
 import type { RunOptions } from '../run/options.ts';
 import { prepareRun } from '../run/prepare/prepare.ts';
-import type { RunResult } from '../run/result.ts';
-import { resultOf } from '../run/result.ts';
+import { type RunResult, resultOf } from '../run/result.ts';
 import { execute } from '../run/run.ts';
 import { unbegunEvents } from '../run/stop.ts';
 import { setUnfinishedLookup } from '../undo/record/unfinished.ts';
@@ -19,8 +18,7 @@ import { processPath } from '../util/working-directory.ts';
 import type { Executor, RequestContext } from './check-request.ts';
 import { hider, storedRequest } from './hidden.ts';
 import type { Job } from './job.ts';
-import type { Recorded } from './records.ts';
-import { recordsOf } from './records.ts';
+import { type Recorded, recordsOf } from './records.ts';
 
 /** The result of a run, and what was written about it. */
 export interface RequestResult extends RunResult, Recorded {}

@@ -10,8 +10,7 @@ import { playbookEvaluation } from '../util/playbook-evaluation.ts';
 import { findPlaybook, isAnsiblePlaybook, isCollectionPlaybook, shippedPlaybook } from './find-playbook.ts';
 import { importCode } from './import-code.ts';
 import { withTypes } from './load-code.ts';
-import type { ShippedModules } from './loader.ts';
-import { loader } from './loader.ts';
+import { loader, type ShippedModules } from './loader.ts';
 import { misspeltVars } from './misspelt-vars.ts';
 import { textMistakes } from './source/text-mistakes.ts';
 

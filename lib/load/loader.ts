@@ -1,5 +1,4 @@
-import type { PlayError } from '../util/errors.ts';
-import { inputError } from '../util/errors.ts';
+import { inputError, type PlayError } from '../util/errors.ts';
 import { orInterrupted } from '../util/interrupt.ts';
 import { perRun } from '../util/run-scope.ts';
 

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { Place } from '../util/errors.ts';
-import { isError } from '../util/errors.ts';
+import { isError, type Place } from '../util/errors.ts';
 import { didYouMean } from '../util/text/nearest.ts';
 import type { TsconfigLookup } from '../util/tsconfig/read.ts';
 

@@ -1,5 +1,6 @@
 import type { PlayError } from '../util/errors.ts';
 import type { Script } from '../util/sh.ts';
+import type { ChangedText } from '../util/text/diff.ts';
 import type { PositiveNumber } from './arguments/scalars.ts';
 import type { ObjectShape } from './arguments/shape.ts';
 import type { Call } from './call.ts';
@@ -31,19 +32,7 @@ export interface Change {
   /** The wanted state. Never a secret. */
   readonly to?: string | undefined;
   /** The complete texts for `--diff`. Left out for secrets and binary content. */
-  readonly text?:
-    | {
-        readonly before: string;
-        readonly after: string;
-        readonly path?: string;
-        /** Show `***` for the lines that stay: the playbook does not know them, and they may be secret. */
-        readonly hidesContext?: boolean;
-        /** The old text is not world-readable, so the values in removed lines are masked. */
-        readonly isPrivate?: boolean;
-        /** @internal Both texts already have `***` for everything that may be secret. */
-        readonly isMasked?: boolean;
-      }
-    | undefined;
+  readonly text?: ChangedText | undefined;
 }
 
 /** A local file that is sent to the host before the apply script runs. */

@@ -1,6 +1,5 @@
 /** The views of the command line. A reporter shows one run, by default on the streams of the process. */
-import type { Kinds } from '../util/kinds.ts';
-import { callback, checkKinds, flag, having } from '../util/kinds.ts';
+import { callback, checkKinds, flag, having, type Kinds } from '../util/kinds.ts';
 import { adHocReporter as adHoc } from './ad-hoc.ts';
 import { driftReporter as drift } from './drift.ts';
 import { jsonReporter as json } from './json.ts';

@@ -1,6 +1,5 @@
 import { inPlaybook } from '../inventory/vars/templates.ts';
-import type { RequestContext } from '../job/check-request.ts';
-import { checkRequest } from '../job/check-request.ts';
+import { checkRequest, type RequestContext } from '../job/check-request.ts';
 import type { Job } from '../job/job.ts';
 import { optionsOf, withVars } from '../job/options.ts';
 import { findPlaybook, isAnsiblePlaybook, playbookFolder } from '../load/find-playbook.ts';
@@ -12,8 +11,7 @@ import { earlierRuns, withEarlierRuns } from '../run/prepare/earlier-runs.ts';
 import { inputError } from '../util/errors.ts';
 import { readAll } from '../util/mistakes.ts';
 import { finishedBy } from './resume.ts';
-import type { Settled, Sources } from './sources.ts';
-import { readSources, restoredVars, settle } from './sources.ts';
+import { readSources, restoredVars, type Settled, type Sources, settle } from './sources.ts';
 
 /** How to open a request. */
 export interface Opening

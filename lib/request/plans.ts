@@ -9,8 +9,7 @@ import { earlierStages } from '../saved-plan/earlier-stages.ts';
 import { planAt, readPlan, refuseOtherSources } from '../saved-plan/file.ts';
 import { inputError } from '../util/errors.ts';
 import { processPath } from '../util/working-directory.ts';
-import type { Opening } from './job.ts';
-import { openJob } from './job.ts';
+import { type Opening, openJob } from './job.ts';
 import { requestOf } from './stored.ts';
 
 /** What `apply` may change of its plan's request. The plan decides on the playbook and on its tasks. */

@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Inventory, Vars } from '../inventory/inventory.ts';
 import { publicVars } from '../inventory/vars/decrypted-strings.ts';
-import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
-import { parseExtraVars } from '../inventory/vars/extra-vars.ts';
+import { type ExtraVars, parseExtraVars } from '../inventory/vars/extra-vars.ts';
 import { duplicateKeys } from '../inventory/yaml/duplicate-keys.ts';
 import type { RequestContext } from '../job/check-request.ts';
 import { isHidden } from '../job/hidden.ts';

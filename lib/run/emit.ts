@@ -1,8 +1,7 @@
 import type { EventError, Listener, RunEvent } from '../model/results/events.ts';
 import { exitCodeOf } from '../model/results/exit-code.ts';
 import { describePlace, errorsIn, MOST_ERRORS, type PlayError, sourceLine } from '../util/errors.ts';
-import type { Redactor } from '../util/secrets/redact.ts';
-import { jsonWithoutSecrets, maskedMessage } from '../util/secrets/redact.ts';
+import { jsonWithoutSecrets, maskedMessage, type Redactor } from '../util/secrets/redact.ts';
 import { errorIn } from './summary.ts';
 
 /**

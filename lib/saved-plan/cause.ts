@@ -8,8 +8,7 @@ import { INPUTS, keyedHash, UNASSESSED } from '../run/predict/basis.ts';
 import { failedError, type PlayError, type Trouble } from '../util/errors.ts';
 import { groupBy } from '../util/group-by.ts';
 import { orUndefined } from '../util/or-undefined.ts';
-import type { Difference } from './compare.ts';
-import { isSameTask } from './compare.ts';
+import { type Difference, isSameTask } from './compare.ts';
 import { wantOf } from './versions/want.ts';
 
 const NEW_PLAN = 'make a new plan';

@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
-import type { Sources } from '../../request/sources.ts';
-import { readSources, settle } from '../../request/sources.ts';
+import { readSources, type Sources, settle } from '../../request/sources.ts';
 import type { RunFlags } from '../context.ts';
 import { runProgram } from '../options/program.ts';
 import { requestFields } from '../options/request.ts';

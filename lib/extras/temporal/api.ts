@@ -1,5 +1,4 @@
-import type { RequestContext } from '../../job/check-request.ts';
-import { checkContext } from '../../job/check-request.ts';
+import { checkContext, type RequestContext } from '../../job/check-request.ts';
 import { perform, performOpened, type RequestResult } from '../../job/perform.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
 import { asRun } from '../../run/as-run.ts';

@@ -8,8 +8,7 @@ import { sh } from '../../util/sh.ts';
 import { assess, reassess } from './assess.ts';
 import { expand } from './continuation.ts';
 import { cutShort, failed } from './failures.ts';
-import type { Outcome } from './outcome.ts';
-import { NOT_CONFIRMED, OK } from './outcome.ts';
+import { NOT_CONFIRMED, OK, type Outcome } from './outcome.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
 

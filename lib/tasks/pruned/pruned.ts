@@ -4,16 +4,14 @@ import { defineTask } from '../../model/define-task.ts';
 import type { PrunedBlock } from '../../model/flow/pruning.ts';
 import { isUnmade } from '../../model/flow/renewal.ts';
 import { asHandler } from '../../model/flow/task-handler.ts';
-import type { TaskList } from '../../model/flow/task-list.ts';
-import { flatTasks } from '../../model/flow/task-list.ts';
+import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
 import type { Handler, Task, TaskHandler } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { sha256Of } from '../../util/sha256.ts';
 import { validateName } from '../support/names.ts';
 import { requireRemovable } from './items.ts';
 import { StepPruner } from './pruner.ts';
-import type { Records } from './records.ts';
-import { recordsFact } from './records.ts';
+import { type Records, recordsFact } from './records.ts';
 
 /** A list of tasks whose resources are removed when they leave the list. */
 export interface Pruned {

@@ -74,13 +74,9 @@ function named(given: string): readonly [string, number] {
   return /^\d+$/.test(given) ? ['', Number(given)] : [given, given === 'root' ? 0 : -1];
 }
 
-/** The attributes with an octal mode, for a path that has the bits `before`, or would get them by default. */
-export function withOctalMode(
-  { owner, group, mode }: Attributes,
-  before: number,
-  isDirectory = false,
-): Attributes {
-  return { owner, group, mode: octal(mode === undefined ? before : modeAfter(mode, before, isDirectory)) };
+/** The attributes with an octal mode, for a file that has the bits `before`, or would get them by default. */
+export function withOctalMode({ owner, group, mode }: Attributes, before: number): Attributes {
+  return { owner, group, mode: octal(mode === undefined ? before : modeAfter(mode, before, false)) };
 }
 
 /** Sets the attributes of `target`, a quoted shell word; undefined if none are given. */
