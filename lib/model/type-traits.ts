@@ -32,6 +32,10 @@ const TRAITS = {
   isExpansion: ['expansion'],
   /** `ts-play undo` has made it from a record. */
   isUndo: ['undo'],
+  // These may affect the next login.
+  changesFirewall: ['firewall'],
+  changesKeys: ['authorizedKey'],
+  changesGroup: ['group'],
 } satisfies Record<string, readonly string[]>;
 
 /**

@@ -1,5 +1,7 @@
 // Tells whether a change may make the next login fail.
+
 import { notified } from '../../model/handler.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { TaskChange } from '../engine.ts';
 import type { Footprint } from '../record/footprint.ts';
@@ -18,8 +20,8 @@ const VALUES = /^(?:rules of (?:ufw|firewalld)|kernel setting net\.)/;
 export function canAffectLogin({ task, apply, paths }: TaskChange & Footprint, user: string): boolean {
   return (
     paths.some(({ path }) => PATHS.test(path)) ||
-    (task.always && task.type !== 'undo' && COMMANDS.test(String(apply.script))) ||
-    task.type === 'firewall' ||
+    (task.always && !hasTrait(task, 'isUndo') && COMMANDS.test(String(apply.script))) ||
+    hasTrait(task, 'changesFirewall') ||
     (task.resources ?? []).some(
       ({ kind, id }) => (kind === 'service' && SERVICES.test(id)) || (kind === 'user' && id === user),
     )
@@ -29,12 +31,12 @@ export function canAffectLogin({ task, apply, paths }: TaskChange & Footprint, u
 /** The wider test of strict level 3. It includes the user's tasks whose effects are unknown, such as commands and packages. */
 export function isGuarded(change: TaskChange & Footprint, user: string, isSelfContained: boolean): boolean {
   const { task, apply, paths } = change;
-  const handlers = task.type === 'handler' ? [task.title] : notified(task).map(({ name }) => name);
+  const handlers = hasTrait(task, 'isHandler') ? [task.title] : notified(task).map(({ name }) => name);
   if (apply.restartSeconds !== undefined) return false;
   return (
     handlers.some((name) => canRollbackAffectLogin(name)) ||
     canAffectLogin(change, user) ||
-    task.type === 'authorizedKey' ||
+    hasTrait(task, 'changesKeys') ||
     // A task that becomes another user has no recorded paths.
     (task.resources ?? []).some(({ kind, id }) => kind === 'file' && PATHS.test(id)) ||
     // A home directory outside /home, and the startup files of the shell.
@@ -43,7 +45,7 @@ export function isGuarded(change: TaskChange & Footprint, user: string, isSelfCo
     ) ||
     (!isSelfContained &&
       task.options.on === undefined &&
-      (task.sideEffects !== undefined || task.call !== undefined || task.type === 'group'))
+      (task.sideEffects !== undefined || task.call !== undefined || hasTrait(task, 'changesGroup')))
   );
 }
 
