@@ -1,4 +1,7 @@
 import type { Play } from '../play.ts';
 
-/** For a play whose order is known only at its start: the priority of each host. A higher number goes first. */
-export const hostPriorities = new WeakMap<Play, (host: string) => number>();
+/** A symbol, so that copies of the play have it too. */
+export const HOST_PRIORITY = Symbol('host priority');
+
+/** A play whose order is known only at its start. A host with a higher number goes first. */
+export type PrioritizedPlay = Play & { readonly [HOST_PRIORITY]?: (host: string) => number };

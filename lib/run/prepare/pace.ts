@@ -1,5 +1,5 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import { hostPriorities } from '../../model/flow/host-priority.ts';
+import { HOST_PRIORITY, type PrioritizedPlay } from '../../model/flow/host-priority.ts';
 import type { HostOrder, Play } from '../../model/play.ts';
 import { inputError, type PlayError } from '../../util/errors.ts';
 
@@ -37,8 +37,8 @@ export function paceOf(hosts: readonly InventoryHost[], play: Play): Pace {
 }
 
 /** Reorders the batches at the start of a play that has priorities. */
-export function prioritized<P extends Pace & { readonly play: Play }>(planned: P): P {
-  const priority = hostPriorities.get(planned.play);
+export function prioritized<P extends Pace & { readonly play: PrioritizedPlay }>(planned: P): P {
+  const priority = planned.play[HOST_PRIORITY];
   if (!priority) return planned;
   const hosts = planned.batches.flat().sort((a, b) => priority(b.name) - priority(a.name));
   return { ...planned, batches: batches(hosts, planned.play) };

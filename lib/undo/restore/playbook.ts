@@ -1,5 +1,5 @@
 // The entry point for restoring: `ts-play undo` is an ordinary playbook.
-import { hostPriorities } from '../../model/flow/host-priority.ts';
+import { HOST_PRIORITY, type PrioritizedPlay } from '../../model/flow/host-priority.ts';
 import { playSteps } from '../../model/operation.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import type { Task } from '../../model/task.ts';
@@ -50,13 +50,13 @@ export function undoPlays(
     if (serial === undefined)
       return playOf(name, 'undo', target, (context) => prepare(context).then(() => restore(context)));
     // The choice of the run and the approval concern all hosts, so they come before the first batch.
-    const batches: Play = {
+    const batches: PrioritizedPlay = {
       ...playOf(name, 'undo', target, restore),
       serial,
       order: 'sorted',
       anyErrorsFatal: true,
+      [HOST_PRIORITY]: (host) => rollback().urgency.get(host) ?? 0,
     };
-    hostPriorities.set(batches, (host) => rollback().urgency.get(host) ?? 0);
     return [reading(`prepare ${name}`, target, prepare), batches];
   });
   return { name: 'undo', plays: [...readingPlays.slice(1), ...plays] };
