@@ -1,5 +1,4 @@
 import { isSharedOnce } from '../../model/flow/with-result.ts';
-import { isHandlerTask } from '../../model/handler.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 
@@ -73,11 +72,6 @@ export function unsharedResult(source: Task, tasks: readonly Task[]): string | u
 }
 
 function isChanging(task: Task): boolean {
-  return !(
-    task.say ||
-    task.wait ||
-    hasTrait(task, 'isCheck') ||
-    hasTrait(task, 'isFlush') ||
-    isHandlerTask(task)
-  );
+  if (task.say || task.wait) return false;
+  return !hasTrait(task, 'isCheck') && !hasTrait(task, 'isFlush') && !hasTrait(task, 'isHandler');
 }
