@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { becomeError } from '../../../lib/host/become/become-error.ts';
 import type { BecomeUser } from '../../../lib/host/become/become-user.ts';
 import { HostSession } from '../../../lib/host/session.ts';
 import type { InventoryHost } from '../../../lib/inventory/inventory.ts';

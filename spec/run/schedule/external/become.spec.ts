@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { becomeError } from '../../../../lib/host/become/become-error.ts';
 import type { RelayOptions } from '../../../../lib/host/session-options.ts';
 import { PlayError, sh } from '../../../../lib/index.ts';
 import { relayAs } from '../../../../lib/run/schedule/external/relay-as.ts';
@@ -45,8 +46,9 @@ describe("the shell for another program's command with become", () => {
 
   it('is the login shell if sudo rejects a shell, but not after a wrong password or another error', async () => {
     const failure = (what: string) => new PlayError({ kind: 'failed', code: 'become-failed', what });
+    const wrong = becomeError({ user: 'root' }, 'Sorry, try again.', 1);
     assert.equal(await route(sudo, { error: failure('no terminal') }), 'login:root,login:root');
-    for (const error of [failure('wrong password'), new PlayError({ kind: 'unreachable', what: 'lost' })])
+    for (const error of [wrong, new PlayError({ kind: 'unreachable', what: 'lost' })])
       await assert.rejects(route(sudo, { error }), error);
   });
 });
