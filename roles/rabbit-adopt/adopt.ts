@@ -144,16 +144,14 @@ function clusterVars(live: Live, source: string): readonly Line[] {
 function failoverOf({ installations }: Seen, host: string): readonly Line[] {
   const from = installations.get(host)?.read.find((path) => path.endsWith(`/${FAILOVER_FILE}`));
   const [script = '', ...words] = installations.get(host)?.watchdog ?? [];
-  const seconds = words.flatMap((word) => /^exclusive=(\d+)$/.exec(word)?.[1] ?? []);
   return [
     ...(from === undefined ? [] : [{ name: 'rabbit_failover', value: 'fast', from }]),
     ...(words.includes('clients') ? [{ name: 'rabbit_client_failover', value: true, from: script }] : []),
     ...(words.includes('proxies') ? [{ name: 'rabbit_watchdog_peers', value: 'proxies', from: script }] : []),
-    ...seconds.map((value) => ({
-      name: 'rabbit_watchdog_exclusive_seconds',
-      value: Number(value),
-      from: script,
-    })),
+    ...words.flatMap((word) => {
+      const [timer, seconds] = word.split('=');
+      return seconds ? { name: `rabbit_watchdog_${timer}_seconds`, value: Number(seconds), from: script } : [];
+    }),
   ];
 }
 

@@ -36,7 +36,7 @@ export interface InitialMembers {
 
 /**
  * How many members a new quorum queue gets. The setting also covers queues outside the replication policy, so it is never below
- * RabbitMQ's default. An operator's own value stays.
+ * RabbitMQ's default. An operator's own value stays, and so does ours if the inventory leaves the policies alone, as after adopt.ts.
  */
 export function initialMembersOf(
   host: RoleHost<Vars>,
@@ -45,8 +45,9 @@ export function initialMembersOf(
 ): InitialMembers {
   if (files?.hasOwnMembers || lineOf(host, 'quorum_queue.initial_cluster_size'))
     return { args: '', tasks: [] };
-  const wanted = host.vars.rabbit_config_replicate_new_queues ? wantedMembers(playHosts) : undefined;
-  const count = Math.max(wanted ?? 0, USUAL_MEMBERS);
+  const wanted = wantedMembers(playHosts);
+  const managed = host.vars.rabbit_config_replicate_new_queues ? wanted : 0;
+  const count = Math.max((wanted === undefined ? files?.members : managed) ?? 0, USUAL_MEMBERS);
   const args = count > USUAL_MEMBERS ? ` -rabbit quorum_cluster_size ${count}` : '';
-  return { args, tasks: args || files?.hasMembers ? [initialMembers({ count })] : [] };
+  return { args, tasks: args || files?.members ? [initialMembers({ count })] : [] };
 }

@@ -48,8 +48,8 @@ export interface PartitionFiles {
   readonly written?: readonly string[];
   /** Whether rabbitmq.conf sets `default_queue_type`. */
   readonly hasQueueType?: true;
-  /** Whether our start arguments set the members of new quorum queues. */
-  readonly hasMembers?: true;
+  /** The members of new quorum queues, if our start arguments set them. */
+  readonly members?: number;
   /** Whether something else sets them. */
   readonly hasOwnMembers?: true;
 }
@@ -76,7 +76,7 @@ if [ -f ${REJOIN} ]; then echo rejoin=yes; fi
 if [ -f ${CLIENT_WATCHDOG} ]; then echo client-watchdog; fi
 ${printWritten(sh`"$c" "$a"`)}
 if grep -qs '^default_queue_type' "$c"; then echo queue-type; fi
-if grep -qs 'quorum_cluster_size.* # ts-play' ${ENV}; then echo members; fi
+sed -nE 's/.*quorum_cluster_size ([0-9]+).* # ts-play.*/members=\\1/p' ${ENV} 2>/dev/null
 if grep -qs ${`^[^#]*${TICK_KEY}`} "$e"; then echo "env-tick=$e"; fi
 # shellcheck disable=SC2086
 if grep -hsE '^[^#%]*(quorum_queue[.]initial|quorum)_cluster_size' "$c" $d "$a" "$e" | grep -qv ' # ts-play'; then echo own-members; fi
@@ -124,7 +124,7 @@ function parse({ stdout }: Reply): PartitionFiles {
     ...(env === undefined ? {} : { env }),
     ...(written.length === 0 ? {} : { written }),
     ...(lines.includes('queue-type') ? { hasQueueType: true } : {}),
-    ...(lines.includes('members') ? { hasMembers: true } : {}),
+    ...(after('members') && { members: Number(after('members')) }),
     ...(lines.includes('own-members') ? { hasOwnMembers: true } : {}),
     ...(main === undefined ? {} : { main }),
     ...(advanced === undefined ? {} : { advanced }),

@@ -1,14 +1,14 @@
 %% Ends the client connections of a dead host, such as a proxy, so that their unacknowledged messages are delivered again.
 %% A short heartbeat or TCP_USER_TIMEOUT would also drop busy consumers, and the kernel's settings would affect SSH.
 -module(silent_peers).
--export([step/2, is_silent/1, restore/0]).
+-export([step/3, is_silent/2, restore/0]).
 
 %% Peers are names or addresses, or `all`. With very many connections, the pause grows to limit the CPU time.
-step(Peers, Round) ->
+step(Peers, Seconds, Round) ->
     [put(Peer, Found) || is_list(Peers), Round rem 60 =:= 0, Peer <- Peers, [_ | _] = Found <- [resolve(binary_to_list(Peer))]],
     Addresses = if is_list(Peers) -> lists:flatten([get(Peer) || Peer <- Peers]); true -> all end,
-    {Microseconds, Closed} = timer:tc(fun() -> sweep(clients:sockets(), Addresses) end),
-    [watchdog_log:add("closing connections from ~s, which has not answered for 10 s", [inet:ntoa(Each)]) || Each <- lists:usort(Closed)],
+    {Microseconds, Closed} = timer:tc(fun() -> sweep(clients:sockets(), Addresses, Seconds) end),
+    [watchdog_log:add("closing connections from ~s, which has not answered for ~b s", [inet:ntoa(Each), Seconds]) || Each <- lists:usort(Closed)],
     timer:sleep(max(0, min(Microseconds div 50, length(erlang:ports())) - 1000)),
     [error({cannot_resolve_proxy, Peer}) || is_list(Peers), Peer <- Peers, get(Peer) =:= undefined],
     Round + 1.
@@ -21,10 +21,10 @@ resolve(Name) ->
     Found ++ [inet:ipv4_mapped_ipv6_address(Each) || {_, _, _, _} = Each <- Found].
 
 %% The raw options are Linux's TCP_KEEPIDLE (4), TCP_KEEPINTVL (5) and TCP_INFO (11).
-sweep(Sockets, Addresses) ->
+sweep(Sockets, Addresses, Seconds) ->
     [Address || {Socket, Address} <- Sockets, Addresses =:= all orelse lists:member(Address, Addresses),
      case inet:getopts(Socket, [{raw, 6, 4, 4}, {raw, 6, 11, 60}]) of
-         {ok, [{raw, _, _, <<5:32/native>>}, {raw, _, _, Info}]} -> is_silent(Info) andalso gen_tcp:shutdown(Socket, read) =:= ok;
+         {ok, [{raw, _, _, <<5:32/native>>}, {raw, _, _, Info}]} -> is_silent(Info, Seconds) andalso gen_tcp:shutdown(Socket, read) =:= ok;
          _ -> probe(Socket, 5, 1), false
      end].
 
@@ -35,6 +35,6 @@ probe(Socket, Idle, Interval) ->
 restore() ->
     [probe(Socket, 7200, 75) || {Socket, _} <- clients:sockets(), {ok, [{_, _, _, <<5:32/native>>}]} <- [inet:getopts(Socket, [{raw, 6, 4, 4}])]].
 
-%% Whether the peer's kernel has acknowledged nothing for ten seconds, despite several attempts.
-is_silent(<<_:16, Retransmits, Probes, _:52/binary, SinceAck:32/native>>) ->
-    Retransmits + Probes >= 3 andalso SinceAck >= 10000.
+%% Whether the peer's kernel has acknowledged nothing for these seconds, despite several attempts.
+is_silent(<<_:16, Retransmits, Probes, _:52/binary, SinceAck:32/native>>, Seconds) ->
+    Retransmits + Probes >= 3 andalso SinceAck >= Seconds * 1000.

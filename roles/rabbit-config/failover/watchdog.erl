@@ -51,7 +51,7 @@ store(_, Before) ->
 
 %% Each has a name, the milliseconds between its rounds, when it applies, its function, and its first state.
 jobs(#{<<"partitions">> := Partitions, <<"clients">> := Clients, <<"peers">> := Peers} = Options, Series, Store) ->
-    Patience = maps:get(<<"exclusive">>, Options, 10),
+    [Patience, Silence] = [maps:get(Timer, Options, 10) || Timer <- [<<"exclusive">>, <<"silent">>]],
     IsMnesia = Store =:= mnesia,
     [{rejoin, 250, always, fun rejoin_loop:step/1, []} || Partitions, IsMnesia] ++ [Job || Clients, {true, Job} <- [
         {IsMnesia, {paused, 500, always, fun paused:step/1, []}},
@@ -59,7 +59,7 @@ jobs(#{<<"partitions">> := Partitions, <<"clients">> := Clients, <<"peers">> := 
         {not IsMnesia, {isolation, 500, running, fun isolation:step/1, 0}},
         {not IsMnesia, {stranded, 1000, running, fun(Counts) -> stranded:step(Patience, Counts) end, #{}}},
         {Series >= [3, 10], {dead_letter_workers, 1000, running, fun dead_letter_workers:step/1, {[], [], 0}}},
-        {Peers =/= [], {silent_peers, 1000, running, fun(Round) -> silent_peers:step(Peers, Round) end, 0}}]].
+        {Peers =/= [], {silent_peers, 1000, running, fun(Round) -> silent_peers:step(Peers, Silence, Round) end, 0}}]].
 
 %% An error is expected only if the broker has stopped during the round.
 run({Name, Pause, When, Step, Initial} = Job, State, Failures) ->

@@ -23,6 +23,7 @@ import {
   isWatchdogAllowed,
   WATCHDOG,
   WATCHDOG_HEADER,
+  WATCHDOG_TIMERS,
   type WatchdogOptions,
 } from '../../domain/settings/watchdog.ts';
 import { keptLast } from '../env-order.ts';
@@ -99,16 +100,19 @@ export function watchdogTasks(
   const partitions = isAllowed && (isFast || (pauses ?? (hadPartitions && !wasFast)));
   const clients = isAllowed && hasClientFailover(host);
   const isLimited = clients && isLimitedToProxies(host);
-  const exclusive = clients ? host.setting(joinSettings, 'rabbit_watchdog_exclusive_seconds') : undefined;
+  const timers = WATCHDOG_TIMERS.flatMap((name) => {
+    const seconds = clients && host.setting(joinSettings, `rabbit_watchdog_${name}_seconds`);
+    return seconds ? [[name, seconds] as const] : [];
+  });
   const options: WatchdogOptions = {
     partitions,
     clients,
     peers: isLimited ? proxies.map(({ address }) => address).sort() : 'all',
-    ...(exclusive !== undefined && { exclusive }),
+    ...Object.fromEntries(timers),
   };
   const runs = partitions || clients;
   const running = watchdog(runs ? { options } : {});
-  const hasMembers = members.tasks.length > 0 || files?.hasMembers;
+  const hasMembers = members.tasks.length > 0 || files?.members;
   if (!clients && !hasMembers && !files?.hasClientWatchdog && !files?.watchdog && isFast === wasFast) {
     // An adopted broker stays as it is, and a broker that does not read our rabbitmq-env.conf gets no files.
     if (isAllowed && pauses === undefined && partitions === hadPartitions) return [];
@@ -129,7 +133,7 @@ export function watchdogTasks(
     partitions && 'partitions',
     clients && 'clients',
     isLimited && 'proxies',
-    exclusive !== undefined && `exclusive=${exclusive}`,
+    ...timers.map((timer) => timer.join('=')),
   ];
   const content = `${header.filter(Boolean).join(' ')}
 %% Managed by ts-play. rabbitmq-env.conf makes the broker run this after its boot. rabbit_watchdog: false removes it.

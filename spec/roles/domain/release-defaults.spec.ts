@@ -57,6 +57,7 @@ const SWITCHES = {
 const OF_0_4 = {
   ...SWITCHES,
   keepalived_check_interval: 1,
+  rabbit_watchdog_silent_seconds: 8,
   rabbit_watchdog_exclusive_seconds: 2,
   rabbit_config_replicate_new_queues: true,
   ha_policy_unlimited_workaround: true,

@@ -42,13 +42,17 @@ describe('rabbit_config_replicate_new_queues', () => {
   });
 
   it('returns to the default when the cluster shrinks or the variable goes', async () => {
-    assert.equal(await counts(4, ON, 'members', rabbitPartitions()), '3 -');
-    assert.equal(await counts(5, {}, 'members'), '3 -');
+    assert.equal(await counts(4, ON, 'members=5', rabbitPartitions()), '3 -');
+    assert.equal(await counts(5, {}, 'members=5'), '3 -');
+  });
+
+  it('keeps the number if the inventory leaves the policies alone, as after adopt.ts', async () => {
+    assert.equal(await counts(5, { ha_policy_mode: 'keep' }, 'members=5'), '5 5');
   });
 
   it("leaves an operator's value", async () => {
     const settings = { rabbit_config_settings: { 'quorum_queue.initial_cluster_size': '3' } };
     assert.equal(await counts(5, { ...ON, ...settings }), '- -');
-    assert.equal(await counts(5, ON, 'members\nown-members'), '- -');
+    assert.equal(await counts(5, ON, 'members=5\nown-members'), '- -');
   });
 });

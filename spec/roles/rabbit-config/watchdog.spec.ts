@@ -133,7 +133,7 @@ receive {'DOWN', _, _, _, Reason} -> {Replaced, Reason} after 20000 -> running e
       withClient(
         'amqp',
         'running',
-        `Silent_peers@step(${peers}, Silent_peers@step(${peers}, 0)), ${then},
+        `Silent_peers@step(${peers}, 10, Silent_peers@step(${peers}, 10, 0)), ${then},
 [inet:getopts(Each, [keepalive, {raw, 6, 4, 4}]) =:= {ok, [{keepalive, true}, {raw, 6, 4, <<5:32/native>>}]} || Each <- [S, C, L]] ++ [gen_tcp:recv(S, 0, 0)]`,
       );
     for (const peers of ['<<"all">>', '[<<"127.0.0.1">>]', '[<<"localhost">>]'])
@@ -173,12 +173,14 @@ receive {'DOWN', _, _, _, Reason} -> {Replaced, Reason} after 20000 -> running e
   });
 
   it('drops a peer that answers nothing, but not a busy consumer that is rarely probed', () => {
-    const info = (retransmits: number, probes: number, silence: number) =>
-      `<<1, 0, ${retransmits}, ${probes}, 0:416, ${silence}:32/native>>`;
+    const info = (retransmits: number, probes: number, silence: number, limit = 10) =>
+      `<<1, 0, ${retransmits}, ${probes}, 0:416, ${silence}:32/native>>, ${limit}`;
     assertResults('silent_peers:is_silent', {
       [info(3, 0, 10_000)]: 'true',
       [info(0, 3, 10_000)]: 'true',
       [info(5, 0, 9000)]: 'false',
+      [info(0, 3, 8000, 8)]: 'true',
+      [info(5, 0, 7900, 8)]: 'false',
       [info(0, 1, 60_000)]: 'false',
     });
   });

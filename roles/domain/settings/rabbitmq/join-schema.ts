@@ -147,7 +147,13 @@ export const vars = {
       type: 'string',
       enum: ['all', 'proxies'],
       description:
-        'The hosts whose connections a broker closes after 10 s of silence, with `rabbit_client_failover`. If it is not set, `all` applies.',
+        'The hosts whose connections a broker closes when they are silent, with `rabbit_client_failover`. If it is not set, `all` applies.',
+    },
+    rabbit_watchdog_silent_seconds: {
+      type: 'integer',
+      minimum: 8,
+      description:
+        'The seconds of silence after which a broker closes the connections of `rabbit_watchdog_peers`, and redelivers their messages. If it is not set, that takes 10 s.',
     },
     rabbit_watchdog_exclusive_seconds: {
       type: 'integer',

@@ -66,6 +66,13 @@ export const RELEASE_DEFAULTS: readonly ReleaseDefault[] = (
     },
     {
       of: joinSchema,
+      variable: 'rabbit_watchdog_silent_seconds',
+      value: 8,
+      effect: 'none',
+      purpose: "The unacknowledged messages of a lost proxy's consumers are redelivered after 8 s instead of 10 s",
+    },
+    {
+      of: joinSchema,
       variable: 'rabbit_watchdog_exclusive_seconds',
       value: 2,
       effect: 'none',
