@@ -24,7 +24,7 @@ import type {
   TaskType,
   WrittenTaskOptions,
 } from './task.ts';
-import { CUSTOM_TYPE, hasTrait } from './type-traits.ts';
+import { CUSTOM_TYPE } from './type-traits.ts';
 import { placeholderType } from './unread-source.ts';
 import { type Validated, validateTask } from './validate-task.ts';
 
@@ -37,7 +37,6 @@ export function defineTask<Want, State>(
   isCustom = false,
 ): (want: Want, options?: WrittenTaskOptions) => Task {
   const mark = isCustom && { [CUSTOM_TYPE]: declared.name };
-  const hasGuard = hasTrait({ type: declared.name }, 'hasGuard');
   function make(given: Want, givenOptions: WrittenTaskOptions = {}): Task {
     return collectingUnsetReads((read) => create(given, givenOptions, read));
   }
@@ -66,7 +65,7 @@ export function defineTask<Want, State>(
       joint: fact.joint,
       ...(fact.isPrivate && { isPrivate: true }),
     };
-    const reader = !type.argumentShape ? 'task' : hasGuard ? 'guard' : 'built-in';
+    const reader = type.argumentShape ? 'built-in' : 'task';
     const stateId = () => wholeStateId(type.name, probe);
     return renewable(make, [written, givenOptions], {
       type: type.name,

@@ -206,7 +206,10 @@ export function notifierId(role: string, handler: string, play: string, task: Ta
 function markedText(script: Script): string {
   return String(script)
     .replace(/# begin PartOf\n.*?# end PartOf\n/gs, '')
-    .replace(/if unless_code=0; (.*)then :; else unless_code=.*/s, 'if ! $1then echo unless; fi\necho asked');
+    .replace(
+      /if unless_code=0\n.*?(\(\n.*)then :; else unless_code=.*/s,
+      'if ! $1then echo unless; fi\necho asked',
+    );
 }
 
 function hash(...parts: readonly string[]): string {

@@ -222,7 +222,7 @@ export type RunEvent =
       /** In a plan: a keyed hash of the task's arguments. */
       readonly inputs?: string | undefined;
       readonly error?: EventError | undefined;
-      /** Why the status is `skipped` or `unknown`. */
+      /** Why the status is `skipped` or `unknown`. For a change of `command`, the message of its guard. */
       readonly reason?: string | undefined;
       /** In check mode: the titles of earlier tasks whose effects are not predicted, and may change this result. */
       readonly dependsOn?: readonly string[] | undefined;

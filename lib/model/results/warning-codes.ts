@@ -123,7 +123,8 @@ const RULES = {
   'lock-out': {
     level: 3,
     cause: 'A new login to the host fails after a change.',
-    declaration: "to close this login on purpose, give the play or role allow: ['lock-out']",
+    declaration:
+      "to change how you log in, put the tasks in confirmed({ login: { … }, tasks }) with the new user, port or key; to close this login on purpose, give the play or role allow: ['lock-out']",
   },
   'exposed-credential': {
     level: 3,
@@ -142,7 +143,13 @@ const RULES = {
     cause:
       'An `unless` guard or the fact of a custom task type fails, or a custom fact cannot run its program.',
     declaration:
-      "if the exit code is expected, list it in the command's unlessExitCodes or the fact's exitCodes",
+      "if the exit code is an answer, give the command these unlessExitCodes, or list it in the fact's exitCodes",
+  },
+  'failed-guard-part': {
+    level: 4,
+    cause: 'A part of an `unless` guard fails, although the guard succeeds or continues, as in `a || b`.',
+    declaration:
+      'if the error is expected, give the command these unlessExitCodes, or add 2>/dev/null to that part',
   },
   'failed-turn': {
     level: 3,

@@ -51,9 +51,8 @@ export function describeTask(event: TaskEvent, verbosity = 0): string {
 function describeEnd(event: TaskEvent, verbosity: number): string {
   const { status, error, reason } = event;
   if (error !== undefined || status === 'failed') return oneLine(taskError(event).what);
-  return status === 'changed' || status === 'would change'
-    ? describeOwnChanges(event, verbosity)
-    : oneLine(reason ?? '');
+  const changes = (status === 'changed' || status === 'would change') && describeOwnChanges(event, verbosity);
+  return [changes, oneLine(reason ?? '')].filter(Boolean).join('; ');
 }
 
 /** The part of a task's changes that its title does not state. */

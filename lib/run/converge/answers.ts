@@ -59,10 +59,14 @@ export class Answers {
   }
 
   /** Reads the state of one task now, with its own script. */
-  async alone({ task: { probe, options } }: Entry): Promise<Answer> {
-    const { script, as, isPrivate } = probe;
-    const [answer] = await this.#hosts.shell(options.on).ask([{ script, as, isPrivate }], { fresh: true });
-    return answer;
+  async alone(entry: Entry): Promise<Answer> {
+    const { probe, options } = entry.task;
+    const changes = this.#hosts.changes(options.on);
+    const answers = await this.#hosts
+      .shell(options.on)
+      .ask([{ ...probe, joint: undefined }], { fresh: true });
+    this.#keep([entry], answers, changes);
+    return answers[0];
   }
 
   /** Drops the answer for a task whose probe has changed. */

@@ -7,6 +7,7 @@ import type { Assessment, Predicted } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { resourcesBeside } from '../predict/claims.ts';
 import { refuseWithoutUser, unanswered } from './failures.ts';
+import { checkGuard } from './guards.ts';
 import { awaitsHandlers } from './pending-handlers.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
@@ -15,6 +16,8 @@ import type { Entry } from './task-list.ts';
 export async function assess(entry: Entry, step: HostStep): Promise<Assessment> {
   const assessment = await reassess(entry, step);
   checkRules(assessment, step);
+  const guard = await checkGuard(entry, step);
+  if (guard) step.warn(withDeclaration(...guard), guard[1]);
   for (const text of assessment.warnings ?? []) {
     const code = assessment.rules?.get(text) ?? 'task';
     if (code === 'failed-probe') step.warn(withDeclaration(text, code), code);

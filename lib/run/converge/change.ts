@@ -5,12 +5,12 @@ import { isRepeatable } from '../../model/resources/reversible.ts';
 import { explainFailure } from '../../model/script-failure.ts';
 import { HIDDEN_OUTPUT, maskOutput } from '../../model/secret-output.ts';
 import type { Apply, Assessment } from '../../model/task.ts';
-import { hasTrait } from '../../model/type-traits.ts';
 import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
 import { assess, checkRules, reassess } from './assess.ts';
 import { checkReversible, checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
 import { sendChange } from './groups/changes.ts';
+import { checkGuard, guardErrors, guardNote } from './guards.ts';
 import { describeChange, NOT_CONFIRMED, OK, type Outcome, skipped } from './outcome.ts';
 import { notifyHandlers } from './pending-handlers.ts';
 import type { HostStep } from './step.ts';
@@ -34,7 +34,10 @@ export async function predictChange(entry: Entry, step: HostStep): Promise<Outco
   const reason = 'it would run, and its result says whether that is a change';
   if (hasChanged) return { ...prediction.unknown(task, reason), ...known?.(assessment.changes) };
   if (prediction.isCovered(task)) return OK;
-  return prediction.changed(task, assessment, step.basis?.(assessment, task));
+  return {
+    ...prediction.changed(task, assessment, step.basis?.(assessment, task)),
+    ...guardNote(entry, step),
+  };
 }
 
 /** Runs the task's script if its probe finds a difference. */
@@ -65,12 +68,6 @@ export async function verify(entry: Entry, step: HostStep): Promise<void> {
   if (changes.length > 0) throw failed('the change ran without error, but the host still differs', { why });
 }
 
-/** The last lines that the guard of a command has written to standard error. */
-function guardErrors(entry: Entry, { answers }: HostStep): readonly string[] {
-  const answer = hasTrait(entry.task, 'hasGuard') && !entry.task.probe.isPrivate && answers.known(entry);
-  return typeof answer === 'object' ? answer.stderr.split('\n').filter(Boolean).slice(-10) : [];
-}
-
 function dependsOnProbe(entry: Entry, step: HostStep): boolean {
   // A plain script has no state. Where progress is stored before each change, taking turns would cost one write for each host.
   if (step.around && isRepeatable(entry.task)) return false;
@@ -79,9 +76,13 @@ function dependsOnProbe(entry: Entry, step: HostStep): boolean {
 
 async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Assessment): Promise<Outcome> {
   const { task } = entry;
-  if (found === undefined || (dependsOnProbe(entry, step) && step.answers.isStale(entry)))
-    return change(entry, step, finish, await reassess(entry, step));
-  checkRules(found, step);
+  if (found === undefined || (dependsOnProbe(entry, step) && step.answers.isStale(entry))) {
+    const current = await reassess(entry, step);
+    checkRules(current, step);
+    await checkGuard(entry, step);
+    return change(entry, step, finish, current);
+  }
+  const note = guardNote(entry, step);
   const assessment = await withConsequences(task, found, step.shell(task.options.on), false);
   const { changes } = assessment;
   if (changes.length === 0) return OK;
@@ -100,7 +101,7 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   checkUntil(task, reply);
   const made = changes.filter((each) => !report || each.what !== report.replaces);
   if (hasChanged !== false && hasChanged(reply))
-    return { status: 'changed', changes: [...made, ...(report?.changes ?? [])] };
+    return { status: 'changed', changes: [...made, ...(report?.changes ?? [])], ...note };
   const script = step.markers.withdraw(task);
   if (script)
     await step.answers.send(entry, { title: task.title, apply: { script }, onLine() {} }, entry.index + 1);

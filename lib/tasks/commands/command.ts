@@ -2,7 +2,7 @@ import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { FAILED_PART } from '../../model/fact-failure.ts';
+import { endOfGuard, withoutDeclaredCodes } from '../../model/guard.ts';
 import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { HIDDEN_OUTPUT } from '../../model/secret-output.ts';
 import type { Change, Pending, TaskType, WrittenTaskOptions } from '../../model/task.ts';
@@ -11,14 +11,13 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
-import { hiddenFailure } from './hidden-failure.ts';
 import { judgeOf, type ResultRules, type ScriptTask } from './result-rules.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
 interface CommandBase extends ScriptContext, ResultRules {
   /** The script, which runs with `set -eu`. */
   readonly run: Script;
-  /** The exit codes of `unless` that mean "not done", in addition to 1. Any other code means that the guard has failed. */
+  /** The exit codes of `unless`, or of a command in it, that are an answer although they are 126 or 127, or come with an error. */
   readonly unlessExitCodes?: readonly number[] | undefined;
 }
 
@@ -94,13 +93,11 @@ export const commandType: TaskType<CommandWant, CommandState> = {
         unless && removes !== undefined && sh`[ ! -e ${removes} ] && [ ! -L ${removes} ] || exit 0`,
         // Without its directory, the command can't run. In check mode, an earlier task may create the directory.
         unless && cwd !== undefined && sh`[ -d ${cwd} ] || exit 0`,
-        unless && hiddenFailure(unless, { cwd, env }),
-        unless && sh`exit "$unless_code"`,
+        unless && endOfGuard(want.unlessExitCodes),
       ),
-      exitCodes: want.unlessExitCodes,
       isPrivate: want.secret,
       parse({ stdout, stderr }) {
-        const open = stdout.split('\n').filter((line) => line !== FAILED_PART);
+        const open = withoutDeclaredCodes(stdout).split('\n');
         if (open.pop() !== 'asked')
           throw new Error(`the guard failed: ${want.secret ? HIDDEN_OUTPUT : stderr}`);
         return { open };
@@ -178,9 +175,14 @@ function openAfter(
   ];
 }
 
-/** Runs the guard in a subshell: it may call `exit`, and its output does not matter. `markedText` depends on this text. */
+/**
+ * Runs the guard in a subshell: it may call `exit`, and its output does not matter. `markedText` depends on this text. In dash,
+ * a search for a program ends with 127 instead of 1, as if the search could not run.
+ */
 function unlessProbe(unless: Script): Script {
-  return sh`if unless_code=0; (
+  return sh`if unless_code=0
+command() { case $1 in -[vV]) (unset -f command; command "$@") || return 1 ;; *) unset -f command; command "$@" ;; esac; }
+type() { (unset -f type; type "$@") || return 1; }; (
 ${unless}
 ) </dev/null >/dev/null; then :; else unless_code=$?; echo unless; fi`;
 }

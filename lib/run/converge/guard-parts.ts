@@ -1,0 +1,67 @@
+// Finds the exit codes of a guard's parts, which POSIX sh discards within `a | b`, `$(a)` and `! a`.
+import { type Script, sh } from '../../util/sh.ts';
+
+/** A command of a guard that has ended with a code other than 0. */
+export interface Part {
+  readonly code: number;
+  readonly hasPrinted: boolean;
+  /** Where the shell has discarded the code. Undefined if the guard could read it. */
+  readonly lostIn?: 'pipeline' | 'substitution' | 'negation' | undefined;
+}
+
+/** A line with the trap that wrote it, `$?`, and the codes of the last pipeline. `piped` means that its subshell writes to a pipe. */
+const STATUS = /^ts-play-status (piped-)?(next|exit) (\d+) ([\d ]+)$/;
+const SIGPIPE = 141;
+
+/**
+ * Repeats a probe in bash, and prints its standard error with status lines in between. It prints nothing on a host without bash.
+ * sudo ends with 1 for a missing program, so it is then asked for the program.
+ */
+export function withStatusLines(probe: Script): Script {
+  const traced = sh`# This script is for bash, not for POSIX sh.
+# shellcheck disable=SC3000-SC3999
+exec 2>&1 97>&1 >/dev/null
+sudo() {
+  env sudo "$@" && return; local code=$? program="$1"; [ "$1" != -u ] || program=$3
+  case $code:$program in 1:-* | 1:*=*) ;; 1:*) env sudo -n -l "$@" >/dev/null 2>&1 || code=127 ;; esac
+  return "$code"
+}
+ts_play_status() {
+  if [ "\${FUNCNAME[1]-}" = ts_play_status ]; then return 0; fi
+  local IFS=' ' piped=; if [ -p /dev/fd/1 ]; then piped=piped-; fi
+  printf '\nts-play-status %s\n' "$piped$*" >&97
+  if [ "$BASH_SUBSHELL" != "$ts_play_level" ]; then trap 'ts_play_status exit $? "\${PIPESTATUS[@]}"' EXIT; fi
+  ts_play_level=$BASH_SUBSHELL
+}
+# Without a trap on ERR, bash replaces the subshell of a substitution with its only command.
+ts_play_level=0; set -ET; trap : ERR; trap 'ts_play_status next $? "\${PIPESTATUS[@]}"' DEBUG
+${probe}`;
+  return sh`command -v bash >/dev/null && printf %s ${traced.quoted()} | bash --posix`;
+}
+
+/** A message belongs to the next pipeline that fails, and stays with its codes while functions and subshells pass them on. */
+export function partsIn(output: string): readonly Part[] {
+  const parts: Part[] = [];
+  const printed = new Set<number>();
+  let [previous, hasMessage] = [[] as readonly number[], false];
+  for (const line of output.split('\n')) {
+    const [, isPiped, trap, status, list] = STATUS.exec(line) ?? [];
+    const codes = list?.split(' ').map(Number);
+    hasMessage ||= !codes && line !== '';
+    if (!codes?.some(Boolean)) continue;
+    // Bash repeats a status before each member of the next pipeline, while the earlier members already print.
+    const isNew = `${codes}` !== `${previous}`;
+    if (hasMessage && (isNew || trap === 'exit')) {
+      for (const code of codes) printed.add(code);
+      hasMessage = false;
+    }
+    previous = codes;
+    for (const [index, code] of codes.entries()) {
+      const isDiscarded = index < codes.length - 1 || (trap === 'exit' && isPiped);
+      const discarded = isPiped ? 'substitution' : 'pipeline';
+      const lostIn = isDiscarded ? discarded : status === '0' && isNew ? 'negation' : undefined;
+      if (code !== 0 && code !== SIGPIPE) parts.push({ code, hasPrinted: false, lostIn });
+    }
+  }
+  return parts.map((part) => ({ ...part, hasPrinted: printed.has(part.code) }));
+}

@@ -1,0 +1,168 @@
+import assert from 'node:assert/strict';
+import { command, type Script, secret, sh, type Task } from '../../../lib/index.ts';
+import { eachWorld } from '../../undo/world.ts';
+
+describe('the guard of a command @ci', () => {
+  const world = eachWorld();
+  const guarded = (guard: Script, more = {}) =>
+    command({
+      run: sh`touch ${world().at('ran')}`,
+      unless: sh`[ ! -e ${world().at('ran')} ] || exit 0
+${guard}`,
+      ...more,
+    });
+  /** The exit code, whether the command has run, and the messages. */
+  async function outcome(task: Task, strict: 2 | 3 | 4): Promise<string> {
+    world().sh('rm -f ran');
+    const { exitCode, said } = await world().play([task], { strict });
+    return `${exitCode} ${world().sh('[ -e ran ] && echo ran || echo -')} ${said}`.trim();
+  }
+  const failing = (code: number) => sh`sh -c ${`echo zz-cause >&2; exit ${code}`}`;
+  const down = failing(2);
+
+  /** A guard, its failed code, and the first level that stops it. */
+  const FAULTY: readonly (readonly [Script, number, 3 | 4])[] = [
+    [sh`zz-cause`, 127, 3],
+    [sh`/etc/passwd zz-cause || ${failing(1)}`, 126, 3],
+    [down, 2, 3],
+    [sh`echo zz-cause >&2; exit 2`, 2, 3],
+    [sh`zz-cause | grep -q x`, 127, 3],
+    [sh`zz-cause | head -n 1`, 127, 3],
+    [sh`zz-cause || false`, 127, 3],
+    [sh`! zz-cause`, 127, 3],
+    [sh`! zz-cause && true`, 127, 3],
+    [sh`echo zz-cause >&2; zz-cause 2>&1 | grep -q zz-no`, 127, 3],
+    [sh`[ "$(zz-cause)" = 1 ]`, 127, 3],
+    [sh`[ "$(zz-cause)" = "" ]`, 127, 3],
+    [sh`[ -z "$(zz-cause)" ]`, 127, 3],
+    [sh`[ ! -n "$(zz-cause)" ]`, 127, 3],
+    [sh`[ "$(zz-cause pending | wc -l)" -eq 0 ]`, 127, 3],
+    [sh`count=$(zz-cause | wc -l); [ "$count" -eq 0 ]`, 127, 3],
+    [sh`set -eu; IFS=:; exec 3>/dev/null 9>/dev/null; zz-cause | grep -q x`, 127, 3],
+    [sh`(echo zz-cause ${secret("it's a secret")} >&2; exit 2) | grep -q x && true`, 2, 3],
+    [sh`${down} | grep -q x || false`, 2, 3],
+    [sh`ask() { ${down}; return $?; }; ask | grep -q x`, 2, 3],
+    [sh`(exit 2) | grep -q x || ${down} | grep -q x`, 2, 3],
+    [sh`[ -z "$(${down})" ]`, 2, 3],
+    [sh`[ -n "$(ls /zz-cause)" ]`, 2, 3],
+    [sh`[ "$(${down} | wc -l)" -eq 0 ]`, 2, 3],
+    [sh`zz-cause || true`, 127, 4],
+    [sh`zz-cause || exit 0`, 127, 4],
+    [sh`${down} || false`, 2, 4],
+    [sh`${down} | head -n 1`, 2, 4],
+    [sh`! grep -q x /zz-cause`, 2, 4],
+  ];
+  for (const [guard, code, level] of FAULTY)
+    it(`stops level ${level} at ${guard}`, async () => {
+      const message = new RegExp(
+        `^2 - the guard .* exit code ${code} \\(.*zz-cause.*unlessExitCodes: \\[${code}]`,
+        's',
+      );
+      assert.match(await outcome(guarded(guard), level), message);
+      assert.match(await outcome(guarded(guard), level === 3 ? 2 : 3), /^0 /);
+      assert.match(await outcome(guarded(guard, { unlessExitCodes: [code] }), 4), /^0 /);
+    });
+
+  for (const guard of [
+    failing(1),
+    sh`exit 3`,
+    sh`getent passwd zz-missing`,
+    sh`grep -qs x /zz-missing`,
+    sh`cmp -s /etc/passwd /zz-missing`,
+    sh`cat /zz-missing | grep -q x`,
+    sh`[ "$(cat /zz-missing)" = x ]`,
+    sh`id -nG zz-missing | grep -qw adm`,
+    sh`id zz-missing || getent passwd zz-missing`,
+    sh`getent passwd zz-missing || id zz-missing | grep -q x`,
+    sh`getent passwd zz-missing | grep -q x`,
+    sh`(echo warning >&2) | grep -q x`,
+    sh`[ -n "$(echo warning >&2)" ]`,
+    sh`echo warning >&2; yes | grep -q y && false`,
+    sh`(cd /; cat zz-missing)`,
+    sh`command -v zz-missing`,
+    sh`command -v zz-missing >/dev/null && zz-missing --version`,
+    sh`command -v sh && command cd /etc && [ "$PWD" != /etc ]`,
+    sh`type zz-missing`,
+    sh`zz-missing --version 2>&1 | grep -q 1.4`,
+  ])
+    it(`takes ${guard} for "no"`, async () => {
+      assert.equal(await outcome(guarded(guard), 4), '0 ran');
+    });
+
+  it('fails without a message if it cannot run', async () => {
+    assert.match(await outcome(guarded(sh`zz-cause >/dev/null 2>&1`), 3), /^2 - .* exit code 127, /);
+  });
+
+  it('warns below level 3', async () => {
+    assert.match(await outcome(guarded(down), 2), /^0 ran the guard .* exit code 2 \(zz-cause/);
+    assert.equal(await outcome(guarded(sh`exit 2`), 2), '0 ran');
+  });
+
+  it('offers a declaration that keeps the declared codes', async () => {
+    assert.match(await outcome(guarded(down, { unlessExitCodes: [3] }), 3), /unlessExitCodes: \[3, 2]/);
+  });
+
+  it('does not matter if creates requires the command', async () => {
+    assert.equal(await outcome(guarded(sh`zz-cause`, { creates: world().at('ran') }), 4), '0 ran');
+  });
+
+  it('does not matter to a dry run if its directory does not exist yet', async () => {
+    const task = guarded(sh`zz-cause`, { cwd: world().at('release') });
+    assert.equal((await world().change([task], { strict: 4, check: true })).said, '');
+  });
+
+  it('is repeated only from level 3, and only after an error', async () => {
+    const calls = async (guard: Script, strict: 2 | 4) => {
+      await outcome(guarded(sh`echo >>${world().at('calls')}; ${guard}`), strict);
+      return world().sh('wc -l <calls; rm calls');
+    };
+    const noisy = sh`${failing(1)} | grep -q x`;
+    assert.equal(await calls(noisy, 2), '1');
+    assert.equal(await calls(sh`echo y | grep -q x`, 4), '1');
+    assert.equal(await calls(sh`! [ -z "$(echo y)" ]`, 4), '1');
+    assert.equal(await calls(sh`zz-cause`, 4), '1');
+    assert.equal(await calls(noisy, 4), '2');
+  });
+
+  it('is not believed if its error is gone when it is repeated', async () => {
+    const once = (error: Script) => guarded(sh`rm ${world().at('down')} 2>/dev/null || exit 0; ${error}`);
+    world().sh('touch down');
+    assert.match(await outcome(once(down), 3), /^2 - .* exit code 2/);
+    world().sh('touch down');
+    assert.match(await outcome(once(sh`${down} | grep -q x`), 4), /^2 - .*zz-cause.* the other answer/);
+  });
+
+  it('is judged by its exit code on a host without bash', async () => {
+    world().sh('mkdir bin; for name in sh grep touch; do ln -s "$(command -v $name)" bin; done');
+    const run = async (guard: Script) => {
+      world().sh('rm -f ran');
+      const plays = [{ name: 'p', hosts: 'all', env: { PATH: world().at('bin') }, tasks: [guarded(guard)] }];
+      return (await world().run({ plays }, { strict: 4 })).exitCode;
+    };
+    assert.deepEqual([await run(down), await run(failing(1))], [2, 0]);
+  });
+
+  it('shows its message beside the change', async () => {
+    for (const check of [true, false]) {
+      const { events } = await world().run(
+        { plays: [{ name: 'p', hosts: 'all', tasks: [guarded(failing(1))] }] },
+        { check },
+      );
+      assert.equal(events.find((event) => event.type === 'task')?.reason, 'its guard printed: zz-cause');
+    }
+  });
+
+  it('does not skip the command in silence after an error', async () => {
+    const warning = /^0 - the guard .* holds, but printed an error \(.*zz-cause/;
+    assert.match(await outcome(guarded(sh`[ -z "$(zz-cause)" ]`), 2), warning);
+    assert.match(await outcome(guarded(sh`[ -z "$(${failing(1)})" ]`), 4), warning);
+    assert.equal(await outcome(guarded(sh`echo syntax is ok >&2`), 4), '0 -');
+  });
+
+  it('shows its standard error if it stays false, unless it is secret', async () => {
+    const unless = failing(1);
+    assert.match(await outcome(command({ run: sh`:`, unless }), 2), /still differs.*zz-cause/s);
+    assert.doesNotMatch(await outcome(command({ run: sh`:`, unless, secret: true }), 2), /zz-cause/);
+    assert.doesNotMatch(await outcome(guarded(sh`${down} | grep -q x`, { secret: true }), 4), /zz-cause/);
+  });
+});
