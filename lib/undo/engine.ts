@@ -54,5 +54,6 @@ export interface RecordedStep extends StepDeclarations {
   /** @param on the host of a delegated task */
   host(on?: string, becomesRoot?: boolean): HostLogin;
   shell(on?: string): Shell;
-  warn(text: string): void;
+  /** @param code default: `undo-record` */
+  warn(text: string, code?: 'lock-out', on?: string): void;
 }

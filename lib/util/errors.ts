@@ -134,6 +134,8 @@ brandClass(PlayError, 'error');
 type CauseName =
   | 'missing-user'
   | 'wrong-password'
+  /** The controller can no longer use a key or certificate. The subject says why. */
+  | 'lost-credential'
   | 'no-vault-password'
   | 'unknown-name'
   | 'too-much-output'

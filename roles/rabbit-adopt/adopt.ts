@@ -150,7 +150,9 @@ function failoverOf({ installations }: Seen, host: string): readonly Line[] {
     ...(words.includes('proxies') ? [{ name: 'rabbit_watchdog_peers', value: 'proxies', from: script }] : []),
     ...words.flatMap((word) => {
       const [timer, seconds] = word.split('=');
-      return seconds ? { name: `rabbit_watchdog_${timer}_seconds`, value: Number(seconds), from: script } : [];
+      return seconds
+        ? { name: `rabbit_watchdog_${timer}_seconds`, value: Number(seconds), from: script }
+        : [];
     }),
   ];
 }

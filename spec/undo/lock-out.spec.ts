@@ -1,6 +1,6 @@
 // spec/hosts/lock-outs.spec.ts has real logins.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import {
   action,
   block,
@@ -13,7 +13,9 @@ import {
   playSteps,
   type RunOptions,
   resetConnection,
+  type Script,
   sh,
+  type Task,
 } from '../../lib/index.ts';
 import { eachWorld, rewriting } from './world.ts';
 
@@ -27,7 +29,7 @@ describe('the rule lock-out @full', () => {
   const connect: RunOptions['connect'] & object = async ({ name, vars }) => {
     logins += 1;
     if (readFileSync(world().at(`.ssh/${name}`), 'utf8') === 'bad' && vars['ansible_port'] !== 2222)
-      throw new PlayError({ kind: 'unreachable', what: `${name} refused the login` });
+      throw new PlayError({ kind: 'unreachable', code: 'login-refused', what: `${name} refused the login` });
     return rewriting(world(), [['/etc/passwd /etc/shadow', '/dev/null']]);
   };
   const keys = (content: string, name = 'here', options = {}) =>
@@ -85,6 +87,39 @@ describe('the rule lock-out @full', () => {
     assert.match(said, /after "a"; the login could not be restored/);
   });
 
+  for (const [kind, handler] of Object.entries({
+    script: (script: Script) => ({ name: 'apply', script }),
+    'list of tasks': (run: Script) => ({ name: 'apply', tasks: [action({ title: 'load', run })] }),
+  }))
+    it(`tests the login after a handler that is a ${kind}, whatever its name @ci`, async () => {
+      world().sh('printf old >rules');
+      const notify = handler(sh`cat ${world().at('rules')} >${world().at('.ssh/here')}`);
+      const { exitCode, said } = await run([
+        { tasks: [file({ path: world().at('rules'), content: 'bad' }, { notify })] },
+      ]);
+      // The host can't repeat a list of tasks.
+      const expected = kind === 'script' ? 'oldold' : 'oldbad';
+      assert.deepEqual([exitCode, world().sh('cat rules .ssh/here')], [2, expected], said);
+    });
+
+  for (const [how, wrap] of Object.entries({
+    'the test': (tasks: Task[]) => tasks,
+    confirmed: (tasks: Task[]) => confirmed({ within: 20, tasks }),
+  }))
+    it(`names each key that ${how} has put back @ci`, async () => {
+      const key = (name: string) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5${name.repeat(4)} ${name}@example.com\n`;
+      writeFileSync(
+        world().at('.ssh/there'),
+        `${key('ann')}no-pty ${key('bob')}# ${key('old')}${key('eve')}`,
+      );
+      const { said, events } = await run([{ tasks: wrap([keys(key('eve'), 'there'), keys('bad')]) }]);
+      assert.deepEqual(said.match(/(?<=valid again in \S+\/there: ).*/g), [
+        'ssh-ed25519 …annannannann ann@example.com',
+        'ssh-ed25519 …bobbobbobbob bob@example.com',
+      ]);
+      if (how === 'the test') assert.match(JSON.stringify(events), /confirmed\(\{ login.*allow: /);
+    });
+
   it('only warns at level 2', async () => {
     const { exitCode, said } = await run([{ tasks: [keys('bad')] }], { strict: 2 });
     assert.deepEqual([exitCode, world().sh('cat .ssh/here')], [0, 'bad']);
@@ -102,5 +137,9 @@ describe('the rule lock-out @full', () => {
     it(`lets ${who} close the login, and does not blame a later play${who === 'a play' ? ' @ci' : ''}`, async () => {
       const { exitCode, said } = await run([play(), { tasks: [write('.ssh/b')] }]);
       assert.deepEqual([exitCode, world().sh('cat .ssh/here .ssh/b')], [0, 'bad+'], said);
+      assert.equal(
+        said.match(/a new login fails after .* permits/g)?.length,
+        who === 'confirmed' ? undefined : 1,
+      );
     });
 });

@@ -1,22 +1,26 @@
 import { randomBytes } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
+import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import PQueue from 'p-queue';
+import type { PlayError } from '../../util/errors.ts';
 import { workingDirectory } from '../../util/working-directory.ts';
 import { orAborted } from '../abort.ts';
 import type { Connection, Exit } from '../connection.ts';
 import { exitOf, shellLine } from '../remote-shell.ts';
 import { connectSpawned } from '../spawned.ts';
+import { firstLogin } from '../ssh/auth/agent-list.ts';
+import { absolute } from '../ssh/config/paths.ts';
 import { lostError } from '../ssh/loss.ts';
 import { withRetries } from '../ssh/retry.ts';
 import { type Askpass, makeAskpass } from './askpass.ts';
 import { isDropped, opensshError } from './errors.ts';
 import { withoutOwnMessage } from './own-message.ts';
-import type { OpensshTarget } from './target.ts';
+import { configuredValues, type OpensshTarget } from './target.ts';
 
 /** How many commands start at once: less than sshd's default MaxSessions, 10, of which the login uses one. */
 const MAX_COMMANDS = 8;
@@ -47,6 +51,7 @@ export async function connectOpenssh(
     await rm(folder, { recursive: true, force: true });
   };
   try {
+    await firstLogin(process.env['SSH_AUTH_SOCK']);
     askpass = await makeAskpass(target, folder);
     const env = askpass?.env;
     const login = await withRetries(() => logIn(target, folder, env, signal), {
@@ -57,8 +62,22 @@ export async function connectOpenssh(
     return sharing(target, folder, askpass, login, cleanUp);
   } catch (error) {
     await cleanUp();
-    throw error instanceof LoginFailure ? opensshError(target, error.output) : error;
+    throw error instanceof LoginFailure ? await loginError(target, error.output) : error;
   }
+}
+
+async function loginError(target: OpensshTarget, output: string): Promise<PlayError> {
+  const error = opensshError(target, output);
+  if (error.code !== 'login-refused') return error;
+  const { withLostCredential } = await import('../ssh/auth/lost-credential.ts');
+  const paths = (name: string) => configuredValues(name, target).map(absolute);
+  const agent = paths('identityagent').find(existsSync) ?? process.env['SSH_AUTH_SOCK'];
+  const sources = {
+    agent,
+    privateKeyFiles: paths('identityfile'),
+    certificateFiles: paths('certificatefile'),
+  };
+  return withLostCredential(error, sources, output.includes('signing failed'));
 }
 
 /** `ssh` ended before it was logged in. */

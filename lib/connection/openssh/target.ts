@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import type { Secret } from '../../util/secrets/secret.ts';
 
 /** How to reach one host with the system's `ssh`. */
@@ -14,4 +15,16 @@ export interface OpensshTarget {
   readonly passphrase?: Secret | undefined;
   /** From the start of ssh to the end of the login. It includes the time to touch a security key. */
   readonly loginTimeoutMs: number;
+}
+
+/** The values of an option for an address. `ssh -G` contacts nothing. */
+export function configuredValues(
+  name: string,
+  { program, options, address }: Pick<OpensshTarget, 'program' | 'options' | 'address'>,
+): readonly string[] {
+  const { stdout } = spawnSync(program, [...options, '-G', '--', address], {
+    encoding: 'utf8',
+    timeout: 5000,
+  });
+  return stdout?.match(new RegExp(`(?<=^${name} ).+`, 'gm')) ?? [];
 }

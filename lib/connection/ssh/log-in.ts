@@ -1,6 +1,8 @@
 import { Socket } from 'node:net';
 import { attempt, ConnectFailure, type LoggedIn } from './attempt.ts';
+import { firstLogin } from './auth/agent-list.ts';
 import { prepareLogin } from './auth/login.ts';
+import { withLostCredential } from './auth/lost-credential.ts';
 import { connectError, isAgentRefusal, isDropped } from './connect-error.ts';
 import { checkHostKey } from './host-keys/host-key.ts';
 import { withRetries } from './retry.ts';
@@ -16,8 +18,12 @@ const DESTROY_AFTER_MS = 500;
  */
 export async function logIn(target: SshTarget, signal: AbortSignal | undefined): Promise<LoggedIn> {
   signal?.throwIfAborted();
-  const [hostKey, login] = await Promise.all([checkHostKey(target), prepareLogin(target)]);
-  let tries = 0;
+  const [hostKey, login] = await Promise.all([
+    checkHostKey(target),
+    prepareLogin(target),
+    firstLogin(target.agent),
+  ]);
+  let [tries, hasRefusedToSign] = [0, false];
   try {
     const loggedIn = await withRetries(
       () => {
@@ -27,6 +33,7 @@ export async function logIn(target: SshTarget, signal: AbortSignal | undefined):
       {
         again: (failure) => {
           if (!(failure instanceof ConnectFailure) || hostKey.error()) return false;
+          hasRefusedToSign ||= isAgentRefusal(failure);
           if (isAgentRefusal(failure)) return 'soon';
           return isDropped(failure) ? 'later' : false;
         },
@@ -40,8 +47,11 @@ export async function logIn(target: SshTarget, signal: AbortSignal | undefined):
     });
     return loggedIn;
   } catch (error) {
-    if (error instanceof ConnectFailure) throw hostKey.error() ?? connectError(target, error, login, tries);
-    throw error;
+    if (!(error instanceof ConnectFailure)) throw error;
+    const failure = hostKey.error() ?? connectError(target, error, login, tries);
+    throw failure.code === 'login-refused'
+      ? await withLostCredential(failure, target, hasRefusedToSign)
+      : failure;
   }
 }
 

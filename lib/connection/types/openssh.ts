@@ -1,9 +1,9 @@
-import { spawnSync } from 'node:child_process';
 import { localUser } from '../../util/files/home.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { type ConnectionDefaults, defineConnection, type Route } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
 import { waitForAttempts } from '../login-wait.ts';
+import { configuredValues } from '../openssh/target.ts';
 import { absolute } from '../ssh/config/paths.ts';
 import { keyFileTrouble } from '../ssh/vars.ts';
 import type { VarReader } from '../var-reader.ts';
@@ -35,7 +35,7 @@ export function prepareOpenssh(
   const password = vars.secret(NAMES.password) ?? defaults.password;
   const passphrase = extra.passphrase ?? vars.secret(NAMES.passphrase);
   const options = [...optionsOf(vars, defaults, seconds || CONNECT_SECONDS), ...(extra.options ?? [])];
-  const configured = (name: string) => configuredValue(name, program, options, address);
+  const configured = (name: string) => configuredValues(name, { program, options, address })[0];
   const user = vars.text(NAMES.user) ?? defaults.user ?? configured('user') ?? localUser();
   return {
     user,
@@ -88,18 +88,4 @@ function optionsOf(vars: VarReader, defaults: ConnectionDefaults, seconds: numbe
     ...later.flat(),
     ...set('ServerAliveInterval', 15),
   ];
-}
-
-/** The value of an option for an address. `ssh -G` contacts nothing. */
-function configuredValue(
-  name: string,
-  program: string,
-  options: readonly string[],
-  address: string,
-): string | undefined {
-  const { stdout } = spawnSync(program, [...options, '-G', '--', address], {
-    encoding: 'utf8',
-    timeout: 5000,
-  });
-  return new RegExp(`^${name} (.+)$`, 'm').exec(stdout ?? '')?.[1];
 }

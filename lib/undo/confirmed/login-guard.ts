@@ -10,7 +10,8 @@ import type { HostLogin, RecordedStep } from '../engine.ts';
 import { type Entry, entryOf, type RecordedTask, randomId } from '../record/entry.ts';
 import { customStore } from '../store/location.ts';
 import { accountValue, copyLoginFiles, reloadSshd, restoreLoginFiles } from './login-state.ts';
-import { logInBefore } from './new-login.ts';
+import { controllerFault, logInBefore } from './new-login.ts';
+import { restoredKeysIn } from './restored-keys.ts';
 import { afterChange, beforeChange, decide, discard, type Timer, VERDICT_SECONDS } from './timer.ts';
 
 /** Longer than the 30 seconds for which `ufw limit` counts connections. */
@@ -78,29 +79,46 @@ export class LoginGuard {
     };
   }
 
-  /** Tests a new login, and rolls back if it fails. @returns the error of the host */
+  /** Tests a new login, and rolls back if the step may have closed it. @returns the error of the host */
   async verify(): Promise<PlayError | undefined> {
     const failure = this.#tasks.length > 0 && (await this.#logIn());
     if (!failure) return undefined;
-    if (this.#step.isLockOutAllowed) return void replaceLogin(this.#step.host(this.#on), 'closed');
-    const answer = await this.#ask(decide(this.#timer, 'reverted'));
-    const archive = (await this.#logIn()) && (await this.#ask(this.#privileged(restoreLoginFiles)));
-    this.#step.shell(this.#on).outdate();
-    const isLost = archive !== undefined && (await this.#logIn()) !== undefined;
     const titles = this.#tasks.map(({ task }) => `"${task.title}"`);
+    const after = `after ${someOf(titles, 3)}`;
+    const fault = controllerFault(failure);
+    if (fault === undefined && !this.#step.isLockOutAllowed) return this.#rollBack(failure, after);
+    replaceLogin(this.#step.host(this.#on), 'closed');
+    const text = fault
+      ? `the login can't be tested ${after} or later in this run, because ${fault}; renew your credential, and test a login`
+      : `a new login fails ${after}, as allow: ['lock-out'] permits: ${failure.what}; if that is not intended, keep any open session, and repair the host there`;
+    this.#step.warn(text, 'lock-out', this.#on);
+    return undefined;
+  }
+
+  async #rollBack(failure: PlayError, after: string): Promise<PlayError> {
+    const answer = await this.#ask(decide(this.#timer, 'reverted'));
+    const second = await this.#logIn();
+    const copies =
+      second && !controllerFault(second) ? await this.#ask(this.#privileged(restoreLoginFiles)) : '';
+    const [archive] = copies.split('\n');
+    this.#step.shell(this.#on).outdate();
+    const isLost = second && (controllerFault(second) || (await this.#logIn()));
     await this.close();
+    const repair =
+      'if your own credential still works, unlike a one-time password, repair the host from an open session or its console';
     return new PlayError({
       kind: 'failed',
-      what: `a new login failed after ${someOf(titles, 3)}; ${isLost ? 'the login could not be restored' : 'the changes to the login were rolled back'}`,
+      what: `a new login failed ${after}; ${isLost ? 'the login could not be restored' : 'the changes to the login were rolled back'}`,
       why: [
         failure.what,
         failure.why,
         /^failed$.*?^log\n(.*)/ms.exec(answer)?.[1],
+        ...restoredKeysIn(`${answer}\n${copies}`.split('\n')),
         archive && `the replaced files are in the tar archive ${archive}`,
       ]
         .filter(Boolean)
         .join('\n'),
-      next: `${isLost ? 'repair the host from an open session or its console' : 'correct the tasks'}; ${WARNING_CODES['lock-out'].declaration}`,
+      next: `${isLost ? repair : 'correct the tasks'}; ${WARNING_CODES['lock-out'].declaration}`,
     });
   }
 

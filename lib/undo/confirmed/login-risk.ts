@@ -1,8 +1,8 @@
 // Tells whether a change may make the next login fail.
-
-import { notified } from '../../model/handler.ts';
+import { isCustom } from '../../model/fact-failure.ts';
+import { handlerTasks } from '../../model/flow/task-handler.ts';
+import { isHandlerTask, notified } from '../../model/handler.ts';
 import { hasTrait } from '../../model/type-traits.ts';
-import type { PlayError } from '../../util/errors.ts';
 import type { TaskChange } from '../engine.ts';
 import type { Footprint } from '../record/footprint.ts';
 
@@ -28,13 +28,13 @@ export function canAffectLogin({ task, apply, paths }: TaskChange & Footprint, u
   );
 }
 
-/** The wider test of strict level 3. It includes the user's tasks whose effects are unknown, such as commands and packages. */
+/** The wider test of strict level 3. It includes the user's tasks whose effects are unknown, such as commands, handlers and packages. */
 export function isGuarded(change: TaskChange & Footprint, user: string, isSelfContained: boolean): boolean {
   const { task, apply, paths } = change;
-  const handlers = hasTrait(task, 'isHandler') ? [task.title] : notified(task).map(({ name }) => name);
+  const handlers = isHandlerTask(task) ? [task.handler] : notified(task);
   if (apply.restartSeconds !== undefined) return false;
   return (
-    handlers.some((name) => canRollbackAffectLogin(name)) ||
+    handlers.some(({ name }) => canRollbackAffectLogin(name)) ||
     canAffectLogin(change, user) ||
     hasTrait(task, 'changesKeys') ||
     // A task that becomes another user has no recorded paths.
@@ -45,7 +45,10 @@ export function isGuarded(change: TaskChange & Footprint, user: string, isSelfCo
     ) ||
     (!isSelfContained &&
       task.options.on === undefined &&
-      (task.sideEffects !== undefined || task.call !== undefined || hasTrait(task, 'changesGroup')))
+      (handlers.some((each) => isCustom(each.script) || handlerTasks(each)) ||
+        task.sideEffects !== undefined ||
+        task.call !== undefined ||
+        hasTrait(task, 'changesGroup')))
   );
 }
 
@@ -54,9 +57,4 @@ export function canRollbackAffectLogin(name: string, script = ''): boolean {
   if (name.startsWith('/')) return PATHS.test(name);
   const words = `${name} ${script}`.split(/[\s'";]+/).map((word) => word.replace(/\.service$/, ''));
   return VALUES.test(name) || COMMANDS.test(script) || words.some((word) => SERVICES.test(word));
-}
-
-/** Whether the host rejected a login. Many more attempts could get the controller banned. */
-export function isRefusal({ kind, what }: PlayError): boolean {
-  return kind === 'failed' || what.includes('refused the login');
 }

@@ -2,6 +2,7 @@
 import { type Script, sh } from '../../util/sh.ts';
 import type { EntryHandler } from '../record/entry.ts';
 import type { RecordedValue } from '../record/footprint.ts';
+import { printingRestoredKeys } from './restored-keys.ts';
 
 /** The shell, password, expiry and groups of a local account. Other accounts keep their changes. */
 export function accountValue(user: string): RecordedValue {
@@ -52,13 +53,13 @@ tar -cf "$copies/keys" "\${home#/}/.ssh/authorized_keys" etc/sudoers etc/sudoers
 [ ! -e /run/sshd.pid ] || [ -n "$(find ${SSHD_FILES} -cnewer /run/sshd.pid)" ] || tar -cf "$copies/sshd" ${SSHD_FILES}`;
 }
 
-/** Restores these copies, and prints the archive that keeps the replaced files. */
+/** Restores these copies, and prints the archive that keeps the replaced files, and then the restored keys. */
 export const restoreLoginFiles = sh`set +e
 ${enterCopies}
 replaced=$(mktemp /var/tmp/ts-play-replaced.XXXXXX) || exit
 { tar -tf "$copies/keys"; printf '%s\n' ${SSHD_FILES}; } | tar -cf "$replaced" -T -
 echo "$replaced"
-tar -xpf "$copies/keys"
+${printingRestoredKeys(sh`tar -tf "$copies/keys" | sed 's|^|/|'`, sh`tar -xpf "$copies/keys"`)}
 tar -xpf "$copies/sshd" || exit
 for file in etc/ssh/sshd_config.d/*; do tar -tf "$copies/sshd" "$file" >/dev/null || rm -f "$file"; done
 ${reloadSshd.script}`;

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PlayError } from '../../util/errors.ts';
+import { Cause, PlayError } from '../../util/errors.ts';
 import type { HostLogin } from '../engine.ts';
-import { isRefusal } from './login-risk.ts';
 
 /** The time limit of one login. */
 export const LOGIN_SECONDS = 20;
@@ -23,4 +22,16 @@ export async function logInBefore(
     if (refusals === MAX_REFUSALS || left() <= pause) return login;
     await sleep(pause * 1000, undefined, { signal });
   }
+}
+
+/** Whether the host rejected a login. Many more attempts could get the controller banned. */
+export function isRefusal({ kind, code }: PlayError): boolean {
+  return kind === 'failed' || code === 'login-refused' || code === 'password-refused';
+}
+
+/** Why the controller could not log in whatever the state of the host; undefined if the host may be the cause. */
+export function controllerFault(error: unknown): string | undefined {
+  if (error instanceof Cause && error.name === 'lost-credential') return error.subject;
+  if (!(error instanceof PlayError)) return undefined;
+  return error.code === 'connection-settings' ? error.what : controllerFault(error.cause);
 }

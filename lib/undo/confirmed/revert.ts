@@ -5,6 +5,7 @@ import { defineRestore, reloadUnits } from '../restore/scripts.ts';
 import { FORMAT } from '../store/format.ts';
 import { LISTS } from '../store/snapshot.ts';
 import { writtenAfter } from '../store/store.ts';
+import { printingRestoredKeys } from './restored-keys.ts';
 
 /** Seconds that a running change may take after the deadline, and that a value or a handler may take. */
 const [LATE_SECONDS, SCRIPT_SECONDS] = [15, 120];
@@ -63,12 +64,15 @@ if [ "$(readlink "$run/verdict")" = reverted ]; then
   while is_busy && [ "$now" -lt "$deadline" ]; do sleep 1; clock; done
   ! is_busy || { kill "$pid"; sleep 2; }
   secret_paths=$(cat "$run/secret.paths")
-  for e in $(sed '1!G;h;$!d' "$run/index"); do
-    trash=$store/trash-${id}/$e
-    open_trash
-    restore_entry "$run/$e"
-    restore_values
-  done
+  restore_all() {
+    for e in $(sed '1!G;h;$!d' "$run/index"); do
+      trash=$store/trash-${id}/$e
+      open_trash
+      restore_entry "$run/$e"
+      restore_values
+    done
+  }
+  { ${printingRestoredKeys(sh`(set +f; paths "$run"/*.before)`, sh`restore_all >&2`)}; } >"$run/keys"
   for p in $(set +f; sed -n '/^link /h; /^resolves$/{g;s/^link //p;}' "$run"/*.before); do
     [ ! -L "$p" ] || [ -e "$p" ] || { printf 'the old target of the link %s is missing\n' "$p"; failed=1; }
   done

@@ -138,7 +138,7 @@ export function afterChange(timer: Timer, { name }: Entry): Script {
 }
 
 /**
- * Proposes a verdict, and waits until the host has acted on the one that counts. Prints it, then `failed`, `unguarded` and the trash if they
+ * Proposes a verdict, and waits until the host has acted on the one that counts. Prints it, then `failed`, `unguarded`, the trash and the restored keys if they
  * apply, then `log` and its end. Prints `none` if no change has begun. The directory stays until {@link forget}: the answer may be lost.
  */
 export function decide(timer: Timer, verdict: 'confirmed' | 'reverted'): Script {
@@ -156,6 +156,7 @@ done
 echo "$verdict"
 for mark in failed unguarded; do [ ! -e "$run/$mark" ] || echo "$mark"; done
 [ ! -d "$store"/trash-${timer.id} ] || printf '%s\n' "$store"/trash-${timer.id}
+cat "$run/keys" 2>/dev/null
 echo log; tail -n 10 "$run/log" 2>/dev/null; :`;
 }
 

@@ -8,8 +8,8 @@ import { lines, sh } from '../../util/sh.ts';
 import type { HostLogin, RecordedStep } from '../engine.ts';
 import { type Entry, isUndo, randomId } from '../record/entry.ts';
 import { customStore } from '../store/location.ts';
-import { isRefusal } from './login-risk.ts';
-import { LOGIN_SECONDS, type LoginResult, logInBefore } from './new-login.ts';
+import { controllerFault, isRefusal, LOGIN_SECONDS, type LoginResult, logInBefore } from './new-login.ts';
+import { restoredKeysIn } from './restored-keys.ts';
 import {
   afterChange,
   askOthers,
@@ -168,8 +168,9 @@ export class Transaction {
     const subject = this.#entries.some(isUndo) ? 'undo' : 'confirmed';
     const [cause, next] = this.#causeOf(login, ADVICE[subject]);
     const why = [
-      ...(login instanceof PlayError ? [login.what, login.why] : []),
+      ...(login instanceof PlayError ? [login.what, controllerFault(login), login.why] : []),
       ...(hasErrors ? answer.slice(flags.length + 1) : []),
+      ...restoredKeysIn(flags),
       trash && `the replaced files are in ${trash}`,
     ];
     return new PlayError({

@@ -1,4 +1,6 @@
 import { connect } from 'node:net';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
+import { perRun } from '../../../util/run-scope.ts';
 import { Reader } from './wire.ts';
 
 /** Milliseconds that an agent may take to list its keys. */
@@ -33,6 +35,21 @@ export function listIdentities(path: string): Promise<readonly Identity[]> {
     });
     socket.write(REQUEST);
   });
+}
+
+/** {@link listIdentities}, but empty without an agent or an answer. */
+export async function keysOf(agent: string | undefined): Promise<readonly Identity[]> {
+  return agent ? listIdentities(agent).catch(() => []) : [];
+}
+
+const ofRun = perRun(() => ({
+  at: Date.now(),
+  agents: new Map<string | undefined, ReturnType<typeof keysOf>>(),
+}));
+
+/** The time of the run's first login, and the keys that the agent had then. Call it before each login. */
+export async function firstLogin(agent: string | undefined) {
+  return { at: ofRun().at, keys: await getOrInsert(ofRun().agents, agent, () => keysOf(agent)) };
 }
 
 function identitiesIn(answer: Buffer): readonly Identity[] {

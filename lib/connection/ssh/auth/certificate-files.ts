@@ -4,7 +4,7 @@ import { type Certificate, parseCertificate, timeProblem } from './certificate.t
 /** A user certificate, or why it can't be used. */
 export type CertificateFile = { readonly file: string } & (
   | { readonly blob: Buffer; readonly certificate: Certificate; readonly problem?: undefined }
-  | { readonly problem: string }
+  | { readonly problem: string; readonly certificate?: Certificate }
 );
 
 /** Reads the named certificates, and those that ssh-keygen writes next to keys: `KEY-cert.pub`. */
@@ -33,7 +33,9 @@ async function read(file: string, isNamed: boolean): Promise<readonly Certificat
     const certificate = parseCertificate(blob);
     if (!certificate) return [{ file, problem: `is not a certificate, but a key of type ${type}` }];
     const problem = certificate.isForHosts ? 'it is for hosts, not for users' : timeProblem(certificate);
-    return problem ? [{ file, problem: `can't be used: ${problem}` }] : [{ file, blob, certificate }];
+    return problem
+      ? [{ file, problem: `can't be used: ${problem}`, certificate }]
+      : [{ file, blob, certificate }];
   } catch (error) {
     return [{ file, problem: `can't be used: ${(error as Error).message}` }];
   }

@@ -1,4 +1,4 @@
-import { isRefusal } from '../../../undo/confirmed/login-risk.ts';
+import { controllerFault, isRefusal } from '../../../undo/confirmed/new-login.ts';
 import { attempts } from '../../../util/attempts.ts';
 import { PlayError } from '../../../util/errors.ts';
 import type { Running } from '../running.ts';
@@ -17,11 +17,14 @@ export async function warnOfLockOuts(running: Running): Promise<void> {
         if (!(login instanceof PlayError) || isRefusal(login)) break;
       }
       if (!(login instanceof PlayError)) return;
+      const fault = controllerFault(login);
       running.emit({
         type: 'warning',
         code: 'lock-out',
         host: target.host.name,
-        text: `you may be locked out: a new login fails after "${target.task}": ${login.what}; keep any open session, and repair the host there. Strict level 3 and confirmed({ tasks }) roll such a change back`,
+        text: fault
+          ? `the login can't be tested after "${target.task}", because ${fault}`
+          : `you may be locked out: a new login fails after "${target.task}": ${login.what}; keep any open session, and repair the host there. Strict level 3 and confirmed({ tasks }) roll such a change back`,
       });
     }),
   );

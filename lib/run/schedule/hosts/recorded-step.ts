@@ -1,6 +1,6 @@
 import type { Shell } from '../../../host/session.ts';
 import { isUnreported } from '../../../model/resources/reversible.ts';
-import { isFatal } from '../../../model/results/warning-codes.ts';
+import { isFatal, type WarningCode } from '../../../model/results/warning-codes.ts';
 import type { Task } from '../../../model/task.ts';
 import { hasTrait } from '../../../model/type-traits.ts';
 import type { HostLogin, StepDeclarations } from '../../../undo/engine.ts';
@@ -26,8 +26,8 @@ export async function stepRecords(
   if (!UNDO[0](setting)) throw inputError(`TS_PLAY_UNDO must be ${UNDO[1]}, not '${setting}'`);
   const host = (on?: string, becomesRoot = false) =>
     hostLogin({ ...target(on), ...(becomesRoot && { become: 'root' }) }, running);
-  const warn = (text: string) =>
-    running.emit({ type: 'warning', code: 'undo-record', host: target().host.name, text });
+  const warn = (text: string, code: WarningCode = 'undo-record', on?: string) =>
+    running.emit({ type: 'warning', code, host: target(on).host.name, text });
   const unfinished = setting && tasks.some(isUnreported) ? await unfinishedRecords() : [];
   return new StepRecords({
     ...declared,

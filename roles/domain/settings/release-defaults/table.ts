@@ -69,7 +69,8 @@ export const RELEASE_DEFAULTS: readonly ReleaseDefault[] = (
       variable: 'rabbit_watchdog_silent_seconds',
       value: 8,
       effect: 'none',
-      purpose: "The unacknowledged messages of a lost proxy's consumers are redelivered after 8 s instead of 10 s",
+      purpose:
+        "The unacknowledged messages of a lost proxy's consumers are redelivered after 8 s instead of 10 s",
     },
     {
       of: joinSchema,
