@@ -138,6 +138,8 @@ type CauseName =
   | 'lost-credential'
   | 'no-vault-password'
   | 'unknown-name'
+  /** The subject is the rule of strict mode that has failed a task. */
+  | 'rule'
   | 'too-much-output'
   /** The host has restarted during a change, which may be incomplete. */
   | 'restarted'

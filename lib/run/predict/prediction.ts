@@ -1,9 +1,8 @@
 import { isHandlerTask, notified } from '../../model/handler.ts';
 import { isLacking } from '../../model/programs.ts';
 import type { Basis } from '../../model/results/events.ts';
-import { WARNING_CODES } from '../../model/results/warning-codes.ts';
 import type { Assessment, Change, Pending, Task } from '../../model/task.ts';
-import type { PlayError } from '../../util/errors.ts';
+import { causeOf, type PlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import { OK, type Outcome, unknown } from '../converge/outcome.ts';
 import type { PendingChanges } from './pending-changes.ts';
@@ -61,7 +60,7 @@ export class Prediction {
   /** Predicts the result of a task that failed in check mode. It is unknown if an earlier change could be the reason. */
   failed(task: Task, error: PlayError): Outcome {
     const awaited = isLacking(error.what) ? this.#of(task).installer : this.awaited(task);
-    const isCertain = error.next === WARNING_CODES['exposed-credential'].declaration;
+    const isCertain = causeOf(error)?.subject === 'exposed-credential';
     if (awaited === undefined || isCertain) return { status: 'failed', changes: [], error };
     const providers = this.#of(task).providers(task, error.what);
     const isProvided = providers.length > 0 || this.#of(task).installer !== undefined;

@@ -52,7 +52,7 @@ describe('a play in which every host has failed', () => {
     assert.deepEqual([...repaired.host('h2').done], ['reopen']);
   });
 
-  it('is rejected if it allows another code', async () => {
-    await assert.rejects(outcome(2, { allow: ['failed-once' as 'failed-play'] }), /allow.*failed-play/s);
+  it('is rejected if it allows a word that is no rule', async () => {
+    await assert.rejects(outcome(2, { allow: ['failed-plays' as 'failed-play'] }), /allow.*failed-play/s);
   });
 });
