@@ -40,13 +40,15 @@ export async function lastRun(
 ): Promise<Journal | undefined> {
   const isUndo = command === 'undo';
   let last: Journal | undefined;
+  let latest: Journal | undefined;
   for (const { id, start } of await listRuns(folder)) {
     const isOther = inventory !== undefined && String(inventory) !== String(start.inventory);
     if ((isUndo && start.check) || start.folder !== workingDirectory() || isOther) continue;
     const found = await readRun(String(id), folder);
+    latest ??= found;
     if (isUndo && placesOf(found).length === 0 && !hasChangedTask(found)) continue;
     if (isUndo) requireCompleteJournal(found);
-    last = found;
+    last = { ...found, latest };
     break;
   }
   // Without any journal, undo finds the last run in the records of the hosts.

@@ -1,12 +1,17 @@
 // The selection of runs, the approval and the reports of undo, with journals and records as data.
 import assert from 'node:assert/strict';
+import { handlerTasks, NEEDS_PLAYBOOK } from '../../lib/model/flow/task-handler.ts';
 import { notified } from '../../lib/model/handler.ts';
+import { watchReads } from '../../lib/model/vars/read-rules.ts';
+import { asRun } from '../../lib/run/as-run.ts';
+import { action } from '../../lib/tasks/commands/action.ts';
 import { type Attempt, attemptsOf, hasFailed, type Journal } from '../../lib/undo/restore/attempts.ts';
 import type { UndoOptions, UndoProposal } from '../../lib/undo/restore/options.ts';
 import type { Records } from '../../lib/undo/restore/read.ts';
 import { type Context, loadAccounts, runsToUndo } from '../../lib/undo/restore/recorded-runs.ts';
 import { Rollback } from '../../lib/undo/restore/rollback.ts';
 import type { StoredRun } from '../../lib/undo/store/format.ts';
+import { sh } from '../../lib/util/sh.ts';
 import { type Edit, fileAt, planFor, valueIs } from './records.ts';
 
 const time = (minute: number) => new Date(minute * 60_000).toISOString();
@@ -110,6 +115,36 @@ describe('the attempts of a deployment @ci', () => {
       );
       assert.deepEqual(found[0]?.failedHosts, ['h', 'down']);
     });
+
+  it('are foreign only after a failed run of another playbook', async () => {
+    const start = (playbook: string) => ({ folder: process.cwd(), playbook });
+    const isForeign = async (earlier: string, playbook: string, more: Parameters<typeof journal>[1] = {}) => {
+      const latest = journal(2, { tasks: 'b:failed', start: start(playbook), ...more });
+      // No host has finished, unless the test says so.
+      const recap = latest.events.at(-1)?.event;
+      if (recap?.type === 'recap') Reflect.deleteProperty(recap.hosts, 'fine');
+      const selected = { ...journal(1, { tasks: 'a:changed c:changed', start: start(earlier) }), latest };
+      return (await attemptsOf(selected, stream([]), false))[0]?.isForeign;
+    };
+    const finished = (outcome: string) => ({ host: { outcome }, hasRecords: false });
+    const foreign = [
+      isForeign('gone', 'two'),
+      isForeign('gone', 'two', finished('ok')),
+      isForeign('gone', 'two', { exitCode: 4, ...finished('unreachable') }),
+      isForeign('package.json', 'two', { tasks: 'a:ok b:failed' }),
+    ];
+    const others = [
+      isForeign('gone', './gone'),
+      isForeign('gone', 'two', { exitCode: 0, ...finished('ok') }),
+      isForeign('gone', 'two', { exitCode: 4, ...finished('changed') }),
+      isForeign('gone', 'two', { tasks: 'a:ok b:failed' }),
+      isForeign('gone', 'two', { tasks: 'a:failed' }),
+    ];
+    assert.deepEqual(await Promise.all([...foreign, ...others]), [
+      ...foreign.map(() => true),
+      ...others.map(() => false),
+    ]);
+  });
 
   it('count a killed run as failed, and an unreachable host only after a change', () => {
     const runs = [{}, { unreachable: 1 }, { failed: 1 }].map((host) => journal(1, { exitCode: 4, host }));
@@ -274,6 +309,23 @@ describe('the runs that undo selects @ci', () => {
     );
   });
 
+  it('stop at level 4 if they are foreign, and name their number or their records', () =>
+    asRun(async () => {
+      const undo = (playbook: string, attempts: readonly Attempt[] = []) =>
+        fleet({ a: [recordsOf(1, NEW, { playbook }), recordsOf(2, NOTHING)] }).undo({}, attempts);
+      const foreign = [{ ...attempt(1), isForeign: true }];
+      watchReads(3);
+      assert.match((await undo('one', foreign)).said, /earlier run of one/);
+      watchReads(4);
+      await assert.rejects(undo('one', foreign), { kind: 'failed', next: /: ts-play undo 1$/ });
+      await assert.rejects(undo('one', [attempt(2), { ...attempt(1, 'previous'), isForeign: true }]), {
+        next: /undo 1$/,
+      });
+      await assert.rejects(undo('one'), { next: /: ts-play undo r1$/ });
+      assert.equal((await undo('one', [attempt(1)])).said, '');
+      assert.match((await undo('/checkout/site')).said, /earlier run/);
+    }));
+
   it('are announced if they precede the selected run', async () => {
     for (const attempts of [[], [attempt(2), attempt(1, 'retried')]])
       assert.equal(
@@ -388,5 +440,79 @@ describe('the preparation of a rollback @ci', () => {
         [...expected, 5, []],
       );
     }
+  });
+});
+
+describe('the rollback of a handler with tasks @ci', () => {
+  const procedures = { search: async () => {}, tasksOf: () => [action({ title: 'drain', run: sh`:` })] };
+  const notifying = (about = {}, handler = {}) => [
+    recordsOf(1, ['', NEW[1], { handlers: [{ name: 'n', script: NEEDS_PLAYBOOK, ...handler }], ...about }]),
+  ];
+  async function handlers(a: readonly Records[]) {
+    const { context } = fleet({ a }, { check: false });
+    const rollback = new Rollback({}, [], procedures);
+    await rollback.prepare(0, context);
+    const task = (await rollback.tasks(0, context)).get('a')?.find(({ title }) => title === 'undo t0');
+    return (task ? notified(task) : []).map((each) => [
+      each.oneAtATime,
+      ...(handlerTasks(each) ?? []).map(({ title, isAuxiliary }) => (isAuxiliary ? 'auxiliary' : title)),
+    ]);
+  }
+
+  it('runs the tasks of the playbook on one host at a time, and then records their success', async () => {
+    assert.deepEqual(await handlers(notifying()), [['n', 'drain', 'auxiliary']]);
+    assert.deepEqual(await handlers(notifying({}, { oneAtATime: 'app' })), [['app', 'drain', 'auxiliary']]);
+  });
+
+  it('does not replace a stored script', async () => {
+    assert.deepEqual(await handlers(notifying({}, { script: ':' })), [[undefined]]);
+  });
+
+  it('does not begin without the playbook', async () => {
+    await assert.rejects(fleet({ a: notifying() }).undo(), {
+      kind: 'failed',
+      what: /handler "n" on a/,
+      why: /journal/,
+    });
+  });
+
+  it('does not begin if a timer must protect the login', async () => {
+    await assert.rejects(handlers(notifying({ isConfirmed: true })), { why: /may affect logins/ });
+  });
+
+  it('does not begin if two hosts are one machine', async () => {
+    const { context } = fleet({ a: notifying(), b: notifying() });
+    const query: Context['query'] = (hosts, fact) =>
+      context
+        .query(
+          hosts.map(() => ({ name: 'a' })),
+          fact,
+        )
+        .then((found) => new Map(hosts.map(({ name }) => [name, found.get('a') as never])));
+    await assert.rejects(new Rollback({}, [], procedures).prepare(0, { ...context, query }), {
+      why: /a is the same machine/,
+    });
+  });
+});
+
+describe('a run with only changes that undo does not cover @ci', () => {
+  /** The hosts whose last task fails. */
+  async function failing(hosts: Record<string, readonly Records[]>) {
+    const { tasks } = await fleet(hosts, { check: false, now: '' }).undo();
+    return [...tasks].flatMap(([host, own]) => {
+      try {
+        own.at(-1)?.assess({ code: 0, stdout: '', stderr: '' }, []);
+        return [];
+      } catch (thrown) {
+        assert.match(String(thrown), /undo restored nothing/);
+        return host;
+      }
+    });
+  }
+  const build = [recordsOf(1, ['', '', { lost: ['make'] }])];
+
+  it('fails a host, but not the controller that has built for other hosts', async () => {
+    assert.deepEqual(await failing({ localhost: build, a: build }), ['a']);
+    assert.deepEqual(await failing({ localhost: build }), ['localhost']);
   });
 });

@@ -32,6 +32,8 @@ class FactBook {
   readonly refused: string[] = [];
   /** The hosts whose facts were used although they could not be read, in order. */
   readonly unreadable: string[] = [];
+  /** The hosts whose facts were missing anywhere. */
+  readonly missed = new Set<string>();
   #known: KnownFacts | undefined;
   #missing: Set<string> | undefined;
 
@@ -67,6 +69,7 @@ class FactBook {
   of(host: string, name: string): Gathered | Undefined {
     this.reads += 1;
     const found = this.#known?.get(host);
+    if (found === undefined) this.missed.add(host);
     if (found === undefined) return this.miss([host], name);
     if (found === null) this.unreadable.push(host);
     const what = `"${name}" is not defined: the facts of ${host} can't be read`;

@@ -16,7 +16,7 @@ interface Rule extends Warning {
   /** How to declare what is intended. */
   readonly declaration: string;
   /** The code in events, if the warning was released with that code before it became a rule. */
-  readonly reportedAs?: 'task' | 'task-result';
+  readonly reportedAs?: 'role' | 'task' | 'task-result';
 }
 
 /** The rules have their own table, because a run does not need the descriptions of the other warnings. */
@@ -190,6 +190,12 @@ const RULES = {
     cause: '`resume` would skip a play that a play with `always` may have reverted.',
     declaration:
       "list the plays to repeat in the play with always: reverts: ['NAME'], or reverts: [] for none",
+  },
+  'other-playbook': {
+    level: 4,
+    cause: 'The last run has failed without a change, and `undo` would roll back a run of another playbook.',
+    declaration: 'to roll back that run, add it to your command',
+    reportedAs: 'role',
   },
 } satisfies Readonly<Record<string, Rule>>;
 

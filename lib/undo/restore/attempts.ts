@@ -1,6 +1,7 @@
 // One deployment may take several runs: a failed run, then retries or `resume`. The journals name the candidates, and the records decide.
 
-import { basename } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
 import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
@@ -18,9 +19,12 @@ export interface Attempt {
   readonly failedHosts: readonly string[];
   /** The number of a failed run shortly before, which stays because this run did other work. */
   leaves?: number;
+  /** Whether the latest run has failed, and belongs to another playbook. */
+  readonly isForeign?: boolean;
 }
 
-export type Journal = RecordedRun & { readonly file: string };
+/** `latest` is set if the operator has named no run: the newest run, even if it has changed nothing. */
+export type Journal = RecordedRun & { readonly file: string; readonly latest?: RecordedRun };
 
 export function placesOf({ events }: RecordedRun): readonly RecordPlace[] {
   return events.flatMap(({ event }) => (event.type === 'applying' && event.record ? event.record : []));
@@ -46,6 +50,13 @@ export async function attemptsOf(
   earlier: AsyncIterable<Journal>,
   isNamed: boolean,
 ): Promise<readonly Attempt[]> {
+  const attemptOf = (run: Journal, relation: Attempt['relation']): Attempt => ({
+    places: placesOf(run),
+    relation,
+    number: numberOf(run.file),
+    failedHosts: hostsWith(run, 'failed', 'unreachable'),
+    isForeign: selected.latest !== undefined && isForeign(run, selected.latest),
+  });
   const first = attemptOf(selected, 'selected');
   const attempts = [first];
   const included = [selected];
@@ -72,10 +83,19 @@ export async function attemptsOf(
   return attempts.filter(({ places }) => places.length > 0);
 }
 
-function attemptOf(run: Journal, relation: Attempt['relation']): Attempt {
-  const failedHosts = hostsWith(run, 'failed', 'unreachable');
-  return { places: placesOf(run), relation, number: numberOf(run.file), failedHosts };
+function isForeign(run: RecordedRun, latest: RecordedRun): boolean {
+  if (!hasFailed(latest) && hostsWith(latest, 'ok', 'changed').length > 0) return false;
+  const pathOf = ({ start }: RecordedRun) => resolve(start.folder, start.playbook);
+  const changed = new Set(tasksWith(run, 'changed').map(keyOf));
+  const isRenamed =
+    !existsSync(pathOf(run)) && tasksWith(latest, 'ok', 'failed').some((task) => changed.has(keyOf(task)));
+  return pathOf(run) !== pathOf(latest) && !isRenamed;
 }
+
+const tasksWith = ({ events }: RecordedRun, ...statuses: readonly string[]): readonly TaskRef[] =>
+  events.flatMap(({ event }) => (event.type === 'task' && statuses.includes(event.status) ? event : []));
+
+const keyOf = ({ host, play, role, task }: TaskRef): string => [host, play, role, task].join('\n');
 
 function hostsWith({ events }: RecordedRun, ...outcomes: readonly unknown[]): readonly string[] {
   const last = events.at(-1)?.event;
@@ -85,9 +105,6 @@ function hostsWith({ events }: RecordedRun, ...outcomes: readonly unknown[]): re
 
 /** Whether a run has changed what a failed run had found correct, or has a new change for a host that had finished. */
 function hasOtherWork(later: RecordedRun, failed: RecordedRun): boolean {
-  const tasksWith = ({ events }: RecordedRun, status: string) =>
-    events.flatMap(({ event }) => (event.type === 'task' && event.status === status ? event : []));
-  const keyOf = ({ host, play, role, task }: TaskRef) => [host, play, role, task].join('\n');
   const changed = new Set(tasksWith(failed, 'changed').map(keyOf));
   const correct = new Set(tasksWith(failed, 'ok').map(keyOf));
   const finished = new Set(hostsWith(failed, 'ok', 'changed'));

@@ -1,12 +1,24 @@
 // The records have no copy of a handler that is a list of tasks.
 
 import { NEEDS_PLAYBOOK } from '../../model/flow/task-handler.ts';
+import type { StepContext } from '../../model/step.ts';
 import type { Task } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import type { StoredHandler } from '../store/format.ts';
 
-/** Returns the tasks of such a handler from the playbook, if they are known. */
-export type Procedures = (host: string, handler: StoredHandler) => readonly Task[] | undefined;
+export type Query = StepContext<unknown>['query'];
+
+/** The tasks of such handlers, from the playbook. Call both methods in a step, which is repeated if they lack facts. */
+export interface Procedures {
+  /** If one of the handlers is unknown, calls the steps of the playbook for `hosts` again, with their facts. */
+  search(
+    host: string,
+    handlers: readonly StoredHandler[],
+    hosts: ReadonlySet<string>,
+    query: Query,
+  ): Promise<void>;
+  tasksOf(host: string, handler: StoredHandler): readonly Task[] | undefined;
+}
 
 export function isProcedure({ script }: StoredHandler): boolean {
   return script?.includes(NEEDS_PLAYBOOK) === true;

@@ -1,6 +1,9 @@
 // Loads the records of all hosts and users before anything is planned.
 
+import { basename } from 'node:path';
+import { strictFailure } from '../../model/results/strict.ts';
 import type { StepContext } from '../../model/step.ts';
+import { isFatalRead } from '../../model/vars/read-rules.ts';
 import { PlayError } from '../../util/errors.ts';
 import { canRollbackAffectLogin } from '../confirmed/login-risk.ts';
 import type { StoredRun } from '../store/format.ts';
@@ -128,6 +131,25 @@ export function runsToUndo(
   if (left !== undefined)
     warn(`undo keeps the changes of the failed run ${left}; to roll it back too: ts-play undo ${left}`);
   return runs;
+}
+
+/** Warns about a run that is not the last one. @throws PlayError `failed` from the level of the rule `other-playbook` */
+export function announce(
+  run: StoredRun,
+  newest: StoredRun,
+  attempts: readonly Attempt[],
+  warn: Context['warn'],
+): void {
+  const attempt = attempts.find(({ places }) => idsOf(places).includes(run.id));
+  // Without a journal, only a failed run without changes leads to an earlier run. The paths differ between checkouts.
+  const isForeign = attempt ? attempt.isForeign : basename(run.playbook) !== basename(newest.playbook);
+  if (isForeign && isFatalRead('other-playbook')) {
+    const what = `the last run has failed without a change, and the run before it belongs to ${run.playbook}`;
+    const error = strictFailure(what, 'other-playbook').toTrouble();
+    throw new PlayError({ ...error, next: `${error.next}: ts-play undo ${attempt?.number ?? run.id}` });
+  }
+  if (isForeign || (attempt ? attempt !== attempts[0] : run !== newest))
+    warn(`undo includes the earlier run of ${run.playbook} at ${run.since}`);
 }
 
 /** Whether a run changed logins, and later runs changed only other things. A presumed retry must not restore a revoked key. */

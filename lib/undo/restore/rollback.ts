@@ -13,11 +13,11 @@ import { isRemovedWithoutCopy } from './history.ts';
 import type { UndoOptions, UndoProposal } from './options.ts';
 import { missedRestarts } from './other-users.ts';
 import { type Plan, planOf } from './plan.ts';
-import type { Procedures } from './procedures.ts';
-import { isProcedure, procedureError } from './procedures.ts';
+import { isProcedure, type Procedures, procedureError } from './procedures.ts';
 import { restartsWithMixedFiles, timerSeconds } from './protection.ts';
 import {
   type Account,
+  announce,
   type Context,
   historyIn,
   loadAccounts,
@@ -109,12 +109,13 @@ export class Rollback {
     for (const account of [...this.#accounts.values()].flat()) {
       const { host, aliasOf } = account;
       const handlers = historyIn(account, this.#runs).handlers.filter(isProcedure);
-      const missing = handlers.find((each) => !this.#procedures?.(host, each));
+      await this.#procedures?.search(host, handlers, this.#selected, context.query);
+      const missing = handlers.find((each) => !this.#procedures?.tasksOf(host, each));
       if (missing)
         throw procedureError(
           host,
           missing,
-          "it is a list of tasks, so undo needs the run's journal, and a playbook that defines it without facts, queries and templates",
+          "it is a list of tasks, so undo needs the run's journal, and a playbook that defines it without templates; if its step reads facts, they must be readable and give the same tasks as in the run",
         );
       if (!handlers[0] || !own.includes(account)) continue;
       if (aliasOf)
@@ -147,10 +148,9 @@ export class Rollback {
     const excluded = new Set(group('all').flatMap(({ name }) => (this.#selected.has(name) ? [] : name)));
     for (const text of checkExcludedHosts(accounts, runs, excluded, force)) warn(text);
     for (const run of runs) {
+      announce(run, runs[0] ?? run, this.#attempts, warn);
       if (run.guard !== undefined && !(force && run.isOwnGuard)) throw guardError(run);
       if (run.guard !== undefined) warn(`undo skips ${run.guard} of ${run.playbook}`);
-      if (this.#attempts[0]?.places.every((place) => place.id !== run.id) ?? run !== runs[0])
-        warn(`undo includes the earlier run of ${run.playbook} at ${run.since}`);
     }
     const earlier = id === undefined ? possiblyRetried(accounts, runs) : undefined;
     if (earlier)
@@ -222,7 +222,7 @@ export class Rollback {
     return tasksOf(plan, actions, {
       check: context.check,
       isRolling,
-      procedure: (handler) => this.#procedures?.(host, handler),
+      procedure: (handler) => this.#procedures?.tasksOf(host, handler),
       confirmation: seconds ? { login, within: within ?? Math.min(seconds * turns, MAX_SECONDS) } : undefined,
       verify: (after, trash) => {
         const failure = this.#report(account, plan, { ...resultOf(host, plan, after), trash }, context);

@@ -2,6 +2,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
+import type { Fact } from '../../../model/fact.ts';
 import { isOnceBarrier } from '../../../model/flow/once.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
@@ -83,6 +84,8 @@ interface Visitor {
   /** These two are not called for a step that needs a run. */
   onPortion?(call: StepCall): Promise<void>;
   readonly warn?: CodedWarn;
+  /** Answers the queries of the step. The caller must also provide the facts. */
+  readonly query?: StepContext<unknown>['query'] | undefined;
 }
 
 type Failed = Pick<HostPreview, 'host' | 'isAsync'>;
@@ -174,7 +177,7 @@ async function visitHost(
   try {
     const { value, missing } = rule.validates ? await withSecrets(attempt) : attempt();
     const tasks =
-      isAsync && !missing && rule.validates && rule.waits ? await awaitedTasks(call, host) : value;
+      isAsync && !missing && rule.validates && rule.waits ? await awaitedTasks(call, host, visitor) : value;
     const selected = tasks?.filter((task) => plannedStep.selected(task) && !isHandlerTask(task));
     if (missing || !tasks) found.unknown ??= 'it needs facts';
     if (tasks?.some((task) => task.continuation))
@@ -203,17 +206,19 @@ function fail(thrown: unknown, own: Failed | undefined, found: Preview, { onErro
 async function awaitedTasks(
   { plannedStep, layout, first }: Call,
   host: InventoryHost,
+  { query: ask }: Visitor,
 ): Promise<readonly Task[] | undefined> {
   const { reads } = factBook();
   const [result] = await Promise.allSettled([
     new Promise<readonly Task[] | undefined>((resolve, reject) => {
-      const query = () => new Promise<never>(() => resolve(undefined));
+      const query = async <T>(fact: Fact<T>) =>
+        ask ? ((await ask([host], fact)).get(host.name) as T) : new Promise<never>(() => resolve(undefined));
       plannedStep
         .layOutReading(host, layout, first, { query, settle: async (code) => code() })
         .then(resolve, reject);
     }),
   ]);
-  if (factBook().reads > reads) return undefined;
+  if (!ask && factBook().reads > reads) return undefined;
   if (result.status === 'rejected') throw result.reason;
   return result.value;
 }
@@ -228,7 +233,7 @@ function offlineContext(
   batch: readonly InventoryHost[],
   found: Preview,
   stop: (() => void) | undefined,
-  { warn }: Visitor,
+  { warn, query }: Visitor,
 ): StepContext<CheckedVars> {
   const { plannedStep } = found;
   const answer = <T>(what: string, guess: () => Promise<T>) => {
@@ -251,7 +256,7 @@ function offlineContext(
       return [];
     },
     group: (name) => views.group(name, found.needsRun ? undefined : warn),
-    query: () => answer('facts', async () => new Map()),
+    query: query ?? (() => answer('facts', async () => new Map())),
     download: () => answer('a download', () => Promise.reject(new Error('downloads need a run'))),
     handOff: () => {},
     received: (handoff, otherwise) =>
