@@ -82,6 +82,21 @@ describe('a failure in a play with anyErrorsFatal', () => {
     assert.deepEqual((await run({ tasks, serial: 1, maxFailed: 1 })).done, ['', '', '']);
   });
 
+  it('does not announce a later role, unless the level is lower or the play lets the hosts finish', async () => {
+    for (const [anyErrorsFatal, strict, expected] of [
+      [true, 3, false],
+      [true, 2, true],
+      [false, 3, true],
+    ] as const) {
+      const roles = ['check', 'deploy'].map((name) => role(name, () => () => [act(name)])());
+      const { site } = await run({ anyErrorsFatal, roles }, strict);
+      assert.equal(
+        site.of('role').some(({ role }) => role === 'deploy'),
+        expected,
+      );
+    }
+  });
+
   it('runs the cleanup of the blocks that a host has entered, undo, and plays with always', async () => {
     const notify = { name: 'restart', script: sh`do restart` };
     const own = [
