@@ -1,6 +1,6 @@
 import type { NonNegativeInteger } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import { primaryUsers, willHaveAccount } from '../../model/resources/accounts.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
@@ -43,12 +43,11 @@ export const groupType: TaskType<GroupWant, GroupState> = {
     },
   ],
   validate: ({ name }) => validateName('group', name, ACCOUNT),
-  fact: ({ name, state }) =>
-    defineFact({
-      name: `group ${name}`,
-      script: state === 'absent' ? absenceProbe(name) : sh`getent group ${name} || echo absent`,
-      parse: (reply) => parse(reply, name),
-    }),
+  fact: ({ name, state }) => ({
+    name: `group ${name}`,
+    script: state === 'absent' ? absenceProbe(name) : sh`getent group ${name} || echo absent`,
+    parse: (reply) => parse(reply, name),
+  }),
   programs: ({ state }) => [
     accountProgram(state === 'absent' ? 'groupdel' : 'groupadd', forChanges('group')),
     accountProgram('groupmod', forChanges('gid')),

@@ -1,7 +1,7 @@
 // The file with a user's authorized keys. The user can put links into their home, so root follows none there with its own rights.
 
 import { posix } from 'node:path';
-import { defineFact, type Fact } from '../../model/fact.ts';
+import type { Fact } from '../../model/fact.ts';
 import { relabel } from '../../model/new-path.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { type HostText, parseText, textProbe, writeText } from '../edits/host-text.ts';
@@ -48,7 +48,7 @@ done`;
 
 /** @param path another place than the home */
 export function keyFileFact(user: string, path: string | undefined): Fact<KeyFile> {
-  return defineFact({
+  return {
     name: `authorized keys of ${user}`,
     script: lines(
       sh`user=${user}
@@ -84,7 +84,7 @@ home=\${home##*:}`,
         ...(rows.includes(FOREIGN_HOME) && { isHomeForeign: true }),
       };
     },
-  });
+  };
 }
 
 /** Whether sshd would ignore the keys because of the owner or the mode of `.ssh` or of the file. */

@@ -1,4 +1,4 @@
-import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
+import type { Fact, Reply } from '../../model/fact.ts';
 import { sh } from '../../util/sh.ts';
 import { passwordProbe, plainPassword, plainPasswordProbe, removalProbe } from './account.ts';
 import { expiryProbe, parseExpiry } from './expiry.ts';
@@ -10,7 +10,7 @@ export function userFact(want: UserWant): Fact<UserState> {
   const home = (want.state === 'absent' ? undefined : want.home) ?? sh`"\${h##*:}"`;
   const password = plainPassword(want);
   const plain = password ? plainPasswordProbe(name, password) : sh`:`;
-  return defineFact({
+  return {
     name: `user ${name}`,
     script: sh`ids=
 if u=$(getent passwd ${name}); then
@@ -30,7 +30,7 @@ for g in ${groupsOf(want)}; do
   esac
 done`,
     parse: (reply) => parse(reply, name),
-  });
+  };
 }
 
 /** The groups that must exist. */

@@ -1,5 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import type { TaskType } from '../../model/task.ts';
 import { failedError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
@@ -21,7 +21,7 @@ export const requirementType: TaskType<CheckWant, Reply> = {
   name: 'requirement',
   argumentShape: SHAPES.CheckWant,
   title: ({ that }) => `check that ${that}`,
-  fact: ({ that, probe }) => defineFact({ name: that, script: probe, parse: (reply) => reply }),
+  fact: ({ that, probe }) => ({ name: that, script: probe, parse: (reply) => reply }),
   diff(reply, { that, holds, next }) {
     const verdict = holds(reply);
     if (verdict === true) return [];

@@ -1,6 +1,6 @@
 import type { PositiveNumber } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import type { TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -29,7 +29,7 @@ export const untilType: TaskType<UntilWant, Reply> = {
   argumentShape: SHAPES.UntilWant,
   title: ({ that }) => `wait until ${that}`,
   wait: ({ within, every = 1, next }) => ({ within, every, next }),
-  fact: ({ that, probe }) => defineFact({ name: that, script: probe, parse: (reply) => reply }),
+  fact: ({ that, probe }) => ({ name: that, script: probe, parse: (reply) => reply }),
   diff(reply, { holds }) {
     const verdict = holds(reply);
     return verdict === true ? [] : [{ what: verdict }];

@@ -1,7 +1,7 @@
 // In check mode, earlier tasks have not written the project's files. Compose then reads a temporary copy of the directory tree, in which
 // these files have their new text and everything else is a link to the original.
 import { posix } from 'node:path';
-import { defineFact, type Fact } from '../../model/fact.ts';
+import type { Fact } from '../../model/fact.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
 import type { Pending } from '../../model/task.ts';
@@ -60,7 +60,7 @@ export function preview(want: ComposeWant, pending: readonly Pending[]): Fact<Pr
     pendingStates(pending, 'file', id).some(({ state }) => state.type === 'file' && state.content);
   inputs.forEach(requireKnown);
   const directories = [...new Set([path, ...[path, ...texts.keys(), ...removed].flatMap(parentsOf)])];
-  return defineFact({
+  return {
     name: `future Compose project in ${path}`,
     isPrivate: true,
     script: lines(
@@ -85,7 +85,7 @@ for directory in ${directories}; do mkdir -p "$root$directory" || exit; done`,
         requireKnown(posix.resolve(path, file));
       return parse(reply, want, isRewritten);
     },
-  });
+  };
 }
 
 function envFilesOf(config: string): readonly string[] {

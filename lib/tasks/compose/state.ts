@@ -1,5 +1,5 @@
 // Turns the output of the probe into the state of a project.
-import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
+import type { Fact, Reply } from '../../model/fact.ts';
 import { type Conflict, conflictsOf } from './conflicts.ts';
 import { withoutImpact } from './failure.ts';
 import { UPTIME } from './health.ts';
@@ -182,10 +182,10 @@ function parseOrigin(row: string): Location {
 
 /** The resolved configuration has the values of all variables, so the output is private. */
 export function projectFact(want: ComposeWant): Fact<Project> {
-  return defineFact({
+  return {
     name: `Compose project in ${want.path}`,
     isPrivate: true,
     script: probe(want),
     parse: (reply) => withoutImpact(() => parse(reply, want)),
-  });
+  };
 }

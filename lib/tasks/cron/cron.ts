@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { Secret } from '../../util/secrets/secret.ts';
@@ -73,12 +73,11 @@ const crontabType: TaskType<CronWant, string> = {
     return [{ kind: 'cron', id: `${part} in ${tableName(want)}`, state: desired }];
   },
   accounts,
-  fact: (want) =>
-    defineFact({
-      name: tableName(want),
-      script: lines(defineTable(want), sh`table -l | base64`),
-      parse: (reply) => parseTable(reply, want),
-    }),
+  fact: (want) => ({
+    name: tableName(want),
+    script: lines(defineTable(want), sh`table -l | base64`),
+    parse: (reply) => parseTable(reply, want),
+  }),
   diff(text, want) {
     const { edit, change, lost, hasSecret } = editOf(want);
     const next = edit(text);

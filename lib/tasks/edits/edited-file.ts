@@ -1,5 +1,4 @@
 import { containsRevealedSecret } from '../../model/arguments/plain-secrets.ts';
-import { defineFact } from '../../model/fact.ts';
 import type { Deferral } from '../../model/flow/deferral.ts';
 import { type MarkRule, unmarked } from '../../model/results/warning.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
@@ -165,14 +164,11 @@ export function editType<Want>(
     },
     fact(want) {
       const { path } = editOf(want).file;
-      return withOwnerAliases(
-        editOf(want).file,
-        defineFact({
-          name: `lines of ${path}`,
-          script: textProbe(hostPath(path)),
-          parse: ({ stdout }) => parseText(stdout.split('\n'), path),
-        }),
-      );
+      return withOwnerAliases(editOf(want).file, {
+        name: `lines of ${path}`,
+        script: textProbe(hostPath(path)),
+        parse: ({ stdout }) => parseText(stdout.split('\n'), path),
+      });
     },
     accounts: (want) => accountsOf(editOf(want).file),
     diff: (state, want, pending) => diff(state, editFor(want, state), pending),

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import { relabel } from '../../model/new-path.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
@@ -68,15 +68,12 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   fact: (want) => {
     const path = hostPath(want.path);
     const absent = want.state === 'absent';
-    return withOwnerAliases(
-      want,
-      defineFact({
-        name: `directory ${path}`,
-        script: absent ? absenceProbe(path) : lines(entryProbe(path), want.recurse && treeProbe()),
-        joint: absent || want.recurse ? undefined : jointEntry(path),
-        parse: (reply) => parse(reply, want),
-      }),
-    );
+    return withOwnerAliases(want, {
+      name: `directory ${path}`,
+      script: absent ? absenceProbe(path) : lines(entryProbe(path), want.recurse && treeProbe()),
+      joint: absent || want.recurse ? undefined : jointEntry(path),
+      parse: (reply) => parse(reply, want),
+    });
   },
   accounts: accountsOf,
   programs: ({ recurse, state }) => (recurse && state !== 'absent' ? [FIND] : []),

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import { newLink } from '../../model/new-path.ts';
 import { renameOver } from '../../model/rename.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
@@ -44,10 +44,9 @@ export const linkType: TaskType<LinkWant, LinkState> = {
     if (to === '' || to.includes('\0')) throw new Error(`link ${path} needs a target`);
     if (to.endsWith('\n')) throw new Error(`link ${path} can't point to a name that ends with a newline`);
   },
-  fact: ({ path, to }) =>
-    defineFact({
-      name: `link ${path}`,
-      script: sh`p=${hostPath(path)} t=${to.startsWith('/') ? to : `${posix.dirname(path)}/${to}`}
+  fact: ({ path, to }) => ({
+    name: `link ${path}`,
+    script: sh`p=${hostPath(path)} t=${to.startsWith('/') ? to : `${posix.dirname(path)}/${to}`}
 if [ "\${p##*/}" = "\${t##*/}" ] && [ "\${p%/*}/" -ef "\${t%/*}/" ]; then echo itself
 elif [ -L "$p" ]; then echo link; readlink -- "$p"
 elif [ "$p" -ef "$t" ] && [ "$(readlink -f -- "$p")" = "$(readlink -f -- "$t")" ]; then echo itself
@@ -55,8 +54,8 @@ elif [ -d "$p" ]; then if [ -n "$(ls -A -- "$p")" ]; then echo full; else echo d
 elif [ -e "$p" ]; then echo other
 elif [ -d "\${p%/*}/" ]; then echo absent
 else echo orphan; fi`,
-      parse: (reply) => parse(reply, path),
-    }),
+    parse: (reply) => parse(reply, path),
+  }),
   diff,
   apply,
   expects:

@@ -1,5 +1,4 @@
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact } from '../../model/fact.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -36,15 +35,12 @@ export const permissionsType: TaskType<PermissionsWant, Entry> = {
       throw new Error(`permissions of ${want.path} needs owner, group or mode`);
   },
   fact: (want) =>
-    withOwnerAliases(
-      want,
-      defineFact({
-        name: `permissions of ${want.path}`,
-        script: entryProbe(hostPath(want.path)),
-        joint: jointEntry(hostPath(want.path)),
-        parse: ({ stdout }) => parseEntry(stdout, want.path),
-      }),
-    ),
+    withOwnerAliases(want, {
+      name: `permissions of ${want.path}`,
+      script: entryProbe(hostPath(want.path)),
+      joint: jointEntry(hostPath(want.path)),
+      parse: ({ stdout }) => parseEntry(stdout, want.path),
+    }),
   accounts: accountsOf,
   diff,
   expects: (want) => (entry) => expectedEntry(entry.kind, entry, want),

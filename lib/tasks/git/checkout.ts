@@ -1,5 +1,5 @@
 // Reads a working tree and its remote, and changes neither.
-import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
+import type { Fact, Reply } from '../../model/fact.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { lines, quote, type Script, sh } from '../../util/sh.ts';
 import { abort, printedLines, requireProgram } from '../support/programs.ts';
@@ -88,7 +88,7 @@ export function checkoutFact(source: GitSource): Fact<Checkout> {
   const { repo, path, ref = 'HEAD', update = true } = source;
   const isCommit = /^[0-9a-f]{40}$/i.test(ref);
   const tag = tagName(source);
-  return defineFact({
+  return {
     name: `clone in ${path}`,
     script: lines(
       requireProgram('git'),
@@ -131,7 +131,7 @@ fi`,
       !isCommit && sh`git ls-remote --symref -- ${repo} ${ref} ${`${ref}^{}`}`,
     ),
     parse: (reply) => parse(reply, source),
-  });
+  };
 }
 
 function tagName({ ref = 'HEAD' }: GitSource): string {

@@ -1,5 +1,5 @@
 // The files of a working tree that `git status` leaves out, and that another commit would overwrite.
-import { defineFact, type Fact } from '../../model/fact.ts';
+import type { Fact } from '../../model/fact.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
 import type { Change } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
@@ -15,7 +15,7 @@ export function localFilesFact(
   { commit, name }: Target,
 ): Fact<readonly Change[]> {
   const { path, repo, force } = want;
-  return defineFact({
+  return {
     name: `local files in ${path}`,
     script: lines(
       gitEnvironment(want, true),
@@ -55,5 +55,5 @@ grep -F -f "$work/top" "$work/local" | sed 's/^/local /'`,
         `${path} has local files that the commit would overwrite: ${lost.slice(0, 10).join(', ')}: save them, or set force: true to discard them`,
       );
     },
-  });
+  };
 }

@@ -1,6 +1,6 @@
 import type { NonNegativeInteger } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import { predicted } from '../../model/resources/predicted.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -94,15 +94,14 @@ const mountType: TaskType<MountWant, MountState> = {
       throw new Error(`what is mounted at ${want.path} is not known yet`);
     return { ...now, ...textAfter(pending, want.fstab ?? FSTAB, now) };
   },
-  fact: (want) =>
-    defineFact({
-      name: `mount ${nameOf(want)}`,
-      script: lines(
-        isSwap(want) || want.state === 'present' ? sh`echo; echo` : mountProbe(want),
-        textProbe(want.fstab ?? FSTAB),
-      ),
-      parse: (reply) => parse(reply, want),
-    }),
+  fact: (want) => ({
+    name: `mount ${nameOf(want)}`,
+    script: lines(
+      isSwap(want) || want.state === 'present' ? sh`echo; echo` : mountProbe(want),
+      textProbe(want.fstab ?? FSTAB),
+    ),
+    parse: (reply) => parse(reply, want),
+  }),
   diff: (state, want) => [...mountChanges(state, want), ...lineChanges(state, want)],
   warnings,
   apply,

@@ -1,6 +1,6 @@
 import { checkShape } from '../../model/arguments/check.ts';
 import type { PositiveNumber } from '../../model/arguments/scalars.ts';
-import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
+import type { Fact, Reply } from '../../model/fact.ts';
 import { warnLater } from '../../util/late-warnings.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -82,12 +82,12 @@ export function httpFact(given: HttpRequest): Fact<HttpResponse> {
   for (const text of warnings) warnLater(text, 'arguments');
   validateRequest(request);
   if (!isReadOnly(request)) throw new Error(`a fact must change nothing: send ${request.method} with http()`);
-  return defineFact({
+  return {
     name: requestName(request),
     script: requestScript(request),
     fresh: true,
     parse: responseOf,
-  });
+  };
 }
 
 export function isReadOnly({ method = 'GET' }: HttpRequest): boolean {

@@ -1,7 +1,7 @@
 import type { PositiveNumber } from '../../model/arguments/scalars.ts';
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { judgeOf } from '../commands/result-rules.ts';
@@ -57,12 +57,11 @@ const common = {
 const checkType: TaskType<HttpWant, string | undefined> = {
   ...common,
   wait: ({ within = 0, every = 1 }) => ({ within, every }),
-  fact: (want) =>
-    defineFact({
-      name: requestName(want),
-      script: requestScript(want),
-      parse: (reply) => objection(reply, want),
-    }),
+  fact: (want) => ({
+    name: requestName(want),
+    script: requestScript(want),
+    parse: (reply) => objection(reply, want),
+  }),
   diff(what, { within }) {
     if (what === undefined) return [];
     if (within === undefined) throw new Error(what);
@@ -73,7 +72,7 @@ const checkType: TaskType<HttpWant, string | undefined> = {
 const sendType: TaskType<HttpWant, null> = {
   ...common,
   always: true,
-  fact: () => defineFact({ name: 'nothing', script: sh`:`, parse: () => null }),
+  fact: () => ({ name: 'nothing', script: sh`:`, parse: () => null }),
   diff: () => [{ what: 'request' }],
   judge(want) {
     const given = want.changedWhen;

@@ -1,6 +1,6 @@
 import type { Port, PositiveNumber } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import { lacking } from '../../model/programs.ts';
 import type { TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
@@ -37,15 +37,14 @@ const waitForPortType: TaskType<WaitForPortWant, string> = {
     validateName('host', host, /^[\w:][\w.:%-]*$/);
   },
   wait: ({ within = 300, every = 1 }) => ({ within, every }),
-  fact: ({ port, host = LOOPBACK, timeout = 5 }) =>
-    defineFact({
-      name: nameOf({ port, host }),
-      script: sh`if command -v bash >/dev/null; then set -- bash -c ': <"/dev/tcp/$0/$1"'
+  fact: ({ port, host = LOOPBACK, timeout = 5 }) => ({
+    name: nameOf({ port, host }),
+    script: sh`if command -v bash >/dev/null; then set -- bash -c ': <"/dev/tcp/$0/$1"'
 elif command -v nc >/dev/null; then set -- nc -z
 else ${abort(lacking({ name: 'bash or nc', from: 'bash' }))}; fi
 if timeout ${timeout} "$@" ${host} ${port} >&2; then echo open; else echo closed; fi`,
-      parse,
-    }),
+    parse,
+  }),
   diff: (now, want) => (now === (want.state ?? 'open') ? [] : [{ what: `${nameOf(want)} is ${now}` }]),
   apply() {
     throw new Error('a wait changes nothing');

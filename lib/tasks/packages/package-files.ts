@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact } from '../../model/fact.ts';
 import { type Apply, type Change, type TaskType, uploadedPath } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
@@ -58,7 +57,7 @@ export const packageFilesType: TaskType<PackageFilesWant, PackageState> = {
   },
   fact({ files }) {
     const installed = packageType.fact({ names: files.map((file) => packageOf(file).name) });
-    return defineFact({ ...installed, name: 'installed packages' });
+    return { ...installed, name: 'installed packages' };
   },
   diff: ({ installed }, { files }) =>
     files.flatMap((file) => {

@@ -1,7 +1,6 @@
 import { posix } from 'node:path';
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact } from '../../model/fact.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -49,15 +48,14 @@ const listsType: TaskType<PackageListsWant, ListsState> = {
   validate({ maxAge = 3600 }) {
     if (maxAge !== 0 && !(maxAge >= 60)) throw new Error('maxAge must be 0, or at least 60 seconds');
   },
-  fact: ({ maxAge = 3600 }) =>
-    defineFact({
-      name: 'age of the package lists',
-      script: withManager(probe),
-      parse: ({ stdout }) => ({
-        manager: managerIn(stdout),
-        isFresh: Number(/^age (\d+)$/m.exec(stdout)?.[1]) < maxAge,
-      }),
+  fact: ({ maxAge = 3600 }) => ({
+    name: 'age of the package lists',
+    script: withManager(probe),
+    parse: ({ stdout }) => ({
+      manager: managerIn(stdout),
+      isFresh: Number(/^age (\d+)$/m.exec(stdout)?.[1]) < maxAge,
     }),
+  }),
   diff({ isFresh }, { maxAge }, pending) {
     const last = pending.findLastIndex(({ type }) => type === 'package-lists');
     const files = pendingStates(pending, 'file').filter(({ id }) =>

@@ -1,4 +1,4 @@
-import { defineFact, type Fact } from '../../model/fact.ts';
+import type { Fact } from '../../model/fact.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { areKnown, chooseVersion } from './managers/apt-get.ts';
 import { stageAptLists } from './managers/apt-repository.ts';
@@ -18,7 +18,7 @@ export function packagePlan(want: {
   readonly repositories?: readonly PackageRepositoryWant[] | undefined;
 }): Fact<ReadonlyMap<string, string>> {
   const { names, version, repositories = [] } = want;
-  return defineFact({
+  return {
     name: `installation of ${names.join(', ')}`,
     // The lists of a new host may take minutes.
     timeLimit: 600,
@@ -38,7 +38,7 @@ fi`,
         ? new Map(rows.map(([, name = '', found = '']) => [name, found]))
         : parseDnfPlan(stdout);
     },
-  });
+  };
 }
 
 /** Prints a row for each package, which begins with `Inst`. */

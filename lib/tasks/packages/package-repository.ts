@@ -1,5 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import { newPath } from '../../model/new-path.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -78,18 +78,17 @@ export const packageRepositoryType: TaskType<PackageRepositoryWant, PackageRepos
     key.startsWith('http://') && keySha256 === undefined && state !== 'absent'
       ? [`the key ${key} is downloaded without verification: use https, or set keySha256`]
       : [],
-  fact: (want) =>
-    defineFact({
-      name: `package repository ${want.name}`,
-      script: sh`for each in ${MANAGERS.map((name) => PROGRAMS[name])}; do
+  fact: (want) => ({
+    name: `package repository ${want.name}`,
+    script: sh`for each in ${MANAGERS.map((name) => PROGRAMS[name])}; do
   if command -v "$each" >/dev/null 2>&1; then echo "$each"; break; fi
 done
 for each in ${pathsOf(want)}; do
   if [ -f "$each" ]; then sha256sum -- "$each"; fi
 done
 ${pinProbe(want)}`,
-      parse,
-    }),
+    parse,
+  }),
   diff,
   apply,
 };

@@ -1,4 +1,4 @@
-import { defineFact, type Fact } from '../../model/fact.ts';
+import type { Fact } from '../../model/fact.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import {
   ANY_VERSION,
@@ -38,7 +38,7 @@ export const packageTransaction = {
     repositories: readonly PackageRepositoryWant[] = [],
   ): Fact<ReadonlyMap<string, string>> {
     const staged = repositories.map(repositoryOf);
-    return defineFact({
+    return {
       name: `upgrade of ${packages.join(', ')}`,
       timeLimit: 600,
       script: lines(sh`set -e`, byManager(aptPlan(packages, staged), dnfPlan(packages, staged))),
@@ -51,7 +51,7 @@ export const packageTransaction = {
           );
         return plannedVersions(stdout);
       },
-    });
+    };
   },
   /** Downloads the packages and installs nothing. After an interrupted installation, it leaves all work to `install`. */
   download: (packages: readonly string[]): Script =>

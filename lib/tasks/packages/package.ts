@@ -1,5 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Fact, type JointProbe, type Reply } from '../../model/fact.ts';
+import type { Fact, JointProbe, Reply } from '../../model/fact.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
@@ -119,16 +119,15 @@ export const packageType: TaskType<PackageWant, PackageState> = {
     if ((want.version !== undefined || want.hold !== undefined) && (want.state ?? 'present') !== 'present')
       throw new Error(`version and hold need the state present, not ${want.state}`);
   },
-  fact: (want) =>
-    defineFact({
-      name: `packages ${namesOf(want).join(', ')}`,
-      script: probe(want),
-      joint:
-        (want.state ?? 'present') === 'present' && !namesOf(want).some(isDnfName)
-          ? { probe: joint(want.manager), item: namesOf(want) }
-          : undefined,
-      parse: (reply) => parse(reply, want),
-    }),
+  fact: (want) => ({
+    name: `packages ${namesOf(want).join(', ')}`,
+    script: probe(want),
+    joint:
+      (want.state ?? 'present') === 'present' && !namesOf(want).some(isDnfName)
+        ? { probe: joint(want.manager), item: namesOf(want) }
+        : undefined,
+    parse: (reply) => parse(reply, want),
+  }),
   diff,
   consequences,
   apply(want, changes, state) {
@@ -268,7 +267,7 @@ function consequences(
     (want.state === 'absent' &&
       wanted.names.some((each) => [each, each.replace(/[:.][a-z]\w*$/, '')].includes(name))) ||
     pendingStates(pending, 'package', name).at(-1)?.state.exists === false;
-  return defineFact({
+  return {
     name: `simulation for ${wanted.names.join(', ')}`,
     script: manager.simulate(wanted, changes, state),
     parse({ code, stdout, stderr }) {
@@ -279,5 +278,5 @@ function consequences(
         .filter(([name]) => !isKnown(name))
         .map(([name, from]) => ({ what: `package ${name}`, from, to: 'absent' }));
     },
-  });
+  };
 }

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import { predicted } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -69,12 +69,11 @@ const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
   ],
   validate,
   warnings: (_, { env }) => unexpandedReferences(env),
-  fact: (want) =>
-    defineFact({
-      name: `packages of ${pythonOf(want)}`,
-      script: probe(want),
-      parse: (reply) => parse(reply, want),
-    }),
+  fact: (want) => ({
+    name: `packages of ${pythonOf(want)}`,
+    script: probe(want),
+    parse: (reply) => parse(reply, want),
+  }),
   diff,
   apply(want, _changes, state) {
     const { virtualenv = '', python = 'python3', systemPackages, umask = '022' } = want;

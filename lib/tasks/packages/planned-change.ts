@@ -1,4 +1,4 @@
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -30,22 +30,21 @@ export function plannedType<Want>(
   return {
     ...own,
     sideEffects: () => 'anything',
-    fact: (want) =>
-      defineFact({
-        name: `${what} of packages`,
-        script: withManager((name) =>
-          name === 'apt'
-            ? lines(
-                defineInterrupted,
-                setReading,
-                own.warnings && oldListsProbe,
-                setUpApt(want),
-                sh`if interrupted; then echo interrupted; fi; apt-get -s -q -y $reading ${commandOf(want, name)} </dev/null`,
-              )
-            : sh`${name} --assumeno ${commandOf(want, name)} </dev/null`,
-        ),
-        parse: (reply) => parse(reply, what),
-      }),
+    fact: (want) => ({
+      name: `${what} of packages`,
+      script: withManager((name) =>
+        name === 'apt'
+          ? lines(
+              defineInterrupted,
+              setReading,
+              own.warnings && oldListsProbe,
+              setUpApt(want),
+              sh`if interrupted; then echo interrupted; fi; apt-get -s -q -y $reading ${commandOf(want, name)} </dev/null`,
+            )
+          : sh`${name} --assumeno ${commandOf(want, name)} </dev/null`,
+      ),
+      parse: (reply) => parse(reply, what),
+    }),
     dependsOn: ({ type = '' }) => type.startsWith('package'),
     predict(state, _want, pending) {
       const { hasOldLists: _, ...refreshed } = state;

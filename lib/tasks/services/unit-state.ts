@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { defineFact, type Fact, type JointProbe, type Reply } from '../../model/fact.ts';
+import type { Fact, JointProbe, Reply } from '../../model/fact.ts';
 import { lacking, notFoundIn } from '../../model/programs.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { defineEnablement, enablementOf } from './enablement.ts';
@@ -46,7 +46,7 @@ const PROPERTIES =
 /** The state of a systemd unit. One `systemctl` reads the units of all tasks and steps that need one at the same time. */
 export function unitFact(name: string, scope?: UnitScope | number): Fact<UnitState> {
   const unit = scopedUnit(name, scope);
-  return defineFact({
+  return {
     name: `service ${unitId(unit)}`,
     script: inScope(
       unit,
@@ -54,7 +54,7 @@ export function unitFact(name: string, scope?: UnitScope | number): Fact<UnitSta
     ),
     joint: isTemplate(name) || unit.scope === 'user' ? undefined : { probe: jointUnits, item: [name] },
     parse: (reply) => parse(reply, unit),
-  });
+  };
 }
 
 /** systemd never loads a template, so only its links have a state. `indirect` means that some instance is enabled. */

@@ -1,6 +1,6 @@
 import type { Integer } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import { newPath } from '../../model/new-path.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
@@ -58,12 +58,11 @@ const alternativeType: TaskType<AlternativeWant, AlternativeState> = {
     validateName('group of alternatives', name, /^[^-\s/][^\s/]*$/);
     for (const each of [path, link ?? path]) hostPath(each);
   },
-  fact: (want) =>
-    defineFact({
-      name: `alternatives of ${want.name}`,
-      script: probe(want),
-      parse: (reply) => parse(reply, want),
-    }),
+  fact: (want) => ({
+    name: `alternatives of ${want.name}`,
+    script: probe(want),
+    parse: (reply) => parse(reply, want),
+  }),
   predict(now, { name }, pending) {
     if (pendingStates(pending, 'alternatives', name).length > 0)
       throw new Error(`the alternatives of ${name} are not known yet`);

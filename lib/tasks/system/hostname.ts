@@ -1,5 +1,4 @@
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact } from '../../model/fact.ts';
 import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import type { TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
@@ -64,19 +63,18 @@ const hostnameType: TaskType<HostnameWant, HostnameState> = {
         `'${name}' is not a valid hostname: use at most 64 letters, digits, dots and inner hyphens`,
       );
   },
-  fact: () =>
-    defineFact({
-      name: 'hostname',
-      script: lines(cloudInitProbe, sh`cat ${KERNEL}`, textProbe(FILE)),
-      parse(reply) {
-        const [running = '', ...file] = printedLines(reply);
-        return {
-          running,
-          ...parseText(file, FILE),
-          ...(reply.stderr.includes(CLOUD_INIT) && { mayBeReset: true }),
-        };
-      },
-    }),
+  fact: () => ({
+    name: 'hostname',
+    script: lines(cloudInitProbe, sh`cat ${KERNEL}`, textProbe(FILE)),
+    parse(reply) {
+      const [running = '', ...file] = printedLines(reply);
+      return {
+        running,
+        ...parseText(file, FILE),
+        ...(reply.stderr.includes(CLOUD_INIT) && { mayBeReset: true }),
+      };
+    },
+  }),
   diff: ({ running, text }, { name }) =>
     [
       { what: 'running name', from: running, to: name },

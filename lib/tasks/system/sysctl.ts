@@ -1,5 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { Change, TaskType } from '../../model/task.ts';
@@ -87,15 +87,14 @@ export const sysctlType: TaskType<SysctlWant, SysctlState> = {
     if (/(^|[./])([./]|$)/.test(name)) throw new Error(`'${name}' is not the name of a kernel setting`);
     if (plain(value) === '' || /[\0\n]/.test(String(value))) throw new Error(`sysctl ${name} needs a value`);
   },
-  fact: ({ name, file }) =>
-    defineFact({
-      name: `kernel setting ${name}`,
-      script: sh`printf 'running: '
+  fact: ({ name, file }) => ({
+    name: `kernel setting ${name}`,
+    script: sh`printf 'running: '
 cat ${running(name)} 2>/dev/null || if [ -f ${running(name)} ]; then echo unreadable; else echo absent; fi
 echo 'persisted:'
 ${lines(file !== undefined && sh`[ ! ${file} -ef ${MAIN_FILE} ] || echo ${IS_MAIN}`, assignmentsProbe(name))}`,
-      parse: (reply) => parse(reply, name, file),
-    }),
+    parse: (reply) => parse(reply, name, file),
+  }),
   diff,
   apply,
   undo: ({ name }) => ({

@@ -1,5 +1,4 @@
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact } from '../../model/fact.ts';
 import { relabel } from '../../model/new-path.ts';
 import type { TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -35,18 +34,17 @@ const timezoneType: TaskType<TimezoneWant, Readonly<Record<string, string>>> = {
     pathResource(FILE, { content: contentId(`${name}\n`) }),
   ],
   validate: ({ name = '' }) => validateName('time zone', name, /^(?!localtime$)\w[\w+-]*(?:\/[\w+-]+)*$/),
-  fact: ({ name }) =>
-    defineFact({
-      name: 'time zone',
-      script: sh`[ "$(head -c 4 ${ZONES}/${name} 2>/dev/null)" = TZif ] ||
+  fact: ({ name }) => ({
+    name: 'time zone',
+    script: sh`[ "$(head -c 4 ${ZONES}/${name} 2>/dev/null)" = TZif ] ||
   ${abort(`the host has no time zone ${name}: see ${ZONES}, of the package tzdata`)}
 readlink ${LINK} || if [ "$(sha256sum <${LINK})" = "$(sha256sum <${ZONES}/${name})" ]; then echo ${name}; else echo unknown; fi
 if [ -f ${FILE} ]; then read -r zone <${FILE}; printf '%s\n' "\${zone:-unknown}"; fi`,
-      parse(reply) {
-        const [link = '', named] = printedLines(reply);
-        return { [LINK]: link.replace(/^.*\/zoneinfo\//, ''), ...(named && { [FILE]: named }) };
-      },
-    }),
+    parse(reply) {
+      const [link = '', named] = printedLines(reply);
+      return { [LINK]: link.replace(/^.*\/zoneinfo\//, ''), ...(named && { [FILE]: named }) };
+    },
+  }),
   diff: (zones, { name }) =>
     Object.entries(zones).flatMap(([what, from]) => (from === name ? [] : [{ what, from, to: name }])),
   apply: ({ name }, changes) =>

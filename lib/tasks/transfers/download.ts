@@ -1,5 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Reply } from '../../model/fact.ts';
 import { unmarked } from '../../model/results/warning.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -110,23 +110,20 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
     validateSource('a download', want);
   },
   fact: (want) =>
-    withOwnerAliases(
-      want,
-      defineFact({
-        name: `checksum of ${want.to}`,
-        script: lines(
-          sourceProbe(want),
-          entryProbe(hostPath(want.to)),
-          sh`if [ -f "$p" ]; then sum=$(sha256sum <"$p"); echo "$sum"; fi`,
-          want.update === undefined &&
-            ('url' in want.source && want.sha256 === undefined
-              ? originProbe(hostPath(want.to), want.source.url)
-              : contentProbe(hostPath(want.to))),
-          isAskedAgain(want) && servedProbe(want),
-        ),
-        parse: (reply) => parse(reply, want),
-      }),
-    ),
+    withOwnerAliases(want, {
+      name: `checksum of ${want.to}`,
+      script: lines(
+        sourceProbe(want),
+        entryProbe(hostPath(want.to)),
+        sh`if [ -f "$p" ]; then sum=$(sha256sum <"$p"); echo "$sum"; fi`,
+        want.update === undefined &&
+          ('url' in want.source && want.sha256 === undefined
+            ? originProbe(hostPath(want.to), want.source.url)
+            : contentProbe(hostPath(want.to))),
+        isAskedAgain(want) && servedProbe(want),
+      ),
+      parse: (reply) => parse(reply, want),
+    }),
   accounts: accountsOf,
   programs: (want) => sourcePrograms(want, isAskedAgain(want) ? undefined : forChanges('file')),
   warnings,

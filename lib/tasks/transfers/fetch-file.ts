@@ -1,6 +1,5 @@
 import { statSync } from 'node:fs';
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact } from '../../model/fact.ts';
 import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { localFile } from '../files/support/checksum.ts';
@@ -38,16 +37,15 @@ const fetchFileType: TaskType<FetchFileWant, string | undefined> = {
   },
   validate: ({ path }) => void hostPath(path),
   download: ({ path, to }) => ({ path: hostPath(path), to }),
-  fact: ({ path }) =>
-    defineFact({
-      name: `checksum of ${path}`,
-      script: lines(entryProbe(hostPath(path)), sh`if [ -f "$p" ]; then sha256sum <"$p"; fi`),
-      parse(reply) {
-        const [first, sum] = printedLines(reply);
-        if (exists(parseEntry(first, path)) && !sum) throw new Error(`${path} is not a regular file`);
-        return sum?.split(' ')[0];
-      },
-    }),
+  fact: ({ path }) => ({
+    name: `checksum of ${path}`,
+    script: lines(entryProbe(hostPath(path)), sh`if [ -f "$p" ]; then sha256sum <"$p"; fi`),
+    parse(reply) {
+      const [first, sum] = printedLines(reply);
+      if (exists(parseEntry(first, path)) && !sum) throw new Error(`${path} is not a regular file`);
+      return sum?.split(' ')[0];
+    },
+  }),
   diff,
   apply: () => sh`:`,
 };

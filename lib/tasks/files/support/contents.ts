@@ -1,5 +1,5 @@
 // Names the contents of a directory that a recursive change reaches.
-import { defineFact, type Fact } from '../../../model/fact.ts';
+import type { Fact } from '../../../model/fact.ts';
 import type { Change } from '../../../model/task.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 import { losses, MOST_NAMED } from '../../support/losses.ts';
@@ -15,7 +15,7 @@ function named(
   to: string,
   coming: readonly string[] = [],
 ): Fact<readonly Change[]> {
-  return defineFact({
+  return {
     name: `contents of ${path}`,
     script: sh`{ ${list}; } | sort | sed -n ${`1,${MOST_NAMED}s|^\\./|name |p; $=`}`,
     parse({ stdout }) {
@@ -26,7 +26,7 @@ function named(
         to,
       }));
     },
-  });
+  };
 }
 
 /** All that is in a directory. @param willGrow whether earlier tasks would add to it */

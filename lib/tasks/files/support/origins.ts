@@ -1,4 +1,4 @@
-import { defineFact, type Fact, type Reply } from '../../../model/fact.ts';
+import type { Fact, Reply } from '../../../model/fact.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import { hostPath } from '../../support/paths.ts';
 import { DIFF_LIMIT, utf8 } from './content.ts';
@@ -26,7 +26,7 @@ export function fileOrigins(
   marks: readonly string[] = ['ts-play'],
 ): Fact<ReadonlyMap<string, FileOrigin>> {
   const items = paths.map(hostPath);
-  return defineFact({
+  return {
     name: 'origin of files',
     script: sh`is_default() {
   if command -v dpkg-query >/dev/null; then
@@ -55,7 +55,7 @@ origin() {
 }
 ${lines(...items.map((path) => sh`origin ${path} ${recordOf(path)}; echo .`))}`,
     parse: (reply) => parse(reply, paths),
-  });
+  };
 }
 
 function parse({ stdout }: Reply, paths: readonly string[]): ReadonlyMap<string, FileOrigin> {

@@ -1,4 +1,4 @@
-import { defineFact, type Fact, type Reply } from '../../../model/fact.ts';
+import type { Fact, Reply } from '../../../model/fact.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { type Entry, entryProbe, parseEntry } from '../../files/support/entry.ts';
 import { listMounts } from '../../files/support/mounts.ts';
@@ -46,20 +46,17 @@ export interface ArchiveState {
 
 export function archiveFact(want: ArchiveWant): Fact<ArchiveState> {
   const isHashedOnHost = 'onHost' in want.source && knownSum(want) === undefined;
-  return withOwnerAliases(
-    want,
-    defineFact({
-      name: `archive in ${want.to}`,
-      script: lines(
-        sh`h=`,
-        sourceProbe(want),
-        isHashedOnHost ? sh`wanted=\${h%% *}${stampOf(want, '')}` : sh`wanted=${stampOf(want)}`,
-        entryProbe(hostPath(want.to)),
-        isMerged(want) ? mergedProbe(want) : directoryProbe(want),
-      ),
-      parse: (reply) => parse(reply, want.to),
-    }),
-  );
+  return withOwnerAliases(want, {
+    name: `archive in ${want.to}`,
+    script: lines(
+      sh`h=`,
+      sourceProbe(want),
+      isHashedOnHost ? sh`wanted=\${h%% *}${stampOf(want, '')}` : sh`wanted=${stampOf(want)}`,
+      entryProbe(hostPath(want.to)),
+      isMerged(want) ? mergedProbe(want) : directoryProbe(want),
+    ),
+    parse: (reply) => parse(reply, want.to),
+  });
 }
 
 /** A shared directory may have the stamp of an earlier release, which replaced the whole directory. */
