@@ -3,8 +3,9 @@ import { posix } from 'node:path';
 import type { Change } from '../../model/task.ts';
 import { describeConflict } from './conflicts.ts';
 import { withoutImpact } from './failure.ts';
+import type { Container } from './rows.ts';
 import type { Service } from './services.ts';
-import type { Container, Project } from './state.ts';
+import type { Project } from './state.ts';
 import type { ComposeWant } from './want.ts';
 
 export interface Step {

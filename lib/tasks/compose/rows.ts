@@ -27,6 +27,21 @@ export function variablesOf(rows: Rows): ByName<string | null> {
   return parseConfig<Config>(rows('variables')).services?.['x']?.environment ?? {};
 }
 
+export interface Container {
+  readonly name: string;
+  readonly service: string;
+  readonly hash: string;
+  readonly imageId: string;
+  readonly image: string;
+  /** Docker's word, such as `running` or `exited`. */
+  readonly status: string;
+  /** `none` without a health check. */
+  readonly health: string;
+  readonly exitCode: number;
+  /** A top-level definition that has changed since the container was created, such as `config nginx`. */
+  readonly changedDefinition?: string | undefined;
+}
+
 /** A container as `docker inspect` prints it. */
 export interface Inspected {
   readonly Id: string;
@@ -36,11 +51,8 @@ export interface Inspected {
   readonly Config?: { readonly Hostname?: string; readonly Labels?: ByName<string> };
   readonly HostConfig?: {
     readonly NetworkMode?: string;
-    readonly IpcMode?: string;
-    readonly PidMode?: string;
     readonly UTSMode?: string;
     readonly ReadonlyRootfs?: boolean;
-    readonly VolumesFrom?: readonly string[] | null;
     readonly Binds?: readonly string[] | null;
     readonly Mounts?: readonly { readonly Source?: string; readonly Target: string }[] | null;
   };

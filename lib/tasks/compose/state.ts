@@ -5,27 +5,21 @@ import { withoutImpact } from './failure.ts';
 import { UPTIME } from './health.ts';
 import { changedDefinitions, providedFiles } from './outdated.ts';
 import { probe } from './probe.ts';
-import { type ByName, type Inspected, inspectedOf, labelOf, type Rows, rowsOf, variablesOf } from './rows.ts';
+import {
+  type ByName,
+  type Container,
+  type Inspected,
+  inspectedOf,
+  labelOf,
+  type Rows,
+  rowsOf,
+  variablesOf,
+} from './rows.ts';
 import { parseServices, type Service, type Traits, traitsOf } from './services.ts';
 import { type Blueprint, blueprintsOf } from './undo/blueprint.ts';
 import { isIgnoringOrphans, unmanagedContainers } from './unmanaged.ts';
 import { unsetVariables } from './variables.ts';
 import type { ComposeWant, Location } from './want.ts';
-
-export interface Container {
-  readonly name: string;
-  readonly service: string;
-  readonly hash: string;
-  readonly imageId: string;
-  readonly image: string;
-  /** Docker's word, such as `running` or `exited`. */
-  readonly status: string;
-  /** `none` without a health check. */
-  readonly health: string;
-  readonly exitCode: number;
-  /** A top-level definition that has changed since the container was created, such as `config nginx`. */
-  readonly changedDefinition?: string | undefined;
-}
 
 /** It has no value of an environment variable. */
 export interface Project {

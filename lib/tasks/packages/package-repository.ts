@@ -18,38 +18,17 @@ import { aptRepository } from './managers/apt-repository.ts';
 import { dnfRepository } from './managers/dnf-repository.ts';
 import type { ManagerName } from './managers/manager.ts';
 import { MANAGERS, PROGRAMS } from './managers/managers.ts';
-import { isKey, isKeyUrl, keyText, type RepositoryFiles, repositoryOf } from './managers/repository.ts';
+import {
+  isKey,
+  isKeyUrl,
+  keyText,
+  type PackageRepositoryWant,
+  type RepositoryFiles,
+  repositoryOf,
+} from './managers/repository.ts';
 import { downloadKey } from './managers/repository-key.ts';
 
-/** The task manages an apt or RPM repository. */
-export interface PackageRepositoryWant {
-  /** The name for the repository's files on the host: letters, digits, `-` and `_`. */
-  readonly name: string;
-  /** An http(s) URL without credentials. */
-  readonly url: string;
-  /**
-   * The repository's public key: ASCII-armored text, a path on the controller, or a URL. The host downloads a URL with curl or
-   * wget when the key is missing or an argument has changed.
-   */
-  readonly key: string;
-  /** The checksum of the file at the key's URL, in hex. */
-  readonly keySha256?: string | undefined;
-  /** apt: the suite, such as `bookworm`. Default: a flat repository. */
-  readonly suite?: string | undefined;
-  /** apt: the components of the suite. Default `main`. */
-  readonly components?: readonly string[] | undefined;
-  /** apt: the architectures whose package lists are read, such as `amd64`. Default: the host's architectures. */
-  readonly architectures?: readonly string[] | undefined;
-  /**
-   * The packages for which this repository is preferred, such as `erlang-*`. Other packages come from this repository
-   * only if no other repository has them. Default: the repository has normal priority for all packages.
-   */
-  readonly packages?: readonly string[] | undefined;
-  /** The preferred release series for the listed `packages`, such as `27` or `26.2`. Default: all versions. */
-  readonly series?: string | undefined;
-  /** The desired state. Default `'present'`. */
-  readonly state?: 'present' | 'absent' | undefined;
-}
+export type { PackageRepositoryWant };
 
 interface PackageRepositoryState {
   readonly manager: ManagerName;

@@ -1,7 +1,7 @@
 // Describes how Docker's API can create a container again. The host fills in the templates, so no script contains the environment.
 import { posix } from 'node:path';
 import { withDependencies } from '../order.ts';
-import { type Inspected, labelOf } from '../rows.ts';
+import { type Container, type Inspected, labelOf } from '../rows.ts';
 
 /** Marks the copy of a finished job, which must not run again. */
 export const FINISHED = 'ts-play.finished';
@@ -25,18 +25,9 @@ export interface Blueprint {
   readonly mounted: readonly string[];
 }
 
-interface Subject {
-  readonly name: string;
-  readonly service: string;
-  readonly imageId: string;
-  readonly image: string;
-  readonly status: string;
-  readonly exitCode: number;
-}
-
 /** In the order of the dependencies. */
 export function blueprintsOf(
-  containers: readonly Subject[],
+  containers: readonly Container[],
   inspected: ReadonlyMap<string, Inspected>,
   jobs: readonly string[],
 ): readonly Blueprint[] {
@@ -63,7 +54,7 @@ export function blueprintsOf(
     });
 }
 
-function blueprintOf(subject: Subject, own: Inspected, isJob: boolean): Blueprint {
+function blueprintOf(subject: Container, own: Inspected, isJob: boolean): Blueprint {
   const { name, service, imageId, image, status, exitCode } = subject;
   const { Id, Config, HostConfig: { NetworkMode = '', UTSMode, ReadonlyRootfs } = {} } = own;
   const role = isJob ? 'job' : ['running', 'restarting', 'paused'].includes(status) ? 'start' : 'stop';

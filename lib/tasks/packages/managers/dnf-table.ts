@@ -1,21 +1,18 @@
 /** One package of a transaction. */
-interface Row {
-  readonly name: string;
-  readonly version: string;
-}
+type Row = readonly [name: string, version: string];
 
 /** The packages that the table of a transaction adds or replaces. */
 export function parseDnfPlan(table: string): ReadonlyMap<string, string> {
-  return byName(rowsOf(table, /^(Install|Upgrad|Updat|Downgrad|Reinstall)\w*ing\b/));
+  return new Map(rowsOf(table, /^(Install|Upgrad|Updat|Downgrad|Reinstall)\w*ing\b/));
 }
 
 /** The packages that it removes, also because others make them obsolete. dnf 5 says `replacing` for every upgrade, too. */
 export function dnfRemovals(table: string): ReadonlyMap<string, string> {
   const added = parseDnfPlan(table);
   const replaced = [...table.matchAll(/^ +replacing +(\S+?)(?:\.|\s+)[a-z]\w+\s+(?:0:)?(\d\S*)/gm)]
-    .map(([, name = '', version = '']) => ({ name, version }))
-    .filter(({ name }) => !added.has(name));
-  return byName([...rowsOf(table, /^Removing\b/), ...replaced]);
+    .map(([, name = '', version = '']): Row => [name, version])
+    .filter(([name]) => !added.has(name));
+  return new Map([...rowsOf(table, /^Removing\b/), ...replaced]);
 }
 
 /** Long names push the rest of their row to the next line. */
@@ -24,9 +21,5 @@ function rowsOf(table: string, heading: RegExp): readonly Row[] {
     .split(/^(?=[A-Z][\w /]*:$)/m)
     .filter((section) => heading.test(section) && !/^.*(groups|profiles):\n/i.test(section))
     .flatMap((section) => [...section.matchAll(/^ (\S+)\s+[a-z]\w+\s+(?:0:)?(\S+)\s/gm)])
-    .map(([, name = '', version = '']) => ({ name, version }));
-}
-
-function byName(rows: readonly Row[]): ReadonlyMap<string, string> {
-  return new Map(rows.map(({ name, version }) => [name, version]));
+    .map(([, name = '', version = '']): Row => [name, version]);
 }

@@ -4,20 +4,70 @@ import type { Script } from '../../../util/sh.ts';
 
 export type ManagerName = 'apt' | 'dnf' | 'yum';
 
+/** The task detects the host's package manager. */
+export interface PackageWant {
+  /**
+   * The package names. A virtual package counts as installed if an installed package provides it. dnf also accepts
+   * files and capabilities (`/usr/bin/dig`, `perl(File::Temp)`), groups (`@development`, `@Development Tools`), and
+   * module streams with an optional profile (`@nodejs:20`, `@postgresql:16/server`). To switch to another module
+   * stream, first remove the old stream with `state: 'absent'`.
+   */
+  readonly names: string | readonly string[];
+  /** `latest` installs the newest version in the host's package lists. Default `present`. */
+  readonly state?: 'present' | 'absent' | 'latest' | undefined;
+  /**
+   * The version to install, either in full (`1:4.1.2-1`) or without epoch and revision (`4.1.2`). It replaces any other
+   * installed version. Default: any installed version is kept.
+   */
+  readonly version?: string | undefined;
+  /**
+   * Exclude these packages from later upgrades, with an apt hold or the exclude list in dnf.conf or yum.conf. Default:
+   * unchanged.
+   */
+  readonly hold?: boolean | undefined;
+  /**
+   * apt: with `state: 'absent'`, also delete the configuration files, even if the package was removed earlier. The
+   * output lists these files. The package's removal script may also delete other files, such as application data.
+   */
+  readonly purge?: boolean | undefined;
+  /**
+   * apt: the preferred release for the packages and their dependencies, such as `bookworm-backports`. A package that is
+   * already installed is upgraded only if `state` is `latest`.
+   */
+  readonly targetRelease?: string | undefined;
+  /** The package manager to use. The task fails if the host does not have it. Default: detected. */
+  readonly manager?: ManagerName | undefined;
+  /**
+   * Refresh the package lists before installing. With `state: 'latest'`, lists older than an hour are refreshed even if
+   * there is nothing to install.
+   */
+  readonly updateCache?: boolean | undefined;
+  /** Also install recommended packages. Default: the manager's configuration. */
+  readonly recommends?: boolean | undefined;
+  /**
+   * apt: if a package is already installed as a dependency, mark it as manually installed, so that `apt autoremove`
+   * keeps it. Default `true`.
+   */
+  readonly markManual?: boolean | undefined;
+  /** dnf and yum: also use these repositories for this task. Give IDs or patterns such as `'epel*'`. */
+  readonly enableRepositories?: readonly string[] | undefined;
+  /**
+   * dnf and yum: don't use these repositories, unless they are in `enableRepositories`. `'*'` matches all repositories.
+   */
+  readonly disableRepositories?: readonly string[] | undefined;
+  /**
+   * dnf: remove installed packages that conflict with the packages in `names`, as apt does. The output lists the
+   * removed packages.
+   */
+  readonly removeConflicts?: boolean | undefined;
+  /** Install packages without checking their signatures. */
+  readonly insecure?: boolean | undefined;
+}
+
 /** The wanted packages, with valid names. */
-export interface Packages {
+export interface Packages extends PackageWant {
   readonly names: readonly string[];
   readonly state: 'present' | 'absent' | 'latest';
-  readonly updateCache?: boolean | undefined;
-  readonly recommends?: boolean | undefined;
-  readonly version?: string | undefined;
-  readonly hold?: boolean | undefined;
-  readonly enableRepositories?: readonly string[] | undefined;
-  readonly disableRepositories?: readonly string[] | undefined;
-  readonly removeConflicts?: boolean | undefined;
-  readonly insecure?: boolean | undefined;
-  readonly purge?: boolean | undefined;
-  readonly targetRelease?: string | undefined;
 }
 
 export interface PackageState {
