@@ -6,12 +6,12 @@ import type { Pending } from './pending.ts';
  */
 export function pendingSummary<Summary>(
   empty: () => Summary,
-  add: (summary: Summary, task: Pending) => void,
+  add: (summary: Summary, task: Pending, at: number) => void,
 ): (pending: readonly Pending[]) => Summary {
   const known = new WeakMap<readonly Pending[], { readonly summary: Summary; readonly count: number }>();
   return (pending) => {
     const { summary, count } = known.get(pending) ?? { summary: empty(), count: 0 };
-    for (const task of pending.slice(count)) add(summary, task);
+    for (const [offset, task] of pending.slice(count).entries()) add(summary, task, count + offset);
     known.set(pending, { summary, count: pending.length });
     return summary;
   };

@@ -12,13 +12,12 @@ export interface PendingState<Kind extends string> extends Pick<DesiredState, 'i
 }
 
 const indexOf = pendingSummary(
-  () => ({ count: 0, lists: new Map<string, PendingState<string>[]>() }),
-  (index, task) => {
+  () => new Map<string, PendingState<string>[]>(),
+  (lists, task, at) => {
     for (const desired of desiredStatesOf(task)) {
       for (const key of [desired.kind, `${desired.kind} ${desired.id}`])
-        getOrInsert(index.lists, key, () => []).push({ ...desired, at: index.count });
+        getOrInsert(lists, key, () => []).push({ ...desired, at });
     }
-    index.count += 1;
   },
 );
 
@@ -28,7 +27,7 @@ export function pendingStates<Kind extends string>(
   kind: Kind,
   id?: string,
 ): readonly PendingState<Kind>[] {
-  const list = indexOf(pending).lists.get(id === undefined ? kind : `${kind} ${id}`) ?? [];
+  const list = indexOf(pending).get(id === undefined ? kind : `${kind} ${id}`) ?? [];
   return list as readonly PendingState<Kind>[];
 }
 

@@ -8,18 +8,16 @@ import type { Entry } from '../files/support/entry.ts';
 /** By path: the index of the last pending task that removes it, creates it, or creates something below it. */
 const pathsOf = pendingSummary(
   () => ({
-    count: 0,
     removed: new Map<string, number>(),
     created: new Map<string, number>(),
     filled: new Map<string, number>(),
   }),
-  (paths, task) => {
+  (paths, task, at) => {
     for (const { id, state } of desiredStatesOf(task).filter(({ kind }) => kind === 'file')) {
       const isRemoved = state['exists'] === false;
-      (isRemoved ? paths.removed : paths.created).set(id, paths.count);
-      if (!isRemoved) for (const parent of parentsOf(id)) paths.filled.set(parent, paths.count);
+      (isRemoved ? paths.removed : paths.created).set(id, at);
+      if (!isRemoved) for (const parent of parentsOf(id)) paths.filled.set(parent, at);
     }
-    paths.count += 1;
   },
 );
 
