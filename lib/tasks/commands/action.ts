@@ -1,9 +1,9 @@
 import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
-import { defineFact } from '../../model/fact.ts';
 import type { TaskType, WrittenTaskOptions } from '../../model/task.ts';
-import { type Script, sh } from '../../util/sh.ts';
+import type { Script } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
+import { NO_STATE } from '../support/no-state.ts';
 import { judgeOf, type ResultRules, type ScriptTask } from './result-rules.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
@@ -14,9 +14,6 @@ export interface ActionWant extends ScriptContext, ResultRules {
   /** The script, which runs with `set -eu`. */
   readonly run: Script;
 }
-
-/** An action has no state to read. */
-const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => null });
 
 export const actionType: TaskType<ActionWant, null> = {
   name: 'action',
@@ -31,7 +28,7 @@ export const actionType: TaskType<ActionWant, null> = {
     validateContext(context);
     if (!title?.trim()) throw new Error('action needs a title');
   },
-  fact: () => nothing,
+  fact: () => NO_STATE,
   diff: () => [{ what: 'run' }],
   apply: (want) => inContext(want.run, want),
 };

@@ -1,16 +1,14 @@
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact } from '../../model/fact.ts';
 import type { Task, TaskOptions } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
-
-const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => null });
+import { NO_STATE } from '../support/no-state.ts';
 
 const reset = defineTask<object, null>({
   name: 'reset connection',
   always: true,
   judge: () => ({ hasChanged: false }),
   title: () => 'reset the connection',
-  fact: () => nothing,
+  fact: () => NO_STATE,
   diff: () => [{ what: 'run' }],
   apply: () => ({ script: sh`:`, resetsConnection: true }),
 });

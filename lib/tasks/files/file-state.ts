@@ -5,7 +5,7 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { pathAfter, typeAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { type Attributes, accountsOf } from './support/attributes.ts';
-import { type Content, DIFF_LIMIT, isLarge, utf8 } from './support/content.ts';
+import { type Content, DIFF_LIMIT, isLarge, readableText } from './support/content.ts';
 import { type Entry, entryProbe, parseEntry } from './support/entry.ts';
 import { jointFile } from './support/joint-paths.ts';
 import { idProbe, withOwnerAliases } from './support/owner-aliases.ts';
@@ -89,8 +89,8 @@ function parse({ stdout }: Pick<Reply, 'stdout'>, want: Wanted): FileState {
   if (entry.kind !== 'file') return { entry };
   if (!/^[0-9a-f]{64}$/.test(sha256 ?? '')) throw new Error(`can't read ${want.path} on the host`);
   const fetched = base64.length > 0 || entry.size === 0;
-  const text = fetched ? utf8(Buffer.from(base64.join(''), 'base64')) : undefined;
-  return { entry, sha256, text: text?.includes('\0') ? undefined : text };
+  const text = fetched ? readableText(Buffer.from(base64.join(''), 'base64')) : undefined;
+  return { entry, sha256, text };
 }
 
 /** The state after the earlier tasks that are not applied yet. */

@@ -296,9 +296,5 @@ function wantedAttributes(want: FileWant, entry: Entry): Attributes {
   // Hidden content would otherwise get 0600, even if it only equals a word of an encrypted file.
   const isNewAndHidden = !exists(entry) && contentOf(want)?.secret && !secrecyOf(want)?.isMarked;
   const mode = isNewAndHidden ? octal(modeAfter(chosen ?? '0644', 0o644)) : chosen;
-  return {
-    ...(owner === undefined ? {} : { owner }),
-    ...(group === undefined ? {} : { group }),
-    ...(mode === undefined ? {} : { mode }),
-  };
+  return { owner, group, mode };
 }

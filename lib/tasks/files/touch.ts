@@ -4,14 +4,12 @@ import { newPath } from '../../model/new-path.ts';
 import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
-import { expectedEntry } from '../support/expected.ts';
-import { leftText, pathAfter, pathResource } from '../support/path-resource.ts';
+import { leftText } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent, willExist } from '../support/pending.ts';
 import { permissionsType } from './permissions.ts';
 import {
   type Attributes,
-  accountsOf,
   attributeChanges,
   setAttributes,
   setChanged,
@@ -29,20 +27,16 @@ export interface TouchWant extends Attributes {
 }
 
 const touchType: TaskType<TouchWant, Entry> = {
+  ...permissionsType,
   name: 'touch',
   argumentShape: SHAPES.TouchWant,
   title: ({ path }) => `touch ${path}`,
-  resources: (want) => [pathResource(want.path, { exists: true }, want)],
   leaves: (entry, want) => (exists(entry) ? [] : [leftText(want, entry, '', false)]),
-  predict: (entry, { path }, pending) => pathAfter(pending, path, { entry }).entry,
   validate(want) {
     hostPath(want.path);
     validateAttributes(want);
   },
-  fact: permissionsType.fact,
-  accounts: accountsOf,
   diff,
-  expects: (want) => (entry) => expectedEntry(entry.kind, entry, want),
   apply(want, changes, entry) {
     const path = sh`${hostPath(want.path)}`;
     const made = entry.kind === 'dangling' ? sh`"$(readlink -f -- ${path})"` : path;

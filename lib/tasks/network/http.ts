@@ -3,9 +3,9 @@ import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
-import { sh } from '../../util/sh.ts';
 import { judgeOf } from '../commands/result-rules.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
+import { NO_STATE } from '../support/no-state.ts';
 import {
   type HttpRequest,
   type HttpResponse,
@@ -72,7 +72,7 @@ const checkType: TaskType<HttpWant, string | undefined> = {
 const sendType: TaskType<HttpWant, null> = {
   ...common,
   always: true,
-  fact: () => ({ name: 'nothing', script: sh`:`, parse: () => null }),
+  fact: () => NO_STATE,
   diff: () => [{ what: 'request' }],
   judge(want) {
     const given = want.changedWhen;

@@ -11,6 +11,7 @@ import { cron } from '../cron/cron.ts';
 import { line } from '../edits/line.ts';
 import { textBlock } from '../edits/text-block.ts';
 import { service } from '../services/service.ts';
+import { NO_STATE } from '../support/no-state.ts';
 import type { PrunedRecord } from './records.ts';
 import { removePath } from './remove-path.ts';
 
@@ -39,7 +40,7 @@ export function removalTask(record: PrunedRecord, known: readonly Handler[], isC
       // The script has no probe. `drift` would skip an action.
       ...(!isCheck && { always: true }),
       title: () => `${label} absent`,
-      fact: () => ({ name: 'nothing', script: sh`:`, parse: () => null }),
+      fact: () => NO_STATE,
       diff: () => [{ what: 'resource', from: 'present', to: 'absent' }],
       apply: () => code(stored['script']),
     })({ script: hidden(stored['script']) }, options);

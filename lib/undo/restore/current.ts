@@ -1,7 +1,9 @@
 // Reads everything about a host that decides whether a rollback can succeed.
+
 import { posix } from 'node:path';
 import { defineFact, type Fact } from '../../model/fact.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
+import { portions } from '../../tasks/files/support/joint-paths.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { parseSnapshot, type Snapshot, typeOf } from '../store/parse-snapshot.ts';
@@ -59,6 +61,9 @@ export function currentFact(history: History): Fact<Current> {
   });
 }
 
+/** Several calls keep the arguments below the kernel's limit. */
+const AT_ONCE = 2000;
+
 function probe(history: History): Script {
   const { paths, values } = history;
   const parents = [...new Set(paths.flatMap(({ path }) => parentsOf(path)))];
@@ -75,8 +80,7 @@ function probe(history: History): Script {
     [...values.values()].flat().flatMap(({ key, read }) => (read ? [[key, read] as const] : [])),
   );
   return lines(
-    // Several calls keep the arguments below the kernel's limit.
-    ...inChunks([...list.values()]).map(
+    ...portions([...list.values()], AT_ONCE).map(
       (items) => sh`snapshot ${items.join('\n')} || exit
 set --
 for item in $items; do
@@ -87,7 +91,7 @@ for item in $items; do
 done
 stat -c 'device %d %n' -- / "$store" "$@"; stat -f -c 'free %a:%f:%S %n' -- / "$store" "$@"`,
     ),
-    ...inChunks(copies).map((some) => sh`sha256sum -- ${some}`),
+    ...portions(copies, AT_ONCE).map((some) => sh`sha256sum -- ${some}`),
     ...[...reads].map(([key, read]) => sh`value ${key} ${read}`),
     sh`echo "user $(id -u) $(id -G)"
 [ ! -f ${progressFile(history)} ] || sed 's/^/interrupted /' ${progressFile(history)}
@@ -99,12 +103,6 @@ for dir in ${created.map(({ path }) => path)}; do
     if [ -e "$p" ] || [ -L "$p" ]; then printf 'child %s\n' "\${p%%"$nl"*}"; fi
   done
 done`,
-  );
-}
-
-function inChunks(items: readonly string[], size = 2000): readonly (readonly string[])[] {
-  return Array.from({ length: Math.ceil(items.length / size) }, (_, i) =>
-    items.slice(i * size, (i + 1) * size),
   );
 }
 

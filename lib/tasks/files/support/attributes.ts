@@ -16,10 +16,7 @@ export interface Attributes {
 
 /** Throws if an owner, group or mode is invalid. */
 export function validateAttributes({ owner, group, mode }: Attributes): void {
-  for (const [what, name] of [
-    ['owner', owner],
-    ['group', group],
-  ] as const) {
+  for (const [what, name] of Object.entries({ owner, group })) {
     if (name !== undefined && !/^[^\s:/-][^:/\n]*$/.test(name))
       throw new Error(`${what} '${name}' is not a valid name`);
   }

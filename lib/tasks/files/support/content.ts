@@ -55,8 +55,8 @@ export function localContent(path: string, isSecret = false, decrypt = true): Co
 
 function contentOfFile(file: SourceFile, isSecret: boolean): Content {
   const bytes = file.size <= INLINE_LIMIT ? (file.decrypted?.bytes ?? readFileSync(file.path)) : undefined;
-  const text = bytes && utf8(bytes);
-  if (text !== undefined && !text.includes('\0')) return textContent(text, isSecret);
+  const text = bytes && readableText(bytes);
+  if (text !== undefined) return textContent(text, isSecret);
   if (bytes && file.size <= BINARY_LIMIT && !isSecret)
     return { ...textContent(textOf(bytes)), text: undefined };
   return { sha256: file.sha256, size: file.size, secret: isSecret, upload: uploadOf(file) };
@@ -67,8 +67,9 @@ export function isLarge({ size, secret }: Content): boolean {
   return size >= LARGE && !secret;
 }
 
-/** The bytes as a string; undefined if they are not valid UTF-8. */
-export function utf8(bytes: Uint8Array): string | undefined {
+/** The bytes as a string; undefined if they are not valid UTF-8, or have a NUL. */
+export function readableText(bytes: Uint8Array): string | undefined {
+  if (bytes.includes(0)) return undefined;
   return orUndefined(() => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes));
 }
 

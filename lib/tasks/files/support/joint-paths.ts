@@ -99,9 +99,9 @@ function look(items: readonly JointItem[]): Script {
 }
 
 /** Splits the arguments of a program. */
-export function portions<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
-  return Array.from({ length: Math.ceil(items.length / AT_ONCE) }, (_, i) =>
-    items.slice(i * AT_ONCE, (i + 1) * AT_ONCE),
+export function portions<Item>(items: readonly Item[], size = AT_ONCE): readonly (readonly Item[])[] {
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, i) =>
+    items.slice(i * size, (i + 1) * size),
   );
 }
 

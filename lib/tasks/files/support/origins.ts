@@ -1,7 +1,7 @@
 import type { Fact, Reply } from '../../../model/fact.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import { hostPath } from '../../support/paths.ts';
-import { DIFF_LIMIT, utf8 } from './content.ts';
+import { DIFF_LIMIT, readableText } from './content.ts';
 import { recordOf } from './written.ts';
 
 const ORIGINS = ['unused', 'ours', 'edited', 'foreign'] as const;
@@ -65,8 +65,8 @@ function parse({ stdout }: Reply, paths: readonly string[]): ReadonlyMap<string,
       const [word, ...base64] = (answers[i] ?? '').split('\n');
       const origin = ORIGINS.find((each) => each === word);
       if (origin === undefined) throw new Error(`can't read ${path} on the host`);
-      const text = base64.length > 0 ? utf8(Buffer.from(base64.join(''), 'base64')) : undefined;
-      return [path, { origin, text: text?.includes('\0') ? undefined : text }];
+      const text = base64.length > 0 ? readableText(Buffer.from(base64.join(''), 'base64')) : undefined;
+      return [path, { origin, text }];
     }),
   );
 }

@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { pendingStates } from '../../../model/resources/predicted.ts';
 import type { Resource } from '../../../model/resources/resource.ts';
@@ -11,7 +10,7 @@ import { isParent, willExist } from '../../support/pending.ts';
 import { type Comparison, compare } from './compare.ts';
 import { excluder } from './exclude.ts';
 import type { SourceEntry } from './source.ts';
-import type { Found, TreeState } from './state.ts';
+import { type Found, shownText, type TreeState } from './state.ts';
 import { namedAttributes, type TreeWant, wantedAttributes } from './want.ts';
 
 /** One resource for each entry. */
@@ -59,9 +58,7 @@ export function treeLeaves(
 }
 
 function shortText({ source }: TreeWant, { name, size, decrypted }: SourceEntry): string | undefined {
-  if (size > 65_536) return undefined;
-  const bytes = decrypted?.bytes ?? readFileSync(`${source}/${name}`);
-  return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : undefined;
+  return shownText(size, () => decrypted?.bytes ?? readFileSync(`${source}/${name}`));
 }
 
 /** Only the entries that a change touches: the others need no record. */

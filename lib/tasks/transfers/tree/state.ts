@@ -2,7 +2,7 @@ import type { Fact, Reply } from '../../../model/fact.ts';
 import { groupAdjacent } from '../../../util/group-adjacent.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { textOf } from '../../../util/text/bytes.ts';
-import { DIFF_LIMIT, utf8 } from '../../files/support/content.ts';
+import { DIFF_LIMIT, readableText } from '../../files/support/content.ts';
 import { type Existing, entryProbe, exists, parseEntry, STAT_FORMAT } from '../../files/support/entry.ts';
 import { portions } from '../../files/support/joint-paths.ts';
 import { findWithinMount, listMounts } from '../../files/support/mounts.ts';
@@ -158,6 +158,5 @@ function parseEntries(rows: string, path: string, mounts: readonly string[]): Ma
 
 /** The content of a file for a diff; undefined if it is large or binary. */
 export function shownText(size: number, read: () => Buffer): string | undefined {
-  const bytes = size <= DIFF_LIMIT ? read() : undefined;
-  return bytes === undefined || bytes.includes(0) ? undefined : utf8(bytes);
+  return size <= DIFF_LIMIT ? readableText(read()) : undefined;
 }
