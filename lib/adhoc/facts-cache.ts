@@ -1,10 +1,10 @@
-import { createHash } from 'node:crypto';
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import { withoutTemplates } from '../inventory/vars/templates.ts';
 import type { HostFacts } from '../model/vars/fact-types.ts';
 import { orUndefined } from '../util/or-undefined.ts';
+import { sha256Of } from '../util/sha256.ts';
 
 /** Increases when the facts change, so that older files are not used. */
 const VERSION = 1;
@@ -24,9 +24,12 @@ export function factsCache(cacheDir: string, maxAge: number): FactsCache {
   const folder = join(cacheDir, 'facts');
   return {
     async read(host) {
-      const text = await readFile(join(folder, fileOf(host)), 'utf8').catch(() => undefined);
-      const cached = text === undefined ? undefined : parsed(text);
-      return cached !== undefined && Date.now() - cached.at <= maxAge * 1000 ? cached.facts : undefined;
+      const text = await readFile(join(folder, fileOf(host)), 'utf8').catch(() => '');
+      // A damaged file, or one of another version, counts as missing.
+      const cached = orUndefined((): Cached | null => JSON.parse(text));
+      return cached?.version === VERSION && Date.now() - cached.at <= maxAge * 1000
+        ? cached.facts
+        : undefined;
     },
     async write(host, facts) {
       const path = join(folder, fileOf(host));
@@ -39,6 +42,7 @@ export function factsCache(cacheDir: string, maxAge: number): FactsCache {
 }
 
 interface Cached {
+  readonly version: number;
   /** When the facts were read, in milliseconds. */
   readonly at: number;
   readonly facts: HostFacts;
@@ -49,11 +53,5 @@ function fileOf(host: InventoryHost): string {
   const vars = withoutTemplates(host.vars);
   const names = ['ansible_connection', 'ansible_host', 'ansible_port', 'lab_name'];
   const key = JSON.stringify([host.name, ...names.map((name) => vars[name] ?? null)]);
-  return `${createHash('sha256').update(key).digest('hex').slice(0, 32)}.json`;
-}
-
-/** A damaged file, or one of another version, counts as missing. */
-function parsed(text: string): Cached | undefined {
-  const value = orUndefined(() => JSON.parse(text) as (Cached & { readonly version: unknown }) | null);
-  return value?.version === VERSION ? value : undefined;
+  return `${sha256Of(key, 32)}.json`;
 }

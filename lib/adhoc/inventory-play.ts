@@ -2,7 +2,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { InventoryEdit } from '../inventory/edit/move-host.ts';
 import type { InProcessPlay, InProcessTask } from '../model/in-process.ts';
 import { playSteps } from '../model/operation.ts';
-import type { Play } from '../model/play.ts';
 import type { RoleUse } from '../model/role.ts';
 import { file } from '../tasks/files/file.ts';
 import { failedError } from '../util/errors.ts';
@@ -13,15 +12,14 @@ import { absolutePath } from '../util/working-directory.ts';
  * A play that writes an edited inventory file on the controller. It needs no shell. With `write: false` it only shows
  * the patch. If the edit changes nothing, neither does the play. It warns about the changes that the user must make.
  */
-export function inventoryPlay(edit: InventoryEdit, { write }: { readonly write: boolean }): Play {
-  const play: InProcessPlay = {
+export function inventoryPlay(edit: InventoryEdit, { write }: { readonly write: boolean }): InProcessPlay {
+  return {
     name: 'inventory',
     hosts: 'localhost',
     inProcess: true,
     ...(write && edit.byHand === undefined ? {} : { roles: [unwritten(edit, write)] }),
     ...(write ? { tasks: [written(edit)] } : {}),
   };
-  return play;
 }
 
 function unwritten({ file: path, patch, byHand }: InventoryEdit, write: boolean): RoleUse {

@@ -1,4 +1,5 @@
-import { createHash, createHmac } from 'node:crypto';
+import { createHmac } from 'node:crypto';
+import { sha256Of } from '../util/sha256.ts';
 import type { Apply } from './task.ts';
 
 /** What a change does on its host. */
@@ -30,5 +31,5 @@ export function identifyChange(effect: Effect, key?: string | Uint8Array, text?:
     files,
     secrets,
   ]);
-  return createHash('sha256').update(all).digest('hex').slice(0, 32);
+  return sha256Of(all, 32);
 }

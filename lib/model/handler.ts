@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { type Script, sh } from '../util/sh.ts';
+import { sha256Of } from '../util/sha256.ts';
 import { identifyChange } from './change-identity.ts';
 import { handlerTasks } from './flow/task-handler.ts';
 import { type Marker, Markers, readMarkers } from './handler-marker.ts';
@@ -213,7 +213,7 @@ function markedText(script: Script): string {
 }
 
 function hash(...parts: readonly string[]): string {
-  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
+  return sha256Of(JSON.stringify(parts), 16);
 }
 
 /** The tasks, followed by the handlers that they notify. @param earlier tasks of the same step, which have their handlers */

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { runAsJson } from '../journal/format.ts';
@@ -11,6 +10,7 @@ import type { RunOptions } from '../run/options.ts';
 import { execute } from '../run/run.ts';
 import { inputError } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
+import { sha256Of } from '../util/sha256.ts';
 import { absolutePath } from '../util/working-directory.ts';
 import { withInputs } from './cause.ts';
 import { buildHash, variablesHash } from './versions/origin.ts';
@@ -83,9 +83,6 @@ export function refuseOtherSources({ start }: RecordedRun, playbook: LoadedPlayb
 function sourcesOf({ path, files }: LoadedPlaybook): Readonly<Record<string, string>> {
   const folder = dirname(absolutePath(path));
   return Object.fromEntries(
-    files.map((file) => [
-      relative(folder, absolutePath(file)),
-      createHash('sha256').update(readFileSync(file)).digest('hex'),
-    ]),
+    files.map((file) => [relative(folder, absolutePath(file)), sha256Of(readFileSync(file))]),
   );
 }

@@ -1,6 +1,8 @@
 // Playbooks, inventories and secrets outlive a run, and their users' code passes no run along. So what they have read is kept by
 // the run that the current asynchronous call belongs to.
+
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { sharedValue } from './shared.ts';
 
 /** The values of a run, by the function that makes each. */
 type Scope = WeakMap<() => unknown, unknown>;
@@ -11,9 +13,7 @@ interface Scopes {
 }
 
 /** All copies of the library agree on the current run: a role or a playbook in JavaScript may import its own. */
-const KEY = Symbol.for('ts-play.run-scope.1');
-const scopes: Scopes = Reflect.get(globalThis, KEY) ?? { storage: new AsyncLocalStorage() };
-Reflect.defineProperty(globalThis, KEY, { value: scopes });
+const scopes = sharedValue<Scopes>('run-scope.1', () => ({ storage: new AsyncLocalStorage() }));
 const outside: Scope = new WeakMap();
 
 /** Identifies the current run. All code outside of runs shares one. */

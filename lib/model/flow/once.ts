@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { counted } from '../../util/counted.ts';
+import { sha256Of } from '../../util/sha256.ts';
 import { idleTask } from '../idle-task.ts';
 import type { Task } from '../task.ts';
 import { isSharedOnce } from './with-result.ts';
@@ -38,7 +38,7 @@ export function behindBarrier(task: Task): Task {
 
 /** The role under which the option `finished` counts a single task with `once`. @param task its title in events */
 export function onceRole(role: string, step: string | undefined, task: string): string {
-  return createHash('sha256').update([role, step, task].join('\n')).digest('hex').slice(0, 16);
+  return sha256Of([role, step, task].join('\n'), 16);
 }
 
 /**
@@ -75,7 +75,6 @@ export class OnceKeys {
   }
 
   #hash(name: string): string {
-    const text = [this.#step, counted(this.#counts, name), name].join();
-    return createHash('sha256').update(text).digest('hex').slice(0, 12);
+    return sha256Of([this.#step, counted(this.#counts, name), name].join(), 12);
   }
 }

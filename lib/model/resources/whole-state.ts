@@ -1,5 +1,5 @@
 // The `after` of a task type, as a resource: all that one probe reads.
-import { createHash } from 'node:crypto';
+import { sha256Of } from '../../util/sha256.ts';
 import type { Probe } from '../fact.ts';
 import type { Resource } from './resource.ts';
 
@@ -7,7 +7,7 @@ export const WHOLE_STATE = 'state of';
 
 /** Equal for tasks of one type that read the same. The script may have secrets. */
 export function wholeStateId(type: string, { as = '', script }: Probe): string {
-  return `${type} ${createHash('sha256').update(`${as} ${script.reveal()}`).digest('hex')}`;
+  return `${type} ${sha256Of(`${as} ${script.reveal()}`)}`;
 }
 
 export function wholeState(id: string, state: unknown): Resource {

@@ -1,4 +1,5 @@
 import type { Value } from '../../inventory/inventory.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import type { Schema } from './schema.ts';
 import { membersFor, membersOf } from './schema-parts.ts';
 
@@ -8,18 +9,11 @@ import { membersFor, membersOf } from './schema-parts.ts';
  */
 export function fromText(text: string, schema: Schema): Value {
   if (schema.type === 'string') return text;
-  const value = parsed(text);
+  const value = orUndefined((): Value => JSON.parse(text));
+  if (value === undefined) return text;
   const types = membersOf(schema).map(({ type }) => type);
   const isAny = types.includes(undefined);
   if (!isAny && !types.includes('string')) return value;
   const isSame = typeof value === 'object' || JSON.stringify(value) === text;
   return isSame && (isAny || membersFor(schema, value).some(({ type }) => type !== 'string')) ? value : text;
-}
-
-function parsed(text: string): Value {
-  try {
-    return JSON.parse(text) as Value;
-  } catch {
-    return text;
-  }
 }

@@ -17,12 +17,7 @@ export function buildHash(): string {
 }
 
 /** Hashes all variables as they are written. They may have passwords in plain text, so this needs the key. */
-export function variablesHash({ inventory, extraVars, hashKey }: RunOptions):
-  | {
-      readonly key: string;
-      readonly hash: string;
-    }
-  | undefined {
+export function variablesHash({ inventory, extraVars, hashKey }: RunOptions): RunStart['variables'] {
   const key = hashKey?.();
   if (key === undefined) return undefined;
   const hosts = [...inventory.hosts.values()].map((host) =>

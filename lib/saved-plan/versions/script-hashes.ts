@@ -2,7 +2,7 @@
 // same. If not, that says something only about code that ts-play has not changed since: a template that has been seen
 // to produce a script of the release's own plans.
 
-import { createHash, createHmac } from 'node:crypto';
+import { createHmac } from 'node:crypto';
 import { isHandlerTask } from '../../model/handler.ts';
 import { Markers } from '../../model/handler-marker.ts';
 import { withoutLabels } from '../../model/new-path.ts';
@@ -10,6 +10,7 @@ import { hasTrait } from '../../model/type-traits.ts';
 import { applyOf, hashOf, type PredictedChange } from '../../run/predict/basis.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { type Interpolated, quote, Script } from '../../util/sh.ts';
+import { sha256Of } from '../../util/sha256.ts';
 import { escapeQuotes } from '../../util/text/escape-quotes.ts';
 import { authorsOf } from './authors.ts';
 import { RECORDED_TEMPLATES } from './recorded-templates.ts';
@@ -31,7 +32,7 @@ export function scriptHashes(change: PredictedChange, version: number, key?: str
   const secrets =
     key === undefined ? null : createHmac('sha256', key).update(inWords(script, true)).digest('hex');
   const all = JSON.stringify([inWords(script, false), user ?? null, files, secrets]);
-  return [createHash('sha256').update(all).digest('hex').slice(0, 32)];
+  return [sha256Of(all, 32)];
 }
 
 /** Whether another hash in a plan of this version means that the user wants something else. */
@@ -56,7 +57,7 @@ export function templateHash(script: Script): string {
     const raw = source.literals.length > 0 ? source.literals : ["'", "'"];
     return String.raw({ raw }, ...source.values.map(templateOf));
   };
-  return createHash('sha256').update(templateOf(script)).digest('hex').slice(0, 12);
+  return sha256Of(templateOf(script), 12);
 }
 
 /** The text of a script with each value as a word of its own, also inside of quotes, as these versions had it. */

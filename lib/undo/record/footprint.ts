@@ -1,12 +1,12 @@
 // Derives from a task's declarations what its change touches.
 
-import { createHash } from 'node:crypto';
 import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
 import { isReversible } from '../../model/resources/reversible.ts';
 import type { Restorable, Undo } from '../../model/resources/undo.ts';
 import type { Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
+import { sha256Of } from '../../util/sha256.ts';
 import type { TaskChange } from '../engine.ts';
 import type { Scope } from '../store/format.ts';
 
@@ -40,7 +40,7 @@ export function isRecordedFile({ kind, id }: Resource): boolean {
 
 /** Twelve letters and digits for a string. */
 export function keyOf(text: string): string {
-  return `k${createHash('sha256').update(text).digest('hex').slice(0, 11)}`;
+  return `k${sha256Of(text, 11)}`;
 }
 
 /** The paths of the tasks with `secret: true`, which get no copy. */

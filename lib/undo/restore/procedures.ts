@@ -3,7 +3,7 @@
 import { NEEDS_PLAYBOOK } from '../../model/flow/task-handler.ts';
 import type { StepContext } from '../../model/step.ts';
 import type { Task } from '../../model/task.ts';
-import { PlayError } from '../../util/errors.ts';
+import { failedError, type PlayError } from '../../util/errors.ts';
 import type { StoredHandler } from '../store/format.ts';
 
 export type Query = StepContext<unknown>['query'];
@@ -26,9 +26,7 @@ export function isProcedure({ script }: StoredHandler): boolean {
 
 /** The error for a rollback that can't run such a handler. */
 export function procedureError(host: string, { name }: StoredHandler, why: string): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `undo cannot run the handler "${name}" on ${host}, so it does not begin`,
+  return failedError(`undo cannot run the handler "${name}" on ${host}, so it does not begin`, {
     why,
     next: 'revert the change in the playbook or its variables, and run the playbook again',
   });

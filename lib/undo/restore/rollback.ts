@@ -1,7 +1,7 @@
 import type { Task } from '../../model/task.ts';
 import { check } from '../../tasks/commands/check.ts';
 import { fail } from '../../tasks/commands/messages.ts';
-import { PlayError } from '../../util/errors.ts';
+import { failedError, type PlayError } from '../../util/errors.ts';
 import { sh } from '../../util/sh.ts';
 import type { StoredRun } from '../store/format.ts';
 import { customStore } from '../store/location.ts';
@@ -241,7 +241,7 @@ export class Rollback {
     const finished = accounts.flatMap((each) => this.#results.get(each) ?? []);
     if (finished.length < accounts.length) {
       this.#unreported.add(host);
-      return this.#hasLaterRecords(account) ? undefined : new PlayError({ kind: 'failed', what: UNVERIFIED });
+      return this.#hasLaterRecords(account) ? undefined : failedError(UNVERIFIED);
     }
     this.#unreported.delete(host);
     const plans = [...this.#results].flatMap(([each, own]) => (each.host === host ? own.plan : []));
@@ -271,9 +271,7 @@ function aliasTasks({ host, aliasOf }: Account, { warn }: Context): readonly Tas
 }
 
 function guardError({ playbook, guard, isOwnGuard }: StoredRun): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `undo cannot roll back this run of ${playbook}, and has changed nothing`,
+  return failedError(`undo cannot roll back this run of ${playbook}, and has changed nothing`, {
     why: `the playbook protects its changes with ${guard}; undo would change all hosts at once, without that protection`,
     next: `restore the old variables, and run the playbook again${isOwnGuard ? '; or add --force, and --serial 1 for one host at a time' : ''}`,
   });

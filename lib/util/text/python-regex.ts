@@ -87,7 +87,7 @@ interface Context {
 function token(rest: string, refuse: Refuse, { isMultiline, isVerbose }: Context): Token {
   const ignored = /^\(\?#[^)]*\)/.exec(rest) ?? (isVerbose ? /^(?:\s+|#.*)/.exec(rest) : null);
   if (ignored) return [ignored[0], ''];
-  if (rest.startsWith('\\')) return escaped(rest, refuse);
+  if (rest.startsWith('\\')) return translateEscape(rest, ESCAPES, /[sSfnrtvxu\d]/, refuse);
   // Without the flag m, Python's $ also matches before a line break at the end.
   if (rest.startsWith('$') && !isMultiline) return ['$', `(?=\\n?${END})`];
   // In Python a ] directly after the opening bracket is a literal.
@@ -124,10 +124,6 @@ const ESCAPES: Readonly<Record<string, string>> = {
   a: '\\x07',
 };
 const IN_SET: Readonly<Record<string, string>> = { d: '\\p{Nd}', D: '\\P{Nd}', w: WORD, a: '\\x07' };
-
-function escaped(rest: string, refuse: Refuse): Token {
-  return translateEscape(rest, ESCAPES, /[sSfnrtvxu\d]/, refuse);
-}
 
 function inSetToken(rest: string, refuse: Refuse): Token {
   const posix = /^\[:\^?\w+:\]/.exec(rest)?.[0];
