@@ -25,7 +25,11 @@ export function strictError(text: string, code: StrictCode): PlayError {
 
 /** The error that replaces a warning about the state of a host. */
 export function strictFailure(text: string, code: StrictCode): PlayError {
-  return new PlayError({ ...strictError(text, code).toTrouble(), kind: 'failed', cause: new Cause('rule', code) });
+  return new PlayError({
+    ...strictError(text, code).toTrouble(),
+    kind: 'failed',
+    cause: new Cause('rule', code),
+  });
 }
 
 /** Applies `strict` and `allow` to warnings. The result throws PlayError `input` instead of a warning that is an error. */
