@@ -55,10 +55,10 @@ export function newShared(): Shared {
 
 export interface ChangesOptions {
   readonly host: string;
-  /** What to do when another run is changing the host. */
+  /** What to do when another run is changing the host. A session refuses by default. */
   readonly patience: Patience;
-  /** Called with a text for the user when a change waits for another run. */
-  readonly onWait: (text: string) => void;
+  /** Called with a text for the user when a change waits for another run, or the host weakens a guarantee. */
+  readonly onWait?: ((text: string) => void) | undefined;
   readonly shared: Shared;
   /** Awaited before each change, when the run has the lease. So who ends that lease knows that no change follows. */
   readonly beforeChange?: (() => Promise<void>) | undefined;
@@ -106,7 +106,7 @@ export class HostChanges {
   /** @throws PlayError `failed` when another run is changing the host, {@link Waited} when it has ended meanwhile */
   async make(parts: readonly Part[], limitSeconds: number, options: ChangeOptions): Promise<PayloadResult> {
     const { beforeChange } = this.#options;
-    if (beforeChange && !this.#payloads.isLeased)
+    if (beforeChange && !this.#payloads.lease.isHeld)
       await this.#make([], PROBE_SECONDS, { ...options, restartSeconds: undefined });
     if (beforeChange) await beforeChange();
     return this.#make(parts, limitSeconds, options);
@@ -122,13 +122,13 @@ export class HostChanges {
     if (refused === undefined) {
       shared.hasChanged = true;
       for (const text of readCaveats(result.frames.reply(CAVEATS)?.stdout ?? '')) {
-        if (!shared.caveats.has(text)) onWait(text);
+        if (!shared.caveats.has(text)) onWait?.(text);
         shared.caveats.add(text);
       }
       return result;
     }
     // Its lease would block the other run.
-    await this.#payloads.release();
+    await this.#payloads.lease.release();
     const found = readUnderway(refused.stdout);
     const reply = await this.#join(found, options);
     if (reply !== undefined || (await this.outlast(found, options))) throw new Waited(reply);
@@ -175,7 +175,7 @@ export class HostChanges {
     if (!waits && found.some(({ task }) => task !== undefined)) return false;
     const isLost = found.every(({ isAbandoned }) => isAbandoned);
     if (waits || (isLost && !found.every(isDead)))
-      onWait(`waiting${limit} for the end of ${summarizeUnderway(found)}`);
+      onWait?.(`waiting${limit} for the end of ${summarizeUnderway(found)}`);
     const seconds = waits
       ? Math.min(WAIT_SECONDS, Math.max(1, secondsLeft()))
       : isLost
@@ -226,7 +226,7 @@ export class HostChanges {
     const { log = '', mark = '', run, task } = other;
     const { onWait } = this.#options;
     if (!isLog(log) || !/^\w+$/.test(mark)) return undefined;
-    onWait(`following ${describeUnderway(other)}`);
+    onWait?.(`following ${describeUnderway(other)}`);
     let isSameChange = false;
     let isFirstHidden = true;
     const onLine: PayloadOptions['onLine'] = (id, stream, line) => {
@@ -235,7 +235,7 @@ export class HostChanges {
       if (other.isPublic || (isSameChange && id === 'apply')) options.onLine?.(id, stream, line);
       else if (isFirstHidden && id.startsWith('apply')) {
         isFirstHidden = false;
-        onWait(`the output of "${task}" is not shown, because it may contain that run's secrets`);
+        onWait?.(`the output of "${task}" is not shown, because it may contain that run's secrets`);
       }
     };
     const { frames } = (await this.#payloads.join({ log, mark }, { ...options, onLine })) ?? {};
@@ -243,7 +243,7 @@ export class HostChanges {
     const change = frames?.reply(IDENTITY)?.stdout;
     if (change !== undefined) return reply && { run, task, change, reply };
     if (frames === undefined || reply !== undefined)
-      onWait(
+      onWait?.(
         `can't take the result of "${task}": its log is of another user or release, or is gone; an equal task runs again if it is still needed`,
       );
     return undefined;

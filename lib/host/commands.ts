@@ -47,18 +47,14 @@ export class HostCommands {
   readonly #connection: Connection;
   readonly #become: BecomeUser | undefined;
   readonly #signal: AbortSignal | undefined;
-  #count = 0;
+  /** How many commands were started so far. */
+  count = 0;
 
   /** @param become the play's user; undefined for the login user */
   constructor(connection: Connection, become: BecomeUser | undefined, signal: AbortSignal | undefined) {
     this.#connection = connection;
     this.#become = become;
     this.#signal = signal;
-  }
-
-  /** How many commands were started so far. */
-  get count(): number {
-    return this.#count;
   }
 
   /**
@@ -157,7 +153,7 @@ export class HostCommands {
 
   /** @param isWell asked every {@link IDLE_SECONDS}; if not, the command is given up */
   async #run(script: Script, streams: CommandOptions, isWell: () => boolean): Promise<number | null> {
-    this.#count += 1;
+    this.count += 1;
     const signal = this.#signal;
     const stop = new AbortController();
     const release = onAbort([signal], (reason) => stop.abort(reason));

@@ -96,14 +96,11 @@ export interface PayloadScriptOptions {
   readonly log?: string | undefined;
 }
 
-export interface LineOptions extends Pick<PayloadScriptOptions, 'needs' | 'password'> {
+export interface LineOptions extends Omit<PayloadScriptOptions, 'isNew'> {
   /** The other users that its scripts run as. */
   readonly users?: readonly string[];
   readonly limitSeconds: number;
-  readonly record?: ApplyRecord | undefined;
-  /** The log of its shell. */
-  readonly log?: string | undefined;
-  /** Adds a relay with this log between the shell's output and its reader, for this payload and all later ones. */
+  /** Adds a relay with the log between the shell's output and its reader, for this payload and all later ones. */
   readonly isFirst?: boolean;
 }
 

@@ -52,9 +52,9 @@ export interface PayloadsOptions extends LeaseOptions {
   readonly host: string;
   readonly redactor: Redactor;
   /** Returns the password that sudo asks the login user for. It is called only when a task runs as another user. */
-  readonly sudoPassword: () => Secret | undefined;
-  readonly signal: AbortSignal | undefined;
-  readonly onScript: OnScript | undefined;
+  readonly sudoPassword?: (() => Secret | undefined) | undefined;
+  readonly signal?: AbortSignal | undefined;
+  readonly onScript?: OnScript | undefined;
   readonly notices?: Notices | undefined;
   readonly renew?: Renew | undefined;
 }
@@ -74,22 +74,18 @@ export interface PayloadOptions {
 export class HostPayloads {
   readonly #options: PayloadsOptions;
   readonly #turns = new PQueue({ concurrency: 1 });
-  readonly #lease: Lease;
-  #count = 0;
-  /** The host's boot, known since its first payload. Before that, connecting again does not remove the cause of an error. */
-  #boot: string | undefined;
+  readonly lease: Lease;
+  /** How many payloads were sent so far. */
+  count = 0;
+  /** The host's boot, known since its first payload; see {@link defineBoot}. Before that, connecting again does not remove the cause of an error. */
+  boot: string | undefined;
 
   constructor(options: PayloadsOptions) {
     this.#options = options;
-    this.#lease = new Lease(options, async (lost) => {
+    this.lease = new Lease(options, async (lost) => {
       await options.renew?.(lost);
-      await this.exclusively(async () => this.#lease.isHeld && this.send([], EMPTY_SECONDS));
+      await this.exclusively(async () => this.lease.isHeld && this.send([], EMPTY_SECONDS));
     });
-  }
-
-  /** How many payloads were sent so far. */
-  get count(): number {
-    return this.#count;
   }
 
   /** Opens the shell. @throws PlayError `unreachable` after a time limit in seconds, `aborted` when interrupted */
@@ -97,7 +93,7 @@ export class HostPayloads {
     const { host, signal } = this.#options;
     const timeout = AbortSignal.timeout(seconds * 1000);
     try {
-      await orAborted(this.#lease.shell().opened, signal, timeout);
+      await orAborted(this.lease.shell().opened, signal, timeout);
     } catch (error) {
       if (signal?.aborted) throw interrupted(signal);
       throw unreachableError(`opening a shell on the host timed out after ${seconds} s`, {
@@ -106,15 +102,6 @@ export class HostPayloads {
         cause: error,
       });
     }
-  }
-
-  get isLeased(): boolean {
-    return this.#lease.isHeld;
-  }
-
-  /** The host's current boot, as far as it is known; see {@link defineBoot}. */
-  get boot(): string | undefined {
-    return this.#boot;
   }
 
   /** Waits until no payload is running, then does some work. Other payloads wait for its end. */
@@ -142,17 +129,17 @@ export class HostPayloads {
   ): Promise<PayloadResult> {
     const { redactor, sudoPassword, onScript } = this.#options;
     for (const { script } of parts) redactor.add(...script.secrets);
-    const password = parts.some(({ as }) => as !== undefined) ? sudoPassword() : undefined;
+    const password = parts.some(({ as }) => as !== undefined) ? sudoPassword?.() : undefined;
     if (password !== undefined) redactor.add(password);
     if (signal?.aborted) throw interrupted(signal);
-    this.#count += 1;
+    this.count += 1;
     const options = { limitSeconds, onLine, signal, record, password };
-    const notices = this.#count === 1 ? this.#options.notices : undefined;
+    const notices = this.count === 1 ? this.#options.notices : undefined;
     const extra: Part[] = notices ? [{ id: 'notices', script: notices.script, aside: 'notices' }] : [];
     const result = await this.#complete([...parts, ...extra], options, restartSeconds);
     const { frames, ending } = result;
     for (const text of frames.notices) notices?.onNotice(text);
-    this.#boot = frames.boot ?? this.#boot ?? '';
+    this.boot = frames.boot ?? this.boot ?? '';
     for (const part of parts) if (!part.aside && !part.isPrivate) onScript?.(part, frames.reply(part.id));
     if (frames.lacks) throw this.failed(...unsupported(frames.lacks));
     // When a script killed the payload, the error belongs to that script. The others have answered or will run again.
@@ -176,20 +163,20 @@ export class HostPayloads {
     restartSeconds: number | undefined,
   ): Promise<PayloadResult> {
     const { renew } = this.#options;
-    const lease = this.#lease;
+    const { lease } = this;
     const isChange = options.record !== undefined;
     for (let losses = 0; ; losses += 1) {
       let shell: HostShell | undefined;
       try {
         await lease.endLost();
-        if (!isChange) this.#boot = (await lease.retake(options.signal)) ?? this.#boot;
+        if (!isChange) this.boot = (await lease.retake(options.signal)) ?? this.boot;
         shell = lease.shell(isChange);
         return await lease.run(shell, parts, options);
       } catch (thrown) {
         const trace = shell?.trace;
         if (isLoss(thrown)) lease.drop();
         const canRepeat = trace ? restartSeconds === undefined : parts.every(({ apply }) => !apply);
-        const isUsual = isLoss(thrown) && this.#boot !== undefined && losses < MAX_LOSSES;
+        const isUsual = isLoss(thrown) && this.boot !== undefined && losses < MAX_LOSSES;
         if (!isUsual || !canRepeat || !renew) throw thrown;
         await renew(thrown, restartSeconds);
         if (trace === undefined) continue;
@@ -212,8 +199,8 @@ export class HostPayloads {
    */
   async #endOf(sent: Sent, renew: Renew, { signal, limitSeconds }: ShellOptions): Promise<boolean> {
     const { connection, become } = this.#options;
-    const trace = { ...sent, boot: sent.frames.boot ?? this.#boot };
-    await this.#lease.endLost();
+    const trace = { ...sent, boot: sent.frames.boot ?? this.boot };
+    await this.lease.endLost();
     const late = AbortSignal.timeout(Math.ceil(limitSeconds + FOLLOW_SECONDS) * 1000);
     for (;;) {
       try {
@@ -257,7 +244,7 @@ export class HostPayloads {
     for (let losses = 0; ; losses += 1) {
       // Everything before the payload in the log belongs to no script.
       const frames = new FrameReader(mark, onLine, ['', 'apply']);
-      const trace = { log, mark, frames, received: { stdout: 0, stderr: 0 }, boot: this.#boot };
+      const trace = { log, mark, frames, received: { stdout: 0, stderr: 0 }, boot: this.boot };
       try {
         const state = await follow(connection, become, { ...trace, follower: author.run }, signal);
         await runScript(connection, become, leaveLog(log, author.run)).catch(() => {});
@@ -270,16 +257,6 @@ export class HostPayloads {
     }
   }
 
-  /** See {@link Lease.expire}. */
-  expire(): void {
-    this.#lease.expire();
-  }
-
-  /** Ends the shell, and with it the run's lease on the host. */
-  release(): Promise<void> {
-    return this.#lease.release();
-  }
-
   /** An error of the host, without secrets. */
   failed(what: string, why: string, next?: string, cause?: Cause): PlayError {
     const { host, redactor } = this.#options;
@@ -288,10 +265,5 @@ export class HostPayloads {
 
   #incomplete(what: string, cause: Cause['name'], reason = ''): PlayError {
     return this.failed(what, `${reason}the change may be incomplete`, undefined, new Cause(cause));
-  }
-
-  /** Removes the logs from the host, and ends the shell. */
-  close(): Promise<void> {
-    return this.#lease.close();
   }
 }

@@ -20,13 +20,11 @@ export interface PollOptions {
  * another payload needs the shell, because that payload may bring about the awaited state.
  */
 export async function* poll(
-  {
-    batches: payloads,
-    probeSeconds,
-    onScript,
-  }: { batches: HostPayloads; probeSeconds: number; onScript: OnScript | undefined },
+  payloads: HostPayloads,
   { script, as, isPrivate }: Probe,
   { every, within, signal }: PollOptions,
+  probeSeconds: number,
+  onScript: OnScript | undefined,
 ): AsyncGenerator<Answer> {
   // The payload's time limit must still end a probe that hangs.
   const seconds = Math.min(within, probeSeconds);

@@ -1,4 +1,5 @@
 import type { Probe, Reply } from '../model/fact.ts';
+import { groupBy } from '../util/group-by.ts';
 import type { Part } from './payload.ts';
 import type { PayloadResult } from './shell/shell.ts';
 
@@ -80,14 +81,9 @@ function unanswered(result: PayloadResult, id: string): Answer {
 
 /** Groups the probes that share a script, in the order of their first probes. */
 function groups(probes: ReadonlyMap<string, Probe>): readonly (readonly [string, Probe][])[] {
-  const found = new Map<string, [string, Probe][]>();
-  for (const [key, probe] of probes) {
-    const { as = '', joint } = probe;
-    const group = joint ? `joint ${joint.probe.name} ${as}` : key;
-    const members = found.get(group) ?? [];
-    found.set(group, members);
-    members.push([key, probe]);
-  }
+  const found = groupBy(probes, ([key, { as = '', joint }]) =>
+    joint ? `joint ${joint.probe.name} ${as}` : key,
+  );
   return [...found.values()];
 }
 

@@ -1,16 +1,12 @@
 import type { Reply } from '../model/fact.ts';
 import type { Listener, Transfer } from '../model/results/events.ts';
 import type { Apply } from '../model/task.ts';
-import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
 import type { Epoch } from './answer-cache.ts';
-import type { BecomeUser } from './become/become-user.ts';
 import type { ChangeSequence } from './change-sequence.ts';
-import type { Shared } from './changes.ts';
-import type { Author } from './lease/apply-record.ts';
-import type { Patience } from './lease/busy.ts';
+import type { ChangesOptions } from './changes.ts';
 import type { Receipt } from './lease/receipt.ts';
-import type { Notices, OnScript, Renew } from './payloads.ts';
+import type { PayloadsOptions } from './payloads.ts';
 import type { Answer, Cut } from './probe-set.ts';
 
 export interface Applied {
@@ -74,35 +70,15 @@ export interface RelayOptions extends Pick<ApplyOptions, 'title' | 'as'> {
   readonly signal: AbortSignal;
 }
 
-export interface SessionOptions {
-  /** The user to become; a string is the name of one who is reached with passwordless sudo. Default: the login user. */
-  readonly become?: BecomeUser | string | undefined;
-  /** Returns the password that sudo asks the login user for. It is called only when a task runs as another user. */
-  readonly sudoPassword?: (() => Secret | undefined) | undefined;
-  /** True for a controller without Linux. */
-  readonly isPosixOnly?: boolean;
+export interface SessionOptions
+  extends Partial<Omit<PayloadsOptions, 'host' | 'connection' | 'redactor' | 'follows'>>,
+    Partial<Omit<ChangesOptions, 'host'>> {
   /** Shared by all sessions of a run. */
   readonly epoch?: Epoch;
-  /** Shared by all sessions of a host. */
-  readonly shared?: Shared;
-  readonly signal?: AbortSignal | undefined;
   /** Time limit of one probe set, in seconds. */
   readonly probeSeconds?: number;
-  /** Who is named to other runs that find an apply of this one. */
-  readonly author?: Author;
-  readonly onScript?: OnScript | undefined;
-  readonly notices?: Notices | undefined;
-  readonly renew?: Renew | undefined;
   /** Makes all sessions of the host log in again before their next payload. */
   readonly resetConnection?: (() => void) | undefined;
-  /** For how long `renew` tries. The host keeps the run's lease meanwhile. */
-  readonly reconnectSeconds?: number;
-  /** What to do when another run is changing the host. Default: refuse. */
-  readonly patience?: Patience | undefined;
   /** Receives the `slow-query` events. */
   readonly onSlowQuery?: Listener | undefined;
-  /** Called with a text for the user when a change waits for another run, or the host weakens a guarantee. */
-  readonly onWait?: ((text: string) => void) | undefined;
-  /** Awaited before each change, when the run has the lease. */
-  readonly beforeChange?: (() => Promise<void>) | undefined;
 }

@@ -3,7 +3,6 @@ import type { Connection } from '../connection/connection.ts';
 import { isLoss } from '../connection/renewable.ts';
 import { identifyChange } from '../model/change-identity.ts';
 import type { Probe, Reply } from '../model/fact.ts';
-import type { Listener } from '../model/results/events.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import { AnswerCache, type CacheView } from './answer-cache.ts';
@@ -55,69 +54,36 @@ export class HostSession {
   readonly #answers: AnswerCache;
   /** The callers that wait for their turn. */
   readonly #waiting = new Set<Request>();
-  readonly #renew: SessionOptions['renew'];
-  readonly #onScript: SessionOptions['onScript'];
-  readonly #onSlowQuery: Listener;
-  readonly #resetConnection: () => void;
-  #changeCount = 0;
+  readonly #options: SessionOptions;
+  /** Counter of changes on this host; it increases when a change begins and when it ends. */
+  changes = 0;
   #lastReceipt: Receipt | undefined;
   /** The commands that were sent together with the request for the shell, and so cost no round trip. */
   #openingCommands = 0;
 
-  constructor(
-    name: string,
-    connection: Connection,
-    redactor: Redactor,
-    {
-      become,
-      sudoPassword = () => undefined,
-      epoch = { value: 0 },
-      shared = newShared(),
-      signal,
-      probeSeconds = PROBE_SECONDS,
-      author = makeAuthor(),
-      onScript,
-      notices,
-      renew,
-      resetConnection = () => {},
-      reconnectSeconds = 0,
-      patience = 'refuse',
-      onWait = () => {},
-      onSlowQuery = () => {},
-      beforeChange,
-      isPosixOnly = false,
-    }: SessionOptions = {},
-  ) {
+  constructor(name: string, connection: Connection, redactor: Redactor, options: SessionOptions = {}) {
+    const { become, author = makeAuthor(), patience = 'refuse', shared = newShared() } = options;
     this.name = name;
-    this.probeSeconds = probeSeconds;
-    this.#answers = new AnswerCache(epoch);
+    this.probeSeconds = options.probeSeconds ?? PROBE_SECONDS;
+    this.#options = options;
+    this.#answers = new AnswerCache(options.epoch ?? { value: 0 });
     this.#author = author;
     this.#connection = connection;
     this.#redactor = redactor;
-    const user = typeof become === 'string' ? { user: become } : become;
-    if (user?.password !== undefined) redactor.add(user.password);
-    this.#commands = new HostCommands(connection, user, signal);
+    if (become?.password !== undefined) redactor.add(become.password);
+    this.#commands = new HostCommands(connection, become, options.signal);
     this.#payloads = new HostPayloads({
+      ...options,
       host: name,
       connection,
       redactor,
-      become: user,
+      become,
       // Other users than the login user have other passwords.
-      sudoPassword: become === undefined ? sudoPassword : () => undefined,
-      signal,
-      onScript,
-      notices,
-      renew,
-      reconnectSeconds,
-      isPosixOnly,
+      sudoPassword: become === undefined ? options.sudoPassword : undefined,
       follows: patience === 'follow',
       author,
     });
-    this.#changes = new HostChanges(this.#payloads, { host: name, patience, onWait, shared, beforeChange });
-    this.#renew = renew;
-    this.#onScript = onScript;
-    this.#onSlowQuery = onSlowQuery;
-    this.#resetConnection = resetConnection;
+    this.#changes = new HostChanges(this.#payloads, { ...options, host: name, patience, shared });
   }
 
   /**
@@ -133,11 +99,6 @@ export class HostSession {
   /** How many commands and payloads were sent after the request for the shell. */
   get roundTrips(): number {
     return this.#payloads.count + this.#commands.count - this.#openingCommands;
-  }
-
-  /** Counter of changes on this host; it increases when a change begins and when it ends. */
-  get changes(): number {
-    return this.#changeCount;
   }
 
   /**
@@ -174,7 +135,8 @@ export class HostSession {
       await store(async () => probeSet.read(await this.#payloads.send(probeSet.parts, seconds)));
       return probeSet.answers.slice(0, probes.length);
     });
-    return isSpeculative ? answers : reportIfSlow(answers, probes, this.name, this.#onSlowQuery);
+    const { onSlowQuery } = this.#options;
+    return isSpeculative || !onSlowQuery ? answers : reportIfSlow(answers, probes, this.name, onSlowQuery);
   }
 
   /**
@@ -195,11 +157,7 @@ export class HostSession {
 
   /** See {@link poll}. */
   poll(probe: Probe, options: PollOptions): AsyncIterable<Answer> {
-    return poll(
-      { batches: this.#payloads, probeSeconds: this.probeSeconds, onScript: this.#onScript },
-      probe,
-      options,
-    );
+    return poll(this.#payloads, probe, options, this.probeSeconds, this.#options.onScript);
   }
 
   /** Invalidates all answers, because something may have changed by itself. */
@@ -285,7 +243,7 @@ export class HostSession {
       const reply = failed ?? result.frames.reply('apply') ?? cutIn(result);
       if (folder?.removal.every(({ id }) => result.frames.reply(id))) folder = undefined;
       if (apply.resetsConnection) {
-        this.#resetConnection();
+        this.#options.resetConnection?.();
         await this.#payloads.run([], this.probeSeconds);
         // The probes ran with the old login.
         return { reply, answers: [] };
@@ -372,13 +330,13 @@ export class HostSession {
   }
 
   #countChange(): void {
-    this.#changeCount += 1;
+    this.changes += 1;
     this.#answers.outdate();
   }
 
   /** Makes the next payload open a new shell, which takes over the lease. */
   expire(): void {
-    this.#payloads.expire();
+    this.#payloads.lease.expire();
     this.outdate();
   }
 
@@ -389,8 +347,8 @@ export class HostSession {
 
   /** Opens the connection again after an error. @throws the error if it is none of the connection, or if that fails */
   async recover(thrown: unknown): Promise<void> {
-    if (!isLoss(thrown) || this.#renew === undefined) throw thrown;
-    await this.#renew(thrown);
+    if (!isLoss(thrown) || this.#options.renew === undefined) throw thrown;
+    await this.#options.renew(thrown);
   }
 
   /** See {@link HostChanges.follow}. */
@@ -417,7 +375,7 @@ export class HostSession {
       const script = withReceipt(receipt.id, keepLog(this.#author.run));
       await this.#payloads.run([{ id: 'keep', script }], this.probeSeconds).catch(() => {});
     }
-    return this.#payloads.close();
+    return this.#payloads.lease.close();
   }
 
   async close(): Promise<void> {

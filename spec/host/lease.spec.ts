@@ -44,7 +44,11 @@ describe('the lease of a run on a host @ci', () => {
     }: { patience?: Patience; author?: Author; connection?: Connection } = {},
   ): HostSession {
     const onWait = (text: string) => void waits.push(text);
-    const session = new HostSession('h1', connection, new Redactor(), { author, patience, onWait });
+    const session = new HostSession('h1', connection, new Redactor(), {
+      author,
+      onWait,
+      ...(patience && { patience }),
+    });
     sessions.push(session);
     return session;
   }

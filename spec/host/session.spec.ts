@@ -128,7 +128,7 @@ describe('HostSession @ci', () => {
         },
         close: async () => {},
       };
-      const session = new HostSession('h', refusing, new Redactor(), { become: 'root' });
+      const session = new HostSession('h', refusing, new Redactor(), { become: { user: 'root' } });
       await session.open();
       await assert.rejects(session.ask([{ script: sh`a` }]), kind('failed', /sudo refused/));
     });
@@ -252,7 +252,7 @@ describe('HostSession @ci', () => {
 
   it('becomes the play’s user for shells and for files', async () => {
     const connection = new ScriptedHost(() => '');
-    const session = new HostSession('h', connection, new Redactor(), { become: 'app user' });
+    const session = new HostSession('h', connection, new Redactor(), { become: { user: 'app user' } });
     await session.ask([{ script: sh`a` }]);
     await session.download('/x', join(tmpdir(), `ts-play-session-${process.pid}`));
     const become = "sudo -n -H -u 'app user' -- ";

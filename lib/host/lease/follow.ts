@@ -1,4 +1,3 @@
-import { onAbort } from '../../connection/abort.ts';
 import type { Connection } from '../../connection/connection.ts';
 import { attempts } from '../../util/attempts.ts';
 import { runAs, scriptCommand } from '../become/become.ts';
@@ -32,39 +31,19 @@ export async function follow(
   trace: Trace,
   signal: AbortSignal | undefined,
 ): Promise<Followed> {
-  const { frames } = trace;
+  const { frames, received } = trace;
   const hadBegun = frames.group !== undefined;
+  const push = (stream: 'stdout' | 'stderr') => (chunk: Buffer) => {
+    received[stream] += chunk.length;
+    frames.push(stream, chunk);
+  };
+  const options = { onStdout: push('stdout'), onStderr: push('stderr'), ...(signal && { signal }) };
   for await (const _ of attempts({ limit: MAX_READS, pause: PAUSE_SECONDS })) {
-    const code = await readLog(connection, become, trace, signal);
+    const { code } = await runAs(connection, become, scriptCommand(followScript(trace)), options);
     if (frames.over) return 'over';
     if (code === FOLLOW.restarted) return 'restarted';
     if (code === FOLLOW.notBegun) return hadBegun ? 'gone' : 'not begun';
     if (code !== FOLLOW.over) return 'gone';
   }
   return 'cut';
-}
-
-async function readLog(
-  connection: Connection,
-  become: BecomeUser | undefined,
-  trace: Trace,
-  signal: AbortSignal | undefined,
-): Promise<number | null> {
-  const { frames, received } = trace;
-  const stop = new AbortController();
-  const release = onAbort([signal], (reason) => stop.abort(reason));
-  const push = (stream: 'stdout' | 'stderr') => (chunk: Buffer) => {
-    received[stream] += chunk.length;
-    frames.push(stream, chunk);
-  };
-  try {
-    const { code } = await runAs(connection, become, scriptCommand(followScript(trace)), {
-      onStdout: push('stdout'),
-      onStderr: push('stderr'),
-      signal: stop.signal,
-    });
-    return code;
-  } finally {
-    release();
-  }
 }

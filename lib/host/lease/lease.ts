@@ -24,12 +24,15 @@ const FULL_LOG = 8 * 1024 * 1024;
 
 export interface LeaseOptions {
   readonly connection: Connection;
+  /** The user to become; undefined for the login user. */
   readonly become: BecomeUser | undefined;
+  /** Who is named to other runs that find an apply of this one. */
   readonly author: Author;
-  /** For how long the run tries to connect again. */
-  readonly reconnectSeconds: number;
+  /** For how long the run tries to connect again. The host keeps its lease meanwhile. */
+  readonly reconnectSeconds?: number;
   /** Whether the run reads the logs of runs that refuse it. */
   readonly follows: boolean;
+  /** True for a controller without Linux. */
   readonly isPosixOnly?: boolean;
 }
 
@@ -153,7 +156,7 @@ export class Lease {
   }
 
   #withTerms(record: ApplyRecord): ApplyRecord {
-    const { reconnectSeconds, follows } = this.#options;
+    const { reconnectSeconds = 0, follows } = this.#options;
     const graceSeconds = reconnectSeconds > 0 ? reconnectSeconds + SPARE_SECONDS : 0;
     return { ...record, terms: { graceSeconds, follows, after: this.#held } };
   }

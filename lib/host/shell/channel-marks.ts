@@ -36,7 +36,8 @@ export class MarkedStream {
   #count = 0;
   /** Bytes that may be the beginning of a mark's line. */
   #held: Buffer = Buffer.alloc(0);
-  #code: number | undefined;
+  /** The command's exit code, once it has ended. */
+  code: number | undefined;
 
   constructor(mark: string, before: Receiver, between: Receiver | undefined) {
     this.#mark = Buffer.from(markText(mark));
@@ -47,14 +48,9 @@ export class MarkedStream {
     return this.#count > 0;
   }
 
-  /** The command's exit code, once it has ended. */
-  get code(): number | undefined {
-    return this.#code;
-  }
-
   push(chunk: Buffer): void {
     let rest = this.#held.length === 0 ? chunk : Buffer.concat([this.#held, chunk]);
-    while (this.#code === undefined) {
+    while (this.code === undefined) {
       const found = rest.indexOf(this.#mark);
       const at = found < 0 ? this.#partialMarkIn(rest) : found;
       if (at > 0) this.#receivers[this.#count]?.(rest.subarray(0, at));
@@ -63,7 +59,7 @@ export class MarkedStream {
         this.#held = Buffer.from(rest.subarray(at));
         return;
       }
-      if (this.hasBegun) this.#code = Number(rest.toString('latin1', found + this.#mark.length, end));
+      if (this.hasBegun) this.code = Number(rest.toString('latin1', found + this.#mark.length, end));
       this.#count += 1;
       rest = rest.subarray(end + 1);
     }

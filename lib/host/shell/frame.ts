@@ -26,14 +26,20 @@ export class FrameReader {
   readonly #unfinished = new Set<FrameId>();
   /** Scripts of another user that sudo or the like has not started. */
   readonly #refused = new Set<FrameId>();
-  #running: FrameId | undefined;
-  #exit: number | undefined;
-  #group: number | undefined;
-  #boot: string | undefined;
+  /** The script that has begun but not ended. */
+  running: FrameId | undefined;
+  /** The exit code of the payload; 124 or 137 when its time limit ended it. */
+  exit: number | undefined;
+  /** The process group of the payload, to end it from outside. */
+  group: number | undefined;
+  /** Identifies the host's boot, in the first payload of a shell; see {@link defineBoot}. */
+  boot: string | undefined;
   /** The arguments of each `mark notice`. */
   readonly notices = new Set<string>();
-  #lacks: readonly string[] | undefined;
-  #kept = 0;
+  /** What the host lacks, if it has refused the payload for that reason. */
+  lacks: readonly string[] | undefined;
+  /** Approximate bytes of memory that the kept output takes. */
+  kept = 0;
 
   /**
    * @param mark a random word that no script prints
@@ -63,43 +69,13 @@ export class FrameReader {
       this.#line(stream, reader, reader.rest);
       reader.rest = next;
     }
-    if (!this.#endOnly.has(reader.id)) this.#kept += chunk.length + LINE_COST * others.length;
+    if (!this.#endOnly.has(reader.id)) this.kept += chunk.length + LINE_COST * others.length;
     else if (reader.rest.length > MAX_LINE) reader.rest = reader.rest.slice(-MAX_LINE);
-  }
-
-  /** Approximate bytes of memory that the kept output takes. */
-  get kept(): number {
-    return this.#kept;
   }
 
   /** True once the payload has ended on both streams. */
   get over(): boolean {
     return this.#streams.stdout.over && this.#streams.stderr.over;
-  }
-
-  /** The exit code of the payload; 124 or 137 when its time limit ended it. */
-  get exit(): number | undefined {
-    return this.#exit;
-  }
-
-  /** The process group of the payload, to end it from outside. */
-  get group(): number | undefined {
-    return this.#group;
-  }
-
-  /** Identifies the host's boot, in the first payload of a shell; see {@link defineBoot}. */
-  get boot(): string | undefined {
-    return this.#boot;
-  }
-
-  /** What the host lacks, if it has refused the payload for that reason. */
-  get lacks(): readonly string[] | undefined {
-    return this.#lacks;
-  }
-
-  /** The script that has begun but not ended. */
-  get running(): FrameId | undefined {
-    return this.#running;
   }
 
   /** The reply of a script that has ended. */
@@ -159,7 +135,7 @@ export class FrameReader {
     if (verb === 'begin') {
       reader.id = id;
       reader.texts.set(id, []);
-      if (stream === 'stdout') this.#running = id;
+      if (stream === 'stdout') this.running = id;
       if (this.#streams.stdout.texts.has(id) && this.#streams.stderr.texts.has(id)) this.#onBegin(id);
     } else if (verb === 'switch') reader.isSwitching = true;
     else if (verb === 'inside') {
@@ -169,7 +145,7 @@ export class FrameReader {
     } else if (verb === 'outside') {
       if (stream === 'stdout') this.#unfinished.delete(reader.id);
       reader.id = '';
-    } else if (verb === 'lacks') this.#lacks = id.split(',');
+    } else if (verb === 'lacks') this.lacks = id.split(',');
     else if (verb === 'notice') this.notices.add(words.join(' '));
     else if (verb === 'end') {
       if (reader.isSwitching && stream === 'stdout' && code !== '0') this.#refused.add(id);
@@ -177,14 +153,14 @@ export class FrameReader {
       reader.id = '';
       if (stream === 'stdout') {
         this.#codes.set(id, Number(code));
-        this.#running = undefined;
+        this.running = undefined;
       }
     } else if (verb === 'group') {
-      this.#group = Number(id);
-      this.#boot = code || undefined;
+      this.group = Number(id);
+      this.boot = code || undefined;
     } else if (verb === 'over') {
       reader.over = true;
-      if (stream === 'stdout') this.#exit = Number(id);
+      if (stream === 'stdout') this.exit = Number(id);
     }
   }
 }

@@ -76,9 +76,8 @@ export class HostShell {
   #frames: FrameReader | undefined;
   #maxOutput = MAX_OUTPUT;
   #outside = '';
-  readonly #log = newLog();
-  /** Whether a payload has changed something. Since then the host keeps the shell's output, and the run has a lease. */
-  #hasChanged = false;
+  /** Where the host keeps the shell's output, from its first change on. Since then the run has a lease. */
+  log: string | undefined;
   #isNew = true;
   /** Whether the host is known to have what all payloads need. */
   #isSupported = false;
@@ -137,14 +136,9 @@ export class HostShell {
     return this.#end === undefined && !this.#closed.signal.aborted;
   }
 
-  /** Where the host keeps the shell's output, from its first change on. */
-  get log(): string | undefined {
-    return this.#hasChanged ? this.#log : undefined;
-  }
-
   /** How many bytes its log has. */
   get logged(): number {
-    return this.#hasChanged ? this.#received.stdout + this.#received.stderr : 0;
+    return this.log === undefined ? 0 : this.#received.stdout + this.#received.stderr;
   }
 
   /** Resolves when the shell has ended, with the error if there was one. */
@@ -184,14 +178,14 @@ export class HostShell {
     try {
       const started = performance.now();
       // Only changes must survive a lost connection.
-      const isFirst = record !== undefined && !this.#hasChanged;
+      const isFirst = record !== undefined && this.log === undefined;
       if (isFirst) {
-        this.#hasChanged = true;
+        this.log = newLog();
         this.#received = { stdout: 0, stderr: 0 };
       }
-      const log = record ? this.#log : undefined;
+      const log = record && this.log;
       const received = this.#received;
-      this.#trace = record && { log: this.#log, mark, frames, received, sent: started };
+      this.#trace = log === undefined ? undefined : { log, mark, frames, received, sent: started };
       const isNew = this.#isNew;
       this.#isNew = false;
       // An ad hoc command runs anyway: it may install what is missing.
