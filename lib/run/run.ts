@@ -82,12 +82,9 @@ async function runPrepared(
   const stop = stopOf(options.signal);
   if (stop) emit({ type: 'error', error: eventError(stop) });
   const external = wholeRunOf(prepared.playbook)?.result;
-  const found = {
-    foreign: external,
-    exitCode: tally.exitCode,
-    hasDrift: options.drift === true && tally.hasDrift,
-  };
-  const exitCode = aborted ? EXIT.aborted : conclude({ ...found, tags, mistake: omissions.mistake }, emit);
+  const hasDrift = options.drift === true && tally.hasDrift;
+  const found = { foreign: external, exitCode: tally.exitCode, hasDrift, tags, mistake: omissions.mistake };
+  const exitCode = aborted ? EXIT.aborted : conclude(found, emit);
   const result = {
     exitCode: stop ? exitCodeOf(stop) : exitCode,
     durationMs: Math.round(performance.now() - started),

@@ -98,3 +98,14 @@ export function wasEncrypted(text: string): boolean {
 export function currentVault(): Vault {
   return ofRun().vault ?? ofProcess.vault ?? ofEnvironment();
 }
+
+/** A project may list vault ids whose passwords this user lacks. That is an error only where a file needs the password. */
+export async function readablePasswords(): Promise<readonly Buffer[]> {
+  const results = await Promise.allSettled(
+    currentVault().identities.map(async (identity) => {
+      if (identity.isSlow?.()) await identity.load?.();
+      return identity.password();
+    }),
+  );
+  return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+}

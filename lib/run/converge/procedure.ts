@@ -37,7 +37,7 @@ export async function applyProcedure(entry: Entry, step: HostStep): Promise<Outc
     const { changes, apply } = await reassess(entry, step);
     if (changes.length === 0) return OK;
     if ((await step.confirm?.(task, changes)) === false) return NOT_CONFIRMED;
-    if (!(await send(step.markers.before(task, step.host)))) return run();
+    if (!(await send(step.markers.before(task)))) return run();
     progress.applying();
     // A host that is drained must be returned to service, even if another host has failed.
     if (step.halt) step.halt.isExempt = true;

@@ -72,8 +72,8 @@ export class StepMarkers {
   }
 
   /** The task's prelude, and the script that marks its handlers as pending, or a handler's turn as begun. They must run before the task's change. */
-  before(task: Task, host = '', assessment?: Assessment): Script | undefined {
-    const turn = isHandlerTask(task) && task.turnOn(host);
+  before(task: Task, assessment?: Assessment): Script | undefined {
+    const turn = isHandlerTask(task) && task.turnOn(this.#options.host);
     if (turn) return task.markTurn(turn);
     const marks = this.#forHandlers(task, (handler) => handler.mark(task, this.#id, this.#options.playbook));
     const record = assessment && this.#options.hook?.beforeChange(task, assessment);

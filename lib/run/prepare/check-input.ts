@@ -49,6 +49,7 @@ export async function checkInput(
   const { inventory, extraVars: extra = noExtraVars } = options;
   const warn = warnings.add;
   const { plays, locked } = draftPlan(playbook, { inventory, extra, selection: options, warn, mistakes });
+  const run = { playbook, plays, options };
   if (options.basis) mistakes.attempt(() => rejectUnsupported(plays, 'plan'));
   const ofRun = isList ? new Mistakes() : mistakes;
   const tags = new TagBook(options);
@@ -62,8 +63,7 @@ export async function checkInput(
       });
   const stepTags = tags.known;
   // Only with right variables are the tasks known, and so their tags.
-  if (!isChecked && !mistakes.error && !ofRun.error)
-    checkTags({ playbook, plays, options }, steps, tags, { mistakes, warn });
+  if (!isChecked && !mistakes.error && !ofRun.error) checkTags(run, steps, tags, { mistakes, warn });
   const connections = mistakes.attempt(() => connectionsOf(playbook, options));
   if (connections === undefined) throw mistakes.error;
   const hostsOf = ({ hosts, play }: PlannedPlay) =>
@@ -82,29 +82,13 @@ export async function checkInput(
   for (const host of isChecked ? [] : locked) checkBecome(host, true);
   mistakes.refuse();
   if (options.skipTags?.length)
-    await (await import('./steps/skipped-tags.ts')).watchSkippedTags(
-      { playbook, plays, options },
-      steps,
-      tags,
-      purpose,
-      warn,
-    );
+    await (await import('./steps/skipped-tags.ts')).watchSkippedTags(run, steps, tags, purpose, warn);
   for (const { what, where, why } of ofRun.error ? errorsIn(ofRun.error) : [])
     warn(
       `a run would be rejected: ${[filePlace(where), what, why].filter(Boolean).join(': ')}`,
       'invalid-for-run',
     );
-  return {
-    playbook,
-    options,
-    plays,
-    locked,
-    connections,
-    contacted,
-    steps,
-    secretFiles,
-    stepTags,
-  };
+  return { ...run, locked, connections, contacted, steps, secretFiles, stepTags };
 }
 
 /** Whether a connection variable has a template that only the program of a play may be able to evaluate. */

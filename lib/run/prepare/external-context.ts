@@ -10,7 +10,7 @@ import type { ExternalContext } from '../../model/external.ts';
 import type { Playbook } from '../../model/play.ts';
 import { isRegularPath } from '../../util/files/folders.ts';
 import { revealValue } from '../../util/secrets/secret.ts';
-import { currentVault } from '../../vault/current.ts';
+import { readablePasswords } from '../../vault/current.ts';
 import type { RunOptions } from '../options.ts';
 
 /** The input of a run for another program. @param playHosts may include the implicit `localhost` */
@@ -42,7 +42,7 @@ export function externalContext(
     }),
     connections: [...builtinConnections, ...(playbook.connections ?? []), ...(options.connections ?? [])],
     options,
-    vaultPasswords,
+    vaultPasswords: readablePasswords,
   };
 }
 
@@ -63,15 +63,4 @@ function translate(
     return [name, { ...written, vars }] as const;
   });
   return { hosts: new Map(hosts), common, groups: inventory.groups };
-}
-
-/** A password that can't be read is an error only where a file needs it. */
-async function vaultPasswords(): Promise<readonly Buffer[]> {
-  const results = await Promise.allSettled(
-    currentVault().identities.map(async (identity) => {
-      if (identity.isSlow?.()) await identity.load?.();
-      return identity.password();
-    }),
-  );
-  return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
 }

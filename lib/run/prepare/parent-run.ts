@@ -4,8 +4,7 @@ import { isMap } from '../../util/kinds.ts';
 import { revealValue, Secret, secretsIn } from '../../util/secrets/secret.ts';
 import { loadSecrets } from '../../util/secrets/slow-secrets.ts';
 import { workingDirectory } from '../../util/working-directory.ts';
-import { currentVault } from '../../vault/current.ts';
-import type { Identity } from '../../vault/vault.ts';
+import { readablePasswords } from '../../vault/current.ts';
 import type { RunOptions } from '../options.ts';
 
 /** What a ts-play process inherits from the run that starts it: the JSON in `TS_PLAY_PARENT_RUN`. It is never stored. */
@@ -36,22 +35,12 @@ export async function describeRun(options: RunOptions): Promise<Secret> {
       waitForLogin,
       undo,
     } satisfies { [Field in keyof RunRequest]?: unknown },
-    vaultPasswords: (await Promise.all(currentVault().identities.map(readablePassword))).flat(),
+    vaultPasswords: (await readablePasswords()).map(String),
     password: options.password,
     becomePassword: options.becomePassword,
   } satisfies Record<keyof ParentRun, unknown>;
   await loadSecrets(secretsIn(parent));
   return new Secret(JSON.stringify(revealed(parent)));
-}
-
-/** A project may list vault ids whose passwords this user lacks. A run reports that only if it needs the password. */
-async function readablePassword(identity: Identity): Promise<readonly string[]> {
-  try {
-    if (identity.isSlow?.()) await identity.load?.();
-    return [identity.password().toString()];
-  } catch {
-    return [];
-  }
 }
 
 function revealed(value: unknown): unknown {

@@ -37,6 +37,7 @@ import { refuseUnknownVars, renamedVars, roleVars } from './vars/vars.ts';
 import { refuseMalformed } from './well-formed.ts';
 import { workOf } from './work.ts';
 
+const CONNECTION_VARIABLES: readonly string[] = Object.values(NAMES).flat();
 const NAMES_CONTROLLER = /(?:^|[,:\s])(?:localhost|127\.0\.0\.1)(?:$|[,:\s])/;
 
 /** A role in a planned play, with the variables of the hosts that it applies to. */
@@ -236,11 +237,7 @@ function planPlay(
   for (const host of play.varsFiles && !fixed ? hosts : [])
     mistakes.attempt(() => views.scope(host, play).requirePlayFiles());
   for (const variable of new Set(allFiles(playFiles(play)).flatMap(({ entries }) => [...entries.keys()])))
-    if (
-      Object.values(NAMES)
-        .flat()
-        .some((each) => each === variable)
-    )
+    if (CONNECTION_VARIABLES.includes(variable))
       warn(
         `${variable} in varsFiles of play "${name}" has no effect on connections: move it to the inventory`,
         'connection-setting',

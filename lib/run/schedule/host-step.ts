@@ -11,7 +11,6 @@ import type { CodedWarn } from '../../model/results/warning.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Change, Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
 import { converge } from '../converge/converge.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
@@ -62,9 +61,8 @@ export async function runHostStep(
     once.add(more);
     const added = more.filter(isSelected);
     selected.push(...added);
-    const wishing = added.filter((task) => !isRescue(task) && !transient.has(task));
-    for (const [name, own] of groupBy(wishing, (task) => task.options.on ?? host.name))
-      batch.claimsOf(name, plannedStep).add(own);
+    const lasting = added.filter((task) => !isRescue(task) && !transient.has(task));
+    batch.claim(host.name, lasting, plannedStep);
   };
   const sources = sourcesOf(host, laid, batch, builds);
   const once = onceTasks(host.name, laid, batch, sources);

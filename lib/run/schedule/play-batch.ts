@@ -6,6 +6,7 @@ import { type CodedWarn, withCode } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError, type PlayError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { defaultCacheDir } from '../options.ts';
 import { ClaimBook } from '../predict/claims.ts';
 import { type StepCall, taskMistakes } from '../prepare/mistakes/task-mistakes.ts';
@@ -226,7 +227,8 @@ export class PlayBatch {
   }
 
   /** `preTasks` have their own claims: they often set a temporary state that later tasks end, such as a stopped service. */
-  claimsOf(host: string, { role }: PlannedStep): ClaimBook {
-    return getOrInsert(this.#claims, `${role === 'preTasks'} ${host}`, () => new ClaimBook());
+  claim(host: string, tasks: readonly Task[], { role }: PlannedStep): void {
+    for (const [name, own] of groupBy(tasks, (task) => task.options.on ?? host))
+      getOrInsert(this.#claims, `${role === 'preTasks'} ${name}`, () => new ClaimBook()).add(own);
   }
 }

@@ -3,7 +3,6 @@ import { isRescue } from '../../model/flow/block.ts';
 import { isInProcessPlay } from '../../model/in-process.ts';
 import type { Task } from '../../model/task.ts';
 import { allEnded } from '../../util/all-ended.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { expectedFacts } from '../prepare/steps/check-steps.ts';
 import {
   hasSideEffects,
@@ -204,7 +203,6 @@ async function recall(plannedStep: PlannedStep, batch: PlayBatch): Promise<void>
     const ran = tasks.filter(
       (task) => plannedStep.selected(task) && !isRescue(task) && !whyOmitted(host, task),
     );
-    for (const [name, own] of groupBy(ran, (task) => task.options.on ?? host))
-      batch.claimsOf(name, plannedStep).add(own);
+    batch.claim(host, ran, plannedStep);
   }
 }

@@ -87,7 +87,7 @@ function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
     hasSecretOutput: task.hasSecretOutput,
     as: task.options.as,
     timeLimit: task.options.timeLimit,
-    before: step.markers.before(task, step.host, sent.assessment),
+    before: step.markers.before(task, sent.assessment),
     receipt: step.around?.receiptOf?.(task),
     atExit: unitReload([entry, ...later.flatMap((each) => (each.sent ? each.entry : []))], step),
     onTransfer: (transfer) => progress.transfer?.(transfer),
@@ -137,7 +137,7 @@ function planMember(entry: Entry, step: HostStep): Planned | undefined {
     const expected = assessment.expected?.();
     const isPlain = uploads.length + Object.keys(more).length === 0 && !assessment.consequences?.();
     if (!expected || !isPlain || !isConfirmed(task, assessment.changes)) return undefined;
-    const change = { before: markers.before(task, step.host, assessment), script, expected };
+    const change = { before: markers.before(task, assessment), script, expected };
     return { ...member, sent: { task, assessment, apply }, change };
   } catch {
     // The task reports this when its turn comes, if it is still so.

@@ -48,18 +48,15 @@ async function writeEdits(
   step: HostStep,
 ): Promise<Applied['reply']> {
   const { entry } = first;
-  const changing = edits.filter(({ assessment }) => assessment.changes.length > 0).map((each) => each.entry);
-  const tasks = changing.map(({ task }) => task);
-  const marks = edits.flatMap(
-    (each) =>
-      (changing.includes(each.entry) && step.markers.before(each.entry.task, step.host, each.assessment)) ||
-      [],
-  );
+  const changing = edits.filter(({ assessment }) => assessment.changes.length > 0);
+  const entries = changing.map((each) => each.entry);
+  const tasks = entries.map(({ task }) => task);
+  const marks = changing.flatMap((each) => step.markers.before(each.entry.task, each.assessment) ?? []);
   const plain: ApplyOptions = {
     title: `${entry.task.title} (first of ${tasks.length} changes)`,
     apply,
     before: marks.length > 0 ? lines(...marks) : undefined,
-    atExit: unitReload(changing, step),
+    atExit: unitReload(entries, step),
     onLine: (...line) => entry.progress.line(...line),
   };
   // A record has one state of each path before and after its payload, so it is the record of one task with all handlers.

@@ -8,7 +8,7 @@ import { perRun } from '../../../util/run-scope.ts';
 import { sh } from '../../../util/sh.ts';
 import { externalHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
-import { Shells } from '../hosts/shells.ts';
+import { hostsByName, Shells } from '../hosts/shells.ts';
 import type { PlayHosts } from '../play-hosts.ts';
 import type { Running } from '../running.ts';
 import { taskEvents } from '../task-events.ts';
@@ -41,7 +41,7 @@ export class ExternalTasks {
   /** The hosts that were stopped because others failed. */
   readonly halted = new Set<string>();
   readonly #place: ExternalPlace;
-  readonly #hosts: Map<string, InventoryHost>;
+  readonly #hosts: ReadonlyMap<string, InventoryHost>;
   /** All logins by host and variables, and the last login of each host. */
   readonly #logins = new Map<string, InventoryHost>();
   readonly #lastLogins = new Map<string, InventoryHost>();
@@ -49,7 +49,7 @@ export class ExternalTasks {
 
   constructor(place: ExternalPlace) {
     this.#place = place;
-    this.#hosts = new Map(place.planned.hosts.map((host) => [host.name, host]));
+    this.#hosts = hostsByName(place.planned);
     // The program does not tell of the tasks that it leaves out.
     place.running.tags.acceptSkipTags();
   }
