@@ -1,5 +1,6 @@
 import type { RunEvent } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
+import { getOrInsert } from '../util/get-or-insert.ts';
 import { someOf } from '../util/text/some-of.ts';
 import { countTroubled, type RecapEvent, taskError } from './state.ts';
 import { statusWord } from './text/describe.ts';
@@ -51,9 +52,7 @@ export class AdHocSummary {
   }
 
   #add(host: string, error: string): void {
-    const what = shorten(oneLine(error), MAX_ERROR);
-    const names = this.#errors.get(what) ?? [];
-    this.#errors.set(what, names);
+    const names = getOrInsert(this.#errors, shorten(oneLine(error), MAX_ERROR), () => []);
     if (!names.includes(host)) names.push(host);
   }
 }

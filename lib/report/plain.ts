@@ -163,13 +163,18 @@ class PlainLines {
       }
       case 'report':
         return ['', paint('bold', oneLine(event.title)), clean(event.text)];
-      case 'recap':
-        return [
-          ...this.#tracker.notes(verbosity),
-          '',
-          paint('bold', 'RECAP'),
-          recapText(event, { ...this.#context(), paint }),
-        ];
+      case 'recap': {
+        const { check, firstErrors, stops } = this.#tracker;
+        const context = {
+          check,
+          firstErrors,
+          stops,
+          columns: columnsOf(this.#options.stdout),
+          verbosity,
+          paint,
+        };
+        return [...this.#tracker.notes(verbosity), '', paint('bold', 'RECAP'), recapText(event, context)];
+      }
       default:
         return [];
     }
@@ -200,12 +205,6 @@ class PlainLines {
     const [sentence = '', ...diff] = why.split('\n');
     const lines = [`  why: ${oneLine(sentence)}`];
     return diff.length === 0 ? lines : [...lines, indent(showDiff(diff.join('\n'), this.#paint), 4)];
-  }
-
-  #context() {
-    const { check, firstErrors, stops } = this.#tracker;
-    const { stdout, verbosity } = this.#options;
-    return { check, firstErrors, stops, columns: columnsOf(stdout), verbosity };
   }
 
   #task(event: TaskEvent): string[] {

@@ -83,22 +83,12 @@ export function recapTable(
 
 /** Hosts with equal counts; if these are still many rows, hosts that have the same kinds of results. */
 function merged(entries: Row): readonly Row[] {
-  const by = (keyOf: (counts: Omit<HostRecap, 'roundTrips'>) => readonly unknown[]) => [
+  const news = ['changed', 'unknown', 'failed', 'ignored', 'rescued', 'unreachable'] as const;
+  const by = (keyOf: (counts: HostRecap) => readonly unknown[]) => [
     ...groupBy(entries, ([, counts]) => keyOf(counts).join()).values(),
   ];
-  const equal = by((counts) => [counts.ok, counts.skipped, ...newsOf(counts)]);
-  return equal.length <= FEW_HOSTS ? equal : by((counts) => newsOf(counts).map(Boolean));
-}
-
-function newsOf({
-  changed,
-  unknown,
-  failed,
-  ignored,
-  rescued,
-  unreachable,
-}: Omit<HostRecap, 'roundTrips'>): readonly number[] {
-  return [changed, unknown, failed, ignored, rescued, unreachable];
+  const equal = by((counts) => [counts.ok, counts.skipped, ...news.map((key) => counts[key])]);
+  return equal.length <= FEW_HOSTS ? equal : by((counts) => news.map((key) => counts[key] > 0));
 }
 
 /** `3`, or `3-5` if the hosts differ. */

@@ -11,8 +11,6 @@ import { FEW_HOSTS, hostList } from './text/host-list.ts';
 import type { Paint } from './text/paint.ts';
 import { clean, duration, oneLine, plural, shorten } from './text/text.ts';
 
-export { recapTable };
-
 /** Characters for a line of an error that is repeated in the recap; the full error was printed before. */
 const MAX_ERROR = 200;
 /** Lines from the end of its reason. */

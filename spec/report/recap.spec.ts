@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { recapTable, recapText } from '../../lib/report/recap.ts';
+import { recapText } from '../../lib/report/recap.ts';
+import { recapTable } from '../../lib/report/recap-table.ts';
 import type { RecapEvent } from '../../lib/report/state.ts';
 import { painter } from '../../lib/report/text/paint.ts';
 import { NO_TASKS } from '../support/recorded-events.ts';

@@ -15,16 +15,16 @@ export class Conditions {
   }
 
   check(): void {
-    for (const wait of this.#open) if (wait.isTrue()) this.#resolve(wait, true);
+    for (const wait of this.#open) {
+      const isTrue = wait.isTrue();
+      if (!isTrue && !this.#ended) continue;
+      this.#open.delete(wait);
+      wait.resolve(isTrue);
+    }
   }
 
   end(): void {
     this.#ended = true;
-    for (const wait of this.#open) this.#resolve(wait, wait.isTrue());
-  }
-
-  #resolve(wait: Wait, result: boolean): void {
-    this.#open.delete(wait);
-    wait.resolve(result);
+    this.check();
   }
 }

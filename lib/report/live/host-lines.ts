@@ -72,10 +72,9 @@ function singleLine(host: HostState, current: Activity, context: DrawContext): s
   const { paint } = context;
   const open = openRole(host);
   if (current === 'running' && open) return `${host.host}  ${runningRole(host, open, context)}`;
-  const failure = current === 'failed' ? failureOf(host) : undefined;
-  return failure
-    ? `${paint('red', host.host)}  ${failure.place}: ${failure.error.what}`
-    : head(host, current, context);
+  if (current !== 'failed') return head(host, current, context);
+  const { place, error } = failureOf(host);
+  return `${paint('red', host.host)}  ${place}: ${error.what}`;
 }
 
 function head(host: HostState, current: Activity, { tracker, now, paint }: DrawContext): string {

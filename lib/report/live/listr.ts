@@ -16,9 +16,6 @@ import { liveView } from './suspension.ts';
 /** Must be less than 100 ms, the interval of the spinner. */
 const MIN_FRAME_MS = 60;
 
-/** The result of a host's row. */
-export type RowResult = 'ok' | 'failed';
-
 export interface Screen {
   readonly stdout: Stream;
   readonly stderr: Stream;
@@ -32,7 +29,8 @@ export interface Screen {
   readonly over: Promise<unknown>;
   /** Resolves with true when the play has begun, with false when the run has ended before. */
   started(play: PlayState): Promise<boolean>;
-  ended(play: PlayState, host: HostState): Promise<RowResult>;
+  /** Resolves with true when the host has failed, with false when its play has ended before. */
+  failed(play: PlayState, host: HostState): Promise<boolean>;
 }
 
 /** Whether a row shows no spinner, by the id of the Listr task that draws it. */
@@ -92,7 +90,7 @@ function hostTask(screen: Screen, play: PlayState, host: HostState): ListrTask<o
   return {
     title: host.host,
     task: async () => {
-      if ((await screen.ended(play, host)) === 'failed') throw new Error(host.host);
+      if (await screen.failed(play, host)) throw new Error(host.host);
     },
   };
 }

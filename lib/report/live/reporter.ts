@@ -9,7 +9,7 @@ import { Tracker } from '../track.ts';
 import { Conditions } from './conditions.ts';
 import { frame, noticeLines } from './frame.ts';
 import { activity } from './host-lines.ts';
-import { drawUntilEnd, type RowResult } from './listr.ts';
+import { drawUntilEnd } from './listr.ts';
 import { summary } from './summary.ts';
 
 /** Redraws plays and hosts while they run, then replaces the drawing with a summary that stays. */
@@ -37,9 +37,9 @@ export function liveReporter(options: ReporterOptions): Reporter {
       isIdle: (host) => ['idle', 'waiting'].includes(activity(host, tracker)),
       over: conditions.until(() => false),
       started: (play) => conditions.until(() => play.since !== undefined),
-      ended: async (play, host): Promise<RowResult> => {
+      failed: async (play, host) => {
         await conditions.until(() => hasFailed(host) || play.ended !== undefined);
-        return hasFailed(host) ? 'failed' : 'ok';
+        return hasFailed(host);
       },
     });
   }

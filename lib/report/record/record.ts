@@ -41,7 +41,7 @@ export function recordOf({ start, events }: RecordedRun): RunRecord {
   for (const { at, event } of events) {
     const result = results.take(event, at);
     const problem = problemOf(event);
-    if (problem !== undefined) problems.push({ ...problem, result, output: outputOf(results, result) });
+    if (problem !== undefined) problems.push({ ...problem, result, output: results.detail(result)?.output });
     if (event.type === 'run') run = event;
     if (event.type === 'recap') recap = event;
     if (event.type === 'report') reports.push(event);
@@ -62,10 +62,6 @@ export function recordOf({ start, events }: RecordedRun): RunRecord {
     reports,
     data: { durationMs: ended, ...results.tables },
   };
-}
-
-function outputOf(results: Results, result: number | undefined): string | undefined {
-  return result === undefined ? undefined : results.detail(result)?.output;
 }
 
 function problemOf(event: RunEvent): Problem | undefined {

@@ -1,4 +1,5 @@
 import type { EventError, RunEvent, TaskRef } from '../../model/results/events.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import { LIMITS } from '../../util/limits.ts';
 import { describeChanges } from '../text/changes.ts';
 import { clean, oneLine, outputLine } from '../text/text.ts';
@@ -31,7 +32,7 @@ export class Results {
         this.#running.delete(event.id);
         return undefined;
       case 'output':
-        if (!event.transfer) this.#addLine(event.id, outputLine(event.line));
+        if (!event.transfer) getOrInsert(this.#output, event.id, () => []).push(outputLine(event.line));
         return undefined;
       case 'task': {
         const { status, changes, reason, error, diff, preview, durationMs } = event;
@@ -47,16 +48,10 @@ export class Results {
           ...this.#outputOf(event.id),
         });
       }
-      case 'unreachable':
-        return this.#add(
-          { play: '', role: 'connection', task: 'connect', host: event.host },
-          'unreachable',
-          now,
-          0,
-          {
-            error: cleanError(event.error),
-          },
-        );
+      case 'unreachable': {
+        const place = { play: '', role: 'connection', task: 'connect', host: event.host };
+        return this.#add(place, 'unreachable', now, 0, { error: cleanError(event.error) });
+      }
       case 'host-failed':
         return this.#add({ ...event, role: 'play', task: 'prepare the tasks' }, 'failed', now, 0, {
           error: cleanError(event.error),
@@ -75,8 +70,8 @@ export class Results {
     this.#running.clear();
   }
 
-  detail(result: number): Detail | undefined {
-    const row = this.#rows[result];
+  detail(result: number | undefined): Detail | undefined {
+    const row = result === undefined ? undefined : this.#rows[result];
     return row && this.#details.values[row[6]];
   }
 
@@ -107,12 +102,6 @@ export class Results {
       this.#details.add(step === undefined ? detail : { step: oneLine(step), ...detail }),
     ];
     return this.#rows.push(row) - 1;
-  }
-
-  #addLine(id: string, line: string): void {
-    const lines = this.#output.get(id) ?? [];
-    lines.push(line);
-    this.#output.set(id, lines);
   }
 
   #outputOf(id: string): Pick<Detail, 'output'> {

@@ -10,22 +10,18 @@ export class LineQueue {
   readonly #sink: Sink;
   #text = '';
   #isPlanned = false;
-  #dropped = 0;
+  /** The number of lines that are missing, because nobody read the stream fast enough. */
+  dropped = 0;
 
   constructor(stream: Stream) {
     this.#stream = stream;
     this.#sink = new Sink(stream);
   }
 
-  /** The number of lines that are missing, because nobody read the stream fast enough. */
-  get dropped(): number {
-    return this.#dropped;
-  }
-
   /** @param isOutput true for output of a host, which is dropped when too much waits */
   add(line: string, isOutput: boolean): void {
     if (isOutput && this.#text.length + this.#stream.writableLength > MAX_WAITING) {
-      this.#dropped += 1;
+      this.dropped += 1;
       return;
     }
     this.#text += `${line}\n`;
