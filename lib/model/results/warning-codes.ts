@@ -149,7 +149,7 @@ const RULES = {
     level: 4,
     cause: 'A part of an `unless` guard fails, although the guard succeeds or continues, as in `a || b`.',
     declaration:
-      'if the error is expected, give the command these unlessExitCodes, or add 2>/dev/null to that part',
+      'if the error is expected, add 2>/dev/null to that part, or list its exit code in unlessExitCodes',
   },
   'failed-turn': {
     level: 3,

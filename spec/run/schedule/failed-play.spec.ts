@@ -53,6 +53,10 @@ describe('a play in which every host has failed', () => {
   });
 
   it('is rejected if it allows a word that is no rule', async () => {
-    await assert.rejects(outcome(2, { allow: ['failed-plays' as 'failed-play'] }), /allow.*failed-play/s);
+    await assert.rejects(
+      outcome(2, { allow: ['failed-plays' as 'failed-play'] }),
+      ({ what, next }: { what: string; next: string }) =>
+        /^allow of play/.test(what) && next.includes('failed-play'),
+    );
   });
 });
