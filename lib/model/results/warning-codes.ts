@@ -148,8 +148,7 @@ const RULES = {
   'failed-guard-part': {
     level: 4,
     cause: 'A part of an `unless` guard fails, although the guard succeeds or continues, as in `a || b`.',
-    declaration:
-      'if the error is expected, add 2>/dev/null to that part, or list its exit code in unlessExitCodes',
+    declaration: 'if the exit code of that part is an answer, list it in unlessExitCodes',
   },
   'failed-turn': {
     level: 3,

@@ -1,8 +1,12 @@
 import type { Answer } from '../../host/probe-set.ts';
 import type { Applied, ApplyOptions } from '../../host/session-options.ts';
+import { argumentsOf } from '../../model/arguments/arguments-of.ts';
+import type { Probe } from '../../model/fact.ts';
+import type { Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { sequenceCandidates } from './groups/members.ts';
+import { traced, withParts } from './guard-parts.ts';
 import type { ConvergeOptions } from './options.ts';
 import type { Entry, TaskList } from './task-list.ts';
 
@@ -42,7 +46,11 @@ export class Answers {
       [...new Set(next.map(({ task }) => task.options.on))].map(async (on) => {
         const entries = next.filter(({ task }) => task.options.on === on);
         const changes = this.#hosts.changes(on);
-        this.#keep(entries, await this.#hosts.shell(on).ask(entries.map(({ task }) => task.probe)), changes);
+        this.#keep(
+          entries,
+          await this.#hosts.shell(on).ask(entries.map(({ task }) => this.#probeOf(task))),
+          changes,
+        );
       }),
     );
     return this.known(entry);
@@ -60,13 +68,13 @@ export class Answers {
 
   /** Reads the state of one task now, with its own script. */
   async alone(entry: Entry): Promise<Answer> {
-    const { probe, options } = entry.task;
+    const [probe, { options }] = [this.#probeOf(entry.task), entry.task];
     const changes = this.#hosts.changes(options.on);
     const answers = await this.#hosts
       .shell(options.on)
       .ask([{ ...probe, joint: undefined }], { fresh: true });
     this.#keep([entry], answers, changes);
-    return answers[0];
+    return this.known(entry);
   }
 
   /** Drops the answer for a task whose probe has changed. */
@@ -103,15 +111,22 @@ export class Answers {
     // Each change is counted twice: at its beginning and at its end.
     const changes = this.#hosts.changes(on) + 2;
     const own = options.apply.probe && { script: options.apply.probe, as: entry.task.probe.as };
-    const probes = asked.map((each) => (each === entry && own) || each.task.probe);
+    const probes = asked.map((each) => (each === entry && own) || this.#probeOf(each.task));
     const applied = await this.#hosts.shell(on).apply(options, probes);
     this.#keep(asked, applied.answers, changes);
     return applied;
   }
 
+  /** From level 4, a guard runs in bash at once, so that a hidden error needs no repeat. */
+  #probeOf(task: Task): Probe {
+    const isGuard = hasTrait(task, 'hasGuard') && argumentsOf(task)['unless'];
+    return isGuard && this.#hosts.isFatal?.('failed-guard-part') ? traced(task.probe) : task.probe;
+  }
+
   #keep(entries: readonly Entry[], answers: readonly Answer[], changes: number): void {
     for (const [at, entry] of entries.entries()) {
-      const answer = answers[at];
+      const given = answers[at];
+      const answer = typeof given === 'object' && given.stderr ? withParts(given) : given;
       if (answer === undefined) this.#known.delete(entry);
       else this.#known.set(entry, { answer, changes });
       if (typeof answer === 'object') entry.firstAnswer ??= answer;

@@ -1,5 +1,6 @@
 // Finds the exit codes of a guard's parts, which POSIX sh discards within `a | b`, `$(a)` and `! a`.
-import { type Script, sh } from '../../util/sh.ts';
+import type { Probe, Reply } from '../../model/fact.ts';
+import { sh } from '../../util/sh.ts';
 
 /** A command of a guard that has ended with a code other than 0. */
 export interface Part {
@@ -13,14 +14,10 @@ export interface Part {
 const STATUS = /^ts-play-status (piped-)?(next|exit) (\d+) ([\d ]+)$/;
 const SIGPIPE = 141;
 
-/**
- * Repeats a probe in bash, and prints its standard error with status lines in between. It prints nothing on a host without bash.
- * sudo ends with 1 for a missing program, so it is then asked for the program.
- */
-export function withStatusLines(probe: Script): Script {
-  const traced = sh`# This script is for bash, not for POSIX sh.
+/** sudo ends with 1 for a missing program, so it is then asked for the program. */
+const PRELUDE = sh`# This script is for bash, not for POSIX sh.
 # shellcheck disable=SC3000-SC3999
-exec 2>&1 97>&1 >/dev/null
+exec 97>&2; printf '\nts-play-status start\n' >&97
 sudo() {
   env sudo "$@" && return; local code=$? program="$1"; [ "$1" != -u ] || program=$3
   case $code:$program in 1:-* | 1:*=*) ;; 1:*) env sudo -n -l "$@" >/dev/null 2>&1 || code=127 ;; esac
@@ -29,18 +26,36 @@ sudo() {
 ts_play_status() {
   if [ "\${FUNCNAME[1]-}" = ts_play_status ]; then return 0; fi
   local IFS=' ' piped=; if [ -p /dev/fd/1 ]; then piped=piped-; fi
-  printf '\nts-play-status %s\n' "$piped$*" >&97
+  case $* in *[1-9]*) printf '\nts-play-status %s\n' "$piped$*" >&97 ;; esac
   if [ "$BASH_SUBSHELL" != "$ts_play_level" ]; then trap 'ts_play_status exit $? "\${PIPESTATUS[@]}"' EXIT; fi
   ts_play_level=$BASH_SUBSHELL
 }
 # Without a trap on ERR, bash replaces the subshell of a substitution with its only command.
-ts_play_level=0; set -ET; trap : ERR; trap 'ts_play_status next $? "\${PIPESTATUS[@]}"' DEBUG
-${probe}`;
-  return sh`command -v bash >/dev/null && printf %s ${traced.quoted()} | bash --posix`;
+ts_play_level=0; set -ET; trap : ERR; trap 'ts_play_status next $? "\${PIPESTATUS[@]}"' DEBUG`;
+
+/** The reply of a probe that has run in bash has the parts of its guard. */
+export type TracedReply = Reply & { readonly parts?: readonly Part[] };
+
+/** Runs a probe in bash, if the host has it, and adds status lines to its standard error. */
+export function traced(probe: Probe): Probe {
+  const script = sh`ts_play_probe=${probe.script.quoted()}
+if command -v bash >/dev/null; then printf '%s\n' ${PRELUDE.quoted()} "$ts_play_probe" | bash --posix; else eval "$ts_play_probe"; fi`;
+  return { ...probe, script };
+}
+
+/** Replaces the status lines with the parts. What precedes them, such as a warning of sudo, is not from the guard. */
+export function withParts(reply: Reply): TracedReply {
+  const [, output] = reply.stderr.split(/^ts-play-status start$/m);
+  if (output === undefined) return reply;
+  return {
+    ...reply,
+    stderr: output.replaceAll(/\nts-play-status .*\n?/g, '').trim(),
+    parts: partsIn(output),
+  };
 }
 
 /** A message belongs to the next pipeline that fails, and stays with its codes while functions and subshells pass them on. */
-export function partsIn(output: string): readonly Part[] {
+function partsIn(output: string): readonly Part[] {
   const parts: Part[] = [];
   const printed = new Set<number>();
   let [previous, hasMessage] = [[] as readonly number[], false];

@@ -4,7 +4,7 @@ import { cannotRun, failureText } from '../../model/fact-failure.ts';
 import { declaredCodes } from '../../model/guard.ts';
 import { strictFailure } from '../../model/results/strict.ts';
 import { isStrictCode, type WarningCode } from '../../model/results/warning-codes.ts';
-import { type Part, partsIn, withStatusLines } from './guard-parts.ts';
+import { type Part, type TracedReply, traced, withParts } from './guard-parts.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
 
@@ -20,21 +20,22 @@ export async function checkGuard(entry: Entry, step: HostStep): Promise<Warning 
 
 async function judge(entry: Entry, step: HostStep): Promise<Warning | undefined> {
   const reply = step.answers.known(entry);
-  const declared = typeof reply === 'object' && (reply.code !== 0 || reply.stderr) && declaredCodes(reply);
+  if (typeof reply !== 'object') return undefined;
+  const { code, stderr, parts: known }: TracedReply = reply;
+  const declared = (code !== 0 || stderr || known) && declaredCodes(reply);
   if (!declared) return undefined;
-  const { code, stderr } = reply;
   const { title, probe, options } = entry.task;
   const isRepeated =
-    stderr && step.isFatal?.('failed-probe') && (!cannotRun(code) || declared.includes(code));
-  const script = isRepeated && withStatusLines(probe.script);
-  const [again] = script ? await step.shell(options.on).ask([{ ...probe, script }], { fresh: true }) : [];
-  const repeat = typeof again === 'object' && again.stdout ? again : undefined;
-  const found = repeat ? partsIn(repeat.stdout) : [];
+    !known && stderr && step.isFatal?.('failed-probe') && (!cannotRun(code) || declared.includes(code));
+  const [again] = isRepeated ? await step.shell(options.on).ask([traced(probe)], { fresh: true }) : [];
+  const repeat = typeof again === 'object' ? withParts(again) : undefined;
+  const found = known ?? repeat?.parts ?? [];
   // A repeat with another result says nothing about the first.
   const isExplained = found.some((part) => part.code === code);
   const parts = [...found, ...(isExplained ? [] : [{ code, hasPrinted: stderr !== '' }])];
-  const undeclared = parts.filter((part) => part.code !== 0 && !declared.includes(part.code));
-  const failed = undeclared.filter((part) => cannotRun(part.code) || (part.code > 1 && part.hasPrinted));
+  const failed = parts.filter(
+    (part) => !declared.includes(part.code) && (cannotRun(part.code) || (part.code > 1 && part.hasPrinted)),
+  );
   const say = (how: string) => failureText(`the guard of ${title} ${how}`, reply, probe);
   if (failed.length > 0) {
     const codes = [...new Set(failed.map((part) => part.code))];
@@ -46,7 +47,7 @@ async function judge(entry: Entry, step: HostStep): Promise<Warning | undefined>
       `${say('printed an error')}, and gave the other answer when bash repeated it`,
       'failed-guard-part',
     ];
-  if (code === 0 && (!repeat || undeclared.some((part) => part.hasPrinted)))
+  if (code === 0 && stderr && !found.some((part) => part.hasPrinted && declared.includes(part.code)))
     return [
       `${say('holds, but printed an error')}; if that is expected, add 2>/dev/null to the guard`,
       'task',
@@ -72,6 +73,6 @@ export function guardErrors(entry: Entry, { answers }: HostStep): readonly strin
 
 /** Shows the message of a guard beside the change that its answer has caused. */
 export function guardNote(entry: Entry, step: HostStep): { readonly reason?: string } {
-  const last = guardErrors(entry, step).at(-1);
-  return last ? { reason: `its guard printed: ${last}` } : {};
+  const [first] = guardErrors(entry, step);
+  return first ? { reason: `its guard printed: ${first}` } : {};
 }

@@ -149,7 +149,9 @@ export function announce(
     throw new PlayError({ ...error, next: `${error.next}: ts-play undo ${attempt?.number ?? run.id}` });
   }
   if (isForeign || (attempt ? attempt !== attempts[0] : run !== newest))
-    warn(`undo includes the earlier run of ${run.playbook} at ${run.since}`);
+    warn(
+      `undo includes the earlier run of ${run.playbook} at ${run.since}${isForeign ? ', because the last run has failed without a change' : ''}`,
+    );
 }
 
 /** Whether a run changed logins, and later runs changed only other things. A presumed retry must not restore a revoked key. */

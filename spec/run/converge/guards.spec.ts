@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { command, type Script, secret, sh, type Task } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld, rewriting } from '../../undo/world.ts';
 
 describe('the guard of a command @ci', () => {
   const world = eachWorld();
@@ -83,15 +83,24 @@ ${guard}`,
     sh`command -v zz-missing >/dev/null && zz-missing --version`,
     sh`command -v sh && command cd /etc && [ "$PWD" != /etc ]`,
     sh`type zz-missing`,
-    sh`zz-missing --version 2>&1 | grep -q 1.4`,
   ])
     it(`takes ${guard} for "no"`, async () => {
-      assert.equal(await outcome(guarded(guard), 4), '0 ran');
+      for (const level of [3, 4] as const) assert.equal(await outcome(guarded(guard), level), '0 ran');
     });
 
   it('fails without a message if it cannot run', async () => {
     assert.match(await outcome(guarded(sh`zz-cause >/dev/null 2>&1`), 3), /^2 - .* exit code 127, /);
   });
+
+  for (const guard of [
+    sh`[ -z "$(zz-missing list 2>/dev/null)" ]`,
+    sh`! zz-missing status >/dev/null 2>&1`,
+    sh`zz-missing --version 2>&1 | grep -q 1.4`,
+  ])
+    it(`stops level 4 at the hidden error in ${guard}`, async () => {
+      assert.match(await outcome(guarded(guard), 4), /^2 - the guard .* exit code 127, /);
+      assert.match(await outcome(guarded(guard, { unlessExitCodes: [127] }), 4), /^0 (-|ran)$/);
+    });
 
   it('warns below level 3', async () => {
     assert.match(await outcome(guarded(down), 2), /^0 ran the guard .* exit code 2 \(zz-cause/);
@@ -111,17 +120,15 @@ ${guard}`,
     assert.equal((await world().change([task], { strict: 4, check: true })).said, '');
   });
 
-  it('is repeated only from level 3, and only after an error', async () => {
-    const calls = async (guard: Script, strict: 2 | 4) => {
+  it('is repeated only at level 3, and only after an error', async () => {
+    const calls = async (guard: Script, strict: 2 | 3 | 4) => {
       await outcome(guarded(sh`echo >>${world().at('calls')}; ${guard}`), strict);
       return world().sh('wc -l <calls; rm calls');
     };
     const noisy = sh`${failing(1)} | grep -q x`;
-    assert.equal(await calls(noisy, 2), '1');
-    assert.equal(await calls(sh`echo y | grep -q x`, 4), '1');
-    assert.equal(await calls(sh`! [ -z "$(echo y)" ]`, 4), '1');
-    assert.equal(await calls(sh`zz-cause`, 4), '1');
-    assert.equal(await calls(noisy, 4), '2');
+    assert.deepEqual([await calls(noisy, 2), await calls(noisy, 3), await calls(noisy, 4)], ['1', '2', '1']);
+    for (const guard of [sh`echo y | grep -q x`, sh`! [ -z "$(echo y)" ]`, sh`zz-cause`])
+      assert.equal(await calls(guard, 3), '1');
   });
 
   it('is not believed if its error is gone when it is repeated', async () => {
@@ -129,17 +136,14 @@ ${guard}`,
     world().sh('touch down');
     assert.match(await outcome(once(down), 3), /^2 - .* exit code 2/);
     world().sh('touch down');
-    assert.match(await outcome(once(sh`${down} | grep -q x`), 4), /^2 - .*zz-cause.* the other answer/);
+    assert.match(await outcome(once(sh`${down} | grep -q x`), 3), /^0 ran .*zz-cause.* the other answer/);
   });
 
   it('is judged by its exit code on a host without bash', async () => {
-    world().sh('mkdir bin; for name in sh grep touch; do ln -s "$(command -v $name)" bin; done');
-    const run = async (guard: Script) => {
-      world().sh('rm -f ran');
-      const plays = [{ name: 'p', hosts: 'all', env: { PATH: world().at('bin') }, tasks: [guarded(guard)] }];
-      return (await world().run({ plays }, { strict: 4 })).exitCode;
-    };
-    assert.deepEqual([await run(down), await run(failing(1))], [2, 0]);
+    const connect = async () => rewriting(world(), [['command -v bash', 'false']]);
+    const run = async (guard: Script) =>
+      (await world().play([guarded(guard)], { strict: 4, connect })).exitCode;
+    assert.deepEqual([await run(down), await run(sh`${down} | grep -q x`)], [2, 0]);
   });
 
   it('shows its message beside the change', async () => {
@@ -156,7 +160,8 @@ ${guard}`,
     const warning = /^0 - the guard .* holds, but printed an error \(.*zz-cause/;
     assert.match(await outcome(guarded(sh`[ -z "$(zz-cause)" ]`), 2), warning);
     assert.match(await outcome(guarded(sh`[ -z "$(${failing(1)})" ]`), 4), warning);
-    assert.equal(await outcome(guarded(sh`echo syntax is ok >&2`), 4), '0 -');
+    assert.match(await outcome(guarded(sh`sh -c '[ -z "$(zz-cause)" ]'`), 4), warning);
+    assert.equal(await outcome(guarded(sh`! ${failing(1)}`, { unlessExitCodes: [1] }), 4), '0 -');
   });
 
   it('shows its standard error if it stays false, unless it is secret', async () => {
