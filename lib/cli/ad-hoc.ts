@@ -22,13 +22,11 @@ const ONLY_PLAYBOOKS = new Set(
 /** Options that need tasks with a state. */
 const NEED_STATE = new Set(['--check', '--diff']);
 
-export interface AdHocOptions {
-  /** Whether the command changes a state, so that it has `--check` and `--diff`. */
-  readonly hasState?: boolean;
-}
-
-/** Adds the options of a run that choose the hosts, the login and the output. A new option of a run is added by itself. */
-export function withRunOptions(command: Command, { hasState = false }: AdHocOptions = {}): Command {
+/**
+ * Adds the options of a run that choose the hosts, the login and the output. A new option of a run is added by itself.
+ * With `hasState`, the command changes a state, so it has `--check` and `--diff`.
+ */
+export function withRunOptions(command: Command, { hasState = false } = {}): Command {
   return withOptionsOfRun(command, (long) => ONLY_PLAYBOOKS.has(long) || (NEED_STATE.has(long) && !hasState));
 }
 

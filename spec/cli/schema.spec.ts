@@ -6,8 +6,8 @@ import { parse } from 'yaml';
 import { schemaOfInventory, schemaOfVars } from '../../lib/cli/schema/inventory-schema.ts';
 import { usedBy } from '../../lib/cli/schema/project-schema.ts';
 import type { JsonSchema } from '../../lib/cli/schema/value-schema.ts';
+import { setUpLoader } from '../../lib/load/loader.ts';
 import { packageRoot } from '../../lib/util/package.ts';
-import { shipped } from '../../roles/program/main.ts';
 import { Workplace } from './command.ts';
 
 const PLAYBOOK = `import { definePlaybook, defineRole } from 'ts-play';
@@ -39,8 +39,9 @@ describe('ts-play schema @full', () => {
   let inventory: JsonSchema;
   let vars: JsonSchema;
   before(async () => {
+    setUpLoader(shipped);
     place.write({ 'site.ts': PLAYBOOK, 'helper.ts': 'export const a = 1;\n' });
-    const used = await usedBy([place.path('site.ts')], shipped);
+    const used = await usedBy([place.path('site.ts')]);
     inventory = schemaOfInventory(used);
     vars = schemaOfVars(used);
   });
@@ -87,7 +88,7 @@ all: { host: {} }`;
   });
 
   it('accepts the inventory of the demo, and knows the roles of a playbook with parameters', async () => {
-    const used = await usedBy([join(packageRoot, 'playbooks/site.ts')], shipped);
+    const used = await usedBy([join(packageRoot, 'playbooks/site.ts')]);
     const text = readFileSync(join(packageRoot, 'inventory/lab.yml'), 'utf8');
     assert.deepEqual(errorsIn(schemaOfInventory(used), text), []);
     const wrong = text.replace('ha_policy_mode: all', 'ha_policy_mode: al');
@@ -96,9 +97,9 @@ all: { host: {} }`;
 
   it('does not read the files of a playbook that was loaded before', async () => {
     place.write({ 'gone.mts': PLAYBOOK });
-    await usedBy([place.path('gone.mts')], shipped);
+    await usedBy([place.path('gone.mts')]);
     rmSync(place.path('gone.mts'));
-    const { roles } = await usedBy([join(packageRoot, 'playbooks/site.ts')], shipped);
+    const { roles } = await usedBy([join(packageRoot, 'playbooks/site.ts')]);
     assert.ok(!roles.some(({ name }) => name === 'site'));
   });
 
@@ -111,7 +112,7 @@ const params = { type: 'object', additionalProperties: false, required: ['node']
 export default defineParametricPlaybook({ name: 'grow', params, make: ({ params: { node } }) => ({ plays: [{ name: 'p', hosts: node, roles: [site()] }] }) });
 `,
     });
-    const used = await usedBy([place.path('grow.mts')], shipped);
+    const used = await usedBy([place.path('grow.mts')]);
     assert.ok(used.roles.some(({ name }) => name === 'site'));
   });
 

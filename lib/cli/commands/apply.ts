@@ -1,9 +1,12 @@
 import { Command } from 'commander';
 import { openApplying } from '../../request/plans.ts';
 import type { CommandContext, RunFlags } from '../context.ts';
-import { applyOptions } from '../options/plan-options.ts';
 import { requestFields } from '../options/request.ts';
+import { NOT_IN_PLANS, withOptionsOfRun } from '../options/run-options.ts';
 import { runCommand } from '../run-command.ts';
+
+/** Options that select tasks: a plan has its own. */
+const SELECTING = ['--role', '--tags', '--skip-tags', '--start-at-task'];
 
 const HELP = `
 Uses the options saved in the plan, unless you override them. Run it in the directory where you ran ts-play plan.
@@ -11,7 +14,8 @@ If a host has changed since the plan was made, that host fails and is not modifi
 
 /** `ts-play apply`. */
 export function applyCommand({ args, exit }: CommandContext): Command {
-  return applyOptions(new Command('apply'))
+  const command = new Command('apply').argument('<plan>', 'a file that ts-play plan has written');
+  return withOptionsOfRun(command, (long) => NOT_IN_PLANS.includes(long) || SELECTING.includes(long))
     .addHelpText('after', HELP)
     .action(async (file: string, flags: RunFlags) => {
       exit(

@@ -48,7 +48,7 @@ export function initCommand({ shipped, exit }: CommandContext): Command {
         next: 'omit it, write your hosts into inventory.yml, and run: ts-play ping all --accept-new',
       });
     const project = await projectFor(answers, templates);
-    const files = await writeProject(folder, project, shipped);
+    const files = await writeProject(folder, project);
     const prefix = folder === '.' ? '' : `${folder.replace(/\/$/, '')}/`;
     process.stdout.write(files.map((file) => `created ${prefix}${file}\n`).join(''));
     if (project.inventory !== undefined && hostKeys && (acceptNew || canAsk())) {

@@ -1,11 +1,10 @@
 import { Command } from 'commander';
-import type { CommandContext } from '../context.ts';
 import { type InventoryFlags, showInventory } from '../inventory/show.ts';
 import { writeOut } from '../process/terminal.ts';
 import { addSourceOptions } from '../project/sources.ts';
 
 /** `ts-play inventory`. */
-export function inventoryCommand({ shipped }: CommandContext): Command {
+export function inventoryCommand(): Command {
   const command = new Command('inventory')
     .usage('--list | --host <name> | --graph [group] | --explain <variable> <host>  [playbook] [options]')
     .argument('[words...]', 'a playbook: adds the variables next to it, and the variables of its roles')
@@ -18,7 +17,7 @@ export function inventoryCommand({ shipped }: CommandContext): Command {
       'every place that sets a variable of a host, and which one takes precedence',
     )
     .action(async (words: readonly string[], flags: InventoryFlags) => {
-      writeOut(`${await showInventory(words, flags, shipped)}\n`);
+      writeOut(`${await showInventory(words, flags)}\n`);
     });
   return addSourceOptions(command);
 }

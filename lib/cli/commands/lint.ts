@@ -14,13 +14,11 @@ import { oneInventory, several } from '../options/run-flags.ts';
 import { addVaultOptions } from '../options/vault-options.ts';
 import { failedCommand } from '../process/failed.ts';
 import { print, writeErr } from '../process/terminal.ts';
+import type { SourceFlags } from '../project/sources.ts';
 import type { FileLinter, Shipped } from '../shipped.ts';
 
 /** The flags, as commander gives them. */
-interface LintFlags {
-  readonly inventory?: readonly string[];
-  readonly limit?: string;
-  readonly extraVars: readonly string[];
+interface LintFlags extends SourceFlags {
   readonly output: 'plain' | 'json';
 }
 

@@ -3,7 +3,7 @@ import { EXIT } from '../../model/results/exit-code.ts';
 import { openPlanning } from '../../request/plans.ts';
 import { quote } from '../../util/sh.ts';
 import type { CommandContext, RunFlags } from '../context.ts';
-import { planOptions } from '../options/plan-options.ts';
+import { NOT_IN_PLANS, withOptionsOfRun } from '../options/run-options.ts';
 import { writeErr } from '../process/terminal.ts';
 import { runCommand } from '../run-command.ts';
 
@@ -13,7 +13,10 @@ Parameters of the playbook are given with -e name=value.`;
 
 /** `ts-play plan`. */
 export function planCommand({ args, exit }: CommandContext): Command {
-  return planOptions(new Command('plan'))
+  const command = new Command('plan')
+    .argument('<playbook>', 'the playbook whose changes are planned')
+    .requiredOption('-o, --out <file>', 'where to write the plan');
+  return withOptionsOfRun(command, (long) => NOT_IN_PLANS.includes(long))
     .addHelpText('after', HELP)
     .action(async (given: string, flags: RunFlags & { readonly out: string }) => {
       const code = await runCommand(given, flags, {

@@ -2,14 +2,12 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { Command } from 'commander';
 import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
-import { findPlaybook } from '../../load/find-playbook.ts';
-import { type LoadedPlaybook, loadPlaybook } from '../../load/load-playbook.ts';
+import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import { rolesDefinedIn } from '../../load/var-types.ts';
 import { originOf } from '../../model/mistakes/unknown-keys.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import type { RoleSource } from '../../model/vars/role-source.ts';
 import { readSources, settle } from '../../request/sources.ts';
-import { defaultCacheDir } from '../../run/options.ts';
 import { playFiles, withAbsoluteVarsFiles } from '../../run/prepare/vars/play-files.ts';
 import { readTypes, sourcesFor, staleTypes } from '../../run/prepare/vars/types/stale-types.ts';
 import {
@@ -26,10 +24,11 @@ import type { CommandContext } from '../context.ts';
 import { requestFields } from '../options/request.ts';
 import { writeOut } from '../process/terminal.ts';
 import { findPlaybooks } from '../project/playbooks.ts';
+import { loadGiven } from '../project/plays.ts';
 import { addSourceOptions, type SourceFlags } from '../project/sources.ts';
 
 /** `ts-play types`. */
-export function typesCommand({ shipped, exit }: CommandContext): Command {
+export function typesCommand({ exit }: CommandContext): Command {
   const command = new Command('types')
     .argument('[playbooks...]', 'default: all in this directory and in playbooks/')
     .option('--check', 'write nothing; exit code 2 if the file is missing or stale')
@@ -42,8 +41,7 @@ export function typesCommand({ shipped, exit }: CommandContext): Command {
             next: 'name them: ts-play types site.ts -i inventory.yml',
           });
         const loaded: LoadedPlaybook[] = [];
-        for (const path of paths)
-          loaded.push(await loadPlaybook(findPlaybook(path), defaultCacheDir(), shipped));
+        for (const path of paths) loaded.push(await loadGiven(path));
         const roles = rolesDefinedIn(loaded.flatMap(({ files }) => files));
         const inventory =
           settled.request.inventory === undefined ? undefined : (await readSources(settled, '')).inventory;

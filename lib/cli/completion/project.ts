@@ -1,15 +1,12 @@
 import { existsSync } from 'node:fs';
 import type { Inventory } from '../../inventory/inventory.ts';
-import { findPlaybook } from '../../load/find-playbook.ts';
-import { type LoadedPlaybook, loadPlaybook } from '../../load/load-playbook.ts';
+import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import { openInventory } from '../../load/open-inventory.ts';
 import { isRoleUse } from '../../model/role.ts';
 import { settle } from '../../request/sources.ts';
-import { defaultCacheDir } from '../../run/options.ts';
 import { tagsOf } from '../../run/prepare/steps/tags-of.ts';
-import { EMPTY, playsOf } from '../project/plays.ts';
+import { EMPTY, loadGiven, playsOf } from '../project/plays.ts';
 import { roleVarsOf } from '../project/role-vars.ts';
-import type { Shipped } from '../shipped.ts';
 
 /** The inventory that is used for suggestions if the command line has none yet. */
 const USUAL = ['inventory.yml', 'inventory.yaml', 'hosts.yml'];
@@ -17,12 +14,10 @@ const USUAL = ['inventory.yml', 'inventory.yaml', 'hosts.yml'];
 export class TypedProject {
   readonly #given: readonly string[];
   readonly #playbookFile: string | undefined;
-  readonly #shipped: Shipped;
 
-  constructor(playbook: string | undefined, inventory: readonly string[], shipped: Shipped) {
+  constructor(playbook: string | undefined, inventory: readonly string[]) {
     this.#playbookFile = playbook;
     this.#given = inventory;
-    this.#shipped = shipped;
   }
 
   /** Names of hosts and groups. */
@@ -33,7 +28,7 @@ export class TypedProject {
 
   async playbook(): Promise<LoadedPlaybook | undefined> {
     if (this.#playbookFile === undefined) return undefined;
-    return loadPlaybook(findPlaybook(this.#playbookFile), defaultCacheDir(), this.#shipped);
+    return loadGiven(this.#playbookFile);
   }
 
   async roles(): Promise<readonly string[]> {
@@ -41,7 +36,7 @@ export class TypedProject {
     if (loaded === undefined) return [];
     const plays = await playsOf(loaded, await this.#inventory());
     const uses = plays?.flatMap(({ roles = [] }) => roles).filter(isRoleUse);
-    return (uses ?? (await roleVarsOf(loaded, this.#shipped))).map(({ name }) => name);
+    return (uses ?? (await roleVarsOf(loaded))).map(({ name }) => name);
   }
 
   /** The tags that are known without contacting a host. */
@@ -58,9 +53,7 @@ export class TypedProject {
     if (loaded === undefined) return [];
     const { playbook } = loaded;
     const params = 'make' in playbook ? Object.keys(playbook.params.properties) : [];
-    const ofRoles = (await roleVarsOf(loaded, this.#shipped)).flatMap(({ vars }) =>
-      Object.keys(vars.properties),
-    );
+    const ofRoles = (await roleVarsOf(loaded)).flatMap(({ vars }) => Object.keys(vars.properties));
     return [...params, ...ofRoles];
   }
 

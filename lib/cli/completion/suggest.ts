@@ -1,7 +1,6 @@
 import type { Argument, Command, Option } from 'commander';
 import { loadAddedModules, loadInstalledModules } from '../../extras/ansible/index.ts';
 import { addParams } from '../options/params.ts';
-import type { Shipped } from '../shipped.ts';
 import { filesFor, playbooksFor } from './files.ts';
 import { TypedProject } from './project.ts';
 import { nextArgument, optionOf, readTyped, splitFlag, type Typed } from './typed.ts';
@@ -44,22 +43,18 @@ const SOURCES: Readonly<Record<string, Source>> = {
  * The words that can stand at the end of a command line. They come from the same definitions as the help.
  * @param words without the name of the program; the last one is incomplete or empty
  */
-export async function suggest(
-  program: Command,
-  words: readonly string[],
-  shipped: Shipped,
-): Promise<readonly Suggestion[]> {
+export async function suggest(program: Command, words: readonly string[]): Promise<readonly Suggestion[]> {
   const start = words.at(-1) ?? '';
   const typed = readTyped(program, words.slice(0, -1));
-  const project = projectOf(typed, program, shipped);
+  const project = projectOf(typed, program);
   const found = await suggestions(typed, start, project);
   return found.filter(({ word }) => word.startsWith(start));
 }
 
 /** The first argument of a run, or of a command that takes a playbook, is the playbook. */
-function projectOf({ words, values, command }: Typed, program: Command, shipped: Shipped): TypedProject {
+function projectOf({ words, values, command }: Typed, program: Command): TypedProject {
   const playbook = command === program ? words[0] : words.find((word) => /\.[cm]?[jt]s$/.test(word));
-  return new TypedProject(playbook, values.get('inventory') ?? [], shipped);
+  return new TypedProject(playbook, values.get('inventory') ?? []);
 }
 
 async function suggestions(

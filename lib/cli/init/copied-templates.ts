@@ -21,7 +21,6 @@ function copyOf(name: string): Project {
   const copies = paths.map((path) => [path, readFileSync(join(directory, path), 'utf8')]);
   return {
     files: { ...configFile(), ...Object.fromEntries(copies) },
-    scripts: {},
     next: [
       '  # Write your hosts into inventory.yml, and review the settings in group_vars.',
       ...FIRST_COMMANDS,
@@ -31,12 +30,11 @@ function copyOf(name: string): Project {
 
 /** Each project gets its own database password and TLS key. */
 function webappProject(): Project {
-  const { files, scripts, next } = copyOf('webapp');
+  const { files, next } = copyOf('webapp');
   const { certificate, key } = selfSignedCertificate('shop.example.org');
   const project = {
     files: { ...files, 'tls/shop.crt': certificate },
     ignored: ['builds/', 'app/dist/'],
-    scripts,
     next: [
       ...next,
       '',

@@ -11,7 +11,7 @@ export interface Project {
   /** The text of its inventory, if the user has named the hosts. */
   readonly inventory?: string;
   /** More scripts for package.json. */
-  readonly scripts: Readonly<Record<string, string>>;
+  readonly scripts?: Readonly<Record<string, string>>;
   /** What to do after `npm install`, in lines. */
   readonly next: readonly string[];
 }

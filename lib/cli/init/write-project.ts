@@ -5,7 +5,6 @@ import { inputError } from '../../util/errors.ts';
 import { packageRoot, version } from '../../util/package.ts';
 import { schemaOfInventory, schemaOfVars } from '../schema/inventory-schema.ts';
 import { usedBy } from '../schema/project-schema.ts';
-import type { Shipped } from '../shipped.ts';
 import { type Project, projectFiles } from './files.ts';
 import { ownSource } from './own-source.ts';
 
@@ -16,11 +15,7 @@ const SCHEMAS = ['inventory.schema.json', 'vars.schema.json'] as const;
  * @returns the paths of its files, relative to the folder
  * @throws PlayError `input` if one of them exists; then nothing is written
  */
-export async function writeProject(
-  given: string,
-  project: Project,
-  shipped: Shipped,
-): Promise<readonly string[]> {
+export async function writeProject(given: string, project: Project): Promise<readonly string[]> {
   const folder = resolve(given);
   // Packing takes seconds, so most conflicts are reported before it.
   refuseExisting(given, [...Object.keys(projectFiles(nameFor(folder), '', project)), ...SCHEMAS]);
@@ -30,7 +25,7 @@ export async function writeProject(
   refuseExisting(given, paths);
   for (const [path, text] of Object.entries(files))
     await write(join(folder, path), text, path in (project.privateFiles ?? {}));
-  const used = await usedBy([join(folder, 'site.ts')], shipped);
+  const used = await usedBy([join(folder, 'site.ts')]);
   const schemas = [schemaOfInventory(used), schemaOfVars(used)];
   for (const [index, path] of SCHEMAS.entries())
     await write(join(folder, path), `${JSON.stringify(schemas[index], undefined, 2)}\n`);

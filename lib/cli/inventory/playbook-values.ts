@@ -106,15 +106,9 @@ function hostDefaultsOf(use: RoleUse, host: HostView, { context }: HostViews): r
 }
 
 function givenOf({ name: role, given }: RoleUse, play: string, files: readonly string[]): readonly Named[] {
+  const from = `role ${role} in play "${play}"`;
   return Object.entries(given).flatMap(([variable, value]) =>
-    value === undefined
-      ? []
-      : [
-          [
-            variable,
-            { value, place: placeIn(files, variable, false), from: `role ${role} in play "${play}"` },
-          ],
-        ],
+    value === undefined ? [] : [[variable, { value, place: placeIn(files, variable, false), from }]],
   );
 }
 

@@ -1,16 +1,13 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { limitHosts } from '../../inventory/patterns/patterns.ts';
 import { isTemplate, numberWarnings } from '../../inventory/vars/templates.ts';
-import { findPlaybook } from '../../load/find-playbook.ts';
-import { loadPlaybook } from '../../load/load-playbook.ts';
 import type { Sources } from '../../request/sources.ts';
-import { defaultCacheDir } from '../../run/options.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { writeErr } from '../process/terminal.ts';
+import { loadGiven } from '../project/plays.ts';
 import { roleVarsOf, schemasOf, shippedRoleVars } from '../project/role-vars.ts';
 import { loadSources, type SourceFlags } from '../project/sources.ts';
-import type { Shipped } from '../shipped.ts';
 import { explained } from './explain.ts';
 import { graphOf, shown } from './graph.ts';
 import { HostVars } from './host-vars.ts';
@@ -35,11 +32,7 @@ const USAGE = 'ts-play inventory --graph -i inventory.yml';
  * @param given the words that are not options
  * @throws PlayError `input`
  */
-export async function showInventory(
-  given: readonly string[],
-  flags: InventoryFlags,
-  shipped: Shipped,
-): Promise<string> {
+export async function showInventory(given: readonly string[], flags: InventoryFlags): Promise<string> {
   const { words, graph } = splitGraph(given, flags);
   refuseActions(flags);
   const [host, playbook] = flags.explain === undefined ? [flags.host, words[0]] : [words[0], words[1]];
@@ -49,7 +42,7 @@ export async function showInventory(
   const { inventory } = sources;
   for (const text of new Set([...inventory.hosts.values()].flatMap((each) => numberWarnings(each.vars))))
     writeErr(`warning: ${text}\n`);
-  const vars = await hostVars(sources, playbook, shipped);
+  const vars = await hostVars(sources, playbook);
   if (flags.explain !== undefined) {
     if (host === undefined) {
       throw inputError('--explain needs a host, too', {
@@ -99,14 +92,11 @@ function refuseActions(flags: InventoryFlags): void {
   }
 }
 
-async function hostVars(sources: Sources, given: string | undefined, shipped: Shipped): Promise<HostVars> {
-  const ofShipped = await shippedRoleVars(shipped);
+async function hostVars(sources: Sources, given: string | undefined): Promise<HostVars> {
+  const ofShipped = await shippedRoleVars();
   if (given === undefined) return new HostVars(sources, schemasOf(ofShipped));
-  const playbook = await loadPlaybook(findPlaybook(given), defaultCacheDir(), shipped);
-  const [roles, values] = await Promise.all([
-    roleVarsOf(playbook, shipped),
-    playbookValues(playbook, sources),
-  ]);
+  const playbook = await loadGiven(given);
+  const [roles, values] = await Promise.all([roleVarsOf(playbook), playbookValues(playbook, sources)]);
   return new HostVars(sources, schemasOf([...roles, ...ofShipped]), values);
 }
 

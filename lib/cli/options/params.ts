@@ -11,8 +11,8 @@ type Param = VarsSchema['properties'][string];
 class ParamOption extends Option {
   readonly #param: string;
 
-  constructor(flags: string, description: string, param: string) {
-    super(flags, description);
+  constructor(flags: string, param: string) {
+    super(flags);
     this.#param = param;
   }
 
@@ -44,12 +44,10 @@ export function addParams(program: Command, { params }: ParametricPlaybook): Add
       variableLines.push(`  -e ${param}=${placeholder(schema)}  ${described(schema, required)}`);
       continue;
     }
-    addParam(program, param, shown, schema, (option) => {
-      option.description = described(schema, required);
-      options.push(option);
-      return option;
-    });
-    for (const other of others) addParam(program, param, other, schema, (option) => option.hideHelp());
+    const option = addParam(program, param, shown, schema);
+    option.description = described(schema, required);
+    options.push(option);
+    for (const other of others) addParam(program, param, other, schema).hideHelp();
   }
   return { options, variableLines };
 }
@@ -76,22 +74,16 @@ function isFree(program: Command, flag: string): boolean {
   return !program.options.some(({ long }) => long === `--${flag}` || long === `--no-${flag}`);
 }
 
-function addParam(
-  program: Command,
-  param: string,
-  flag: string,
-  schema: Param,
-  shown: (option: Option) => Option,
-): void {
+function addParam(program: Command, param: string, flag: string, schema: Param): Option {
   if (schema.type === 'boolean') {
-    const flags = `--${flag} [true|false]`;
-    program.addOption(shown(new ParamOption(flags, '', param).argParser(truth)));
-    program.addOption(new ParamOption(`--no-${flag}`, '', param).hideHelp());
-    return;
+    const option = new ParamOption(`--${flag} [true|false]`, param).argParser(truth);
+    program.addOption(option).addOption(new ParamOption(`--no-${flag}`, param).hideHelp());
+    return option;
   }
-  const option = shown(new ParamOption(`--${flag} ${placeholder(schema)}`, '', param));
+  const option = new ParamOption(`--${flag} ${placeholder(schema)}`, param);
   const choices = schema.type === 'string' ? schema.enum : undefined;
   program.addOption(choices === undefined ? option.argParser(several) : option.choices(choices));
+  return option;
 }
 
 function truth(value: string): boolean {

@@ -12,6 +12,9 @@ export const NOT_IN_CHECKS = [
   '--syntax-check',
 ];
 
+/** The options of a run that a plan can't have. */
+export const NOT_IN_PLANS = [...NOT_IN_CHECKS, '--step', '--resume'];
+
 /**
  * Adds the options of a run to a command, except those that it has already. A new option of a run is added by itself,
  * but not `--temporal`.

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { importerFor } from '../../load/import-code.ts';
 import type { LoadedPlaybook } from '../../load/load-playbook.ts';
+import { loader } from '../../load/loader.ts';
 import type { RoleSettings } from '../../model/host-view.ts';
 import { isRoleUse } from '../../model/role.ts';
 import type { VarsSchema } from '../../model/vars/schema.ts';
 import { defaultCacheDir } from '../../run/options.ts';
 import { namesInFiles } from '../../run/prepare/vars/role-files.ts';
-import type { Shipped } from '../shipped.ts';
 import { playsOf } from './plays.ts';
 
 /** The variables of a role, or of a play's own tasks: then the prefix is empty. */
@@ -19,23 +19,20 @@ export type VarSchema = VarsSchema['properties'][string];
  * The variables of everything that a playbook uses. If the plays depend on parameters, these are also the variables of all roles
  * that its files import or export.
  */
-export async function roleVarsOf(
-  loaded: LoadedPlaybook,
-  shipped: Pick<Shipped, 'modules'>,
-): Promise<readonly RoleVars[]> {
+export async function roleVarsOf(loaded: LoadedPlaybook): Promise<readonly RoleVars[]> {
   const ofPlays = ((await playsOf(loaded)) ?? []).flatMap(({ name, vars, roles = [] }) => [
     ...roles
       .filter(isRoleUse)
       .map(({ schema, ...use }) => ({ ...use, vars: withFileNames(schema, use.source) })),
     ...(vars === undefined ? [] : [{ name, prefix: '', vars }]),
   ]);
-  const modules = 'plays' in loaded.playbook ? [] : await modulesOf(loaded, shipped);
+  const modules = 'plays' in loaded.playbook ? [] : await modulesOf(loaded);
   return unique([...ofPlays, ...modules.flatMap(rolesIn)]);
 }
 
 /** The variables of all roles that are shipped with ts-play. */
-export async function shippedRoleVars(shipped: Pick<Shipped, 'modules'>): Promise<readonly RoleVars[]> {
-  return unique(Object.values(await shipped.modules()).flatMap(rolesIn));
+export async function shippedRoleVars(): Promise<readonly RoleVars[]> {
+  return unique(Object.values(await loader().modules()).flatMap(rolesIn));
 }
 
 /** The schema of each variable, by name. If several roles have the same variable, the first one counts. */
@@ -56,16 +53,13 @@ function unique(roles: readonly RoleVars[]): readonly RoleVars[] {
 }
 
 /** The playbook's own files, and the packages that they import. All of them are loaded already. */
-async function modulesOf(
-  { path, files }: LoadedPlaybook,
-  shipped: Pick<Shipped, 'modules'>,
-): Promise<readonly object[]> {
+async function modulesOf({ path, files }: LoadedPlaybook): Promise<readonly object[]> {
   const packages = files.flatMap((file) =>
     [...readFileSync(file, 'utf8').matchAll(/\bfrom\s*(['"])([^.'"/][^'"]*)\1/g)].map(
       ([, , name = '']) => name,
     ),
   );
-  const ofShipped = await shipped.modules();
+  const ofShipped = await loader().modules();
   const names = [...new Set([...files, ...packages])].filter((name) => !/^(?:node:|ts-play$)/.test(name));
   const load = await importerFor(path, defaultCacheDir(), [ofShipped]);
   // A package that has only types can't be imported.

@@ -1,19 +1,15 @@
 import { parseTerms } from '../../inventory/patterns/terms.ts';
-import { findPlaybook } from '../../load/find-playbook.ts';
-import { loadPlaybook } from '../../load/load-playbook.ts';
-import { defaultCacheDir } from '../../run/options.ts';
 import { inputError } from '../../util/errors.ts';
 import { findPlaybooks } from '../project/playbooks.ts';
-import { playsOf } from '../project/plays.ts';
+import { loadGiven, playsOf } from '../project/plays.ts';
 import { type RoleVars, roleVarsOf } from '../project/role-vars.ts';
-import type { Shipped } from '../shipped.ts';
 import type { Used } from './inventory-schema.ts';
 
 /**
  * What playbooks use: their roles, and the groups that their plays name.
  * @param given paths of playbooks; without any, all of the project in the current folder
  */
-export async function usedBy(given: readonly string[], shipped: Shipped): Promise<Used> {
+export async function usedBy(given: readonly string[]): Promise<Used> {
   const paths = given.length > 0 ? given : findPlaybooks(process.cwd());
   if (paths.length === 0) {
     throw inputError('there is no playbook in this directory or in playbooks/', {
@@ -23,8 +19,8 @@ export async function usedBy(given: readonly string[], shipped: Shipped): Promis
   const roles: RoleVars[] = [];
   const groups = new Set<string>();
   for (const path of paths) {
-    const loaded = await loadPlaybook(findPlaybook(path), defaultCacheDir(), shipped);
-    roles.push(...(await roleVarsOf(loaded, shipped)));
+    const loaded = await loadGiven(path);
+    roles.push(...(await roleVarsOf(loaded)));
     for (const { hosts } of (await playsOf(loaded)) ?? [])
       for (const name of groupsIn(hosts)) groups.add(name);
   }

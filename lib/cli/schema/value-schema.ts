@@ -71,13 +71,10 @@ function stringSchema(schema: Extract<Schema, { readonly type: 'string' }>): Jso
   } = schema as typeof schema & {
     readonly formerly?: unknown;
   };
-  const limits = {
-    ...(choices === undefined ? {} : { enum: choices }),
-    ...(pattern === undefined ? {} : { pattern }),
-    ...(minLength === undefined ? {} : { minLength }),
-    ...(maxLength === undefined ? {} : { maxLength }),
-  };
+  const limits = Object.entries({ enum: choices, pattern, minLength, maxLength }).filter(
+    ([, value]) => value !== undefined,
+  );
   const typed = coerce ? { ...rest, type: ['string', 'number', 'boolean'] } : rest;
-  if (Object.keys(limits).length === 0) return typed;
-  return { ...typed, anyOf: [limits, { pattern: LATER }] };
+  if (limits.length === 0) return typed;
+  return { ...typed, anyOf: [Object.fromEntries(limits), { pattern: LATER }] };
 }

@@ -12,14 +12,8 @@ export function runsCommand(): Command {
     .action(async ({ output }: { readonly output: 'plain' | 'json' }) => {
       const folder = await runsFolder();
       const runs = await listRuns(folder);
-      if (output === 'json') {
-        writeOut(`${JSON.stringify(runs, undefined, 2)}\n`);
-        return;
-      }
-      if (runs.length === 0) {
-        writeErr(`no runs in ${folder}\n`);
-        return;
-      }
-      writeOut(`${runsTable(runs)}\n`);
+      if (output === 'json') writeOut(`${JSON.stringify(runs, undefined, 2)}\n`);
+      else if (runs.length === 0) writeErr(`no runs in ${folder}\n`);
+      else writeOut(`${runsTable(runs)}\n`);
     });
 }
