@@ -1,7 +1,8 @@
 // A run can reach one host with several logins. Each login is a copy of the host with other connection variables.
-import { createHash } from 'node:crypto';
+
 import type { InventoryHost, Vars } from '../inventory/inventory.ts';
 import { overlay } from '../inventory/vars/templates.ts';
+import { sha256Of } from '../util/sha256.ts';
 import { NAMES } from './known-vars.ts';
 
 /** The host with other connection variables. A run opens one connection for all copies with equal variables. */
@@ -11,9 +12,7 @@ export function withConnectionVars(host: InventoryHost, vars: Vars): InventoryHo
     ...host,
     vars: overlay(host.vars, vars),
     isDefault: (name) => !(name in vars) && host.isDefault?.(name) === true,
-    loginId: createHash('sha256')
-      .update(JSON.stringify([host.loginId, vars]))
-      .digest('hex'),
+    loginId: sha256Of(JSON.stringify([host.loginId, vars])),
   };
 }
 

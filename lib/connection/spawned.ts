@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { PlayError } from '../util/errors.ts';
+import { PlayError, unreachableError } from '../util/errors.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import { guardedListener, onAbort } from './abort.ts';
 import type { CommandOptions, Connection, Exit } from './connection.ts';
@@ -94,9 +94,8 @@ function start(launcher: Launcher, command: string, options: CommandOptions, clo
 
 function notStarted(program: string, cause: NodeJS.ErrnoException): PlayError {
   const isMissing = cause.code === 'ENOENT';
-  return new PlayError({
-    kind: 'unreachable',
-    what: isMissing ? `${program} is not installed on the controller` : `can't start ${program}`,
+  const what = isMissing ? `${program} is not installed on the controller` : `can't start ${program}`;
+  return unreachableError(what, {
     why: cause.message,
     next: isMissing ? `install ${program}, or add its directory to the PATH` : undefined,
     cause,

@@ -44,9 +44,8 @@ export async function makeAskpass(
   const program = join(folder, 'askpass');
   await writeFile(program, SCRIPT, { mode: 0o700 });
   const pipes: (readonly [FileHandle, Secret])[] = [];
-  if (password !== undefined) pipes.push([await filledPipe(join(folder, 'password'), password), password]);
-  if (passphrase !== undefined)
-    pipes.push([await filledPipe(join(folder, 'passphrase'), passphrase), passphrase]);
+  for (const [name, answer] of Object.entries({ password, passphrase }))
+    if (answer !== undefined) pipes.push([await filledPipe(join(folder, name), answer), answer]);
   return {
     // Before version 8.4, ssh runs the program only if there is a display.
     env: {

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expandHome, homeDirectory } from '../../util/files/home.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { perRun } from '../../util/run-scope.ts';
 import type { ConnectionDefaults, Route } from '../definition.ts';
@@ -22,7 +23,8 @@ const known = perRun(() => new Map<string, boolean>());
 export function opensshInstead(vars: VarReader, defaults: ConnectionDefaults): Route | undefined {
   const given = vars.text(NAMES.keyFile) ?? defaults.privateKeyFile;
   const file = given === undefined ? onlySecurityKey() : expandHome(given);
-  if (file === undefined || !isOnSecurityKey(file) || !isInstalled('ssh')) return undefined;
+  if (file === undefined) return undefined;
+  if (!getOrInsert(known(), file, () => hasSecurityKey(file)) || !isInstalled('ssh')) return undefined;
   const route = prepareOpenssh(vars, defaults);
   const text = `the key ${file} is on a security key, so the system's ssh is used; ansible_connection: openssh selects it without this message`;
   return { ...route, warnings: [...(route.warnings ?? []), text] };
@@ -34,12 +36,6 @@ function onlySecurityKey(): string | undefined {
   const find = (names: readonly string[]) =>
     names.map((name) => join(homeDirectory(), '.ssh', name)).find((file) => existsSync(file));
   return find(USUAL) === undefined ? find(USUAL_SECURITY_KEYS) : undefined;
-}
-
-function isOnSecurityKey(file: string): boolean {
-  const found = known().get(file) ?? hasSecurityKey(file);
-  known().set(file, found);
-  return found;
 }
 
 /** The public part of a private key is never encrypted, and contains the type. */

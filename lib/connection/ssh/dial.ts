@@ -1,6 +1,7 @@
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { onAbort } from '../abort.ts';
+import { orAborted } from '../abort.ts';
 import type { SshTarget } from './target.ts';
 
 /**
@@ -9,35 +10,26 @@ import type { SshTarget } from './target.ts';
 export function dial(target: SshTarget, signal: AbortSignal): Promise<Duplex> {
   if (!target.dial) return dialTcp(target, signal);
   const dialled = target.dial(target.address, target.port);
-  return new Promise((resolve, reject) => {
-    const release = onAbort([signal], (reason) => {
-      reject(reason);
-      dialled.then(
-        (late) => late.destroy(),
-        () => {},
-      );
-    });
-    dialled.then(resolve, reject).finally(release);
+  return orAborted(dialled, signal).catch((error: unknown) => {
+    dialled.then(
+      (late) => late.destroy(),
+      () => {},
+    );
+    throw error;
   });
 }
 
 /** TCP with TCP_NODELAY: with Nagle's algorithm every command would wait 40 ms for a delayed ACK. */
-function dialTcp({ address: host, port, addressFamily }: SshTarget, signal: AbortSignal): Promise<Duplex> {
-  return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, family: addressFamily ?? 0, noDelay: true });
-    const release = onAbort([signal], (reason) => {
-      socket.destroy();
-      reject(reason);
-    });
-    const failed = (error: Error) => {
-      release();
-      reject(error);
-    };
-    socket.once('error', failed);
-    socket.once('connect', () => {
-      release();
-      socket.off('error', failed);
-      resolve(socket);
-    });
-  });
+async function dialTcp(
+  { address: host, port, addressFamily }: SshTarget,
+  signal: AbortSignal,
+): Promise<Duplex> {
+  const socket = connect({ host, port, family: addressFamily ?? 0, noDelay: true });
+  try {
+    await orAborted(once(socket, 'connect'), signal);
+    return socket;
+  } catch (error) {
+    socket.destroy();
+    throw error;
+  }
 }

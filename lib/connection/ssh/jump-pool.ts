@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
-import { PlayError, unreachableError } from '../../util/errors.ts';
+import { type PlayError, unreachableError } from '../../util/errors.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { orAborted } from '../abort.ts';
 import type { LoggedIn } from './attempt.ts';
@@ -36,16 +37,26 @@ const poolOfRun = perRun(() => new Map<string, Shared>());
 /** Connects to what a host is reached through. All hosts behind one jump host share one connection to it. */
 export async function openGateway(via: Via, signal: AbortSignal | undefined): Promise<Gateway> {
   if (via.kind === 'command') return { dial: () => dialCommand(via.command), release: () => {} };
-  const { hop } = via;
   const pool = poolOfRun();
-  const { key, shared } = use(hop);
+  const key = keyOf(via.hop);
+  const forget = () => {
+    if (pool.get(key) === shared) pool.delete(key);
+  };
+  const shared: Shared = getOrInsert(pool, key, () => {
+    const stop = new AbortController();
+    const opened = open(via.hop, stop.signal, forget);
+    // A later host tries again; those that wait now all get the error.
+    opened.catch(forget);
+    return { users: 0, stop, opened };
+  });
+  shared.users += 1;
   let isReleased = false;
   const release = () => {
     if (isReleased) return;
     isReleased = true;
     shared.users -= 1;
     if (shared.users > 0) return;
-    if (pool.get(key) === shared) pool.delete(key);
+    forget();
     shared.stop.abort(new Error('no host needs the jump host any more'));
     shared.opened.then(closeClient, () => {});
   };
@@ -56,25 +67,6 @@ export async function openGateway(via: Via, signal: AbortSignal | undefined): Pr
     release();
     throw error;
   }
-}
-
-function use(hop: Hop): { readonly key: string; readonly shared: Shared } {
-  const key = keyOf(hop);
-  const pool = poolOfRun();
-  const known = pool.get(key);
-  if (known) {
-    known.users += 1;
-    return { key, shared: known };
-  }
-  const stop = new AbortController();
-  const shared: Shared = { users: 1, stop, opened: open(hop, stop.signal, () => forget()) };
-  // A later host tries again; those that wait now all get the error.
-  const forget = () => {
-    if (pool.get(key) === shared) pool.delete(key);
-  };
-  pool.set(key, shared);
-  shared.opened.catch(forget);
-  return { key, shared };
 }
 
 async function open({ target, via }: Hop, signal: AbortSignal, onLost: () => void): Promise<Jump> {
@@ -145,12 +137,9 @@ function refusal(
   if (error.reason === undefined) return lostJump(jump, error);
   const answer = error.message.replace(/^\(SSH\) Channel open failure: /, '');
   const isProhibited = error.reason === PROHIBITED;
-  return new PlayError({
-    kind: 'unreachable',
+  const trouble = isProhibited ? 'does not allow connections' : "can't connect";
+  return unreachableError(`the jump host ${jump.host} ${trouble} to ${at}`, {
     code: isProhibited ? 'connection-settings' : undefined,
-    what: isProhibited
-      ? `the jump host ${jump.host} does not allow connections to ${at}`
-      : `the jump host ${jump.host} can't connect to ${at}`,
     why: answer,
     next: isProhibited
       ? `allow it in the sshd_config of ${jump.host}: AllowTcpForwarding and PermitOpen`

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { Duplex } from 'node:stream';
-import { PlayError } from '../../util/errors.ts';
+import { unreachableError } from '../../util/errors.ts';
 import { workingDirectory } from '../../util/working-directory.ts';
 import { killGroup } from '../spawned.ts';
 
@@ -21,16 +21,13 @@ export async function dialCommand(command: string): Promise<Duplex> {
   child.stderr.on('data', (chunk) => {
     log = `${log}${chunk}`.slice(-SHOWN);
   });
-  const failure = (why: string) => {
-    return new PlayError({
-      kind: 'unreachable',
+  const failure = (why: string) =>
+    unreachableError(`the ProxyCommand ended: ${command}`, {
       // As for a direct connection, this code makes another attempt possible.
       code: DROPPED.test(log) ? 'connection-lost' : undefined,
-      what: `the ProxyCommand ended: ${command}`,
       why: [why, log.trim()].filter(Boolean).join('\n'),
       next: 'run it in a terminal to see why',
     });
-  };
   const stream = new Duplex({
     read: () => child.stdout.resume(),
     write: (chunk, _encoding, done) => {

@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import type { ConnectionDefaults } from '../definition.ts';
 import { SshConfig } from './config/config.ts';
@@ -22,9 +23,7 @@ const runs = new WeakMap<ConnectionDefaults, SshRun>();
 
 /** The context of the run that has these defaults. */
 export function sshRun(defaults: ConnectionDefaults): SshRun {
-  const known = runs.get(defaults);
-  if (known) return known;
-  const run: SshRun = {
+  return getOrInsert(runs, defaults, () => ({
     defaults,
     configs: new Map(),
     answers: new Map(),
@@ -32,16 +31,10 @@ export function sshRun(defaults: ConnectionDefaults): SshRun {
     asking: Promise.resolve(),
     refused: new Set(),
     keyStates: new Map(),
-  };
-  runs.set(defaults, run);
-  return run;
+  }));
 }
 
 /** Reads an ssh_config file once in a run. @throws Error, or PlayError `input` with the place of an invalid line */
 export function configOf(run: SshRun, file: string | undefined): SshConfig {
-  const known = run.configs.get(file);
-  if (known) return known;
-  const config = new SshConfig(file);
-  run.configs.set(file, config);
-  return config;
+  return getOrInsert(run.configs, file, () => new SshConfig(file));
 }

@@ -7,7 +7,7 @@ import type { VarReader } from '../var-reader.ts';
 import type { SshOptions } from './config/options.ts';
 import { absolute } from './config/paths.ts';
 import { parseSshArgs } from './config/ssh-args.ts';
-import type { HostKeyChecking, SshTarget } from './target.ts';
+import type { HostKeyChecking } from './target.ts';
 
 /** The SSH settings of a host in the inventory. Settings that are missing there are `undefined`. */
 export interface SshVars {
@@ -22,8 +22,6 @@ export interface SshVars {
   readonly hostKeyChecking: HostKeyChecking | undefined;
   readonly connectTimeoutMs: number | undefined;
   readonly args: SshOptions;
-  /** Warnings about settings without effect, one clause each. */
-  readonly warnings: readonly string[];
 }
 
 /** Reads the SSH variables of a host. @throws PlayError `input` with the place of an invalid variable */
@@ -43,33 +41,12 @@ export function readSshVars(vars: VarReader): SshVars {
     hostKeyChecking: checking(vars) ?? args.hostKeyChecking,
     connectTimeoutMs: timeout === undefined ? args.connectTimeoutMs : timeout * 1000,
     args,
-    warnings: ignoredOptions(args),
   };
 }
 
 /** A warning for each option without effect. */
 export function ignoredOptions({ ignored }: SshOptions): readonly string[] {
   return ignored.map((option) => `the ssh option ${option} is not supported and has no effect`);
-}
-
-/** The settings of a target that do not depend on its address. */
-export function commonTarget(
-  host: string,
-  vars: SshVars,
-  defaults: ConnectionDefaults,
-): Omit<SshTarget, 'address' | 'user' | 'privateKeyFiles' | 'knownHostsFiles'> {
-  return {
-    host,
-    port: vars.port ?? 22,
-    password: vars.password ?? defaults.password,
-    passphrase: vars.passphrase,
-    hostKeyChecking: vars.hostKeyChecking ?? defaults.hostKeyChecking ?? 'strict',
-    connectTimeoutMs: vars.connectTimeoutMs ?? defaults.connectTimeoutMs,
-    algorithms: vars.args.algorithms,
-    requiredRsaBits: vars.args.requiredRsaBits,
-    keepaliveIntervalMs: vars.args.keepaliveIntervalMs,
-    keepaliveCountMax: vars.args.keepaliveCountMax,
-  };
 }
 
 /**

@@ -3,7 +3,7 @@ import { NAMES } from '../known-vars.ts';
 import { waitForAttempts } from '../login-wait.ts';
 import { absolute } from '../ssh/config/paths.ts';
 import { forwardedAgent } from '../ssh/config/settings.ts';
-import { commonTarget, readSshVars } from '../ssh/vars.ts';
+import { ignoredOptions, readSshVars } from '../ssh/vars.ts';
 
 /** A host of a lab on this machine, by SSH through the lab's relay. */
 export const labConnection = defineConnection({
@@ -21,7 +21,7 @@ export const labConnection = defineConnection({
     const user = vars.user ?? defaults.user ?? 'root';
     return {
       user,
-      warnings: vars.warnings,
+      warnings: ignoredOptions(vars.args),
       loginWait: async () => waitForAttempts(vars.args.connectionAttempts),
       async open(signal) {
         const [{ labEndpoint }, { connectSsh }] = await Promise.all([
@@ -34,7 +34,16 @@ export const labConnection = defineConnection({
         const tokens = { name: wanted, address, port: vars.port ?? 22, user, hostKeyAlias: undefined };
         return connectSsh(
           {
-            ...commonTarget(reader.host.name, vars, defaults),
+            host: reader.host.name,
+            port: tokens.port,
+            password: vars.password ?? defaults.password,
+            passphrase: vars.passphrase,
+            hostKeyChecking: vars.hostKeyChecking ?? defaults.hostKeyChecking ?? 'strict',
+            connectTimeoutMs: vars.connectTimeoutMs ?? defaults.connectTimeoutMs,
+            algorithms: vars.args.algorithms,
+            requiredRsaBits: vars.args.requiredRsaBits,
+            keepaliveIntervalMs: vars.args.keepaliveIntervalMs,
+            keepaliveCountMax: vars.args.keepaliveCountMax,
             address,
             forwardedAgent: forwardedAgent(vars.args, tokens),
             user,

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import PQueue from 'p-queue';
-import { filePlace, PlayError } from '../../../util/errors.ts';
+import { filePlace, unreachableError } from '../../../util/errors.ts';
 import { endingWithRun, runSignal } from '../../../util/interrupt.ts';
 import type { Directive } from './config-file.ts';
 import { type Found, type SshOptions, setOption } from './options.ts';
@@ -64,13 +64,12 @@ function print(
     const child = execFile('ssh', args, { timeout: TIMEOUT_MS }, (error, stdout, stderr) => {
       if (!error) return resolve(stdout);
       const isMissing = error.code === 'ENOENT';
+      const what = isMissing
+        ? `OpenSSH's client is missing, which ${place} needs`
+        : `ssh can't tell how to reach ${name}`;
       reject(
-        new PlayError({
-          kind: 'unreachable',
+        unreachableError(what, {
           code: 'connection-settings',
-          what: isMissing
-            ? `OpenSSH's client is missing, which ${place} needs`
-            : `ssh can't tell how to reach ${name}`,
           why: isMissing
             ? `only ssh itself can evaluate ${because.under.some(({ kind }) => kind === 'match') ? 'Match' : because.name}`
             : stderr.trim() || error.message,

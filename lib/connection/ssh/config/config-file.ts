@@ -39,15 +39,11 @@ export interface ReadOptions {
  * The settings of an ssh_config file and of the files that it includes, in order. A missing file has none.
  * @throws PlayError `input` with the place of a line that OpenSSH would refuse, too
  */
-export function readConfigFile(file: string, options: ReadOptions): readonly Directive[] {
-  return readFile(file, options, [], 0);
-}
-
-function readFile(
+export function readConfigFile(
   file: string,
   options: ReadOptions,
-  outer: readonly Condition[],
-  depth: number,
+  outer: readonly Condition[] = [],
+  depth = 0,
 ): readonly Directive[] {
   const text = readText(file, options.isOwn ?? false);
   const found: Directive[] = [];
@@ -69,7 +65,7 @@ function readFile(
       if (depth >= MAX_DEPTH)
         throw inputError(`${file} includes itself`, { where: place, next: 'remove this Include' });
       for (const included of words.flatMap((pattern) => filesOf(pattern, options.base)))
-        found.push(...readFile(included, options, under, depth + 1));
+        found.push(...readConfigFile(included, options, under, depth + 1));
     } else {
       found.push({ name, value: RAW.test(name) ? rest : withoutComment(rest, words), place, under });
     }

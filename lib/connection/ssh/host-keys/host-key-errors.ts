@@ -1,4 +1,4 @@
-import { PlayError, type Trouble } from '../../../util/errors.ts';
+import { filePlace, type PlayError, type Trouble, unreachableError } from '../../../util/errors.ts';
 import { quote } from '../../../util/sh.ts';
 import type { Certificate } from '../auth/certificate.ts';
 import { endpoint, keyOwner, type SshTarget } from '../target.ts';
@@ -13,7 +13,7 @@ export function unknownKey(target: SshTarget, others: readonly KnownKey[], key: 
     target.through === undefined && target.hostKeyAlias === undefined
       ? `ssh-keyscan -t ${shortType(key)} -p ${target.port} ${quote(target.address)}`
       : `echo ${quote(knownLine(ownerName(target), key))}`;
-  const known = others.map((other) => `  ${other.type} ${fingerprint(other.key)} at ${placeOf(other)}`);
+  const known = others.map((other) => `  ${other.type} ${fingerprint(other.key)} at ${filePlace(other)}`);
   return hostKeyError(target, {
     what:
       others.length === 0
@@ -39,7 +39,7 @@ export function changedKey(target: SshTarget, known: KnownKey, key: Buffer): Pla
     what: `the host key of ${target.host} has CHANGED`,
     why: [
       `${endpoint(target)} presents ${described(key)}`,
-      `the known key is ${described(known.key)} at ${placeOf(known)}`,
+      `the known key is ${described(known.key)} at ${filePlace(known)}`,
       'the host was reinstalled, its address now belongs to another machine, or this is a man-in-the-middle attack',
     ].join('\n'),
     next: [
@@ -52,7 +52,7 @@ export function changedKey(target: SshTarget, known: KnownKey, key: Buffer): Pla
 export function revokedKey(target: SshTarget, known: KnownKey, key: Buffer): PlayError {
   return hostKeyError(target, {
     what: `the host key of ${target.host} is revoked`,
-    why: `${endpoint(target)} presents ${described(key)}, which ${placeOf(known)} marks as @revoked`,
+    why: `${endpoint(target)} presents ${described(key)}, which ${filePlace(known)} marks as @revoked`,
     next: 'create new keys on the host (remove the old ones, then ssh-keygen -A), and add them to known_hosts',
   });
 }
@@ -86,13 +86,8 @@ export function rememberError(target: SshTarget, file: string, cause: Error): Pl
   });
 }
 
-function hostKeyError(target: SshTarget, rest: Omit<Trouble, 'kind'>): PlayError {
-  return new PlayError({
-    kind: 'unreachable',
-    code: 'host-key-rejected',
-    where: { host: target.host },
-    ...rest,
-  });
+function hostKeyError(target: SshTarget, { what, ...rest }: Omit<Trouble, 'kind'>): PlayError {
+  return unreachableError(what, { code: 'host-key-rejected', where: { host: target.host }, ...rest });
 }
 
 /** The name of the host in known_hosts. */
@@ -103,10 +98,6 @@ function ownerName(target: SshTarget): string {
 
 function described(key: Buffer): string {
   return `the ${keyType(key)} key ${fingerprint(key)}`;
-}
-
-function placeOf({ file, line }: KnownKey): string {
-  return `${file}:${line}`;
 }
 
 /** The key type as in `ssh-keyscan -t` and in the names of sshd's key files. */

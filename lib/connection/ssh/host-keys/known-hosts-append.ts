@@ -10,7 +10,7 @@ export interface KeyOwner {
   readonly isHashed?: boolean | undefined;
 }
 
-/** By file, the last pending append. They run one after another, so that two connections don't write the same line. */
+/** By file, the last append. They run one after another, so that two connections don't write the same line. */
 const pending = new Map<string, Promise<unknown>>();
 
 /**
@@ -20,11 +20,7 @@ const pending = new Map<string, Promise<unknown>>();
  */
 export function rememberHostKey(file: string, host: KeyOwner, key: Buffer): Promise<Verdict> {
   const turn = (pending.get(file) ?? Promise.resolve()).then(() => append(file, host, key));
-  const done = turn
-    .catch(() => {})
-    .then(() => {
-      if (pending.get(file) === done) pending.delete(file);
-    });
+  const done = turn.catch(() => {});
   pending.set(file, done);
   return turn;
 }
