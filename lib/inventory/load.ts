@@ -19,7 +19,7 @@ import { callInventory, callModule, type LoadModule } from './sources/module.ts'
 import { plainFile, toData } from './sources/plain-data.ts';
 import { readInput } from './sources/read-input.ts';
 import { runScript } from './sources/script.ts';
-import { readScriptGroups, scriptHosts } from './sources/script-groups.ts';
+import { readScriptGroups } from './sources/script-groups.ts';
 import { findSource, type Source } from './sources/sources.ts';
 import { keepLoadedValues, publicVars } from './vars/decrypted-strings.ts';
 import { readFolders } from './vars/vars-folders.ts';
@@ -176,11 +176,12 @@ async function readFile(
       });
     }
   }
-  return CODE.test(file) ? modulePart(file, seconds, loadModule) : textPart(text, file);
+  if (CODE.test(file)) return valuePart('module', await callModule(file, seconds, loadModule), file);
+  return textPart(text, file);
 }
 
 async function scriptPart(file: string, seconds: number): Promise<Part> {
-  const { list, varsOf, stderr } = await runScript(file, seconds, scriptHosts);
+  const { list, varsOf, stderr } = await runScript(file, seconds);
   return {
     kind: 'script',
     file,
@@ -190,10 +191,6 @@ async function scriptPart(file: string, seconds: number): Promise<Part> {
       refuse(readScriptGroups(list, varsOf, { file }, draft));
     },
   };
-}
-
-async function modulePart(file: string, seconds: number, load: LoadModule | undefined): Promise<Part> {
-  return valuePart('module', await callModule(file, seconds, load), file);
 }
 
 function valuePart(kind: 'module' | 'data', value: unknown, file: string): Part {

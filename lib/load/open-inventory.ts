@@ -31,12 +31,7 @@ export async function openInventory(
   playbook = '',
   user?: string,
 ): Promise<Inventory> {
-  await Promise.all(
-    [given]
-      .flat()
-      .filter((each) => typeof each === 'string')
-      .map(announceLarge),
-  );
+  await Promise.all([given].flat().map(announceLarge));
   return loadInventory(given, {
     ansible: ansibleConfig(playbook, user),
     playbookFolder: playbookFolder(playbook),
@@ -55,7 +50,8 @@ export function ansibleConfig(playbook: string, user: string | undefined): Ansib
 }
 
 /** The parser blocks the process, so no timer could show that it is still working. */
-async function announceLarge(source: string): Promise<void> {
+async function announceLarge(source: InventorySource): Promise<void> {
+  if (typeof source !== 'string') return;
   // A list of hosts is no file. The loader reports other errors.
   const { size } = await stat(source).catch(() => ({ size: 0 }));
   if (size >= LARGE) loader().notice(`ts-play: reading ${source} (${formatSize(size, 1000)}) …`);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import type { Connection } from '../connection/connection.ts';
 import { LIMITS } from '../util/limits.ts';
 import { sh } from '../util/sh.ts';
+import { sha256Of } from '../util/sha256.ts';
 import { capture } from './contract.ts';
 
 /** What a host has, by names such as `mode /etc/motd` and `package curl`. Only regular files have `text PATH`. */
@@ -48,10 +48,7 @@ function* entriesOf(tar: Buffer): Generator<readonly [string, string]> {
     if (type !== 'x') {
       const path = (long('path') ?? field(0, 100)).replace(/\/$/, '');
       const xattrs = [...extended].filter(([key]) => key.startsWith('SCHILY.xattr.'));
-      yield [
-        `content ${path}`,
-        `${type} ${long('linkpath') ?? field(157, 100)} ${createHash('sha256').update(data).digest('hex')}`,
-      ];
+      yield [`content ${path}`, `${type} ${long('linkpath') ?? field(157, 100)} ${sha256Of(data)}`];
       if (type === '0') yield [`text ${path}`, data.length > LIMITS.editedFile ? '' : data.toString()];
       yield [`owner ${path}`, `${long('uid') ?? field(108, 8)}:${long('gid') ?? field(116, 8)}`];
       yield [`mode ${path}`, field(100, 8)];

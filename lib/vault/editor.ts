@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -41,9 +42,7 @@ async function runEditor(file: string): Promise<void> {
   };
   process.on('SIGINT', onInterrupt).on('SIGTERM', onEnd).on('SIGHUP', onEnd);
   try {
-    const [code, signal] = await new Promise<readonly [number | null, string | null]>((resolve, reject) => {
-      child.on('error', reject).on('close', (...end) => resolve(end));
-    });
+    const [code, signal] = await once(child, 'close');
     if (interrupted || signal !== null)
       throw new PlayError({ kind: 'aborted', what: 'the editor was interrupted' });
     if (code !== 0) {

@@ -126,10 +126,7 @@ class IniReader {
     // Unlike one in a value, such a space would join two words.
     const [joined] = /^[^"'#=]*?\u00a0|^[^"'#]*?\u00a0(?=\w+=)/.exec(line) ?? [];
     if (joined !== undefined) throw noBreakSpace(this.#place(joined.length - 1));
-    this.#host(shellWords(line));
-  }
-
-  #host([first, ...others]: readonly ShellWord[]): void {
+    const [first, ...others] = shellWords(line);
     if (first === undefined) return;
     const place = this.#place(first.column);
     if (first.text.endsWith(':') || first.text === '---') {
@@ -202,14 +199,12 @@ class IniReader {
     const isSpecial = typeof value === 'number' && isSpecialNumber(value, text, false);
     const source = TRAILING_ZERO.exec(text)?.[0];
     const template = isSpecial ? markNumber(place, source) : templateIn(value) ? place : undefined;
-    if (this.#isSecret) {
-      // The templates in a list or a map are found by their text.
-      const hidden = mapScalars(value, [name], (item, keys) =>
-        item !== value && templateIn(item) ? item : decryptedScalar(item, keys),
-      );
-      return { value: hidden, place, template, text };
-    }
-    return { value, place, template, text };
+    if (!this.#isSecret) return { value, place, template, text };
+    // The templates in a list or a map are found by their text.
+    const hidden = mapScalars(value, [name], (item, keys) =>
+      item !== value && templateIn(item) ? item : decryptedScalar(item, keys),
+    );
+    return { value: hidden, place, template, text };
   }
 
   /** @param column from 0; by default that of the first word */

@@ -86,10 +86,8 @@ class Literal {
       const value = key !== undefined && this.#takes(':') ? this.#value() : undefined;
       if (value === undefined) return undefined;
       entries.push([typeof key === 'string' ? key : JSON.stringify(key), value]);
-      if (!this.#takes(',')) {
-        if (this.#ends('}')) break;
-        return undefined;
-      }
+      if (this.#takes(',')) continue;
+      return this.#ends('}') ? Object.fromEntries(entries) : undefined;
     }
     return Object.fromEntries(entries);
   }

@@ -93,13 +93,9 @@ function select(terms: readonly Term[], inventory: Inventory, warn: Warn): strin
   const plain = of('add');
   const start = plain.length === 0 ? [{ role: 'add', text: 'all' } as const] : plain;
   let hosts = [...new Set(start.flatMap((term) => hostsOf(term, inventory, warn)))];
-  for (const term of of('keep')) {
-    const kept = new Set(hostsOf(term, inventory, warn));
-    hosts = hosts.filter((host) => kept.has(host));
-  }
-  for (const term of of('drop')) {
-    const dropped = new Set(hostsOf(term, inventory, warn));
-    hosts = hosts.filter((host) => !dropped.has(host));
+  for (const term of [...of('keep'), ...of('drop')]) {
+    const named = new Set(hostsOf(term, inventory, warn));
+    hosts = hosts.filter((host) => (term.role === 'keep' ? named.has(host) : !named.has(host)));
   }
   return hosts;
 }

@@ -42,10 +42,10 @@ export function readScriptGroups(
 ): readonly PlayError[] {
   const mistakes: PlayError[] = [];
   const refuse = (what: string) => mistakes.push(inputError(what, { where: place }));
-  if (!isMap(list)) {
-    refuse('the output of the inventory script must be a JSON object of groups');
-    return mistakes;
-  }
+  if (!isMap(list))
+    return [
+      inputError('the output of the inventory script must be a JSON object of groups', { where: place }),
+    ];
   const children: (readonly [DraftGroup, string])[] = [];
   for (const [name, data] of Object.entries(list)) {
     if (name === '_meta') continue;

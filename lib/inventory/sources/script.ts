@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
-import { inputError, PlayError } from '../../util/errors.ts';
+import { inputError, PlayError, type Trouble } from '../../util/errors.ts';
 import { endingWithRun } from '../../util/interrupt.ts';
 import { killTree } from '../../util/kill-tree.ts';
 import { refuseDeepData } from '../../util/limits.ts';
 import { workingDirectory } from '../../util/working-directory.ts';
-import { hostVarsIn } from './script-groups.ts';
+import { hostVarsIn, scriptHosts } from './script-groups.ts';
 
 /** How many lines of a failed script's output an error shows. */
 const SHOWN_LINES = 15;
@@ -45,20 +45,14 @@ export interface ScriptData {
 /**
  * Runs an inventory script with `--list`, and with `--host NAME` for each host if its output has no `_meta.hostvars`.
  * @param seconds how long each start may take
- * @param hostsIn the names of the hosts in the output
  * @throws PlayError `input`
  */
-export async function runScript(
-  file: string,
-  seconds: number,
-  hostsIn: (list: unknown) => readonly string[],
-): Promise<ScriptData> {
+export async function runScript(file: string, seconds: number): Promise<ScriptData> {
   const { data: list, stderr } = await answer(scriptCall(file, ['--list']), seconds);
   const known = hostVarsIn(list, { file });
   if (known !== undefined) return { list, varsOf: (host) => known.get(host), stderr };
-  const hosts = hostsIn(list);
   const vars = new Map<string, unknown>();
-  const waiting = hosts.values();
+  const waiting = scriptHosts(list).values();
   await Promise.all(
     Array.from({ length: AT_ONCE }, async () => {
       for (const host of waiting)
@@ -116,43 +110,32 @@ function output(
   return new Promise((done, failed) => {
     const chunks = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
     const text = (of: keyof typeof chunks) => Buffer.concat(chunks[of]).toString();
-    const where = { file };
+    const fail = (what: string, rest: Pick<Trouble, 'why' | 'next' | 'cause'>) =>
+      failed(inputError(`${subject} ${what}`, { where: { file }, ...rest }));
     const child = endingWithRun(
       spawn(program, args, { env, cwd: workingDirectory(), stdio: ['ignore', 'pipe', 'pipe'] }),
     );
     const timer = setTimeout(() => {
       killTree(child);
-      failed(
-        inputError(`${subject} timed out after ${seconds} s`, {
-          where,
-          why: lastLines(text('stderr')) || undefined,
-          next: `try it: ${command}\nTS_PLAY_LOAD_SECONDS=${seconds * 5} allows more time`,
-        }),
-      );
+      fail(`timed out after ${seconds} s`, {
+        why: lastLines(text('stderr')) || undefined,
+        next: `try it: ${command}\nTS_PLAY_LOAD_SECONDS=${seconds * 5} allows more time`,
+      });
     }, seconds * 1000);
     child.stdout.on('data', (chunk: Buffer) => chunks.stdout.push(chunk));
     child.stderr.on('data', (chunk: Buffer) => chunks.stderr.push(chunk));
     child.on('error', (error: NodeJS.ErrnoException) => {
       clearTimeout(timer);
-      failed(
-        inputError(`${subject} can't be started`, {
-          where,
-          why: error.code === 'ENOENT' ? 'the interpreter in its shebang line does not exist' : error.message,
-          cause: error,
-        }),
-      );
+      fail("can't be started", {
+        why: error.code === 'ENOENT' ? 'the interpreter in its shebang line does not exist' : error.message,
+        cause: error,
+      });
     });
     child.on('close', (code, signal) => {
       clearTimeout(timer);
-      if (code === 0) done({ stdout: text('stdout'), stderr: text('stderr') });
-      else {
-        failed(
-          inputError(
-            `${subject} failed with ${signal === null ? `exit code ${code}` : `the signal ${signal}`}`,
-            { where, why: reason(text('stderr')) || undefined, next: `try it: ${command}` },
-          ),
-        );
-      }
+      if (code === 0) return done({ stdout: text('stdout'), stderr: text('stderr') });
+      const end = signal === null ? `exit code ${code}` : `the signal ${signal}`;
+      fail(`failed with ${end}`, { why: reason(text('stderr')) || undefined, next: `try it: ${command}` });
     });
   });
 }

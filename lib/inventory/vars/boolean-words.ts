@@ -3,7 +3,7 @@ import type { Definition } from '../draft.ts';
 import type { Value, Vars } from '../inventory.ts';
 import { guardVars, markTemplates } from './templates.ts';
 
-type Item = Pick<Definition, 'value' | 'template' | 'words'>;
+export type Item = Pick<Definition, 'value' | 'template' | 'words'>;
 
 /** The boolean that a word means in YAML 1.1; undefined for other text. */
 export function booleanOf(word: string): boolean | undefined {

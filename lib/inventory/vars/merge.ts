@@ -1,11 +1,8 @@
 import { Secret } from '../../util/secrets/secret.ts';
-import type { Definition } from '../draft.ts';
 import type { InventoryHost, Value, Vars } from '../inventory.ts';
-import { varsOf, wordsOf } from './boolean-words.ts';
+import { type Item, varsOf, wordsOf } from './boolean-words.ts';
 import { templatesOf } from './evaluation.ts';
 import { markTemplates, overlay, writtenVar } from './templates.ts';
-
-type Item = Pick<Definition, 'value' | 'template' | 'words'>;
 
 /** `hash_behaviour = merge`: two maps are merged at every depth; any other value replaces the earlier one. */
 export function mergeMaps<T extends Item>(earlier: Item | undefined, later: T): T {

@@ -2,6 +2,7 @@ import { readdir, readFile, readlink, stat } from 'node:fs/promises';
 import { extname, join, resolve } from 'node:path';
 import { codeOf, inputError, PlayError } from '../../util/errors.ts';
 import { isFolder, isRegularPath } from '../../util/files/folders.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import { readAll } from '../../util/mistakes.ts';
 import { isVaultText } from '../../vault/envelope.ts';
 import { type Definition, type Draft, define } from '../draft.ts';
@@ -25,12 +26,7 @@ export async function readFolders(
 ): Promise<VarsFolders> {
   // The playbook is often next to the inventory.
   const known = new Map<string, Promise<FolderVars>>();
-  const read = (folder: string) => {
-    const path = resolve(folder);
-    const vars = known.get(path) ?? readFolder(folder, draft);
-    known.set(path, vars);
-    return vars;
-  };
+  const read = (folder: string) => getOrInsert(known, resolve(folder), () => readFolder(folder, draft));
   const [inventory, ofPlaybook] = await readAll([
     readAll(sources.map(read)),
     readAll(playbook === undefined ? [] : [read(playbook)]),

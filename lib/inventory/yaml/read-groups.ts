@@ -32,7 +32,7 @@ class GroupReader {
       if (section.key === 'hosts' && isEmptyObject(section.value)) group.isEmpty = true;
       for (const member of this.#members(section)) {
         if (section.key === 'hosts') this.#hosts(member, group);
-        if (section.key === 'children') this.#child(member, group);
+        if (section.key === 'children') this.#note(addChild(this.#draft, group, this.group(member)), member);
       }
     }
     return group;
@@ -46,14 +46,13 @@ class GroupReader {
 
   #groupVars(section: Entry, group: DraftGroup): void {
     for (const entry of this.#yaml.entries(section.value)) {
-      if (entry.key === 'ansible_group_priority') this.#priority(entry, group);
+      if (entry.key === 'ansible_group_priority') this.#note(setPriority(group, entry.value), entry);
       else this.#variable(entry, group.vars);
     }
   }
 
-  #priority({ value, place }: Entry, group: DraftGroup): void {
-    const wrong = setPriority(group, value);
-    if (wrong !== undefined) this.mistakes.push(wrong.at(place));
+  #note(mistake: PlayError | undefined, { place }: Entry): void {
+    if (mistake !== undefined) this.mistakes.push(mistake.at(place));
   }
 
   #hosts(entry: Entry, group: DraftGroup): void {
@@ -73,11 +72,6 @@ class GroupReader {
       this.mistakes.push(error.at(entry.place));
       return { names: [], port: undefined };
     }
-  }
-
-  #child(entry: Entry, parent: DraftGroup): void {
-    const wrong = addChild(this.#draft, parent, this.group(entry));
-    if (wrong !== undefined) this.mistakes.push(wrong.at(entry.place));
   }
 
   #variable(entry: Entry, vars: Map<string, Definition>): void {

@@ -116,10 +116,7 @@ function firstError(lines: readonly string[], from: number, to: number): SyntaxE
   const text = lines.slice(from, to).join('\n');
   const counter = new LineCounter();
   const { errors } = parseDocument(text, { ...YAML_OPTIONS, lineCounter: counter });
-  const first = errors.reduce<(typeof errors)[number] | undefined>(
-    (a, b) => (a === undefined || b.pos[0] < a.pos[0] ? b : a),
-    undefined,
-  );
+  const [first] = errors.toSorted((a, b) => a.pos[0] - b.pos[0]);
   if (first === undefined) return undefined;
   const { line, col } = counter.linePos(nextWord(text, first.pos[0]));
   return { code: first.code, message: first.message, index: from + line - 1, column: Math.max(col, 1) };

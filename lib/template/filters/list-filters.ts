@@ -67,24 +67,10 @@ export const listFilters: Readonly<Record<string, Operation>> = {
   ],
   union: ['other', (value, other) => unique([...itemsOf(value), ...itemsOf(other)], true)],
   intersect: ['other', (value, other) => unique(itemsOf(value).filter(isIn(other)), true)],
-  difference: [
-    'other',
-    (value, other) =>
-      unique(
-        itemsOf(value).filter((item) => !isIn(other)(item)),
-        true,
-      ),
-  ],
+  difference: ['other', (value, other) => unique(without(value, other), true)],
   symmetric_difference: [
     'other',
-    (value, other) =>
-      unique(
-        [
-          ...itemsOf(value).filter((item) => !isIn(other)(item)),
-          ...itemsOf(other).filter((item) => !isIn(value)(item)),
-        ],
-        true,
-      ),
+    (value, other) => unique([...without(value, other), ...without(other, value)], true),
   ],
   batch: [
     'linecount fill_with',
@@ -114,10 +100,7 @@ export const listFilters: Readonly<Record<string, Operation>> = {
   extract: [
     'container morekeys',
     (value, container, more) => {
-      const keys = [
-        value,
-        ...(more === undefined || more === null ? [] : Array.isArray(more) ? more : [more]),
-      ];
+      const keys = [value, ...[more ?? []].flat()];
       return keys.reduce<unknown>((found, key) => member(found, key, `the key "${text(key)}"`), container);
     },
   ],
@@ -173,6 +156,10 @@ function missing(which: string): Undefined {
 function isIn(list: unknown): (item: unknown) => boolean {
   const items = itemsOf(list);
   return (item) => items.some((each) => isEqual(each, item));
+}
+
+function without(value: unknown, other: unknown): readonly unknown[] {
+  return itemsOf(value).filter((item) => !isIn(other)(item));
 }
 
 /** The value to compare by: an attribute, and without regard to case. */

@@ -19,11 +19,7 @@ export const textFilters: Readonly<Record<string, Operation>> = {
   capitalize: ['', (value) => capitalize(text(value))],
   title: ['', (value) => text(value).replace(/[^\s\-([{<]+/g, capitalize)],
   trim: ['chars', (value, chars) => strip(text(value), chars)],
-  replace: [
-    'old new count',
-    (value, old, by, count) =>
-      replaceText(text(value), text(old), text(by), count === undefined ? -1 : numberOf(count)),
-  ],
+  replace: ['old new count', replaceText],
   string: ['', (value) => text(value)],
   split: ['sep maxsplit', (value, separator, most) => split(text(value), separator, most)],
   regex_replace: [
@@ -100,7 +96,13 @@ export function strip(value: string, chars: unknown, side: 'both' | 'start' | 'e
 }
 
 /** Replaces the first `count` occurrences; all if it is negative. */
-export function replaceText(value: string, old: string, by: string, count: number): string {
+export function replaceText(
+  given: unknown,
+  search: unknown,
+  replacement: unknown,
+  most: unknown = -1,
+): string {
+  const [value, old, by, count] = [text(given), text(search), text(replacement), numberOf(most)];
   const found = old === '' ? lettersOf(value).length + 1 : value.split(old).length - 1;
   reserve((count < 0 ? found : Math.min(found, count)) * by.length);
   if (count < 0) return value.replaceAll(old, () => by);
@@ -110,13 +112,7 @@ export function replaceText(value: string, old: string, by: string, count: numbe
     return inserted.join('') + letters.slice(count).join('') + (count > letters.length ? by : '');
   }
   const parts = value.split(old);
-  return (
-    parts.slice(0, count + 1).join(by) +
-    parts
-      .slice(count + 1)
-      .map((part) => old + part)
-      .join('')
-  );
+  return [parts.slice(0, count + 1).join(by), ...parts.slice(count + 1)].join(old);
 }
 
 /** Python's `split`: at white space without a separator. */

@@ -53,11 +53,7 @@ const texts: Readonly<Record<string, Operation>> = {
   strip: ['chars', (value, chars) => strip(text(value), chars)],
   lstrip: ['chars', (value, chars) => strip(text(value), chars, 'start')],
   rstrip: ['chars', (value, chars) => strip(text(value), chars, 'end')],
-  replace: [
-    'old new count',
-    (value, old, by, count) =>
-      replaceText(text(value), text(old), text(by), count === undefined ? -1 : numberOf(count)),
-  ],
+  replace: ['old new count', replaceText],
   startswith: [
     'prefix',
     (value, prefix) => [prefix].flat().some((each) => text(value).startsWith(text(each))),
