@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { constants } from 'node:os';
 import { nameOption } from '../../connection/lab/names.ts';
-import { inputError } from '../../util/errors.ts';
+import { inputError, messageOf } from '../../util/errors.ts';
 import { existingLab, type Lab } from './description.ts';
 import { hostEnvironment, initOf } from './host.ts';
 
@@ -50,25 +51,18 @@ export function checkHost(lab: Lab, host: string): void {
   });
 }
 
-function passThrough(program: string, args: readonly string[]): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(program, args, { stdio: 'inherit' });
-    // The terminal sends Ctrl-C to the command too, which decides what to do.
-    const ignore = () => {};
-    process.on('SIGINT', ignore);
-    const pass = () => child.kill('SIGTERM');
-    process.on('SIGTERM', pass);
-    const done = () => {
-      process.off('SIGINT', ignore);
-      process.off('SIGTERM', pass);
-    };
-    child.on('error', (cause) => {
-      done();
-      reject(inputError(`can't run ${program}`, { why: cause.message, cause }));
-    });
-    child.on('close', (code, signal) => {
-      done();
-      resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal]));
-    });
-  });
+async function passThrough(program: string, args: readonly string[]): Promise<number> {
+  const child = spawn(program, args, { stdio: 'inherit' });
+  // The terminal sends Ctrl-C to the command too, which decides what to do.
+  const ignore = () => {};
+  const pass = () => child.kill('SIGTERM');
+  process.on('SIGINT', ignore).on('SIGTERM', pass);
+  try {
+    await once(child, 'close');
+  } catch (cause) {
+    throw inputError(`can't run ${program}`, { why: messageOf(cause), cause });
+  } finally {
+    process.off('SIGINT', ignore).off('SIGTERM', pass);
+  }
+  return child.exitCode ?? 128 + (child.signalCode === null ? 0 : constants.signals[child.signalCode]);
 }

@@ -73,11 +73,10 @@ function wrongKey(lab: LabPaths, host: string): PlayError {
 async function bootFailure(lab: LabPaths, host: string, died: boolean, trouble: Error): Promise<PlayError> {
   const text = await readFile(lab.host(host).console, 'utf8').catch(() => '');
   const end = text.trimEnd().split('\n').slice(-10).join('\n');
-  return new PlayError({
-    kind: 'failed',
-    what: died
-      ? `${host} stopped during its boot`
-      : `waiting for SSH on ${host} timed out after ${bootSeconds} s`,
+  const what = died
+    ? `${host} stopped during its boot`
+    : `waiting for SSH on ${host} timed out after ${bootSeconds} s`;
+  return failedError(what, {
     why: `${trouble.message}\nThe end of its console (${lab.host(host).console}):\n${end}`,
     next: howToRecreate(lab),
     cause: trouble,

@@ -1,8 +1,10 @@
 // A host gets two packages for a module: Ansible's `module_utils`, which all share, and the module with its other imports.
+
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { deflateSync } from 'node:zlib';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import type { Module } from '../catalog/module.ts';
 import { findAnsible } from '../installation.ts';
@@ -32,17 +34,15 @@ export const corePackage: () => Package = perRun(() => {
 
 /** @throws PlayError `input` if the module needs a collection that is not installed */
 export function modulePackage(module: Module): Package {
-  const known = ofModules().get(module);
-  if (known) return known;
-  // A module that starts itself again in another Python passes on only this folder.
-  const extend = (path: string) =>
-    `import os\n__path__.append(os.path.join(__path__[0], '${'../'.repeat(path.split('/').length + 1)}${corePackage().key}/${path}'))\n`;
-  const files = filesOf(module)
-    .set('ansible/__init__.py', extend('ansible') + versionLines())
-    .set('ansible/module_utils/__init__.py', extend('ansible/module_utils'));
-  const made = packageOf(files);
-  ofModules().set(module, made);
-  return made;
+  return getOrInsert(ofModules(), module, () => {
+    // A module that starts itself again in another Python passes on only this folder.
+    const extend = (path: string) =>
+      `import os\n__path__.append(os.path.join(__path__[0], '${'../'.repeat(path.split('/').length + 1)}${corePackage().key}/${path}'))\n`;
+    const files = filesOf(module)
+      .set('ansible/__init__.py', extend('ansible') + versionLines())
+      .set('ansible/module_utils/__init__.py', extend('ansible/module_utils'));
+    return packageOf(files);
+  });
 }
 
 function versionLines(): string {

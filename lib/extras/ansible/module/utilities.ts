@@ -1,8 +1,10 @@
 // Finds the `module_utils` that a module imports, where Ansible would.
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { inputError } from '../../../util/errors.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { checkYamlLimits } from '../../../util/yaml-limits.ts';
 import type { Module } from '../catalog/module.ts';
@@ -96,13 +98,11 @@ function isInCore(core: string, name: string): boolean {
 }
 
 function redirectsIn(file: string): Redirects {
-  const known = routings().get(file);
-  if (known) return known;
-  // The whole file can have thousands of entries.
-  const section = /^( +)module_utils:.*(?:\r?\n(?:\1 .*| *#.*| *$))*/m;
-  const [text] = section.exec(existsSync(file) ? readFileSync(file, 'utf8') : '') ?? [];
-  checkYamlLimits(text ?? '', file);
-  const read = (text && parse(text)?.module_utils) || {};
-  routings().set(file, read);
-  return read;
+  return getOrInsert(routings(), file, () => {
+    // The whole file can have thousands of entries.
+    const section = /^( +)module_utils:.*(?:\r?\n(?:\1 .*| *#.*| *$))*/m;
+    const [text] = section.exec(existsSync(file) ? readFileSync(file, 'utf8') : '') ?? [];
+    checkYamlLimits(text ?? '', file);
+    return (text && parse(text)?.module_utils) || {};
+  });
 }

@@ -111,11 +111,8 @@ function changesIn(result: Result): readonly Change[] {
 }
 
 function textOf(value: unknown): string {
-  return typeof value === 'string'
-    ? value
-    : value === null
-      ? ''
-      : (JSON.stringify(value, undefined, 2) ?? '');
+  if (typeof value === 'string' || value === null) return value ?? '';
+  return JSON.stringify(value, undefined, 2) ?? '';
 }
 
 function oneLine(value: unknown): string | undefined {

@@ -1,5 +1,6 @@
 import type { ExternalJob, ExternalTask } from '../../../model/external.ts';
 import { failedError, PlayError } from '../../../util/errors.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import type { ResultMessage, TaskMessage } from './messages.ts';
 import { messagesOf, outcomeOf } from './outcome.ts';
@@ -120,15 +121,13 @@ export class Progress {
   }
 
   #at(host: string): Position {
-    const at = this.#positions.get(host) ?? {
+    return getOrInsert(this.#positions, host, () => ({
       role: 0,
       title: '',
       lastHandlers: [],
       open: new Map(),
       notified: new Set(),
       hasFailed: false,
-    };
-    this.#positions.set(host, at);
-    return at;
+    }));
   }
 }

@@ -1,9 +1,10 @@
 // The file of types is also the list of its modules: a line before each has its name and a fingerprint of its types.
-import { createHash } from 'node:crypto';
+
 import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { inputError, PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
+import { sha256Of } from '../../../util/sha256.ts';
 import { someOf } from '../../../util/text/some-of.ts';
 import { foldersBelow } from '../catalog/folders.ts';
 import type { Module } from '../catalog/module.ts';
@@ -35,13 +36,10 @@ export function resolveAll(file: string, names: readonly string[]): ReadonlyMap<
   const folders = foldersBelow(dirname(file));
   const mistakes = new Mistakes();
   const modules = new Map<string, Module>();
-  for (const name of [...new Set(names)].sort())
-    mistakes.attempt(() =>
-      modules.set(
-        name,
-        resolveIn(folders, name, () => names),
-      ),
-    );
+  for (const name of [...new Set(names)].sort()) {
+    const module = mistakes.attempt(() => resolveIn(folders, name, () => names));
+    if (module) modules.set(name, module);
+  }
   mistakes.refuse();
   return modules;
 }
@@ -67,13 +65,8 @@ export function staleModules(file: string): string | undefined {
   const folders = foldersBelow(dirname(file));
   const isCurrent = (name: string) => {
     try {
-      return (
-        written.get(name) ===
-        fingerprintOf(
-          name,
-          resolveIn(folders, name, () => [...written.keys()]),
-        )
-      );
+      const module = resolveIn(folders, name, () => [...written.keys()]);
+      return written.get(name) === fingerprintOf(name, module);
     } catch (thrown) {
       if (thrown instanceof PlayError) return false;
       throw thrown;
@@ -86,5 +79,5 @@ export function staleModules(file: string): string | undefined {
 }
 
 function fingerprintOf(name: string, module: Module): string {
-  return createHash('sha256').update(moduleText(name, module)).digest('hex').slice(0, 12);
+  return sha256Of(moduleText(name, module), 12);
 }

@@ -1,5 +1,6 @@
 import type { Item } from '../../../report/record/item.ts';
 import type { Detail, PageStatus } from '../../../report/record/page-data.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 
 export interface Selection {
   /** Words that must all occur, in any text of a task. */
@@ -24,9 +25,9 @@ export function selected(items: readonly Item[], { text, statuses }: Selection):
 function finder(word: string): (item: Item) => boolean {
   const texts = new Map<string, boolean>();
   const details = new Map<Detail, boolean>();
-  const isInText = (text: string) => remembered(texts, text, () => text.toLowerCase().includes(word));
+  const isInText = (text: string) => getOrInsert(texts, text, () => text.toLowerCase().includes(word));
   const isInDetail = (detail: Detail) =>
-    remembered(details, detail, () => textsOf(detail).some((text) => text.toLowerCase().includes(word)));
+    getOrInsert(details, detail, () => textsOf(detail).some((text) => text.toLowerCase().includes(word)));
   return (item) =>
     isInText(item.host) ||
     isInText(item.title) ||
@@ -47,12 +48,4 @@ function textsOf({ changes = [], reason, error, preview, diff, output }: Detail)
     diff,
     output,
   ].filter((text) => text !== undefined);
-}
-
-function remembered<Key>(known: Map<Key, boolean>, key: Key, find: () => boolean): boolean {
-  const before = known.get(key);
-  if (before !== undefined) return before;
-  const found = find();
-  known.set(key, found);
-  return found;
 }

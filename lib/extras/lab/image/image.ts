@@ -44,7 +44,6 @@ export async function ensureImage(release: Release, profile: Profile, say: Say):
 async function build(recipe: Recipe, folder: string): Promise<void> {
   const partial = `${folder}.partial`;
   const script = `${folder}.partial.sh`;
-  await mkdir(imagesFolder, { recursive: true });
   await writeFile(script, recipe.finish);
   const [mirror, aptOptions] = await Promise.all([machineMirror(), machineAptOptions()]);
   await command(
@@ -97,8 +96,7 @@ async function isUsed(folder: string): Promise<boolean> {
 
 /** Removes the files of interrupted builds. Call it only under the lock, so that no build is running. */
 async function removeHalfBuilt(release: Release): Promise<void> {
-  const names = existsSync(imagesFolder) ? await readdir(imagesFolder) : [];
-  for (const name of names) {
+  for (const name of await readdir(imagesFolder)) {
     if (!name.startsWith(`${release}-`) || !/\.partial(\.sh)?$/.test(name)) continue;
     await removeTree(join(imagesFolder, name));
   }

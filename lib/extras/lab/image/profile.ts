@@ -39,6 +39,7 @@ const SHAPES: Readonly<Record<Part, { readonly shape: RegExp; readonly what: str
   sources: { shape: PACKAGE, what: 'the name of a Debian source package' },
 };
 const KEYS = [...Object.keys(SHAPES), NESTED];
+const KEYS_HELP = `its keys are ${KEYS.join(', ')}`;
 
 /**
  * Reads a profile: a YAML map in which every key is optional.
@@ -58,13 +59,13 @@ export function parseProfile(text: string, file: string): Profile {
   if (mistake) throw mistake;
   if (yaml.data === undefined) return bare;
   if (!isMap(yaml.data))
-    throw inputError("a lab's profile must be a map of lists", { where: yaml.place, next: partsHelp() });
+    throw inputError("a lab's profile must be a map of lists", { where: yaml.place, next: KEYS_HELP });
   const parts = yaml.entries(yaml.data).flatMap(({ key, place, value }): [string, unknown][] => {
     if (key === NESTED) return isSwitchedOn(key, value, place) ? [[key, true]] : [];
     if (!isPart(key))
       throw inputError(`unknown key "${key}" in a lab's profile`, {
         where: place,
-        next: didYouMean(key, KEYS) ?? partsHelp(),
+        next: didYouMean(key, KEYS) ?? KEYS_HELP,
       });
     return [[key, listOf(key, value, place)]];
   });
@@ -102,25 +103,14 @@ function isSwitchedOn(key: string, value: Value, where: Place): boolean {
 function listOf(part: Part, value: Value, place: Place): readonly string[] {
   if (value === null) return [];
   if (!Array.isArray(value)) throw inputError(`"${part}" must be a list`, { where: place });
-  return value.map((item) => {
-    if (typeof item !== 'string') throw notA(part, item, place);
-    return check(part, item, place);
-  });
+  return value.map((item) => check(part, item, place));
 }
 
-function check(part: Part, text: string, where: Place): string {
-  if (!SHAPES[part].shape.test(text)) throw notA(part, text, where);
-  return text;
-}
-
-function notA(part: Part, value: unknown, where: Place) {
-  return inputError(`${JSON.stringify(value)} in "${part}" is not ${SHAPES[part].what}`, { where });
+function check(part: Part, value: unknown, where: Place): string {
+  if (typeof value === 'string' && SHAPES[part].shape.test(value)) return value;
+  throw inputError(`${JSON.stringify(value)} in "${part}" is not ${SHAPES[part].what}`, { where });
 }
 
 function isPart(key: string): key is Part {
   return Object.hasOwn(SHAPES, key);
-}
-
-function partsHelp(): string {
-  return `its keys are ${KEYS.join(', ')}`;
 }

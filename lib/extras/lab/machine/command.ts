@@ -45,7 +45,7 @@ export async function command(argv: readonly string[], options: ProcessOptions =
   const { code, stdout, stderr } = await attempt(argv, options);
   if (code === 0) return stdout;
   throw inputError(options.failing ?? `${argv.slice(0, 3).join(' ')} failed`, {
-    why: `exit ${code}: ${lastLines(stderr || stdout, 12)}`,
+    why: `exit ${code}: ${(stderr || stdout).split('\n').slice(-12).join('\n')}`,
   });
 }
 
@@ -59,8 +59,4 @@ export async function startDetached(
   const log = await open(logFile, 'a');
   spawn(program, args, { detached: true, stdio: ['ignore', log.fd, log.fd], cwd: '/', env }).unref();
   await log.close();
-}
-
-function lastLines(text: string, count: number): string {
-  return text.split('\n').slice(-count).join('\n');
 }

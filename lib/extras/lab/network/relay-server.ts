@@ -12,7 +12,7 @@ const connectSeconds = 10;
 export function createRelay(): Server {
   let delay = 0;
   // Half open: one side may have ended while the other still sends.
-  const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
+  return createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
     client.on('error', () => client.destroy());
     readLine(client, (request) => {
       if (request === undefined) return client.destroy();
@@ -29,10 +29,6 @@ export function createRelay(): Server {
       return setTimeout(() => join(client, word, Number(value), () => delay / 2), delay);
     });
   });
-  server.on('error', (error) => {
-    throw error;
-  });
-  return server;
 }
 
 function join(client: Socket, host: string, port: number, half: () => number): void {

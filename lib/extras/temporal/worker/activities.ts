@@ -1,21 +1,25 @@
 import type { VaultOptions } from '../../../vault/identities.ts';
 import {
   type Activities,
+  type Part,
   type Planned,
   START_OFFERS,
   type Ticket,
   ticketName,
   WORKER_TIMEOUT,
 } from '../protocol.ts';
-import type { RelayActivities } from '../relay/messages.ts';
+import type { RelayActivities, RelayRequest } from '../relay/messages.ts';
 import { publicKeyOf, unpack, userKey } from '../sealed.ts';
 import { attempted, endingIn, refusal } from './calls.ts';
 import { DeclinedRuns } from './declined-runs.ts';
 import type { Heartbeats } from './heartbeats.ts';
 import { Snapshot } from './kept/snapshot.ts';
-import type { Ending, Work } from './process/messages.ts';
+import type { Ending } from './process/messages.ts';
 import { RunProcesses } from './process/run-processes.ts';
 import { copyPages, storeOutline, ticketFor } from './stored-outline.ts';
+
+/** Work in a run, without what its ticket adds. */
+type Order = { kind: 'load' } | { kind: 'part'; part: Part } | { kind: 'relay'; request: RelayRequest };
 
 /** The activities of the workflow, and what ends their processes. @param leaving aborts when the worker shuts down */
 export function fleetActivities(
@@ -26,16 +30,12 @@ export function fleetActivities(
   const declined = new DeclinedRuns();
 
   /** @param name the ticket, or its name */
-  async function inRun(
-    name: string,
-    beats: Heartbeats,
-    workFor: (ticket: string, key: string) => Work,
-  ): Promise<Ending> {
+  async function inRun(name: string, beats: Heartbeats, order: Order): Promise<Ending> {
     const known = runs.ticketOf(name);
     const ticket = known ?? (await ticketFor(name, beats));
     if (ticket === undefined) return { is: 'handedOver' };
     const { key, fingerprint } = unpack<Ticket>(ticket);
-    const work = workFor(ticket, key);
+    const work = { ...order, ticket, key };
     return (
       (await refusal(known === undefined ? fingerprint : undefined, work, new Snapshot(ticket))) ??
       runs.use({ name, ticket }, beats, async (process, keepAs) => {
@@ -68,18 +68,10 @@ export function fleetActivities(
           })
         );
       }),
-    tsPlayCheck: (name) =>
-      attempted(leaving, START_OFFERS, (beats) =>
-        inRun(name, beats, (ticket, key) => ({ kind: 'load', ticket, key })),
-      ),
+    tsPlayCheck: (name) => attempted(leaving, START_OFFERS, (beats) => inRun(name, beats, { kind: 'load' })),
     tsPlayPart: (part) =>
       attempted(leaving, Number.POSITIVE_INFINITY, async (beats) => {
-        const ending = await inRun(part.ticket, beats, (ticket, key) => ({
-          kind: 'part',
-          part,
-          ticket,
-          key,
-        }));
+        const ending = await inRun(part.ticket, beats, { kind: 'part', part });
         return declined.limit(ending, beats, (beats.context.info.heartbeatTimeoutMs ?? 0) / 1000);
       }),
     tsPlayPages: (runId, outline) =>
@@ -87,12 +79,7 @@ export function fleetActivities(
     tsPlayRelay: (request) =>
       attempted(leaving, Number.POSITIVE_INFINITY, async (beats) => {
         beats.runWorkflow = request.run;
-        const ending = await inRun(request.ticket, beats, (ticket, key) => ({
-          kind: 'relay',
-          request,
-          ticket,
-          key,
-        }));
+        const ending = await inRun(request.ticket, beats, { kind: 'relay', request });
         return declined.limit(ending, beats, WORKER_TIMEOUT, true);
       }),
     end: () => runs.end(),

@@ -1,10 +1,12 @@
 // A callback, a secret or a task that needs facts can hold a value that no digest of the tasks shows. So a process also observes
 // the inputs from which the playbook computes its values.
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import childProcess from 'node:child_process';
 import crypto from 'node:crypto';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
+import { counted } from '../../../util/counted.ts';
 import { playbookEvaluation } from '../../../util/playbook-evaluation.ts';
 import { projectCaller } from '../../../util/stack.ts';
 import { someOf } from '../../../util/text/some-of.ts';
@@ -64,11 +66,10 @@ export class PlaybookInputs {
     const callerOf = (trap: CallableFunction) => (this.#loading.getStore() ? projectCaller(trap) : undefined);
     const counts = new Map<string, number>();
     /** The key of a place, and the number of its earlier calls. */
-    const callAt = (kind: string, place: string): readonly [string, number] => {
-      const count = counts.get(kind + place) ?? 0;
-      counts.set(kind + place, count + 1);
-      return [`${phase} ${place}`, count];
-    };
+    const callAt = (kind: string, place: string): readonly [string, number] => [
+      `${phase} ${place}`,
+      counted(counts, kind + place) - 1,
+    ];
     const apply = (random: CallableFunction, self: unknown, args: unknown[]) => {
       this.#unrepeatable ??= callerOf(apply);
       return Reflect.apply(random, self, args);

@@ -13,6 +13,7 @@ import { playbookConnections } from '../../../request/own-connections.ts';
 import type { OmitOptions } from '../../../run/options.ts';
 import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
 import { FORKS } from '../../../run/schedule/play-hosts.ts';
+import { counted } from '../../../util/counted.ts';
 import { Cause, inputError } from '../../../util/errors.ts';
 import { expandHome } from '../../../util/files/home.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
@@ -214,7 +215,6 @@ function omitted(packed: string | undefined): OmitOptions {
   if (packed === undefined) return {};
   const counts = new Map<string, number>();
   for (const [play, role, hosts] of unpack<Finished>(packed))
-    for (const key of hosts.map((host) => `${play}\n${host}\n${role}`))
-      counts.set(key, (counts.get(key) ?? 0) + 1);
+    for (const host of hosts) counted(counts, `${play}\n${host}\n${role}`);
   return { finished: (...of) => counts.get(of.join('\n')) ?? 0, made: () => undefined };
 }

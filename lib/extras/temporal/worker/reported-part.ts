@@ -1,4 +1,5 @@
 import type { RunEvent } from '../../../model/results/events.ts';
+import type { WarningCode } from '../../../model/results/warning-codes.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { someOf } from '../../../util/text/some-of.ts';
 import type { Part, PartResult } from '../protocol.ts';
@@ -23,26 +24,17 @@ export async function reported(
   attempt.share = part.share;
   const outbox = new Outbox(attempt, part, loaded.ticket.key);
   const listener = (event: RunEvent) => outbox.add(withQueue(event, attempt.info.queue));
-  if (number > 1)
-    listener({
-      type: 'warning',
-      code: 'temporal-takeover',
-      text: `a worker was lost or has left; ${worker} continues its hosts`,
-    });
+  const warn = (code: WarningCode, text: string) => listener({ type: 'warning', code, text });
+  if (number > 1) warn('temporal-takeover', `a worker was lost or has left; ${worker} continues its hosts`);
   if (number > 1 && !checkpoint.isSent) {
     const hosts = 'hosts' in part.work ? someOf(part.work.hosts, MOST_NAMES) : 'its hosts';
-    listener({
-      type: 'warning',
-      code: 'missing-output',
-      text: `output and diffs of ${hosts} that the lost worker had not sent are missing`,
-    });
+    warn('missing-output', `output and diffs of ${hosts} that the lost worker had not sent are missing`);
   }
   if (loaded.missing.length > 0)
-    listener({
-      type: 'warning',
-      code: 'temporal-inventory',
-      text: `the run started with hosts that the inventory of worker ${worker} does not list: ${someOf(loaded.missing, MOST_NAMES)}. That worker can't read their variables`,
-    });
+    warn(
+      'temporal-inventory',
+      `the run started with hosts that the inventory of worker ${worker} does not list: ${someOf(loaded.missing, MOST_NAMES)}. That worker can't read their variables`,
+    );
   outbox.recoverRecords();
   checkpoint.isSent = false;
   // With the next heartbeat, the server knows that this attempt has begun.
@@ -53,7 +45,7 @@ export async function reported(
     ticket: part.ticket,
     checked: loaded.ticket.queues ?? [],
     stop: (reason) => attempt.stop(reason),
-    warn: (text) => listener({ type: 'warning', code: 'temporal-waiting', text }),
+    warn: (text) => warn('temporal-waiting', text),
   });
   try {
     const zone = { queue: attempt.info.queue, defaultQueue: loaded.ticket.queue, relays };
