@@ -8,6 +8,7 @@ import { usedBy } from '../../lib/cli/schema/project-schema.ts';
 import type { JsonSchema } from '../../lib/cli/schema/value-schema.ts';
 import { setUpLoader } from '../../lib/load/loader.ts';
 import { packageRoot } from '../../lib/util/package.ts';
+import { shipped } from '../../roles/program/main.ts';
 import { Workplace } from './command.ts';
 
 const PLAYBOOK = `import { definePlaybook, defineRole } from 'ts-play';
