@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { addCommands } from '../../lib/cli/commands.ts';
 import type { CommandContext } from '../../lib/cli/context.ts';
+import { setUpLoader } from '../../lib/load/loader.ts';
 import { shipped } from '../../roles/program/main.ts';
 import type { Workplace } from './command.ts';
 
@@ -13,6 +14,7 @@ export async function outputOf(
   command: (context: CommandContext) => Command,
   ...args: readonly string[]
 ): Promise<string> {
+  setUpLoader(shipped);
   const before = process.cwd();
   const { write } = process.stdout;
   const written: string[] = [];

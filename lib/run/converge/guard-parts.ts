@@ -33,13 +33,21 @@ ts_play_status() {
 # Without a trap on ERR, bash replaces the subshell of a substitution with its only command.
 ts_play_level=0; set -ET; trap : ERR; trap 'ts_play_status next $? "\${PIPESTATUS[@]}"' DEBUG`;
 
+/** Where sh is dash, a guard must give the same answer in bash. UID and EUID are writable only if bash has inherited them. */
+const LIKE_DASH = sh`# shellcheck disable=SC3000-SC3999
+set +B; unset UID EUID GROUPS RANDOM SECONDS
+echo() { local IFS=' '; case \${1-} in -n) shift; printf %b "$*" ;; *) printf '%b\n' "$*" ;; esac; }`;
+
 /** The reply of a probe that has run in bash has the parts of its guard. */
 export type TracedReply = Reply & { readonly parts?: readonly Part[] };
 
 /** Runs a probe in bash, if the host has it, and adds status lines to its standard error. */
 export function traced(probe: Probe): Probe {
   const script = sh`ts_play_probe=${probe.script.quoted()}
-if command -v bash >/dev/null; then printf '%s\n' ${PRELUDE.quoted()} "$ts_play_probe" | bash --posix; else eval "$ts_play_probe"; fi`;
+command -v bash >/dev/null || { eval "$ts_play_probe"; exit; }
+# shellcheck disable=SC2028
+if [ "$(echo '\t')" = '\t' ]; then ts_play_dash=; else ts_play_dash=${LIKE_DASH.quoted()}; fi
+printf '%s\n' "$ts_play_dash" ${PRELUDE.quoted()} "$ts_play_probe" | env \${ts_play_dash:+UID= EUID=} bash --posix`;
   return { ...probe, script };
 }
 

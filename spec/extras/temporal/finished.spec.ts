@@ -71,7 +71,8 @@ describe('the next attempt of a part on Temporal @ci', () => {
   it('fails the host if changes were on trial, but not after their verdict', async () => {
     const confirmed = { of: { within: 60, login: undefined }, part: 'task' as const };
     const tried = { ...create, confirmed };
-    const tasks = [tried, { ...remove, type: 'confirm' }, dump];
+    const decision = { ...remove, type: 'confirm', confirmed: { ...confirmed, part: 'decide' as const } };
+    const tasks = [tried, decision, dump];
     const { stored } = await attempted(first, tasks, tried);
     await assert.rejects(attempted(stored, tasks), /its outcome is unknown: .* within confirmed/);
     assert.deepEqual((await attempted((await attempted(first, tasks)).stored, tasks)).sent, []);

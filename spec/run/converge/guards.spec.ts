@@ -102,6 +102,17 @@ ${guard}`,
       assert.match(await outcome(guarded(guard, { unlessExitCodes: [127] }), 4), /^0 (-|ran)$/);
     });
 
+  it('gives the same answer in bash as in sh', async () => {
+    for (const guard of [
+      sh`[ "$(echo "a\nb" | wc -l)" = 2 ]`,
+      sh`[ "$(echo -n a b)" = 'a b' ]`,
+      sh`UID=12345; [ "$UID" = 12345 ]`,
+      sh`GROUPS=adm; [ "$GROUPS" = adm ]`,
+      sh`[ "$(echo {a,b})" = '{a,b}' ]`,
+    ])
+      assert.equal(await outcome(guarded(guard), 4), await outcome(guarded(guard), 2), String(guard));
+  });
+
   it('warns below level 3', async () => {
     assert.match(await outcome(guarded(down), 2), /^0 ran the guard .* exit code 2 \(zz-cause/);
     assert.equal(await outcome(guarded(sh`exit 2`), 2), '0 ran');

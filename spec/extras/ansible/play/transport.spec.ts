@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import type { Progress } from '../../../../lib/extras/ansible/play/progress.ts';
 import { Transport } from '../../../../lib/extras/ansible/play/transport.ts';
 import type { ExternalJob } from '../../../../lib/model/external.ts';
-import { PlayError } from '../../../../lib/util/errors.ts';
+import { Cause, PlayError } from '../../../../lib/util/errors.ts';
 
 describe("an error in the transport of Ansible's commands @ci", () => {
-  function failWith(what: string) {
+  function failWith(what: string, cause?: Cause) {
     const job: Pick<ExternalJob, 'host'> = {
       host() {
-        throw new PlayError({ kind: 'failed', what });
+        throw new PlayError({ kind: 'failed', what, cause });
       },
     };
     const transport = new Transport(job as ExternalJob, { hasBegun: true } as Progress);
@@ -33,7 +33,7 @@ describe("an error in the transport of Ansible's commands @ci", () => {
   });
 
   it('is a lost connection if the host has restarted during the command', async () => {
-    const { transport, reply } = failWith('the host restarted during the change');
+    const { transport, reply } = failWith('the host restarted during the change', new Cause('restarted'));
     await assert.rejects(reply, /restarted/);
     assert.equal(transport.errorIn('', 'one')?.kind, 'unreachable');
   });
