@@ -32,7 +32,11 @@ describe('confirmed @full', () => {
   const connect: RunOptions['connect'] & object = async ({ vars }) => {
     logins.push(vars['ansible_user']);
     if (readFileSync(world().at('door'), 'utf8') === 'shut\n' && vars['ansible_user'] !== 'other')
-      throw new PlayError({ kind: 'unreachable', what: 'here refused the login of root' });
+      throw new PlayError({
+        kind: 'unreachable',
+        code: 'login-refused',
+        what: 'here refused the login of root',
+      });
     return rewriting(world(), []);
   };
   const door = (content: string, then = sh`:`) =>

@@ -7,6 +7,7 @@ import { elapsed } from '../support/simulated-clock.ts';
 
 export const REFUSED = new PlayError({
   kind: 'unreachable',
+  code: 'login-refused',
   what: 'h refused the login',
   why: 'bad key',
   next: 'add a key',

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { action, command, group, sh, type Task } from '../../lib/index.ts';
+import { action, command, group, restart, sh, type Task } from '../../lib/index.ts';
 import type { Confirmation } from '../../lib/model/flow/confirmation.ts';
 import { handlerTask } from '../../lib/model/handler.ts';
 import { pendingTimers } from '../../lib/undo/confirmed/pending.ts';
@@ -180,6 +180,7 @@ describe('the guard of a login @ci', () => {
       ...files('/etc/ssh/moduli /srv/ops /srv/ops/.bashrc /etc/sudoers'),
       writing('/f', { notify }),
       handlerTask('r', notify),
+      handlerTask('r', { ...notify, name: 'app' }),
       script(),
       group({ name: 'g' }),
       writing('/etc/sudoers', { as: 'root' }),
@@ -188,7 +189,7 @@ describe('the guard of a login @ci', () => {
     const harmless = [
       ...files('/f /srv/ops/f /srv/.a/f /srv/devops'),
       script({ on: 'db' }),
-      handlerTask('r', { ...notify, name: 'app' }),
+      handlerTask('r', restart('app')),
       { ...writing('/etc/sudoers'), type: 'undo' },
     ];
     for (const task of [...risky, ...harmless])

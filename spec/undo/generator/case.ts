@@ -208,7 +208,8 @@ export class Case {
   #context(replacements: Replacements, listener?: (event: RunEvent) => void) {
     const events: RunEvent[] = [];
     const connect = async () => {
-      if (this.#isLockedOut()) throw new PlayError({ kind: 'unreachable', what: 'here refused the login' });
+      if (this.#isLockedOut())
+        throw new PlayError({ kind: 'unreachable', code: 'login-refused', what: 'here refused the login' });
       const connection = rewriting(this.#world, [...this.#replacements, ...replacements]);
       return this.#variant.host === 'no root' ? asNobody(this.#world, connection) : connection;
     };
