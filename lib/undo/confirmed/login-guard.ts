@@ -105,7 +105,7 @@ export class LoginGuard {
     const isLost = second && (controllerFault(second) || (await this.#logIn()));
     await this.close();
     const repair =
-      'if your own credential still works, unlike a one-time password, repair the host from an open session or its console';
+      'repair the host from an open session or its console, unless the cause is a one-time password or key';
     return new PlayError({
       kind: 'failed',
       what: `a new login failed ${after}; ${isLost ? 'the login could not be restored' : 'the changes to the login were rolled back'}`,
