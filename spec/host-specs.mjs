@@ -74,6 +74,7 @@ export const HOST_SPECS = {
   'spec/hosts/watchdog/watchdog.spec.ts': {},
   'spec/hosts/redundancy.spec.ts': {},
   'spec/hosts/new-queues.spec.ts': {},
+  'spec/hosts/interruptions/open-ports.spec.ts': {},
   'spec/hosts/platform/tarball.spec.ts': {},
   'spec/hosts/platform/firewalls.spec.ts': {},
   'spec/hosts/install.spec.ts': {},

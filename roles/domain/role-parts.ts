@@ -11,6 +11,8 @@ export interface Part {
 export const COOKIE: Part = { role: 'erlang-cookie' };
 export const BROKER_CONFIG: Part = { role: 'rabbit-config' };
 export const JOIN: Part = { role: 'rabbit-join' };
+export const POLICY: Part = { role: 'ha-policy' };
+export const RESTARTS: Part = { role: 'rabbit-restarts' };
 export const ENTITIES: Part = { role: 'rabbit-entities' };
 export const HAPROXY_FIREWALL: Part = { role: 'haproxy-build' };
 export const HAPROXY: Part = { role: 'haproxy-build', tags: ['config'] };

@@ -13,14 +13,18 @@ export function isStartDeferred(host: HostView): boolean {
   );
 }
 
-/** The same installation tasks, during which the package does not start the broker if its start is deferred. */
-export function withoutStart(host: HostView, tasks: readonly Task[]): readonly Task[] {
-  // Only a running broker can reject invalid lines before they are written.
+/** Whether the package is kept from starting the broker. Only a running broker can reject invalid lines before they are written. */
+export function isStartSkipped(host: HostView): boolean {
   const lines = {
     ...host.setting(configSettings, 'rabbit_config_settings'),
     ...host.setting(configSettings, 'rabbit_config_secret_settings'),
   };
-  if (!isStartDeferred(host) || Object.keys(lines).length > 0) return tasks;
+  return isStartDeferred(host) && Object.keys(lines).length === 0;
+}
+
+/** The same installation tasks, during which the package does not start the broker if its start is deferred. */
+export function withoutStart(host: HostView, tasks: readonly Task[]): readonly Task[] {
+  if (!isStartSkipped(host)) return tasks;
   const wrapped = (found: Assessment): Assessment => ({
     ...found,
     apply: () => skippingStart(found.apply()),

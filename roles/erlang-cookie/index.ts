@@ -15,6 +15,7 @@ import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { cookie } from './cookie.ts';
 import { isStartDeferred, withoutStart } from './deferred-start.ts';
 import { earlyCookie } from './early.ts';
+import { earlyEpmd } from './early-epmd.ts';
 import { warnAboutOldDefaults } from './first-run.ts';
 import { lintCookie } from './lint.ts';
 import { reachesAllMembers } from './live-change.ts';
@@ -59,6 +60,10 @@ export const erlangCookie = defineRole({
         replacementTasks(context),
       ]);
       warnAboutOldDefaults(context, nodes);
+      const epmd = await earlyEpmd(
+        context,
+        context.hosts.filter(({ name }) => missing.get(name)),
+      );
       return (host) => {
         const { name, vars } = host;
         const unpackaged = nodes.get(name)?.foreign;
@@ -69,7 +74,7 @@ export const erlangCookie = defineRole({
           ...location(name),
           // The cookie belongs to the broker's account, which the package creates.
           ...(installs && missing.get(name)
-            ? [earlyCookie(shared), ...withoutStart(host, packages)]
+            ? [earlyCookie(shared), ...epmd(host), ...withoutStart(host, packages)]
             : packages),
           cookie({ ...shared, keepAccess: vars.erlang_cookie_access === 'keep', foreign: unpackaged }),
           ...(vars.erlang_cookie_root && unpackaged?.home !== '/root'

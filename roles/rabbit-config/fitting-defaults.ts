@@ -10,7 +10,7 @@ import {
   type Task,
 } from '../../lib/index.ts';
 import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
-import { askHostsFile } from '../domain/host-names/hosts-file.ts';
+import { askHostsFile, misleadingTemplate } from '../domain/host-names/hosts-file.ts';
 import { resolveHostNames } from '../domain/host-names/names.ts';
 import { askSpace, diskLimitOf, RELATIVE, settingsOf } from '../domain/rabbitmq/facts/disk-space.ts';
 import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -189,9 +189,9 @@ async function rewrittenHostsFile(host: HostView, context: Context): Promise<str
     withClusterAddresses(context, [host], 'ssh'),
     context.query([host], askHostsFile),
   ]);
-  const { template } = files.get(host.name) ?? {};
-  if (template === undefined || template.rows[0]?.[0] === addressed?.address) return undefined;
-  return `cloud-init rewrites /etc/hosts on ${host.name}, and "${addressed?.address} {{fqdn}} {{hostname}}" is not the first entry of ${template.path}`;
+  const template = misleadingTemplate(files.get(host.name), addressed?.address);
+  if (template === undefined) return undefined;
+  return `cloud-init rewrites /etc/hosts on ${host.name}, and "${addressed?.address} {{fqdn}} {{hostname}}" is not the first entry of ${template}`;
 }
 
 /** A limit that the broker already has stays, also when the disk fills up. */

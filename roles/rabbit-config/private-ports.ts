@@ -1,4 +1,4 @@
-import { line, type RoleHost, type StepContext } from '../../lib/index.ts';
+import { line, type RoleHost, type StepContext, type Task } from '../../lib/index.ts';
 import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { epmdSocket, isElsewhere } from '../domain/host-names/epmd.ts';
 import { movesOf } from '../domain/host-names/moves.ts';
@@ -35,14 +35,13 @@ export async function privatePorts(context: StepContext<Vars>) {
       context.warn(
         `${name}: epmd listens on ${ports.epmd.join(', ')} instead of ${address}: stop the broker and epmd, then start the broker`,
       );
+    const [env, socket] = epmdTasks(address, move?.isUnreachable === false ? move.from : address);
+    // In check mode, the role erlang-cookie has only predicted its change of the socket.
+    const isPending = context.pending(name).some(({ type }) => type === socket.type);
     const added = Object.fromEntries(privateKeys(host).map((key) => [key, address]));
     return {
       vars: { ...vars, rabbit_config_settings: { ...added, ...vars.rabbit_config_settings } },
-      tasks: [
-        ...stop,
-        ...names(host),
-        ...epmdTasks(address, move?.isUnreachable === false ? move.from : address),
-      ],
+      tasks: [...stop, ...names(host), env, ...(isPending ? [] : [socket])],
     };
   };
 }
@@ -51,7 +50,7 @@ export async function privatePorts(context: StepContext<Vars>) {
  * Debian starts epmd from a socket unit. Elsewhere the broker starts it, with the address in rabbitmq-env.conf.
  * @param current the address until the broker restarts
  */
-function epmdTasks(address?: string, current?: string) {
+function epmdTasks(address?: string, current?: string): readonly [Task, Task] {
   const wanted = address
     ? { line: `ERL_EPMD_ADDRESS=${address}`, create: true }
     : { state: 'absent' as const };

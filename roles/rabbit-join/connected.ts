@@ -6,12 +6,14 @@ import { askHostsFile } from '../domain/host-names/hosts-file.ts';
 import { movesOf } from '../domain/host-names/moves.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
-import { askPeers } from '../domain/rabbitmq/facts/peers.ts';
+import { askPeers, type Peer } from '../domain/rabbitmq/facts/peers.ts';
+import { askPrivatePorts } from '../domain/rabbitmq/facts/private-ports.ts';
 import { withPlannedNames } from '../domain/rabbitmq/location/index.ts';
 import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { nameKindFaults, peerFaults, peersOf } from '../domain/rabbitmq/rules/peers.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
+import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 
 /**
  * A node that joins and the members find each other's host names and reach each other's ports. So does a member whose entry in
@@ -26,11 +28,12 @@ export const canConnect: Gate = {
     const writing = next.filter(
       (host) => host.setting(joinSettings, 'rabbit_hosts_entries') && hasClusterAddress(host),
     );
-    const [nodes, files, addressed, rebinding] = await Promise.all([
+    const [nodes, files, addressed, rebinding, ports] = await Promise.all([
       brokersOf(context),
       query(writing, askHostsFile),
       withClusterAddresses(context, playHosts, 'ssh'),
       movesOf(context, playHosts),
+      query(next.filter(hasPrivatePorts), askPrivatePorts),
     ]);
     const founding = foundingOf(playHosts);
     const cluster = foundingCluster(clustersOf(nodes, founding), founding);
@@ -56,8 +59,9 @@ export const canConnect: Gate = {
     if (kinds.length > 0) return kinds;
     // The role opens these ports before a node joins. Private ports open on a new address with the restart.
     const opened = [...next.filter(managesFirewall).map(({ name }) => name), ...rebinding.keys()];
+    const movesEpmd = ({ host, hostname }: Peer) => (ports.get(host)?.recorded ?? hostname) !== hostname;
     const peers = peersOf(brokers, planned, true).map((peer) =>
-      opened.includes(peer.host) ? { ...peer, ports: [] } : peer,
+      opened.includes(peer.host) || movesEpmd(peer) ? { ...peer, ports: [] } : peer,
     );
     return peerFaults(
       await query(brokers, askPeers(peers)),

@@ -155,7 +155,7 @@ export const rabbitStatus = defineRole({
         health: ordered(context.playHosts, health),
         hosts,
         took,
-        connections: await connectionFaults(context, connections, peers),
+        connections: await connectionFaults(context, connections, peers, snapshots),
         states,
         checklists,
         plugins: wantedPlugins(context),

@@ -26,6 +26,11 @@ if [ -d ${TEMPLATES} ]; then echo; grep -sH '^[0-9a-fA-F]' ${TEMPLATES}/hosts.*t
   },
 });
 
+/** The template of cloud-init after which the host's own name would not resolve to this address. */
+export function misleadingTemplate(file: HostsFile | undefined, address?: string): string | undefined {
+  return file?.template?.rows[0]?.[0] === address ? undefined : file?.template?.path;
+}
+
 function wordsOf(line: string): readonly string[] {
   return line.replace(/#.*/, '').trim().split(/\s+/);
 }

@@ -2,7 +2,7 @@ import type { Gate } from '../../../lib/index.ts';
 import { withClusterAddresses } from '../cluster-address/resolve.ts';
 import { hasPrivatePorts } from '../settings/rabbitmq/listeners.ts';
 import { isLeftToRelease } from '../settings/release-defaults/select.ts';
-import { askHostsFile } from './hosts-file.ts';
+import { askHostsFile, misleadingTemplate } from './hosts-file.ts';
 
 /** RabbitMQ's tools connect to the host name in the node name, so that name must keep resolving to the bound address. */
 export const reachesPrivatePorts: Gate = {
@@ -17,11 +17,10 @@ export const reachesPrivatePorts: Gate = {
     ]);
     return hosts.flatMap((host) => {
       const { name, address } = host;
-      const template = files.get(name)?.template;
+      const template = misleadingTemplate(files.get(name), address);
       // The role rabbit-config leaves a default off that does not fit.
-      if (isLeftToRelease(host, 'rabbit_config_private_ports')) return [];
-      if (template === undefined || template.rows[0]?.[0] === address) return [];
-      return `${name}: cloud-init rewrites /etc/hosts at every boot, after which the broker would not find its own ports: make "${address} {{fqdn}} {{hostname}}" the first entry of ${template.path}, or set rabbit_config_private_ports: false`;
+      if (template === undefined || isLeftToRelease(host, 'rabbit_config_private_ports')) return [];
+      return `${name}: cloud-init rewrites /etc/hosts at every boot, after which the broker would not find its own ports: make "${address} {{fqdn}} {{hostname}}" the first entry of ${template}, or set rabbit_config_private_ports: false`;
     });
   },
 };

@@ -21,6 +21,20 @@ inEveryShell('the Erlang cookie before the broker is installed', (box) => {
     assert.equal(await missing(), false);
   });
 
+  it('is needed after an interrupted first installation, but not after an interrupted upgrade', async () => {
+    mkdirSync(box().path('usr/lib/rabbitmq/bin'), { recursive: true });
+    const missing = async (status: string, isRunning = false) => {
+      box().standIn('dpkg-query', `printf %s '${status}'`);
+      box().standIn('systemctl', `exit ${isRunning ? 0 : 3}`);
+      return brokerMissing.parse(await box().run(brokerMissing.script));
+    };
+    for (const status of ['unpacked,', 'half-installed,', 'half-configured,'])
+      assert.equal(await missing(status), true, status);
+    assert.equal(await missing('half-configured,', true), false);
+    assert.equal(await missing('half-configured,3.10.8-1'), false);
+    assert.equal(await missing('installed,'), false);
+  });
+
   it("is written to the broker's future home folder, readable only by its owner", async () => {
     assert.deepEqual(whats((await converge(box(), task)).changes), ['cookie']);
     assert.equal(readFileSync(file(), 'utf8'), NEW);

@@ -4,13 +4,19 @@ import { canConnect } from '../../../roles/rabbit-join/connected.ts';
 import { answer, context, known, running } from '../domain/rabbitmq/nodes.ts';
 
 /** The reasons if c can't reach the port of a, and how often the hosts were asked. */
-async function reasons(nodes: Readonly<Record<string, Snapshot>>, vars = {}) {
+async function reasons(
+  nodes: Readonly<Record<string, Snapshot>>,
+  vars = {},
+  sockets = '',
+  scripts: string[] = [],
+) {
   const hosts = ['a', 'b', 'c'].map((name) => ({ ...known(name, name, vars), vars: {} }));
   let asked = 0;
   const { context: made } = context(hosts, nodes, {
     async query(all, fact) {
       const names = 'own 192.0.2.1\nname a 192.0.2.1\nname b 192.0.2.2\nname c 192.0.2.3';
       if (fact.name === 'connections to the other nodes') asked++;
+      scripts.push(String(fact.script));
       const reply = (host: string) =>
         fact.name === 'connections to the other nodes'
           ? {
@@ -19,6 +25,8 @@ async function reasons(nodes: Readonly<Record<string, Snapshot>>, vars = {}) {
               stderr: '',
             }
           : answer(nodes[host] ?? running(host));
+      if (fact.name === 'private ports')
+        return new Map(all.map(({ name }) => [name, fact.parse({ code: 0, stdout: sockets, stderr: '' })]));
       return new Map(all.map(({ name }) => [name, fact.parse(reply(name))] as const));
     },
   });
@@ -34,6 +42,17 @@ describe('the connections of a node that joins', () => {
     const { found } = await reasons(joining);
     assert.equal(found.length, 1);
     assert.match(found[0] ?? '', /^c can't connect to port 25672 of a \(No route to host\)/);
+  });
+
+  it('are not tried on an address that epmd is about to get', async () => {
+    const vars = { rabbit_config_private_ports: true, rabbit_hosts_entries: true };
+    const nodes = { ...joining, a: running('a', { ...pair, ports: [4369] }) };
+    const isTried = async (address: string) => {
+      const scripts: string[] = [];
+      await reasons(nodes, vars, `recorded=${address}\nbroker 0.0.0.0:25672`, scripts);
+      return /port '?a'? '?4369/.test(scripts.join());
+    };
+    assert.deepEqual([await isTried('a'), await isTried('10.0.0.9')], [true, false]);
   });
 
   it('are not tried if it has a short name and the members have long ones', async () => {

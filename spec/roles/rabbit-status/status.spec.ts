@@ -869,9 +869,31 @@ describe('the advice of the status', () => {
         },
         new Map([['a', view]]),
         [{ host: 'b', hostname: 'b', ports: [25672] }],
+        new Map(),
       );
       assert.equal(/firewalls/.test(faults.join()), isRunning);
     });
+
+  it('leaves the connections of an unjoined broker to site.ts, if that writes its hosts entries', async () => {
+    const closed = [{ hostname: 'b', port: 25672, why: 'refused' }];
+    const faults = (members: readonly string[], rabbit_hosts_entries: boolean) =>
+      connectionFaults(
+        {
+          playHosts: ['a', 'b'].map((name) => known(name, name, { rabbit_hosts_entries })),
+          query: async (hosts, { parse }) =>
+            new Map(hosts.map(({ name }) => [name, parse(packed(health('b')))])),
+        },
+        new Map([['a', { addresses: [], resolved: new Map([['b', ['192.0.2.2']]]), closed }]]),
+        [{ host: 'b', hostname: 'b', ports: [25672] }],
+        new Map([
+          ['a', running('a', { members })],
+          ['b', running('b', { members: [b, c] })],
+        ]),
+      );
+    assert.deepEqual(await faults([a], true), []);
+    assert.match((await faults([a], false)).join(), /firewalls/);
+    assert.match((await faults([a, b], true)).join(), /firewalls/);
+  });
 });
 
 describe('the availability in the status', () => {

@@ -1,5 +1,6 @@
 import { defineFact, type Fact, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
+import { BROKER_SERVICE } from '../scripts/commands.ts';
 import { CURRENT } from './paths.ts';
 
 /** The package that all other packages of Erlang need in the same version, by package manager. */
@@ -62,9 +63,13 @@ fi 2>/dev/null`,
   });
 }
 
-/** Whether the broker is not installed yet. Its package starts it immediately. */
+/** Whether the broker is not installed yet, or its first installation was interrupted. Its package starts it immediately. */
 export const brokerMissing = defineFact<boolean>({
   name: 'whether the broker is missing',
-  script: sh`if [ ! -e /usr/lib/rabbitmq/bin ]; then echo missing; fi`,
+  script: sh`if [ ! -e /usr/lib/rabbitmq/bin ]; then echo missing; else
+  case $(dpkg-query -W -f '\${db:Status-Status},\${Config-Version}' ${BROKER_SERVICE} 2>/dev/null) in
+    half-installed, | unpacked, | half-configured,) systemctl is-active -q ${BROKER_SERVICE} || echo missing ;;
+  esac
+fi`,
   parse: ({ stdout }) => stdout.trim() === 'missing',
 });

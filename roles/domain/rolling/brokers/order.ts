@@ -1,9 +1,14 @@
 import type { HostView, StepContext } from '../../../../lib/index.ts';
 import { byHost } from '../../per-host.ts';
+import { askHealth } from '../../rabbitmq/facts/health.ts';
 import { askBroker, isRunning, knownMembers, type Snapshot } from '../../rabbitmq/facts/snapshot.ts';
 import { askUnfinished } from '../../rabbitmq/rollback/previous-settings.ts';
+import { missingMembers as missingQueueMembers } from '../../rabbitmq/rules/queue-members.ts';
+import { lossOfRestart } from '../../rabbitmq/rules/safety.ts';
 import { needsRestart, timesOf } from '../../rabbitmq/tasks/restarted.ts';
+import { POLICY, RESTARTS, statusOf } from '../../role-parts.ts';
 import { namesOn } from '../../routes/links.ts';
+import { policySettings } from '../../settings/rabbitmq/policy.ts';
 import type { Baseline } from './baseline.ts';
 import type { Wants } from './both-sides.ts';
 import { beforeProxies } from './switching.ts';
@@ -17,6 +22,8 @@ export interface Due {
   readonly untried: ReadonlySet<string>;
   /** The brokers that a later role adds to the cluster, or brings back. */
   readonly missing: readonly string[];
+  /** A restart would stop a queue that gets its missing members from a later role. */
+  readonly hasSmallQueue: boolean;
 }
 
 export async function dueOf<V>(context: StepContext<V>, wants: Wants, mayPostpone: boolean): Promise<Due> {
@@ -42,7 +49,31 @@ export async function dueOf<V>(context: StepContext<V>, wants: Wants, mayPostpon
   const all = [...new Set([...untried, ...hosts.filter(({ name }) => outdated.get(name))])];
   const members = all.filter(({ name }) => !isStandalone(nodes.get(name)));
   const singles = all.filter((host) => !members.includes(host));
-  return { wants, members, singles, untried: new Set(untried.map(({ name }) => name)), missing };
+  const hasSmallQueue = mayPostpone && (await awaitsQueueMembers(context, members));
+  return {
+    wants,
+    members,
+    singles,
+    untried: new Set(untried.map(({ name }) => name)),
+    missing,
+    hasSmallQueue,
+  };
+}
+
+async function awaitsQueueMembers<V>(
+  { query }: StepContext<V>,
+  members: readonly HostView[],
+): Promise<boolean> {
+  const growing = members.filter(
+    (host) =>
+      [POLICY, RESTARTS].every((part) => statusOf(host, part) === 'selected') &&
+      host.setting(policySettings, 'ha_policy_members') !== 'keep',
+  );
+  return [...(await query(growing, askHealth)).values()].some((view) => {
+    if (view === undefined) return false;
+    const queues = missingQueueMembers(view).map(({ queue }) => queue);
+    return queues.length > 0 && lossOfRestart({ ...view, queues }, [view.node]).length > 0;
+  });
 }
 
 /**
@@ -50,7 +81,7 @@ export async function dueOf<V>(context: StepContext<V>, wants: Wants, mayPostpon
  * depends on. Drained brokers come last: no client can test their settings.
  */
 export function orderOf(
-  { members, untried }: Due,
+  { members, untried }: Pick<Due, 'members' | 'untried'>,
   { routes, drained }: Pick<Baseline, 'routes' | 'drained'>,
 ): Record<'now' | 'later', readonly HostView[]> {
   const unusable = namesOn(

@@ -144,8 +144,10 @@ async function memberCycles<V>(
 ): Promise<readonly Task[]> {
   const { wants, members, untried, missing } = due;
   if (members.length === 0) return [];
-  if (missing.length > 0) {
-    await postpone(context, postponed, members, wants, `${missing.join(', ')} is in the cluster`);
+  if (missing.length > 0 || due.hasSmallQueue) {
+    const until =
+      missing.length > 0 ? `${missing.join(', ')} is in the cluster` : 'all queues have their members';
+    await postpone(context, postponed, members, wants, until);
     return [];
   }
   const { routes } = baseline;

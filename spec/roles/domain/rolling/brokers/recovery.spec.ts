@@ -147,6 +147,20 @@ describe('the recovery from an interrupted restart', () => {
     assert.deepEqual(await missingFor([a, b, 'rabbit@d'], running('c')), []);
   });
 
+  it('lets a restart wait for the members that a later role adds to a queue', async () => {
+    const waits = async (members: readonly string[], status: string, vars = {}) => {
+      const selection = () => ({ statusOf: () => status });
+      const hosts = ['a', 'b', 'c'].map((name) => ({ ...known(name, name, vars), vars: {}, selection }));
+      const queues = [queue({ members, online: members })];
+      const { context } = cluster({ [HEALTH]: health({ queues }) }, { hosts: hosts as never });
+      return (await dueOf(context, WANTS, true)).hasSmallQueue;
+    };
+    assert.equal(await waits([a, b], 'selected'), true);
+    assert.equal(await waits([a, b, c], 'selected'), false);
+    assert.equal(await waits([a, b], 'excluded'), false);
+    assert.equal(await waits([a, b], 'selected', { ha_policy_members: 'keep' }), false);
+  });
+
   it('gives the turn to an untested broker only if it runs, or if a later role starts it', async () => {
     const { context } = cluster({
       [RECORD]: 'untried',
