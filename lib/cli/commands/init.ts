@@ -4,11 +4,13 @@ import { EXIT } from '../../model/results/exit-code.ts';
 import { inputError } from '../../util/errors.ts';
 import { quote } from '../../util/sh.ts';
 import type { CommandContext } from '../context.ts';
+import { ansibleRepository } from '../init/ansible-repository.ts';
 import { answersTo, canAsk } from '../init/answers.ts';
 import { COPIED_TEMPLATES } from '../init/copied-templates.ts';
 import type { Project } from '../init/files.ts';
 import { templateProject } from '../init/from-template.ts';
 import { greetingProject } from '../init/greeting.ts';
+import { joinRepository } from '../init/join.ts';
 import { writeProject } from '../init/write-project.ts';
 import { ask } from '../process/ask.ts';
 import { writeErr } from '../process/terminal.ts';
@@ -26,7 +28,7 @@ interface KeyFlags {
 export function initCommand({ shipped, exit }: CommandContext): Command {
   const { templates = [] } = shipped;
   const command = new Command('init')
-    .argument('[directory]', 'where to create it; existing files are never overwritten', '.')
+    .argument('[directory]', 'where to create it, or an Ansible repository; no file is overwritten', '.')
     .addOption(
       new Option('--template <name>', 'a complete project, instead of a small example').choices([
         ...Object.keys(COPIED_TEMPLATES),
@@ -47,16 +49,24 @@ export function initCommand({ shipped, exit }: CommandContext): Command {
       throw inputError('--accept-new needs the hosts of a template', {
         next: 'omit it, write your hosts into inventory.yml, and run: ts-play ping all --accept-new',
       });
+    const repository = ansibleRepository(folder);
+    const hasTemplate = answers['template'] !== undefined;
+    if (hasTemplate && Object.values(repository ?? {}).flat().length > 0)
+      throw inputError('a template would replace the inventory of this Ansible repository', {
+        next: `omit --template, or use another directory: ts-play init my-site --template ${answers['template']}`,
+      });
     const project = await projectFor(answers, templates);
-    const files = await writeProject(folder, project);
     const prefix = folder === '.' ? '' : `${folder.replace(/\/$/, '')}/`;
-    process.stdout.write(files.map((file) => `created ${prefix}${file}\n`).join(''));
+    const report = (file: string, verb = 'created') => process.stdout.write(`${verb} ${prefix}${file}\n`);
+    const joined = repository && !hasTemplate ? await joinRepository(folder, repository, report) : undefined;
+    if (joined === undefined) for (const file of await writeProject(folder, project)) report(file);
     if (project.inventory !== undefined && hostKeys && (acceptNew || canAsk())) {
       const isComplete = await offerKeys(project.inventory, acceptNew === true);
       if (acceptNew && !isComplete) exit(EXIT.unreachable);
     }
     const enter = folder === '.' ? [] : [`  cd ${quote(folder)}`];
-    process.stdout.write(`${['', 'Next:', ...enter, '  npm install', ...project.next].join('\n')}\n`);
+    const next = joined ?? ['  npm install', ...project.next];
+    process.stdout.write(`${['', 'Next:', ...enter, ...next].join('\n')}\n`);
   });
 }
 

@@ -21,16 +21,19 @@ export const FIRST_COMMANDS = [
   '  npx ts-play ping all          # tests the logins; --accept-new accepts the keys of new hosts',
   '  npx ts-play site.ts --check   # what a run would change; without --check it makes the changes',
 ];
+const json = (value: object) => `${JSON.stringify(value, undefined, 2)}\n`;
 
 /** The configuration file of a new project. @param vaultId the file with the vault password */
-export function configFile(vaultId?: string): Project['files'] {
+export function configFile(
+  vaultId?: string,
+  inventory = "  inventory: 'inventory.yml',\n",
+): Project['files'] {
   const vault = vaultId === undefined ? '' : `  vaultId: '${vaultId}',\n`;
   const text = `import { defineConfig } from 'ts-play';
 
 /** Defaults for the options of ts-play. */
 export default defineConfig({
-  inventory: 'inventory.yml',
-${vault}  // Warnings that almost always mean a mistake, such as an unknown group, are errors.
+${inventory}${vault}  // Warnings that almost always mean a mistake, such as an unknown group, are errors.
   // The number is a level. A level never gains a rule, so an upgrade of ts-play adds no errors.
   strict: 4,
   // Plans and dry runs with --diff show scripts, including any password in them that is not a secret variable.
@@ -52,12 +55,20 @@ export function projectFiles(
   { files, privateFiles = {}, ignored = [], scripts }: Project,
 ): Readonly<Record<string, string>> {
   return {
-    'package.json': `${JSON.stringify(manifest(name, tsPlay, scripts), undefined, 2)}\n`,
-    'tsconfig.json': `${JSON.stringify(TSCONFIG, undefined, 2)}\n`,
+    'package.json': json(manifest(name, tsPlay, scripts)),
+    'tsconfig.json': json(TSCONFIG),
     '.gitignore': ['node_modules/', ...ignored, ...Object.keys(privateFiles), ''].join('\n'),
     ...files,
     ...privateFiles,
   };
+}
+
+/** The files for an Ansible repository. The configuration names no inventory or vault, so those of `ansible.cfg` apply. */
+export function joiningFiles(name: string, tsPlay: string): Project['files'] {
+  // With `type: 'module'`, Node.js would reject the repository's CommonJS scripts, such as a dynamic inventory.
+  const own = { ...manifest(name, tsPlay, {}), type: undefined, scripts: undefined };
+  const tsconfig = { ...TSCONFIG, compilerOptions: { ...TSCONFIG.compilerOptions, module: 'preserve' } };
+  return { 'package.json': json(own), 'tsconfig.json': json(tsconfig), ...configFile(undefined, '') };
 }
 
 function manifest(name: string, tsPlay: string, scripts: Project['scripts']): object {

@@ -32,14 +32,15 @@ export async function writeProject(given: string, project: Project): Promise<rea
   return paths;
 }
 
-async function write(path: string, text: string | Buffer, isPrivate = false): Promise<void> {
+/** Creates a file and its directory. */
+export async function write(path: string, text: string | Buffer, isPrivate = false): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   // Also refuses a file that was created in the meantime.
   await writeFile(path, text, { flag: 'wx', mode: isPrivate ? 0o600 : 0o666 });
 }
 
 /** A name that npm accepts. */
-function nameFor(folder: string): string {
+export function nameFor(folder: string): string {
   const name = basename(folder)
     .toLowerCase()
     .replaceAll(/[^a-z0-9-]+/g, '-')

@@ -37,10 +37,13 @@ export async function findSource(given: string, ignored: readonly string[] = SUF
   });
 }
 
+/** Whether an entry of an inventory directory is read. */
+export function isInventoryName(name: string, ignored: readonly string[] = SUFFIXES): boolean {
+  return !IGNORED.test(name) && !DECLARATIONS.test(name) && !ignored.some((end) => name.endsWith(end));
+}
+
 async function filesIn(folder: string, ignored: readonly string[]): Promise<readonly string[]> {
-  const names = (await readdir(folder)).filter(
-    (name) => !IGNORED.test(name) && !DECLARATIONS.test(name) && !ignored.some((end) => name.endsWith(end)),
-  );
+  const names = (await readdir(folder)).filter((name) => isInventoryName(name, ignored));
   const found = await Promise.all(
     names.sort().map(async (name) => {
       const path = join(folder, name);
