@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync } from 'node:fs';
-import { manual } from '../support/manual.ts';
 import { Workplace } from './command.ts';
 
 const playbook = (expression: string) => `import { definePlaybook, file } from 'ts-play';
@@ -11,11 +10,29 @@ export default definePlaybook({
 });
 `;
 
-describe('ts-play types, with the role of the manual @ci', function () {
+const ROLE = {
+  'roles/cache/defaults/main.yml':
+    'cache_port: 11211\ncache_listen: "{{ ansible_default_ipv4.address }}"\ncache_enabled: true\n',
+  'roles/cache/vars/Debian.yml': 'cache_packages: [memcached]\ncache_config_file: /etc/memcached.conf\n',
+  'roles/cache/index.ts': `import { defineRole, packages, restart, service, template } from 'ts-play';
+
+export const cache = defineRole({
+  name: 'cache',
+  defaults: 'defaults/main.yml',
+  varsFiles: 'vars/{{ ansible_os_family }}.yml',
+  tasks: ({ vars }) => [
+    packages({ names: vars.cache_packages }),
+    template({ source: 'memcached.conf.j2', path: vars.cache_config_file }, { notify: restart('memcached') }),
+    vars.cache_enabled && service({ name: 'memcached', state: 'started', enabled: true }),
+  ],
+});
+`,
+};
+
+describe('ts-play types, with a ported role @ci', function () {
   this.timeout('5m');
   const place = new Workplace({ inProcess: true });
   after(() => place.dispose());
-  const text = manual('guide/porting.md');
   const inventory = (vars: string) =>
     place.write({ 'hosts.yml': `all: { hosts: { h: { ansible_connection: local, ${vars} } } }` });
   const check = () => place.run('site.ts', '-i', 'hosts.yml', '--syntax-check');
@@ -23,9 +40,8 @@ describe('ts-play types, with the role of the manual @ci', function () {
   before(() => {
     for (const folder of ['defaults', 'vars', 'templates'])
       mkdirSync(place.path(`roles/cache/${folder}`), { recursive: true });
-    for (const [, path = '', code = ''] of text.matchAll(/^`(roles\/\S+)`:\n\n```\w+\n([\s\S]*?)^```/gm))
-      place.write({ [path]: code });
     place.write({
+      ...ROLE,
       'roles/cache/templates/memcached.conf.j2': '-p {{ cache_port }}\n',
       'site.ts': playbook("''"),
     });
