@@ -20,7 +20,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 24]
+        # The recommended version, and the oldest supported one.
+        node: [24, 20]
     container:
       image: node:${{ matrix.node }}-bookworm
       # The specs use Debian's packages, create namespaces, and rely on an init process to reap orphans.
