@@ -75,11 +75,12 @@ describe('the examples in the documentation @ci', () => {
     const page = manual('start/first-playbook.md')
       .replaceAll('/tmp/shop', place.path('shop'))
       .replaceAll('npx ts-play', argv.join(' '));
+    const env = { ...options.env, TS_PLAY_UNDO: place.path('undo') };
     const codes = await follow(page, place.folder, async (line) => {
-      const { status, stdout } = spawnSync('sh', ['-c', line], { ...options, encoding: 'utf8' });
+      const { status, stdout } = spawnSync('sh', ['-c', line], { ...options, env, encoding: 'utf8' });
       return { code: status, stdout };
     });
-    assert.deepEqual(codes, [0, 0, 0, 0, 2]);
+    assert.deepEqual(codes, [0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2]);
   });
 
   it('are reported when they don’t', async () => {

@@ -13,7 +13,7 @@ const ROWS = {
   wait: '`until`, `waitForPort`',
   download: '`fetchFile`',
   message: '`debug`, `fail`',
-  handler: 'handlers',
+  handler: 'handlers with a script, such as `restart`',
   flush: '`flushHandlers`',
   confirm: 'the test login at the end of `confirmed`',
   inProcess: 'edits to the inventory file, as in `scale-out.ts`',

@@ -33,7 +33,7 @@ import { addedLines, lostLines, successorsOf } from './lost-lines.ts';
 export interface EditedFile extends Attributes, BackupLocation {
   /** Absolute path; a symbolic link is followed. */
   readonly path: string;
-  /** `true` never shows the file's content, and keeps no copy for `undo`. `false` shows the old text of a private file. */
+  /** `true` never shows the file's content, and keeps no copy for `undo`. `false` shows the old text of a private file. Default: unset, which hides a private file's old values. */
   readonly secret?: boolean | undefined;
   /** Checks the new file before it is installed; see the `file` task. */
   readonly validate?: Validate | undefined;

@@ -44,7 +44,7 @@ export interface FileOptions extends Attributes, BackupLocation {
   readonly follow?: boolean | undefined;
   /** If false, an existing file keeps its content, owner and mode. Default `true`. */
   readonly update?: boolean | undefined;
-  /** `true` never shows the content, and keeps no copy for `undo`. `false` shows the old text of a private file. A Secret is always hidden. */
+  /** `true` never shows the content, and keeps no copy for `undo`. `false` shows the old text of a private file. A Secret is always hidden. Default: unset, which hides a private file's old values. */
   readonly secret?: boolean | undefined;
   /**
    * Filters the old and new content before a diff is shown, for example to mask passwords.
