@@ -34,7 +34,7 @@ describe('the page about patterns', () => {
 
 describe('the page about templates', () => {
   it('lists all filters and tests', () => {
-    const text = readFileSync(join(packageRoot, 'docs', 'guide/templates.md'), 'utf8');
+    const text = readFileSync(join(packageRoot, 'docs', 'reference/jinja.md'), 'utf8');
     const listed = (what: string) =>
       [...(new RegExp(`^\\| ${what} \\| (.*)$`, 'm').exec(text)?.[1] ?? '').matchAll(/`(\w+)`/g)].map(
         ([, name = '']) => name,

@@ -63,7 +63,7 @@ const REASONS: readonly Reason[] = [
   {
     names: OTHER_FACTS,
     is: 'is a fact that ts-play does not read',
-    why: 'docs/guide/templates.md lists the facts',
+    why: 'docs/reference/jinja.md lists the facts',
     next: 'set it as a variable, or read it with defineFact in a step of a role',
   },
 ];
