@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageRoot } from '../../lib/util/package.ts';
+import { Workplace } from '../cli/command.ts';
+import { manual } from '../support/manual.ts';
+
+const { buildRelease } = await import(join(packageRoot, 'spec/compat/release.mjs'));
+
+/** The commit of 0.2.3. */
+const OLD = '76c2a492';
+
+/** Builds the old release, and installs packages from the npm registry. */
+describe('the commands of docs/upgrading.md, in projects from the init of 0.2.3 @full', function () {
+  this.timeout('20m');
+  const place = new Workplace();
+  const read = (path: string) => readFileSync(place.path(path), 'utf8');
+  const { version } = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8'));
+  let oldCommand: string;
+
+  before(() => {
+    oldCommand = `${process.execPath} ${buildRelease(OLD)}/lib/bin.mjs`;
+    execFileSync('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', place.folder], {
+      cwd: packageRoot,
+    });
+  });
+  after(() => place.dispose());
+
+  function shell(directory: string, script: string): string {
+    const { options } = place.commandLine();
+    const { status, stdout } = spawnSync('sh', ['-euc', `exec 2>&1\n${script}`], {
+      cwd: place.path(directory),
+      env: { ...options.env, TS_PLAY_UNDO: place.path('undo'), npm_config_yes: 'true' },
+      encoding: 'utf8',
+    });
+    assert.equal(status, 0, `${script}\n${stdout}`);
+    return stdout;
+  }
+
+  function block(heading: string, language: string): string {
+    const found = new RegExp(`^\`\`\`${language}\n(.*?)\n\`\`\``, 'ms').exec(manual('upgrading.md', heading));
+    return found?.[1] ?? assert.fail(`"${heading}" has no ${language} block`);
+  }
+
+  function replacePackage(project: string): void {
+    const tarball = `ts-play-${version}.tgz`;
+    const output = shell(project, block('Replace the package', 'sh').replace('URL', place.path(tarball)));
+    assert.match(output, /^0\.2\.3\n[\s\S]*no errors in site\.ts/);
+    assert.deepEqual(readdirSync(place.path(`${project}/vendor`)), [tarball]);
+    // The committed files must be enough for another machine.
+    assert.equal(shell(project, 'npm ci >/dev/null; npx ts-play --version'), `${version}\n`);
+  }
+
+  it('upgrade a playbook, which changes nothing at the newest level, and can undo its old run', () => {
+    shell('', `${oldCommand} init site`);
+    place.write({ 'site/group_vars/web.yml': `greeting_path: ${place.path('greeting.txt')}\n` });
+    assert.match(shell('site', 'npm install; npx ts-play site.ts'), /1 changed/);
+    replacePackage('site');
+
+    shell('site', block('Raise `strict`', 'sh'));
+    const level = block('Raise `strict`', 'js');
+    shell('', 'site/node_modules/.bin/ts-play init newest');
+    assert.ok(read('newest/ts-play.config.ts').includes(level), 'the page names the level that init writes');
+    const config = read('site/ts-play.config.ts');
+    assert.match(config, /strict: 2,/);
+    place.write({ 'site/ts-play.config.ts': config.replace('strict: 2,', level) });
+    assert.match(shell('site', 'npm test; npx ts-play site.ts'), /1 host, nothing changed/);
+    shell('site', 'npx ts-play undo --yes; test ! -e ../greeting.txt');
+  });
+
+  it('upgrade a cluster project, whose older defaults lint lists until they are raised', () => {
+    const hosts = '--brokers mq1,mq2,mq3 --proxies mq1,mq2 --vip 192.0.2.200/24';
+    shell('', `${oldCommand} init cluster --template rabbitmq ${hosts}; cd cluster; npm install`);
+    replacePackage('cluster');
+
+    const lint = () => shell('cluster', block('Raise `rabbit_defaults`', 'sh'));
+    assert.match(
+      lint(),
+      /haproxy_reload_failover[\s\S]*\[defaults-old\]|\[defaults-old\][\s\S]*haproxy_reload_failover/,
+    );
+    place.write({ 'cluster/group_vars/all/defaults.yml': block('Raise `rabbit_defaults`', 'yaml') });
+    assert.doesNotMatch(lint(), /defaults-old/);
+    shell('cluster', 'npm run check');
+  });
+});
