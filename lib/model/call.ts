@@ -15,6 +15,8 @@ export interface Call<Change> {
   readonly item: unknown;
   /** Whether the controller must see its answer before another call begins. */
   readonly isLast: boolean;
+  /** Whether it has the argument `state: absent`. */
+  readonly isRemoval?: boolean;
   script(items: readonly unknown[], mode: CallMode): Script;
   read(answer: string, isCheck: boolean): Called<Change>;
   /** What `withResult` gets as `data`. */
@@ -44,6 +46,8 @@ export interface CallHost {
 /** @internal What a call has done, or would do. */
 export interface Called<Change> {
   readonly reply: Reply;
+  /** In check mode with diffs: its arguments, with the confidential values masked. */
+  readonly arguments?: Readonly<Record<string, unknown>> | undefined;
   /** Each has `what: 'run'` and no other words, so that a plan can allow the call before its answer is known. */
   readonly changes: readonly Change[];
   readonly failure?: { readonly what: string; readonly why: string; readonly next?: string | undefined };

@@ -9,6 +9,8 @@ export interface Progress {
   show?(text: string): void;
   /** In check mode: the change that the task would make. */
   predicted?(assessment: Assessment): void;
+  /** In check mode: the arguments of a call that may be shown. */
+  called?(args: Readonly<Record<string, unknown>>): void;
   applying(record?: RecordPlace): void;
   /** The apply ended. `done` comes later, because the task may have to be applied again. */
   applied(): void;

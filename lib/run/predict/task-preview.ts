@@ -2,6 +2,7 @@
 
 import { inspect } from 'node:util';
 import { argumentsOf } from '../../model/arguments/arguments-of.ts';
+import { isRescue } from '../../model/flow/block.ts';
 import { isHandlerTask, tasksOfHandler } from '../../model/handler.ts';
 import { isPlainObject } from '../../model/mistakes/unknown-keys.ts';
 import type { Assessment, Task } from '../../model/task.ts';
@@ -15,6 +16,13 @@ import { callerFile } from '../../util/stack.ts';
 import { MAX_LINES } from '../../util/text/diff.ts';
 import { applyOf } from './basis.ts';
 
+interface Setting {
+  readonly isSelfContained?: boolean | undefined;
+  readonly user: string | undefined;
+  /** Only an Ansible module knows which of its arguments are secret, so they come from its answer. */
+  readonly callArguments?: Readonly<Record<string, unknown>> | undefined;
+}
+
 /**
  * The arguments and scripts that neither the title nor the diff shows.
  * @param assessment missing if check mode could not assess the task
@@ -23,16 +31,15 @@ export function taskPreview(
   task: Task,
   diff: string,
   assessment: Assessment | undefined,
-  {
-    isSelfContained,
-    user,
-  }: { readonly isSelfContained?: boolean | undefined; readonly user: string | undefined },
+  { isSelfContained, user, callArguments }: Setting,
 ): string {
   const isScript = hasTrait(task, 'runsScript') || isHandlerTask(task);
-  // Only an Ansible module knows which of its arguments are secret. The task types of a self-contained role describe their changes.
-  if (task.call || task.say || (isSelfContained && !isScript)) return '';
+  if (task.call && !callArguments)
+    return isRescue(task) ? field('arguments', '(hidden until the module runs)') : '';
+  // The task types of a self-contained role describe their changes.
+  if (task.say || (isSelfContained && !isScript)) return '';
   if (tasksOfHandler(task) || hasTrait(task, 'isBookkeeping')) return '';
-  const { ...fields }: Record<string, unknown> = argumentsOf(task);
+  const { ...fields }: Record<string, unknown> = callArguments ?? argumentsOf(task);
   if (fields['secret'] === true) return field('arguments', MASK);
   const isDiffWhole = diff !== '' && diff.split('\n').length <= MAX_LINES;
   if (hasTrait(task, 'writesFile')) fields['content'] = isDiffWhole ? undefined : contentOf(task);

@@ -28,11 +28,12 @@ export function taskEvents(
   userOf?: () => string | undefined,
 ): Progress {
   const { emit, ids, options } = running;
+  const label = options.check && task.call?.isRemoval ? `${task.title} (state: absent)` : task.label;
   const newRef = (): TaskRef => ({
     id: `${of.play}/${++ids.last}`,
     ...of,
     task: shownTitle(task),
-    ...(task.label && { label: shownTitle({ ...task, title: task.label }) }),
+    ...(label && { label: shownTitle({ ...task, title: label }) }),
   });
   let current: TaskRef | undefined = isOnceBarrier(task) ? undefined : newRef();
   const ref = (): TaskRef => {
@@ -42,6 +43,7 @@ export function taskEvents(
     return current;
   };
   let predicted: Assessment | undefined;
+  let callArguments: Readonly<Record<string, unknown>> | undefined;
   const forReview = ({ status, dependsOn }: TaskOutcome, diff = '') => {
     const { diffScripts = Number(options.strict) >= 3, drift, basis } = options;
     // A command that reports no change is skipped in check mode, and a rescue runs only after a failure.
@@ -53,12 +55,15 @@ export function taskEvents(
       diffScripts &&
       mayRun &&
       plannedStep?.selected(task) &&
-      taskPreview(task, diff, predicted, { ...plannedStep, user: userOf?.() });
+      taskPreview(task, diff, predicted, { ...plannedStep, user: userOf?.(), callArguments });
     return { ...(preview && { preview }), ...(basis && { inputs: Reflect.get(options, INPUTS)?.(task) }) };
   };
   return {
     predicted(assessment) {
       predicted = assessment;
+    },
+    called(args) {
+      callArguments = args;
     },
     show(text) {
       const { play, role, host } = of;

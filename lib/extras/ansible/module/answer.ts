@@ -2,10 +2,14 @@ import type { Called } from '../../../model/call.ts';
 import type { Change } from '../../../model/task.ts';
 import { splitLines } from '../../../template/filters/text-filters.ts';
 import { isMap } from '../../../util/kinds.ts';
+import { MASK } from '../../../util/secrets/conversions.ts';
 import { changesOf } from './diffs.ts';
 import { failureOf, messageOf } from './failure.ts';
 import type { Answer, ModuleResult, Verdicts } from './result.ts';
 import type { Item } from './script.ts';
+
+/** Ansible's replacement for a value with `no_log`, and the password in a URL. */
+const HIDDEN = /VALUE_SPECIFIED_IN_NO_LOG_PARAMETER|(?<=:\/\/[^\s"\\/:]*:)(?:[^\s"\\/]|\\.)+(?=@)/g;
 
 /** What a task makes of its module's answer. @param subject names a diff that has no header */
 export function readAnswer(
@@ -19,7 +23,7 @@ export function readAnswer(
   }: Pick<Item, 'secrets'> & Verdicts<ModuleResult> & { readonly subject: string },
 ): Called<Change> {
   const answer = withSecrets(text, secrets);
-  const given = resultOf(answer);
+  const { ts_play_arguments: shown, ...given } = resultOf(answer);
   const isSkipped = Boolean(given.skipped) && !given.failed;
   const judge = (verdict: Verdicts<ModuleResult>['changedWhen'], usual: boolean) =>
     answer.result && !isSkipped
@@ -43,6 +47,7 @@ export function readAnswer(
   const reason = messageOf(given.msg) || 'the module skipped the task';
   return {
     reply,
+    arguments: isMap(shown) ? JSON.parse(JSON.stringify(shown).replaceAll(HIDDEN, MASK)) : undefined,
     changes: result.changed ? changesOf(given['diff'], subject, secrets.length > 0) : [],
     ...(result.failed && { failure, isUnstarted: answer.problem !== undefined }),
     skipped: isSkipped

@@ -75,10 +75,12 @@ const make = defineTask<Want, undefined>({
   call(want) {
     const { name, args, python = '', changedWhen, failedWhen } = want;
     const item = itemOf(want);
+    const isAbsent = (key: string) => args[key] === 'absent';
     const reading = { ...item, subject: subjectOf(args) || name, changedWhen, failedWhen };
     return {
       group: `ansibleModule ${JSON.stringify([python, item.startEnv])}`,
       item,
+      isRemoval: ['state', item.module.options?.['state']?.aliases ?? []].flat().some(isAbsent),
       // The host can't know whether these fail.
       isLast: typeof changedWhen === 'function' || failedWhen !== undefined,
       script: (items, mode) => modulesScript(items as readonly Item[], mode),

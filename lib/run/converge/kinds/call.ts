@@ -32,6 +32,7 @@ export const call: Runner<'call'> = {
   async predict(entry, step) {
     const { task } = entry;
     const result = await check(entry, step, () => true);
+    if (result.arguments) entry.progress.called?.(result.arguments);
     if (result.skipped !== undefined) return step.prediction.unknown(task, result.skipped);
     if (result.changes.length === 0) return step.prediction.unchanged(task);
     return step.prediction.changed(task, result, step.basis?.(sentOf(entry).assessment, task));
