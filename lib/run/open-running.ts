@@ -19,6 +19,7 @@ import { runTags } from './prepare/steps/unknown-tags.ts';
 import { Pool, type PoolOptions } from './schedule/hosts/pool.ts';
 import { onceRecords } from './schedule/once-records.ts';
 import type { Running } from './schedule/running.ts';
+import { unseenFollowUps } from './schedule/unseen-follow-ups.ts';
 
 /** What an executor adds that runs only a part of a run in this process. */
 export type RunHooks = Pick<PoolOptions, 'onSession' | 'beforeChange'> & {
@@ -46,6 +47,8 @@ export async function closeRunning(running: Running, isComplete = false): Promis
   const hasSeenAll = isComplete && roles.length + tags.length + skipTags.length === 0;
   try {
     running.pool.orphans.warn(running.emit, drift, hasSeenAll ? runName(running) : undefined);
+    const unseen = unseenFollowUps();
+    if (unseen) running.emit({ type: 'warning', code: 'unseen-follow-up', text: unseen });
     reportLateWarnings((text, code) => running.emit({ type: 'warning', code, text }));
     if (running.loginRisks.size > 0 && !running.options.signal?.aborted)
       await (await import('./schedule/hosts/lock-outs.ts')).warnOfLockOuts(running);

@@ -10,6 +10,7 @@ export type LateCode =
   | 'ignored-config'
   | 'jinja-in-text'
   | 'missing-key'
+  | 'ported-role'
   | 'printed-secret'
   | 'script-quoting'
   | 'secret-as-text'

@@ -196,6 +196,12 @@ const RULES = {
     declaration: 'to roll back that run, add it to your command',
     reportedAs: 'role',
   },
+  'ported-role': {
+    level: 4,
+    cause: 'Ansible loads a role that has an `index.ts` and no YAML tasks, and so skips its work.',
+    declaration:
+      'restore its tasks, or run it in a typed play and remove it from the YAML; if Ansible needs only its variables or handlers, put "- meta: noop" in its tasks/main.yml',
+  },
 } satisfies Readonly<Record<string, Rule>>;
 
 /** Programs select warnings by their code, so a released code never changes. */
@@ -262,6 +268,7 @@ export const WARNING_CODES = {
   'unknown-start-task': { cause: 'No task matches `--start-at-task`.' },
   'unknown-tag': { cause: 'No task has a tag that `--tags` or `--skip-tags` names.' },
   'unreachable-not-fatal': { cause: 'A play continues although a host is unreachable.' },
+  'unseen-follow-up': { cause: '`--tags` has left out a `withResult` with unknown follow-up tasks.' },
   'variable-value': { cause: 'YAML reads a value as a number that differs from its text.' },
   'waiting-for-lock': { cause: 'The run waits for a lock that another run holds.' },
   'wrong-expectation': { cause: 'The function `expects` of a task type has accepted a wrong state.' },

@@ -11,6 +11,7 @@ import { checkAllow, strictly } from '../../model/results/strict.ts';
 import { type CodedWarn, withCode } from '../../model/results/warning.ts';
 import type { RoleUse } from '../../model/role.ts';
 import { asInputError, inputError, type PlayError } from '../../util/errors.ts';
+import { reportLateWarnings } from '../../util/late-warnings.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { RunOptions, Selection } from '../options.ts';
@@ -153,6 +154,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       checkExternalRoles(selected, inventory.playbookFolder, isSet),
     ) ?? [])
       warn(text, 'ansible');
+    if (selected.some((use) => use.foreign)) reportLateWarnings(strictly(warn, false, play.play));
     for (const { use, vars, usesFacts } of play.roles)
       try {
         const group = (name: string) => views.group(name, strictly(warn, false, use));

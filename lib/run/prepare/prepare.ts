@@ -12,6 +12,7 @@ import { watchReads } from '../../model/vars/read-rules.ts';
 import { UnsetSecret } from '../../model/vars/unset-secret.ts';
 import { inputError } from '../../util/errors.ts';
 import { interruptible } from '../../util/interrupt.ts';
+import { reportLateWarnings } from '../../util/late-warnings.ts';
 import { Mistakes, validateAll } from '../../util/mistakes.ts';
 import { plainValues } from '../../util/secrets/plain-values.ts';
 import { runRedactor } from '../../util/secrets/redact.ts';
@@ -105,11 +106,10 @@ export async function prepareRun(
   watchReads(!isList && given.strict);
   const warnings = new Warnings();
   const warn = warnings.add;
-  const { playbook, inventory } = await withExternalPlays(
-    checkPlaybookOptions(written, withCode(warn, 'arguments'), given.inventory.playbookFolder),
-    given,
-    withCode(warn, 'ansible'),
-  );
+  const own = checkPlaybookOptions(written, withCode(warn, 'arguments'), given.inventory.playbookFolder);
+  const { playbook, inventory } = await withExternalPlays(own, given, withCode(warn, 'ansible'));
+  // What Ansible has found in its playbooks may stop the run.
+  if (playbook !== own) reportLateWarnings(warn);
   const extra = given.extraVars ?? noExtraVars;
   const mistakes = new Mistakes();
   mistakes.attempt(() => refuseUnknownExtraVars(requested, playbook, given.inventory, extra));
@@ -145,7 +145,7 @@ export async function prepareRun(
     roles.flatMap((role) =>
       [...role.vars.values()]
         .map(declaredVars)
-        .map((own) => (role.usesFacts ? withoutTemplates(own as Vars) : own)),
+        .map((each) => (role.usesFacts ? withoutTemplates(each as Vars) : each)),
     ),
   );
   for (const secret of secretsIn([vars, options.password]))

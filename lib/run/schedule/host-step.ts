@@ -32,6 +32,7 @@ import { pruneContext } from './prune-context.ts';
 import { stepHook } from './step-hook.ts';
 import { shownTitle, taskEvents } from './task-events.ts';
 import { originOf } from './task-origin.ts';
+import { noteUnseenFollowUps } from './unseen-follow-ups.ts';
 
 /** Runs the tasks of one step on one host. @returns false if the host failed */
 export async function runHostStep(
@@ -68,6 +69,7 @@ export async function runHostStep(
   const once = onceTasks(host.name, laid, batch, sources);
   sources.begin(tasks.filter(isSelected));
   select(tasks);
+  noteUnseenFollowUps(tasks, plannedStep);
   const isInProcess = isInProcessPlay(play.play) && tasks.every(isInProcessTask);
   let shell = isInProcess ? noShell : await shells.forTasks(host.name, selected);
   const shown = { ...of, ...placeOf(plannedStep) };

@@ -11,6 +11,7 @@ import { inputError, type Place } from '../../../util/errors.ts';
 import { Secret, secretsIn } from '../../../util/secrets/secret.ts';
 import { workingDirectory } from '../../../util/working-directory.ts';
 import { projectFolders } from '../catalog/folders.ts';
+import { reportPortedRole } from './ported-roles.ts';
 import { missingHandlers, outlineOf } from './role-outline.ts';
 import type { AnsibleRole } from './run-roles.ts';
 import { nothing, standIn } from './stand-in.ts';
@@ -137,7 +138,11 @@ function checkRoles(roles: readonly AnsibleRole[], playbookFolder: string | unde
         next: 'correct the path',
       });
   }
-  const empty = roles.filter((role) => outlineOf(role, playbookFolder).tasks.length === 0);
+  const empty = roles.filter((role) => {
+    const { tasks, handlers = [], ported = [], variables = [] } = outlineOf(role, playbookFolder);
+    for (const entry of ported) reportPortedRole(entry);
+    return [...tasks, ...handlers, ...ported, ...variables].length === 0;
+  });
   return [...empty.map(({ name }) => `the role ${name} has no tasks for Ansible`), ...missingHandlers(roles)];
 }
 

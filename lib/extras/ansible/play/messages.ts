@@ -112,6 +112,7 @@ export type Message =
   | PauseMessage
   | EndMessage
   | { readonly type: 'setup' }
+  | { readonly type: 'ported'; readonly entry: string }
   | { readonly type: 'inventory' }
   | { readonly type: 'mask'; readonly texts: readonly string[]; readonly kept?: readonly string[] }
   | { readonly type: 'prompt'; readonly question: string; readonly isPrivate: boolean }

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { basename, isAbsolute, join, resolve } from 'node:path';
 import { inputError, type Place, type PlayError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
@@ -13,6 +12,8 @@ export interface Outline {
   readonly hasIncludes: boolean;
   /** The names in its `defaults`, `vars` and `set_fact` tasks. */
   readonly variables?: readonly string[];
+  /** The entry files of the ported roles that it loads, which may include itself. */
+  readonly ported?: readonly string[] | undefined;
   readonly notifies?: readonly string[];
   /** All names by which its handlers can be notified. Undefined if they are unknown. */
   readonly handlers?: readonly string[];
@@ -27,7 +28,7 @@ export interface RoleSearch {
   readonly place: Place;
 }
 
-interface Refusal {
+interface Refusal extends Pick<Outline, 'ported'> {
   readonly error: string;
   readonly paths: readonly string[];
 }
@@ -59,10 +60,10 @@ export function missingHandlers(roles: readonly RoleSearch[]): readonly string[]
 }
 
 function read({ name, folders, place }: RoleSearch, basedir: string): Outline {
-  const key = ['role', 3, name, basedir, surroundings(folders)];
+  const key = ['role', 4, name, basedir, surroundings(folders)];
   const stored = recall<Outline>(key);
   if (stored) return stored;
-  const script = readFileSync(join(pythonFolder(), 'role_outline.py'), 'utf8');
+  const script = `sys.dont_write_bytecode = True\nsys.path.append(${JSON.stringify(pythonFolder())})\nfrom role_outline import answer`;
   const paths = folders.map((folder) => join(folder, 'roles'));
   const answer = askAnsible(script, { name, paths, basedir }, folders) as
     | Refusal
@@ -71,7 +72,8 @@ function read({ name, folders, place }: RoleSearch, basedir: string): Outline {
     const { watched, ...value } = answer;
     return store(key, { value, watched });
   }
-  if (/no vault secrets|attempt to use undecryptable|is undefined/i.test(answer.error)) return UNREAD;
+  if (/no vault secrets|vault password must be|attempt to use undecryptable|is undefined/i.test(answer.error))
+    return { ...UNREAD, ported: answer.ported };
   throw refusal(name, answer, place);
 }
 

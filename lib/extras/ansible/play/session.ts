@@ -8,6 +8,7 @@ import { withSecrets } from '../../../util/secrets/slow-secrets.ts';
 import { taggedSecret } from '../../../vault/tags.ts';
 import { maskLines, maskText } from './masking.ts';
 import type { EndMessage, Message, PauseMessage, PlayMessage } from './messages.ts';
+import { reportPortedRole } from './ported-roles.ts';
 import { runAnsible } from './process.ts';
 import { optionsOf, setupOf, translatedInventory } from './setup.ts';
 import { YamlWriter } from './yaml.ts';
@@ -132,6 +133,9 @@ export class AnsibleSession {
         if (message.isPrivate) runRedactor().learn(answer);
         return { answer };
       }
+      case 'ported':
+        reportPortedRole(message.entry, (this.#roles ?? this.#listener) !== undefined);
+        return {};
       case 'hide':
         for (const value of message.values) runRedactor().learn(value);
         return {};

@@ -5,17 +5,12 @@ from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
-from ansible.playbook.block import Block
 from ansible.playbook.play import Play
+from ansible.playbook.role import Role
 from ansible.vars.manager import VariableManager
-
-
-def tasks_in(blocks):
-    for each in blocks:
-        if isinstance(each, Block):
-            yield from tasks_in([*each.block, *each.rescue, *each.always])
-        elif not each.implicit:
-            yield each
+from ts_play_hooks import wrap
+from ts_play_outline import tasks_in
+from ts_play_ported import load_includes, watch_roles
 
 
 def as_list(value):
@@ -31,6 +26,20 @@ def files_of(role):
 
 
 def answer(given):
+    loaded, ported, errors = [], [], []
+    watch_roles(ported.append)
+
+    @wrap(Role, '_load_role_yaml')
+    def load_yaml(original, role, subdir, *args, **kwargs):
+        """An encrypted file must not hide the dependencies and the other files."""
+        loaded.append(role)
+        try:
+            return original(role, subdir, *args, **kwargs)
+        except AnsibleError as error:
+            if subdir not in ('defaults', 'vars'):
+                raise
+            errors.append(str(error))
+
     constants.DEFAULT_ROLES_PATH = [*given['paths'], *constants.DEFAULT_ROLES_PATH]
     data = DataLoader()
     data.set_basedir(given['basedir'])
@@ -40,9 +49,13 @@ def answer(given):
         tasks = list(tasks_in(play.compile()))
         handlers = list(tasks_in(play.compile_roles_handlers() + play.handlers))
     except AnsibleError as error:
-        return {'error': str(error), 'paths': constants.DEFAULT_ROLES_PATH}
+        return {'error': [*errors, str(error)][0], 'paths': constants.DEFAULT_ROLES_PATH, 'ported': ported}
     top = play.get_roles()[0]
-    roles = [each for role in play.get_roles() for each in (role, *role.get_all_dependencies())]
+    roles = [each for role in play.get_roles() for each in (*role.get_all_dependencies(), role)]
+    error = errors[:1]
+    load_includes(play, set())
+    if error:
+        return {'error': error[0], 'paths': constants.DEFAULT_ROLES_PATH, 'ported': ported}
 
     def title(task):
         own = task.name or task.action
@@ -51,6 +64,7 @@ def answer(given):
     return {
         'tasks': [{'title': title(task), 'tags': [str(tag) for tag in task.tags]} for task in tasks],
         'hasIncludes': any(task.action.split('.')[-1].startswith(('include_t', 'include_r')) for task in tasks),
+        'ported': ported,
         'variables': [
             *(str(name) for role in roles for name in (*role.get_default_vars(), *role.get_vars())),
             *(str(name) for task in tasks if task.action.split('.')[-1] == 'set_fact' for name in task.args),
@@ -60,7 +74,7 @@ def answer(given):
         'watched': [
             *data._FILE_CACHE,
             *([constants.CONFIG_FILE] if constants.CONFIG_FILE else []),
-            *(os.path.join(path, role.get_name()) for path in constants.DEFAULT_ROLES_PATH for role in roles),
-            *(file for role in roles for file in files_of(role)),
+            *(os.path.join(path, role.get_name()) for path in constants.DEFAULT_ROLES_PATH for role in loaded),
+            *(file for role in {each._role_path: each for each in loaded}.values() for file in files_of(role)),
         ],
     }
