@@ -18,10 +18,21 @@ export interface External {
   readonly program: string;
   /** Checks all its roles of one play, before any host is contacted. @returns warnings @throws PlayError `input` */
   check(roles: readonly External[], playbookFolder: string | undefined): readonly string[];
-  /** The names of the variables that the role sets. Call it after `check`. */
+  /** The names of the variables that the playbook gives to the role. */
   variables?(): readonly string[];
+  /** The variables of the role and its dependencies, lowest precedence first. */
+  definitions?(playbookFolder: string | undefined): readonly Definitions[];
   /** Never called on trial. If it throws, all its hosts fail. */
   run(job: RolesJob): Promise<void>;
+}
+
+/** A file of variables in a role of another program, or what the role's tasks set. */
+export interface Definitions {
+  readonly role: string;
+  readonly kind: 'defaults' | 'vars' | 'set_fact';
+  readonly file: string;
+  /** Null if the file is encrypted. */
+  readonly names: readonly string[] | null;
 }
 
 /** The key `foreignPlaybook` of a placeholder among the plays. The preparation of a run replaces it with the playbook's plays. */

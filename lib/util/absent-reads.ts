@@ -20,6 +20,11 @@ export function watchAbsentReads(map: object, listener: Listener): void {
   watched.listeners.set(Object.setPrototypeOf(map, watched.prototype), listener);
 }
 
+/** For code that tests whether the map has a key, instead of reading it. */
+export function reportAbsentRead(map: object, key: string): void {
+  watched.listeners.get(map)?.(key);
+}
+
 /** Gives the copy of a map the listener of the original, if it has one. */
 export function watchLike<T>(original: object, copy: T): T {
   const listener = watched.listeners.get(original);

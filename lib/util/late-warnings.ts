@@ -15,6 +15,7 @@ export type LateCode =
   | 'script-quoting'
   | 'secret-as-text'
   | 'undefined-in-text'
+  | 'unseen-variable'
   | 'unset-secret';
 
 /** Each map has the codes of the warnings, by their texts. */

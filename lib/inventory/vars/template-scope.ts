@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { isUndefinedError } from '../../template/errors.ts';
 import type { Scope } from '../../template/scope.ts';
 import { LazyMap, Undefined } from '../../template/values.ts';
+import { reportAbsentRead } from '../../util/absent-reads.ts';
 import type { Place } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { absolutePath, processPath } from '../../util/working-directory.ts';
@@ -105,6 +106,7 @@ function readName(
   if (scope?.folders && name === 'item') return undefined;
   const refusal = unavailable(name);
   if (refusal !== undefined) throw refusal;
+  reportAbsentRead(vars, name);
   return undefined;
 }
 

@@ -1,4 +1,5 @@
 import { isTemplate } from '../../template/template.ts';
+import { watchLike } from '../../util/absent-reads.ts';
 import type { Place } from '../../util/errors.ts';
 import type { Inventory, InventoryHost, Value, Vars } from '../inventory.ts';
 import { getters, hosts, isTemplateRefusal, read, type Slot, templatesIn } from './evaluation.ts';
@@ -74,7 +75,7 @@ export function overlay(vars: Vars, over: Vars): Vars {
   const before = overlays.get(vars)?.get(over);
   if (before !== undefined) return before;
   const both = { ...Object.getOwnPropertyDescriptors(vars), ...Object.getOwnPropertyDescriptors(over) };
-  const merged: Vars = Object.defineProperties({}, both);
+  const merged: Vars = watchLike(over, watchLike(vars, Object.defineProperties({}, both)));
   templated.add(merged);
   const scope = hosts.get(vars) ?? hosts.get(over);
   if (scope !== undefined) hosts.set(merged, scope);
@@ -102,7 +103,7 @@ export function mappedVars(
   if (names.length === 0) return vars;
   for (const name of names)
     slots[name] = { get: () => convert(vars[name]), enumerable: true, configurable: true };
-  const mapped: Vars = Object.defineProperties({}, slots);
+  const mapped: Vars = watchLike(vars, Object.defineProperties({}, slots));
   templated.add(mapped);
   return mapped;
 }

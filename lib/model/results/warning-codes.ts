@@ -202,6 +202,13 @@ const RULES = {
     declaration:
       'restore its tasks, or run it in a typed play and remove it from the YAML; if Ansible needs only its variables or handlers, put "- meta: noop" in its tasks/main.yml',
   },
+  'unseen-variable': {
+    level: 4,
+    cause:
+      'A typed task or template reads a variable that only an Ansible role of its play defines. At this level, it sees the `defaults` and `vars` of that role, and only a variable of `set_fact` stops the run.',
+    declaration:
+      "set it in the inventory; if it may be unset, give the play or role allow: ['unseen-variable']",
+  },
 } satisfies Readonly<Record<string, Rule>>;
 
 /** Programs select warnings by their code, so a released code never changes. */

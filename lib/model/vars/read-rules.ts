@@ -5,11 +5,16 @@ import { perRun } from '../../util/run-scope.ts';
 import { strictError } from '../results/strict.ts';
 import { isFatal, type StrictCode, type Strictness, withDeclaration } from '../results/warning-codes.ts';
 
-const reads = perRun(() => ({ strict: false as Strictness }));
+const reads = perRun(() => ({ strict: false as Strictness, level: false as Strictness }));
 
-/** Sets the level of the current run. */
-export function watchReads(strict: Strictness = false): void {
-  reads().strict = strict;
+/** Sets the level of the current run. A list stops at no rule. */
+export function watchReads(level: Strictness = false, isList = false): void {
+  Object.assign(reads(), { level, strict: !isList && level });
+}
+
+/** Whether the current run or list has the level of a rule. */
+export function hasLevelOf(code: StrictCode): boolean {
+  return isFatal(code, reads().level);
 }
 
 /** Whether the current run stops at a rule. */

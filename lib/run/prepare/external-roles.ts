@@ -1,4 +1,5 @@
 import type { RoleUse } from '../../model/role.ts';
+import { hasLevelOf } from '../../model/vars/read-rules.ts';
 import { namesOf } from './vars/vars.ts';
 
 /**
@@ -16,7 +17,10 @@ export function checkExternalRoles(
   const warnings = [...(all[0]?.check(all, playbookFolder) ?? [])];
   for (const { name, foreign: external } of uses) {
     if (external === undefined) continue;
-    const variables = [...new Set(external.variables?.())];
+    const unseen = (external.definitions?.(playbookFolder) ?? []).flatMap(
+      ({ kind, names }) => ((kind === 'set_fact' || !hasLevelOf('unseen-variable')) && names) || [],
+    );
+    const variables = [...new Set([...(external.variables?.() ?? []), ...unseen])];
     for (const use of uses) {
       const declared = namesOf(use);
       const shared = variables.filter(

@@ -103,7 +103,7 @@ export async function prepareRun(
     requested,
     asked.drift ? { ...asked, check: true } : asked,
   );
-  watchReads(!isList && given.strict);
+  watchReads(given.strict, isList);
   const warnings = new Warnings();
   const warn = warnings.add;
   const own = checkPlaybookOptions(written, withCode(warn, 'arguments'), given.inventory.playbookFolder);

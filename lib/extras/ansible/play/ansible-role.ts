@@ -12,7 +12,7 @@ import { Secret, secretsIn } from '../../../util/secrets/secret.ts';
 import { workingDirectory } from '../../../util/working-directory.ts';
 import { projectFolders } from '../catalog/folders.ts';
 import { reportPortedRole } from './ported-roles.ts';
-import { missingHandlers, outlineOf } from './role-outline.ts';
+import { definitionsOf, missingHandlers, outlineOf } from './role-outline.ts';
 import type { AnsibleRole } from './run-roles.ts';
 import { nothing, standIn } from './stand-in.ts';
 
@@ -76,7 +76,8 @@ export function ansibleRole(name: string, options: AnsibleRoleOptions = {}): Rol
     condition: typeof when === 'string' ? when : when !== true,
     become: options.as ?? options.become,
     check: (all, playbookFolder) => checkRoles(all as readonly AnsibleRole[], playbookFolder),
-    variables: () => [...Object.keys(vars), ...(outlineOf(role).variables ?? [])],
+    variables: () => Object.keys(vars),
+    definitions: (playbookFolder) => definitionsOf(role, playbookFolder),
     run: async (job) => (await import('./run-roles.ts')).runRoles(job),
   };
   return asRoleUse({
@@ -139,9 +140,9 @@ function checkRoles(roles: readonly AnsibleRole[], playbookFolder: string | unde
       });
   }
   const empty = roles.filter((role) => {
-    const { tasks, handlers = [], ported = [], variables = [] } = outlineOf(role, playbookFolder);
+    const { tasks, handlers = [], ported = [], definitions = [] } = outlineOf(role, playbookFolder);
     for (const entry of ported) reportPortedRole(entry);
-    return [...tasks, ...handlers, ...ported, ...variables].length === 0;
+    return [...tasks, ...handlers, ...ported, ...definitions.flatMap(({ names }) => names)].length === 0;
   });
   return [...empty.map(({ name }) => `the role ${name} has no tasks for Ansible`), ...missingHandlers(roles)];
 }

@@ -1,5 +1,8 @@
 import { basename, isAbsolute, join, resolve } from 'node:path';
+import type { Definitions } from '../../../model/external.ts';
 import { inputError, type Place, type PlayError } from '../../../util/errors.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
+import { orUndefined } from '../../../util/or-undefined.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { recall, store } from '../catalog/cache.ts';
 import { askAnsible, surroundings } from '../catalog/python.ts';
@@ -10,8 +13,7 @@ export interface Outline {
   readonly tasks: readonly { readonly title: string; readonly tags: readonly string[] }[];
   /** Whether a run may find further tasks. */
   readonly hasIncludes: boolean;
-  /** The names in its `defaults`, `vars` and `set_fact` tasks. */
-  readonly variables?: readonly string[];
+  readonly definitions?: readonly Definitions[] | undefined;
   /** The entry files of the ported roles that it loads, which may include itself. */
   readonly ported?: readonly string[] | undefined;
   readonly notifies?: readonly string[];
@@ -28,7 +30,7 @@ export interface RoleSearch {
   readonly place: Place;
 }
 
-interface Refusal extends Pick<Outline, 'ported'> {
+interface Refusal extends Pick<Outline, 'definitions' | 'ported'> {
   readonly error: string;
   readonly paths: readonly string[];
 }
@@ -37,12 +39,22 @@ interface Refusal extends Pick<Outline, 'ported'> {
 const UNREAD: Outline = { tasks: [{ title: 'tasks of the role', tags: ['always'] }], hasIncludes: true };
 
 const known = perRun(() => new Map<RoleSearch, Outline>());
+const defined = perRun(() => new Map<RoleSearch, readonly Definitions[]>());
 
 /** Ansible is asked only if a file of the role has changed. @throws PlayError `input` if it can't load the role */
 export function outlineOf(search: RoleSearch, playbookFolder?: string): Outline {
   const outline = known().get(search) ?? read(search, resolve(playbookFolder ?? search.folders[0] ?? '.'));
   known().set(search, outline);
   return outline;
+}
+
+/** Empty if Ansible can't load the role: its check reports that, unless `--role` leaves it out. */
+export function definitionsOf(search: RoleSearch, playbookFolder?: string): readonly Definitions[] {
+  return getOrInsert(
+    defined(),
+    search,
+    () => orUndefined(() => outlineOf(search, playbookFolder).definitions) ?? [],
+  );
 }
 
 /** Warnings about handlers that a role notifies and no Ansible role of its play defines, as after porting a role. */
@@ -60,7 +72,7 @@ export function missingHandlers(roles: readonly RoleSearch[]): readonly string[]
 }
 
 function read({ name, folders, place }: RoleSearch, basedir: string): Outline {
-  const key = ['role', 4, name, basedir, surroundings(folders)];
+  const key = ['role', 5, name, basedir, surroundings(folders)];
   const stored = recall<Outline>(key);
   if (stored) return stored;
   const script = `sys.dont_write_bytecode = True\nsys.path.append(${JSON.stringify(pythonFolder())})\nfrom role_outline import answer`;
@@ -73,7 +85,7 @@ function read({ name, folders, place }: RoleSearch, basedir: string): Outline {
     return store(key, { value, watched });
   }
   if (/no vault secrets|vault password must be|attempt to use undecryptable|is undefined/i.test(answer.error))
-    return { ...UNREAD, ported: answer.ported };
+    return { ...UNREAD, definitions: answer.definitions, ported: answer.ported };
   throw refusal(name, answer, place);
 }
 

@@ -37,7 +37,7 @@ interface Reading {
 
 /** The checked variables of a role's schema, with getters for all others and for the facts. */
 export function withFileVars(checked: CheckedVars, reading: Reading): CheckedVars {
-  const vars = {};
+  const vars = reading.scope.watched({});
   for (const name of Object.keys(reading.scope.vars))
     Object.defineProperty(vars, name, {
       get: () => typed(name, reading),

@@ -108,7 +108,8 @@ function matching(path: string): readonly string[] {
   );
 }
 
-function readFile(path: string, kind: RoleSource['kind']): VarsFile {
+/** Reads a file or a folder. @param kind with `play`, it may be encrypted */
+export function readFile(path: string, kind: RoleSource['kind']): VarsFile {
   return getOrInsert(files(), path, () =>
     statSync(path).isDirectory() ? readFolder(path, kind) : parse(path, kind),
   );

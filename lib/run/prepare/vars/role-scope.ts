@@ -10,13 +10,16 @@ import { mergeMaps, overridden } from '../../../inventory/vars/merge.ts';
 import { boundVars, isTemplate, writtenVar } from '../../../inventory/vars/templates.ts';
 import type { DefaultsContext, HostView } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
+import { hasLevelOf } from '../../../model/vars/read-rules.ts';
 import type { RoleSource } from '../../../model/vars/role-source.ts';
 import { withUnsetSecrets } from '../../../model/vars/unset-secret.ts';
 import { withSecrets } from '../../../model/vars/values.ts';
+import { watchAbsentReads } from '../../../util/absent-reads.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { isMap } from '../../../util/kinds.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
-import { allFiles, type FileLayer, firstFile, roleFiles, type VarsFile } from './role-files.ts';
+import { externalDefinitions, reportUnseen } from './external-vars.ts';
+import { allFiles, type FileLayer, firstFile, readFile, roleFiles, type VarsFile } from './role-files.ts';
 
 type Slots = ReadonlyMap<string, Slot>;
 
@@ -72,6 +75,26 @@ export class RoleScope {
     );
   }
 
+  /** Whether the value that counts comes from an external role. @param hasDefault a play's default overrides that of a role */
+  isFromExternalRole(name: string, hasDefault: boolean): boolean {
+    return this.#around.roles
+      .flatMap((role) => this.#visibleFiles(role))
+      .some(
+        ({ kind, file, names }) =>
+          names.includes(name) && (kind === 'vars' || !hasDefault) && this.entryOf(name)?.place.file === file,
+      );
+  }
+
+  /** Lets these variables report the reads of what only an external role of the play defines. */
+  watched<T extends object>(vars: T): T {
+    const roles = this.#around.roles.filter((use) => use.foreign && !use.allow?.includes('unseen-variable'));
+    if (roles.length > 0 && !this.#role?.selfContained && !this.#role?.allow?.includes('unseen-variable'))
+      watchAbsentReads(vars, (name) => {
+        if (!this.#all().slots.has(name)) reportUnseen(name, roles, this.#around.inventory.playbookFolder);
+      });
+    return vars;
+  }
+
   /** Whether `hash_behaviour = merge` has combined the maps of several layers. */
   isMerged(name: string): boolean {
     return (
@@ -93,7 +116,7 @@ export class RoleScope {
   #all(): { readonly slots: Slots; readonly vars: Vars } {
     if (this.#made === undefined) {
       const slots = this.#merged(this.#layers());
-      this.#made = { slots, vars: this.#bound(slots) };
+      this.#made = { slots, vars: this.watched(this.#bound(slots)) };
     }
     return this.#made;
   }
@@ -107,16 +130,38 @@ export class RoleScope {
     const begun = role === undefined ? roles : [...roles.slice(0, Math.max(0, roles.indexOf(role))), role];
     const inventory = slotsOf(overridden(host, extra.vars));
     return [
-      ...all.flatMap((each) => [this.#defaultsOf(each), ...fileLayers(each, 'defaults')]),
+      ...all.flatMap((each) => [
+        this.#defaultsOf(each),
+        ...fileLayers(each, 'defaults'),
+        ...this.#externalLayers(each, 'defaults'),
+      ]),
       inventory,
       ...fileLayers({ source: playFiles }, 'vars'),
-      ...all.flatMap((each) => fileLayers(each, 'vars').slice(0, 1)),
+      ...all.flatMap((each) => [
+        ...fileLayers(each, 'vars').slice(0, 1),
+        ...this.#externalLayers(each, 'vars'),
+      ]),
       ...begun.flatMap((each) => fileLayers(each, 'vars').slice(1)),
       ...own.map(givenTo),
       host.hashBehaviour === 'merge'
         ? slotsOf(extra.vars)
         : new Map([...inventory].filter(([name]) => Object.hasOwn(extra.vars, name))),
     ];
+  }
+
+  #visibleFiles(role: RoleUse): ReturnType<typeof externalDefinitions> {
+    if (!role.foreign || this.#role?.selfContained || !hasLevelOf('unseen-variable')) return [];
+    return externalDefinitions(role, this.#around.inventory.playbookFolder).filter(
+      ({ kind }) => kind !== 'set_fact',
+    );
+  }
+
+  /** A file is parsed only if one of its variables is read, because it may use YAML that only Ansible accepts. */
+  #externalLayers(role: RoleUse, kind: 'defaults' | 'vars'): readonly Layer[] {
+    const files = this.#visibleFiles(role).filter((each) => each.kind === kind);
+    const slot = (file: string, name: string) =>
+      switching(() => slotsOfFile(readFile(file, 'play')).get(name));
+    return files.map(({ file, names }) => new Map(names.map((name) => [name, slot(file, name)])));
   }
 
   /** Those of the schema and of the function `defaults`. A variable that is set by a former name has that value. */

@@ -75,7 +75,7 @@ export function roleVars(reading: Reading, defaults: CheckedVars = {}): CheckedV
   };
   for (const [name, value] of Object.entries(values)) if (!unset.includes(name)) watch(name, value);
   const checked = Object.defineProperties(values, late);
-  if (role.source?.files === undefined) return checked;
+  if (role.source?.files === undefined) return scope.watched(checked);
   return withFileVars(checked, {
     host: host.name,
     source: role.source,
@@ -263,6 +263,7 @@ function firstValue(name: string, schema: Property, { role, host, extra, scope }
   if (inExtra !== undefined) return extraVar(extra, name, schema, seen(extra.vars, inExtra));
   if (role.given[name] !== undefined) return role.given[name];
   if (role.source?.files ? scope.entryOf(name) : scope.isFromPlayFiles(name)) return scope.vars[name];
+  if (scope.isFromExternalRole(name, 'default' in schema)) return scope.vars[name];
   const own = writtenName(host.vars, name, schema);
   return own === undefined ? undefined : hostVar(seen(host.vars, own), extra, own, schema);
 }

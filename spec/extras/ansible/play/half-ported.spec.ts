@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import type { RunEvent } from '../../../../lib/index.ts';
 import { encrypt } from '../../../../lib/vault/cipher.ts';
 import { formatEnvelope } from '../../../../lib/vault/envelope.ts';
@@ -30,6 +30,7 @@ describe('a half-ported repository @full', function () {
   afterEach(() => project?.dispose());
 
   const exists = (name: string) => existsSync(project.path(name));
+  const read = (name: string) => readFileSync(project.path(name), 'utf8');
   const port = (...folders: readonly string[]) =>
     project.write(Object.fromEntries(folders.map((folder) => [`${folder}/index.ts`, ''])));
   const rolesIn = (text: string) =>
@@ -130,6 +131,64 @@ describe('a half-ported repository @full', function () {
       assert.deepEqual([code, rolesIn(output), exists('changed')], [1, 'base other', false], output);
       const allowed = await play(4, 'allowed.mjs', ...vault);
       assert.deepEqual([allowed.code, allowed.warnings, exists('changed')], [0, [], true], allowed.output);
+    });
+  });
+
+  describe('a variable of a YAML role', () => {
+    const NAMES = ['tls', 'url', 'of_dependency', 'fixed', 'weak', 'own', 'locked', 'nowhere'];
+    beforeEach(() =>
+      project.write({
+        'roles/app/defaults/main/a.yml':
+          'tls: true\nweak: role\nown: app\nin_code: code\ndeclared: app\nin_play: app',
+        'roles/app/defaults/main/b.yml': 'url: "{{ inventory_hostname }}:{{ weak }}"',
+        'roles/app/defaults/main/c.yml': 'unread: !!set { a }',
+        'roles/app/vars/main.yml': 'fixed: role',
+        'roles/app/meta/main.yml': 'dependencies: [common]',
+        'roles/app/tasks/main.yml': '- set_fact: { computed: 1 }',
+        'roles/common/defaults/main.yml': 'of_dependency: common\ntls: false',
+        'roles/common/vars/main.yml': sealed('locked: encrypted'),
+        'group_vars/all.yml': 'weak: inventory\nfixed: inventory',
+        'own.yml': 'own: typed',
+        'out.j2': NAMES.map((name) => `{{ ${name} | default('-') }}`).join(' '),
+        'site.mjs':
+          typed(`roles: [role('app'), t.defineRole({ name: 'm', defaults: 'own.yml', tasks: ({ vars }) => [
+            t.template({ source: here('out.j2'), path: here('out'), mode: '0600' }),
+            t.file({ path: here('code'), content: vars.in_code ?? '-', mode: '0600' })] })()],
+          vars: { type: 'object', properties: { declared: { type: 'string' }, in_play: { type: 'string', default: 'play' } } },
+          tasks: ({ vars }) => [t.file({ path: here('play'), content: (vars.declared ?? '-') + ' ' + vars.in_play, mode: '0600' })]`),
+      }),
+    );
+    const vault = ['--vault-password-file', 'password'];
+    const files = () => ['out', 'code', 'play'].map(read);
+
+    it("is visible at level 4, with Ansible's precedence @ci", async () => {
+      const { code, warnings, output } = await play(4, 'site.mjs', ...vault);
+      assert.deepEqual([code, warnings], [0, []], output);
+      assert.deepEqual(files(), [
+        'True one:inventory common role inventory typed encrypted -',
+        'code',
+        'app play',
+      ]);
+    });
+
+    it('stays unset below level 4, with a warning for each one that is read', async () => {
+      const { code, warnings, output } = await play(3, 'site.mjs', ...vault);
+      assert.equal(code, 0, output);
+      assert.deepEqual(files(), ['- - - inventory inventory typed - -', '-', '- play']);
+      assert.deepEqual(
+        warnings.flatMap((text) => /^unseen-variable: .* reads (\w+),/.exec(text)?.[1] ?? []).sort(),
+        ['declared', 'in_code', 'locked', 'of_dependency', 'tls', 'url'],
+      );
+    });
+
+    it('stops the run at level 4 if set_fact sets it, unless the play allows that', async () => {
+      const own = `roles: [role('app')], tasks: ({ vars }) => [t.debug(String(vars.computed ?? 0))]`;
+      project.write({ 'site.mjs': typed(own), 'allowed.mjs': typed(`${own}, allow: ['unseen-variable']`) });
+      const { code, output } = await play(4, 'site.mjs', ...vault);
+      assert.equal(code, 1, output);
+      assert.match(output, /reads computed, .* set_fact of the Ansible role app/);
+      const allowed = await play(4, 'allowed.mjs', ...vault);
+      assert.deepEqual([allowed.code, allowed.warnings], [0, []], allowed.output);
     });
   });
 });

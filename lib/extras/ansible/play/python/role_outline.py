@@ -8,8 +8,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.playbook.play import Play
 from ansible.playbook.role import Role
 from ansible.vars.manager import VariableManager
-from ts_play_hooks import wrap
-from ts_play_outline import tasks_in
+from ts_play_hooks import action_of, wrap
+from ts_play_outline import attempt, tasks_in
 from ts_play_ported import load_includes, watch_roles
 
 
@@ -23,6 +23,18 @@ def files_of(role):
         for folder, _, files in os.walk(os.path.join(role._role_path, name)):
             yield folder
             yield from (os.path.join(folder, file) for file in files)
+
+
+def definitions_of(role, tasks, data):
+    """The value of `set_fact` replaces that of a file, and only a run knows it."""
+    facts = {str(name): task._role for task in tasks if action_of(task) == 'set_fact' for name in task.args if name != 'cacheable'}
+    for kind in ('defaults', 'vars'):
+        main = role._from_files.get(kind) or 'main'
+        for file in data.find_vars_files(os.path.join(role._role_path, kind), main, ['.yml', '.yaml', '.json', '']):
+            names = attempt(lambda: [str(name) for name in data.load_from_file(file) or {} if name not in facts], None)
+            yield {'role': role.get_name(), 'kind': kind, 'file': os.fsdecode(file), 'names': names}
+    own = [name for name, owner in facts.items() if owner._role_path == role._role_path]
+    yield {'role': role.get_name(), 'kind': 'set_fact', 'file': role._role_path, 'names': own}
 
 
 def answer(given):
@@ -52,10 +64,11 @@ def answer(given):
         return {'error': [*errors, str(error)][0], 'paths': constants.DEFAULT_ROLES_PATH, 'ported': ported}
     top = play.get_roles()[0]
     roles = [each for role in play.get_roles() for each in (*role.get_all_dependencies(), role)]
+    found = {'ported': ported, 'definitions': [each for role in roles for each in definitions_of(role, tasks, data)]}
     error = errors[:1]
     load_includes(play, set())
     if error:
-        return {'error': error[0], 'paths': constants.DEFAULT_ROLES_PATH, 'ported': ported}
+        return {'error': error[0], 'paths': constants.DEFAULT_ROLES_PATH, **found}
 
     def title(task):
         own = task.name or task.action
@@ -64,11 +77,7 @@ def answer(given):
     return {
         'tasks': [{'title': title(task), 'tags': [str(tag) for tag in task.tags]} for task in tasks],
         'hasIncludes': any(task.action.split('.')[-1].startswith(('include_t', 'include_r')) for task in tasks),
-        'ported': ported,
-        'variables': [
-            *(str(name) for role in roles for name in (*role.get_default_vars(), *role.get_vars())),
-            *(str(name) for task in tasks if task.action.split('.')[-1] == 'set_fact' for name in task.args),
-        ],
+        **found,
         'notifies': [name for task in tasks + handlers for name in as_list(task.notify)],
         'handlers': [name for each in handlers for name in (each.name or '', each.get_name(), *as_list(getattr(each, 'listen', None)))],
         'watched': [

@@ -1,0 +1,33 @@
+// The variables of another program's roles. From strict level 4, typed tasks see those in files. Reading any other raises a rule.
+import type { Definitions } from '../../../model/external.ts';
+import type { RoleUse } from '../../../model/role.ts';
+import { ruleOnRead } from '../../../model/vars/read-rules.ts';
+import { currentStack } from '../../../util/caller.ts';
+import { orUndefined } from '../../../util/or-undefined.ts';
+import { ownPlace } from '../../../util/stack.ts';
+import { readFile } from './role-files.ts';
+
+/** What an external role and its dependencies define, lowest precedence first. */
+export function externalDefinitions(
+  { foreign: external }: RoleUse,
+  playbookFolder: string | undefined,
+): readonly (Definitions & { readonly names: readonly string[] })[] {
+  return (external?.definitions?.(playbookFolder) ?? []).map((each) => ({
+    ...each,
+    names: each.names ?? orUndefined(() => [...readFile(each.file, 'play').entries.keys()]) ?? [],
+  }));
+}
+
+/** Raises the rule if one of these roles defines a variable that a typed task has read in vain. */
+export function reportUnseen(
+  name: string,
+  roles: readonly RoleUse[],
+  playbookFolder: string | undefined,
+): void {
+  const found = roles
+    .flatMap((use) => externalDefinitions(use, playbookFolder))
+    .findLast(({ names }) => names.includes(name));
+  if (found === undefined) return;
+  const text = `a typed task or template reads ${name}, but does not see the value in the ${found.kind} of the Ansible role ${found.role}`;
+  ruleOnRead('unseen-variable')(text, () => ownPlace(currentStack()) ?? {});
+}
