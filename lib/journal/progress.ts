@@ -34,8 +34,12 @@ export class Progress {
   readonly #ranOnce = new Set<string>();
   /** All changes except those of handlers. */
   readonly #changes: Changed[] = [];
+  /** Ansible's handlers that have not run, for each play and host. */
+  readonly pending = new Map<string, { play: string; host: string; pending: readonly string[] }>();
 
   take(event: RunEvent): void {
+    const { play = '', host = '', pending } = 'pending' in event ? event : {};
+    if (pending) this.pending.set(keyOf(play, host, ''), { play, host, pending });
     switch (event.type) {
       case 'run':
         this.#plays = event.plays;

@@ -17,7 +17,8 @@ const record = (required: Fields, optional: Fields = {}) => ({
   required: Object.keys(required),
   properties: { ...required, ...optional },
 });
-const event = (required: Fields, optional?: Fields) => record({ at: number, ...required }, optional);
+const event = (required: Fields, optional?: Fields) =>
+  record({ at: number, ...required }, { pending: list(text), ...optional });
 
 /** The fields that readers rely on, by the type of a line. */
 function schemas(): Readonly<Record<RunEvent['type'] | 'journal', object>> {

@@ -122,7 +122,7 @@ export interface ExternalContext {
   /** The extra variables that the program can read from the user's files. */
   readonly extraFiles: readonly (readonly [name: string, path: string])[];
   readonly connections: readonly ConnectionType[];
-  readonly options: Pick<RunRequest, 'forks' | 'check' | 'diff' | 'tags' | 'skipTags' | 'user'> & {
+  readonly options: Pick<RunRequest, 'forks' | 'check' | 'diff' | 'tags' | 'skipTags' | 'user' | 'strict'> & {
     readonly limit?: string | undefined;
     readonly startAtTask?: string | undefined;
     readonly privateKeyFile?: string;
@@ -151,6 +151,10 @@ export interface ExternalJob {
   /** Any host, even if the inventory lacks it. @throws PlayError for an invalid variable */
   host(name: string, login: LoginVars): ExternalHost;
   resetConnection(host: string): void;
+  /** Tests new logins, and ends the run if one fails. @param allowed the hosts that may close their logins */
+  verifyLogins(logins: readonly (readonly [host: string, LoginVars])[], allowed: string[]): Promise<void>;
+  /** By host: the play's notified handlers that have not run, at first those of the resumed run. The program updates it. */
+  readonly pendingHandlers: Map<string, readonly string[]>;
   /** Reports no lost connection to the host until the returned function is called. */
   expectRestart(host: string): () => void;
   /** Reports that a task begins. @param role its index among the roles that run; a play's own tasks come last */

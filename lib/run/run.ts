@@ -16,6 +16,7 @@ import { withExternalPrograms } from './prepare/external-playbooks.ts';
 import { type PreparedRun, prepareRun } from './prepare/prepare.ts';
 import { taskCache } from './prepare/steps/task-cache.ts';
 import { type RunResult, resultOf } from './result.ts';
+import { resumeHandlers } from './schedule/external/pending-handlers.ts';
 import { withLock } from './schedule/hosts/lock.ts';
 import { runPlays } from './schedule/run-plays.ts';
 import { stopOf, unbegunEvents } from './stop.ts';
@@ -69,6 +70,7 @@ async function runPrepared(
   emit(runEvent(prepared));
   for (const warning of warnings.events) emit(warning);
   if (options.syntaxCheck) return emit({ type: 'recap', exitCode: EXIT.ok, durationMs: 0, hosts: {} });
+  const refuseLostHandlers = resumeHandlers(running);
   let aborted = false;
   try {
     await withLock(running, () => runPlays(plays, running));
@@ -79,6 +81,7 @@ async function runPrepared(
     await closeRunning(running, !aborted && tally.exitCode === EXIT.ok);
   }
   for (const text of temporaryStates().values()) emit({ type: 'warning', code: 'temporary-state', text });
+  if (!aborted && tally.exitCode === EXIT.ok) refuseLostHandlers();
   const stop = stopOf(options.signal);
   if (stop) emit({ type: 'error', error: eventError(stop) });
   const external = wholeRunOf(prepared.playbook)?.result;

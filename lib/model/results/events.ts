@@ -174,6 +174,8 @@ export type RunEvent =
       readonly code?: string | undefined;
       readonly host?: string | undefined;
       readonly text: string;
+      readonly play?: string;
+      readonly pending?: readonly string[];
     }
   /** A host begins a role or the next step of it. `tasks` has the titles of the step's tasks. */
   | {
@@ -234,6 +236,8 @@ export type RunEvent =
       readonly selfExplanatory?: boolean | undefined;
       /** For a change: the task is a handler with tasks, or one of these tasks. */
       readonly inHandler?: boolean | undefined;
+      /** Ansible's notified handlers that have not run on the host in this play. The last event with this field counts. */
+      readonly pending?: readonly string[];
       /** The task has the option `once`. */
       readonly once?: boolean | undefined;
       /** For a change in a playbook that has a play with `always`: an opaque id of the managed state. Empty for a handler. */
@@ -253,6 +257,7 @@ export type RunEvent =
       readonly ok: boolean;
       /** With the option `hashKey`: the identities of the role's changes, with those of the run that this one resumes. */
       readonly made?: readonly string[];
+      readonly pending?: readonly string[];
     }
   /** The host was removed from the play because something other than a task failed, such as a fact or a step. */
   | { readonly type: 'host-failed'; readonly play: string; readonly host: string; readonly error: EventError }

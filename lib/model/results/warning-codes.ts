@@ -234,7 +234,7 @@ export const WARNING_CODES = {
   'login-wait': { cause: 'The run waits for the first login to a host.' },
   'missing-output': { cause: 'Some output of a run on Temporal is unavailable.' },
   'orphaned-handler': { cause: 'A handler is pending from an earlier run, but no task notifies it.' },
-  'pending-handler': { cause: 'Handlers stay pending although their task has changed nothing.' },
+  'pending-handler': { cause: 'Handlers stay pending after an unchanged task, or in a resumed run.' },
   'plan-comparison': { cause: '`apply` cannot compare a part of the run with the plan.' },
   'play-stopped': { cause: 'A play has stopped before all of its batches finished.' },
   'play-without-hosts': { cause: 'A play has no hosts.' },

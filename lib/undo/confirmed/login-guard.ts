@@ -27,6 +27,24 @@ export function replaceLogin(host: HostLogin, login: Login | 'closed'): void {
   replacedLogins().set(loginKey(host), login);
 }
 
+/** Tests a new login for this long, unless the run has closed it. @returns why it fails */
+export async function loginFailure(host: HostLogin, seconds: number, signal?: AbortSignal) {
+  const replaced = replacedLogins().get(loginKey(host));
+  if (replaced === 'closed') return undefined;
+  const deadline = performance.now() + seconds * 1000;
+  const login = await logInBefore(deadline, replaced ? host.with(replaced) : host, signal);
+  return login instanceof PlayError ? login : void (await login.close());
+}
+
+/** Ends the tests of a login whose failure is allowed, or is the controller's fault. @returns the warning */
+export function stopTesting(host: HostLogin, failure: PlayError, after: string): string {
+  replaceLogin(host, 'closed');
+  const fault = controllerFault(failure);
+  return fault
+    ? `the login can't be tested ${after} or later in this run, because ${fault}; renew your credential, and test a login`
+    : `a new login fails ${after}, as allow: ['lock-out'] permits: ${failure.what}; if that is not intended, keep any open session, and repair the host there`;
+}
+
 /** The changes of one step that may affect the login to one host. */
 export class LoginGuard {
   readonly #step: RecordedStep;
@@ -85,13 +103,8 @@ export class LoginGuard {
     if (!failure) return undefined;
     const titles = this.#tasks.map(({ task }) => `"${task.title}"`);
     const after = `after ${someOf(titles, 3)}`;
-    const fault = controllerFault(failure);
-    if (fault === undefined && !this.#step.isLockOutAllowed) return this.#rollBack(failure, after);
-    replaceLogin(this.#step.host(this.#on), 'closed');
-    const text = fault
-      ? `the login can't be tested ${after} or later in this run, because ${fault}; renew your credential, and test a login`
-      : `a new login fails ${after}, as allow: ['lock-out'] permits: ${failure.what}; if that is not intended, keep any open session, and repair the host there`;
-    this.#step.warn(text, 'lock-out', this.#on);
+    if (!controllerFault(failure) && !this.#step.isLockOutAllowed) return this.#rollBack(failure, after);
+    this.#step.warn(stopTesting(this.#step.host(this.#on), failure, after), 'lock-out', this.#on);
     return undefined;
   }
 
@@ -141,15 +154,9 @@ export class LoginGuard {
     return typeof answer === 'object' ? answer.stdout : '';
   }
 
-  async #logIn(): Promise<PlayError | undefined> {
-    const host = this.#step.host(
-      this.#on,
-      this.#tasks.some(({ task }) => task.options.as === 'root'),
-    );
-    const replaced = replacedLogins().get(loginKey(host));
-    if (replaced === 'closed') return undefined;
-    const deadline = performance.now() + (this.#step.isLockOutAllowed ? 5 : RETRY_SECONDS) * 1000;
-    const login = await logInBefore(deadline, replaced ? host.with(replaced) : host, this.#step.signal);
-    return login instanceof PlayError ? login : void (await login.close());
+  #logIn(): Promise<PlayError | undefined> {
+    const becomesRoot = this.#tasks.some(({ task }) => task.options.as === 'root');
+    const seconds = this.#step.isLockOutAllowed ? 5 : RETRY_SECONDS;
+    return loginFailure(this.#step.host(this.#on, becomesRoot), seconds, this.#step.signal);
   }
 }

@@ -8,18 +8,19 @@ const MAX_REFUSALS = 2;
 
 export type LoginResult = Awaited<ReturnType<HostLogin['logIn']>>;
 
-/** Retries a new login, because sshd may be restarting. @param deadline a value of `performance.now()` */
+/** Retries a new login until a value of `performance.now()`, because sshd may be restarting. @param isBrief retries once, and no refusal */
 export async function logInBefore(
   deadline: number,
-  host: HostLogin,
+  host: Pick<HostLogin, 'logIn'>,
   signal?: AbortSignal,
+  isBrief = false,
 ): Promise<LoginResult> {
   const left = () => Math.floor((deadline - performance.now()) / 1000);
   for (let [pause, refusals] = [1, 0]; ; pause = Math.min(2 * pause, 8)) {
     const login = await host.logIn(Math.min(LOGIN_SECONDS, Math.max(2, left())));
     if (!(login instanceof PlayError)) return login;
     if (isRefusal(login)) refusals += 1;
-    if (refusals === MAX_REFUSALS || left() <= pause) return login;
+    if (refusals === MAX_REFUSALS || left() <= pause || (isBrief && (pause > 1 || refusals))) return login;
     await sleep(pause * 1000, undefined, { signal });
   }
 }

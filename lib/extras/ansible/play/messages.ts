@@ -24,7 +24,7 @@ export interface ResultMessage extends TaskMessage {
   readonly action: string;
   /** Whether it runs outside of check mode. */
   readonly isReal: boolean;
-  readonly notifies: string | readonly string[];
+  readonly pendingHandlers: readonly string[];
 }
 
 /** Where a command runs. */
@@ -105,6 +105,7 @@ export type PlayMessage =
   | { readonly type: 'leave'; readonly hosts: readonly string[] | null; readonly endsPlay: boolean }
   /** Until the task of `host` ends, `target` may restart. They differ if the task is delegated. */
   | { readonly type: 'restart'; readonly host: string; readonly target: string }
+  | { type: 'batch'; pending: Record<string, string[]>; logins: [string, LoginVars][]; allowed: string[] }
   | { readonly type: 'reset'; readonly host: string };
 
 export type Message =

@@ -11,8 +11,6 @@ interface Position {
   role: number;
   title: string;
   readonly open: Map<string, ExternalTask>;
-  /** The handlers that were notified since handlers last ran. */
-  readonly notified: Set<string>;
   /** The handlers that have run since the host's last ordinary task. */
   lastHandlers: readonly string[];
   hasFailed: boolean;
@@ -51,7 +49,6 @@ export class Progress {
     at.role = this.#roleOf(role) ?? at.role;
     at.lastHandlers = isHandler ? [...at.lastHandlers, title] : [];
     at.title = isHandler ? `handler: ${title}` : title;
-    if (isHandler) at.notified.clear();
     const task = this.#job.begin({ host, role: at.role, title: at.title, tags });
     at.open.set(id, task);
     return task;
@@ -59,7 +56,8 @@ export class Progress {
 
   /** @param cause the error of our connection, for a host that Ansible calls unreachable */
   async end(message: ResultMessage, cause: PlayError | undefined): Promise<void> {
-    const { host, id, status, notifies } = message;
+    const { host, id, status, pendingHandlers } = message;
+    this.#job.pendingHandlers.set(host, pendingHandlers);
     const at = this.#at(host);
     // A file that can't be included is a second result.
     const task = at.open.get(id) ?? this.begin(message);
@@ -80,7 +78,6 @@ export class Progress {
       if (error.kind === 'unreachable') return task.lose(error);
       this.#recap?.noteRefusal(host);
     }
-    if (outcome.status === 'changed') for (const name of [notifies].flat()) at.notified.add(name);
     if (this.#job.check && message.isReal && message.result['changed'] === true)
       this.#job.warn(`"${message.title}" ran and reported a change, because it has check_mode: false`, host);
     for (const text of messagesOf(message)) task.show(text);
@@ -91,18 +88,6 @@ export class Progress {
   stop(hosts: readonly string[], why: string, what = 'Ansible has stopped the role'): void {
     for (const host of hosts.filter((name) => !this.#at(name).hasFailed))
       this.#job.drop(host, failedError(what, { why }));
-  }
-
-  /** Warns of handlers that did not run on these hosts. */
-  warnOfHandlers(hosts: readonly string[]): void {
-    for (const host of hosts) {
-      const names = [...(this.#positions.get(host)?.notified ?? [])].map((name) => `"${name}"`).join(', ');
-      if (names)
-        this.#job.warn(
-          `notified handlers did not run, and will not be pending in the next run: ${names}`,
-          host,
-        );
-    }
   }
 
   /** The handlers that have run at the end of the play, on any host. */
@@ -126,7 +111,6 @@ export class Progress {
       title: '',
       lastHandlers: [],
       open: new Map(),
-      notified: new Set(),
       hasFailed: false,
     }));
   }

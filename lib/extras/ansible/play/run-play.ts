@@ -57,6 +57,10 @@ export async function runPlay(
       case 'reset':
         job.resetConnection(message.host);
         return {};
+      case 'batch':
+        for (const [host, names] of Object.entries(message.pending)) job.pendingHandlers.set(host, names);
+        await job.verifyLogins(message.logins, message.allowed);
+        return { pending: Object.fromEntries(job.pendingHandlers) };
       default:
         return transport.carry(message, gone);
     }
@@ -64,7 +68,10 @@ export async function runPlay(
   const release = onAbort([job.signal], () => void session.close());
   const stop = await session.play(order, answer).finally(release);
   for (const end of restarts.values()) end();
-  progress.warnOfHandlers(stop.type === 'exit' ? progress.hosts : (stop.failed ?? []));
+  for (const [host, names] of job.check ? [] : job.pendingHandlers) {
+    const text = `notified handlers did not run, and only resume at strict level 4 runs them: "${names.join('", "')}"`;
+    if (names.length > 0 && (stop.type === 'exit' || stop.failed?.includes(host))) job.warn(text, host);
+  }
   job.signal?.throwIfAborted();
   const { warnings, errors } = session.takeOutput();
   for (const text of warnings) job.warn(text);

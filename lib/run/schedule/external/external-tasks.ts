@@ -8,11 +8,13 @@ import { perRun } from '../../../util/run-scope.ts';
 import { sh } from '../../../util/sh.ts';
 import { externalHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
+import { stopAtLockOuts } from '../hosts/lock-outs.ts';
 import { hostsByName, Shells } from '../hosts/shells.ts';
 import type { PlayHosts } from '../play-hosts.ts';
 import type { Running } from '../running.ts';
 import { taskEvents } from '../task-events.ts';
 import { lentHost, withLoginVars } from './lent-host.ts';
+import { pendingIn, withPending } from './pending-handlers.ts';
 
 /** Where roles or a play of another program run. */
 interface ExternalPlace {
@@ -55,10 +57,15 @@ export class ExternalTasks {
   }
 
   get job(): Omit<ExternalJob, 'removedHosts' | 'hasStartTask'> {
-    const { shells, running } = this.#place;
+    const { planned, shells, running } = this.#place;
     const { check = false, drift = false, signal } = running.options;
     return {
-      ...{ check, drift, signal },
+      ...{ check, drift, signal, pendingHandlers: pendingIn(planned.name) },
+      verifyLogins: (logins, allowed) => {
+        const used = logins.filter(([name]) => this.#lastLogins.has(name) && running.pool.roundTrips(name));
+        const targets = used.map(([name, vars]) => ({ host: this.#login(name, vars), become: false }));
+        return stopAtLockOuts(targets, planned.play.allow?.includes('lock-out') || allowed, running);
+      },
       host: (name, login) => lentHost(this.#login(name, login), shells, running),
       resetConnection: (host) => running.pool.reset(host),
       expectRestart: (host) => running.pool.expectRestart(host),
@@ -126,7 +133,7 @@ export class ExternalTasks {
     running.tags.merge({ known: tags, hasSeenTasks: true });
     const task = { ...standIn, title };
     // The program says itself what would change: a task may opt out of check mode.
-    const events = { ...running, options: { ...running.options, check: false } };
+    const events = { ...running, emit: withPending(running), options: { ...running.options, check: false } };
     const progress = taskEvents(task, { play: planned.name, role, host: host.name }, events, () =>
       shells.canBecome(host),
     );
@@ -168,7 +175,7 @@ export class ExternalTasks {
       // A play's own tasks can fail before its roles have begun.
       const ok = roles.lastIndexOf(role) < reached && (roles[reached] !== 'tasks' || begun.has(role));
       if (ok) this.#enter(host, role);
-      if (begun.has(role)) running.emit({ type: 'role-end', play: planned.name, role, host, ok });
+      if (begun.has(role)) withPending(running)({ type: 'role-end', play: planned.name, role, host, ok });
     }
     if (failed !== undefined) hosts.leave(host);
   }

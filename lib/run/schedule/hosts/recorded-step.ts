@@ -47,7 +47,7 @@ export async function stepRecords(
   });
 }
 
-function hostLogin(target: LoginTarget, running: Running): HostLogin {
+export function hostLogin(target: LoginTarget, running: Running): HostLogin {
   const { host } = target;
   return {
     name: host.name,

@@ -10,7 +10,7 @@ const TASK = {
   tags: [],
   isHandler: false,
   isReal: false,
-  notifies: [],
+  pendingHandlers: [],
 };
 const RUN = { check: false, drift: false };
 const item = (label: unknown, more: Result) => ({ ansible_loop_var: 'item', item: label, ...more });

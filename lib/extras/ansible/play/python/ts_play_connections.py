@@ -8,24 +8,15 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.executor.task_executor import TaskExecutor
-from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.loader import action_loader, connection_loader
 from ansible.plugins.strategy import StrategyBase
 from ansible.template import Templar
 from ts_play_become import needs_password_prompt
 from ts_play_hooks import Function, Setup, action_of, replaced, wrap
-from ts_play_logins import is_supported, task_login
+from ts_play_logins import is_supported, is_switched_on, task_login
 from ts_play_socket import require
 
 SWITCH = 'ts_play_ansible_ssh'
-
-
-def is_switched_on(variables: Any, templar: Any) -> bool:
-    value = templar.template(variables.get(SWITCH, False))
-    try:
-        return bool(boolean(value))
-    except TypeError:
-        raise AnsibleError(f'{SWITCH} must be true or false, not {value!r}') from None
 
 
 def add_lock_and_cache(native: Any, ours: Any) -> None:
@@ -91,7 +82,7 @@ def install(setup: Setup) -> None:
         current.host = target_host.name
         is_reset = task.args.get('_raw_params') == 'reset_connection'
         variables = self._variable_manager.get_vars(play=iterator._play, host=target_host, task=task) if is_reset else {}
-        with replaced(current, 'resets_native', is_switched_on(variables, Templar(loader=self._loader, variables=variables))):
+        with replaced(current, 'resets_native', is_switched_on(variables, Templar(loader=self._loader, variables=variables), SWITCH)):
             return original(self, task, play_context, iterator, target_host)
 
     @wrap(action_loader, 'get')
@@ -111,7 +102,7 @@ def install(setup: Setup) -> None:
             return connection
         if action_of(task) in ('reboot', 'wait_for_connection'):
             require(type='restart', host=self._host.name, target=current.host)
-        feature = native_feature(task, connection) or (SWITCH if connection.is_ssh and is_switched_on(variables, templar) else None)
+        feature = native_feature(task, connection) or (SWITCH if connection.is_ssh and is_switched_on(variables, templar, SWITCH) else None)
         # The logins of a typed playbook may have settings that Ansible's own connection does not know.
         can_prompt = not feature and connection.become and connection.has_native_ssh and setup['isWholeRun']
         if can_prompt and needs_password_prompt(connection.become, task, variables, templar, setup.get('becomePassword')):

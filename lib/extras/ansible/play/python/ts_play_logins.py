@@ -7,12 +7,21 @@ from typing import Any
 
 from ansible import context
 from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.template import Templar
 from ts_play_hooks import Setup
 
 
 def is_supported(connection: str, setup: Setup) -> bool:
     return connection.replace('.legacy.', '.builtin.') in setup['connections']
+
+
+def is_switched_on(variables: Any, templar: Any, name: str) -> bool:
+    value = templar.template(variables.get(name, False))
+    try:
+        return bool(boolean(value))
+    except TypeError:
+        raise AnsibleError(f'{name} must be true or false, not {value!r}') from None
 
 
 def option_vars(setup: Setup) -> dict[str, Any]:
@@ -64,3 +73,20 @@ def host_logins(hosts: list[Any], manager: Any, loader: Any, setup: Setup) -> di
             if variables.get('ansible_connection') in ('local', 'ansible.builtin.local'):
                 setup['localHosts'].append(host.name)
     return logins
+
+
+def changed_logins(changes: list[tuple[str, Any]], queue: Any, play: Any, setup: Setup) -> dict[str, Any]:
+    """The logins that these tasks would use now, because `set_fact` may have changed the port or the user."""
+    logins, allowed = {}, []
+    for name, task in changes if setup['hasLevel4'] and not context.CLIARGS['check'] else []:
+        with suppress(AnsibleError):
+            variables = queue.get_variable_manager().get_vars(play=play, host=queue.get_inventory().get_host(name), task=task)
+            templar = Templar(loader=queue.get_loader(), variables=variables)
+            keywords = {f'ansible_become{key}': getattr(task, f'become{key}') for key in ('', '_user', '_method', '_flags')}
+            become, user, method, flags = map(evaluate(list(keywords), variables, templar, keywords).get, keywords)
+            has_sudo = boolean(become, strict=False) and user in (None, 'root') and str(method).endswith('sudo') and not flags
+            login = {**task_login(task, variables, templar, has_sudo, setup), 'ansible_become': has_sudo}
+            kind = str(login.get('ansible_connection', 'ssh'))
+            logins.update({(name, repr(login)): (name, login)} if is_supported(kind, setup) and not kind.endswith('local') else {})
+            allowed += [name] if is_switched_on(variables, templar, 'ts_play_allow_lock_out') else []
+    return {'logins': list(logins.values()), 'allowed': allowed}

@@ -7,7 +7,7 @@ import os
 import sys
 from types import ModuleType
 
-HOOKS = ('secrets', 'terminal', 'masking', 'inventory', 'connections', 'imports', 'ported', 'plays')
+HOOKS = ('secrets', 'terminal', 'masking', 'inventory', 'connections', 'imports', 'ported', 'plays', 'handlers')
 
 
 def import_ansible(settings: dict[str, str]) -> ModuleType:

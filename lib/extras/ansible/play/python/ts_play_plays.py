@@ -35,7 +35,6 @@ class Schedule:
         self._outline: dict[str, Any] = {'plays': []}
         self._next = 0
         self.hosts: list[str] = []
-        self.stats: Any = None
 
     def load(self, original: Function, path: str, variable_manager: Any, loader: Any) -> Any:
         """The first call loads all playbooks, so that an error in any of them precedes the first change."""
@@ -88,7 +87,7 @@ class Schedule:
         require(
             type='end',
             code=int(code),
-            stats={host: self.stats.summarize(host) for host in self.stats.processed},
+            stats={host: self._queue._stats.summarize(host) for host in self._queue._stats.processed},
             failed=self._failed(),
             isAborted=self._next < len(self._plays),
             memory=self._memory.changes(self._play, self.hosts) if self._memory else [],
@@ -127,8 +126,6 @@ def install(setup: Setup) -> None:
             if name == 'v2_playbook_on_start':
                 plays = ScheduledPlays(args[0], schedule)
                 args[0].get_plays = lambda: plays
-            elif name == 'v2_playbook_on_stats':
-                schedule.stats = args[0]
 
         @wrap(executor, '_get_serialized_batches')
         def get_batches(get: Function, play: Any) -> list[list[Any]]:

@@ -1,19 +1,11 @@
 """Tells ts-play about tasks and their results."""
 import json
-import sys
 
 from ansible.plugins.callback import CallbackBase
+from ts_play_handlers import batch
 from ts_play_hooks import action_of, part
 from ts_play_outline import locate
 from ts_play_socket import ask, to_json
-
-
-def queue_manager():
-    """The caller of all callbacks. Only it knows which failures are rescued, and which hosts others have failed."""
-    frame = sys._getframe()
-    while not hasattr(frame.f_locals.get('self'), '_failed_hosts'):
-        frame = frame.f_back
-    return frame.f_locals['self']
 
 
 class CallbackModule(CallbackBase):
@@ -25,10 +17,6 @@ class CallbackModule(CallbackBase):
         super().__init__(*args, **kwargs)
         self._names = {}
         self._rescued = {}
-        self._play = None
-
-    def v2_playbook_on_play_start(self, play):
-        self._play = play
 
     def v2_playbook_on_task_start(self, task, is_conditional):
         # Only now are the templates in its name evaluated.
@@ -43,6 +31,10 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_ok(self, result):
         self._result('ok', result)
 
+    def v2_runner_item_on_ok(self, result):
+        if part(result, 'task').delegate_to and part(result, 'result').get('changed'):
+            batch.changes.append((part(result, 'task').delegate_to, part(result, 'task')))
+
     def v2_runner_on_skipped(self, result):
         # Ansible counts no task of `meta`, and tells of one only if it is skipped.
         if part(result, 'task').action.split('.')[-1] != 'meta':
@@ -50,15 +42,18 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_failed(self, result, ignore_errors=False):
         host = part(result, 'host').name
-        before, self._rescued[host] = self._rescued.get(host, 0), queue_manager()._stats.rescued.get(host, 0)
+        before, self._rescued[host] = self._rescued.get(host, 0), batch.queue._stats.rescued.get(host, 0)
         self._result('ignored' if ignore_errors else 'rescued' if self._rescued[host] > before else 'failed', result)
 
     def v2_runner_on_unreachable(self, result):
-        is_lost = part(result, 'host').name in queue_manager()._unreachable_hosts
+        is_lost = part(result, 'host').name in batch.queue._unreachable_hosts
         self._result('unreachable' if is_lost else 'ignored', result)
 
     def _result(self, status, result):
-        task, data = part(result, 'task'), part(result, 'result')
+        host, task, data = part(result, 'host'), part(result, 'task'), part(result, 'result')
+        # A handler may not report its change.
+        if data.get('changed') or (status, type(task).__name__) == ('ok', 'Handler'):
+            batch.changes.append((task.delegate_to or host.name, task))
         self._handle_warnings(data)
         # The result of `debug` has the name of the printed variable as a key.
         if action_of(task) != 'debug' or status != 'ok':
@@ -70,14 +65,14 @@ class CallbackModule(CallbackBase):
             result=json.loads(to_json(data), parse_constant=str),
             action=task.action.split('.')[-1],
             isReal=task.check_mode is False,
-            notifies=task.notify or [],
-            **self._describe(part(result, 'host'), task)
+            pendingHandlers=batch.after(host, task, status, data.get('changed')),
+            **self._describe(host, task)
         )
         if 'maxFailPercentage' in answer:
-            self._play.max_fail_percentage = answer['maxFailPercentage']
+            batch.play.max_fail_percentage = answer['maxFailPercentage']
 
     def _describe(self, host, task):
-        role, title = locate(task, self._play, self._names.get(task._uuid))
+        role, title = locate(task, batch.play, self._names.get(task._uuid))
         return dict(
             host=host.name,
             id=task._uuid,
