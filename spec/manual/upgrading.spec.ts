@@ -10,6 +10,7 @@ const { buildRelease } = await import(join(packageRoot, 'spec/compat/release.mjs
 
 /** The commit of 0.2.3. */
 const OLD = '76c2a492';
+const NPM = { npm_config_yes: 'true', npm_config_prefer_offline: 'true', npm_config_audit: 'false' };
 
 /** Builds the old release, and installs packages from the npm registry. */
 describe('the commands of docs/upgrading.md, in projects from the init of 0.2.3 @full', function () {
@@ -31,7 +32,7 @@ describe('the commands of docs/upgrading.md, in projects from the init of 0.2.3 
     const { options } = place.commandLine();
     const { status, stdout } = spawnSync('sh', ['-euc', `exec 2>&1\n${script}`], {
       cwd: place.path(directory),
-      env: { ...options.env, TS_PLAY_UNDO: place.path('undo'), npm_config_yes: 'true' },
+      env: { ...options.env, TS_PLAY_UNDO: place.path('undo'), ...NPM },
       encoding: 'utf8',
     });
     assert.equal(status, 0, `${script}\n${stdout}`);
