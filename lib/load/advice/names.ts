@@ -115,7 +115,7 @@ const unknownProperty: Rule = ({ said, owner: object }) => {
     const otherwise = similar ? `, or use the declared variable ${similar}` : '';
     return {
       what: `vars has no "${name}"`,
-      next: `if the inventory sets it, run ts-play types -i INVENTORY; else add it to the role's schema${otherwise}`,
+      next: `if the inventory sets it, run ts-play types -i INVENTORY; if another role does, add its file to this role's defaults; else add it to the role's schema${otherwise}`,
     };
   }
   if (object === 'vars' && name.startsWith('ansible_'))

@@ -150,6 +150,16 @@ describe("the login test after Ansible's changes @full", function () {
     assert.deepEqual((await yaml([{ tasks: [probe, touch('first')] }])).errors, []);
   });
 
+  it('warns if a login depends on the item of a loop', async () => {
+    const task = {
+      ...touch('first'),
+      vars: { ansible_port: '{{ item }}' },
+      loop: [servers.get('one')?.port],
+    };
+    assert.deepEqual((await yaml([{ tasks: [task] }])).errors, []);
+    assert.match(warnings(), /the login to one is not tested after "raw"/);
+  });
+
   it('only warns with ts_play_allow_lock_out, and once', async () => {
     const tasks = [{ ...lockOut(), vars: { ts_play_allow_lock_out: true } }];
     const { errors } = await yaml([{ tasks }, { tasks: [touch('later')] }]);

@@ -125,6 +125,14 @@ describe("resume and Ansible's pending handlers @full", function () {
     assert.deepEqual((await command(0, 'resume')).ran, ['included one', 'imported one', 'templated one']);
   });
 
+  it('runs a handler whose name depends on the host', async () => {
+    const handlers = [{ name: 'reload {{ inventory_hostname }}', listen: 'topic', ...logging('reload') }];
+    site({ tasks: [change('topic'), needs('repaired')], handlers });
+    await start();
+    repair();
+    assert.deepEqual((await command(0, 'resume')).ran, ['reload one']);
+  });
+
   it("runs a role's handler in a typed playbook, even if its task is not reached again", async () => {
     const once = { include_tasks: 'once.yml', when: `'${project.path('made-one')}' is not exists` };
     project.write({

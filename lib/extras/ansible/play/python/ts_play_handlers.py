@@ -66,7 +66,8 @@ class Batch:
         failed, resumed, root, parent = self._failed[host.name], self.resumed[host.name], task, task
         while isinstance(parent, Handler):
             root, parent = root if getattr(parent, 'statically_loaded', False) else parent, parent.get_first_parent_include()
-        own = {label(root)} if isinstance(root, Handler) else set()
+        # A result has a copy of its handler, whose name is rendered for one host.
+        own = {label(next((each for each in self.handlers() if each._uuid == root._uuid), root))} if isinstance(root, Handler) else set()
         if status in ('failed', 'rescued', 'unreachable'):
             failed.update(own, map(label, self.find(is_changed and task.notify)))
         else:

@@ -9,6 +9,7 @@ from ansible import context
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.template import Templar
+from ansible.utils.display import Display
 from ts_play_hooks import Setup
 
 
@@ -79,7 +80,7 @@ def changed_logins(changes: list[tuple[str, Any]], queue: Any, play: Any, setup:
     """The logins that these tasks would use now, because `set_fact` may have changed the port or the user."""
     logins, allowed = {}, []
     for name, task in changes if setup['hasLevel4'] and not context.CLIARGS['check'] else []:
-        with suppress(AnsibleError):
+        try:
             variables = queue.get_variable_manager().get_vars(play=play, host=queue.get_inventory().get_host(name), task=task)
             templar = Templar(loader=queue.get_loader(), variables=variables)
             keywords = {f'ansible_become{key}': getattr(task, f'become{key}') for key in ('', '_user', '_method', '_flags')}
@@ -89,4 +90,6 @@ def changed_logins(changes: list[tuple[str, Any]], queue: Any, play: Any, setup:
             kind = str(login.get('ansible_connection', 'ssh'))
             logins.update({(name, repr(login)): (name, login)} if is_supported(kind, setup) and not kind.endswith('local') else {})
             allowed += [name] if is_switched_on(variables, templar, 'ts_play_allow_lock_out') else []
+        except AnsibleError as error:
+            Display().warning(f'the login to {name} is not tested after "{task.get_name()}", because its connection variables are unknown now: {error}')
     return {'logins': list(logins.values()), 'allowed': allowed}
