@@ -56,6 +56,16 @@ describe('private ports', () => {
     );
   });
 
+  it('of epmd are predicted once in check mode', async () => {
+    const { context } = broker({});
+    const socket = taskNamed((await planOf({})).tasks, 'address of epmd');
+    const plan = await privatePorts({ ...context, pending: () => [socket] as never });
+    assert.deepEqual(
+      plan(first(context.hosts)).tasks.filter(({ type }) => type === socket.type),
+      [],
+    );
+  });
+
   it('need a cluster address and hosts entries', () => {
     validate(broker({}).context.hosts);
     for (const vars of [{ rabbit_hosts_entries: false }, { rabbit_cluster_address: undefined }])

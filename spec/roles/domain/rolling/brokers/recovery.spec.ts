@@ -152,8 +152,10 @@ describe('the recovery from an interrupted restart', () => {
       const selection = () => ({ statusOf: () => status });
       const hosts = ['a', 'b', 'c'].map((name) => ({ ...known(name, name, vars), vars: {}, selection }));
       const queues = [queue({ members, online: members })];
-      const { context } = cluster({ [HEALTH]: health({ queues }) }, { hosts: hosts as never });
-      return (await dueOf(context, WANTS, true)).hasSmallQueue;
+      const { tasksOf, warnings } = cluster({ [HEALTH]: health({ queues }) }, { hosts: hosts as never });
+      const tasks = await tasksOf(restartSteps<NoVars>(() => WANT)[1]);
+      assert.equal(/until all queues have their members/.test(warnings.join()), tasks.length === 0);
+      return tasks.length === 0;
     };
     assert.equal(await waits([a, b], 'selected'), true);
     assert.equal(await waits([a, b, c], 'selected'), false);
